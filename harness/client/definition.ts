@@ -22,6 +22,8 @@ export interface NodePlace {
 export interface CallContext {
   /** The name of the workload. Several have an operation `read`. */
   readonly workload: string;
+  /** The target's own `options`, as `--target-option` set them or else with their defaults. */
+  readonly options: Readonly<Record<string, string | number | boolean>>;
   /** Aborts at the deadline of the operation, and when the run stops. */
   readonly signal: AbortSignal;
   /** Imports one of the client's `libraries`, wherever the user installed it. */

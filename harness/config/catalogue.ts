@@ -15,7 +15,10 @@ export type NemesisOptionValue = string | number | boolean;
 type OptionEntries = Readonly<Record<string, { readonly default: NemesisOptionValue; readonly description: string }>>;
 
 type TargetOptionEntries = Readonly<
-  Record<string, OptionEntries[string] & { readonly under?: Readonly<Record<string, NemesisOptionValue>> }>
+  Record<
+    string,
+    OptionEntries[string] & { readonly under?: Readonly<Record<string, NemesisOptionValue>>; readonly values?: readonly string[] }
+  >
 >;
 
 export interface NemesisEntry extends CatalogueEntry {

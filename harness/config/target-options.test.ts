@@ -12,6 +12,7 @@ const catalogue = {
         workMs: { default: 5, description: 'How long.' },
         queue: { default: 64, description: 'How many.' },
         strict: { default: false, description: 'Whether.' },
+        acks: { default: 'all', values: ['1', 'all'], description: 'Which.' },
         mode: { default: 'plain', description: 'How.' },
       },
     },
@@ -54,7 +55,7 @@ describe('options of the target', () => {
     ['workMs=soon', 'invalid-value', 'a whole number from 1 up'],
     ['workMs=0', 'invalid-value', 'a whole number from 1 up'],
     ['strict=perhaps', 'invalid-value', 'true or false'],
-    ['wrokMs=7', 'unknown-target-option', 'one of workMs, queue, strict, mode'],
+    ['wrokMs=7', 'unknown-target-option', 'one of workMs, queue, strict, acks, mode'],
   ])('are rejected if they are %s', (given, code, expected) => {
     expect(problemOf(() => resolve({ 'target-option': [given] }))).toMatchObject({ code, expected });
   });
@@ -66,4 +67,9 @@ describe('the length of a run', () => {
     expect(resolve({ nemesis: ['pause-leader'] }).timeMs).toBe(60_000);
     expect(resolve({ nemesis: ['storm'], time: '20' }).timeMs).toBe(20_000);
   });
+});
+
+it('an option with a list of values refuses every other', () => {
+  expect(resolve({ 'target-option': 'acks=1' }).targetOptions).toEqual({ acks: '1' });
+  expect(problemOf(() => resolve({ 'target-option': 'acks=al' }))).toMatchObject({ code: 'invalid-value', expected: 'one of 1, all' });
 });

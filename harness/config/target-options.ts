@@ -47,6 +47,10 @@ export function resolveTargetOptions({
       const expected = typeof definition.default === 'boolean' ? 'true or false' : 'a whole number from 1 up';
       throw new UsageError({ code: 'invalid-value', happened: `${origin}: ${option} is "${text}"`, expected });
     }
+    if (definition.values?.includes(text) === false) {
+      const expected = `one of ${definition.values.join(', ')}`;
+      throw new UsageError({ code: 'invalid-value', happened: `${origin}: ${option} is "${text}"`, expected });
+    }
     resolved.set(option, value);
   }
   return Object.fromEntries([...resolved].filter(([option, value]) => options[option]?.default !== value));

@@ -11,6 +11,7 @@ import { defaultHeaderNames } from '../links/headers.ts';
 import type { Classify } from '../links/types.ts';
 import type { TargetConventions } from './conventions.ts';
 import type { GivenCommand, StartOptions, TargetDefinition } from './definition.ts';
+import { optionValuesOf } from './option-values.ts';
 import { type Ports, portsByName } from './ports.ts';
 import { nodeName } from './problem-in.ts';
 import type { DeploymentOptions, StartCommand, Target, TargetNode } from './target.ts';
@@ -24,14 +25,13 @@ const commandSchema = z.looseObject(
 
 export function completeTarget(definition: TargetDefinition, conventions: TargetConventions): Target {
   const { prepare, ...rest } = definition;
-  const { name, nodes, calls = {}, ready, start, options = {}, settings = [], leader } = rest;
+  const { name, nodes, calls = {}, ready, start, settings = [], leader } = rest;
   const clientRole = definition.clientRole ?? Object.keys(nodes)[0] ?? '';
   const performsItself = definition.client !== undefined || definition.operations !== undefined;
-  const defaults = Object.fromEntries(Object.entries(options).map(([option, entry]) => [option, entry.default]));
   const complete = (given: DeploymentOptions): StartOptions => ({
     ...defined({ version: definition.versions?.[0] }),
     ...given,
-    targetOptions: { ...defaults, ...given.targetOptions },
+    targetOptions: optionValuesOf(definition, given.targetOptions),
   });
   return {
     files: [],

@@ -3,6 +3,7 @@ export { completeTarget } from './complete-target.ts';
 export type { TargetConventions } from './conventions.ts';
 export { findTarget } from './find-target.ts';
 export type { Known } from './known.ts';
+export { optionValuesOf } from './option-values.ts';
 export { type Port, type Ports, portNumbers, portsByName } from './ports.ts';
 export { requestsFor } from './requests-for.ts';
 export type { Addresses, DeploymentOptions, Membership, OtherNodes, Placement, StartCommand, Target, TargetNode } from './target.ts';

@@ -22,7 +22,12 @@ const coreFields = {
   options: z
     .record(
       z.string(),
-      z.strictObject({ default: optionValue, description: z.string(), under: z.record(z.string(), optionValue).optional() }),
+      z.strictObject({
+        default: optionValue,
+        description: z.string(),
+        values: z.array(text).min(1).optional(),
+        under: z.record(z.string(), optionValue).optional(),
+      }),
     )
     .optional(),
   settings: z.array(z.enum(pipelineSettings)).optional(),
@@ -60,6 +65,7 @@ const coreFields = {
   sometimes: z.array(text).optional(),
   isolation: z.enum(levels).optional(),
   delivers: z.enum(['exactly-once', 'at-least-once']).optional(),
+  readsMayLag: z.boolean().optional(),
   leader: fn.optional(),
   unrest: fn.optional(),
   keysOfInterest: fn.optional(),

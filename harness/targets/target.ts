@@ -88,6 +88,8 @@ export interface Membership {
 export interface TargetOption {
   readonly default: string | number | boolean;
   readonly description: string;
+  /** The texts that it can be. Another one is refused, so that a misspelt word can't choose another set-up. Absent: any. */
+  readonly values?: readonly string[];
   /** Other defaults in runs with certain faults, by the name of the nemesis. */
   readonly under?: Readonly<Record<string, string | number | boolean>>;
 }
@@ -158,6 +160,8 @@ export interface Target extends ClientMembers {
   readonly isolation?: string;
   /** What a queue or a log promises. Default: `exactly-once`. Brokers that deliver again after a failure promise `at-least-once`. */
   readonly delivers?: 'exactly-once' | 'at-least-once';
+  /** A poll of a log may find nothing although there is more, as at a leader of Kafka that was replaced and doesn't know it yet. Default: it may not. */
+  readonly readsMayLag?: boolean;
   /** What the code of the system or of its clients must say at least once, with `sometimes`. Absent: only what it says counts. */
   readonly sometimes?: readonly string[];
   /** Role of the nodes that store the data. */

@@ -34,11 +34,13 @@ export default defineTarget({
     argv: [nodeExecutable, path.join(import.meta.dirname, 'promises.mjs'), host, String(port), 'kept'],
   }),
   client: { connect: ({ url }) => ({ url }), close: () => Promise.reject(new Error('it is closed already')) },
+  options: { given: { default: 1, description: 'The run sets it' }, usual: { default: 'kept', description: 'The run leaves it' } },
   setup: (_session, { initial }) => {
     console.log(`initial: ${JSON.stringify(initial)}`);
   },
   operations: {
-    act: async ({ value }, { url }, { signal }) => {
+    act: async ({ value }, { url }, { signal, options }) => {
+      always('the client knows the options', options['given'] === 2 && options['usual'] === 'kept', options);
       sometimes('an operation is performed');
       always('values grow', value >= 0, { value });
       await fetch(`${url}/ids`, { method: 'POST', signal });

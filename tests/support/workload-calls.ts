@@ -47,7 +47,7 @@ export async function performWorkloads<Session>(client: OwnClient<Session>, sess
   for (const [name, f, value, expected] of steps) {
     const workload = registry.workloads.find((known) => known.name === name);
     const calls = client.workloads?.[name];
-    const context = { workload: name, signal: new AbortController().signal, library };
+    const context = { workload: name, options: {}, signal: new AbortController().signal, library };
     if (!done.has(name)) await calls?.setup?.(session, { workload: name, initial: workload?.initial });
     done.add(name);
     const operation = { f, value, key: `${name}-1`, process: 1 };

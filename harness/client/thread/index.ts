@@ -24,6 +24,7 @@ export interface ThreadClientOptions {
   };
   readonly endpoints: readonly Endpoint[];
   readonly nodes?: readonly NodePlace[];
+  readonly options?: ThreadData['options'];
   readonly random: Random;
   /** Gets what the client prints. On standard output it could be taken for a result of the harness. */
   readonly logFile: string;
@@ -132,9 +133,9 @@ class Client implements ThreadClient {
   }
 
   #start(): Thread {
-    const { file, workload, nodes = [], logFile } = this.#options;
+    const { file, workload, nodes = [], options = {}, logFile } = this.#options;
     const { name, functions, initial } = workload;
-    return startThread({ file, workload: { name, functions: Object.keys(functions), initial }, nodes }, logFile, {
+    return startThread({ file, workload: { name, functions: Object.keys(functions), initial }, nodes, options }, logFile, {
       onReply: (reply) => this.#open.get(reply.id)?.(reply),
       onStrayError: (message) => this.#note(`the client threw an error outside of its operations: ${message}`),
       onEnd: (reason) => {

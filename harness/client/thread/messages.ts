@@ -1,6 +1,6 @@
 /** What the harness and the thread of a user's client tell each other. */
 import type { ErrorCode } from '../../history/index.ts';
-import type { NodePlace } from '../definition.ts';
+import type { CallContext, NodePlace } from '../definition.ts';
 import type { ClientOperation, Endpoint } from '../types.ts';
 
 export interface ThreadData {
@@ -8,6 +8,7 @@ export interface ThreadData {
   readonly file: string;
   readonly workload: { readonly name: string; readonly functions: readonly string[]; readonly initial: unknown };
   readonly nodes: readonly NodePlace[];
+  readonly options: CallContext['options'];
   /** One number that the thread keeps raising, to show that its code doesn't block it. */
   readonly heartbeat: SharedArrayBuffer;
 }

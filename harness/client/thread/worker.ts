@@ -12,7 +12,7 @@ import { heartbeatMs, type Order, type Reply, type ThreadData } from './messages
 import { plainJson } from './plain-data.ts';
 import { NoSession, Sessions } from './sessions.ts';
 
-const { file, workload, nodes, heartbeat } = workerData as ThreadData;
+const { file, workload, nodes, options, heartbeat } = workerData as ThreadData;
 const beats = new Int32Array(heartbeat);
 setInterval(() => Atomics.add(beats, 0, 1), heartbeatMs).unref();
 
@@ -42,7 +42,7 @@ function serve({ client = addressOnly, calls, teardown }: Members): void {
   const open = new Map<number, { abort(): void }>();
   const state: InitialState = { workload: workload.name, initial: workload.initial };
   const library = (name: string): Promise<unknown> => importLibrary(name, file);
-  const contextOf = (signal: AbortSignal): CallContext => ({ workload: workload.name, signal, library });
+  const contextOf = (signal: AbortSignal): CallContext => ({ workload: workload.name, options, signal, library });
 
   const invoke = async ({ id, operation, endpoint }: Extract<Order, { does: 'invoke' }>, signal: AbortSignal): Promise<Reply> => {
     const { process } = operation;

@@ -5,7 +5,7 @@ import { withDeadline } from '../../deadline.ts';
 import { createRandom } from '../../generator/index.ts';
 import { InfrastructureError } from '../../infrastructure-error.ts';
 import { messageOf } from '../../message-of.ts';
-import { requestsFor } from '../../targets/index.ts';
+import { optionValuesOf, requestsFor } from '../../targets/index.ts';
 import type { Deployment } from '../deploy/index.ts';
 import type { Run } from '../run.ts';
 import { runFiles } from '../stored/files.ts';
@@ -27,7 +27,8 @@ export async function openClient(run: Run, deployment: Deployment, purpose: stri
     });
   const logFile = path.join(directory, runFiles.clientLog);
   const nodes = placesOf(deployment.nodes, deployment.addresses, endpoints);
-  return startThreadClient({ file: target.file, workload, endpoints, nodes, random, logFile, note: observer.note }).catch(
+  const options = optionValuesOf(target, config.targetOptions);
+  return startThreadClient({ file: target.file, workload, endpoints, nodes, options, random, logFile, note: observer.note }).catch(
     (error: unknown) => {
       throw new InfrastructureError('deploy', `the client of ${target.name} can't start: ${messageOf(error)}`, undefined, { cause: error });
     },

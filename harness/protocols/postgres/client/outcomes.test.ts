@@ -15,7 +15,7 @@ import { type Postgres, postgres } from './index.ts';
 
 const client = postgres({ isolation: 'serializable' });
 const signal = new AbortController().signal;
-const context = { workload: 'any', signal, library: (name: string) => import(name) };
+const context = { workload: 'any', options: {}, signal, library: (name: string) => import(name) };
 
 type Work = (db: Postgres) => Promise<unknown>;
 

@@ -8,7 +8,7 @@ import { eventually } from '../../../drivers/test-support.ts';
 import { type Redis, redis } from './index.ts';
 
 const client = redis();
-const context = { workload: 'any', signal: new AbortController().signal, library: (name: string) => import(name) };
+const context = { workload: 'any', options: {}, signal: new AbortController().signal, library: (name: string) => import(name) };
 
 type Work = (redis: Redis) => Promise<unknown>;
 
