@@ -90,17 +90,29 @@ describe('lost-response', () => {
     expect(world.records.filter(({ outcome }) => outcome === 'dropped').length).toBeGreaterThan(3);
   });
 
-  test('leaves requests alone that have no effect or no key, or go to another node', async () => {
+  test('leaves requests alone that have no effect, or go to another node', async () => {
     const world = createWorld();
     world.every(100, () => {
       void world.call({ ...effect, kind: 'replica-write', idempotencyKey: 'a' });
-      void world.call(effect);
       void world.call({ ...effect, to: 'replica-1', idempotencyKey: 'b' });
     });
     const record = await world.inject(lostResponse, { to: 'payment' });
     expect(record.targets).toEqual([]);
     expect(allHold(record)).toBe(false);
     expect(world.records.every(({ outcome }) => outcome === 'completed')).toBe(true);
+  });
+
+  test.each([
+    [200, true],
+    [201, true],
+    [204, true],
+    [202, false],
+  ])('hits effects without a key too, and counts status %i as done: %s', async (status, isDone) => {
+    const world = createWorld();
+    world.every(100, () => void world.call({ ...effect, status }));
+    const record = await world.inject(lostResponse, { count: 2 });
+    expect(allHold(record)).toBe(isDone);
+    if (isDone) expect(world.notes).toEqual(['2 effects without an idempotency key lost their response']);
   });
 
   test('loses the responses to commands, which have no key, and says nothing of retries', async () => {

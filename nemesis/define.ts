@@ -1,5 +1,7 @@
 /** A nemesis as people write it: it says what it hit, proves its effect, and registers how to heal it before or right after it does harm. */
 import type { FaultRecord } from '../harness/evidence/index.ts';
+import { defined } from '../harness/history/defined.ts';
+import { cutOff } from './cut-off.ts';
 import { startRecording } from './fault-recorder.ts';
 import type { Nemesis, NemesisContext, PlannedFault, TargetProbe } from './nemesis.ts';
 
@@ -20,6 +22,8 @@ export interface InjectContext extends Pick<NemesisContext, 'driver' | 'note' | 
    * do the harm.
    */
   heal(undo: () => unknown): void;
+  /** Cuts these nodes off from all others until the fault ends, and proves it. Clients still reach them. */
+  cutOff(...nodes: readonly string[]): Promise<void>;
   /** Waits so long, or until the fault must end. */
   wait(ms: number): Promise<void>;
 }
@@ -34,12 +38,14 @@ export interface NemesisDefinition {
   readonly options?: Options;
   /** Roughly how long one fault takes, in milliseconds. Default: its option `durationMs` and a second, or else 5000. */
   readonly typicalDurationMs?: number;
+  /** A run has at most one of its faults, because the effect stays, as that of a failover does. */
+  readonly once?: true;
   inject(context: InjectContext): Promise<void>;
 }
 
 const colour = '#0f766e';
 
-export function nemesisFrom({ name, description, provenBy, options = {}, typicalDurationMs, inject }: NemesisDefinition): Nemesis {
+export function nemesisFrom({ name, description, provenBy, options = {}, typicalDurationMs, once, inject }: NemesisDefinition): Nemesis {
   const defaults = Object.fromEntries(Object.entries(options).map(([option, definition]) => [option, definition.default]));
   return {
     name,
@@ -47,6 +53,7 @@ export function nemesisFrom({ name, description, provenBy, options = {}, typical
     provenBy,
     options,
     colour,
+    ...defined({ once }),
     typicalDurationMs: (_target, given) => typicalDurationMs ?? usualDurationMs({ ...defaults, ...given }),
     inject: async (fault, context, signal): Promise<FaultRecord> => {
       const recorder = startRecording(fault, context);
@@ -63,6 +70,10 @@ export function nemesisFrom({ name, description, provenBy, options = {}, typical
           hit: recorder.hit,
           prove: recorder.prove,
           heal: (undo) => void undos.unshift(undo),
+          cutOff: async (...nodes) => {
+            recorder.hit(...nodes);
+            undos.unshift(await cutOff(nodes, context, recorder));
+          },
           wait: (ms) => context.sleep(ms, signal).catch(() => undefined),
         });
       } catch (error) {

@@ -62,7 +62,7 @@ export async function cutPackets({ fault, context, signal, network, partition, d
   return recorder.close(facts.partition, { partition: partition.description, droppedPackets: dropped });
 }
 
-function linksToCut({ cut }: Partition, nodes: readonly string[]): readonly EdgeCut[] {
+export function linksToCut({ cut }: Partition, nodes: readonly string[]): readonly EdgeCut[] {
   return nodes.flatMap((from) =>
     nodes.flatMap((to) => {
       const half = from === to ? undefined : cut({ from, to });

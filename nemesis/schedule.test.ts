@@ -24,6 +24,12 @@ describe('a schedule', () => {
     expect(plan(['kill'], 120_000, 1)).not.toEqual(plan(['kill'], 120_000, 2));
   });
 
+  test('numbers the faults of a nemesis that was chosen twice in the order in which they begin', () => {
+    const ids = plan(['kill', 'kill'], 60_000).faults.map(({ id }) => id);
+    expect(ids.length).toBeGreaterThan(4);
+    expect(ids).toEqual(ids.map((_, index) => `kill-${index + 1}`));
+  });
+
   test('has clean windows before the first fault and after the last, however long the run is', () => {
     for (const timeMs of [10_000, 20_000, 60_000, 300_000]) {
       const { warmUpMs, cleanBeforeMs, faultsMs, cleanAfterMs, faults } = plan(['kill', 'pause'], timeMs);

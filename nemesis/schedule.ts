@@ -34,7 +34,18 @@ export function planSchedule({ timeMs, choices, intervalMs = defaultIntervalMs, 
   const window: PlanWindow = { faultsMs, intervalMs, target, random };
   // Each nemesis is planned by itself, so faults of different nemeses may overlap.
   const faults = active.flatMap(({ nemesis, options }) => nemesis.plan?.(window) ?? planRepeatedly(nemesis, options, window));
-  return { warmUpMs, cleanBeforeMs: cleanMs, faultsMs, cleanAfterMs: cleanMs, faults: faults.sort((a, b) => a.atMs - b.atMs) };
+  return { warmUpMs, cleanBeforeMs: cleanMs, faultsMs, cleanAfterMs: cleanMs, faults: numbered(faults.sort((a, b) => a.atMs - b.atMs)) };
+}
+
+/** A nemesis that was chosen twice, with different options, would give two faults the same id. */
+function numbered(faults: readonly PlannedFault[]): readonly PlannedFault[] {
+  const counts = new Map<string, number>();
+  return faults.map((fault) => {
+    if (fault.id.replace(/-\d+$/, '') !== fault.nemesis) return fault;
+    const number = (counts.get(fault.nemesis) ?? 0) + 1;
+    counts.set(fault.nemesis, number);
+    return { ...fault, id: `${fault.nemesis}-${number}` };
+  });
 }
 
 function planRepeatedly(

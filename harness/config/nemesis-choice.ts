@@ -2,6 +2,7 @@
  * Reads `--nemesis pause-leader:hold=8s,none` into nemeses, each with all its options.
  * An option in milliseconds, such as `holdMs`, can also be given as a duration without `Ms` in the name: `hold=8s`.
  */
+import { isDeepStrictEqual } from 'node:util';
 import type { NemesisEntry, NemesisOptionValue } from './catalogue.ts';
 import { durationSyntax, parseDurationMs } from './duration.ts';
 import type { NemesisChoice } from './resolved.ts';
@@ -32,12 +33,12 @@ export function resolveNemeses(
     typeof item === 'string' ? item.split(',').map((part) => parseItem(part.trim(), origin)) : [item],
   );
   const choices = given.map(({ name, options }) => resolveOne(name, withTargets(name, options ?? {}, known, targets), known, origin));
-  const repeated = choices.find(({ name }, position) => choices.findIndex((other) => other.name === name) !== position);
+  const repeated = choices.find((choice, position) => choices.slice(0, position).some((other) => isDeepStrictEqual(other, choice)));
   if (repeated !== undefined) {
     throw new UsageError({
       code: 'given-twice',
       happened: `${origin} has the nemesis "${repeated.name}" more than once`,
-      expected: 'each nemesis once; it injects faults again and again while the load runs',
+      expected: 'each nemesis once, or again with other options; it injects faults again and again while the load runs',
     });
   }
   return choices;

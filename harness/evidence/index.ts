@@ -10,4 +10,4 @@ export type { Complaint, LogRecord, NodeOutput } from './logs.ts';
 export { type EvidencePart, type EvidenceSources, partOf } from './part.ts';
 export { type EvidenceNode, nodesOfRole, type RunControl, type RunEvidence, type RunWindow } from './run.ts';
 export type { SignalSample } from './signals.ts';
-export { copyLabel, requestKinds, type TrafficRecord } from './traffic.ts';
+export { copyLabel, requestKinds, saysDone, type TrafficRecord } from './traffic.ts';

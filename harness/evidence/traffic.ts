@@ -70,3 +70,8 @@ export const requestKinds = {
 
 /** `TrafficRecord.faults` contains this label if a fault, and not the caller, sent the request: it is a copy of an earlier one. */
 export const copyLabel = 'copy';
+
+/** Does this status say that the request was carried out? 202 doesn't: it says that it will be. */
+export function saysDone(status: number | undefined): boolean {
+  return status === 200 || status === 201 || status === 204;
+}

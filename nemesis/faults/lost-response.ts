@@ -3,11 +3,12 @@
  * resets the caller's connection. The caller can't know whether the effect happened, so it must retry with the same idempotency key. (Two
  * Generals; Helland, "Idempotence is not a medical condition", 2012.)
  *
- * Commands such as COMMIT usually have no such key. There, nothing is said of retries, because none can be told from a new request.
+ * Commands such as COMMIT have no such key, and neither have the effects of a careless caller. Their responses are lost too, but nothing is said of
+ * retries, because none can be told from a new request.
  */
 
 import * as facts from '../../harness/evidence/facts.ts';
-import { type FaultRecord, requestKinds, type TrafficRecord } from '../../harness/evidence/index.ts';
+import { type FaultRecord, requestKinds, saysDone, type TrafficRecord } from '../../harness/evidence/index.ts';
 import type { FaultAction, RequestView } from '../../harness/links/types.ts';
 import { takeAim } from '../aim.ts';
 import { startRecording } from '../fault-recorder.ts';
@@ -49,7 +50,7 @@ interface Loss {
   readonly action: string;
   /** Requests that are to lose their response, or have lost it. */
   begun: number;
-  /** Complete responses with status 200 that the proxy discarded. */
+  /** Complete responses that said the effect was done, and that the proxy discarded. */
   readonly lost: TrafficRecord[];
   /** Requests with the same key that this fault left alone. */
   readonly later: TrafficRecord[];
@@ -121,7 +122,8 @@ async function inject(fault: PlannedFault, context: NemesisContext, signal: Abor
     total > 0,
     aim.explain(total > 0, `${total} ${what}; expected ${count}`),
   );
-  if (discarded.length === 0 && kind !== requestKinds.effect) context.note(`${total} requests lost their response`);
+  if (discarded.length === 0 && (kind !== requestKinds.effect || total > 0))
+    context.note(`${total} ${kind === requestKinds.effect ? 'effects without an idempotency key' : 'requests'} lost their response`);
   else {
     const retried = discarded.filter((loss) => wasRetried(loss, 1));
     context.note(`${discarded.length} effects lost their response; callers retried ${retried.length} of them`);
@@ -134,14 +136,14 @@ async function inject(fault: PlannedFault, context: NemesisContext, signal: Abor
   return recorder.close(facts.lostResponse, { keys: [...losses].filter(([, loss]) => loss.lost.length > 0).map(([key]) => key) });
 }
 
-const isDone = ({ status, respondedAt }: TrafficRecord): boolean => status === 200 && respondedAt !== undefined;
+const isDone = ({ status, respondedAt }: TrafficRecord): boolean => saysDone(status) && respondedAt !== undefined;
 
 /** The response began, but the proxy didn't wait for its end, as with a subscription. */
 const isEndless = ({ respondedAt, responseBytes }: TrafficRecord): boolean => respondedAt === undefined && responseBytes > 0;
 
-/** Only a retry with the same key can show that an effect happens once, so an effect without a key is left alone. */
+/** An HTTP request without a key and without a meaning is mostly a read, so it is hit only if the fault names its kind. */
 const canDoWithoutKey = ({ kind, command }: RequestView, wantedKind: string): boolean =>
-  kind !== requestKinds.effect && (wantedKind !== '' || command !== undefined);
+  kind === requestKinds.effect || wantedKind !== '' || command !== undefined;
 
 const activeIn = (losses: ReadonlyMap<string, Loss>): readonly Loss[] =>
   [...losses.values()].filter(({ begun, lost }) => begun > 0 || lost.length > 0);
