@@ -2,12 +2,12 @@
 import path from 'node:path';
 import type { ChangingMembers } from '../../../nemesis/index.ts';
 import { withDeadline } from '../../deadline.ts';
-import type { AttachedDriver, NodeAddress, RunDriver } from '../../drivers/index.ts';
+import type { AttachedDriver, NodeAddress, Preparation, RunDriver } from '../../drivers/index.ts';
 import { httpUrl } from '../../http-url.ts';
 import { InfrastructureError } from '../../infrastructure-error.ts';
 import type { LinkProtocol, ProxyPlane } from '../../links/index.ts';
 import { messageOf } from '../../message-of.ts';
-import { type DeploymentOptions, portsByName, type Target, type TargetNode } from '../../targets/index.ts';
+import { type DeploymentOptions, portNumbers, portsByName, type Target, type TargetNode } from '../../targets/index.ts';
 import { changeMembers } from './membership.ts';
 import { lastLogLines } from './node-ends.ts';
 import { leadThroughProxies } from './peers.ts';
@@ -62,7 +62,7 @@ export async function deploy(options: DeployOptions): Promise<Deployment> {
   const nodes = target.nodes(deployment);
   const ofRole = (role: string): readonly TargetNode[] => nodes.filter((node) => node.role === role);
   const prepared = 'attach' in driver ? undefined : await prepareNodes({ ...options, driver }, nodes);
-  const attached = 'attach' in driver ? await driver.attach(nodes) : undefined;
+  const attached = 'attach' in driver ? await driver.attach(nodes.map((node) => withPorts(node, target))) : undefined;
   if ('attach' in driver && options.actsOnCalls) await leadThroughProxies(driver, { ...options, nodes });
   const addressOf = ({ name }: TargetNode): NodeAddress => {
     const address = (prepared?.addresses ?? attached)?.get(name);
@@ -100,6 +100,10 @@ export async function deploy(options: DeployOptions): Promise<Deployment> {
       (() => Promise.reject(new Error('the harness did not start these nodes, so it cannot start another version'))),
     healthy: (signal, timeoutMs) => awaitHealth(options, present(), urls, signal, timeoutMs),
   };
+}
+
+function withPorts(node: TargetNode, { ports }: Target): Preparation['nodes'][number] {
+  return ports === undefined ? node : { ...node, ports: portNumbers(ports[node.role]) ?? {} };
 }
 
 /** Clients speak what their target says of the first port. If it says nothing, the proxies expect HTTP. */

@@ -5,7 +5,17 @@
 import type Docker from 'dockerode';
 import { InfrastructureError } from '../../../infrastructure-error.ts';
 import type { Journal } from '../../journal.ts';
-import type { AttachedDriver, Detours, EdgeCut, NetworkCut, NodeAddress, NodeExit, NodeNetwork, NodeStatus } from '../../types.ts';
+import type {
+  AttachedDriver,
+  Detours,
+  EdgeCut,
+  NetworkCut,
+  NodeAddress,
+  NodeExit,
+  NodeNetwork,
+  NodeStatus,
+  Preparation,
+} from '../../types.ts';
 import { connectEngine, type Engine } from '../engine.ts';
 import { explainEngineError } from '../engine-error.ts';
 import { collectLog } from '../evidence.ts';
@@ -63,7 +73,7 @@ class AttachedContainers implements AttachedDriver {
     });
   }
 
-  async attach(nodes: readonly { readonly name: string; readonly role: string }[]): Promise<ReadonlyMap<string, NodeAddress>> {
+  async attach(nodes: Preparation['nodes']): Promise<ReadonlyMap<string, NodeAddress>> {
     const engine = await connectEngine();
     this.#engine = engine;
     const chosen = await this.#containers.verb('the containers could not be inspected', () => this.#choose(engine.docker, nodes));
@@ -72,7 +82,7 @@ class AttachedContainers implements AttachedDriver {
       this.#remedies.addContainer({ engine: engine.address, container: id, node });
       await this.#containers.verb(`${node} could not be watched`, () => this.#containers.add(node, engine.docker.getContainer(id)).adopt());
     }
-    return new Map(chosen.map(({ node, port }) => [node, { host: loopback, port: port.published }]));
+    return new Map(chosen.map(({ node, port }) => [node, port === undefined ? nowhere : { host: loopback, port: port.published }]));
   }
 
   async openDetours(): Promise<Detours> {
@@ -167,7 +177,7 @@ class AttachedContainers implements AttachedDriver {
     return left.flat();
   }
 
-  async #choose(docker: Docker, nodes: readonly { readonly name: string; readonly role: string }[]): Promise<readonly ChosenContainer[]> {
+  async #choose(docker: Docker, nodes: Preparation['nodes']): Promise<readonly ChosenContainer[]> {
     const { attach } = this.#options;
     const listed = await docker.listContainers({ all: true, filters: { label: [labelFor(attach)] } });
     const chosen = chooseNodes(listed, nodes, attach);

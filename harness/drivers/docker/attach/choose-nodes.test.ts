@@ -46,6 +46,17 @@ describe('containers that run already', () => {
     expect(chooseNodes(all, wanted, 'pipeline')[0]?.port).toEqual({ inside: 8080, published: 7101 });
   });
 
+  it('may publish several ports, or none, if the target names its ports', () => {
+    const listed = [
+      container('broker', { Ports: [{ ...port, PrivatePort: 15_672, PublicPort: 7102 }, port] }),
+      container('worker', { Ports: [] }),
+    ];
+    const broker = { name: 'broker', role: 'broker', ports: { main: 8080 } };
+    const chosen = chooseNodes(listed, [broker, { name: 'worker', role: 'worker', ports: {} }], 'shop');
+    expect(chosen.map((one) => one.port)).toEqual([{ inside: 8080, published: 7101 }, undefined]);
+    expect(() => chooseNodes(listed, [{ ...broker, name: 'worker' }], 'shop')).toThrow('worker has no port published');
+  });
+
   it('are chosen among others: other services, containers of an earlier start, containers of `docker compose run`', () => {
     const others = [
       container('prometheus', { Ports: [] }),

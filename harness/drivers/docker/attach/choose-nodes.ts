@@ -5,6 +5,7 @@
  */
 import type Docker from 'dockerode';
 import { InfrastructureError } from '../../../infrastructure-error.ts';
+import type { Preparation } from '../../types.ts';
 
 const projectLabel = 'com.docker.compose.project';
 const serviceLabel = 'com.docker.compose.service';
@@ -19,14 +20,12 @@ export type ListedContainer = Pick<Docker.ContainerInfo, 'Id' | 'Names' | 'Label
 export interface ChosenContainer {
   readonly node: string;
   readonly id: string;
-  /** The port that the node listens on inside the container, and the one it is published as on 127.0.0.1 of this machine. */
-  readonly port: { readonly inside: number; readonly published: number };
+  /** The port that the node listens on inside the container, and the one it is published as on 127.0.0.1 of this machine. Absent: it serves none. */
+  readonly port?: { readonly inside: number; readonly published: number };
 }
 
-interface WantedNode {
-  readonly name: string;
-  readonly role: string;
-}
+/** `ports`: absent if the target names none at all, and empty if it names none for this node. */
+type WantedNode = Preparation['nodes'][number];
 
 /** Turns the value of `--attach` into a label to look for. `key=value` is a label already. Anything else names a compose project. */
 export function labelFor(attach: string): string {
@@ -43,7 +42,7 @@ export function chooseNodes(listed: readonly ListedContainer[], wanted: readonly
     );
   }
   const candidates = listed.filter(({ Labels }) => Labels[oneOffLabel] !== 'True');
-  const choices = wanted.map(({ name }) => choose(name, candidates));
+  const choices = wanted.map((node) => choose(node, candidates));
   const unexpected = unexpectedNodes(candidates, wanted);
   const problems = [
     ...choices.flatMap((choice) => ('problem' in choice ? [choice.problem] : [])),
@@ -59,7 +58,7 @@ export function chooseNodes(listed: readonly ListedContainer[], wanted: readonly
   );
 }
 
-function choose(node: string, candidates: readonly ListedContainer[]): ChosenContainer | { readonly problem: string } {
+function choose({ name: node, ports }: WantedNode, candidates: readonly ListedContainer[]): ChosenContainer | { readonly problem: string } {
   const named = candidates.filter((candidate) => nameOf(candidate) === node);
   // A stopped container of the same name is left from an earlier start. It is not a second node.
   const running = named.filter(({ State }) => State === 'running');
@@ -73,6 +72,10 @@ function choose(node: string, candidates: readonly ListedContainer[]): ChosenCon
       : [],
   );
   const [port, another] = published;
+  // Of several ports, such as a broker's own and that of its console, the target says which one is called.
+  const called = published.find(({ inside }) => inside === Object.values(ports ?? {})[0]);
+  if (called !== undefined) return { node, id: first.Id, port: called };
+  if (port === undefined && ports !== undefined && Object.keys(ports).length === 0) return { node, id: first.Id };
   if (port === undefined) return { problem: `${node} has no port published on 127.0.0.1 (ports: ["127.0.0.1:7201:8080"])` };
   if (another !== undefined)
     return { problem: `${node} has ${published.length} ports published on 127.0.0.1, and must have only the one it listens on` };

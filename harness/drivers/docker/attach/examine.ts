@@ -7,6 +7,7 @@ export type InspectedContainer = { readonly HostConfig: Pick<Docker.HostConfig, 
 /** Returns the problem in words, or `undefined` when there is none. */
 export function restartProblem({ HostConfig }: InspectedContainer, { node, port }: ChosenContainer): string | undefined {
   if (HostConfig.AutoRemove === true) return `${node} was started with --rm: the engine would remove it as soon as it is stopped`;
+  if (port === undefined) return undefined;
   const bindings = (HostConfig.PortBindings ?? {}) as Readonly<Record<string, readonly { readonly HostPort?: string }[] | null>>;
   const isFixed = (bindings[`${port.inside}/tcp`] ?? []).some(({ HostPort }) => HostPort === String(port.published));
   if (!isFixed)
