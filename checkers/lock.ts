@@ -59,7 +59,9 @@ export function checkLock({ history }: RunEvidence): CheckResult {
   if (examined.acquired < 2) return result('unknown', `The lock was acquired ${examined.acquired} times, too few to tell.`);
   if (examined.used === 0) return result('unknown', 'Nobody used what the lock protects.');
   const overlapping =
-    examined.overlaps === 0 ? 'no two holders at once' : `${examined.overlaps} times two at once, but every old token was refused`;
+    examined.overlaps === 0
+      ? 'no two holders at once'
+      : `${examined.overlaps} times two at once, but no old token was accepted after a newer one`;
   return result('valid', `The lock was acquired ${examined.acquired} times, with ${overlapping}.`);
 }
 

@@ -13,6 +13,7 @@ import {
   callsByKey,
   collectFindings,
   type Findings,
+  field,
   invalidResult,
   mayArriveTwice,
   mayHaveHappened,
@@ -62,10 +63,10 @@ interface Examined {
 
 export function checkLog(evidence: RunEvidence): CheckResult {
   const { history } = evidence;
-  const mayRepeat = mayArriveTwice(evidence);
+  const promises = { mayRepeat: mayArriveTwice(evidence), emptyCountsFrom: emptyPollsCountFrom(evidence) };
   const findings = collectFindings<Clause>();
   const examined: Examined = { appended: 0, polls: 0, looked: 0, neverLookedFor: 0 };
-  for (const [key, calls] of callsByKey(history, functions)) checkOne(key, calls, mayRepeat, findings, examined);
+  for (const [key, calls] of callsByKey(history, functions)) checkOne(key, calls, promises, findings, examined);
   if (findings.total > 0) return invalidResult(question, findings, { ...examined });
   const result = resultMaker(question, { ...examined });
   if (examined.appended === 0) return result('unknown', 'No append was acknowledged.');
@@ -74,17 +75,43 @@ export function checkLog(evidence: RunEvidence): CheckResult {
   return result('valid', `All ${examined.appended} acknowledged entries were found in their place by every poll that passed it.`);
 }
 
-function checkOne(key: string, calls: readonly Call[], mayRepeat: boolean, findings: Findings<Clause>, examined: Examined): void {
+/** Where reads may lag, an empty poll shows nothing until the target is healed and quiet. */
+function emptyPollsCountFrom({ target, windows }: RunEvidence): number {
+  if (field(target, 'readsMayLag') !== true) return Number.NEGATIVE_INFINITY;
+  return windows.find(({ name }) => name === 'final-reads')?.from ?? Number.POSITIVE_INFINITY;
+}
+
+interface Promises {
+  readonly mayRepeat: boolean;
+  readonly emptyCountsFrom: number;
+}
+
+function checkOne(
+  key: string,
+  calls: readonly Call[],
+  { mayRepeat, emptyCountsFrom }: Promises,
+  findings: Findings<Clause>,
+  examined: Examined,
+): void {
   const appends = calls.filter(({ invocation }) => invocation.f === 'append');
   const acknowledged = appends.filter(({ completion }) => completion?.type === 'ok');
-  const polls = calls.flatMap(pollOf);
+  const polls = calls.flatMap(pollOf).filter(({ entries, call }) => entries.length > 0 || call.invocation.time >= emptyCountsFrom);
   examined.appended += acknowledged.length;
   examined.polls += polls.length;
-  const report = (clause: Clause, summary: string, ...shown: readonly Call[]): void =>
-    findings.violation(clause, { summary, operations: operationIndexes(...shown), ...(key === '' ? {} : { data: { key } }) });
+  const report = (clause: Clause, summary: string, ...shown: readonly Call[]): void => {
+    const [first] = shown;
+    const isGone = (clause === 'lost' || clause === 'offset-reused') && first?.invocation.f === 'append';
+    const found = { summary, operations: operationIndexes(...shown), ...(key === '' ? {} : { data: { key } }) };
+    findings.violation(clause, found, isGone ? first : undefined);
+  };
 
   const entries = entriesOf(acknowledged, polls, (entry, other, call) =>
-    report('offset-reused', `Offset ${entry.offset}${ofKey(key)} held ${entry.name}, and then ${other}.`, entry.shownBy, call),
+    report(
+      'offset-reused',
+      `${entry.name}${ofKey(key)} was overwritten: offset ${entry.offset} held it, and then ${other}.`,
+      entry.shownBy,
+      call,
+    ),
   );
   checkValues(key, appends, entries, mayRepeat, report);
   checkOrder(key, acknowledged, polls, report);

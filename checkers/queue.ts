@@ -195,11 +195,15 @@ function reportLost(key: string, missing: readonly ValueCalls[], mayBeTaken: num
       mayBeTaken === 0
         ? ', although the queue was drained.'
         : `. ${missing.length} values are missing, and dequeues with an unknown outcome can have taken only ${mayBeTaken} of them.`;
-    findings.violation('lost', {
-      summary: `${left}${doubt}`,
-      operations: operationIndexes(enqueue),
-      data: { value: enqueue.invocation.value, missing: missing.length, mayBeTaken, ...(key === '' ? {} : { key }) },
-    });
+    findings.violation(
+      'lost',
+      {
+        summary: `${left}${doubt}`,
+        operations: operationIndexes(enqueue),
+        data: { value: enqueue.invocation.value, missing: missing.length, mayBeTaken, ...(key === '' ? {} : { key }) },
+      },
+      enqueue,
+    );
   }
 }
 

@@ -45,7 +45,7 @@ import { tcp } from './protocols/tcp/index.ts';
 import type { Registry } from './run/registry.ts';
 import { fencingFields } from './targets/fencing.ts';
 import { completeTarget, type TargetConventions } from './targets/index.ts';
-import { ordersFields } from './targets/orders.ts';
+import { ordersFields } from './targets/orders/index.ts';
 import { retriesFields, retriesOf } from './targets/retries.ts';
 import { append, wr } from './workloads/append.ts';
 import { bank as bankWorkload } from './workloads/bank.ts';

@@ -50,6 +50,17 @@ describe('the end of a run in the terminal', () => {
     );
   });
 
+  it.each([
+    [[fault(1, 2, 3)], 'during kill on node-1'],
+    [[fault(1, 3, 4)], '500 ms before kill on node-1'],
+    [[fault(1, 0, 1), fault(2, 3, 4)], '500 ms before kill on node-2'],
+    [[fault(1, 1, 2), fault(2, 5, 6)], '500 ms after kill on node-1 had ended'],
+  ])('places a loss at the operation whose effect is gone, beside the nearest fault: %#', (faults, cause) => {
+    const gone = { kind: 'violation', summary: 'It is gone.', operations: [0, 1, 2, 3], data: { clause: 'lost', originIndex: 1 } } as const;
+    const text = end(smallInput({ shop: smallResult({ ...lost, evidence: [gone] }) }, { evidence: { history, faults } }));
+    expect(text).toContain(`was acknowledged 2.5 s into the run, ${cause}\n`);
+  });
+
   it('puts lasting damage before more frequent violations, and says after which fault one came', () => {
     const stale = smallResult({
       ...lost,

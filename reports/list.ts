@@ -5,7 +5,7 @@
 import path from 'node:path';
 import { groupBy } from '../harness/history/group-by.ts';
 import { detailedReport } from './details.ts';
-import { faultName, isActive, type Rules, type RunStory, tellRun, type ViolationGroup, whenText } from './story/index.ts';
+import { faultName, isActive, type Rules, type RunStory, tellRun, type ViolationGroup } from './story/index.ts';
 import { type Paint, painter, verdictMark, verdictTone } from './text/colour.ts';
 import { escapeLine } from './text/escape.ts';
 import { formatCount, formatDuration, plural } from './text/format.ts';
@@ -50,8 +50,8 @@ export function listReport(input: ReportInput, rules: Rules, out: Pick<ReportOut
   for (const limits of layouts) {
     const parts: readonly (readonly string[])[] = [
       faultLines(input, story.groups, limits).map((line) => paint('quiet', line)),
-      worstViolation(input, story, limits, paint),
-      otherViolations(input, story, limits, paint),
+      worstViolation(story, limits, paint),
+      otherViolations(story, limits, paint),
       [...heldLines(input, story, paint), ...doubtLines(input, story, limits, paint)],
       verdictLines(input, story, paint),
       wayForward(input, out.reporters ?? [], paint),
@@ -87,7 +87,7 @@ function faultLines({ evidence }: ReportInput, groups: readonly ViolationGroup[]
 }
 
 /** The worst violation in sentences, and how often the rules of its checker were broken. */
-function worstViolation({ evidence }: ReportInput, { groups }: RunStory, { linesEach }: Limits, paint: Paint): readonly string[] {
+function worstViolation({ groups }: RunStory, { linesEach }: Limits, paint: Paint): readonly string[] {
   const [worst] = groups;
   if (worst === undefined) return [];
   const [first = '', ...rest] = wrapText(escapeLine(worst.headline), width - 4, linesEach);
@@ -95,7 +95,7 @@ function worstViolation({ evidence }: ReportInput, { groups }: RunStory, { lines
   return [
     `${paint('bad', verdictMark.invalid)} ${paint('strong', first)}`,
     ...rest.map((line) => `  ${paint('strong', line)}`),
-    ...wrapText(escapeLine(whenText(worst.at, evidence.faults)), width - 4, 1).map((line) => `  ${line}`),
+    ...wrapText(escapeLine(worst.when), width - 4, 1).map((line) => `  ${line}`),
     ...explanation.map((line) => `  ${line}`),
     ...wrapText(countsOf(worst.checker, groups), width - 4, linesEach).map((line) => `  ${paint('quiet', line)}`),
   ];
@@ -107,7 +107,7 @@ function countsOf(checker: string, groups: readonly ViolationGroup[]): string {
 }
 
 /** Two lines for each other checker that found violations. */
-function otherViolations({ evidence }: ReportInput, { groups }: RunStory, { checkers }: Limits, paint: Paint): readonly string[] {
+function otherViolations({ groups }: RunStory, { checkers }: Limits, paint: Paint): readonly string[] {
   const mark = paint('bad', verdictMark.invalid);
   const [, ...others] = [...new Set(groups.map(({ checker }) => checker))];
   const more = others.slice(checkers - 1);
@@ -115,7 +115,7 @@ function otherViolations({ evidence }: ReportInput, { groups }: RunStory, { chec
     ...others.slice(0, checkers - 1).flatMap((checker) => {
       const [worst] = groups.filter((group) => group.checker === checker);
       if (worst === undefined) return [];
-      const when = escapeLine(whenText(worst.at, evidence.faults));
+      const when = escapeLine(worst.when);
       return [
         ...wrapText(escapeLine(worst.headline), width - 4, 1).map((line) => `${mark} ${line}`),
         ...wrapText(`${when}. ${countsOf(checker, groups)}`, width - 4, 1).map((line) => paint('quiet', `  ${line}`)),

@@ -1,6 +1,6 @@
 /** Requests with an effect in another service (`kind: 'effect'`), as the edge proxies saw them. */
 import type { TrafficRecord } from '../../harness/evidence/index.ts';
-import { copyLabel } from '../../harness/evidence/index.ts';
+import { copyLabel, saysDone } from '../../harness/evidence/index.ts';
 import { isDefinite } from '../../harness/history/index.ts';
 
 /** What the request asks for, the same for each attempt; `undefined` when nothing names it. */
@@ -36,5 +36,5 @@ export function mayHaveRun(record: TrafficRecord): boolean {
 
 /** A complete answer that says it is done. In flight (409), fenced (412) and not now (503) are not answers to what was asked. */
 export function isFinalAnswer(record: TrafficRecord): boolean {
-  return wasDelivered(record) && record.status === 200 && record.responseDigest !== undefined;
+  return wasDelivered(record) && saysDone(record.status) && record.responseDigest !== undefined;
 }

@@ -1,4 +1,6 @@
+import { defined } from '../../harness/history/defined.ts';
 import type { CheckResult, Evidence, RuleViolations } from '../../harness/history/index.ts';
+import { type Call, operationIndexes } from './calls.ts';
 
 /** A person reads a handful of examples of one thing; the counts say how many there were. */
 const shownPerClause = 20;
@@ -14,7 +16,11 @@ export interface Found {
 
 /** Takes violations of the clauses that a checker names, and of no others. */
 export interface Findings<Clause extends string> extends Found {
-  readonly violation: (clause: Clause, found: Omit<Evidence, 'kind'>) => void;
+  /**
+   * `origin`: the operation whose effect was lost or doubled. A read shows that much later, often after all faults. So reports place the violation at its
+   * origin, where the fault is that caused it.
+   */
+  readonly violation: (clause: Clause, found: Omit<Evidence, 'kind'>, origin?: Call) => void;
 }
 
 export function collectFindings<Clause extends string = never>(): Findings<Clause> {
@@ -23,7 +29,8 @@ export function collectFindings<Clause extends string = never>(): Findings<Claus
   const places = new Map<string, { readonly operations: number[]; readonly traffic: number[] }>();
   let total = 0;
   return {
-    violation(clause, found) {
+    violation(clause, found, origin) {
+      const began = origin === undefined ? undefined : (origin.completion?.type === 'ok' ? origin.completion : origin.invocation).index;
       const count = (countByClause.get(clause) ?? 0) + 1;
       countByClause.set(clause, count);
       total += 1;
@@ -31,10 +38,13 @@ export function collectFindings<Clause extends string = never>(): Findings<Claus
       places.set(clause, place);
       if (count <= placedPerClause) {
         const [operation, request] = [found.operations?.at(-1), found.traffic?.at(-1)];
-        if (request !== undefined) place.traffic.push(request);
+        if (began !== undefined) place.operations.push(began);
+        else if (request !== undefined) place.traffic.push(request);
         else if (operation !== undefined) place.operations.push(operation);
       }
-      if (count <= shownPerClause) evidence.push({ ...found, kind: 'violation', data: { clause, ...found.data } });
+      if (count > shownPerClause) return;
+      const shown = origin === undefined ? found : { operations: operationIndexes(origin), ...found };
+      evidence.push({ ...shown, kind: 'violation', data: { clause, ...found.data, ...defined({ originIndex: began }) } });
     },
     get total() {
       return total;

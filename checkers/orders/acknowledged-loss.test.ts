@@ -129,3 +129,18 @@ describe('acknowledged-loss', () => {
     expect(acknowledgedLoss.applies?.(evidenceOf())).toBe(true);
   });
 });
+
+describe('orders without items in the final state', () => {
+  const orders = goldenLedger.orders.map((one) => ({ ...one, items: [] }));
+  const { stock: _, ...withoutStock } = goldenLedger;
+
+  it('are not altered if the target keeps no stock and shows no items at all', () => {
+    expect(checkAcknowledgedLoss({ ...orderRun(), ledger: { ...withoutStock, orders } }).verdict).toBe('valid');
+  });
+
+  it('are altered if it keeps stock, or shows the items of other orders', () => {
+    expect(clausesOf(checkAcknowledgedLoss(orderRun({ orders })))).toEqual(['order-altered']);
+    const mixed = [...orders.slice(0, 1), ...goldenLedger.orders.slice(1)];
+    expect(clausesOf(checkAcknowledgedLoss({ ...orderRun(), ledger: { ...withoutStock, orders: mixed } }))).toEqual(['order-altered']);
+  });
+});

@@ -21,7 +21,16 @@ import {
   operationIndexes,
   resultMaker,
 } from '../evidence/index.ts';
-import { concernsOrders, itemsOf, mayHaveCancelled, type OrderCall, orderCalls, quantitiesBySku, reachable } from './evidence/index.ts';
+import {
+  concernsOrders,
+  itemsOf,
+  mayHaveCancelled,
+  type OrderCall,
+  orderCalls,
+  quantitiesBySku,
+  reachable,
+  showsItems,
+} from './evidence/index.ts';
 
 const question = 'Is everything that was acknowledged still there at the end?';
 const clauses = ['order-lost', 'order-not-found', 'order-altered', 'status-lost'] as const;
@@ -53,13 +62,14 @@ export function checkAcknowledgedLoss(evidence: RunEvidence): CheckResult {
 
   const { ledger } = partOf(evidence, ordersPart);
   const orders = ledger === undefined ? undefined : new Map(ledger.orders.map((order) => [order.orderId, order]));
+  const hasItems = showsItems(ledger);
   for (const [orderId, callsOfOrder] of callsByOrder) {
     const placement = callsOfOrder.find(isAcknowledged);
     if (placement !== undefined) checkLaterReads(orderId, placement, callsOfOrder, findings);
     if (orders === undefined) continue;
     const order = orders.get(orderId);
     if (order !== undefined) {
-      if (placement !== undefined) checkContents(order, placement, findings);
+      if (placement !== undefined) checkContents(order, placement, hasItems, findings);
       checkStatuses(order, callsOfOrder, withdrawn.has(orderId) || callsOfOrder.some((call) => mayHaveCancelled(call, copied)), findings);
     } else reportMissing(orderId, placement, callsOfOrder, findings);
   }
@@ -100,7 +110,7 @@ function checkLaterReads(orderId: string, placement: OrderCall, calls: readonly 
   }
 }
 
-function checkContents(order: LedgerOrder, placement: OrderCall, findings: Findings<Clause>): void {
+function checkContents(order: LedgerOrder, placement: OrderCall, hasItems: boolean, findings: Findings<Clause>): void {
   const { orderId } = order;
   const acknowledged = numberField(placement.completion?.value, 'amountCents') ?? numberField(placement.invocation.value, 'amountCents');
   if (acknowledged !== undefined && acknowledged !== order.amountCents) {
@@ -111,7 +121,7 @@ function checkContents(order: LedgerOrder, placement: OrderCall, findings: Findi
     });
   }
   const asked = itemsOf(placement.invocation.value);
-  if (asked === undefined) return;
+  if (asked === undefined || !hasItems) return;
   const wanted = quantitiesBySku(asked);
   const kept = quantitiesBySku(order.items);
   if (wanted.size === kept.size && [...wanted].every(([sku, quantity]) => kept.get(sku) === quantity)) return;

@@ -109,11 +109,15 @@ function checkElement(key: string, element: Element, findings: Findings<Clause>)
     !removed && knownAt !== undefined && lastAbsent !== undefined && lastAbsent.beganAt > Math.max(knownAt, lastPresent?.endedAt ?? 0);
   if (!lost) return;
   const shown = additions.filter(({ completion }) => completion?.type === 'ok').slice(0, 1);
-  findings.violation('lost', {
-    summary: `${name}${ofKey(key)} was ${shown.length > 0 ? 'added and acknowledged' : 'read'}, but is missing from later reads.`,
-    operations: operationIndexes(...shown, ...(lastPresent === undefined ? [] : [lastPresent.call]), lastAbsent.call),
-    data,
-  });
+  findings.violation(
+    'lost',
+    {
+      summary: `${name}${ofKey(key)} was ${shown.length > 0 ? 'added and acknowledged' : 'read'}, but is missing from later reads.`,
+      operations: operationIndexes(...shown, ...(lastPresent === undefined ? [] : [lastPresent.call]), lastAbsent.call),
+      data,
+    },
+    shown[0],
+  );
 }
 
 function checkRead(key: string, { call, values, names }: SetRead, findings: Findings<Clause>): void {

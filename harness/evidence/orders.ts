@@ -58,6 +58,16 @@ export interface LedgerStock {
   }[];
 }
 
+/** Something that another service does once for an order when it hears of it, such as writing an invoice. */
+export interface LedgerFollowUp {
+  /** One of them, in a word: `invoice`. */
+  readonly name: string;
+  /** Each order gets one once it has this status. With `PENDING`, every order does. */
+  readonly after: OrderStatus;
+  /** The order of each that exists. An order that got two is here twice. */
+  readonly orderIds: readonly string[];
+}
+
 /** The part of `ledger.json` that the order domain reads. */
 export interface OrderLedger {
   readonly orders: readonly LedgerOrder[];
@@ -66,6 +76,8 @@ export interface OrderLedger {
   readonly stock?: readonly LedgerStock[];
   /** The events in the target's event log, in the order of the log. Empty if there is no log, or if its events have no stamps. */
   readonly events: readonly { readonly orderId: string; readonly type: string; readonly hlc: string }[];
+  /** Absent: the target names none. */
+  readonly followUps?: readonly LedgerFollowUp[];
   /**
    * How long the ledger had not changed when it was read, in milliseconds. Unfinished work is slow if the ledger still changes, and stuck
    * if not.
@@ -102,6 +114,12 @@ export const orderStatuses = [
   'CANCELLED',
   'REJECTED',
 ] as const satisfies readonly OrderStatus[];
+
+/** Orders that should have this follow-up by now, and don't. An order that was cancelled afterwards need not have one. */
+export function ordersWaitingFor({ after, orderIds }: LedgerFollowUp, orders: readonly LedgerOrder[]): readonly LedgerOrder[] {
+  const served = new Set(orderIds);
+  return orders.filter(({ orderId, status }) => (after === 'PENDING' || status === after) && !served.has(orderId));
+}
 
 const text = z.string().default('');
 const status = z.enum(orderStatuses);
@@ -142,6 +160,7 @@ const ledger = z.object({
     )
     .exactOptional(),
   events: list(z.object({ orderId: z.string(), type: z.string(), hlc: text })),
+  followUps: z.array(z.object({ name: z.string(), after: status, orderIds: z.array(z.string()) })).exactOptional(),
   unchangedForMs: z.number().exactOptional(),
   unrest: z.string().exactOptional(),
 }) satisfies z.ZodType<OrderLedger>;

@@ -17,6 +17,7 @@ import { acknowledgedLoss } from '../../checkers/orders/acknowledged-loss.ts';
 import { answers } from '../../checkers/orders/answers/index.ts';
 import { causal } from '../../checkers/orders/causal.ts';
 import { exactlyOnce } from '../../checkers/orders/exactly-once/index.ts';
+import { followUps } from '../../checkers/orders/follow-ups.ts';
 import { orderIds } from '../../checkers/orders/ids.ts';
 import { saga } from '../../checkers/orders/saga/index.ts';
 import { queue } from '../../checkers/queue.ts';
@@ -33,6 +34,7 @@ export const everyChecker: readonly Checker[] = [
   answers,
   saga,
   exactlyOnce,
+  followUps,
   boundedRetries,
   causal,
   acknowledgedLoss,

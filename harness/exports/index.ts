@@ -10,10 +10,11 @@ import type { Nemesis } from '../../nemesis/index.ts';
 import type { ClientPlace, OwnClient } from '../client/index.ts';
 import { functionSchema, nameSchema, requireShape, sentenceSchema } from '../definition-problem.ts';
 import { marked } from '../definitions.ts';
-import type { Requests } from '../protocols/http1/client/index.ts';
+import type { Request, Requests } from '../protocols/http1/client/index.ts';
 import type { TargetDefinition as CoreDefinition } from '../targets/definition.ts';
 import type { FencingTarget } from '../targets/fencing.ts';
-import type { OrdersTarget } from '../targets/orders.ts';
+import type { OrdersTarget } from '../targets/orders/index.ts';
+import { type ShopDescription as ShopWith, shop as shopWith } from '../targets/orders/shop.ts';
 import type { RetriesTarget } from '../targets/retries.ts';
 import { type WorkloadDefinition, workloadFrom } from '../workloads/define.ts';
 import type { Workload } from '../workloads/index.ts';
@@ -35,7 +36,10 @@ export type {
 export { refused } from '../client/refusal.ts';
 export { defineConfig } from '../config/define-config.ts';
 export { type Isolation, type Postgres, type PostgresOptions, postgres } from '../protocols/postgres/client/index.ts';
+export { postgresRows } from '../protocols/postgres/client/rows.ts';
 export { type Redis, type RedisOptions, redis } from '../protocols/redis/client/index.ts';
+export { type ComposeOptions, compose } from '../targets/compose/index.ts';
+export type { Rows } from '../targets/orders/records.ts';
 export type { LastOutcome, NextContext, OperationRules, WorkloadDefinition } from '../workloads/define.ts';
 export type { LastOperation, NextOperation } from '../workloads/next-operation.ts';
 export { always, sometimes } from './assertions.ts';
@@ -63,6 +67,7 @@ const nemesisSchema = z.strictObject({
     )
     .optional(),
   typicalDurationMs: z.number().positive().optional(),
+  once: z.literal(true).optional(),
   inject: functionSchema,
 });
 const nemesisExample =
@@ -83,6 +88,15 @@ export interface TargetDefinition<Session = ClientPlace>
 /** Describes the system under test. `Session` is what its `client` opens; without one, operations get the address of a node. */
 export function defineTarget<Session = ClientPlace>(definition: TargetDefinition<Session>): TargetDefinition<Session> {
   return definition;
+}
+
+export type ShopDescription = ShopWith<Request>;
+
+/** The parts of a target that the workload `orders` and its checkers need, from a description of your shop. See docs/shops.md. */
+export function shop(
+  description: ShopDescription,
+): Required<Pick<TargetDefinition, 'requests' | 'classify' | 'unrest' | 'finalReads' | 'orders'>> {
+  return shopWith(description);
 }
 
 /** A client for any protocol, which several targets can use. */

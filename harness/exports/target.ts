@@ -6,7 +6,7 @@
 import type { Requests } from '../protocols/http1/client/index.ts';
 import type { TargetDefinition as CoreDefinition, StartOptions } from '../targets/definition.ts';
 import type { FencingTarget } from '../targets/fencing.ts';
-import type { OrdersTarget } from '../targets/orders.ts';
+import type { OrdersTarget } from '../targets/orders/index.ts';
 import type { RetriesTarget } from '../targets/retries.ts';
 import type { Addresses, DeploymentOptions, NodePlacement, StartCommand, TargetNode } from '../targets/target.ts';
 import type { Ledger } from './ledger.ts';

@@ -4,5 +4,6 @@ import type { Rules } from './rules.ts';
 export const generalRules: Rules = {
   set: { lost: { lasting: true } },
   queue: { lost: { lasting: true } },
+  log: { lost: { lasting: true }, 'offset-reused': { lasting: true } },
   bank: { 'wrong-total': { headline: 'Money appeared or disappeared between accounts' } },
 };

@@ -1,6 +1,6 @@
 /** When something happened, and which fault was active then. */
 import type { FaultRecord, RunEvidence } from '../../harness/evidence/index.ts';
-import type { Evidence, RuleViolations } from '../../harness/history/index.ts';
+import type { Evidence, Operation, RuleViolations } from '../../harness/history/index.ts';
 import { resolveOperations, resolveTraffic } from '../evidence.ts';
 import { formatDuration } from '../text/format.ts';
 
@@ -35,9 +35,15 @@ export function isActive({ startedAt, healedAt = Number.POSITIVE_INFINITY }: Fau
 }
 
 /** `pause-leader on order-2`. */
-export function faultName({ nemesis, targets }: Pick<FaultRecord, 'nemesis' | 'targets'>): string {
+export function faultName({
+  nemesis,
+  targets,
+  facts,
+}: Pick<FaultRecord, 'nemesis' | 'targets'> & Partial<Pick<FaultRecord, 'facts'>>): string {
   if (targets.length === 0) return nemesis;
   const more = targets.length - namedTargets;
+  // A list of links that is cut short doesn't say who was cut off.
+  if (more > 0 && typeof facts?.['partition'] === 'string') return `${nemesis} (${facts['partition']})`;
   return `${nemesis} on ${targets.slice(0, namedTargets).join(', ')}${more > 0 ? ` and ${more} more` : ''}`;
 }
 
@@ -54,4 +60,20 @@ export function whenText(at: number | undefined, faults: readonly FaultRecord[])
     .at(-1);
   if (ended?.healedAt === undefined) return `${time}, before the first fault`;
   return `${time}, ${formatDuration((at - ended.healedAt) / millisecond)} after ${faultName(ended)} had ended`;
+}
+
+/** The operation whose effect was lost or doubled, if the checker names one. */
+export function originOf(evidence: Evidence, run: RunEvidence): Operation | undefined {
+  const index = evidence.data?.['originIndex'];
+  return typeof index === 'number' ? resolveOperations({ ...evidence, operations: [index] }, run, 1).records[0] : undefined;
+}
+
+/** `add was acknowledged 4.1 s into the run, 0.2 s before kill on db-1`. A fault also destroys what was done before it, so the nearest one is named. */
+export function originText({ f, type, time }: Operation, faults: readonly FaultRecord[]): string {
+  const what = `${f} ${type === 'ok' ? 'was acknowledged' : 'began'}`;
+  const [next] = faults.filter(({ startedAt }) => startedAt > time).sort((a, b) => a.startedAt - b.startedAt);
+  const isCloser = ({ startedAt, healedAt = time }: FaultRecord): boolean =>
+    startedAt <= time && time - healedAt <= (next?.startedAt ?? time) - time;
+  if (next === undefined || faults.some(isCloser)) return `${what} ${whenText(time, faults)}`;
+  return `${what} ${whenText(time, [])}, ${formatDuration((next.startedAt - time) / millisecond)} before ${faultName(next)}`;
 }

@@ -38,6 +38,11 @@ export const orderRules: Rules = {
     'answers-differ': { headline: 'The same request got two different responses' },
     'other-body-accepted': { headline: 'One idempotency key was accepted for two different requests' },
   },
+  'follow-ups': {
+    'follow-up-missing': { headline: 'Order {orderId} never got its {name}', lasting },
+    'follow-up-twice': { headline: 'Order {orderId} got its {name} {count} times', lasting },
+    'follow-up-without-cause': { lasting },
+  },
   'acknowledged-loss': {
     'order-lost': { headline: 'Order {orderId} was acknowledged, and is gone', lasting },
     'order-not-found': { headline: 'Order {orderId} was acknowledged, and a later read did not find it' },

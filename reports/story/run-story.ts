@@ -4,7 +4,6 @@ import type { CheckResult } from '../../harness/history/index.ts';
 import { clientOperations } from '../aggregate/operations.ts';
 import { firstSentence, formatDuration, formatShare, plural, shortenIds } from '../text/format.ts';
 import type { ReportInput } from '../types.ts';
-import { whenText } from './moment.ts';
 import type { Rules } from './rules.ts';
 import { type ViolationGroup, violationGroups } from './violations.ts';
 
@@ -43,8 +42,8 @@ export function tellRun(input: ReportInput, rules: Rules): RunStory {
     figures: figuresOf(input),
   };
   if (worst !== undefined) {
-    const { headline, explanation, at } = worst;
-    return { ...common, headline, when: whenText(at, evidence.faults), ...(explanation === undefined ? {} : { explanation }) };
+    const { headline, explanation, when } = worst;
+    return { ...common, headline, when, ...(explanation === undefined ? {} : { explanation }) };
   }
   const [first] = held;
   const main = first === undefined ? undefined : verdict.checkers[first];

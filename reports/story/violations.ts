@@ -1,4 +1,4 @@
-/** Groups the violations of a run by the rule that they broke, the worst first. */
+/** Groups the violations of a run by the rule that they broke, the worst first. One with a known moment comes before one without, because it points at a fault. */
 import type { RunEvidence } from '../../harness/evidence/index.ts';
 import type { CheckResult, Evidence, RuleViolations } from '../../harness/history/index.ts';
 import { contradictionIn } from '../linearizability/from-evidence.ts';
@@ -6,7 +6,7 @@ import { type Story, tellStory } from '../linearizability/story.ts';
 import { impossibleCall, reason } from '../linearizability/words.ts';
 import { firstSentence, shortenIds } from '../text/format.ts';
 import type { ReportInput } from '../types.ts';
-import { momentOf, momentsOf } from './moment.ts';
+import { momentOf, momentsOf, originOf, originText, whenText } from './moment.ts';
 import { headlineOf, type Rule, type Rules, ruleInWords } from './rules.ts';
 
 export interface ViolationGroup {
@@ -22,6 +22,8 @@ export interface ViolationGroup {
   readonly example: Evidence;
   /** When the example happened. `undefined`: only the final state shows it. */
   readonly at: number | undefined;
+  /** That moment in words, with the fault that belongs to it. */
+  readonly when: string;
   /** When they happened. Shorter than `count` if not every time is known. */
   readonly times: readonly number[];
   /** For a contradiction between operations: how they contradict each other. */
@@ -32,7 +34,7 @@ export function violationGroups({ verdict, evidence }: ReportInput, rules: Rules
   return Object.entries(verdict.checkers)
     .filter(([, result]) => result.verdict === 'invalid')
     .flatMap(([checker, result]) => groupsOf(checker, result, evidence, rules))
-    .sort((a, b) => Number(b.lasting) - Number(a.lasting) || b.count - a.count);
+    .sort((a, b) => Number(b.lasting) - Number(a.lasting) || Number(b.at !== undefined) - Number(a.at !== undefined) || b.count - a.count);
 }
 
 function groupsOf(checker: string, result: CheckResult, run: RunEvidence, rules: Rules): readonly ViolationGroup[] {
@@ -44,7 +46,19 @@ function groupsOf(checker: string, result: CheckResult, run: RunEvidence, rules:
   // A checker of a user's own may say in its summary alone what is wrong.
   if (first === undefined) {
     const example: Evidence = { kind: 'violation', summary: result.summary };
-    return [{ checker, rule: 'violation', count: 1, lasting: false, ...sentencesOf(result.summary), example, at: undefined, times: [] }];
+    return [
+      {
+        checker,
+        rule: 'violation',
+        count: 1,
+        lasting: false,
+        ...sentencesOf(result.summary),
+        example,
+        at: undefined,
+        when: whenText(undefined, []),
+        times: [],
+      },
+    ];
   }
   const clauses = new Set(violations.map(clauseOf));
   return [...clauses].map((clause): ViolationGroup => {
@@ -52,7 +66,8 @@ function groupsOf(checker: string, result: CheckResult, run: RunEvidence, rules:
     const [example = first] = examples;
     const rule = rules[checker]?.[clause] ?? {};
     const counted = result.violations?.find((one) => one.clause === clause);
-    const at = statedMoment(rule, example) ?? momentOf(example, run);
+    const origin = originOf(example, run);
+    const at = origin?.time ?? statedMoment(rule, example) ?? momentOf(example, run);
     const headline = headlineOf(rule, example.data);
     const explanation = rule.explain?.(example, run) ?? (headline === undefined ? undefined : shortenIds(example.summary));
     return {
@@ -64,6 +79,7 @@ function groupsOf(checker: string, result: CheckResult, run: RunEvidence, rules:
       ...(explanation === undefined ? {} : { explanation }),
       example,
       at,
+      when: origin === undefined ? whenText(at, run.faults) : originText(origin, run.faults),
       times: timesOf(rule, examples, counted, run),
     };
   });
@@ -106,6 +122,7 @@ function contradiction(checker: string, story: Story, example: Evidence, run: Ru
     headline: `${call.label} is impossible: it ${reason(story)}`,
     example,
     at,
+    when: whenText(at, run.faults),
     times: at === undefined ? [] : [at],
     story,
   };

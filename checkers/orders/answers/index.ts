@@ -20,7 +20,7 @@ import {
   resultMaker,
   stringField,
 } from '../../evidence/index.ts';
-import { concernsOrders, type OrderCall, orderCalls, terminalStatuses } from '../evidence/index.ts';
+import { concernsOrders, type OrderCall, orderCalls, showsItems, terminalStatuses } from '../evidence/index.ts';
 import { contentsOf, differenceBetween, differenceFromAll, Placements } from './bodies.ts';
 import { type Clause, clauses } from './clauses.ts';
 import { checkReasons } from './reasons.ts';
@@ -42,10 +42,11 @@ export function checkAnswers(evidence: RunEvidence): CheckResult {
   const promises = evidence.faults.some(mayHaveChangedClockRate) ? { ...target.orders, waitsForEndMs: 0 } : target.orders;
   for (const call of answered) compared += Number(checkAnswer(call, placements, promises, findings));
   const callsByOrder = groupBy(answered, ({ orderId = '' }) => orderId);
+  const hasItems = showsItems(ledger);
   let recorded = 0;
   for (const order of ledger?.orders ?? []) {
     const asked = placements.of(order.orderId);
-    const difference = differenceFromAll(asked, order);
+    const difference = differenceFromAll(asked, hasItems ? order : { amountCents: order.amountCents });
     recorded += Number(asked.length > 0);
     // An order that was acknowledged with other contents is the business of `acknowledged-loss`.
     if (difference === undefined || asked.some(({ completion }) => completion?.type === 'ok')) continue;

@@ -34,6 +34,11 @@ export function concernsOrders(evidence: RunEvidence): boolean {
   return evidence.workload === 'orders' || evidence.history.some((operation) => orderFunctions.has(operation.f));
 }
 
+/** A target without stock may leave the items of its orders out of the final state. That doesn't say that they have none. */
+export function showsItems(ledger: OrderLedger | undefined): boolean {
+  return ledger !== undefined && (ledger.stock !== undefined || ledger.orders.some(({ items }) => items.length > 0));
+}
+
 /** Can stock be eventual, so that each inventory node decides by what it knows? Only the final state can rule that out. */
 export function stockMayBeEventual(ledger: OrderLedger | undefined): boolean {
   return ledger === undefined || (ledger.stock ?? []).some(({ oversoldUnits }) => oversoldUnits !== undefined);
@@ -98,4 +103,19 @@ export function itemsOf(value: unknown): readonly { readonly sku: string; readon
     read.push({ sku, quantity });
   }
   return read;
+}
+
+/** For each order, the first operation that may have placed it, or that may have cancelled it. */
+export function firstCallsByOrder(
+  f: 'place-order' | 'cancel-order',
+  calls: readonly OrderCall[],
+  { orders }: OrderLedger,
+): ReadonlyMap<string, OrderCall> {
+  const idsByKey = new Map(orders.map(({ idempotencyKey, orderId }) => [idempotencyKey, orderId]));
+  const first = new Map<string, OrderCall>();
+  for (const call of calls) {
+    const orderId = call.orderId ?? idsByKey.get(call.idempotencyKey ?? '');
+    if (call.f === f && call.completion?.type !== 'fail' && orderId !== undefined && !first.has(orderId)) first.set(orderId, call);
+  }
+  return first;
 }

@@ -1,11 +1,13 @@
 /** How the order checkers read evidence: operations of customers, steps of sagas, and states of orders. */
 export {
   concernsOrders,
+  firstCallsByOrder,
   itemsOf,
   mayHaveCancelled,
   type OrderCall,
   orderCalls,
   quantitiesBySku,
+  showsItems,
   stockMayBeEventual,
 } from './calls.ts';
 export { type EffectCall, effectCalls, stepName } from './effects.ts';

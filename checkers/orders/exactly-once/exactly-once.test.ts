@@ -294,3 +294,41 @@ describe('exactly-once, among other checkers', () => {
     expect((await composeVerdict(twice, [exactlyOnce], noLimits)).verdict).toBe('invalid');
   });
 });
+
+describe('exactly-once, a payment service of the usual kind', () => {
+  const usual = { path: '/refunds', idempotencyKey: 'a key that names no order', status: 201 };
+  const payments = goldenLedger.payments.map((one) => ({
+    ...one,
+    records: one.records.map((record) => (record.kind === 'refund' ? { ...record, idempotencyKey: usual.idempotencyKey } : record)),
+  }));
+
+  it('is valid if it responds with 201 twice, and only its record says which order a key was for', () => {
+    const result = judge(
+      [
+        { ...lost, ...usual },
+        { ...again, ...usual },
+      ],
+      { payments },
+    );
+    expect(result).toMatchObject({ verdict: 'valid', examined: { provenRefunds: 1 } });
+  });
+
+  it('may respond to a repetition with 200 and another body, but not with 201 and another body', () => {
+    const repeated = (status: number) =>
+      judge(
+        [
+          { ...lost, ...usual },
+          { ...again, ...usual, status, responseDigest: 'other' },
+        ],
+        { payments },
+      );
+    expect(repeated(200).verdict).toBe('unknown');
+    expect(clausesOf(repeated(201))).toEqual(['answers-differ']);
+  });
+
+  it('has a second capture placed at the operation of the customer, if no request names the order', () => {
+    const twice = [payment('a', ['capture', 100, 115], ['capture', 100, 116]), ...goldenLedger.payments.slice(1)];
+    const found = judge([], { payments: twice }).evidence.find(({ data }) => data?.['clause'] === 'effect-twice');
+    expect(found).toMatchObject({ operations: [0, 1], data: { originIndex: 1 } });
+  });
+});

@@ -47,9 +47,10 @@ export function checkExactlyOnce(evidence: RunEvidence): CheckResult {
   const answers = checkAnswers(callsByKey, stockMayBeEventual(ledger), findings);
   const recordIndex = ledger === undefined ? undefined : indexRecords(ledger);
   if (ledger !== undefined && recordIndex !== undefined) {
-    checkRecords(ledger, recordIndex, callsByStep, findings);
+    const calls = orderCalls(evidence.history);
+    checkRecords(ledger, recordIndex, callsByStep, calls, findings);
     if (evidence.attached !== true) checkCauses(ledger, recordIndex, callsByStep, findings);
-    checkAcknowledged(ledger, recordIndex, orderCalls(evidence.history), copiedKeys(evidence.traffic), findings);
+    checkAcknowledged(ledger, recordIndex, calls, copiedKeys(evidence.traffic), findings);
   }
   const duplicates = findDuplicates(callsByKey, recordIndex);
   const examined = {

@@ -26,12 +26,18 @@ export function findDuplicates(callsByKey: ReadonlyMap<string, readonly EffectCa
     const answered = delivered.filter(({ record }) => isFinalAnswer(record) && record.responseDigest === first?.record.responseDigest);
     const second = answered[1];
     if (first === undefined || second === undefined || recordIndex === undefined || recordsOf(key, first, recordIndex) !== 1) continue;
-    proven.push({ key, first, delivered, answered: answered.length });
+    proven.push({ key, first: withStep(first, key, recordIndex), delivered, answered: answered.length });
   }
   const sorted = proven.toSorted((a, b) => priorityOf(b) - priorityOf(a));
   // Show at least one proof of each kind.
   const shown = sorted.filter((proof, at) => at < shownProofs || sorted.findIndex((other) => verbOf(other) === verbOf(proof)) === at);
   return { keys, proofs: shown.map(asEvidence), proven: proven.length, provenByVerb: countByVerb(proven) };
+}
+
+/** The record of a payment says what a request was for, if the request itself doesn't. */
+function withStep(call: EffectCall, key: string, { paymentsByKey }: RecordIndex): EffectCall {
+  const [payment] = paymentsByKey.get(key) ?? [];
+  return call.step !== undefined || payment === undefined ? call : { ...call, orderId: payment.orderId, step: payment.kind };
 }
 
 const verbs = ['refund', 'capture', 'reserve', 'release'] as const;
@@ -58,7 +64,8 @@ function sameBody(calls: readonly EffectCall[]): readonly EffectCall[] {
 }
 
 function recordsOf(key: string, { orderId, step }: EffectCall, recordIndex: RecordIndex): number {
-  if (orderId === undefined || step === undefined) return 0;
+  // A request that names its order only in its body is found by its key.
+  if (orderId === undefined || step === undefined) return recordIndex.paymentsByKey.get(key)?.length ?? 0;
   // A release has no record of its own: it changes the reservation that it ends.
   const reservations = recordIndex.reservationsByStep.get(stepName(orderId, step.replace(/^release-/, 'reserve-')));
   return (reservations ?? recordIndex.paymentsByKey.get(key) ?? []).length;

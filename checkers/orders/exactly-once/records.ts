@@ -9,14 +9,21 @@
 import type { TrafficRecord } from '../../../harness/evidence/index.ts';
 import type { LedgerOrder, OrderLedger } from '../../../harness/evidence/orders.ts';
 import { type Findings, groupBy, mayHaveRun, operationIndexes } from '../../evidence/index.ts';
-import { type EffectCall, type OrderCall, stepName, terminalStatuses } from '../evidence/index.ts';
+import { type EffectCall, firstCallsByOrder, type OrderCall, stepName, terminalStatuses } from '../evidence/index.ts';
 import type { Clause } from './clauses.ts';
 import type { OrderPayment, RecordIndex } from './record-index.ts';
 
 export type CallsByStep = ReadonlyMap<string, readonly EffectCall[]>;
 
-export function checkRecords(ledger: OrderLedger, recordIndex: RecordIndex, callsByStep: CallsByStep, findings: Findings<Clause>): void {
-  for (const payments of recordIndex.paymentsByStep.values()) checkOneRecord(payments, callsByStep, findings);
+export function checkRecords(
+  ledger: OrderLedger,
+  recordIndex: RecordIndex,
+  callsByStep: CallsByStep,
+  calls: readonly OrderCall[],
+  findings: Findings<Clause>,
+): void {
+  const origins = { capture: firstCallsByOrder('place-order', calls, ledger), refund: firstCallsByOrder('cancel-order', calls, ledger) };
+  for (const payments of recordIndex.paymentsByStep.values()) checkOneRecord(payments, callsByStep, origins, findings);
   for (const [key, payments] of recordIndex.paymentsByKey) checkOneUseOfKey(key, payments, findings);
   checkReservations(ledger, recordIndex, callsByStep, findings);
 }
@@ -38,15 +45,31 @@ function checkReservations(ledger: OrderLedger, recordIndex: RecordIndex, callsB
   }
 }
 
-function checkOneRecord(payments: readonly OrderPayment[], callsByStep: CallsByStep, findings: Findings<Clause>): void {
+function checkOneRecord(
+  payments: readonly OrderPayment[],
+  callsByStep: CallsByStep,
+  origins: Readonly<Record<OrderPayment['kind'], ReadonlyMap<string, OrderCall>>>,
+  findings: Findings<Clause>,
+): void {
   const [first] = payments;
   if (first === undefined || payments.length === 1) return;
   const { orderId, kind } = first;
-  findings.violation('effect-twice', {
-    summary: `The ${kind} of order ${orderId} happened ${payments.length} times: ${payments.map(({ amountCents, idempotencyKey }) => `${amountCents} cents under key ${idempotencyKey}`).join(', ')}.`,
-    traffic: idsOf(callsByStep.get(stepName(orderId, kind)) ?? []),
-    data: { orderId, step: kind, records: payments },
-  });
+  const traffic = idsOf(callsByStep.get(stepName(orderId, kind)) ?? []);
+  // Requests that name their order only in their body can't be found. Then the customer's operation tells when it happened.
+  const origin = traffic.length === 0 ? origins[kind].get(orderId) : undefined;
+  findings.violation(
+    'effect-twice',
+    {
+      summary: `The ${kind} of order ${orderId} happened ${payments.length} times: ${[...new Set(payments.map(inWords))].join(', ')}.`,
+      traffic,
+      data: { orderId, step: kind, records: payments },
+    },
+    origin,
+  );
+}
+
+function inWords({ amountCents, idempotencyKey }: OrderPayment): string {
+  return `${amountCents} cents ${idempotencyKey === '' ? 'without an idempotency key' : `under key ${idempotencyKey}`}`;
 }
 
 function checkOneUseOfKey(key: string, payments: readonly OrderPayment[], findings: Findings<Clause>): void {

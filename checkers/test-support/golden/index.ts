@@ -6,6 +6,7 @@ import { boundedRetriesGolden } from './bounded-retries.ts';
 import { causalGolden } from './causal.ts';
 import { exactlyOnceGolden } from './exactly-once.ts';
 import { fencingGolden } from './fencing.ts';
+import { followUpsGolden } from './follow-ups.ts';
 import type { Golden } from './golden.ts';
 import { lockGolden } from './lock.ts';
 import { logGolden } from './log.ts';
@@ -20,6 +21,7 @@ export const goldenByChecker: Readonly<Record<string, Golden>> = {
   'exactly-once': exactlyOnceGolden,
   'bounded-retries': boundedRetriesGolden,
   causal: causalGolden,
+  'follow-ups': followUpsGolden,
   'acknowledged-loss': acknowledgedLossGolden,
   set: setGolden,
   counter: counterGolden,

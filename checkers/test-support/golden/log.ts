@@ -49,7 +49,10 @@ export const logGolden: Golden = {
     },
     skipped: {
       broken: run(a, b, poll([[1, 'b']], 30), poll(both, 40)),
-      legal: { 'a poll that began further on': run(a, b, poll([[1, 'b']], 30, 1), poll(both, 40)) },
+      legal: {
+        'a poll that began further on': run(a, b, poll([[1, 'b']], 30, 1), poll(both, 40)),
+        'an empty poll where reads may lag': { ...run(a, b, poll([], 30), poll(both, 40)), target: { readsMayLag: true } },
+      },
     },
     duplicated: {
       broken: run(

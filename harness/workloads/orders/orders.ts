@@ -5,7 +5,7 @@
  * Reads and cancellations choose among orders that a response has confirmed. While there is none, a new one is placed.
  */
 import { type Seed, unfold } from '../../generator/index.ts';
-import { orderPromisesOf } from '../../targets/orders.ts';
+import { orderPromisesOf } from '../../targets/orders/index.ts';
 import { withLoad } from '../workload.ts';
 import { type Customers, draw, firstCustomers, learn, placeShare, readShare } from './customers.ts';
 import { cancelOrder, placeOrder, readOrder, readStock } from './order-calls.ts';

@@ -1,7 +1,7 @@
 /** All violations, grouped by the rule that they broke, the worst first. Each group leads to its moments in the figure over time. */
 import { second } from '../../aggregate/axis.ts';
 import { explainedSteps } from '../../linearizability/figure.ts';
-import { type ViolationGroup, whenText } from '../../story/index.ts';
+import type { ViolationGroup } from '../../story/index.ts';
 import { formatCount, formatDuration, plural } from '../../text/format.ts';
 import { evidenceDetails } from '../evidence.ts';
 import { violationStrip } from '../lanes/events.ts';
@@ -27,10 +27,10 @@ export const violationsSection: Section = {
 };
 
 function groupRow(group: ViolationGroup, model: ReportModel): Markup {
-  const { checker, rule, count, headline, explanation, example, story, at } = group;
+  const { checker, rule, count, headline, explanation, example, story } = group;
   const { evidence } = model.input;
   return html`<li><div><h3>${mark('invalid')} ${formatCount(count)} × ${rule}</h3><p>${prose(`${headline}.`)}${explanation === undefined ? undefined : html` ${prose(explanation)}`} <span class="mono quiet">${checker}</span></p></div>
-<div>${model.time === undefined ? undefined : violationStrip(model.time.frame, group)}<p class="small quiet">${momentLinks(group, model) ?? whenText(at, evidence.faults)}</p></div>
+<div>${model.time === undefined ? undefined : violationStrip(model.time.frame, group)}<p class="small quiet">${momentLinks(group, model) ?? group.when}</p></div>
 <details class="across"><summary>${story === undefined ? (count === 1 ? 'The evidence' : 'The evidence of the first') : 'Why it is impossible'}</summary>${story === undefined ? evidenceDetails(example, evidence) : html`<div class="violation-story">${explainedSteps(story)}</div>`}</details></li>
 `;
 }

@@ -43,7 +43,11 @@ export class Connection {
     });
   }
 
-  static async open({ host, port }: ClientPlace, options: PostgresOptions, { signal, library }: CallContext): Promise<Connection> {
+  static async open(
+    { host, port }: Pick<ClientPlace, 'host' | 'port'>,
+    options: PostgresOptions,
+    { signal, library }: Pick<CallContext, 'signal' | 'library'>,
+  ): Promise<Connection> {
     const { default: loaded } = (await library('pg')) as { readonly default: typeof pg };
     const { isolation, user = 'postgres', database = user, password } = options;
     const socket = new Socket();

@@ -1,0 +1,131 @@
+import { execFileSync } from 'node:child_process';
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import path from 'node:path';
+import { afterAll, describe, expect, it } from 'vitest';
+import type { StartOptions } from '../definition.ts';
+import type { NodePlacement } from '../target.ts';
+import { type ComposeOptions, compose } from './index.ts';
+import { interpolate } from './variables.ts';
+
+const root = mkdtempSync(path.join(tmpdir(), 'seamproof compose '));
+afterAll(() => rmSync(root, { recursive: true }));
+
+function composed(text: string, options?: ComposeOptions, beside: Readonly<Record<string, string>> = {}) {
+  const directory = mkdtempSync(path.join(root, 'project'));
+  for (const [name, content] of Object.entries({ 'compose.yaml': text, ...beside })) {
+    mkdirSync(path.dirname(path.join(directory, name)), { recursive: true });
+    writeFileSync(path.join(directory, name), content);
+  }
+  return { directory, ...compose(path.join(directory, 'compose.yaml'), options) };
+}
+
+const placement = { host: '198.18.7.10', dataDirectory: root, hostOf: (node: string) => node } as NodePlacement;
+const given = (targetOptions = {}) => ({ targetOptions }) as StartOptions;
+const app = { name: 'app', role: 'app' };
+
+/** What the command of the service `app` prints. */
+function printedBy({ start }: ReturnType<typeof composed>, targetOptions = {}): string {
+  const { argv, env } = start(app, placement, given(targetOptions));
+  return execFileSync(argv[0] ?? '', argv.slice(1), { env: { PATH: process.env['PATH'], ...env }, encoding: 'utf8' }).trim();
+}
+
+describe('the services of a compose file', () => {
+  it('are nodes, each after those that it depends on, without those that are not started', () => {
+    const { nodes } = composed(
+      `services:
+        api: { depends_on: { db: { condition: service_healthy } } }
+        debug: { profiles: [debug] }
+        grafana: {}
+        db: { depends_on: [disk] }
+        disk: { profiles: [storage] }`,
+      { without: ['grafana'] },
+    );
+    expect((nodes as () => unknown)()).toEqual(['disk', 'db', 'api'].map((name) => ({ name, role: name })));
+  });
+
+  it('have the TCP ports of their containers, however they are written', () => {
+    const { ports } = composed(`services:
+      api: { ports: [80, '8000:81', '127.0.0.1:8001-8002:82-83/tcp', '53:53/udp', { target: 84, published: 1 }, '[::1]:1:85'], expose: ['80', 86] }
+      db: { image: 'mirror.example:5000/library/postgres:16-alpine@sha256:00' }
+      worker: {}`);
+    expect(Object.values(ports['api'] ?? {})).toEqual([80, 81, 82, 83, 84, 85, 86].map((port) => ({ port })));
+    expect(ports).toEqual({ api: expect.anything(), db: { port: 5432, protocol: 'postgres' } });
+  });
+
+  it.each([
+    [`command: [printf, '%s|', "it's", 'a b', '$$HOME', 7]`, "it's|a b|$HOME|7|"],
+    [`command: printf '%s|' 'a b' c`, 'a b|c|'],
+    [`entrypoint: [printf, '%s|'], command: [x]`, 'x|'],
+    [`command: 'cat name', build: { context: inner }`, 'inner'],
+    [`command: printenv A B C, environment: ['A=1=2', 'B='], env_file: [app.env, { path: none.env, required: false }]`, '1=2\n\nfile'],
+    [`command: printenv A B, environment: { A: true, B: 5 }`, 'true\n5'],
+  ])('start as a container would: %s', (service, printed) => {
+    expect(printedBy(composed(`services: { app: { ${service} } }`, {}, { 'inner/name': 'inner', 'app.env': 'A=0\r\nC=file\r\n' }))).toBe(
+      printed,
+    );
+  });
+
+  it('start with the command that the target names instead', () => {
+    expect(printedBy(composed('services: { app: { image: postgres } }', { commands: { app: 'echo own' } }))).toBe('own');
+  });
+
+  it('are read from a file as Windows saves it, with anchors', () => {
+    expect(printedBy(composed('\uFEFFx-all: &all\r\n  command: echo shared\r\nservices:\r\n  app:\r\n    <<: *all\r\n'))).toBe('shared');
+  });
+
+  it('take a variable from the option of the target, else from .env, else from its default', () => {
+    const text = `services: { app: { command: [echo, '\${SEAM_A:-a}', '\${SEAM_B:-b}', '\${SEAM_C:-c}'] } }`;
+    const parts = composed(text, {}, { '.env': 'SEAM_A=file\nSEAM_B=file' });
+    expect(parts.options['SEAM_C']).toMatchObject({ default: 'c' });
+    expect(printedBy(parts, { SEAM_A: 'option', SEAM_B: 'b', SEAM_C: 'c' })).toBe('option file c');
+  });
+
+  it('have the scripts of PostgreSQL run in the order of their names', () => {
+    const { prepare, directory } = composed(
+      `services: { app: { image: postgres, volumes: ['./init:/docker-entrypoint-initdb.d/', './z.sql:/docker-entrypoint-initdb.d/1.sql:ro', 'data:/var/lib'] } }`,
+      {},
+      { 'init/2.sh': '', 'init/0.sql': '', 'init/README.md': '', 'z.sql': '' },
+    );
+    const scripts = prepare(app, placement, given())?.argv.filter((word) => word.startsWith(directory));
+    expect(scripts?.map((file) => path.relative(directory, file))).toEqual(['init/0.sql', 'z.sql', 'init/2.sh']);
+  });
+});
+
+describe('a compose file that cannot be used', () => {
+  it.each([
+    ['', /compose\.yaml: .*expected object/],
+    ['version: "3"', /services: expected the services/],
+    ['services: [', /compose\.yaml: .*line 1/],
+    ['services: { a: { depends_on: [b] } }', /a depends on b, which is no service/],
+    ['services: { a: { depends_on: [b] }, b: { depends_on: [a] } }', /depend on each other: a → b → a/],
+    ['services: { a: { extends: b } }', /services\.a\.extends: is not supported; `docker compose config`/],
+    ['services: { a: { ports: [http] } }', /a: expected a port such as/],
+    ['services: { a: { env_file: none.env } }', /there is no .*none\.env/],
+    [`services: { a: { command: "\${SEAM_NONE:?set it}" } }`, /SEAM_NONE has no value: set it/],
+  ])('is refused: %j', (text, message) => {
+    expect(() => composed(text)).toThrow(message);
+  });
+
+  it('says what to do about a service that only its image can start, and about a name that is no service', () => {
+    expect(() => printedBy(composed('services: { app: { image: mysql } }'))).toThrow(/has no `command`.*commands: \{ app:.*--attach/);
+    expect(() => composed('services: { app: {} }', { without: ['ap'] })).toThrow('there is no service ap, only app');
+  });
+
+  it('is refused where nodes have no names of their own', () => {
+    const { prepare } = composed('services: { app: {} }');
+    expect(() => prepare(app, { ...placement, hostOf: () => '127.9.2.10' }, given())).toThrow('need networks of their own');
+  });
+});
+
+it.each([
+  [`$A-\${A}`, '1-1'],
+  [`\${NONE}|\${NONE-x}|\${EMPTY-x}|\${EMPTY:-x}`, '|x||x'],
+  [`\${A:+x}|\${EMPTY:+x}|\${EMPTY+x}`, 'x||x'],
+  [`\${NONE:-\${ALSO_NONE:-\${A}}}`, '1'],
+  [`$$A $\${A} $`, `$A \${A} $`],
+  [`\${SECRET} \${NONE:-$SECRET}`, `$A\${A} $A\${A}`],
+  [`\${constructor:-x}`, 'x'],
+])('variables are replaced as compose does it: %s', (text, replaced) => {
+  expect(interpolate(text, { A: '1', EMPTY: '', SECRET: `$A\${A}` })).toBe(replaced);
+});

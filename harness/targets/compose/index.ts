@@ -1,0 +1,130 @@
+/**
+ * The nodes of a target, from a compose file. Each service is a node and a role with its name. As processes in networks of their own, they reach each other
+ * under the same names and ports as in containers. With `--attach`, the containers that compose has started are tested instead.
+ */
+import { readFileSync } from 'node:fs';
+import path from 'node:path';
+import { fileURLToPath } from 'node:url';
+import { parse } from 'yaml';
+import { z } from 'zod';
+import { requireShape } from '../../definition-problem.ts';
+import { messageOf } from '../../message-of.ts';
+import type { GivenCommand, StartOptions, TargetDefinition } from '../definition.ts';
+import type { Ports } from '../ports.ts';
+import type { NodePlacement, Target } from '../target.ts';
+import { images } from './images/index.ts';
+import { readVariables, type Service, servicesIn } from './services.ts';
+import { defaultsIn, interpolate, mapTexts } from './variables.ts';
+
+export interface ComposeOptions {
+  /** By service, the shell command that starts it on this machine. Needed where the compose file has no `command`, or one that works only in the image. */
+  readonly commands?: Readonly<Record<string, string>>;
+  /** Services that the run doesn't need, such as a dashboard. */
+  readonly without?: readonly string[];
+}
+
+interface Parts extends Required<Pick<TargetDefinition, 'nodes' | 'ports' | 'options' | 'prepare' | 'start'>> {
+  /** By service. */
+  readonly ready: Readonly<Record<string, string | Target['ready']>>;
+}
+
+const schema = z.strictObject({ commands: z.record(z.string(), z.string().min(1)).optional(), without: z.array(z.string()).optional() });
+
+/** A relative path starts at the directory in which the command runs. Throws if the file can't be used. */
+export function compose(location: string | URL, options: ComposeOptions = {}): Parts {
+  requireShape('compose', schema, options, "compose('compose.yaml', { commands: { api: 'node server.js' }, without: ['grafana'] })");
+  const { commands = {}, without = [] } = options;
+  const { defaults, servicesWith } = read(typeof location === 'string' ? path.resolve(location) : fileURLToPath(location));
+  const all = servicesWith({});
+  const unknown = [...Object.keys(commands), ...without].find((name) => !all.some((service) => service.name === name));
+  if (unknown !== undefined) throw new Error(`compose: there is no service ${unknown}, only ${all.map(({ name }) => name).join(', ')}`);
+  const services = all.filter(({ name }) => !without.includes(name));
+  const imageOf = (service: Service): ReturnType<typeof images.get> => images.get(service.image ?? '');
+  const serviceOf = (name: string, { targetOptions }: StartOptions): Service =>
+    servicesWith(targetOptions).find((service) => service.name === name) as Service;
+  return {
+    nodes: () => services.map(({ name }) => ({ name, role: name })),
+    ports: Object.fromEntries(services.flatMap((service) => portsOf(service).map((ports) => [service.name, ports]))),
+    options: Object.fromEntries(
+      [...defaults].map(([name, value]) => [name, { default: value, description: 'A variable of the compose file' }]),
+    ),
+    prepare: ({ name }, placement, given) => {
+      requireOwnName(name, placement);
+      const service = serviceOf(name, given);
+      return Object.hasOwn(commands, name) ? undefined : imageOf(service)?.prepare?.(service, placement);
+    },
+    start: ({ name }, placement, given) => {
+      const service = serviceOf(name, given);
+      if (Object.hasOwn(commands, name)) return processOf(service, commands[name] ?? '', placement);
+      return imageOf(service)?.start(service, placement) ?? processOf(service, service.command && `exec ${service.command}`, placement);
+    },
+    ready: Object.fromEntries(
+      services.map((service) => {
+        const ask = imageOf(service)?.ready;
+        if (ask !== undefined) return [service.name, (_node, url, signal) => ask(url, signal)];
+        return [service.name, portsOf(service).length === 0 ? () => Promise.resolve(true) : 'tcp'];
+      }),
+    ),
+  };
+}
+
+interface ComposeFile {
+  /** Variables that have a default. They become options of the target, so that a run records the values that it was given. */
+  readonly defaults: ReadonlyMap<string, string>;
+  servicesWith(options: StartOptions['targetOptions']): readonly Service[];
+}
+
+function read(file: string): ComposeFile {
+  const explained = <Result>(work: () => Result): Result => {
+    try {
+      return work();
+    } catch (cause) {
+      throw new Error(`compose: ${file}: ${messageOf(cause)}`, { cause });
+    }
+  };
+  const parsed: unknown = explained(() => parse(readFileSync(file, 'utf8'), { merge: true, logLevel: 'error' }));
+  const directory = path.dirname(file);
+  const defaults = new Map<string, string>();
+  mapTexts(parsed, (text) => {
+    for (const [name, value] of defaultsIn(text)) if (!defaults.has(name)) defaults.set(name, value);
+    return text;
+  });
+  return {
+    defaults,
+    servicesWith: (options) =>
+      explained(() => {
+        const chosen = Object.entries(options).flatMap(([name, value]) =>
+          value === defaults.get(name) ? [] : [[name, String(value)] as const],
+        );
+        const values = { ...readVariables(path.join(directory, '.env')), ...process.env, ...Object.fromEntries(chosen) };
+        return servicesIn(
+          mapTexts(parsed, (text) => interpolate(text, values)),
+          directory,
+          values,
+        );
+      }),
+  };
+}
+
+/** None for a service that listens nowhere, such as a worker. */
+function portsOf({ image = '', ports }: Service): readonly Ports[] {
+  const main = images.get(image)?.port;
+  // The program of this machine has no plug-ins, so it serves no other port of the image.
+  if (main !== undefined) return [main];
+  return ports.length === 0 ? [] : [Object.fromEntries(ports.map((port) => [`port-${port}`, { port }]))];
+}
+
+function requireOwnName(name: string, placement: NodePlacement): void {
+  if (placement.hostOf(name) === name) return;
+  throw new Error(
+    'services of a compose file call each other by name, so they need networks of their own; `harness doctor` says why there are none',
+  );
+}
+
+function processOf({ name, directory, environment }: Service, command: string, { dataDirectory }: NodePlacement): GivenCommand {
+  if (command === '')
+    throw new Error(
+      `the service ${name} has no \`command\`, so only its image knows how it starts; name one, as in compose(file, { commands: { ${name}: 'node server.js' } }), or test its container with --driver docker --attach`,
+    );
+  return { argv: ['sh', '-euc', `cd "$1"; ${command}`, 'sh', directory], env: { DATA_DIR: dataDirectory, ...environment } };
+}

@@ -1,0 +1,113 @@
+/** Turns the records of a shop, as its own tables have them, into the final state that the checkers of orders read. */
+import { isDeepStrictEqual } from 'node:util';
+import { z } from 'zod';
+import { type LedgerOrder, type LedgerPayment, type OrderLedger, type OrderStatus, ordersWaitingFor } from '../../evidence/orders.ts';
+import type { Addresses } from '../target.ts';
+
+/** Reads records from the nodes, for example from a database or an API. */
+export type Rows = (addresses: Addresses, signal: AbortSignal) => Promise<readonly object[]>;
+
+export interface ShopRecords {
+  /** All orders: `id`, `state`, `cents`, and the `key` under which the customer placed it. */
+  readonly orders: Rows;
+  /** All money that moved: `order_id`, `kind` (`capture` or `refund`), `cents`, and the idempotency `key` if there was one. */
+  readonly payments: Rows;
+  /** By name, what other services do once for each order that has reached a status: `order_id`. `after` is `CONFIRMED` by default. */
+  readonly followUps?: Readonly<Record<string, Rows | { readonly after: OrderStatus; readonly rows: Rows }>>;
+  /** Work that is still to be done, such as the rows of an outbox. The harness waits until there is none. */
+  readonly waiting?: Rows;
+}
+
+/** The shop's own names for the states of an order, and what each means. */
+export type States = Readonly<Record<string, OrderStatus>>;
+
+/** Databases return large numbers as text. */
+const cents = z.union(
+  [
+    z.int(),
+    z
+      .string()
+      .regex(/^-?\d+$/)
+      .transform(Number),
+  ],
+  'expected a whole number of cents',
+);
+const id = z.union([z.string().min(1), z.int().transform(String)], 'expected an id');
+const key = z
+  .string()
+  .nullish()
+  .transform((text) => text ?? '');
+
+const orderRow = z.object({ id, state: z.string(), cents, key });
+const paymentRow = z.object({ order_id: id, kind: z.enum(['capture', 'refund']), cents, key });
+const followUpRow = z.object({ order_id: id });
+
+/** Throws an error that names `origin`, the member and the row. */
+function parse<Row>(origin: string, schema: z.ZodType<Row>, row: unknown): Row {
+  const { data, error } = schema.safeParse(row);
+  const issue = error?.issues[0];
+  if (issue === undefined) return data as Row;
+  throw new Error(`\`${origin}\` of the shop: ${[...issue.path, issue.message].join(': ')}, in ${JSON.stringify(row)?.slice(0, 200)}`);
+}
+
+/** An order as a response or a row shows it. */
+export function orderIn(row: unknown, states: States, origin: string): LedgerOrder {
+  const order = parse(origin, orderRow, row);
+  const status = Object.hasOwn(states, order.state) ? states[order.state] : undefined;
+  if (status === undefined) throw new Error(`order ${order.id} has the state ${order.state}; add it to \`states\` of the shop`);
+  return { orderId: order.id, status, amountCents: order.cents, idempotencyKey: order.key, items: [], transitions: [], ageMs: 0 };
+}
+
+const ended: ReadonlySet<OrderStatus> = new Set(['CONFIRMED', 'CANCELLED', 'REJECTED']);
+const readingsMax = 5;
+
+/** The records are read one after the other. They show one moment if the orders are the same before and after. */
+export async function readLedger(records: ShopRecords, states: States, addresses: Addresses, signal: AbortSignal): Promise<OrderLedger> {
+  const readOrders = async (): Promise<readonly LedgerOrder[]> =>
+    (await records.orders(addresses, signal))
+      .map((row) => orderIn(row, states, 'records.orders'))
+      .sort((a, b) => (a.orderId < b.orderId ? -1 : 1));
+  let orders = await readOrders();
+  for (let reading = 1; reading <= readingsMax; reading++) {
+    const waiting = (await records.waiting?.(addresses, signal))?.length ?? 0;
+    const payments = (await records.payments(addresses, signal)).map(paymentIn);
+    const followUps = await readFollowUps(records, addresses, signal);
+    const [before, after] = [orders, await readOrders()];
+    orders = after;
+    if (!isDeepStrictEqual(before, after)) continue;
+    const ledger = { orders, payments, events: [], followUps };
+    const unrest = unfinishedIn(ledger, waiting);
+    return unrest === '' ? ledger : { ...ledger, unrest };
+  }
+  throw new Error(`the orders of the shop changed during each of ${readingsMax} readings`);
+}
+
+function paymentIn(row: object): LedgerPayment {
+  const payment = parse('records.payments', paymentRow, row);
+  const record = { kind: payment.kind, amountCents: payment.cents, idempotencyKey: payment.key, hlc: '' };
+  return { orderId: payment.order_id, records: [record], voided: false };
+}
+
+function readFollowUps(
+  { followUps = {} }: ShopRecords,
+  addresses: Addresses,
+  signal: AbortSignal,
+): Promise<NonNullable<OrderLedger['followUps']>> {
+  return Promise.all(
+    Object.entries(followUps).map(async ([name, given]) => {
+      const { after, rows } = typeof given === 'function' ? { after: 'CONFIRMED' as const, rows: given } : given;
+      const orderIds = (await rows(addresses, signal)).map((row) => parse(`records.followUps.${name}`, followUpRow, row).order_id);
+      return { name, after, orderIds };
+    }),
+  );
+}
+
+/** A message may be anywhere between two services. So the shop counts as busy until the effect of each is there. */
+function unfinishedIn({ orders, followUps = [] }: OrderLedger, waiting: number): string {
+  const counts: readonly (readonly [number, string])[] = [
+    [orders.filter(({ status }) => !ended.has(status)).length, 'orders have not ended'],
+    ...followUps.map((kind) => [ordersWaitingFor(kind, orders).length, `orders have no ${kind.name}`] as const),
+    [waiting, 'records are waiting'],
+  ];
+  return counts.flatMap(([count, what]) => (count === 0 ? [] : [`${count} ${what}`])).join(', ');
+}

@@ -1,0 +1,88 @@
+import { describe, expect, it } from 'vitest';
+import type { ClientOperation } from '../../client/index.ts';
+import type { ShopRecords } from './records.ts';
+import { shop } from './shop.ts';
+
+const rows =
+  (...all: readonly object[]) =>
+  () =>
+    Promise.resolve(all);
+const paid = { id: '1', state: 'paid', cents: '250', key: 'k' };
+const description = {
+  place: (order: object) => ({ order }),
+  read: (id: string) => ({ id }),
+  order: (body: { no: number; step: string; sum: number }) => ({ id: body.no, state: body.step, cents: body.sum }),
+  states: { new: 'PENDING', paid: 'CONFIRMED' } as const,
+  payments: ['POST /charges', 'PUT /orders/*/refund'],
+  records: { orders: rows(paid), payments: rows({ order_id: 1, kind: 'capture', cents: 250, key: null }) },
+};
+const { signal } = new AbortController();
+const ledgerOf = (records: Partial<ShopRecords>) =>
+  shop<object>({ ...description, records: { ...description.records, ...records } }).finalReads(new Map(), [], {}, signal);
+
+describe('a shop', () => {
+  const { requests, classify } = shop<object>(description);
+
+  it('is asked in its own words, and its responses are put into those of the checkers', () => {
+    const value = { orderKey: 'k', customer: 'c', amountCents: 250, items: [], wait: 'durable' };
+    const request = requests['place-order']?.({ value } as ClientOperation) as { order: object; accept(body: object): unknown };
+    expect(request.order).toEqual({ key: 'k', customer: 'c', cents: 250, items: [] });
+    expect(request.accept({ no: 1, step: 'new', sum: 250 })).toEqual({ orderId: '1', status: 'PENDING', amountCents: 250 });
+    expect(() => request.accept({ no: 1, step: 'constructor', sum: 250 })).toThrow('has the state constructor; add it to `states`');
+    expect(Object.keys(requests)).toEqual(['place-order', 'read-order']);
+  });
+
+  it.each([
+    ['POST', '/charges/?expand=1', 'effect'],
+    ['PUT', '/orders/17/refund', 'effect'],
+    ['GET', '/charges', undefined],
+    ['POST', '/charges/17', undefined],
+  ])('moves money with %s %s: %s', (method, path, kind) => {
+    expect(classify(method, path, {}).kind).toBe(kind);
+  });
+
+  it('is refused if its description has a mistake', () => {
+    expect(() => shop<object>({ ...description, payments: ['/charges'] })).toThrow(/^shop: payments\.0: expected a method and a path/);
+    expect(() => shop<object>({ ...description, states: { paid: 'PAID' as never } })).toThrow(/^shop: states\.paid: .*CONFIRMED/);
+  });
+});
+
+describe('the final state of a shop', () => {
+  it('is made of its rows, whether they have numbers or texts', async () => {
+    const ledger = await ledgerOf({ followUps: { invoice: rows({ order_id: 1 }) } });
+    expect(ledger).toMatchObject({
+      orders: [{ orderId: '1', status: 'CONFIRMED', amountCents: 250, idempotencyKey: 'k' }],
+      payments: [{ orderId: '1', records: [{ kind: 'capture', amountCents: 250, idempotencyKey: '' }] }],
+      followUps: [{ name: 'invoice', after: 'CONFIRMED', orderIds: ['1'] }],
+    });
+    expect(ledger.unrest).toBeUndefined();
+  });
+
+  it('says what is unfinished', async () => {
+    const ledger = await ledgerOf({
+      orders: rows(paid, { ...paid, id: 2, state: 'new' }),
+      followUps: { invoice: rows(), mail: { after: 'PENDING', rows: rows() } },
+      waiting: rows({}, {}, {}),
+    });
+    expect(ledger.unrest).toBe('1 orders have not ended, 1 orders have no invoice, 2 orders have no mail, 3 records are waiting');
+  });
+
+  it('is read again if an order changed meanwhile, so that its payment is not missed', async () => {
+    let isPaid = false;
+    const ledger = await ledgerOf({
+      orders: () => rows({ ...paid, state: isPaid ? 'paid' : 'new' })(),
+      payments: () => {
+        const found = isPaid ? description.records.payments() : rows()();
+        isPaid = true;
+        return found;
+      },
+    });
+    expect([ledger.orders[0]?.status, ledger.payments.length]).toEqual(['CONFIRMED', 1]);
+  });
+
+  it('is refused with the row that has a mistake', async () => {
+    await expect(ledgerOf({ payments: rows({ order_id: 1, kind: 'capture', cents: '2.50' }) })).rejects.toThrow(
+      /`records\.payments` of the shop: cents: .*"2\.50"/,
+    );
+  });
+});
