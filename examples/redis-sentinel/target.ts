@@ -4,6 +4,7 @@ import { defineTarget, redis } from 'seamproof';
 
 const name = 'main';
 const quorum = 2;
+const replicas = 2;
 
 /** Writes the lines to a file, which both programs change while they run. */
 const write = (file: string, lines: readonly string[]): { readonly argv: readonly string[] } => ({
@@ -28,6 +29,7 @@ export default defineTarget({
   name: 'redis-sentinel',
   nodes: { redis: 3, sentinel: 3 },
   clientRole: 'redis',
+  options: { wait: { default: false, description: 'Clients count an element as added only once every replica has it' } },
   ports: { redis: { port: 6379, protocol: 'redis' }, sentinel: { port: 26379, protocol: 'redis' } },
   prepare: (node, { host, dataDirectory, hostOf }) =>
     write(
@@ -51,6 +53,16 @@ export default defineTarget({
   // Sentinels learn of the replicas when they start, and then only every 10 s.
   ready: { redis: async (_node, url, signal) => /master|connected/.test(await roleOf(url, signal)), sentinel: 'tcp' },
   client: redis({ sentinel: { role: 'sentinel', name } }),
+  operations: {
+    add: async ({ key = '', value }, db, { options }) => {
+      await db.sadd(key, value);
+      if (options['wait'] !== true) return;
+      // WAIT doesn't fail when its time is up. It returns how many replicas it has heard from.
+      const confirmed = Number(await db.call('wait', replicas, 1000));
+      if (confirmed < replicas) throw new Error(`only ${confirmed} of ${replicas} replicas have the element`);
+    },
+    read: ({ key = '' }, db) => db.smembers(key),
+  },
   // The old primary goes on for some seconds after it can be reached again.
   unrest: async (addresses, signal) => {
     const servers = [...addresses].filter(([node]) => node.startsWith('redis'));

@@ -1,0 +1,46 @@
+/** An example is a folder with a file `setups.json`. */
+import { existsSync, readdirSync, readFileSync } from 'node:fs';
+import path from 'node:path';
+import { z } from 'zod';
+
+const setupSchema = z.strictObject({
+  name: z.string(),
+  /** The file of the target, in the folder. */
+  target: z.string(),
+  /** The rest of the command. */
+  flags: z.string(),
+  /** What the run must find: `checker/rule`, or a checker alone. Absent: the run must be valid. */
+  finds: z.array(z.string()).min(1).optional(),
+  /** It runs without `--all` too. */
+  quick: z.literal(true).optional(),
+});
+
+const exampleSchema = z.strictObject({
+  system: z.string(),
+  /** A shell command that succeeds in the folder if everything is installed. */
+  has: z.string(),
+  debian: z.array(z.string()),
+  /** A shell command that fetches into the folder what Debian doesn't have. */
+  fetch: z.string().optional(),
+  setups: z.array(setupSchema).min(2),
+});
+
+export type Setup = z.infer<typeof setupSchema>;
+
+export interface Example extends z.infer<typeof exampleSchema> {
+  readonly name: string;
+  readonly folder: string;
+}
+
+export function examplesIn(root: string): readonly Example[] {
+  return readdirSync(root)
+    .sort()
+    .flatMap((name) => {
+      const folder = path.join(root, name);
+      const file = path.join(folder, 'setups.json');
+      if (!existsSync(file)) return [];
+      const { data, error } = exampleSchema.safeParse(JSON.parse(readFileSync(file, 'utf8')));
+      if (data === undefined) throw new Error(`${file} has a mistake: ${z.prettifyError(error)}`);
+      return [{ ...data, name, folder }];
+    });
+}

@@ -1,0 +1,33 @@
+import { readFileSync } from 'node:fs';
+import path from 'node:path';
+import { expect, it } from 'vitest';
+import { examplesIn } from './examples.ts';
+import { isExpected } from './outcome.ts';
+
+const examples = examplesIn(path.resolve(import.meta.dirname, '..'));
+
+it('every example has a weak and a sound set-up', () => {
+  expect(examples.length).toBeGreaterThanOrEqual(8);
+  for (const { name, setups } of examples) expect(new Set(setups.map(({ finds }) => finds === undefined)).size, name).toBe(2);
+});
+
+it.each(examples)('the README of $name shows the commands that are run', ({ name, folder, setups }) => {
+  const text = readFileSync(path.join(folder, 'README.md'), 'utf8').replace(/\\\n/g, ' ').replace(/ +/g, ' ');
+  for (const { target, flags, finds } of setups)
+    expect(text).toContain(`--target examples/${name}/${target} ${flags} # ${finds === undefined ? 'valid' : 'invalid'}`);
+});
+
+const found = { verdict: 'invalid', checkers: { log: { verdict: 'invalid', evidence: [{ data: { clause: 'lost' } }] } } };
+
+it.each([
+  [found, ['log/lost'], true],
+  [found, ['log'], true],
+  [found, ['log/lost', 'log/skipped'], false],
+  [found, ['lo'], false],
+  [found, undefined, false],
+  [{ verdict: 'unknown', checkers: {} }, undefined, false],
+  [{ verdict: 'valid', checkers: {} }, ['log'], false],
+  [{ verdict: 'valid', checkers: {} }, undefined, true],
+])('a run is as expected only with the verdict and the anomalies of its set-up: %#', (report, finds, expected) => {
+  expect(isExpected(report, { finds })).toBe(expected);
+});
