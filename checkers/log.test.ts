@@ -30,3 +30,9 @@ it('a lost entry is placed where it was acknowledged, not where it was missed', 
   expect(evidence[0]).toMatchObject({ operations: [0, 1, 2, 3], data: { originIndex: 1 } });
   expect(violations?.[0]?.operations).toEqual([1]);
 });
+
+it('an overwritten entry counts once, however many polls show it', () => {
+  const other = { ...append, value: 'b', from: 20, to: 25 };
+  const { violations } = judge(false, append, other, poll([[0, 'b']], 30), poll([[0, 'b']], 40));
+  expect(violations).toMatchObject([{ clause: 'offset-reused', count: 1, operations: [1] }]);
+});

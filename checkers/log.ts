@@ -128,20 +128,23 @@ function pollOf(call: Call): readonly Poll[] {
   return [{ call, from, entries, offsets: new Set(entries.map(([offset]) => offset)) }];
 }
 
-/** Every offset that was acknowledged or shown. `onOther` hears of a second value at the same offset. */
+/** Every offset that was acknowledged or shown. `onOther` hears of a second value at the same offset, once for each offset. */
 function entriesOf(
   acknowledged: readonly Call[],
   polls: readonly Poll[],
   onOther: (entry: Entry, other: string, call: Call) => void,
 ): ReadonlyMap<number, Entry> {
   const entries = new Map<number, Entry>();
+  const reused = new Set<number>();
   const seen = (offset: number, value: unknown, call: Call): void => {
     const name = canonical(value);
     const at = call.completion?.time ?? 0;
     const known = entries.get(offset);
     if (known === undefined) entries.set(offset, { offset, name, value, knownAt: at, shownBy: call });
-    else if (known.name !== name) onOther(known, name, call);
-    else if (at < known.knownAt) Object.assign(known, { knownAt: at, shownBy: call });
+    else if (known.name !== name) {
+      if (!reused.has(offset)) onOther(known, name, call);
+      reused.add(offset);
+    } else if (at < known.knownAt) Object.assign(known, { knownAt: at, shownBy: call });
   };
   for (const call of acknowledged) {
     const offset = call.completion?.value;

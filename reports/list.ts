@@ -95,7 +95,7 @@ function worstViolation({ groups }: RunStory, { linesEach }: Limits, paint: Pain
   return [
     `${paint('bad', verdictMark.invalid)} ${paint('strong', first)}`,
     ...rest.map((line) => `  ${paint('strong', line)}`),
-    ...wrapText(escapeLine(worst.when), width - 4, 1).map((line) => `  ${line}`),
+    ...wrapText(escapeLine(worst.when), width - 4, linesEach).map((line) => `  ${line}`),
     ...explanation.map((line) => `  ${line}`),
     ...wrapText(countsOf(worst.checker, groups), width - 4, linesEach).map((line) => `  ${paint('quiet', line)}`),
   ];

@@ -1,6 +1,6 @@
 import { once } from 'node:events';
 import { connect } from 'node:net';
-import { defineTarget, redis } from 'seamproof';
+import { defineTarget, type Redis, redis, refused } from 'seamproof';
 
 const name = 'main';
 const quorum = 2;
@@ -24,12 +24,17 @@ async function roleOf(url: string, signal: AbortSignal): Promise<string> {
   }
 }
 
+/** WAIT doesn't fail when its time is up. It returns how many replicas it has heard from. */
+async function isReplicated(db: Redis): Promise<boolean> {
+  return Number(await db.call('wait', replicas, 1000)) >= replicas;
+}
+
 /** A Redis server with two replicas, and three Sentinels that make one of them the primary if the first is gone. */
 export default defineTarget({
   name: 'redis-sentinel',
   nodes: { redis: 3, sentinel: 3 },
   clientRole: 'redis',
-  options: { wait: { default: false, description: 'Clients count an element as added only once every replica has it' } },
+  options: { wait: { default: false, description: 'Clients believe what they added or read only once every replica has it' } },
   ports: { redis: { port: 6379, protocol: 'redis' }, sentinel: { port: 26379, protocol: 'redis' } },
   prepare: (node, { host, dataDirectory, hostOf }) =>
     write(
@@ -56,12 +61,19 @@ export default defineTarget({
   operations: {
     add: async ({ key = '', value }, db, { options }) => {
       await db.sadd(key, value);
-      if (options['wait'] !== true) return;
-      // WAIT doesn't fail when its time is up. It returns how many replicas it has heard from.
-      const confirmed = Number(await db.call('wait', replicas, 1000));
-      if (confirmed < replicas) throw new Error(`only ${confirmed} of ${replicas} replicas have the element`);
+      if (options['wait'] === true && !(await isReplicated(db))) throw new Error('not every replica has the element');
     },
-    read: ({ key = '' }, db) => db.smembers(key),
+    read: async ({ key = '' }, db, { options }) => {
+      const elements = await db.smembers(key);
+      if (options['wait'] !== true) return elements;
+      // A primary also shows elements that no replica has yet. They would be read, and then lost. WAIT covers all up to the client's last write.
+      const isSafe = await db.incr('reads').then(
+        () => isReplicated(db),
+        () => false,
+      );
+      if (!isSafe) throw refused('not every replica has what was read');
+      return elements;
+    },
   },
   // The old primary goes on for some seconds after it can be reached again.
   unrest: async (addresses, signal) => {

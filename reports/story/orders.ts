@@ -40,7 +40,7 @@ export const orderRules: Rules = {
   },
   'follow-ups': {
     'follow-up-missing': { headline: 'Order {orderId} never got its {name}', lasting },
-    'follow-up-twice': { headline: 'Order {orderId} got its {name} {count} times', lasting },
+    'follow-up-twice': { lasting },
     'follow-up-without-cause': { lasting },
   },
   'acknowledged-loss': {

@@ -329,6 +329,6 @@ describe('exactly-once, a payment service of the usual kind', () => {
   it('has a second capture placed at the operation of the customer, if no request names the order', () => {
     const twice = [payment('a', ['capture', 100, 115], ['capture', 100, 116]), ...goldenLedger.payments.slice(1)];
     const found = judge([], { payments: twice }).evidence.find(({ data }) => data?.['clause'] === 'effect-twice');
-    expect(found).toMatchObject({ operations: [0, 1], data: { originIndex: 1 } });
+    expect(found).toMatchObject({ operations: [0], data: { originIndex: 0 } });
   });
 });

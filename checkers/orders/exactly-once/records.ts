@@ -55,8 +55,10 @@ function checkOneRecord(
   if (first === undefined || payments.length === 1) return;
   const { orderId, kind } = first;
   const traffic = idsOf(callsByStep.get(stepName(orderId, kind)) ?? []);
-  // Requests that name their order only in their body can't be found. Then the customer's operation tells when it happened.
-  const origin = traffic.length === 0 ? origins[kind].get(orderId) : undefined;
+  // Requests that name their order only in their body can't be found. Then the beginning of the customer's operation tells when it happened:
+  // its end comes after the retry, when the fault may be over.
+  const invocation = traffic.length === 0 ? origins[kind].get(orderId)?.invocation : undefined;
+  const origin = invocation === undefined ? undefined : { invocation };
   findings.violation(
     'effect-twice',
     {
