@@ -38,8 +38,11 @@ export default defineTarget<Holder>({
       description: 'none: the lock gives no token; ignored: it does, but the resource takes any; checked: the resource refuses an old one',
     },
   },
-  // The last request of `acquire`. A client that gets its response late is like one that is paused right after it got the lock.
-  classify: (_method, path) => (path === '/v3/kv/range' ? { kind: 'acquired' } : {}),
+  // A delay of either kind is like a pause of the holder: right after it got the lock, or right before its write arrives.
+  classify: (_method, path) => {
+    if (path === '/v3/kv/range') return { kind: 'acquired' };
+    return path === '/v3/kv/put' || path === '/v3/kv/txn' ? { kind: 'use' } : {};
+  },
   client: { connect: ({ url }) => ({ url }) },
   operations: {
     acquire: async ({ key = '' }, holder, { options, signal }) => {
