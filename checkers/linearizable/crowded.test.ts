@@ -50,11 +50,26 @@ describe.each<[string, ModelName, () => LiveObject, Readonly<Record<string, (f: 
 it.each([
   ['transactions on several registers', 'multi-register', registers],
   ['a set with removals', 'set', changingSet],
-] as const)('%s by 20 clients are valid, whether results are lost or not', (_, name, create) => {
-  for (const oneLostIn of [1e9, 100]) {
-    const history = crowdedHistory(create, { seed: 1, clients: 20, operations: 1_000, oneLostIn });
-    expect(checkLinearizable(history, { model: models[name] as Model<unknown>, limits }).verdict).toBe('valid');
+  ['a stack', 'stack', stack],
+] as const)('%s by 20 to 50 clients are valid, whether results are lost or not', (_, name, create) => {
+  for (const clients of [20, 30, 50]) {
+    for (const oneLostIn of [1e9, 50]) {
+      const history = crowdedHistory(create, { seed: 7, clients, operations: 3_000, oneLostIn });
+      expect(checkLinearizable(history, { model: models[name] as Model<unknown>, limits }).verdict).toBe('valid');
+    }
   }
+});
+
+it('a transaction of one of 50 clients that does not read what it has just written is found', () => {
+  const forgetful = (_: string, output: unknown): unknown => {
+    const [first, second] = output as [string, string, unknown][];
+    return first?.[0] === 'w' && second?.[0] === 'r' && first[1] === second[1]
+      ? (output as unknown[]).with(1, ['r', first[1], null])
+      : output;
+  };
+  const history = crowdedHistory(registers, { seed: 1, clients: 50, operations: 1_000, fault: forgetful });
+  const model = models['multi-register'] as Model<unknown>;
+  expect(checkLinearizable(history, { model, limits, evidence: 'none' }).verdict).toBe('invalid');
 });
 
 it('a transaction of one of 30 clients that reads an old value is found', () => {

@@ -1,14 +1,14 @@
 /** Decides one partition by the fastest method that applies: a monitor if all written values are distinct, otherwise the search. */
 import type { CollectionOrder, Model } from '../models/index.ts';
 import { type Budget, countedBudget, eitherBudget, unlimited } from './budget.ts';
+import { cellConflict } from './cell-conflict.ts';
 import { contradictsItself } from './contradiction.ts';
-import { DepthFirstSearch } from './depth-first.ts';
-import { EarlyWrites } from './early-writes.ts';
 import { cutAt } from './excerpt.ts';
 import { modelProblem, registerProblem } from './formulate.ts';
 import {
   type CellCalls,
   type CollectionSpans,
+  canChooseRemovals,
   cellCalls,
   collectionMonitors,
   collectionSpans,
@@ -16,13 +16,10 @@ import {
   firstConflict,
   growingCalls,
   growingConflict,
-  lastCompletion,
-  Timetable,
   takeValues,
   withEveryUnknownRemoval,
   wrongTotal,
 } from './monitors/index.ts';
-import { narrowedProblem } from './narrowed-problem.ts';
 import type { Partition, PartitionedHistory } from './partitions.ts';
 import type { Problem } from './problem.ts';
 import { RegisterTable, relevantCalls } from './register-columns.ts';
@@ -47,12 +44,12 @@ export function decider<S>(
   firstWidth?: number,
 ): (partition: Partition) => Decision {
   const { asRegister, collection, growing, counting, cells } = model;
-  const decideBySearch = (problem: Problem, partition: Partition, within: Budget, isExplained?: () => boolean): Decision => {
+  const decideBySearch = (problem: Problem, partition: Partition, within: Budget): Decision => {
     // The problem may omit irrelevant events. This translates its event positions to those of the partition.
     const positionOf = (event: number): number => partition.completedAt[(problem.events[event] as number) >> 1] as number;
     const isImpossible = (event: number): boolean =>
       contradictsItself(cutAt(history, partition, { model, initial, event: positionOf(event) }), within);
-    const search = new WideningSearch(problem, { budget: within, firstWidth, isImpossible, isExplained });
+    const search = new WideningSearch(problem, { budget: within, firstWidth, isImpossible });
     const found = search.run();
     const examined = { configurations: search.configurations, mostHeld: search.mostHeld };
     if (found.outcome === 'linearizable') return { outcome: 'linearizable', ...examined };
@@ -61,33 +58,15 @@ export function decider<S>(
   };
   const decideModel = (partition: Partition, within: Budget = budget): Decision =>
     decideBySearch(modelProblem(history, partition, model, initial), partition, within);
-  /** Many histories have an explanation that the depth-first search finds at once. The others get more steps after the first search. */
-  const explainCells = (calls: CellCalls, timetable: Timetable, partition: Partition): Decision => {
-    const problem = modelProblem(history, partition, model, initial);
-    const narrowed = narrowedProblem(problem, timetable);
-    const forecast = new EarlyWrites(calls, narrowed);
-    const explain = (stepsPerEvent: number): Decision | undefined => {
-      const search = new DepthFirstSearch(narrowed, forecast);
-      if (!search.run(stepsPerEvent * narrowed.events.length, budget)) return undefined;
-      return { outcome: 'linearizable', configurations: search.steps, mostHeld: search.held + 1 };
-    };
-    return explain(FIRST_STEPS) ?? decideBySearch(problem, partition, budget, () => explain(MORE_STEPS) !== undefined);
-  };
   /** The search may find an earlier conflict than the one that is certain. */
   const located = (partition: Partition, certain: number): Decision => {
     const found = decideModel(partition, eitherBudget(budget, countedBudget(LOCATE_STEPS)));
     return found.outcome === 'exhausted' ? monitorDecision(certain) : found;
   };
-  /** Only a search can find an explanation. But a contradiction often shows without one. */
   const decideCells = (calls: CellCalls, partition: Partition): Decision => {
-    const timetable = new Timetable(calls, partition.events.length);
-    if (timetable.narrow()) return explainCells(calls, timetable, partition);
-    // After the time limit, the position of a known conflict stays as it is.
-    const isPossible = (end: number): boolean =>
-      end < partition.events.length && (budget.exceeded(() => 0) !== undefined || new Timetable(calls, end).narrow());
-    const conflictBefore = (end: number): number => (isPossible(end) ? -1 : lastCompletion(partition, end));
-    const certain = firstConflict(conflictBefore, partition.events.length);
-    return located(partition, certain);
+    const { conflict, steps, held } = cellConflict(calls, partition, () => modelProblem(history, partition, model, initial), budget);
+    if (conflict === undefined) return decideModel(partition);
+    return conflict === -1 ? { outcome: 'linearizable', configurations: steps, mostHeld: held } : located(partition, conflict);
   };
   const decideStack = (calls: CollectionCalls, partition: Partition): Decision => {
     const { isExplained, steps } = explainStack(calls, partition.events.length, budget);
@@ -108,7 +87,7 @@ export function decider<S>(
     return (partition) => {
       const spans = collectionSpans(history, partition, collection.as);
       if (spans === undefined) return decideRepeated(partition, collection);
-      return decideCollection(spans, partition, collection.order, (limits) => decideModel(partition, eitherBudget(budget, limits)));
+      return decideCollection(spans, partition, collection.order, budget, (limits) => decideModel(partition, eitherBudget(budget, limits)));
     };
   }
   if (growing !== undefined) {
@@ -146,10 +125,6 @@ export function decider<S>(
   };
 }
 
-/** How many steps the depth-first search may take for each event, before the first search and after it. */
-const FIRST_STEPS = 4;
-const MORE_STEPS = 40;
-
 /** The limit for finding the exact position of a known violation, in units of 512 search steps. */
 const LOCATE_STEPS = 200;
 
@@ -160,12 +135,13 @@ const LOCATE_STEPS = 200;
  * - with a removal for every value that could need one. If it still finds a conflict, or if there are too few removals, the history has no
  *   explanation.
  *
- * The search decides the histories in between. It also finds the exact position of a conflict, unless everything before it has an explanation.
+ * For the histories in between, it tries other values for these removals. The search decides the rest. It also finds the exact position of a conflict, unless everything before it has an explanation.
  */
 function decideCollection(
   spans: CollectionSpans,
   { events }: Partition,
   order: CollectionOrder,
+  budget: Budget,
   searched: (limits: Budget) => Decision,
 ): Decision {
   const conflictBefore = collectionMonitors[order];
@@ -178,7 +154,10 @@ function decideCollection(
   if (isExplained(events.length)) return monitorDecision(-1);
   const relaxed = withEveryUnknownRemoval(spans);
   const certain = firstConflict((end) => earlier(conflictBefore(relaxed, end), takeValues(spans, order, end).conflict), events.length);
-  if (certain === -1) return searched(unlimited);
+  if (certain === -1)
+    return canChooseRemovals(spans, (chosen) => conflictBefore(chosen, events.length) === -1, budget)
+      ? monitorDecision(-1)
+      : searched(unlimited);
   if (isExplained(certain)) return monitorDecision(certain);
   const found = searched(countedBudget(LOCATE_STEPS));
   return found.outcome === 'exhausted' ? monitorDecision(certain) : found;

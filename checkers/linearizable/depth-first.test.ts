@@ -69,8 +69,7 @@ describe('the depth-first search finds an explanation exactly if there is one', 
     const model = models[name] as Model<unknown>;
     compareWithOracle(model, vocabulary, (history, partition) => {
       const calls = callsOf(history, partition);
-      // An operation contradicts itself.
-      if (calls === undefined) return false;
+      if (calls === undefined) throw new Error('every call has cells');
       const timetable = new Timetable(calls, partition.events.length);
       if (!timetable.narrow()) return false;
       const problem = narrowedProblem(modelProblem(history, partition, model, vocabulary.initial), timetable);

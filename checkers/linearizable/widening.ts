@@ -2,7 +2,7 @@
  * Runs the search with few configurations first. One explanation is enough, and the most promising configurations usually lead to one. With
  * many concurrent operations, this takes a fraction of the time.
  * If no kept configuration is left, the checker first tests whether the last operations contradict each other, which proves a violation. If
- * they don't, a depth-first search may try to find an explanation. Then the search starts again with more configurations, and finally with all.
+ * they don't, the search starts again with more configurations, and finally with all.
  */
 import type { Budget } from './budget.ts';
 import type { Problem } from './problem.ts';
@@ -17,8 +17,6 @@ export interface WideningOptions {
   readonly firstWidth?: number | undefined;
   /** Is it certain that the completion at this position of the problem's events can't be explained? */
   readonly isImpossible: (event: number) => boolean;
-  /** Another way to find an explanation, tried before the search keeps more configurations. False: it found none. */
-  readonly isExplained?: (() => boolean) | undefined;
 }
 
 export type WideningOutcome =
@@ -53,7 +51,6 @@ export class WideningSearch {
       this.mostHeld = Math.max(this.mostHeld, found.mostHeld);
       if (found.outcome !== 'too-narrow') return found;
       if (this.#options.isImpossible(found.event)) return { outcome: 'not-linearizable', event: found.event };
-      if (this.#width < SECOND_WIDTH && this.#options.isExplained?.()) return { outcome: 'linearizable' };
       this.#width = this.#width < SECOND_WIDTH ? SECOND_WIDTH : Number.POSITIVE_INFINITY;
       this.#configurationsBefore = this.configurations;
       this.#search = this.#begin();

@@ -57,21 +57,22 @@ export const multiRegister: Model<Registers> = {
 const nameOf = (register: unknown): string => (typeof register === 'string' ? register : canonical(register));
 const isWrite = (f: MicroOperation[0]): boolean => f === 'write' || f === 'w';
 
-function asCells(call: Call): CellActions | undefined {
+function asCells(call: Call): CellActions {
   const reads = new Map<string, unknown>();
   const writes = new Map<string, unknown>();
+  const contradictions: (readonly [string, unknown])[] = [];
   for (const [f, register, content] of transaction(call) ?? []) {
     const name = nameOf(register);
     const value = content ?? null;
     if (isWrite(f)) writes.set(name, value);
     else if (call.output !== UNKNOWN_OUTPUT) {
       const seen = writes.has(name) ? writes : reads;
-      // It read two values of one register, or not what it had just written.
-      if (seen.has(name) && !sameValue(seen.get(name), value)) return undefined;
-      seen.set(name, value);
+      // It read two values of one register, or not what it had just written. No order explains that, as none explains reading both at once.
+      if (!seen.has(name)) seen.set(name, value);
+      else if (!sameValue(seen.get(name), value)) contradictions.push([name, seen.get(name)], [name, value]);
     }
   }
-  return { reads: [...reads], writes: [...writes] };
+  return { reads: [...reads, ...contradictions], writes: [...writes] };
 }
 
 function describeRegisters(state: Registers): string {

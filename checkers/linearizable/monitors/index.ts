@@ -13,6 +13,7 @@ export const collectionMonitors: Readonly<Record<CollectionOrder, (spans: Collec
 };
 
 export { type CellCalls, cellCalls, elementCalls } from './cell-calls.ts';
+export { canChooseRemovals } from './chosen-removals.ts';
 export { type CollectionSpans, collectionSpans, withEveryUnknownRemoval } from './collection-spans.ts';
 export { firstConflict, lastCompletion } from './first-conflict.ts';
 export { growingConflict } from './growing.ts';

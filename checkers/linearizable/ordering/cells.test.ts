@@ -1,0 +1,99 @@
+/** Compares the solver with methods that share no code with it. The checker asks it only about hard histories, so other tests rarely reach it. */
+import { describe, expect, it } from 'vitest';
+import type { Operation } from '../../../harness/history/index.ts';
+import { type Model, models } from '../../models/index.ts';
+import { unlimited } from '../budget.ts';
+import { checkLinearizable, prepare } from '../check.ts';
+import { modelProblem } from '../formulate.ts';
+import { cellCalls, elementCalls } from '../monitors/index.ts';
+import { crowdedHistory, type LiveObject } from '../testing/crowded-history.ts';
+import { changingSet, registers } from '../testing/crowded-workloads.ts';
+import { oracle } from '../testing/oracle.ts';
+import { randomFrom, randomHistory, type Vocabulary } from '../testing/random-history.ts';
+import { vocabularies } from '../testing/vocabularies.ts';
+import { orderCells } from './cells.ts';
+
+const histories = Number(process.env['ORACLE_HISTORIES'] ?? 1_000);
+const limits = { timeMs: 60_000, memoryBytes: 1e9 };
+const set = models.set as Model<unknown>;
+const multiRegister = models['multi-register'] as Model<unknown>;
+
+/** `skipped`: the history has no single order of events. */
+function solve(operations: readonly Operation[], model: Model<unknown>): boolean | undefined | 'skipped' {
+  const history = prepare(operations, { model, limits });
+  if ('problem' in history || !history.isOrderExact || history.partitionCount !== 1) return 'skipped';
+  const partition = history.partition(0);
+  const calls =
+    model.cells === undefined ? elementCalls(history, partition, undefined) : cellCalls(history, partition, model.cells.as, () => null);
+  return calls && orderCells(calls, modelProblem(history, partition, model, undefined), unlimited).isExplained;
+}
+
+const transactions: Vocabulary = {
+  invent: (random) => ({
+    f: 'txn',
+    input: Array.from({ length: 1 + random.below(3) }, () => [random.pick(['r', 'w']), random.pick(['x', 'y']), random.below(3)]),
+  }),
+  outputs: () => [null],
+};
+
+/** Registers whose values repeat, so that a read has several possible sources. */
+function fewValues(): LiveObject {
+  const object = registers();
+  return {
+    ...object,
+    invent: (random) => {
+      const steps = object.invent(random).input as [string, string, number | null][];
+      return { f: 'txn', input: steps.map(([f, name, value]) => [f, name, value === null ? null : value % 4]) };
+    },
+  };
+}
+
+const otherValues = (_: string, output: unknown): unknown => {
+  const steps = output as [string, string, number | null][];
+  return steps.some(([f]) => f === 'r') ? steps.map(([f, name, value]) => [f, name, f === 'r' ? ((value ?? 0) + 1) % 4 : value]) : output;
+};
+const withoutNewest = (f: string, output: unknown): unknown => (f === 'read' ? (output as unknown[]).slice(0, -1) : output);
+
+describe.each([
+  ['a set', set, vocabularies.set, changingSet, withoutNewest],
+  ['transactions', multiRegister, transactions, fewValues, otherValues],
+] as const)('the solver, for %s,', (_, model, vocabulary, create, fault) => {
+  const compare = (
+    count: number,
+    historyOf: (seed: number) => readonly Operation[],
+    isValid: (history: readonly Operation[]) => boolean,
+  ): void => {
+    const seen = { valid: 0, invalid: 0 };
+    for (let seed = 1; seed <= count; seed++) {
+      const history = historyOf(seed);
+      const found = solve(history, model);
+      if (found === 'skipped') continue;
+      const expected = isValid(history);
+      seen[expected ? 'valid' : 'invalid']++;
+      if (found !== expected) expect(found, `seed ${seed}`).toBe(expected);
+    }
+    expect(Math.min(seen.valid, seen.invalid)).toBeGreaterThan(count / 50);
+  };
+
+  it('agrees with brute force on small histories', () => {
+    const historyOf = (seed: number) => {
+      const random = randomFrom(seed);
+      return randomHistory(model, vocabulary, random, { calls: 2 + random.below(6), processes: 1 + random.below(4) });
+    };
+    compare(histories, historyOf, (history) => oracle(history, model));
+  });
+
+  it('agrees with the search over all states on histories of six clients', () => {
+    const { cells: _cells, growing: _growing, ...searched } = model;
+    compare(
+      histories / 5,
+      (seed) => crowdedHistory(create, { seed, clients: 6, operations: 60, oneLostIn: 30, fault }),
+      (history) => checkLinearizable(history, { model: searched, limits, evidence: 'none' }).verdict === 'valid',
+    );
+  });
+
+  it('explains histories of 30 clients, in which it takes back only the last of many choices', () => {
+    for (let seed = 1; seed <= histories / 250; seed++)
+      expect(solve(crowdedHistory(create, { seed, clients: 30, operations: 600, oneLostIn: 50 }), model), `seed ${seed}`).toBe(true);
+  });
+});
