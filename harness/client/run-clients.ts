@@ -7,8 +7,8 @@
  * Completions are recorded first. Otherwise an operation could seem to begin before another one that had already ended.
  */
 import { type Generator, type GeneratorNote, Interpreter, type Invocation } from '../generator/index.ts';
-import { defined } from '../history/defined.ts';
-import { NEMESIS, type Process, type Recorder } from '../history/index.ts';
+import type { Draft } from '../history/draft.ts';
+import { NEMESIS, type OperationEntry, type Process, type Recorder } from '../history/index.ts';
 import { Calls } from './settle.ts';
 import { type ClientStats, createStats, type StatsCounter } from './stats.ts';
 import type { Outcome, WorkloadClient } from './types.ts';
@@ -144,7 +144,10 @@ class ClientRun {
     const target = key === undefined ? { f, value, process } : { f, value, process, key };
     const faults = process === NEMESIS ? this.#faults : undefined;
     const isFault = faults !== undefined;
-    this.#interpreter.invoked(recorder.append(isFault ? { ...target, type: 'info' } : { ...target, type: 'invoke', intended: time }));
+    const entry: Draft<OperationEntry> = { process, type: isFault ? 'info' : 'invoke', f, value };
+    if (key !== undefined) entry.key = key;
+    if (!isFault) entry.intended = time;
+    this.#interpreter.invoked(recorder.append(entry));
     if (!isFault) this.#stats.invoked(f);
     this.#open.set(process, invocation);
     (faults ?? this.#calls).start(target, (outcome) => {
@@ -157,14 +160,12 @@ class ClientRun {
     const { f, key, process } = invocation;
     this.#open.delete(process);
     const type = process === NEMESIS ? 'info' : outcome.type;
-    const event = this.#options.recorder.append({
-      // First, because V8 takes much longer for `...` behind other members.
-      ...defined({ key, node: outcome.node, error: outcome.type === 'ok' ? undefined : outcome.error }),
-      process,
-      type,
-      f,
-      value: outcome.value === undefined && outcome.type !== 'ok' ? invocation.value : outcome.value,
-    });
+    const value = outcome.value === undefined && outcome.type !== 'ok' ? invocation.value : outcome.value;
+    const entry: Draft<OperationEntry> = { process, type, f, value };
+    if (key !== undefined) entry.key = key;
+    if (outcome.node !== undefined) entry.node = outcome.node;
+    if (outcome.type !== 'ok') entry.error = outcome.error;
+    const event = this.#options.recorder.append(entry);
     if (process !== NEMESIS) this.#stats.completed(f, type);
     this.#interpreter.completed(event);
   }

@@ -96,10 +96,11 @@ export class Interpreter {
   }
 
   #take(process: Process): void {
-    if (!this.#free.includes(process)) {
+    const position = this.#free.indexOf(process);
+    if (position === -1) {
       throw new Error(`the generator gave an operation to process ${process}, which is not free`);
     }
-    this.#free = this.#free.filter((free) => free !== process);
+    this.#free = this.#free.toSpliced(position, 1);
   }
 
   /** Throws if the generator waits for an event that can't come. The run would never end. */

@@ -74,6 +74,8 @@ export function workerOf(process: Process, concurrency: number): Process {
 /** The context as seen by a generator that may only use the workers for which `mayUse` holds. */
 export function restrict(context: GeneratorContext, mayUse: (worker: Process) => boolean): GeneratorContext {
   const allowed = (process: Process): boolean => mayUse(workerOf(process, context.concurrency));
+  // Often nothing is left out, and this is called several times for each operation.
+  if (context.processes.every(allowed)) return context;
   return { ...context, processes: context.processes.filter(allowed), free: context.free.filter(allowed) };
 }
 

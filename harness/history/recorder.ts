@@ -7,6 +7,7 @@
  *     recorder.append({ process: 0, type: 'ok', f: 'read', value: 3, key: 'r-1', node: 'order-2' });
  *     await recorder.close();
  */
+import type { Draft } from './draft.ts';
 import { openJsonLines } from './jsonl.ts';
 import { NEMESIS, type Operation } from './operation.ts';
 
@@ -101,8 +102,7 @@ function misuse(entry: OperationEntry, reason: string): Error {
 function operationOf(entry: OperationEntry, index: number, time: number): Operation {
   const { process, type, f, value, error, node, key, intended } = entry;
   // JSON has no `undefined`, and the history in memory must be equal to the one on disk.
-  const operation: { -readonly [Name in keyof Operation]: Operation[Name] } = { index, time, process, type, f, value: value ?? null };
-  // Assigned one by one, because a literal with several `...` takes V8 much longer, and this is called twice for each operation.
+  const operation: Draft<Operation> = { index, time, process, type, f, value: value ?? null };
   if (key !== undefined) operation.key = key;
   if (node !== undefined) operation.node = node;
   if (error !== undefined) operation.error = error;

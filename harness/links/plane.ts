@@ -88,7 +88,7 @@ export function createProxyPlane(options: ProxyPlaneOptions): ProxyPlane {
   let closed = false;
 
   const record = (fields: UnnumberedRecord): void => {
-    const numbered: TrafficRecord = { id: nextRecordId, ...fields };
+    const numbered: TrafficRecord = Object.assign({ id: nextRecordId }, fields);
     nextRecordId += 1;
     options.onRecord(numbered);
     for (const listener of listeners) listener(numbered);
@@ -108,7 +108,7 @@ export function createProxyPlane(options: ProxyPlaneOptions): ProxyPlane {
     classify: options.classify,
     now: options.now,
     decide: (request) => rules.decide(request, protocol),
-    decideBytes: (...bytes) => rules.decideBytes(edge, protocol, ...bytes),
+    decideBytes: (direction, bytes, isUnderstood) => rules.decideBytes(edge, protocol, direction, bytes, isUnderstood),
     record,
     refused: () => void callee.doubt(),
     isOpen: () => !closed,

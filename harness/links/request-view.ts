@@ -1,7 +1,8 @@
 /** Makes the harness's view of a request from its head. Fault rules decide by this view, and traffic records are made from it. */
 
-import { defined } from '../history/defined.ts';
+import type { Draft } from '../history/draft.ts';
 import type { HeaderNames } from './headers.ts';
+import type { UnnumberedRecord } from './protocol.ts';
 import type { Classify, EdgeName, RequestView } from './types.ts';
 
 /** What a protocol reads of a request before its body. Headers have lower-case names. */
@@ -36,29 +37,53 @@ export function viewRequest(
   const fencingToken = parseWholeNumber(headers[names.fencingToken]);
   const attempt = parseWholeNumber(headers[names.attempt]);
   const round = parseWholeNumber(headers[names.round]);
-  return defined({
-    edge,
-    method,
-    path,
-    headers,
-    receivedAt,
-    kind,
-    key,
-    step,
-    command,
-    idempotencyKey,
-    fenceScope,
-    fencingToken,
-    attempt,
-    round,
-  });
+  const view: Draft<RequestView> = { edge, method, path, headers, receivedAt };
+  if (kind !== undefined) view.kind = kind;
+  if (key !== undefined) view.key = key;
+  if (step !== undefined) view.step = step;
+  if (command !== undefined) view.command = command;
+  if (idempotencyKey !== undefined) view.idempotencyKey = idempotencyKey;
+  if (fenceScope !== undefined) view.fenceScope = fenceScope;
+  if (fencingToken !== undefined) view.fencingToken = fencingToken;
+  if (attempt !== undefined) view.attempt = attempt;
+  if (round !== undefined) view.round = round;
+  return view;
 }
 
-/** What a traffic record takes over from the view. Members that the request doesn't have are `undefined`. */
-export function recordedFields(request: RequestView) {
+/** What became of a request. `undefined`: the record doesn't have this member. */
+type Result = Pick<UnnumberedRecord, 'requestBytes' | 'responseBytes' | 'endedAt' | 'outcome' | 'faults'> & {
+  readonly [Name in 'requestDigest' | 'responseDigest' | 'status' | 'problem' | 'forwardedAt' | 'respondedAt']?:
+    | UnnumberedRecord[Name]
+    | undefined;
+};
+
+/** The members are assigned in the order that they have in the file. */
+export function trafficRecord(request: RequestView, result: Result): UnnumberedRecord {
   const { edge, method, path, kind, key, step, idempotencyKey, fenceScope, fencingToken, attempt, round } = request;
+  const { requestDigest, responseDigest, status, problem, forwardedAt, respondedAt } = result;
   const { from, to } = edge;
-  return { edge: `${from}->${to}`, from, to, method, path, kind, key, step, idempotencyKey, fenceScope, fencingToken, attempt, round };
+  const record: Partial<Draft<UnnumberedRecord>> = { edge: `${from}->${to}`, from, to, method, path };
+  if (kind !== undefined) record.kind = kind;
+  if (key !== undefined) record.key = key;
+  if (step !== undefined) record.step = step;
+  if (idempotencyKey !== undefined) record.idempotencyKey = idempotencyKey;
+  if (fenceScope !== undefined) record.fenceScope = fenceScope;
+  if (fencingToken !== undefined) record.fencingToken = fencingToken;
+  if (attempt !== undefined) record.attempt = attempt;
+  if (round !== undefined) record.round = round;
+  if (requestDigest !== undefined) record.requestDigest = requestDigest;
+  if (responseDigest !== undefined) record.responseDigest = responseDigest;
+  if (status !== undefined) record.status = status;
+  if (problem !== undefined) record.problem = problem;
+  record.requestBytes = result.requestBytes;
+  record.responseBytes = result.responseBytes;
+  record.receivedAt = request.receivedAt;
+  if (forwardedAt !== undefined) record.forwardedAt = forwardedAt;
+  if (respondedAt !== undefined) record.respondedAt = respondedAt;
+  record.endedAt = result.endedAt;
+  record.outcome = result.outcome;
+  record.faults = result.faults;
+  return record as UnnumberedRecord;
 }
 
 /**

@@ -1,9 +1,8 @@
 /** One request and its response while they pass, and the traffic record of them. */
 import type { TrafficRecord } from '../../evidence/index.ts';
-import { defined } from '../../history/defined.ts';
 import { orHealed, settled } from '../bytes/healing.ts';
 import type { UnnumberedRecord } from '../protocol.ts';
-import { recordedFields } from '../request-view.ts';
+import { trafficRecord } from '../request-view.ts';
 import type { Direction, FaultAction, RequestView } from '../types.ts';
 import type { Answer } from './reader.ts';
 
@@ -49,21 +48,18 @@ export function recordOf(exchange: Exchange, outcome: TrafficRecord['outcome'], 
   const { request, action, requestBytes, responseBytes, respondedAt, answer } = exchange;
   // A complete response shows that the request has arrived, even before the operating system says that it was sent.
   const forwardedAt = exchange.forwardedAt ?? (respondedAt === undefined ? undefined : exchange.writtenAt);
-  const more = {
+  return trafficRecord(request, {
     status: answer?.status,
     problem: answer?.problem,
     requestBytes,
     responseBytes,
-    receivedAt: request.receivedAt,
     forwardedAt,
     respondedAt,
     endedAt,
     // The callee may have got a request that was written just before a fault ended the connection.
     outcome: outcome === 'dropped' && exchange.writtenAt !== undefined && forwardedAt === undefined ? 'callee-closed' : outcome,
     faults: action === undefined ? [] : [action.label],
-  };
-  // A literal with `...` in front of so many members takes V8 thirty times as long.
-  return defined(Object.assign(recordedFields(request), more));
+  });
 }
 
 /** How long a part waits because of the fault; `undefined` if it doesn't. `wait` makes a delay of this many milliseconds. */

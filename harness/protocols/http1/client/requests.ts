@@ -1,5 +1,6 @@
 /** How a target performs the operations of a workload over HTTP. */
 import type { ClientOperation, OperationMeaning } from '../../../client/index.ts';
+import type { Draft } from '../../../history/draft.ts';
 import type { HttpCall } from './http.ts';
 
 export interface Request extends Omit<HttpCall, 'endpoint' | 'pure' | 'accept'> {
@@ -22,11 +23,12 @@ export function callOf(
   { pure, mustBeDone, result }: OperationMeaning,
   operation: ClientOperation,
 ): Omit<HttpCall, 'endpoint'> {
-  const { statuses = {}, accept } = request;
-  // A literal with `...` in front of other members takes V8 much longer.
-  return Object.assign({}, request, {
+  const { method, path, headers, idempotencyKey, statuses, accept } = request;
+  const call: Draft<Omit<HttpCall, 'endpoint'>> = {
+    method,
+    path,
+    body: request.body,
     pure: pure === true,
-    statuses: mustBeDone === true ? { ...acceptedOnly, ...statuses } : statuses,
     accept: (body: unknown, status: number) => {
       const accepted = accept === undefined ? body : accept(body as Readonly<Record<string, unknown>>, status);
       if (!(accepted instanceof Promise)) return result(accepted, operation);
@@ -34,5 +36,10 @@ export function callOf(
       accepted.catch(() => undefined);
       throw new Error('`accept` returned a promise; it must return the result itself, so it must not be async');
     },
-  });
+  };
+  if (headers !== undefined) call.headers = headers;
+  if (idempotencyKey !== undefined) call.idempotencyKey = idempotencyKey;
+  if (mustBeDone === true) call.statuses = statuses === undefined ? acceptedOnly : { ...acceptedOnly, ...statuses };
+  else if (statuses !== undefined) call.statuses = statuses;
+  return call;
 }

@@ -1,8 +1,7 @@
 /** Holds the state of one request and its response while they pass through the proxy, and makes the traffic record from it. */
 import type { TrafficRecord } from '../../../evidence/index.ts';
-import { defined } from '../../../history/defined.ts';
 import type { UnnumberedRecord } from '../../../links/protocol.ts';
-import { recordedFields } from '../../../links/request-view.ts';
+import { trafficRecord } from '../../../links/request-view.ts';
 import type { FaultAction, InjectedResponse, RequestView } from '../../../links/types.ts';
 import { withholdsResponse } from './actions/index.ts';
 import { type Arrival, awaitArrival } from './arrival.ts';
@@ -75,20 +74,17 @@ export function recordOf(call: Call, outcome: TrafficRecord['outcome'], endedAt:
   const responseDigest = response.digest();
   const status = call.injected?.status ?? response.status;
   const problem = response.problem();
-  const more = {
+  return trafficRecord(request, {
     requestDigest,
     responseDigest,
     status,
     problem,
     requestBytes: call.requestBytes,
     responseBytes: call.responseBytes,
-    receivedAt: request.receivedAt,
     forwardedAt,
     respondedAt,
     endedAt,
     outcome,
     faults: call.action === undefined ? [] : [call.action.label],
-  };
-  // A literal with `...` in front of so many members takes V8 thirty times as long.
-  return defined(Object.assign(recordedFields(request), more));
+  });
 }
