@@ -5,6 +5,7 @@
 import { once } from 'node:events';
 import { type AddressInfo, createServer, type Server, type Socket } from 'node:net';
 import { randomPort } from '../ports.ts';
+import { LinkSocket } from './link-socket.ts';
 import { keepWaiting } from './newcomer.ts';
 import type { Presence } from './presence.ts';
 import { socketPair } from './socket-pair.ts';
@@ -100,7 +101,9 @@ export class Gate {
   }
 
   #listen(port: number): Server {
-    const server = createServer({ allowHalfOpen: true, noDelay: true }, (caller) => this.admit(caller));
+    const server = createServer({ allowHalfOpen: true, noDelay: true, pauseOnConnect: true }, (caller) =>
+      this.admit(LinkSocket.takeOver(caller)),
+    );
     this.#server = server;
     return server.listen(port, this.#options.host);
   }

@@ -4,6 +4,7 @@ import { setImmediate as nextTurn } from 'node:timers/promises';
 import type { ConnectionRecord } from '../evidence/index.ts';
 import type { Breakable, Breaks } from './breaks.ts';
 import { Flow } from './bytes/flow.ts';
+import { LinkSocket } from './link-socket.ts';
 import type { CallerConnection, Directions, Link, LinkProtocol } from './protocol.ts';
 import type { Direction } from './types.ts';
 import type { Valve } from './valve.ts';
@@ -77,7 +78,7 @@ export class Witness {
         openedAt,
         closedAt: link.now(),
         requestBytes: caller.bytesRead,
-        responseBytes: caller.bytesWritten,
+        responseBytes: LinkSocket.bytesWrittenTo(caller),
         ended: failed || isReset() ? 'reset' : 'closed',
         faults: [...breakable.faults],
       });
@@ -87,16 +88,27 @@ export class Witness {
   /** The link as one of its connections sees it. It notices what faults do to the connection. */
   #linkOf(directions: Directions, faults: Set<string>): Link {
     const { link } = this.#options;
+    const { edge, target, headerNames, classify, now, record, refused, isOpen, opened, closed } = link;
+    // Spelled out, because `...` in front of other members takes V8 much longer.
     return {
-      ...link,
+      edge,
+      target,
+      headerNames,
+      classify,
+      now,
+      record,
+      refused,
+      isOpen,
+      opened,
+      closed,
       directions,
       decide: (request) => {
         const action = link.decide(request);
         if (action !== undefined) faults.add(action.label);
         return action;
       },
-      decideBytes: (...bytes) => {
-        const action = link.decideBytes(...bytes);
+      decideBytes: (direction, bytes, isUnderstood) => {
+        const action = link.decideBytes(direction, bytes, isUnderstood);
         if (action !== undefined) faults.add(action.does === 'delay' ? 'delayed' : 'reset');
         return action;
       },

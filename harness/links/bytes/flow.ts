@@ -18,6 +18,11 @@ export class Flow {
     return this.#valve.isShut;
   }
 
+  /** No fault stops or counts the bytes. */
+  get isFree(): boolean {
+    return this.#limit === undefined && !this.#valve.isShut;
+  }
+
   /** See `Valve`. */
   pass(arrive: () => void): void {
     this.#valve.pass(arrive);

@@ -1,6 +1,7 @@
 /** Connects two sockets as if there were no proxy. Used for all traffic in which no protocol finds requests. Faults hit it as bytes. */
 import type { Socket } from 'node:net';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { copyOf, LinkSocket } from '../link-socket.ts';
 import type { Link } from '../protocol.ts';
 import type { Direction } from '../types.ts';
 import { Lane } from './lane.ts';
@@ -26,6 +27,16 @@ export function joinBytes(
     const lane = new Lane(from, to, flow);
     let failed = false;
     readThrough(from, flow, (bytes) => lane.sendWith(link.decideBytes(direction, bytes.length), bytes, wait));
+    // Bytes that no fault touches go from the buffer that they were read into straight to the operating system.
+    if (from instanceof LinkSocket && to instanceof LinkSocket) {
+      from.lendTo((buffer, length) => {
+        if (!flow.isFree || !lane.isEmpty) return false;
+        const action = link.decideBytes(direction, length);
+        const written = action === undefined ? to.writeAtOnce(buffer, length) : 0;
+        if (written < length) lane.sendWith(action, copyOf(buffer, written, length), wait);
+        return true;
+      });
+    }
     from.on('end', () =>
       flow.pass(() => {
         first ??= name;

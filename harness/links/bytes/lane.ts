@@ -32,6 +32,11 @@ export class Lane {
     to.on('drain', () => from.resume());
   }
 
+  /** Nothing is delayed, so bytes that come now are the next to be written. */
+  get isEmpty(): boolean {
+    return this.#last === undefined;
+  }
+
   send(bytes: Buffer, sending: Sending = {}): void {
     const { delay } = sending;
     if (this.#last === undefined && delay === undefined) {

@@ -5,13 +5,14 @@
  * The end of one side is passed on to the other, as a network would. Requests that a fault holds, or whose response it loses, are an exception: a callee
  * may forget a request when its caller leaves. So the proxy waits for their responses before it tells the callee.
  */
-import { Socket } from 'node:net';
+import type { Socket } from 'node:net';
 import type { TrafficRecord } from '../../evidence/index.ts';
 import { settled } from '../bytes/healing.ts';
 import { Lane } from '../bytes/lane.ts';
 import { readThrough } from '../bytes/read-through.ts';
 import { endIfEndless } from '../endless.ts';
 import type { HeaderNames } from '../headers.ts';
+import { LinkSocket } from '../link-socket.ts';
 import type { CallerConnection, Link } from '../protocol.ts';
 import { inLowerCase, viewRequest } from '../request-view.ts';
 import { Timers } from '../timers.ts';
@@ -29,7 +30,7 @@ type Departure = 'end' | 'close' | 'reset';
 
 export class MessageConnection implements CallerConnection {
   readonly #caller: Socket;
-  readonly #callee = new Socket({ allowHalfOpen: true }).setNoDelay();
+  readonly #callee = new LinkSocket();
   readonly #link: Link;
   readonly #headerNames: HeaderNames;
   readonly #reader: MessageReader;

@@ -1,6 +1,6 @@
 /** Any protocol over TCP. Faults hit its bytes; it names no requests to aim at. */
-import { Socket } from 'node:net';
 import { joinBytes } from '../../links/bytes/join.ts';
+import { LinkSocket } from '../../links/link-socket.ts';
 import type { CallerConnection, LinkProtocol } from '../../links/protocol.ts';
 
 export const tcp: LinkProtocol = {
@@ -8,7 +8,7 @@ export const tcp: LinkProtocol = {
   description: 'Anything else. Faults hit bytes and connections, but no single requests.',
   actions: [],
   accept(caller, link) {
-    const callee = new Socket({ allowHalfOpen: true }).setNoDelay();
+    const callee = new LinkSocket();
     const connection: CallerConnection = {
       abort: () => {
         for (const socket of [caller, callee]) socket.destroy();

@@ -1,6 +1,7 @@
 /** The proxy's connection to the callee. Its last event is `refused` or `left`, and nothing is reported after that. */
-import { Socket } from 'node:net';
+import type { Socket } from 'node:net';
 import { readThrough } from '../../../links/bytes/read-through.ts';
+import { LinkSocket } from '../../../links/link-socket.ts';
 import type { Directions } from '../../../links/protocol.ts';
 import type { Address } from '../../../links/types.ts';
 
@@ -28,8 +29,7 @@ export class CalleeLink {
 
   constructor(target: Address, events: CalleeEvents, directions: Directions) {
     this.#events = events;
-    // Half-open: after the callee has ended its side, the proxy may still have to pass on the caller's bytes, and the caller's end.
-    this.socket = new Socket({ allowHalfOpen: true }).setNoDelay();
+    this.socket = new LinkSocket();
     this.#stopReading = this.#watch(directions);
     directions.request.pass(() => {
       if (this.#state !== 'connecting') return;
