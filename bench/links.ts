@@ -13,8 +13,8 @@ import path from 'node:path';
 import { createInterface } from 'node:readline';
 import { freePorts } from '../harness/drivers/index.ts';
 
-const rounds = 3;
-const seconds = 2;
+const rounds = 7;
+const seconds = 1;
 const toxiproxyVersion = '2.11.0';
 
 interface Figures {
@@ -25,6 +25,9 @@ interface Figures {
   /** Processor time of the proxy for each request. */
   readonly processorUs?: number;
 }
+
+/** The figures of each round, by the way from the load to the server. */
+type Rounds = readonly ReadonlyMap<string, Figures>[];
 
 const measurements = [
   { name: 'one connection, 64 kB messages', arguments: ['stream', 1, 65_536], figure: 'megabytesPerSecond', unit: 'MB/s' },
@@ -60,19 +63,17 @@ try {
     ways.set('Toxiproxy', toxiproxyPort);
   }
   const table: Record<string, Record<string, string>> = {};
+  /** By the arguments of the load. Rows with the same load are figures of the same rounds. */
+  const measured = new Map<string, Rounds>();
   for (const { name, arguments: given, figure, unit } of measurements.filter((one) => one.name.includes(process.argv[2] ?? ''))) {
-    const samples = new Map([...ways.keys()].map((way): [string, number[]] => [way, []]));
-    // In turns, so that a change of the machine's speed affects all of them.
-    for (let round = 0; round < rounds; round += 1) {
-      for (const [way, port] of ways) samples.get(way)?.push((measure(port, given) as Record<string, number>)[figure] ?? Number.NaN);
-    }
-    const medians = new Map(
-      [...samples].map(([way, values]) => [way, values.toSorted((a, b) => a - b)[Math.floor(rounds / 2)] ?? Number.NaN]),
-    );
-    const peer = medians.get('Toxiproxy');
-    const ratio = (way: string): string => (peer === undefined ? '' : ((medians.get(way) ?? Number.NaN) / peer).toFixed(2));
+    const all = measured.get(given.join()) ?? measureInTurns(ways, given);
+    measured.set(given.join(), all);
+    const valueIn = (round: Rounds[number], way: string): number => round.get(way)?.[figure] ?? Number.NaN;
+    const medians = [...ways.keys()].map((way) => [way, median(all.map((round) => valueIn(round, way)))] as const);
+    const ratio = (way: string): string =>
+      ways.has('Toxiproxy') ? median(all.map((round) => valueIn(round, way) / valueIn(round, 'Toxiproxy'))).toFixed(2) : '';
     table[name] = {
-      ...Object.fromEntries([...medians].map(([way, value]) => [way, `${value >= 100 ? Math.round(value) : value.toFixed(1)} ${unit}`])),
+      ...Object.fromEntries(medians.map(([way, value]) => [way, `${value >= 100 ? Math.round(value) : value.toFixed(1)} ${unit}`])),
       'bytes ÷ Toxiproxy': ratio('bytes'),
       'requests ÷ Toxiproxy': ratio('requests'),
     };
@@ -81,6 +82,15 @@ try {
 } finally {
   for (const child of children) child.kill('SIGKILL');
   rmSync(scratch, { recursive: true });
+}
+
+/** The speed of a machine changes from second to second. So rounds are short, and only figures of the same round are compared. */
+function measureInTurns(ways: ReadonlyMap<string, number>, given: readonly [string, number, number]): Rounds {
+  return Array.from({ length: rounds }, () => new Map([...ways].map(([way, port]) => [way, measure(port, given)])));
+}
+
+function median(values: readonly number[]): number {
+  return values.toSorted((a, b) => a - b)[Math.floor(values.length / 2)] ?? Number.NaN;
 }
 
 function measure(port: number, [mode, connections, bytes]: readonly [string, number, number]): Figures {
