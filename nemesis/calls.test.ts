@@ -115,6 +115,13 @@ describe('lost-response', () => {
     if (isDone) expect(world.notes).toEqual(['2 effects without an idempotency key lost their response']);
   });
 
+  test('says which kinds of requests passed, if none was of its kind', async () => {
+    const world = createWorld();
+    world.every(100, () => void world.call({ ...effect, kind: 'INSERT' }));
+    const { proofs } = await world.inject(lostResponse, { kind: 'COMMIT' });
+    expect(proofs[0]?.detail).toBe('0 requests; expected 3; any node->any node (COMMIT) saw only INSERT');
+  });
+
   test('loses the responses to commands, which have no key, and says nothing of retries', async () => {
     const world = createWorld();
     let commits = 0;

@@ -106,8 +106,8 @@ function countsOf(checker: string, groups: readonly ViolationGroup[]): string {
   return `${escapeLine(checker)}: ${own.map(({ count, rule }) => `${formatCount(count)} × ${escapeLine(rule)}`).join(', ')}`;
 }
 
-/** Two lines for each other checker that found violations. */
-function otherViolations({ groups }: RunStory, { checkers }: Limits, paint: Paint): readonly string[] {
+/** A headline and its moment for each other checker that found violations. */
+function otherViolations({ groups }: RunStory, { checkers, linesEach }: Limits, paint: Paint): readonly string[] {
   const mark = paint('bad', verdictMark.invalid);
   const [, ...others] = [...new Set(groups.map(({ checker }) => checker))];
   const more = others.slice(checkers - 1);
@@ -118,7 +118,7 @@ function otherViolations({ groups }: RunStory, { checkers }: Limits, paint: Pain
       const when = escapeLine(worst.when);
       return [
         ...wrapText(escapeLine(worst.headline), width - 4, 1).map((line) => `${mark} ${line}`),
-        ...wrapText(`${when}. ${countsOf(checker, groups)}`, width - 4, 1).map((line) => paint('quiet', `  ${line}`)),
+        ...wrapText(`${when}. ${countsOf(checker, groups)}`, width - 4, linesEach).map((line) => paint('quiet', `  ${line}`)),
       ];
     }),
     ...(more.length === 0 ? [] : wrapText(`also violated: ${escapeLine(more.join(', '))}`, width - 4, 1).map((line) => `${mark} ${line}`)),

@@ -26,7 +26,7 @@ export const failover = defineNemesis({
   description: 'Cuts the primary off from its replica, promotes the replica, and makes the old primary a standby.',
   provenBy: 'dropped packets, and a replica that is no longer in recovery',
   options: { fence: { default: false, description: 'the old primary becomes a standby before the promotion, not after the cut' } },
-  typicalDurationMs: 9000,
+  typicalDurationMs: 11_000,
   once: true,
   inject: async ({ target, driver, options, cutOff, prove, heal, wait, note }) => {
     let isDemoted = false;
@@ -46,7 +46,8 @@ export const failover = defineNemesis({
     if (options['fence'] === true) await demote();
     prove(`${replica} was promoted`, (await ask(target.addresses.get(replica), 'select pg_promote()')) === true);
     note(`${replica} is the primary now`);
-    await wait(5000);
+    // Long enough that clients give up waiting for the old primary, and some find the new one.
+    await wait(7000);
   },
 });
 
@@ -67,6 +68,8 @@ export default defineTarget({
     shell(
       'exec postgres "$@"',
       ...['-D', `${dataDirectory}/pg`, '-h', host, '-k', '', '-c', 'dynamic_shared_memory_type=mmap'],
+      // A commit that waits for the replica keeps its connection, also when its client has left.
+      ...['-c', 'max_connections=300'],
       // Not in a file: the replica would copy it, and after its promotion wait for a replica of its own.
       ...(name === primary && targetOptions['synchronous'] === true ? ['-c', 'synchronous_standby_names=*'] : []),
     ),

@@ -95,7 +95,7 @@ export type ShopDescription = ShopWith<Request>;
 /** The parts of a target that the workload `orders` and its checkers need, from a description of your shop. See docs/shops.md. */
 export function shop(
   description: ShopDescription,
-): Required<Pick<TargetDefinition, 'requests' | 'classify' | 'unrest' | 'finalReads' | 'orders'>> {
+): Required<Pick<TargetDefinition, 'requests' | 'classify' | 'preflight' | 'unrest' | 'finalReads' | 'orders'>> {
   return shopWith(description);
 }
 

@@ -122,6 +122,14 @@ describe('a run', () => {
     expect(result.windows.map(({ name }) => name)).toEqual(['deploy', 'warm-up', 'clean-before', 'quiesce', 'final-reads']);
   });
 
+  it('begins its load only once `preflight` of the target has succeeded, and fails with its error if it never does', async () => {
+    const preflight = vi.fn().mockRejectedValueOnce(new Error('no table yet')).mockResolvedValue(undefined);
+    expect((await start({ ...scriptTarget({ a: serves }), preflight }).result).stats.ok).toBeGreaterThan(0);
+    expect(preflight).toHaveBeenCalledTimes(2);
+    preflight.mockRejectedValue(new Error('no such column'));
+    await expect(start({ ...scriptTarget({ a: serves }), preflight }).result).rejects.toThrow("can't be read: no such column");
+  });
+
   it('continues when a node ends by itself, shows its last output, and starts it again before the final reads', async () => {
     const result = await start(scriptTarget({ a: serves, dies: crashes })).result;
     expect(result.remarks).toContainEqual({

@@ -67,6 +67,7 @@ const coreFields = {
   delivers: z.enum(['exactly-once', 'at-least-once']).optional(),
   readsMayLag: z.boolean().optional(),
   leader: fn.optional(),
+  preflight: fn.optional(),
   unrest: fn.optional(),
   keysOfInterest: fn.optional(),
   finalReads: fn.optional(),

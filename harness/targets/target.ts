@@ -168,6 +168,8 @@ export interface Target extends ClientMembers {
   readonly replicaRole: string;
   /** The current leader and its fencing token. Absent: the target has no leader, or can't be asked for it. */
   leader?(addresses: Addresses, signal: AbortSignal): Promise<{ readonly node: string; readonly token: number } | undefined>;
+  /** Tries before the load what the run needs at its end, such as queries. If it keeps throwing, the run ends at once, with that error. */
+  preflight?(addresses: Addresses, signal: AbortSignal): Promise<unknown>;
   /** Describes unfinished work, for example orders in progress or unread events. `undefined` once the target is quiet. */
   unrest(addresses: Addresses, signal: AbortSignal): Promise<string | undefined>;
   /** Selects keys from the traffic of the run. The final state must contain the copy of each of them on every replica. */

@@ -44,6 +44,7 @@ export const lostResponse: Nemesis = {
  * will do.
  */
 const varietyMs = 1500;
+const namedKindsMax = 6;
 
 /** One effect that loses responses. */
 interface Loss {
@@ -64,6 +65,8 @@ async function inject(fault: PlannedFault, context: NemesisContext, signal: Abor
   /** By idempotency key. */
   const losses = new Map<string, Loss>();
   const withoutKey: Loss = { action: '', begun: 0, lost: [], later: [] };
+  /** What passed instead. A caller under autocommit, for example, sends no COMMIT. */
+  const otherKinds = new Set<string>();
   const startedAt = context.now();
   let isHealed = false;
   const action: FaultAction = { label, does: 'lose-response', isHealed: () => isHealed };
@@ -81,7 +84,10 @@ async function inject(fault: PlannedFault, context: NemesisContext, signal: Abor
     passedOver: aim.passedOver,
     decide(request) {
       const { idempotencyKey } = request;
-      if (!links.matches(request)) return undefined;
+      if (!links.matches(request)) {
+        if (links.covers(request.edge) && request.kind !== undefined && otherKinds.size < namedKindsMax) otherKinds.add(request.kind);
+        return undefined;
+      }
       if (idempotencyKey === undefined) {
         if (!canDoWithoutKey(request, kind) || withoutKey.begun + activeIn(losses).length >= count) return undefined;
         withoutKey.begun += 1;
@@ -117,10 +123,11 @@ async function inject(fault: PlannedFault, context: NemesisContext, signal: Abor
   const discarded = discardedIn(losses);
   const total = discarded.length + withoutKey.lost.length;
   const what = kind === requestKinds.effect ? 'effects' : 'requests';
+  const instead = total > 0 || otherKinds.size === 0 ? '' : `; ${links.description} saw only ${[...otherKinds].join(', ')}`;
   recorder.prove(
     `the proxy received responses to ${what} and discarded them`,
     total > 0,
-    aim.explain(total > 0, `${total} ${what}; expected ${count}`),
+    aim.explain(total > 0, `${total} ${what}; expected ${count}${instead}`),
   );
   if (discarded.length === 0 && (kind !== requestKinds.effect || total > 0))
     context.note(`${total} ${kind === requestKinds.effect ? 'effects without an idempotency key' : 'requests'} lost their response`);

@@ -76,13 +76,17 @@ function doubtsOf({ verdict, evidence, run }: ReportInput): readonly string[] {
     .filter(([name, result]) => result.verdict === 'unknown' && name !== 'course')
     .map(([name, result]) => `${name}: ${sentence(result)}`);
   const baseline = unservedBeforeFaults(evidence);
+  // The baseline has its own sentence below.
+  const remarks = run.remarks
+    .filter((remark) => !remark.startsWith('before the first fault'))
+    .map((remark) => `${upperFirst(shortenIds(remark)).replace(/\.+$/, '')}.`);
+  // Without a final state several checkers can't decide. The reason must come before these consequences.
+  const isCause = (remark: string): boolean => remark.startsWith('The final reads failed');
   return [
+    ...remarks.filter(isCause),
     ...undecided,
     ...(baseline === undefined ? [] : [`${baseline} of operations failed before the first fault, so when customers noticed is unknown.`]),
-    // The baseline has its own sentence above.
-    ...run.remarks
-      .filter((remark) => !remark.startsWith('before the first fault'))
-      .map((remark) => `${upperFirst(shortenIds(remark)).replace(/\.+$/, '')}.`),
+    ...remarks.filter((remark) => !isCause(remark)),
   ];
 }
 

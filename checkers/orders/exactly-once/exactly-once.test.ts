@@ -297,12 +297,21 @@ describe('exactly-once, among other checkers', () => {
 
 describe('exactly-once, a payment service of the usual kind', () => {
   const usual = { path: '/refunds', idempotencyKey: 'a key that names no order', status: 201 };
+  const capture = { ...captureA, path: '/charges', idempotencyKey: 'another key' };
   const payments = goldenLedger.payments.map((one) => ({
     ...one,
-    records: one.records.map((record) => (record.kind === 'refund' ? { ...record, idempotencyKey: usual.idempotencyKey } : record)),
+    records: one.records.map((record) => ({
+      ...record,
+      idempotencyKey: record.kind === 'refund' ? usual.idempotencyKey : one.orderId === 'a' ? capture.idempotencyKey : '',
+    })),
   }));
 
   it('is valid if it responds with 201 twice, and only its record says which order a key was for', () => {
+    const result = judge([capture, { ...lost, ...usual }, { ...again, ...usual }], { payments });
+    expect(result).toMatchObject({ verdict: 'valid', examined: { provenRefunds: 1 } });
+  });
+
+  it('is unknown if only the requests for refunds were seen', () => {
     const result = judge(
       [
         { ...lost, ...usual },
@@ -310,18 +319,12 @@ describe('exactly-once, a payment service of the usual kind', () => {
       ],
       { payments },
     );
-    expect(result).toMatchObject({ verdict: 'valid', examined: { provenRefunds: 1 } });
+    expect(result).toMatchObject({ verdict: 'unknown', summary: expect.stringContaining('had the key of a capture') });
   });
 
   it('may respond to a repetition with 200 and another body, but not with 201 and another body', () => {
     const repeated = (status: number) =>
-      judge(
-        [
-          { ...lost, ...usual },
-          { ...again, ...usual, status, responseDigest: 'other' },
-        ],
-        { payments },
-      );
+      judge([capture, { ...lost, ...usual }, { ...again, ...usual, status, responseDigest: 'other' }], { payments });
     expect(repeated(200).verdict).toBe('unknown');
     expect(clausesOf(repeated(201))).toEqual(['answers-differ']);
   });

@@ -15,7 +15,7 @@ import { type EffectCall, effectCalls, orderCalls, stockMayBeEventual } from '..
 import { checkAnswers } from './answers.ts';
 import { type Clause, clauses } from './clauses.ts';
 import { findDuplicates } from './proofs.ts';
-import { indexRecords } from './record-index.ts';
+import { indexRecords, type RecordIndex } from './record-index.ts';
 import { checkAcknowledged, checkCauses, checkRecords } from './records.ts';
 
 const question = 'Did each logical effect happen exactly once, however often it was asked for?';
@@ -78,6 +78,12 @@ export function checkExactlyOnce(evidence: RunEvidence): CheckResult {
   if (evidence.attached === true)
     return result('unknown', 'Requests between services were not observed, so it is unknown whether any was delivered twice.');
   if (effects.length === 0) return result('unknown', 'No service sent another a request with an effect.');
+  const unseen = recordIndex === undefined ? undefined : unseenKindIn(recordIndex, callsByKey);
+  if (unseen !== undefined)
+    return result(
+      'unknown',
+      `No request with an effect had the key of a ${unseen}, so none was put to the test. The target must name these requests too.`,
+    );
   if (duplicates.keys === 0)
     return result('unknown', `None of ${callsByKey.size} keys was delivered twice, so no service had to recognise a duplicate.`);
   if (duplicates.proven === 0) {
@@ -90,6 +96,13 @@ export function checkExactlyOnce(evidence: RunEvidence): CheckResult {
     'valid',
     `${duplicates.keys} keys were delivered at least twice. For ${duplicates.proven} of them, the responses were equal and there is exactly one record. No step left two records.`,
   );
+}
+
+/** Captures or refunds, if the requests of the one kind were seen under their keys, and none of the other. */
+function unseenKindIn({ payments }: RecordIndex, callsByKey: ReadonlyMap<string, unknown>): string | undefined {
+  const withKey = payments.filter(({ idempotencyKey }) => idempotencyKey !== '');
+  const seen = new Set(withKey.flatMap(({ kind, idempotencyKey }) => (callsByKey.has(idempotencyKey) ? [kind] : [])));
+  return seen.size === 0 ? undefined : withKey.find(({ kind }) => !seen.has(kind))?.kind;
 }
 
 function groupByName(

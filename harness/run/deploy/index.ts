@@ -5,6 +5,7 @@ import type { Run } from '../run.ts';
 import { type Deployment, deploy as start } from './deployment.ts';
 import { refuseEarlierViolations } from './earlier-state.ts';
 import { watchNodeEnds } from './node-ends.ts';
+import { preflight } from './preflight.ts';
 
 export type { Deployment } from './deployment.ts';
 
@@ -37,6 +38,7 @@ export async function deploy(run: Run): Promise<Deployment> {
   seen.nodes = deployment.nodes.map(({ name, role }) => ({ name, role }));
   seen.replicas = deployment.replicas;
   await deployment.healthy(run.signal, run.limits.healthyMs);
+  await preflight(run, deployment);
   if (run.config.attach !== undefined) await refuseEarlierViolations(run, deployment);
   run.atEnd(scrape(run, deployment));
   return deployment;

@@ -54,7 +54,7 @@ export async function inject(
   if (faults.length < plan.faults.length) {
     const text = `${faults.length} of ${plan.faults.length} planned faults were injected; there was no time for the others`;
     remarks.add({ text, preventsValid: false });
-  } else observer.note(`${faults.length} faults injected`);
+  } else observer.note(`${faults.length} ${faults.length === 1 ? 'fault' : 'faults'} injected`);
   // A target that has not recovered yet must not be measured as clean.
   const isHealthy = await deployment.healthy(signal, limits.healthyMs).then(
     () => true,

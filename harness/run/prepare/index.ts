@@ -17,12 +17,24 @@ export type { PreparedRun } from './prepared-run.ts';
 export async function prepare(config: ResolvedConfig, packaged: Registry, given?: SchedulePlan): Promise<PreparedRun> {
   const registry = await withDefinitions(packaged, config);
   const target = await findTarget(config.target, registry);
+  refuseUnknownClientRole(target, config);
   const workload = workloadFor(target, config.workload, registry);
   await refuseWithoutLibraries(target);
   const plan = scheduled(config, target, registry, given);
   const prepared = { config, registry, target, workload, plan, breaks: partsToBreak(plan.faults, config, target, registry) };
   if (config.control) controlBugOf(prepared);
   return prepared;
+}
+
+/** Where a function returns the nodes, only now is it known which roles there are. */
+function refuseUnknownClientRole(target: Target, config: ResolvedConfig): void {
+  const roles = [...new Set(target.nodes(config).map(({ role }) => role))];
+  if (roles.includes(target.clientRole)) return;
+  throw new UsageError({
+    code: 'target-file-unreadable',
+    happened: `\`clientRole\` of the target ${target.name} is ${target.clientRole}, but no node has that role`,
+    expected: `one of ${roles.join(', ')}`,
+  });
 }
 
 function workloadFor(target: Target, name: string, { workloads }: Registry): Workload {

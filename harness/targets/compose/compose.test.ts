@@ -108,7 +108,10 @@ describe('a compose file that cannot be used', () => {
   });
 
   it('says what to do about a service that only its image can start, and about a name that is no service', () => {
-    expect(() => printedBy(composed('services: { app: { image: mysql } }'))).toThrow(/has no `command`.*commands: \{ app:.*--attach/);
+    const { prepare } = composed('services: { db: { image: postgres }, app: { image: mysql }, api: { build: . } }');
+    expect(() => prepare({ name: 'db', role: 'db' }, placement, given())).toThrow(
+      /no `command` for app, api;.*commands: \{ app:.*--attach/,
+    );
     expect(() => composed('services: { app: {} }', { without: ['ap'] })).toThrow('there is no service ap, only app');
   });
 

@@ -50,13 +50,14 @@ export function compose(location: string | URL, options: ComposeOptions = {}): P
     ),
     prepare: ({ name }, placement, given) => {
       requireOwnName(name, placement);
+      requireCommands(services.filter((service) => !Object.hasOwn(commands, service.name) && imageOf(service) === undefined));
       const service = serviceOf(name, given);
       return Object.hasOwn(commands, name) ? undefined : imageOf(service)?.prepare?.(service, placement);
     },
     start: ({ name }, placement, given) => {
       const service = serviceOf(name, given);
       if (Object.hasOwn(commands, name)) return processOf(service, commands[name] ?? '', placement);
-      return imageOf(service)?.start(service, placement) ?? processOf(service, service.command && `exec ${service.command}`, placement);
+      return imageOf(service)?.start(service, placement) ?? processOf(service, `exec ${service.command}`, placement);
     },
     ready: Object.fromEntries(
       services.map((service) => {
@@ -121,10 +122,15 @@ function requireOwnName(name: string, placement: NodePlacement): void {
   );
 }
 
-function processOf({ name, directory, environment }: Service, command: string, { dataDirectory }: NodePlacement): GivenCommand {
-  if (command === '')
-    throw new Error(
-      `the service ${name} has no \`command\`, so only its image knows how it starts; name one, as in compose(file, { commands: { ${name}: 'node server.js' } }), or test its container with --driver docker --attach`,
-    );
+/** Not when the file is read: containers that run already need no commands. */
+function requireCommands(services: readonly Service[]): void {
+  const names = services.flatMap(({ name, command }) => (command === '' ? [name] : []));
+  if (names.length === 0) return;
+  throw new Error(
+    `the compose file has no \`command\` for ${names.join(', ')}; say how each starts on this machine, as in compose(file, { commands: { ${names[0]}: 'exec bin/server' } }), or test the containers with --driver docker --attach`,
+  );
+}
+
+function processOf({ directory, environment }: Service, command: string, { dataDirectory }: NodePlacement): GivenCommand {
   return { argv: ['sh', '-euc', `cd "$1"; ${command}`, 'sh', directory], env: { DATA_DIR: dataDirectory, ...environment } };
 }

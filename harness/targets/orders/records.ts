@@ -2,6 +2,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import { z } from 'zod';
 import { type LedgerOrder, type LedgerPayment, type OrderLedger, type OrderStatus, ordersWaitingFor } from '../../evidence/orders.ts';
+import { messageOf } from '../../message-of.ts';
 import type { Addresses } from '../target.ts';
 
 /** Reads records from the nodes, for example from a database or an API. */
@@ -58,28 +59,53 @@ export function orderIn(row: unknown, states: States, origin: string): LedgerOrd
   return { orderId: order.id, status, amountCents: order.cents, idempotencyKey: order.key, items: [], transitions: [], ageMs: 0 };
 }
 
+/** Reads rows. An error names them. */
+type RowsOf = (name: string, rows: Rows) => Promise<readonly object[]>;
+
 const ended: ReadonlySet<OrderStatus> = new Set(['CONFIRMED', 'CANCELLED', 'REJECTED']);
 const readingsMax = 5;
 
 /** The records are read one after the other. They show one moment if the orders are the same before and after. */
 export async function readLedger(records: ShopRecords, states: States, addresses: Addresses, signal: AbortSignal): Promise<OrderLedger> {
+  const rowsOf: RowsOf = async (name, rows) => {
+    try {
+      return await rows(addresses, signal);
+    } catch (cause) {
+      throw new Error(`\`records.${name}\` of the shop: ${messageOf(cause)}`, { cause });
+    }
+  };
   const readOrders = async (): Promise<readonly LedgerOrder[]> =>
-    (await records.orders(addresses, signal))
+    (await rowsOf('orders', records.orders))
       .map((row) => orderIn(row, states, 'records.orders'))
       .sort((a, b) => (a.orderId < b.orderId ? -1 : 1));
   let orders = await readOrders();
   for (let reading = 1; reading <= readingsMax; reading++) {
-    const waiting = (await records.waiting?.(addresses, signal))?.length ?? 0;
-    const payments = (await records.payments(addresses, signal)).map(paymentIn);
-    const followUps = await readFollowUps(records, addresses, signal);
+    const waiting = records.waiting === undefined ? 0 : (await rowsOf('waiting', records.waiting)).length;
+    const payments = (await rowsOf('payments', records.payments)).map(paymentIn);
+    const followUps = await readFollowUps(records, rowsOf);
     const [before, after] = [orders, await readOrders()];
     orders = after;
     if (!isDeepStrictEqual(before, after)) continue;
+    requireOrderIds(
+      'payments',
+      payments.map(({ orderId }) => orderId),
+      orders,
+    );
+    for (const { name, orderIds } of followUps) requireOrderIds(`followUps.${name}`, orderIds, orders);
     const ledger = { orders, payments, events: [], followUps };
     const unrest = unfinishedIn(ledger, waiting);
     return unrest === '' ? ledger : { ...ledger, unrest };
   }
   throw new Error(`the orders of the shop changed during each of ${readingsMax} readings`);
+}
+
+/** If many rows name no order and none names one, the query has the wrong column. The shop must not be blamed for that. */
+function requireOrderIds(name: string, orderIds: readonly string[], orders: readonly LedgerOrder[]): void {
+  const known = new Set(orders.map(({ orderId }) => orderId));
+  if (orderIds.length < 3 || known.size === 0 || orderIds.some((orderId) => known.has(orderId))) return;
+  throw new Error(
+    `\`records.${name}\` of the shop: none of ${orderIds.length} rows has the id of an order as its \`order_id\`; check the query`,
+  );
 }
 
 function paymentIn(row: object): LedgerPayment {
@@ -88,15 +114,13 @@ function paymentIn(row: object): LedgerPayment {
   return { orderId: payment.order_id, records: [record], voided: false };
 }
 
-function readFollowUps(
-  { followUps = {} }: ShopRecords,
-  addresses: Addresses,
-  signal: AbortSignal,
-): Promise<NonNullable<OrderLedger['followUps']>> {
+function readFollowUps({ followUps = {} }: ShopRecords, rowsOf: RowsOf): Promise<NonNullable<OrderLedger['followUps']>> {
   return Promise.all(
     Object.entries(followUps).map(async ([name, given]) => {
       const { after, rows } = typeof given === 'function' ? { after: 'CONFIRMED' as const, rows: given } : given;
-      const orderIds = (await rows(addresses, signal)).map((row) => parse(`records.followUps.${name}`, followUpRow, row).order_id);
+      const orderIds = (await rowsOf(`followUps.${name}`, rows)).map(
+        (row) => parse(`records.followUps.${name}`, followUpRow, row).order_id,
+      );
       return { name, after, orderIds };
     }),
   );

@@ -80,6 +80,17 @@ describe('the final state of a shop', () => {
     expect([ledger.orders[0]?.status, ledger.payments.length]).toEqual(['CONFIRMED', 1]);
   });
 
+  it('is refused with the name of a query that fails, or that has the ids of something else', async () => {
+    await expect(ledgerOf({ waiting: () => Promise.reject(new Error('no such table')) })).rejects.toThrow(
+      '`records.waiting` of the shop: no such',
+    );
+    const others = [7, 8, 9].map((id) => ({ order_id: id }));
+    await expect(ledgerOf({ followUps: { mail: rows(...others) } })).rejects.toThrow(
+      '`records.followUps.mail` of the shop: none of 3 rows',
+    );
+    await expect(ledgerOf({ followUps: { mail: rows(...others, { order_id: 1 }) } })).resolves.toBeDefined();
+  });
+
   it('is refused with the row that has a mistake', async () => {
     await expect(ledgerOf({ payments: rows({ order_id: 1, kind: 'capture', cents: '2.50' }) })).rejects.toThrow(
       /`records\.payments` of the shop: cents: .*"2\.50"/,

@@ -35,6 +35,7 @@ interface ShopParts<Request> {
   readonly requests: Readonly<Record<string, (operation: ClientOperation) => Request>>;
   readonly classify: Classify;
   readonly orders: OrderPromises;
+  preflight(addresses: Addresses, signal: AbortSignal): Promise<unknown>;
   unrest(addresses: Addresses, signal: AbortSignal): Promise<string | undefined>;
   finalReads(
     addresses: Addresses,
@@ -75,6 +76,7 @@ export function shop<Request extends object>(description: ShopDescription<Reques
       return routes.some(matches) ? { kind: requestKinds.effect } : {};
     },
     orders: declinesAboveCents === undefined ? {} : { declinesAboveCents },
+    preflight: (addresses, signal) => readLedger(records, states, addresses, signal),
     unrest: async (addresses, signal) => (await readLedger(records, states, addresses, signal)).unrest,
     finalReads: async (addresses, _keys, _options, signal) => ({
       ...(await readLedger(records, states, addresses, signal)),
