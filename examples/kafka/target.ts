@@ -48,6 +48,7 @@ export default defineTarget<Session>({
     ],
   }),
   start: (_node, { dataDirectory }) => ({ argv: [...java, 'kafka.Kafka', `${dataDirectory}/server.properties`] }),
+  readyWithinMs: 90_000,
   client: { connect: open, close, isOpen: ({ isOutdated }) => isOutdated !== true },
   setup: async ({ admin }) => {
     await admin.connect();

@@ -130,6 +130,11 @@ describe('a run', () => {
     await expect(start({ ...scriptTarget({ a: serves }), preflight }).result).rejects.toThrow("can't be read: no such column");
   });
 
+  it('waits for nodes as long as its target says', async () => {
+    const target = { ...scriptTarget({ a: serves }), ready: () => Promise.resolve(false), readyWithinMs: 200 };
+    await expect(start(target).result).rejects.toThrow('was not healthy after 0.2 s');
+  });
+
   it('continues when a node ends by itself, shows its last output, and starts it again before the final reads', async () => {
     const result = await start(scriptTarget({ a: serves, dies: crashes })).result;
     expect(result.remarks).toContainEqual({

@@ -127,6 +127,7 @@ export function openRun(prepared: PreparedRun, place: RunPlace): Run {
   return {
     ...prepared,
     ...place,
+    limits: { ...place.limits, ...defined({ healthyMs: target.readyWithinMs }) },
     signal: evidence.signal,
     driver,
     guardian,

@@ -54,6 +54,7 @@ const coreFields = {
   ready: z
     .union([ready, z.record(text, ready)], "expected a path such as '/health', 'tcp', or a function; or one of these for each role")
     .optional(),
+  readyWithinMs: z.int().min(1).max(3_600_000).optional(),
   work: z.record(text, fn).optional(),
   classify: fn.optional(),
   headerNames: z.record(z.string(), text).optional(),

@@ -142,6 +142,8 @@ export interface Target extends ClientMembers {
   start(node: TargetNode, placement: NodePlacement, options: DeploymentOptions): StartCommand;
   /** Resolves `true` once the node is ready for work. */
   ready(node: TargetNode, url: string, signal: AbortSignal): Promise<boolean>;
+  /** How long nodes may take to become ready, in milliseconds. Default: 30 s. */
+  readonly readyWithinMs?: number;
   /** Derives `kind`, `key` and `step` of a `TrafficRecord` from a request. Absent: faults can't be limited to requests of one kind. */
   readonly classify?: Classify;
   readonly headerNames?: Partial<HeaderNames>;

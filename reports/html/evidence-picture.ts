@@ -72,9 +72,12 @@ function laneOf(
   const y = top + 30;
   const end = to ?? frame.to;
   const tone = isWrong ? 'bad' : '';
+  // On a phone, there is no room behind an operation that began late.
+  const isLate = to !== undefined && from > (frame.from + frame.to) / 2;
+  const isBefore = isLate || to === undefined;
   return html`${isWrong ? html`<rect class="wrong" x="0" width="100%" y="${top}" height="${rowPx}"/>` : undefined}<line class="rail" x1="0" x2="100%" y1="${top + 0.5}" y2="${top + 0.5}"/><text x="8" y="${top + 16}" class="strong ${tone}">${name}<tspan class="q role" dx="6">${detail}</tspan></text><line class="span ${isServed ? '' : 'open'} ${tone}" x1="${percent(frame, from)}" x2="${percent(frame, end)}" y1="${y}" y2="${y}"/><circle class="hit" cx="${percent(frame, from)}" cy="${y}" r="4"/>${
     to === undefined ? undefined : html`<circle class="hit" cx="${percent(frame, to)}" cy="${y}" r="4"/>`
-  }<text class="halo ${tone}" x="${percent(frame, end)}" dx="${to === undefined ? -10 : 10}" text-anchor="${to === undefined ? 'end' : 'start'}" y="${y + 4}">${outcome}</text>
+  }<text class="halo ${tone}" x="${percent(frame, isLate ? from : end)}" dx="${isBefore ? -10 : 10}" text-anchor="${isBefore ? 'end' : 'start'}" y="${y + 4}">${outcome}</text>
 `;
 }
 

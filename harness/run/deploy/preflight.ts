@@ -6,12 +6,13 @@ import type { Run } from '../run.ts';
 import type { Deployment } from './deployment.ts';
 
 /** A service may still be making its tables. */
+const patienceMs = 10_000;
 const attemptsMax = 20;
 
 export async function preflight({ target, limits, clock, signal }: Run, { addresses }: Deployment): Promise<void> {
   const attempt = target.preflight;
   if (attempt === undefined) return;
-  const pauseMs = limits.healthyMs / 3 / attemptsMax;
+  const pauseMs = Math.min(patienceMs, limits.healthyMs / 3) / attemptsMax;
   for (let number = 1; ; number++) {
     try {
       await withDeadline(signal, limits.healthyMs, (deadline) => attempt(addresses, deadline));

@@ -23,7 +23,7 @@ export interface ComposeOptions {
   readonly without?: readonly string[];
 }
 
-interface Parts extends Required<Pick<TargetDefinition, 'nodes' | 'ports' | 'options' | 'prepare' | 'start'>> {
+interface Parts extends Required<Pick<TargetDefinition, 'nodes' | 'ports' | 'options' | 'prepare' | 'start' | 'readyWithinMs'>> {
   /** By service. */
   readonly ready: Readonly<Record<string, string | Target['ready']>>;
 }
@@ -59,6 +59,8 @@ export function compose(location: string | URL, options: ComposeOptions = {}): P
       if (Object.hasOwn(commands, name)) return processOf(service, commands[name] ?? '', placement);
       return imageOf(service)?.start(service, placement) ?? processOf(service, `exec ${service.command}`, placement);
     },
+    // A broker takes seconds to start, and many times as long on a busy machine.
+    readyWithinMs: 90_000,
     ready: Object.fromEntries(
       services.map((service) => {
         const ask = imageOf(service)?.ready;
