@@ -141,6 +141,7 @@ describe('lost-response', () => {
       ['COMMIT', 200],
     ]);
     expect(world.notes).toEqual(['2 requests lost their response']);
+    expect(record.facts).toEqual({ keys: [], otherKind: 'COMMIT' });
   });
 
   test('loses those of any command if the kind is empty, whatever the protocol calls it', async () => {

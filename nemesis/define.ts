@@ -38,7 +38,7 @@ export interface NemesisDefinition {
   readonly options?: Options;
   /** Roughly how long one fault takes, in milliseconds. Default: its option `durationMs` and a second, or else 5000. */
   readonly typicalDurationMs?: number;
-  /** A run has at most one of its faults, because the effect stays, as that of a failover does. */
+  /** It injects one fault, not one after the other, because the effect stays, as that of a failover does. */
   readonly once?: true;
   inject(context: InjectContext): Promise<void>;
 }

@@ -11,7 +11,14 @@ export const pause = faultKind('pause', z.object({ nodes, durationMs: ms }));
 export const kill = faultKind('kill', outage);
 export const restart = faultKind('restart', outage);
 /** Idempotency keys of the effects whose responses were lost. */
-export const lostResponse = faultKind('lost-response', z.object({ keys: z.array(z.string()) }));
+export const lostResponse = faultKind(
+  'lost-response',
+  z.object({
+    keys: z.array(z.string()),
+    /** What it was aimed at, if that was a certain kind of request, but not effects: `COMMIT`. */
+    otherKind: z.string().exactOptional(),
+  }),
+);
 export const duplicate = faultKind(
   'duplicate',
   z.object({

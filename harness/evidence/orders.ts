@@ -115,10 +115,19 @@ export const orderStatuses = [
   'REJECTED',
 ] as const satisfies readonly OrderStatus[];
 
+/** Where an order ends that has passed a status on its way. */
+const endOf: Readonly<Partial<Record<OrderStatus, OrderStatus>>> = {
+  RESERVED: 'CONFIRMED',
+  CANCELLING: 'CANCELLED',
+  REJECTING: 'REJECTED',
+};
+
 /** Orders that should have this follow-up by now, and don't. An order that was cancelled afterwards need not have one. */
 export function ordersWaitingFor({ after, orderIds }: LedgerFollowUp, orders: readonly LedgerOrder[]): readonly LedgerOrder[] {
   const served = new Set(orderIds);
-  return orders.filter(({ orderId, status }) => (after === 'PENDING' || status === after) && !served.has(orderId));
+  return orders.filter(
+    ({ orderId, status }) => (after === 'PENDING' || status === after || status === endOf[after]) && !served.has(orderId),
+  );
 }
 
 const text = z.string().default('');

@@ -140,7 +140,10 @@ async function inject(fault: PlannedFault, context: NemesisContext, signal: Abor
       `${retried.length} of ${discarded.length} effects`,
     );
   }
-  return recorder.close(facts.lostResponse, { keys: [...losses].filter(([, loss]) => loss.lost.length > 0).map(([key]) => key) });
+  return recorder.close(facts.lostResponse, {
+    keys: [...losses].filter(([, loss]) => loss.lost.length > 0).map(([key]) => key),
+    ...(kind === requestKinds.effect || kind === '' ? {} : { otherKind: kind }),
+  });
 }
 
 const isDone = ({ status, respondedAt }: TrafficRecord): boolean => saysDone(status) && respondedAt !== undefined;

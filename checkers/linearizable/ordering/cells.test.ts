@@ -2,7 +2,7 @@
 import { describe, expect, it } from 'vitest';
 import type { Operation } from '../../../harness/history/index.ts';
 import { type Model, models } from '../../models/index.ts';
-import { unlimited } from '../budget.ts';
+import { budgetOf, unlimited } from '../budget.ts';
 import { checkLinearizable, prepare } from '../check.ts';
 import { modelProblem } from '../formulate.ts';
 import { cellCalls, elementCalls } from '../monitors/index.ts';
@@ -12,6 +12,7 @@ import { oracle } from '../testing/oracle.ts';
 import { randomFrom, randomHistory, type Vocabulary } from '../testing/random-history.ts';
 import { vocabularies } from '../testing/vocabularies.ts';
 import { orderCells } from './cells.ts';
+import { BYTES_PER_CLAUSE } from './solver.ts';
 
 const histories = Number(process.env['ORACLE_HISTORIES'] ?? 1_000);
 const limits = { timeMs: 60_000, memoryBytes: 1e9 };
@@ -19,13 +20,13 @@ const set = models.set as Model<unknown>;
 const multiRegister = models['multi-register'] as Model<unknown>;
 
 /** `skipped`: the history has no single order of events. */
-function solve(operations: readonly Operation[], model: Model<unknown>): boolean | undefined | 'skipped' {
+function solve(operations: readonly Operation[], model: Model<unknown>, budget = unlimited): boolean | undefined | 'skipped' {
   const history = prepare(operations, { model, limits });
   if ('problem' in history || !history.isOrderExact || history.partitionCount !== 1) return 'skipped';
   const partition = history.partition(0);
   const calls =
     model.cells === undefined ? elementCalls(history, partition, undefined) : cellCalls(history, partition, model.cells.as, () => null);
-  return calls && orderCells(calls, modelProblem(history, partition, model, undefined), unlimited).isExplained;
+  return calls && orderCells(calls, modelProblem(history, partition, model, undefined), budget).isExplained;
 }
 
 const transactions: Vocabulary = {
@@ -96,4 +97,17 @@ describe.each([
     for (let seed = 1; seed <= histories / 250; seed++)
       expect(solve(crowdedHistory(create, { seed, clients: 30, operations: 600, oneLostIn: 50 }), model), `seed ${seed}`).toBe(true);
   });
+});
+
+it('the solver gives up at once if its formula would not fit into the memory', () => {
+  const operations: Operation[] = [];
+  const add = (process: number, type: Operation['type'], f: string, value: number): number =>
+    operations.push({ index: operations.length, time: operations.length, process, type, f: 'txn', value: [[f, 'x', value % 2]] });
+  for (let writer = 1; writer <= 200; writer++) add(writer, 'invoke', 'w', writer);
+  for (let read = 0; read < 20; read++) for (const type of ['invoke', 'ok'] as const) add(0, type, 'r', read);
+  const asked: number[] = [];
+  const budget = budgetOf({ timeMs: 60_000, memoryBytes: 1e7 });
+  const counting = { exceeded: (bytes: () => number) => (asked.push(bytes()) && budget.exceeded(bytes)) || undefined };
+  expect(solve(operations, multiRegister, counting)).toBeUndefined();
+  expect(asked).toEqual([expect.any(Number), 20 * 100 * 101 * BYTES_PER_CLAUSE]);
 });

@@ -39,11 +39,13 @@ export function orderCells(
   if (reads === undefined) return { isExplained: undefined, steps: 0 };
   const isNeeded = Uint8Array.from(completedAt, (position) => Number(position !== NEVER));
   for (const { sources } of reads) for (const source of sources) if (source !== INITIAL) isNeeded[source] = 1;
-  for (const [at, read] of reads.entries()) {
-    const { length } = formula.clauses;
-    if (length > MOST_CLAUSES || (at % 512 === 0 && budget.exceeded(() => length * BYTES_PER_CLAUSE) !== undefined))
-      return { isExplained: undefined, steps: 0 };
-    requireSource({ ...read, rivals: read.rivals.filter((rival) => isNeeded[rival] === 1) }, formula);
+  const needed = reads.map((read) => ({ ...read, rivals: read.rivals.filter((rival) => isNeeded[rival] === 1) }));
+  // With many open writes, a single read can need millions of clauses.
+  const clauses = needed.reduce((sum, { sources, rivals }) => sum + sources.length * (rivals.length + 1), 0);
+  const isTooLarge = (): boolean => clauses > MOST_CLAUSES || budget.exceeded(() => clauses * BYTES_PER_CLAUSE) !== undefined;
+  for (const read of needed) {
+    if (isTooLarge()) return { isExplained: undefined, steps: 0 };
+    requireSource(read, formula);
   }
   const solver = new Solver(formula);
   const isSolved = solver.solve(STEPS_PER_CALL * completedAt.length, budget);
@@ -82,7 +84,7 @@ function readsIn({ cells }: CellCalls, { invokedAt, completedAt }: Formula, budg
       if (hidden === -1 && value === cell.initial) sources.unshift(INITIAL);
       reads.push({ reader, sources, rivals: visible.filter((writer) => values.get(writer) !== value) });
       size += visible.length + 10;
-      if (size > 10 * MOST_CLAUSES || (at % 512 === 0 && budget.exceeded(() => 8 * size) !== undefined)) return undefined;
+      if (size > 10 * MOST_CLAUSES || (at % 64 === 0 && budget.exceeded(() => 8 * size) !== undefined)) return undefined;
     }
   }
   return reads.sort((a, b) => (completedAt[a.reader] as number) - (completedAt[b.reader] as number));

@@ -8,7 +8,7 @@
  */
 import type { LedgerOrder, OrderLedger, OrderPromises } from '../../../harness/evidence/orders.ts';
 import { type Findings, operationIndexes, stringField } from '../../evidence/index.ts';
-import { type OrderCall, quantitiesBySku, stockMayBeEventual } from '../evidence/index.ts';
+import { type OrderCall, quantitiesBySku, showsItems, stockMayBeEventual } from '../evidence/index.ts';
 import type { Placements } from './bodies.ts';
 import type { Clause } from './clauses.ts';
 
@@ -39,6 +39,7 @@ export function checkReasons(
 ): ReasonsExamined {
   const courses = ledger.orders.map((order) => courseOf(order, callsByOrder.get(order.orderId) ?? [], placements.of(order.orderId)));
   const shortage = new Shortage(courses, ledger);
+  const hasItems = showsItems(ledger);
   const { declinesAboveCents } = promises;
   const mayBeDeclined = ({ amountCents }: LedgerOrder): boolean => declinesAboveCents === undefined || amountCents > declinesAboveCents;
   let [rejectionsExplained, declinesExpected] = [0, 0];
@@ -58,7 +59,7 @@ export function checkReasons(
     const isExplained =
       Math.min(course.to, endedAt) - course.from > patienceNs ||
       (stated !== 'insufficient-stock' && mayBeDeclined(order)) ||
-      (stated !== 'payment-declined' && shortage.isPossible(course));
+      (stated !== 'payment-declined' && (!hasItems || shortage.isPossible(course)));
     if (isExplained) {
       rejectionsExplained += 1;
       continue;

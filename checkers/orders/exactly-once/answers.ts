@@ -14,7 +14,7 @@ export interface AnswersExamined {
 }
 
 export function checkAnswers(
-  callsByKey: ReadonlyMap<string, readonly EffectCall[]>,
+  callsByKey: Iterable<readonly [key: string, calls: readonly EffectCall[]]>,
   stockIsEventual: boolean,
   findings: Findings<Clause>,
 ): AnswersExamined {

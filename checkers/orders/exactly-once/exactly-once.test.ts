@@ -322,10 +322,16 @@ describe('exactly-once, a payment service of the usual kind', () => {
     expect(result).toMatchObject({ verdict: 'unknown', summary: expect.stringContaining('had the key of a capture') });
   });
 
+  it('may pass a key on to another service, which is no second delivery', () => {
+    const passedOn = { ...capture, from: 'payment-1', to: 'inventory-1', requestDigest: 'its own', responseDigest: 'its own' };
+    const result = judge([capture, passedOn, { ...lost, ...usual }, { ...again, ...usual }], { payments });
+    expect(result).toMatchObject({ verdict: 'valid', examined: { keysDeliveredTwice: 1 } });
+  });
+
   it('may respond to a repetition with 200 and another body, but not with 201 and another body', () => {
     const repeated = (status: number) =>
       judge([capture, { ...lost, ...usual }, { ...again, ...usual, status, responseDigest: 'other' }], { payments });
-    expect(repeated(200).verdict).toBe('unknown');
+    expect(repeated(200).verdict).toBe('valid');
     expect(clausesOf(repeated(201))).toEqual(['answers-differ']);
   });
 
@@ -334,4 +340,18 @@ describe('exactly-once, a payment service of the usual kind', () => {
     const found = judge([], { payments: twice }).evidence.find(({ data }) => data?.['clause'] === 'effect-twice');
     expect(found).toMatchObject({ operations: [0], data: { originIndex: 0 } });
   });
+});
+
+it('exactly-once does not make a run unknown whose responses were lost only at a database', () => {
+  const fault = (facts: object) => ({
+    id: 'x',
+    nemesis: 'lost-response',
+    targets: [],
+    startedAt: 0,
+    proofs: [],
+    facts: { keys: [], ...facts },
+  });
+  const atCommit = fault({ otherKind: 'COMMIT' });
+  expect(exactlyOnce.applies?.({ ...run([]), faults: [atCommit] })).toBe(false);
+  expect(exactlyOnce.applies?.({ ...run([]), faults: [atCommit, fault({})] })).toBe(true);
 });

@@ -5,8 +5,9 @@
  * Only a key that was delivered twice can show that, so a run without one is `unknown`.
  */
 
+import { lostResponse } from '../../../harness/evidence/facts.ts';
 import type { RunEvidence } from '../../../harness/evidence/index.ts';
-import { partOf, requestKinds } from '../../../harness/evidence/index.ts';
+import { factsOf, partOf, requestKinds } from '../../../harness/evidence/index.ts';
 import { ordersPart } from '../../../harness/evidence/orders.ts';
 import type { CheckResult } from '../../../harness/history/index.ts';
 import type { Checker } from '../../checker.ts';
@@ -32,11 +33,18 @@ export const exactlyOnce: Checker = {
   clauses,
   reads: (record) => record.kind === requestKinds.effect || isCopy(record),
   // A response can also be lost in a system that promises nothing of effects, such as a database.
-  applies: ({ nemeses, ledger, traffic }) =>
+  applies: ({ nemeses, faults, ledger, traffic }) =>
     nemeses.some((name) => duplicatingNemeses.has(name.split(':', 1)[0] ?? name)) &&
+    !isAimedElsewhere(faults) &&
     (ledger !== undefined || traffic.some(({ kind }) => kind === requestKinds.effect)),
   check: checkExactlyOnce,
 };
+
+/** Were all these faults aimed at something other than effects, such as a COMMIT? Then the run did not ask for this proof. */
+function isAimedElsewhere(faults: RunEvidence['faults']): boolean {
+  const duplicating = faults.filter(({ nemesis }) => duplicatingNemeses.has(nemesis));
+  return duplicating.length > 0 && duplicating.every((fault) => factsOf(fault, lostResponse)?.otherKind !== undefined);
+}
 
 export function checkExactlyOnce(evidence: RunEvidence): CheckResult {
   const { ledger } = partOf(evidence, ordersPart);
@@ -44,7 +52,12 @@ export function checkExactlyOnce(evidence: RunEvidence): CheckResult {
   const effects = effectCalls(evidence.traffic).toSorted((a, b) => a.record.receivedAt - b.record.receivedAt);
   const callsByKey = groupByName(effects, ({ record }) => record.idempotencyKey);
   const callsByStep = groupByName(effects, ({ record }) => operationOf(record));
-  const answers = checkAnswers(callsByKey, stockMayBeEventual(ledger), findings);
+  // A service may pass a key on to the next one. Only the nodes of one role have to agree about it.
+  const roles = new Map(evidence.nodes.map(({ name, role }) => [name, role]));
+  const deliveries = [...callsByKey].flatMap(([key, calls]) =>
+    [...groupBy(calls, ({ record }) => roles.get(record.to)).values()].map((ofRole) => [key, ofRole] as const),
+  );
+  const answers = checkAnswers(deliveries, stockMayBeEventual(ledger), findings);
   const recordIndex = ledger === undefined ? undefined : indexRecords(ledger);
   if (ledger !== undefined && recordIndex !== undefined) {
     const calls = orderCalls(evidence.history);
@@ -52,7 +65,7 @@ export function checkExactlyOnce(evidence: RunEvidence): CheckResult {
     if (evidence.attached !== true) checkCauses(ledger, recordIndex, callsByStep, findings);
     checkAcknowledged(ledger, recordIndex, calls, copiedKeys(evidence.traffic), findings);
   }
-  const duplicates = findDuplicates(callsByKey, recordIndex);
+  const duplicates = findDuplicates(deliveries, recordIndex);
   const examined = {
     effectCalls: effects.length,
     steps: callsByStep.size,
@@ -94,7 +107,7 @@ export function checkExactlyOnce(evidence: RunEvidence): CheckResult {
   }
   return result(
     'valid',
-    `${duplicates.keys} keys were delivered at least twice. For ${duplicates.proven} of them, the responses were equal and there is exactly one record. No step left two records.`,
+    `${duplicates.keys} keys were delivered at least twice. For ${duplicates.proven} of them, the responses agree and there is exactly one record. No step left two records.`,
   );
 }
 

@@ -1,4 +1,4 @@
-/** The proof of exactly-once: one key was delivered twice, left one record, and got equal responses. */
+/** The proof of exactly-once: one key was delivered twice, left one record, and got responses that agree. */
 import type { Evidence } from '../../../harness/history/index.ts';
 import { isFinalAnswer, wasDelivered } from '../../evidence/index.ts';
 import { type EffectCall, stepName } from '../evidence/index.ts';
@@ -15,7 +15,10 @@ export interface Duplicates {
 
 const shownProofs = 20;
 
-export function findDuplicates(callsByKey: ReadonlyMap<string, readonly EffectCall[]>, recordIndex: RecordIndex | undefined): Duplicates {
+export function findDuplicates(
+  callsByKey: Iterable<readonly [key: string, calls: readonly EffectCall[]]>,
+  recordIndex: RecordIndex | undefined,
+): Duplicates {
   let keys = 0;
   const proven: Proof[] = [];
   for (const [key, calls] of callsByKey) {
@@ -23,7 +26,10 @@ export function findDuplicates(callsByKey: ReadonlyMap<string, readonly EffectCa
     if (delivered.length < 2) continue;
     keys += 1;
     const first = delivered.find(({ record }) => isFinalAnswer(record));
-    const answered = delivered.filter(({ record }) => isFinalAnswer(record) && record.responseDigest === first?.record.responseDigest);
+    // After a 201, a repetition may get a 200 with another body.
+    const agrees = ({ record }: EffectCall): boolean =>
+      record.responseDigest === first?.record.responseDigest || record.status !== first?.record.status;
+    const answered = delivered.filter((call) => isFinalAnswer(call.record) && agrees(call));
     const second = answered[1];
     if (first === undefined || second === undefined || recordIndex === undefined || recordsOf(key, first, recordIndex) !== 1) continue;
     proven.push({ key, first: withStep(first, key, recordIndex), delivered, answered: answered.length });
@@ -84,7 +90,7 @@ function asEvidence({ key, first, delivered, answered }: Proof): Evidence {
     kind: 'proof',
     summary:
       `The ${step ?? 'step'} of order ${orderId ?? '?'} was delivered ${delivered.length} times under one key` +
-      `${faults.length === 0 ? '' : ` (${faults.join(', ')})`}, left one record, and got ${answered} equal responses.`,
+      `${faults.length === 0 ? '' : ` (${faults.join(', ')})`}, left one record, and got ${answered} responses that agree.`,
     traffic: delivered.map((call) => call.record.id),
     data: {
       orderId,

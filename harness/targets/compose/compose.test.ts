@@ -56,6 +56,7 @@ describe('the services of a compose file', () => {
   it.each([
     [`command: [printf, '%s|', "it's", 'a b', '$$HOME', 7]`, "it's|a b|$HOME|7|"],
     [`command: printf '%s|' 'a b' c`, 'a b|c|'],
+    [String.raw`command: "printf '%s|'\n  \"a \\\"b\" * $$HOME c\\ d"`, 'a "b|*|$HOME|c d|'],
     [`entrypoint: [printf, '%s|'], command: [x]`, 'x|'],
     [`command: 'cat name', build: { context: inner }`, 'inner'],
     [`command: printenv A B C, environment: ['A=1=2', 'B='], env_file: [app.env, { path: none.env, required: false }]`, '1=2\n\nfile'],
@@ -77,8 +78,8 @@ describe('the services of a compose file', () => {
   it('take a variable from the option of the target, else from .env, else from its default', () => {
     const text = `services: { app: { command: [echo, '\${SEAM_A:-a}', '\${SEAM_B:-b}', '\${SEAM_C:-c}'] } }`;
     const parts = composed(text, {}, { '.env': 'SEAM_A=file\nSEAM_B=file' });
-    expect(parts.options['SEAM_C']).toMatchObject({ default: 'c' });
-    expect(printedBy(parts, { SEAM_A: 'option', SEAM_B: 'b', SEAM_C: 'c' })).toBe('option file c');
+    expect(parts.options['SEAM_C']).toMatchObject({ default: '' });
+    expect(printedBy(parts, { SEAM_A: 'a', SEAM_B: '', SEAM_C: '' })).toBe('a file c');
   });
 
   it('have the scripts of PostgreSQL run in the order of their names', () => {
@@ -100,6 +101,7 @@ describe('a compose file that cannot be used', () => {
     ['services: { a: { depends_on: [b] } }', /a depends on b, which is no service/],
     ['services: { a: { depends_on: [b] }, b: { depends_on: [a] } }', /depend on each other: a → b → a/],
     ['services: { a: { extends: b } }', /services\.a\.extends: is not supported; `docker compose config`/],
+    ['services: { a: { deploy: { replicas: 3 } } }', /a has 3 replicas, but a service is one node/],
     ['services: { a: { ports: [http] } }', /a: expected a port such as/],
     ['services: { a: { env_file: none.env } }', /there is no .*none\.env/],
     [`services: { a: { command: "\${SEAM_NONE:?set it}" } }`, /SEAM_NONE has no value: set it/],
@@ -113,6 +115,11 @@ describe('a compose file that cannot be used', () => {
       /no `command` for app, api;.*commands: \{ app:.*--attach/,
     );
     expect(() => composed('services: { app: {} }', { without: ['ap'] })).toThrow('there is no service ap, only app');
+  });
+
+  it('is refused if an option changes a port, because the proxies would be at the old one', () => {
+    const parts = composed(`services: { app: { command: 'true', expose: ['\${SEAM_PORT:-80}'] } }`);
+    expect(() => printedBy(parts, { SEAM_PORT: '81' })).toThrow('an option changes the ports');
   });
 
   it('is refused where nodes have no names of their own', () => {

@@ -5,6 +5,7 @@
 import { readFileSync } from 'node:fs';
 import path from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { isDeepStrictEqual } from 'node:util';
 import { parse } from 'yaml';
 import { z } from 'zod';
 import { requireShape } from '../../definition-problem.ts';
@@ -40,13 +41,29 @@ export function compose(location: string | URL, options: ComposeOptions = {}): P
   if (unknown !== undefined) throw new Error(`compose: there is no service ${unknown}, only ${all.map(({ name }) => name).join(', ')}`);
   const services = all.filter(({ name }) => !without.includes(name));
   const imageOf = (service: Service): ReturnType<typeof images.get> => images.get(service.image ?? '');
-  const serviceOf = (name: string, { targetOptions }: StartOptions): Service =>
-    servicesWith(targetOptions).find((service) => service.name === name) as Service;
+  const repeated = services.find(({ replicas }) => replicas !== 1);
+  if (repeated !== undefined)
+    throw new Error(
+      `compose: ${repeated.name} has ${repeated.replicas} replicas, but a service is one node; make a service of each, so that faults can tell them apart`,
+    );
+  const serviceOf = (name: string, { targetOptions }: StartOptions): Service => {
+    const [usual, chosen] = [all, servicesWith(targetOptions)].map((among) => among.find((service) => service.name === name)) as [
+      Service,
+      Service,
+    ];
+    if (isDeepStrictEqual([usual.ports, usual.image, usual.replicas], [chosen.ports, chosen.image, chosen.replicas])) return chosen;
+    throw new Error(
+      `an option changes the ports, the image or the replicas of ${name}, which are read before the options; set that variable in the environment`,
+    );
+  };
   return {
     nodes: () => services.map(({ name }) => ({ name, role: name })),
     ports: Object.fromEntries(services.flatMap((service) => portsOf(service).map((ports) => [service.name, ports]))),
     options: Object.fromEntries(
-      [...defaults].map(([name, value]) => [name, { default: value, description: 'A variable of the compose file' }]),
+      [...defaults].map(([name, value]) => [
+        name,
+        { default: '', description: `A variable of the compose file. If empty: that of the environment, or ${value}` },
+      ]),
     ),
     prepare: ({ name }, placement, given) => {
       requireOwnName(name, placement);
@@ -97,7 +114,7 @@ function read(file: string): ComposeFile {
     servicesWith: (options) =>
       explained(() => {
         const chosen = Object.entries(options).flatMap(([name, value]) =>
-          value === defaults.get(name) ? [] : [[name, String(value)] as const],
+          value === '' || !defaults.has(name) ? [] : [[name, String(value)] as const],
         );
         const values = { ...readVariables(path.join(directory, '.env')), ...process.env, ...Object.fromEntries(chosen) };
         return servicesIn(

@@ -10,6 +10,7 @@ export interface Service {
   readonly image: string | undefined;
   /** `entrypoint` and `command`, as words of a shell. Empty: only the image knows what it starts. */
   readonly command: string;
+  readonly replicas: number;
   /** The folder that it is built from, or else that of the compose file. */
   readonly directory: string;
   readonly environment: Readonly<Record<string, string>>;
@@ -50,6 +51,8 @@ const serviceSchema = z.looseObject({
     .default([]),
   depends_on: z.union([z.array(z.string()), z.record(z.string(), z.unknown()).transform(Object.keys)]).default([]),
   profiles: z.array(z.string()).default([]),
+  scale: scalar.optional(),
+  deploy: z.looseObject({ replicas: scalar.optional() }).nullish(),
   extends: elsewhere,
 });
 const fileSchema = z.looseObject({ services: z.record(z.string(), serviceSchema, 'expected the services, by name'), include: elsewhere });
@@ -75,12 +78,27 @@ export function servicesIn(file: unknown, directory: string, values: Values): re
   return [...inOrder].map(([name, given]) => ({
     name,
     image: given.image?.split('@')[0]?.split('/').at(-1)?.split(':')[0],
-    command: [given.entrypoint, given.command].flatMap((part) => (Array.isArray(part) ? part.map(quoted) : (part?.trim() ?? []))).join(' '),
+    command: [given.entrypoint, given.command]
+      .flatMap((part) => (typeof part === 'string' ? wordsIn(part) : (part ?? [])))
+      .map(quoted)
+      .join(' '),
+    replicas: Number(given.deploy?.replicas ?? given.scale ?? 1),
     directory: path.resolve(directory, given.build),
     environment: environmentOf(given, directory, values),
     ports: [...new Set([...given.ports, ...given.expose].flatMap((port) => portsIn(name, port)))],
     mounts: new Map(given.volumes.flatMap((volume) => mountIn(volume, directory))),
   }));
+}
+
+/** Compose splits a text as a shell does, but a line end is a space to it, and it expands nothing. */
+function wordsIn(text: string): readonly string[] {
+  const found = text.replaceAll('\\\n', '').match(/(?:[^\s"'\\]|\\.|"(?:[^"\\]|\\.)*"|'[^']*'|["'])+/gs) ?? [];
+  return found.map((word) =>
+    word.replace(
+      /\\(.)|"((?:[^"\\]|\\.)*)"|'([^']*)'/gs,
+      (_, escaped?: string, double?: string, single?: string) => escaped ?? single ?? double?.replace(/\\(["\\$`])/g, '$1') ?? '',
+    ),
+  );
 }
 
 const quoted = (word: string): string => `'${word.replaceAll("'", "'\\''")}'`;

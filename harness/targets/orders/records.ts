@@ -40,6 +40,8 @@ const key = z
   .transform((text) => text ?? '');
 
 const orderRow = z.object({ id, state: z.string(), cents, key });
+/** Without the key, no checker could tell that one placement made two orders. */
+const keyedRow = z.looseObject({ key: z.string('expected the key under which the order was placed, or null').nullable() });
 const paymentRow = z.object({ order_id: id, kind: z.enum(['capture', 'refund']), cents, key });
 const followUpRow = z.object({ order_id: id });
 
@@ -76,7 +78,7 @@ export async function readLedger(records: ShopRecords, states: States, addresses
   };
   const readOrders = async (): Promise<readonly LedgerOrder[]> =>
     (await rowsOf('orders', records.orders))
-      .map((row) => orderIn(row, states, 'records.orders'))
+      .map((row) => orderIn(parse('records.orders', keyedRow, row), states, 'records.orders'))
       .sort((a, b) => (a.orderId < b.orderId ? -1 : 1));
   let orders = await readOrders();
   for (let reading = 1; reading <= readingsMax; reading++) {

@@ -91,6 +91,12 @@ describe('the final state of a shop', () => {
     await expect(ledgerOf({ followUps: { mail: rows(...others, { order_id: 1 }) } })).resolves.toBeDefined();
   });
 
+  it('is refused if its orders have no column for their key', async () => {
+    await expect(ledgerOf({ orders: rows({ id: 1, state: 'paid', cents: 250, request_key: 'k' }) })).rejects.toThrow(
+      'key: expected the key',
+    );
+  });
+
   it('is refused with the row that has a mistake', async () => {
     await expect(ledgerOf({ payments: rows({ order_id: 1, kind: 'capture', cents: '2.50' }) })).rejects.toThrow(
       /`records\.payments` of the shop: cents: .*"2\.50"/,
