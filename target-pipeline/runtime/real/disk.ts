@@ -1,4 +1,5 @@
 /** The system's disk, through node:fs. Data survives a crash as `Disk` and `AppendFile` promise. */
+import { writeSync } from 'node:fs';
 import { type FileHandle, mkdir, open, readdir, readFile, rename, rm } from 'node:fs/promises';
 import path from 'node:path';
 import type { AppendFile, Disk } from '../port.ts';
@@ -65,7 +66,8 @@ function appendTo(handle: FileHandle, filePath: string, initialSize: number): Ap
       throwAfterFailedSync();
       let written = 0;
       while (written < bytes.byteLength) {
-        const { bytesWritten } = await handle.write(bytes, written, bytes.byteLength - written);
+        // This only copies to the page cache, which takes less time than handing the work to another thread. `sync` waits for the disk.
+        const bytesWritten = writeSync(handle.fd, bytes, written, bytes.byteLength - written);
         written += bytesWritten;
         size += bytesWritten;
       }

@@ -1,47 +1,24 @@
 /**
- * The HTTP client, based on undici. It has one connection pool per origin, sends one request at a time on a connection, and never repeats a
- * request.
- *
- * It loads only undici's pool module. The package's index would also load fetch, WebSocket and caches, which takes about 50 ms at the start
- * of every node. The pool is an internal module that another version may move, so the version of the package is pinned.
+ * The HTTP client. It has one pool of connections for each origin, and never repeats a request. It writes to sockets itself, because a node
+ * spends much of its time on requests to replicas (decision 0012).
  */
-import { createRequire } from 'node:module';
-import type { Dispatcher, Pool as UndiciPool } from 'undici';
 import { type OutgoingRequest, type Transport, TransportError, type TransportErrorKind, type TransportResponse } from '../port.ts';
+import { type Connection, type Exchange, Pool } from './http-pool.ts';
+import { readResponse } from './http-response.ts';
 
-const require = createRequire(import.meta.url);
-const Pool = require('undici/lib/dispatcher/pool.js') as typeof UndiciPool;
-
-/**
- * Higher than the number of requests that are open at once when a server stops responding. Further requests would wait for a connection,
- * and be sent later than their caller expects.
- */
-const connectionsMax = 256;
-/** Shorter than the server's timeout, for the reason given in `http-server.ts`. */
-const keepAliveTimeoutMs = 4_000;
-/** Long enough for one lost SYN packet, which Linux sends again after one second. */
-const connectTimeoutMs = 2_000;
-/** Keeps a very large response from filling this node's memory. */
-const maxResponseBytes = 64 * 1024 * 1024;
+const tokenPattern = /^[\w!#$%&'*+.^`|~-]+$/;
+/** A line break in a value would let its text add headers, or a second request. */
+const headerValuePattern = /^[\t\x20-\x7e\x80-\xff]*$/;
 
 export function createHttpClient(): Pick<Transport, 'request' | 'close'> {
-  const pools = new Map<string, UndiciPool>();
+  const pools = new Map<string, Pool>();
   let closed = false;
 
-  function poolFor(origin: string): UndiciPool {
+  function poolFor(url: URL): Pool {
+    const { origin } = url;
     let pool = pools.get(origin);
     if (pool === undefined) {
-      pool = new Pool(origin, {
-        connections: connectionsMax,
-        pipelining: 1,
-        keepAliveTimeout: keepAliveTimeoutMs,
-        keepAliveMaxTimeout: keepAliveTimeoutMs,
-        connect: { timeout: connectTimeoutMs },
-        // Both timeouts are disabled, because each request has its own deadline.
-        headersTimeout: 0,
-        bodyTimeout: 0,
-        maxResponseSize: maxResponseBytes,
-      });
+      pool = new Pool(url);
       pools.set(origin, pool);
     }
     return pool;
@@ -51,91 +28,84 @@ export function createHttpClient(): Pick<Transport, 'request' | 'close'> {
     request: async (request) => {
       if (closed) throw new TransportError('refused', `${request.method} ${request.url}: this node's transport is closed`);
       const url = new URL(request.url);
-      return sendRequest(poolFor(url.origin), url, request);
+      return sendRequest(poolFor(url), url, request);
     },
     close: async () => {
       closed = true;
-      const open = [...pools.values()];
+      for (const pool of pools.values()) pool.close();
       pools.clear();
-      await Promise.all(open.map((pool) => pool.destroy()));
     },
   };
 }
 
-function sendRequest(pool: UndiciPool, url: URL, request: OutgoingRequest): Promise<TransportResponse> {
-  return new Promise((resolve, reject) => {
-    const { method, headers = {}, body, deadlineMs, signal } = request;
-    const requestLine = `${method} ${url.origin}${url.pathname}`;
-    const chunks: Buffer[] = [];
-    let status = 0;
-    let responseHeaders: Record<string, string> = {};
-    let settled = false;
-    /** Set just before the request is written to a socket. From then on, the request may have been sent. */
-    let controller: Dispatcher.DispatchController | undefined;
+/** The whole request, so that one system call sends it. `undefined` if its method or one of its headers can't be sent. */
+function encodeRequest(url: URL, { method, headers = {}, body }: OutgoingRequest): Buffer | undefined {
+  if (!tokenPattern.test(method)) return undefined;
+  let head = `${method} ${url.pathname}${url.search} HTTP/1.1\r\nhost: ${url.host}\r\n`;
+  for (const [name, value] of Object.entries(headers)) {
+    if (!tokenPattern.test(name) || !headerValuePattern.test(value)) return undefined;
+    head += `${name}: ${value}\r\n`;
+  }
+  if (body === undefined && method === 'GET') return Buffer.from(`${head}\r\n`, 'latin1');
+  const bodyBytes = typeof body === 'string' ? Buffer.from(body) : (body ?? new Uint8Array());
+  return Buffer.concat([Buffer.from(`${head}content-length: ${bodyBytes.length}\r\n\r\n`, 'latin1'), bodyBytes]);
+}
 
-    const settle = (): boolean => {
-      if (settled) return false;
-      settled = true;
+function sendRequest(pool: Pool, url: URL, request: OutgoingRequest): Promise<TransportResponse> {
+  return new Promise((resolve, reject) => {
+    const { method, deadlineMs, signal } = request;
+    const bytes = encodeRequest(url, request);
+    const reading = readResponse(method);
+    /** Set just before the request is written to a socket. From then on, the request may have been sent. */
+    let connection: Connection | undefined;
+
+    const stopWaiting = (): void => {
       clearTimeout(timer);
       signal?.removeEventListener('abort', onAbort);
-      return true;
     };
     const fail = (kind: TransportErrorKind, reason: string, cause?: unknown): void => {
-      if (!settle()) return;
-      const error = new TransportError(kind, `${requestLine}: ${reason}`, { cause });
-      reject(error);
-      controller?.abort(error);
+      stopWaiting();
+      pool.cancel(exchange);
+      reject(new TransportError(kind, `${method} ${url.origin}${url.pathname}: ${reason}`, { cause }));
     };
     const onDeadline = (): void =>
-      controller === undefined
+      connection === undefined
         ? fail('refused', `no connection within the deadline of ${deadlineMs} ms; the request was not sent`)
         : fail('timeout', `no complete response within the deadline of ${deadlineMs} ms`);
     const onAbort = (): void => fail('aborted', 'the caller aborted the request', signal?.reason);
 
-    const timer = setTimeout(onDeadline, Math.max(deadlineMs, 0));
-    if (signal?.aborted === true) {
-      onAbort();
-      return;
-    }
-    if (deadlineMs <= 0) {
-      onDeadline();
-      return;
-    }
-    signal?.addEventListener('abort', onAbort, { once: true });
-
-    pool.dispatch(
-      { path: url.pathname + url.search, method: method as Dispatcher.HttpMethod, headers, body: body ?? null },
-      {
-        onRequestStart: (newController) => {
-          const isRepeated = controller !== undefined;
-          controller = newController;
-          // The request failed while it waited for a connection. The caller was told that it was not sent, so it must not be sent now.
-          if (settled) newController.abort(new Error('the request had already failed before it could be sent'));
-          else if (isRepeated) fail('lost', 'the connection broke, and the HTTP client tried to send the request a second time');
-        },
-        onResponseStart: (_controller, statusCode, rawHeaders) => {
-          status = statusCode;
-          responseHeaders = {};
-          for (const [name, value] of Object.entries(rawHeaders)) {
-            if (value !== undefined) responseHeaders[name] = typeof value === 'string' ? value : value.join(', ');
-          }
-        },
-        onResponseData: (_controller, chunk) => {
-          chunks.push(chunk);
-        },
-        onResponseEnd: () => {
-          if (settle())
-            resolve({
-              status,
-              headers: responseHeaders,
-              body: (chunks.length === 1 ? (chunks[0] as Buffer) : Buffer.concat(chunks)).toString('utf8'),
-            });
-        },
-        onResponseError: (_controller, error) => {
-          if (controller === undefined) fail('refused', `no connection (${error.message}); the request was not sent`, error);
-          else fail('lost', `the connection broke (${error.message})`, error);
-        },
+    const exchange: Exchange = {
+      send(given) {
+        connection = given;
+        given.socket.write(bytes ?? '');
+        reading.next();
       },
-    );
+      receive(received) {
+        try {
+          const step = reading.next(received);
+          if (step.done !== true) return;
+          stopWaiting();
+          // A server can respond before it has read the whole request. The rest would then be taken for the next request.
+          if (step.value.keepsAlive && connection?.socket.writableLength === 0) pool.release(connection);
+          else pool.cancel(exchange);
+          resolve(step.value.response);
+        } catch (error) {
+          exchange.fail(error instanceof Error ? error : new Error(String(error)));
+        }
+      },
+      fail(error) {
+        if (connection === undefined) fail('refused', `no connection (${error.message}); the request was not sent`, error);
+        else fail('lost', `the connection broke (${error.message})`, error);
+      },
+    };
+
+    const timer = setTimeout(onDeadline, Math.max(deadlineMs, 0));
+    if (signal?.aborted === true) onAbort();
+    else if (deadlineMs <= 0) onDeadline();
+    else if (bytes === undefined) fail('refused', 'its method or one of its headers is not valid HTTP; the request was not sent');
+    else {
+      signal?.addEventListener('abort', onAbort, { once: true });
+      pool.start(exchange);
+    }
   });
 }

@@ -5,8 +5,8 @@
 import { createServer, type IncomingMessage, type ServerResponse, STATUS_CODES } from 'node:http';
 import type { AddressInfo, Socket } from 'node:net';
 import { setImmediate as nextTurn } from 'node:timers/promises';
-import { badRequestResponse, bodyTooLargeResponse, callHandler, parseRequestTarget } from '../answer.ts';
-import type { Headers, Listener, ListenOptions, Logger, OutgoingResponse } from '../port.ts';
+import { badRequestResponse, bodyTooLargeResponse, callHandler, parseRequestTarget, type RequestTarget } from '../answer.ts';
+import type { Headers, IncomingRequest, Listener, ListenOptions, Logger, OutgoingResponse } from '../port.ts';
 import { problemResponse } from '../problem.ts';
 
 /**
@@ -24,6 +24,34 @@ const defaultMaxHeaderBytes = 16_384;
  * turns of the event loop.
  */
 const turnsUntilDisconnectIsKnown = 3;
+
+interface Caller {
+  readonly disconnected: boolean;
+  readonly controller: AbortController;
+}
+
+/** Node.js creates a controller's signal when it is first read, and that is slow. Few handlers need it, so it is read only for them. */
+class Received implements IncomingRequest {
+  readonly method: string;
+  readonly path: string;
+  readonly query: URLSearchParams;
+  readonly headers: Headers;
+  readonly body: Uint8Array;
+  readonly #caller: Caller;
+
+  constructor(method: string, { path, query }: RequestTarget, headers: Headers, body: Uint8Array, caller: Caller) {
+    this.method = method;
+    this.path = path;
+    this.query = query;
+    this.headers = headers;
+    this.body = body;
+    this.#caller = caller;
+  }
+
+  get signal(): AbortSignal {
+    return this.#caller.controller.signal;
+  }
+}
 
 export async function listenHttp(options: ListenOptions, log: Logger): Promise<Listener> {
   const { handler, maxBodyBytes, maxHeaderBytes = defaultMaxHeaderBytes } = options;
@@ -56,10 +84,12 @@ export async function listenHttp(options: ListenOptions, log: Logger): Promise<L
     const { socket } = request;
     const openOnThisConnection = openRequests.get(socket) ?? new Set();
     openRequests.set(socket, openOnThisConnection.add(request));
-    const caller = new AbortController();
+    const caller = { disconnected: false, controller: new AbortController() };
     response.on('close', () => {
       openOnThisConnection.delete(request);
-      if (!response.writableFinished) caller.abort(new Error('the caller disconnected'));
+      if (response.writableFinished) return;
+      caller.disconnected = true;
+      caller.controller.abort(new Error('the caller disconnected'));
     });
     const chunks: Buffer[] = [];
     let receivedBytes = 0;
@@ -80,23 +110,20 @@ export async function listenHttp(options: ListenOptions, log: Logger): Promise<L
       if (receivedBytes > maxBodyBytes) rejectBody();
       else chunks.push(chunk);
     });
-    request.on(
-      'end',
-      () => void handle(request, response, caller.signal, chunks.length === 1 ? (chunks[0] as Buffer) : Buffer.concat(chunks)),
-    );
+    request.on('end', () => void handle(request, response, caller, chunks.length === 1 ? (chunks[0] as Buffer) : Buffer.concat(chunks)));
   }
 
-  async function handle(request: IncomingMessage, response: ServerResponse, signal: AbortSignal, body: Uint8Array): Promise<void> {
+  async function handle(request: IncomingMessage, response: ServerResponse, caller: Caller, body: Uint8Array): Promise<void> {
     // After a pause of the process, its sockets can contain requests whose callers have disconnected. These requests must not be handled
     // any more.
-    for (let turn = 0; turn < turnsUntilDisconnectIsKnown && !signal.aborted; turn += 1) await nextTurn();
-    if (signal.aborted) return;
+    for (let turn = 0; turn < turnsUntilDisconnectIsKnown && !caller.disconnected; turn += 1) await nextTurn();
+    if (caller.disconnected) return;
     const target = parseRequestTarget(request.url ?? '');
     const method = request.method ?? '';
     const result =
       target === undefined
         ? badRequestResponse(`The request target ${request.url} is not a path with valid percent-encoding.`)
-        : await callHandler(handler, { method, ...target, headers: flatHeaders(request.headers), body, signal }, log);
+        : await callHandler(handler, new Received(method, target, flatHeaders(request.headers), body, caller), log);
     if (response.destroyed) return;
     try {
       write(response, result);

@@ -269,6 +269,53 @@ describe('the real transport', () => {
     expect(await outcomeOf(client().request({ url, method: 'POST', deadlineMs }))).toBe('lost');
   });
 
+  it('refuses a header with a line break, and sends nothing', async () => {
+    const paths: string[] = [];
+    const { url } = await serve(async ({ path }) => (paths.push(path), ok));
+    const { request } = client();
+    expect(await outcomeOf(request({ url: `${url}/bad`, method: 'GET', headers: { a: 'b\r\nc: d' }, deadlineMs }))).toBe('refused');
+    await request({ url: `${url}/good`, method: 'GET', deadlineMs });
+    expect(paths).toEqual(['/good']);
+  });
+
+  it('never takes the late response to one request for the response to the next', async () => {
+    const stop = new AbortController();
+    const url = await rawServer((socket) => {
+      const paths: string[] = [];
+      socket.on('data', (chunk) => {
+        paths.push(chunk.toString().split(' ')[1] ?? '');
+        if (stop.signal.aborted) socket.write(`HTTP/1.1 200 OK\r\ncontent-length: 2\r\n\r\n${paths[0]}`);
+        stop.abort();
+      });
+    });
+    const { request } = client();
+    expect(await outcomeOf(request({ url: `${url}/1`, method: 'GET', deadlineMs, signal: stop.signal }))).toBe('aborted');
+    expect((await request({ url: `${url}/2`, method: 'GET', deadlineMs })).body).toBe('/2');
+  });
+
+  it('opens a new connection after the server has closed an idle one', async () => {
+    const sockets: Socket[] = [];
+    const url = await rawServer((socket) => {
+      sockets.push(socket);
+      socket.on('data', () => socket.write('HTTP/1.1 204 No Content\r\n\r\n'));
+    });
+    const { request } = client();
+    await request({ url, method: 'GET', deadlineMs });
+    await Promise.all(sockets.map((socket) => once(socket.end(), 'close')));
+    expect((await request({ url, method: 'GET', deadlineMs })).status).toBe(204);
+  });
+
+  it('sends a waiting request once a connection is closed', async () => {
+    const { url } = await serve(async ({ path }) => (path === '/waits' ? ok : new Promise(() => undefined)));
+    const { request } = client();
+    const stop = new AbortController();
+    for (let count = 0; count < 255; count++) void outcomeOf(request({ url, method: 'GET', deadlineMs }));
+    void outcomeOf(request({ url, method: 'GET', deadlineMs, signal: stop.signal }));
+    const waiting = request({ url: `${url}/waits`, method: 'GET', deadlineMs });
+    stop.abort();
+    expect((await waiting).status).toBe(200);
+  });
+
   it('reports "lost", and does not repeat the request, if a kept-alive connection breaks during a later request', async () => {
     const requests: string[] = [];
     const url = await rawServer((socket) => {
