@@ -49,7 +49,7 @@ describe('a leader that crashes', () => {
   ] as const)('after any of its calls leaves a successor that %s the order, doing nothing twice', async (_what, cancels) => {
     let nth = 1;
     while (await crashAfterCall(nth, cancels)) nth += 1;
-    expect(nth).toBeGreaterThan(cancels ? 40 : 25);
+    expect(nth - 1).toBeGreaterThanOrEqual(cancels ? 39 : 30);
   });
 
   it('leaves a backlog that its successor goes on with a few at a time, and finishes', async () => {

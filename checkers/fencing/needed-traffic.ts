@@ -1,5 +1,5 @@
 /**
- * Leaves out the prepare requests that prove nothing new. A node prepares each of its writes, so they are half of the traffic with a token, and a run
+ * Leaves out the prepare requests that prove nothing new. They can be half of the traffic with a token, and a run
  * of an hour would fill the memory with them.
  *
  * A prepare request shows only when a token arrived at a replica and when the replica acknowledged it. So the earliest of each are enough, and

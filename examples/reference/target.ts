@@ -41,7 +41,7 @@ const entry = (() => {
 const calls: Readonly<Record<string, readonly string[]>> = {
   order: ['replica', 'order', 'payment', 'inventory'],
   payment: ['replica'],
-  // With eventually consistent stock, nodes also call `inventory` to exchange their state, and `order` to cancel orders of oversold stock.
+  // Nodes call `inventory` to pass sales on, or to exchange eventually consistent stock. They call `order` to cancel orders of oversold stock.
   inventory: ['replica', 'inventory', 'order'],
 };
 

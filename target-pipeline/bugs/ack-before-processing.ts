@@ -15,9 +15,8 @@ const acknowledgeFirst: TakeBatch = async ({ process, acknowledge }) => {
 export const ackBeforeProcessing: Bug = {
   name: 'ack-before-processing',
   description: 'The consumer commits its offset before it processes the events, so a crash in between loses these events.',
-  // Only the start of processing is slowed down, before its first write. So nearly every crash comes between the commit and the first
-  // effect.
-  nemesis: 'latency:from=inventory:to=replica:kind=replica-prepare:key=stock/:requestMs=300:durationMs=12000,kill:targets=inventory',
+  // The response to each commit of the offset is slowed down. So nearly every crash comes between the commit and the first effect.
+  nemesis: 'latency:from=inventory:to=replica:kind=replica-write:key=offset/:responseMs=600:durationMs=12000,kill:targets=inventory',
   workload: 'orders',
   caughtBy: 'saga',
   apply: (components) => ({ ...components, takeBatch: acknowledgeFirst }),

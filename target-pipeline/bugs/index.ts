@@ -39,6 +39,10 @@ import { readsFromCache } from './reads-from-cache.ts';
 import { repeatedKeyOtherOrder } from './repeated-key-other-order.ts';
 import { retriedChangeAppliedTwice } from './retried-change-applied-twice.ts';
 import { retriesAtEveryLayer } from './retries-at-every-layer.ts';
+import { skipsFirstPrepare } from './skips-first-prepare.ts';
+import { skipsPrepareForOtherToken } from './skips-prepare-for-other-token.ts';
+import { skipsPrepareOnRetry } from './skips-prepare-on-retry.ts';
+import { skipsPrepareToKeep } from './skips-prepare-to-keep.ts';
 import { skipsWhatFails } from './skips-what-fails.ts';
 import { stampsByWallClock } from './stamps-by-wall-clock.ts';
 import { successorForgetsUnfinished } from './successor-forgets-unfinished.ts';
@@ -93,4 +97,8 @@ export const bugs: readonly Bug[] = [
   repeatedKeyOtherOrder,
   answersBeforeTheEnd,
   lastUnitsRefused,
+  skipsFirstPrepare,
+  skipsPrepareOnRetry,
+  skipsPrepareToKeep,
+  skipsPrepareForOtherToken,
 ];

@@ -78,7 +78,9 @@ export class Consumer {
     let position = await this.#readOffset();
     while (term.isValid()) {
       const next: number | undefined = position === undefined ? undefined : await this.#tryStep(position);
-      if (next === undefined || next === position) await this.#runtime.timers.sleep(pollMs, term.signal).catch(() => undefined);
+      // Only the end of a segment can hide more events. Otherwise the consumer has caught up, and waits for a batch to collect.
+      const hasMore = next !== undefined && next !== position && next % segmentEvents === 0;
+      if (!hasMore) await this.#runtime.timers.sleep(pollMs, term.signal).catch(() => undefined);
       position = next ?? (await this.#readOffset());
     }
   }

@@ -5,5 +5,6 @@ export * from './deadline.ts';
 export * from './idempotency.ts';
 export * from './load-shedder.ts';
 export * from './policy.ts';
+export { inPreferredOrder } from './preference.ts';
 export * from './retry-budget.ts';
 export * from './retrying-client.ts';

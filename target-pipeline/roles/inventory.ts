@@ -25,7 +25,11 @@ export async function createInventory(runtime: Runtime, config: NodeConfig, comp
           orderUrls: config.ORDER_URLS,
           timeoutMs: config.REPLICA_TIMEOUT_MS,
         })
-      : keepInRegisters({
+      : keepInRegisters(runtime, {
+          node: config.NODE_NAME,
+          catalogue: config.CATALOGUE,
+          inventoryUrls: config.INVENTORY_URLS,
+          timeoutMs: config.REPLICA_TIMEOUT_MS,
           registers,
           reserveStock: components.reserveStock,
           releaseStock: components.releaseStock,

@@ -22,7 +22,8 @@ export function createOrder(runtime: Runtime, config: NodeConfig, components: Co
     client: createDefaultRetryingClient(runtime, components.keyOfAttempt, components.retryLayer),
     classify: components.classifyCall,
     paymentUrls: [...config.PAYMENT_URLS.values()],
-    inventoryUrls: [...config.INVENTORY_URLS.values()],
+    // Sorted by name, as the inventory nodes sort them. So both agree on the node that writes a SKU.
+    inventoryUrls: [...config.INVENTORY_URLS].sort(([a], [b]) => (a < b ? -1 : 1)).map(([, url]) => url),
     stockAffinity: config.INVENTORY_CONSISTENCY === 'eventual' ? 'order' : 'sku',
     stepTimeoutMs: config.STEP_TIMEOUT_MS,
   });

@@ -1,6 +1,6 @@
 /** Sends the requests of a saga to other services, and interprets the responses. */
 import type { Term } from '../coordination/index.ts';
-import type { RetryingClient } from '../resilience/index.ts';
+import { inPreferredOrder, type RetryingClient } from '../resilience/index.ts';
 import { type Item, type OrderRecord, releaseStep, reserveStep, type StepRecord, stepNamed, wasConfirmed } from './order-record.ts';
 
 export interface FinalOutcome {
@@ -125,16 +125,4 @@ export function createEffects(options: EffectsOptions): Effects {
     refund: (term, record, round) =>
       sendStep('payment', record.orderId, 'refund', stepNamed(record, 'refund'), {}, { term, record, round }),
   };
-}
-
-/**
- * Sorts the nodes by preference. All requests for one subject (a payment, a SKU or an order) prefer the same node, where they wait for each
- * other instead of competing for a register. Each round starts with the next node. Otherwise, while the preferred node is down, every round
- * would waste its first attempt and depend on retries.
- */
-function inPreferredOrder(urls: readonly string[], subject: string, round: number): readonly string[] {
-  let hash = 0;
-  for (const char of subject) hash = (Math.imul(hash, 31) + char.charCodeAt(0)) | 0;
-  const first = (Math.abs(hash) + round) % urls.length;
-  return [...urls.slice(first), ...urls.slice(0, first)];
 }

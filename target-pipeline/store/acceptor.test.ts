@@ -7,7 +7,7 @@ import { Acceptor, type AcceptorRules, acceptorRules } from './acceptor.ts';
 import type { Ballot } from './ballot.ts';
 import type { Envelope } from './protocol.ts';
 
-const envelope = (value: unknown, open = false): Envelope => ({ value, changes: 1, operationIds: [], open });
+const envelope = (value: unknown, open = false): Envelope => ({ value, operationIds: [], open });
 const ballot = (counter: number, token = 0, proposer = 'p'): Ballot => [token, counter, proposer];
 const fence = (token: number, scope = 'orders') => ({ scope, token });
 

@@ -18,6 +18,18 @@ export function nextBallot(previous: Ballot | null, token: number, proposer: str
   return [previous[0], previous[1] + counterStep, proposer];
 }
 
+/** Sequence numbers have a fixed length, so that they are in order as text. */
+const sequenceDigits = 12;
+
+/**
+ * The ballot directly after this one: `order-1~x7Qa.0` is followed by `order-1~x7Qa.0+000000000001`, and so on. No other ballot lies
+ * between the two, because no other attempt has the same id. So a promise for the first is a promise for all that follow it.
+ */
+export function ballotDirectlyAfter([token, counter, proposer]: Ballot): Ballot {
+  const [attemptId, sequence = '0'] = proposer.split('+');
+  return [token, counter, `${attemptId}+${String(Number(sequence) + 1).padStart(sequenceDigits, '0')}`];
+}
+
 export function newerBallot(a: Ballot | null, b: Ballot | null): Ballot | null {
   return compareBallots(a, b) >= 0 ? a : b;
 }

@@ -82,7 +82,7 @@ describe('a change', () => {
     const cluster = await startCluster({ seed: 1 });
     const { world } = cluster;
     // One replica holds a value that was never chosen. The first attempt starts from it; the second attempt doesn't see it.
-    const stray = { value: 'stray', changes: 1, operationIds: ['someone.0'], open: false };
+    const stray = { value: 'stray', operationIds: ['someone.0'], open: false };
     await world.until(cluster.acceptor('replica-1').accept({ key: 'k', ballot: [0, 1, 'someone'], envelope: stray, from: 'someone' }));
     dropRequests(cluster, ({ to, verb, earlier }) => {
       if (verb === 'prepare') return to === (earlier === 0 ? 'replica-3' : 'replica-1');
@@ -122,7 +122,7 @@ describe('a change', () => {
     });
   });
 
-  it('is indeterminate if so many other changes were made that its id may have been dropped', async () => {
+  it('recognizes its own attempt, however many changes other nodes have made since', async () => {
     const cluster = await startCluster({ seed: 1 });
     const { world } = cluster;
     const isFirstAccept = ({ from, verb, earlier }: { from: string; verb: string; earlier: number }): boolean =>
@@ -134,7 +134,7 @@ describe('a change', () => {
     const rival = cluster.registersOn('rival');
     for (let n = 0; n < 50; n += 1) await world.until(increment(rival));
     cluster.node('slow').resume();
-    expect(await world.until(outcome)).toMatchObject({ kind: 'indeterminate', reason: expect.stringContaining('too many other changes') });
+    expect(await world.until(outcome)).toEqual({ kind: 'done', result: 1 });
     expect(await valueWhenHealthy(cluster)).toBe(51);
   });
 
@@ -176,7 +176,8 @@ describe('a change', () => {
     const registers = cluster.registersOn('writer');
     const results = await cluster.world.until(Promise.all(Array.from({ length: 10 }, () => increment(registers))));
     expect(results).toEqual(Array.from({ length: 10 }, (_, index) => ({ kind: 'done', result: index + 1 })));
-    expect(cluster.world.network.calls.filter(({ path }) => path.includes('/prepare/'))).toHaveLength(30);
+    expect(cluster.world.network.calls.filter(({ path }) => path.includes('/prepare/'))).toHaveLength(3);
+    expect(cluster.world.network.calls.filter(({ path }) => path.includes('/accept/'))).toHaveLength(30);
   });
 
   it('whose function throws does not stop the next change of the same key', async () => {

@@ -1,14 +1,16 @@
 /**
- * One change of one register, from the first prepare to the outcome.
+ * One change of one register, from the first request to the outcome.
  *
  * After an accept that failed or timed out, the write may still happen, because another proposer may finish it. So every attempt writes an
  * id of its own into the envelope. A retry that finds such an id there knows that the change was made, and which attempt made it.
  */
 import type { Histogram, Runtime } from '../runtime/port.ts';
-import { type Ballot, nextBallot } from './ballot.ts';
+import { type Ballot, newerBallot, nextBallot } from './ballot.ts';
+import { type Attempt, type LastWrite, tokensAfter } from './last-write.ts';
 import type { ProposerRules } from './proposer-rules.ts';
 import type { Accepted, AcceptResponse, Envelope, Fence, PrepareResponse, ReplicaPeer } from './protocol.ts';
 import { gather, type PeerResult, pauseBeforeRetry, type QuorumSizes, responsesOf, slowReplicaGraceMs } from './quorum.ts';
+import type { Recent } from './recent.ts';
 import { settledValue } from './settled.ts';
 
 /** What the caller's `decide` function returns for the current value: store a new value, or keep this one. */
@@ -40,29 +42,28 @@ export interface ChangeParts<T> {
   readonly decide: (value: unknown) => Decision<T>;
   readonly fence: Fence | undefined;
   readonly deadlineAtMs: number;
-  readonly knownBallots: { newest(key: string): Ballot | null; learn(key: string, ballot: Ballot): void };
+  /** The newest known ballot of each key. A change starts above it, so that its first prepare is not refused. */
+  readonly knownBallots: Recent<Ballot>;
+  readonly lastWrites: Recent<LastWrite>;
   readonly writeSeconds: Histogram;
 }
 
 interface Plan<T> {
-  readonly kind: 'plan';
   readonly result: T;
   /** Absent when nothing needs to be written. */
   readonly envelope: Envelope | undefined;
 }
 
+interface Proposal<T> extends Plan<T>, Pick<LastWrite, 'ballot' | 'tokens'> {
+  readonly kind: 'proposal';
+}
+
 type Retry = { readonly kind: 'retry'; readonly reason: string; readonly cause: 'duel' | 'outage' };
 type Fenced = { readonly kind: 'fenced'; readonly highest: number };
 
-/**
- * How many ids an envelope keeps. After that many later changes, the id of an earlier change may have been dropped. A retry of it then
- * can't tell whether the change was made, and ends as indeterminate.
- */
-const operationIdsMax = 48;
-
 const counterStepPerAttempt = 4;
 
-const emptyEnvelope: Envelope = { value: null, changes: 0, operationIds: [], open: false };
+const emptyEnvelope: Envelope = { value: null, operationIds: [], open: false };
 
 export class Change<T> {
   readonly #runtime: Runtime;
@@ -70,8 +71,6 @@ export class Change<T> {
   readonly #operationId: string;
   /** The result of every attempt that sent an accept. */
   readonly #resultsByAttemptId = new Map<string, T>();
-  /** The number of changes in the envelope that the first attempt started from. */
-  #changesBefore: number | undefined;
 
   constructor(runtime: Runtime, parts: ChangeParts<T>) {
     this.#runtime = runtime;
@@ -80,64 +79,81 @@ export class Change<T> {
   }
 
   async run(): Promise<ChangeOutcome<T>> {
-    const { key, node, fence, knownBallots } = this.#parts;
+    const { key, node, fence, knownBallots, lastWrites } = this.#parts;
+    // Removed now, and replaced only by a write that succeeds. After any other outcome, the next change must prepare.
+    const lastWrite = lastWrites.take(key);
     let lastFailure: Retry = { kind: 'retry', reason: 'the deadline had passed before the first attempt', cause: 'outage' };
-    for (let attempt = 0; this.#remainingMs() > 0; attempt += 1) {
-      if (attempt > 0) await pauseBeforeRetry(this.#runtime, attempt, lastFailure.cause);
-      const attemptId = `${this.#operationId}.${attempt}`;
+    for (let number = 0; this.#remainingMs() > 0; number += 1) {
+      if (number > 0) await pauseBeforeRetry(this.#runtime, number, lastFailure.cause);
+      const attemptId = `${node}~${this.#operationId}.${number}`;
       // The ballot contains the attempt's id, so no ballot is ever used for two values, not even after a restart.
       // The counter grows faster with each attempt. Otherwise the winner's next ballot could be newer again before this prepare arrives.
-      const ballot = nextBallot(knownBallots.newest(key), fence?.token ?? 0, `${node}~${attemptId}`, 1 + counterStepPerAttempt * attempt);
-      const prepared = await this.#prepare(ballot);
-      if (prepared.kind === 'fenced') return this.#fenced(prepared);
-      if (prepared.kind === 'retry') {
-        lastFailure = prepared;
-        continue;
-      }
-      const plan = this.#plan(prepared.current, prepared.settled, attemptId);
-      if (plan.kind === 'lost-track')
-        return { kind: 'indeterminate', reason: 'too many other changes were made since then to recognize this one' };
-      if (plan.envelope === undefined) return { kind: 'done', result: plan.result };
-      const accepted = await this.#accept(ballot, plan.envelope);
-      switch (accepted.kind) {
-        case 'accepted':
-          return { kind: 'done', result: plan.result };
+      const newBallot = nextBallot(knownBallots.get(key) ?? null, fence?.token ?? 0, attemptId, 1 + counterStepPerAttempt * number);
+      const attempt = { number, fence, newBallot, lastWrite };
+      const proposal = this.#proposeWithoutPrepare(attempt, attemptId) ?? (await this.#prepareAndPropose(attempt, attemptId));
+      const outcome = proposal.kind === 'proposal' ? await this.#write(proposal) : proposal;
+      switch (outcome.kind) {
+        case 'done':
+          return outcome;
         case 'fenced':
-          return this.#fenced(accepted);
+          return this.#fenced(outcome);
         case 'retry':
-          lastFailure = accepted;
+          lastFailure = outcome;
           break;
         default:
-          accepted satisfies never;
+          outcome satisfies never;
       }
     }
     return { kind: this.#resultsByAttemptId.size > 0 ? 'indeterminate' : 'unavailable', reason: lastFailure.reason };
   }
 
+  /** Returns `undefined` if this attempt must prepare. */
+  #proposeWithoutPrepare(attempt: Attempt, attemptId: string): Proposal<T> | undefined {
+    const { rules } = this.#parts;
+    const unprepared = rules.withoutPrepare(attempt);
+    if (unprepared === undefined) return undefined;
+    const plan = this.#plan(unprepared.envelope, true, attemptId);
+    if (plan.envelope === undefined && !rules.keepsWithoutPrepare) return undefined;
+    return { kind: 'proposal', ...plan, ballot: unprepared.ballot, tokens: attempt.lastWrite?.tokens ?? new Map() };
+  }
+
+  async #prepareAndPropose({ newBallot, lastWrite, fence }: Attempt, attemptId: string): Promise<Proposal<T> | Fenced | Retry> {
+    const prepared = await this.#prepare(newBallot);
+    if (prepared.kind !== 'promised') return prepared;
+    const { current, settled } = prepared;
+    const plan = this.#plan(current.envelope, settled, attemptId);
+    return { kind: 'proposal', ...plan, ballot: newBallot, tokens: tokensAfter(lastWrite, current, fence) };
+  }
+
+  async #write({ result, envelope, ballot, tokens }: Proposal<T>): Promise<{ kind: 'done'; result: T } | Fenced | Retry> {
+    if (envelope !== undefined) {
+      const accepted = await this.#accept(ballot, envelope);
+      if (accepted.kind !== 'accepted') return accepted;
+      this.#parts.lastWrites.set(this.#parts.key, { ballot, envelope, tokens });
+    }
+    return { kind: 'done', result };
+  }
+
   /** Decides which envelope to propose, given the current one. */
-  #plan(current: Accepted, settled: boolean, attemptId: string): Plan<T> | { readonly kind: 'lost-track' } {
-    const base = current.envelope ?? emptyEnvelope;
-    if (this.#changesBefore !== undefined) {
-      for (const [id, result] of this.#resultsByAttemptId) {
-        // An earlier attempt took effect, but perhaps only on one replica. A write quorum must accept it before it is reported as done.
-        if (this.#parts.rules.recognizes(base, id)) return { kind: 'plan', result, envelope: settled ? undefined : base };
-      }
-      if (base.changes - this.#changesBefore >= operationIdsMax) return { kind: 'lost-track' };
+  #plan(current: Envelope | null, settled: boolean, attemptId: string): Plan<T> {
+    const base = current ?? emptyEnvelope;
+    for (const [id, result] of this.#resultsByAttemptId) {
+      // An earlier attempt took effect, but perhaps only on one replica. A write quorum must accept it before it is reported as done.
+      if (this.#parts.rules.recognizes(base, id)) return { result, envelope: settled ? undefined : base };
     }
     const decision = this.#parts.decide(base.value);
     if (decision.kind === 'keep') {
       // A replica that did not respond to this prepare may hold an earlier attempt. So the kept value is written again under the newer
       // ballot. Otherwise another proposer could finish the earlier attempt after this change had reported that the value was kept.
       const nothingToWrite = settled && this.#resultsByAttemptId.size === 0;
-      return { kind: 'plan', result: decision.result, envelope: nothingToWrite ? undefined : base };
+      return { result: decision.result, envelope: nothingToWrite ? undefined : base };
     }
-    this.#changesBefore ??= base.changes;
     this.#resultsByAttemptId.set(attemptId, decision.result);
-    const operationIds = [...base.operationIds, attemptId].slice(-operationIdsMax);
+    // A node makes one change of a register at a time. So its earlier changes have ended, and their ids are no longer needed.
+    const ofOtherNodes = base.operationIds.filter((id) => !id.startsWith(`${this.#parts.node}~`));
     return {
-      kind: 'plan',
       result: decision.result,
-      envelope: { value: decision.value, changes: base.changes + 1, operationIds, open: decision.open ?? false },
+      envelope: { value: decision.value, operationIds: [...ofOtherNodes, attemptId], open: decision.open ?? false },
     };
   }
 
@@ -155,17 +171,14 @@ export class Change<T> {
   }
 
   async #accept(ballot: Ballot, envelope: Envelope): Promise<{ kind: 'accepted' } | Fenced | Retry> {
-    const { key, node, quorum, knownBallots, writeSeconds } = this.#parts;
+    const { key, node, quorum, writeSeconds } = this.#parts;
     const startedAtMs = this.#runtime.clock.monotonicMs();
-    const results = await this.#requestAll(
-      (peer, deadlineMs) => peer.accept({ key, ballot, envelope, from: node, ...this.#fenceField() }, deadlineMs),
-      'accepted',
-      quorum.write,
-    );
+    const request = { key, ballot, envelope, from: node, ...this.#fenceField() };
+    const results = await this.#requestAll((peer, deadlineMs) => peer.accept(request, deadlineMs), 'accepted', quorum.write);
     if (responsesOf(results).filter((response) => response.kind === 'accepted').length < quorum.write)
       return this.#refusal(results, 'accepted', quorum.write);
     writeSeconds.observe((this.#runtime.clock.monotonicMs() - startedAtMs) / 1000);
-    knownBallots.learn(key, ballot);
+    this.#learn(ballot);
     return { kind: 'accepted' };
   }
 
@@ -196,12 +209,17 @@ export class Change<T> {
       if ('failure' in result) unreachable += 1;
       else if (result.response.kind === 'conflict') {
         conflicts += 1;
-        this.#parts.knownBallots.learn(this.#parts.key, result.response.promised);
+        this.#learn(result.response.promised);
       } else if (result.response.kind === 'fenced') highestToken = Math.max(highestToken, result.response.highest);
     }
     if (highestToken > 0) return { kind: 'fenced', highest: highestToken };
     const reason = `not ${verb} by ${needed} replicas: ${unreachable} unreachable, ${conflicts} promised to a newer ballot`;
     return { kind: 'retry', reason, cause: conflicts > 0 ? 'duel' : 'outage' };
+  }
+
+  #learn(ballot: Ballot): void {
+    const { key, knownBallots } = this.#parts;
+    knownBallots.set(key, newerBallot(knownBallots.get(key) ?? null, ballot) ?? ballot);
   }
 
   #fenced({ highest }: Fenced): ChangeOutcome<T> {

@@ -1,4 +1,5 @@
 /** The decisions that a proposer bases on the responses of replicas. They are one component, which a seeded bug can replace. */
+import { type Attempt, continueLastWrite, type Unprepared } from './last-write.ts';
 import type { Accepted, Envelope } from './protocol.ts';
 import type { QuorumSizes } from './quorum.ts';
 import { newestOf, settledValue } from './settled.ts';
@@ -10,6 +11,10 @@ export interface ProposerRules {
   current(promised: readonly Accepted[], quorum: QuorumSizes): Accepted;
   /** Did the attempt with this id write this value, or an earlier value that this one was derived from? */
   recognizes(envelope: Envelope, attemptId: string): boolean;
+  /** How an attempt may write without a prepare; `undefined` if it must prepare. */
+  withoutPrepare(attempt: Attempt): Unprepared | undefined;
+  /** May a change that keeps the value end without a prepare, and so without any request? */
+  readonly keepsWithoutPrepare: boolean;
 }
 
 export const proposerRules: ProposerRules = {
@@ -19,4 +24,7 @@ export const proposerRules: ProposerRules = {
   // chosen.
   current: newestOf,
   recognizes: ({ operationIds }, attemptId) => operationIds.includes(attemptId),
+  withoutPrepare: continueLastWrite,
+  // Only the accept shows that the node's last write is still the current value. A change that keeps the value sends none.
+  keepsWithoutPrepare: false,
 };

@@ -16,9 +16,7 @@ export interface Fence {
 /** The content of a register: its value, and the data that makes retries and scans safe. */
 export interface Envelope {
   readonly value: unknown;
-  /** Changes made to the register so far. */
-  readonly changes: number;
-  /** Ids of the latest changes, newest last. A proposer that got no response can see here whether its change was made. */
+  /** The id of each node's latest change. A proposer that got no response can see here whether its change was made. */
   readonly operationIds: readonly string[];
   /** True if the value describes unfinished work, such as an order in progress. A new leader scans for these registers to continue it. */
   readonly open: boolean;

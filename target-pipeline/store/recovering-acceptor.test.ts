@@ -4,7 +4,7 @@ import { acceptorRules } from './acceptor.ts';
 import type { Envelope } from './protocol.ts';
 import { openRecoveringAcceptor, ReplicaRefusesError } from './recovering-acceptor.ts';
 
-const envelope = (value: unknown): Envelope => ({ value, changes: 1, operationIds: [], open: false });
+const envelope = (value: unknown): Envelope => ({ value, operationIds: [], open: false });
 const accept = (counter: number, value: unknown) =>
   ({ key: 'k', ballot: [0, counter, 'p'], envelope: envelope(value), from: 'p' }) as const;
 

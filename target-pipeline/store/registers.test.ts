@@ -185,6 +185,8 @@ describe('quorum registers with lost, late and duplicated messages and crashing 
     'read-one-replica',
     'forgets-unfinished-accepts',
     'retried-change-applied-twice',
+    'skips-first-prepare',
+    'skips-prepare-on-retry',
   ])('are not linearizable with the bug %s, and the same run detects that', { timeout: 60_000 }, async (name) => {
     const bug = bugs.find((candidate) => candidate.name === name);
     const { chooseQuorum, proposerRules } = bug?.apply(components, 'order-1') ?? components;

@@ -3,13 +3,16 @@
  * `change(key, decide)`. `read` is a change that keeps the value. It writes nothing if a write quorum already agrees on the value.
  */
 import type { Histogram, Runtime } from '../runtime/port.ts';
-import { type Ballot, newerBallot } from './ballot.ts';
+import type { Ballot } from './ballot.ts';
 import { Change, type ChangeOptions, type ChangeOutcome, type Decision } from './change.ts';
+import type { LastWrite } from './last-write.ts';
 import type { ProposerRules } from './proposer-rules.ts';
 import type { ReplicaPeer } from './protocol.ts';
 import { gather, pauseBeforeRetry, type QuorumSizes, responsesOf, slowReplicaGraceMs } from './quorum.ts';
+import { Recent } from './recent.ts';
 
 export interface RegistersOptions {
+  /** No other running proposer may have the same name, because a register keeps one id of a change for each name. */
   readonly node: string;
   readonly peers: readonly ReplicaPeer[];
   readonly quorum: QuorumSizes;
@@ -23,6 +26,10 @@ export interface RegistersOptions {
  * retry.
  */
 const patientReadRounds = 3;
+/** How many keys' newest ballots are remembered. The next change of a forgotten key may need one more attempt. */
+const knownBallotsMax = 20_000;
+/** How many keys' last writes are remembered, with their values. The next change of a forgotten key needs a prepare. */
+const lastWritesMax = 2000;
 
 export class Registers {
   readonly #runtime: Runtime;
@@ -31,7 +38,8 @@ export class Registers {
   readonly #readSeconds: Histogram;
   /** The last change queued for each key. Changes of one node wait for each other, because they would otherwise compete as proposers. */
   readonly #lastChanges = new Map<string, Promise<unknown>>();
-  readonly #knownBallots = new KnownBallots();
+  readonly #knownBallots = new Recent<Ballot>(knownBallotsMax);
+  readonly #lastWrites = new Recent<LastWrite>(lastWritesMax);
 
   constructor(runtime: Runtime, options: RegistersOptions) {
     this.#runtime = runtime;
@@ -61,6 +69,7 @@ export class Registers {
       fence,
       deadlineAtMs: this.#runtime.clock.monotonicMs() + deadlineMs,
       knownBallots: this.#knownBallots,
+      lastWrites: this.#lastWrites,
       writeSeconds: this.#writeSeconds,
     });
     const outcome = previous.then(() => change.run());
@@ -98,26 +107,5 @@ export class Registers {
     const remainingMs = deadlineAtMs - clock.monotonicMs();
     if (remainingMs <= 0) return { kind: 'unavailable', reason: `no read quorum of ${quorum.read} agreed in ${options.deadlineMs} ms` };
     return this.change(key, (value) => ({ kind: 'keep', result: value }), { deadlineMs: remainingMs });
-  }
-}
-
-/** How many keys' newest ballots are remembered. The next change of a forgotten key may need one more attempt. */
-const knownBallotsMax = 20_000;
-
-/** The newest known ballot of each key. A change starts above it, so that its first attempt is not refused. */
-class KnownBallots {
-  readonly #byKey = new Map<string, Ballot>();
-
-  newest(key: string): Ballot | null {
-    return this.#byKey.get(key) ?? null;
-  }
-
-  learn(key: string, ballot: Ballot): void {
-    const newer = newerBallot(this.newest(key), ballot);
-    if (newer === null) return;
-    this.#byKey.delete(key);
-    this.#byKey.set(key, newer);
-    const oldest = this.#byKey.size > knownBallotsMax ? this.#byKey.keys().next().value : undefined;
-    if (oldest !== undefined) this.#byKey.delete(oldest);
   }
 }

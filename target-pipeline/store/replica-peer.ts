@@ -3,6 +3,7 @@ import { type Runtime, TransportError, type TransportResponse } from '../runtime
 import type { Ballot } from './ballot.ts';
 import {
   type Accepted,
+  type AcceptRequest,
   type AcceptResponse,
   type Fence,
   type FenceResponse,
@@ -12,8 +13,20 @@ import {
   type ScanPage,
 } from './protocol.ts';
 
+const encode = (body: object): Uint8Array => Buffer.from(JSON.stringify(body));
+
+/** The same request goes to every replica, and its value can be large. So it is encoded only once. */
+const bodiesOfAccepts = new WeakMap<AcceptRequest, Uint8Array>();
+
+function bodyOfAccept(request: AcceptRequest): Uint8Array {
+  const { ballot, envelope, from } = request;
+  const body = bodiesOfAccepts.get(request) ?? encode({ ballot, envelope, from });
+  bodiesOfAccepts.set(request, body);
+  return body;
+}
+
 export function createReplicaPeer(runtime: Runtime, name: string, url: string): ReplicaPeer {
-  const send = async (method: string, path: string, deadlineMs: number, body?: unknown, fence?: Fence): Promise<TransportResponse> => {
+  const send = async (method: string, path: string, deadlineMs: number, body?: Uint8Array, fence?: Fence): Promise<TransportResponse> => {
     try {
       return await runtime.transport.request({
         url: `${url}/replica/${path}`,
@@ -23,7 +36,7 @@ export function createReplicaPeer(runtime: Runtime, name: string, url: string): 
           ...(body === undefined ? {} : { 'content-type': 'application/json' }),
           ...(fence === undefined ? {} : { 'x-fencing-scope': fence.scope, 'x-fencing-token': String(fence.token) }),
         },
-        ...(body === undefined ? {} : { body: JSON.stringify(body) }),
+        ...(body === undefined ? {} : { body }),
       });
     } catch (error) {
       if (error instanceof TransportError) throw new ReplicaUnreachableError(`${name}: ${error.message}`);
@@ -46,15 +59,15 @@ export function createReplicaPeer(runtime: Runtime, name: string, url: string): 
   return {
     name,
     async prepare({ key, ballot, from, fence }, deadlineMs) {
-      const response = await send('POST', `prepare/${encodeURIComponent(key)}`, deadlineMs, { ballot, from }, fence);
+      const response = await send('POST', `prepare/${encodeURIComponent(key)}`, deadlineMs, encode({ ballot, from }), fence);
       return response.status === 200 ? (JSON.parse(response.body) as PrepareResponse) : refusal(response);
     },
-    async accept({ key, ballot, envelope, from, fence }, deadlineMs) {
-      const response = await send('POST', `accept/${encodeURIComponent(key)}`, deadlineMs, { ballot, envelope, from }, fence);
+    async accept(request, deadlineMs) {
+      const response = await send('POST', `accept/${encodeURIComponent(request.key)}`, deadlineMs, bodyOfAccept(request), request.fence);
       return response.status === 200 ? (JSON.parse(response.body) as AcceptResponse) : refusal(response);
     },
     async raiseFence(fence, from, deadlineMs) {
-      const response = await send('POST', `fence/${encodeURIComponent(fence.scope)}`, deadlineMs, { from }, fence);
+      const response = await send('POST', `fence/${encodeURIComponent(fence.scope)}`, deadlineMs, encode({ from }), fence);
       if (response.status === 200) return JSON.parse(response.body) as FenceResponse;
       if (response.status === 412) return { kind: 'fenced', highest: (JSON.parse(response.body) as { highest: number }).highest };
       throw new ReplicaUnreachableError(`${name} responded with status ${response.status}`);

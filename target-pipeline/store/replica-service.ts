@@ -13,7 +13,7 @@ const prepareSchema = z.object({ ballot: ballotSchema, from: z.string() });
 /** Any value is allowed. It came out of `JSON.parse`, and checking a large one again would take longer than storing it. */
 const jsonValue = z.unknown().refine((value) => value !== undefined, 'missing');
 const acceptSchema = prepareSchema.extend({
-  envelope: z.object({ value: jsonValue, changes: z.int().nonnegative(), operationIds: z.array(z.string()), open: z.boolean() }),
+  envelope: z.object({ value: jsonValue, operationIds: z.array(z.string()), open: z.boolean() }),
 });
 const fenceSchema = z.object({ from: z.string() });
 
@@ -43,7 +43,7 @@ async function serve(acceptor: AcceptorPort, request: IncomingRequest): Promise<
     }
     case 'POST accept': {
       const body = parse(acceptSchema, request);
-      if (body === undefined) return badRequest('Expected a JSON body {ballot, envelope: {value, changes, operationIds, open}, from}.');
+      if (body === undefined) return badRequest('Expected a JSON body {ballot, envelope: {value, operationIds, open}, from}.');
       return httpResponse(await acceptor.accept({ key, ...body, ...defined({ fence }) }));
     }
     case 'POST fence': {

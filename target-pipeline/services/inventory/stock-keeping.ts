@@ -1,13 +1,13 @@
 /** Sets up one of two ways to keep the stock: in quorum registers, or on the inventory nodes, which exchange their changes. */
 import type { Term } from '../../coordination/index.ts';
 import type { Runtime } from '../../runtime/port.ts';
-import type { Registers } from '../../store/index.ts';
 import type { Route } from '../http.ts';
 import { EventualBook } from './eventual/eventual-book.ts';
 import { startExchange } from './eventual/exchange.ts';
 import { reconcile } from './eventual/reconciling.ts';
 import { eventualRoutes } from './eventual/routes.ts';
 import { createLinearizableBook, type LinearizableBookOptions } from './linearizable-book.ts';
+import { type SalesOptions, salesRoute, sellOnPreferredNodes } from './sales.ts';
 import type { StockBook } from './stock-book.ts';
 
 const exchangeIntervalMs = 100;
@@ -36,10 +36,11 @@ export interface EventualOptions {
 
 const doNothing = (): void => undefined;
 
-export function keepInRegisters(options: LinearizableBookOptions & { readonly registers: Registers }): StockKeeping {
+export function keepInRegisters(runtime: Runtime, options: LinearizableBookOptions & SalesOptions): StockKeeping {
+  const book = createLinearizableBook(options);
   return {
-    book: createLinearizableBook(options),
-    routes: [],
+    book: { ...book, sell: sellOnPreferredNodes(runtime, book, options) },
+    routes: [salesRoute(book, options.catalogue)],
     start: doNothing,
     lead: doNothing,
     stop: doNothing,
