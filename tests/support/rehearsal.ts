@@ -35,6 +35,8 @@ const histories: Readonly<Record<string, readonly string[]>> = {
 export async function writeExampleFiles(directory: string): Promise<void> {
   cpSync(path.join(root, 'examples/target.ts'), path.join(directory, 'target.ts'));
   symlinkSync(path.join(root, 'examples'), path.join(directory, 'examples'));
+  // Examples import the libraries of their clients.
+  symlinkSync(path.join(root, 'node_modules'), path.join(directory, 'node_modules'));
   writeFileSync(path.join(directory, 'nodes.txt'), 'ada@host-1\nada@host-2\n');
   mkdirSync(path.join(directory, 'runs/latest'), { recursive: true });
   for (const [name, lines] of Object.entries(histories)) writeFileSync(path.join(directory, name), `${lines.join('\n')}\n`);
