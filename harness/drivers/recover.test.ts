@@ -98,6 +98,8 @@ describe('recovering a run whose harness was killed', () => {
     const runDirectory = temporaryDirectory();
     const runId = randomUUID();
     const unrecorded = startProcess({ [runIdVariable]: runId });
+    // `spawn` returns a moment before the system shows the environment of the new program.
+    await eventually(async () => (await processOf(unrecorded))?.belongsTo(runId) === true, 'the environment of the process');
     writeJournal(runDirectory, [
       { entry: 'run', schemaVersion: 1, runId, ...deadHarness },
       { entry: 'starting', node: 'a' },
