@@ -49,7 +49,7 @@ async function killHarness({ harness }: Doomed): Promise<void> {
   await exited;
 }
 
-function startProcess(env: NodeJS.ProcessEnv = {}, script = 'setInterval(() => {}, 1000)'): number {
+async function startProcess(env: NodeJS.ProcessEnv = {}, script = 'setInterval(() => {}, 1000)'): Promise<number> {
   const child = spawn(process.execPath, ['-e', script], {
     detached: true,
     stdio: 'ignore',
@@ -57,6 +57,9 @@ function startProcess(env: NodeJS.ProcessEnv = {}, script = 'setInterval(() => {
   });
   onTestFinished(() => void child.kill('SIGKILL'));
   if (child.pid === undefined) throw new Error('the process did not start');
+  // `spawn` returns a moment before the system shows the environment of the new program.
+  const runId = env[runIdVariable];
+  if (runId !== undefined) await eventually(async () => (await processOf(child.pid))?.belongsTo(runId) === true, 'its environment');
   return child.pid;
 }
 
@@ -81,7 +84,7 @@ describe('recovering a run whose harness was killed', () => {
       'running',
       'running',
     ]);
-    const unrelated = startProcess();
+    const unrelated = await startProcess();
 
     const recovery = await recoverRun(runDirectory, { graceMs: 100 });
     expect(recovery).toMatchObject({ runDirectory, outcome: 'recovered', notOurs: [], left: [] });
@@ -97,9 +100,7 @@ describe('recovering a run whose harness was killed', () => {
   test('ends a process that was started just before the harness died, whose pid is not in the journal', async () => {
     const runDirectory = temporaryDirectory();
     const runId = randomUUID();
-    const unrecorded = startProcess({ [runIdVariable]: runId });
-    // `spawn` returns a moment before the system shows the environment of the new program.
-    await eventually(async () => (await processOf(unrecorded))?.belongsTo(runId) === true, 'the environment of the process');
+    const unrecorded = await startProcess({ [runIdVariable]: runId });
     writeJournal(runDirectory, [
       { entry: 'run', schemaVersion: 1, runId, ...deadHarness },
       { entry: 'starting', node: 'a' },
@@ -145,7 +146,7 @@ describe('recovering a run whose harness was killed', () => {
     const runDirectory = temporaryDirectory();
     const file = JSON.stringify(path.join(runDirectory, 'journal.jsonl'));
     // Once there is a journal, it writes that nothing is left, and ends.
-    const guardian = startProcess(
+    const guardian = await startProcess(
       {},
       `const { appendFileSync, existsSync } = require('node:fs');
       setInterval(() => {
@@ -164,7 +165,7 @@ describe('recovering a run whose harness was killed', () => {
 
   test('never touches a process that has got the pid of one of the nodes', async () => {
     const runDirectory = temporaryDirectory();
-    const reused = startProcess();
+    const reused = await startProcess();
     writeJournal(runDirectory, [
       { entry: 'run', schemaVersion: 1, runId: randomUUID(), ...deadHarness },
       { entry: 'started', node: 'a', pid: reused, startTime: `${(await processOf(reused))?.startTime}0` },
@@ -175,7 +176,7 @@ describe('recovering a run whose harness was killed', () => {
 
   test('never touches a process that does not carry the run id', async () => {
     const runDirectory = temporaryDirectory();
-    const stranger = startProcess({ [runIdVariable]: randomUUID() });
+    const stranger = await startProcess({ [runIdVariable]: randomUUID() });
     const startTime = (await processOf(stranger))?.startTime ?? '';
     writeJournal(runDirectory, [
       { entry: 'run', schemaVersion: 1, runId: randomUUID(), ...deadHarness },
@@ -191,7 +192,7 @@ describe('recovering a run whose harness was killed', () => {
   test('reads a journal whose last line was cut short, and removes that line', async () => {
     const runDirectory = temporaryDirectory();
     const runId = randomUUID();
-    const left = startProcess({ [runIdVariable]: runId });
+    const left = await startProcess({ [runIdVariable]: runId });
     writeJournal(runDirectory, [{ entry: 'run', schemaVersion: 1, runId, ...deadHarness }]);
     appendFileSync(path.join(runDirectory, 'journal.jsonl'), '{"entry":"star');
     expect(await recoverRun(runDirectory, { graceMs: 100 })).toMatchObject({ outcome: 'recovered', ended: [{ pid: left }] });
@@ -201,7 +202,7 @@ describe('recovering a run whose harness was killed', () => {
   test('reports the damaged line of a journal, and recovers what the other lines name', async () => {
     const runDirectory = temporaryDirectory();
     const runId = randomUUID();
-    const left = startProcess({ [runIdVariable]: runId });
+    const left = await startProcess({ [runIdVariable]: runId });
     writeJournal(runDirectory, [{ entry: 'run', schemaVersion: 1, runId, ...deadHarness }]);
     appendFileSync(path.join(runDirectory, 'journal.jsonl'), '{"entry":"star\n');
     const recovery = await recoverRun(runDirectory, { graceMs: 100 });
@@ -220,7 +221,7 @@ test('recovering all runs recovers each once, leaves a run alone whose harness l
   await alive.driver.start(scriptNode('a', runsForever));
   const { pid } = await alive.driver.status('a');
   const runId = randomUUID();
-  const left = startProcess({ [runIdVariable]: runId });
+  const left = await startProcess({ [runIdVariable]: runId });
   const abandoned = path.join(runs, 'smoke', '2026-01-01');
   writeJournal(abandoned, [{ entry: 'run', schemaVersion: 1, runId, ...deadHarness }]);
   const living = path.join(runs, 'smoke', '2026-01-02');
@@ -247,7 +248,7 @@ describe.each([
 ])('the process table from %s', (_, table) => {
   test('shows the group, state and run of a process', async () => {
     const runId = randomUUID();
-    const pid = startProcess({ [runIdVariable]: runId });
+    const pid = await startProcess({ [runIdVariable]: runId });
     const view = await table.view(pid);
     expect(view).toMatchObject({ pid, group: pid, state: 'running' });
     expect((await table.view(pid))?.startTime).toBe(view?.startTime);

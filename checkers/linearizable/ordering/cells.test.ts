@@ -6,8 +6,8 @@ import { budgetOf, unlimited } from '../budget.ts';
 import { checkLinearizable, prepare } from '../check.ts';
 import { modelProblem } from '../formulate.ts';
 import { cellCalls, elementCalls } from '../monitors/index.ts';
-import { crowdedHistory, type LiveObject } from '../testing/crowded-history.ts';
-import { changingSet, registers } from '../testing/crowded-workloads.ts';
+import { crowdedHistory } from '../testing/crowded-history.ts';
+import { changingSet, otherValues, registersWithFewValues } from '../testing/crowded-workloads.ts';
 import { oracle } from '../testing/oracle.ts';
 import { randomFrom, randomHistory, type Vocabulary } from '../testing/random-history.ts';
 import { vocabularies } from '../testing/vocabularies.ts';
@@ -37,27 +37,11 @@ const transactions: Vocabulary = {
   outputs: () => [null],
 };
 
-/** Registers whose values repeat, so that a read has several possible sources. */
-function fewValues(): LiveObject {
-  const object = registers();
-  return {
-    ...object,
-    invent: (random) => {
-      const steps = object.invent(random).input as [string, string, number | null][];
-      return { f: 'txn', input: steps.map(([f, name, value]) => [f, name, value === null ? null : value % 4]) };
-    },
-  };
-}
-
-const otherValues = (_: string, output: unknown): unknown => {
-  const steps = output as [string, string, number | null][];
-  return steps.some(([f]) => f === 'r') ? steps.map(([f, name, value]) => [f, name, f === 'r' ? ((value ?? 0) + 1) % 4 : value]) : output;
-};
 const withoutNewest = (f: string, output: unknown): unknown => (f === 'read' ? (output as unknown[]).slice(0, -1) : output);
 
 describe.each([
   ['a set', set, vocabularies.set, changingSet, withoutNewest],
-  ['transactions', multiRegister, transactions, fewValues, otherValues],
+  ['transactions', multiRegister, transactions, registersWithFewValues, otherValues],
 ] as const)('the solver, for %s,', (_, model, vocabulary, create, fault) => {
   const compare = (
     count: number,

@@ -91,3 +91,21 @@ export function registers(): LiveObject {
       }),
   };
 }
+
+/** Registers whose values repeat, so that a read has several possible sources. */
+export function registersWithFewValues(): LiveObject {
+  const object = registers();
+  return {
+    ...object,
+    invent: (random) => {
+      const steps = object.invent(random).input as [string, string, number | null][];
+      return { f: 'txn', input: steps.map(([f, name, value]) => [f, name, value === null ? null : value % 4]) };
+    },
+  };
+}
+
+/** A mistake for these registers: a transaction reads other values. */
+export const otherValues = (_: string, output: unknown): unknown => {
+  const steps = output as [string, string, number | null][];
+  return steps.some(([f]) => f === 'r') ? steps.map(([f, name, value]) => [f, name, f === 'r' ? ((value ?? 0) + 1) % 4 : value]) : output;
+};
