@@ -95,3 +95,16 @@ it('the solver gives up at once if its formula would not fit into the memory', (
   expect(solve(operations, multiRegister, counting)).toBeUndefined();
   expect(asked).toEqual([expect.any(Number), 20 * 100 * 101 * BYTES_PER_CLAUSE]);
 });
+
+it('a solution of a formula that misses something is no explanation', () => {
+  const operations = (['invoke', 'ok'] as const).map((type, index) => ({
+    index,
+    time: index,
+    process: 0,
+    type,
+    f: 'txn',
+    value: [['r', 'x', 1]],
+  }));
+  const blind: Model<unknown> = { ...multiRegister, cells: { as: () => ({ reads: [], writes: [] }), initial: () => null } };
+  expect([solve(operations, multiRegister), solve(operations, blind)]).toEqual([false, undefined]);
+});
