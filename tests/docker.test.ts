@@ -113,9 +113,9 @@ describe.runIf(hasEngine())('with an engine', () => {
 
   describe('a node that needs more memory than it may use', () => {
     it('ends the run before the load, with exit code 4 and a message that names the limit', async () => {
-      const run = await runHarness(directory.path, 'test --driver docker --nemesis none --time 5 --node-memory-mb 24 --name small');
+      const run = await runHarness(directory.path, 'test --driver docker --nemesis none --time 5 --node-memory-mb 12 --name small');
       expect(run.code).toBe(4);
-      expect(run.stderr).toContain('out of memory: its limit is 24 MB');
+      expect(run.stderr).toContain('out of memory: its limit is 12 MB');
       expect(existsSync(path.join(directory.path, 'runs/latest/logs'))).toBe(true);
       expect(labelledThings()).toEqual([]);
     });
