@@ -35,6 +35,7 @@ describe('the command that repeats a run', () => {
     { nemesis: "pause-leader:role=it's order-1->payment-2", seed: '9007199254740991' },
     { replicas: '5', 'read-quorum': '2', 'write-quorum': '4', lease: '750ms', 'base-port': '4000' },
     { driver: 'docker', attach: 'com.example.pipeline=one', replicas: '5' },
+    { workload: 'registers', 'op-deadline': '750ms' },
     { workload: 'registers', rate: '12.5', concurrency: '40', checkers: 'saga,fencing', bug: 'fence-one-replica-skips' },
   ])('has every setting that influences the run: %j', (flags) => {
     const config = resolveForTest({ flags });

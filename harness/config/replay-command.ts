@@ -24,6 +24,7 @@ export function replayCommand(config: ResolvedConfig, known: readonly NemesisEnt
     ['failFast', config.failFast || undefined],
     ['rate', config.rate],
     ['concurrency', config.concurrency],
+    ['opDeadline', config.opDeadlineMs === undefined ? undefined : formatDuration(config.opDeadlineMs)],
     ['checkers', config.checkers?.join(',')],
     ['thresholds', config.thresholds.length === 0 ? undefined : config.thresholds.join(',')],
     ['driver', unlessDefault(defaults.driver, config.driver)],

@@ -95,7 +95,7 @@ export function resolveConfig({
     workload,
     nemeses,
     timeMs: values.time ?? schedule?.timeMs ?? defaultTimeMs(nemeses, catalogue),
-    ...defined({ rate: values.rate, concurrency: values.concurrency }),
+    ...defined({ rate: values.rate, concurrency: values.concurrency, opDeadlineMs: values.opDeadline }),
     seed: values.seed ?? schedule?.seed ?? drawSeed(),
     ...defined({ schedule: values.schedule }),
     repeat: values.repeat ?? 1,

@@ -27,6 +27,8 @@ export const resolvedConfigSchema = z
     rate: z.number().positive().exactOptional(),
     /** Number of logical clients. Absent: the default of the workload. */
     concurrency: count.exactOptional(),
+    /** How long a client waits for an operation. Absent: the default of the workload. */
+    opDeadlineMs: durationMs.exactOptional(),
     seed: z.int().min(0),
     /** Schedule file with the faults to inject. Absent: the run plans its faults from the seed. */
     schedule: name.exactOptional(),

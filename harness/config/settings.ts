@@ -153,6 +153,12 @@ export const settings = {
     description: 'Number of logical clients; each performs one operation at a time',
     defaultText: 'depends on the workload',
   },
+  opDeadline: {
+    group: 'Load',
+    ...duration,
+    description: 'How long a client waits for an operation; then its outcome is unknown, and the client begins the next',
+    defaultText: 'depends on the workload',
+  },
   failFast: {
     group: 'Load',
     ...onOff,

@@ -18,7 +18,7 @@ import { exercise } from './exercise.ts';
 import { planFor } from './prepare/schedule.ts';
 import type { Remark } from './remarks.ts';
 import { openRun, type Run, type RunPlace, runLimits } from './run.ts';
-import { crashes, losesData, readsNothing, scriptTarget, serves, slow, startsOnlyOnce } from './test-support.ts';
+import { crashes, losesData, readsNothing, scriptTarget, serves, silent, slow, startsOnlyOnce } from './test-support.ts';
 import { startRunClock } from './time.ts';
 
 const none: Nemesis = {
@@ -55,6 +55,7 @@ function start(
     nemesis = none,
     // Enough clients for all operations, even if the machine is busy.
     concurrency = 50,
+    settings = {},
     targetFile = 'reference',
     prepare = (_runDirectory: string): void => undefined,
   } = {},
@@ -65,7 +66,15 @@ function start(
   const stop = new AbortController();
   const phases = new Set<string>();
   const waiting: { readonly name: string; readonly resolve: () => void }[] = [];
-  const config = { ...resolveForTest(), timeMs, rate: 50, concurrency, target: targetFile, nemeses: [{ name: nemesis.name, options: {} }] };
+  const config = {
+    ...resolveForTest(),
+    timeMs,
+    rate: 50,
+    concurrency,
+    target: targetFile,
+    nemeses: [{ name: nemesis.name, options: {} }],
+    ...settings,
+  };
   const prepared = {
     config,
     target,
@@ -258,6 +267,13 @@ describe('a run', () => {
     expect(result.remarks).toEqual([
       { text: expect.stringMatching(/operations were not started, because all 1 clients were busy$/), preventsValid: false },
     ]);
+  });
+
+  it('whose clients all wait until their deadline says that its load stood still', async () => {
+    const { history, remarks } = await start(scriptTarget({ silent }), { concurrency: 2, settings: { opDeadlineMs: 5500 } }).result;
+    // Without the setting, clients would have given up after 5 s.
+    expect(history.find(({ type }) => type !== 'invoke')?.time).toBeGreaterThan((history[0]?.time ?? 0) + 5.4e9);
+    expect(remarks).toContainEqual({ text: expect.stringMatching(/^no operation began for .* --op-deadline/), preventsValid: false });
   });
 
   it.each(['deploy', 'warm-up', 'quiesce'])(

@@ -32,6 +32,9 @@ export const losesData = `let reads = 0; require('node:http').createServer((requ
 export const slow = `require('node:http').createServer((request, answer) =>
   request.url === '/' ? answer.end() : setTimeout(() => answer.end('{"value":1}'), 400))${listens}`;
 
+/** Is ready at once, but never responds to a client. */
+export const silent = `require('node:http').createServer((request, answer) => request.url === '/' && answer.end())${listens}`;
+
 /** Crashes at the fifth request of a client. */
 export const crashes = `let asked = 0; require('node:http').createServer((request, answer) => {
   if (request.url !== '/' && ++asked === 5) { console.log('heap exhausted'); process.exit(7); }

@@ -28,6 +28,7 @@ export async function load(run: Run, deployment: Deployment): Promise<void> {
     ...workload.load({
       rate: calibrated?.ratePerSecond ?? config.rate,
       concurrency: config.concurrency,
+      opDeadlineMs: config.opDeadlineMs,
       seed: config.seed,
       target,
       keySuffix: seen.keySuffix,

@@ -1,9 +1,12 @@
 /** Remarks on the load: figures that differ from the configuration, and operations that never succeeded. */
 import { type ClientStats, noStats } from '../../client/index.ts';
 import type { Run } from '../run.ts';
+import { longestStandstillNs } from './standstill.ts';
 
 /** A smaller share of operations that were not started makes no visible difference to any figure. */
 const notableShareMissed = 0.01;
+/** Faults last a few seconds. A standstill of this length hides a large part of one. */
+const notableStandstillMs = 2000;
 
 export function remarkOnLoad(run: Run): void {
   const { stalls, remarks, config } = run;
@@ -22,9 +25,22 @@ export function remarkOnLoad(run: Run): void {
       preventsValid: false,
     });
   }
+  remarkOnStandstill(run);
   doubtIfNoneSucceeded(run, stats);
   doubtUnrecognisedResponses(run, stats);
   doubtIfReadsFindNothing(run);
+}
+
+function remarkOnStandstill({ config, workload, recorder, remarks }: Run): void {
+  const clients = config.concurrency ?? workload.defaults.concurrency;
+  const stillMs = longestStandstillNs(recorder.operations, clients) / 1e6;
+  if (stillMs < notableStandstillMs) return;
+  remarks.add({
+    text:
+      `no operation began for ${(stillMs / 1000).toFixed(1)} s, because every client was waiting for a response; ` +
+      'a shorter --op-deadline or a higher --concurrency keeps the load going',
+    preventsValid: false,
+  });
 }
 
 /** When no read or no write succeeded, any order of the other operations explains the history. That must not count as proof. */
