@@ -14,12 +14,14 @@ describe.runIf(hasEngine() && hasOwnNetworksAnd('etcd') && findPostgresql() !== 
   const directory = temporaryDirectory();
   let command: string;
   beforeAll(async () => {
-    command = `test --driver docker --docker-base ${await databaseImage()} --workload registers --rate 60 --seed 3`;
+    command = `test --driver docker --docker-base ${await databaseImage()} --rate 60 --seed 3`;
   });
   afterAll(() => directory.remove());
 
   it('can be cut off from each other: an etcd node that answers reads from its own copy is then found out', async () => {
-    const line = `${command} --target ${examples}/etcd/serializable.ts --nemesis partition:targets=one --time 12 --json`;
+    // If the leader is cut off, writes hang. With the usual deadline, all clients would wait in one for the whole partition.
+    const load = '--workload unique-registers --op-deadline 1s --time 12';
+    const line = `${command} --target ${examples}/etcd/serializable.ts --nemesis partition:targets=one ${load} --json`;
     const run = await runHarness(directory.path, line);
     const { verdict, checkers } = run.report();
     expect([verdict, checkers['linearizable']?.verdict, checkers['efficacy']?.verdict], run.stderr).toEqual([
@@ -31,8 +33,8 @@ describe.runIf(hasEngine() && hasOwnNetworksAnd('etcd') && findPostgresql() !== 
   });
 
   it('can lose the response to a single command of PostgreSQL, and end with a harness that is killed', async () => {
-    const faults = 'lost-response:to=primary:kind=INSERT';
-    const harness = startHarness(directory.path, `${command} --target ${examples}/postgresql-pair/target.ts --nemesis ${faults} --time 60`);
+    const flags = '--workload registers --nemesis lost-response:to=primary:kind=INSERT --time 60';
+    const harness = startHarness(directory.path, `${command} --target ${examples}/postgresql-pair/target.ts ${flags}`);
     await harness.seen(/lost-response-1: [1-9]\d* requests lost/);
     const names = docker('ps', '--filter', 'label=seamproof.node', '--format', '{{.Label "seamproof.node"}}').split('\n').sort();
     expect(names).toEqual(['primary-1', 'replica-1', 'service-1']);

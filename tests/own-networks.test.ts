@@ -37,11 +37,6 @@ describe.runIf(hasOwnNetworksAnd('etcd'))('three nodes of etcd', () => {
     const finished = await run('etcd/target', '--nemesis membership');
     expect(outcomeOf(finished), finished.stderr).toEqual({ verdict: 'valid', linearizable: 'valid', efficacy: 'valid' });
   });
-
-  it('are invalid if the one that is cut off answers reads from its own copy', async () => {
-    const finished = await run('etcd/serializable', '--nemesis partition:targets=one');
-    expect(outcomeOf(finished), finished.stderr).toEqual({ verdict: 'invalid', linearizable: 'invalid', efficacy: 'valid' });
-  });
 });
 
 describe.runIf(hasOwnNetworksAnd() && findPostgresql() !== undefined)('a PostgreSQL server and its replica', () => {
