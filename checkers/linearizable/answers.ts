@@ -11,7 +11,7 @@ export const writing: ReadonlySet<string> = new Set(['write', 'put', 'append', '
 export function readAnswer(call: Call): Call {
   const { f, input, output } = call;
   if (f === 'cas') return isRefusal(input, output) ? { ...call, output: MISMATCH } : call;
-  if (output === null || output === undefined || !writing.has(f)) return call;
+  if (f === 'read' || output === null || output === undefined || !writing.has(f)) return call;
   if (isOpen(input)) {
     const filled = fillIn(input, output);
     return filled === undefined ? call : { ...call, input: filled, output: null };
@@ -26,6 +26,8 @@ export function readAnswer(call: Call): Call {
  */
 export function isRefusal(input: unknown, output: unknown): boolean {
   if (typeof output !== 'object' || output === null) return output === false || output === 'false';
+  // Most answers repeat the pair of the invocation. This spares them two copies.
+  if (Array.isArray(output) && !output.includes(false)) return false;
   const truths = Object.values(output).filter((part) => typeof part === 'boolean');
   // Otherwise this may be a value of the register.
   const hasTruths = Array.isArray(input) && input.some((part) => typeof part === 'boolean' || (typeof part === 'object' && part !== null));

@@ -30,7 +30,8 @@ export interface HistoryProblem {
   readonly message: string;
 }
 
-export type PairedCalls = { readonly calls: Calls } | { readonly problem: HistoryProblem };
+/** `hasTies`: two records of clients have the same time. Without ties, the order of the records is that of real time. */
+export type PairedCalls = { readonly calls: Calls; readonly hasTies: boolean } | { readonly problem: HistoryProblem };
 
 /** A process whose last operation ended as `info`. It can't invoke again. */
 export const RETIRED = -2;
@@ -46,6 +47,7 @@ export function pairCalls(operations: readonly Operation[]): PairedCalls {
   const pending = new PendingCalls();
   let count = 0;
   let time = Number.NEGATIVE_INFINITY;
+  let hasTies = false;
 
   for (let position = 0; position < length; position++) {
     const operation = operations[position] as Operation;
@@ -54,6 +56,7 @@ export function pairCalls(operations: readonly Operation[]): PairedCalls {
     const open = Number.isInteger(process) && process >= 0 ? pending.get(process) : IDLE;
     const message = problemWith(operation, time, open < 0 ? open : (operations[invocations[open] as number] as Operation));
     if (message !== undefined) return { problem: { position, index: operation.index, message } };
+    hasTies ||= operation.time === time;
     time = operation.time;
     if (type === 'invoke') {
       invocations[count] = position;
@@ -74,6 +77,7 @@ export function pairCalls(operations: readonly Operation[]): PairedCalls {
       outcomes: outcomes.subarray(0, count),
       callAt,
     },
+    hasTies,
   };
 }
 
@@ -143,7 +147,10 @@ export interface RealTimeOrder {
  */
 export function realTimeOrder(operations: readonly Operation[], ties: Ties = 'concurrent'): RealTimeOrder {
   const positions = new Int32Array(operations.length);
-  if (ties === 'recorded') return { positions: positions.map((_, position) => position), exact: true };
+  if (ties === 'recorded') {
+    for (let position = 0; position < positions.length; position++) positions[position] = position;
+    return { positions, exact: true };
+  }
   let exact = true;
   let filled = 0;
   let from = 0;

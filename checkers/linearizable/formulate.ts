@@ -66,5 +66,8 @@ export function registerProblem(columns: RegisterColumns, relevant: Uint8Array, 
 }
 
 function obligations(completedAt: Int32Array): Uint8Array {
-  return Uint8Array.from(completedAt, (position) => (position === NEVER ? 0 : 1));
+  // `Uint8Array.from` with a function takes ten times as long as this loop.
+  const obliged = new Uint8Array(completedAt.length);
+  for (let call = 0; call < obliged.length; call++) obliged[call] = completedAt[call] === NEVER ? 0 : 1;
+  return obliged;
 }

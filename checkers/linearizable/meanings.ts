@@ -2,10 +2,11 @@
  * Judges a history under both meanings of its answers, if some of them have two (see `otherValues`). Either may be the true one. So the verdict
  * counts only if it is the same for both. It also judges what writes may have written whose value nobody recorded (see `openValues`).
  */
-import type { Operation } from '../../harness/history/index.ts';
+import { NEMESIS, type Operation } from '../../harness/history/index.ts';
 import { canonical } from '../models/index.ts';
-import { type OpenValues, openValues } from './open-values.ts';
-import { type OtherMeaning, type OtherValues, otherValues } from './other-values.ts';
+import { writing } from './answers.ts';
+import { isOpenWrite, type OpenValues, openValues } from './open-values.ts';
+import { isEqual, type OtherMeaning, type OtherValues, otherValues } from './other-values.ts';
 import type { LinearizabilityOptions, LinearizabilityResult } from './result.ts';
 
 /** A history to check in which each answer has one meaning. */
@@ -22,6 +23,7 @@ export function* judgeMeanings<S, O extends LinearizabilityOptions<S>>(
   operations: readonly Operation[],
   options: O,
 ): Generator<Question<O>, LinearizabilityResult, LinearizabilityResult> {
+  if (onlyRepeatsArguments(operations)) return yield { operations, options };
   const open = openValues(operations, options.model);
   if (open === undefined) return yield* judgeAnswers(operations, options);
   const deadline = performance.now() + options.limits.timeMs;
@@ -34,6 +36,23 @@ export function* judgeMeanings<S, O extends LinearizabilityOptions<S>>(
   if (options.evidence === 'none') return guessed;
   const explained = yield* judgeAnswers(open.guessed, within(options));
   return explained.verdict === 'invalid' ? explained : guessed;
+}
+
+/** In most histories each write names its value at once, and its answer is empty or repeats it. One pass shows that, instead of two. */
+function onlyRepeatsArguments(operations: readonly Operation[]): boolean {
+  const inputs: unknown[] = [];
+  for (let position = 0; position < operations.length; position++) {
+    const operation = operations[position] as Operation;
+    const { process, type, f, value } = operation;
+    if (f === 'read' || process === NEMESIS) continue;
+    if (type === 'invoke') {
+      if (isOpenWrite(operation)) return false;
+      inputs[process] = value;
+    } else if (type === 'ok' && value !== null && value !== undefined && !isEqual(inputs[process], value)) {
+      if (f === 'cas' || writing.has(f)) return false;
+    }
+  }
+  return true;
 }
 
 function unrecorded({ first }: OpenValues, { examined }: LinearizabilityResult): LinearizabilityResult {

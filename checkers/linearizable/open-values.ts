@@ -50,7 +50,7 @@ function putsInPlace<S>({ f, key, value }: Operation, { name, asRegister, collec
   return collection !== undefined || name === 'set' || name === 'append-log';
 }
 
-const isOpenWrite = ({ type, f, value }: Operation): boolean => type === 'invoke' && writing.has(f) && isOpen(value);
+export const isOpenWrite = ({ type, f, value }: Operation): boolean => type === 'invoke' && writing.has(f) && isOpen(value);
 
 interface Survey {
   /** The writes with an open value and an unknown outcome. Empty if no completion ever named an open value: then null is a value. */

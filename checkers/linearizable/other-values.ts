@@ -90,7 +90,7 @@ function answersWithValue<S>({ name, functions }: Model<S>, f: string): boolean 
 }
 
 /** Like `sameValue`, but fast for the usual answers: the same number, or the same pair of numbers. */
-function isEqual(input: unknown, output: unknown): boolean {
+export function isEqual(input: unknown, output: unknown): boolean {
   if (input === output) return true;
   if (Array.isArray(input) && Array.isArray(output) && input.length === output.length && input.every((part, at) => part === output[at]))
     return true;

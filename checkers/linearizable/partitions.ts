@@ -6,7 +6,7 @@ import type { Operation } from '../../harness/history/index.ts';
 import type { Call, Model } from '../models/index.ts';
 import { type Calls, FAIL, type HistoryProblem, INFO, OK, pairCalls, type RealTimeOrder, realTimeOrder, type Ties } from './calls.ts';
 import { NEVER } from './problem.ts';
-import { isObservedMismatch, keyOf, modelCall, type Semantics, subjectOf, unknownFunction } from './semantics.ts';
+import { isObservedMismatch, keyOf, modelCall, type Reading, type Semantics, subjectOf, unknownFunction } from './semantics.ts';
 
 /** The calls of one partition. Their *local* numbers count from 0, in the order of their invocations. */
 export interface Partition {
@@ -63,67 +63,25 @@ export function partitionHistory<S>(
 ): PartitionedHistory | { readonly problem: HistoryProblem } {
   const paired = pairCalls(operations);
   if ('problem' in paired) return paired;
-  const { calls } = paired;
-  const invocationOf = (call: number): Operation => operations[calls.invocations[call] as number] as Operation;
-  const completionOf = (call: number): Operation | undefined => {
-    const at = calls.completions[call] as number;
-    return at === -1 ? undefined : operations[at];
-  };
-  const callOf = (call: number): Call => modelCall(invocationOf(call), completionOf(call));
-  const isObserved = (call: number): boolean => isObservedMismatch(completionOf(call) as Operation, semantics);
-  const functions = new Set(model.functions);
+  const { calls, hasTies } = paired;
+  const callOf = (call: number): Call =>
+    modelCall(operations[calls.invocations[call] as number] as Operation, completionOf(operations, calls, call));
+  const isObserved = (call: number): boolean => isObservedMismatch(completionOf(operations, calls, call) as Operation, semantics);
   const isFiner = model.finer !== undefined && !operations.some(({ f }) => model.finer?.without.includes(f));
   const partitionBy = isFiner ? model.finer?.partition : model.partition?.bind(model);
-  const reading = { model, semantics, partitionBy };
-  // Fast path: only the key of a completed call matters, so the loop below need not build its `Call`.
-  const isPlain = model.problem === undefined && partitionBy === undefined && semantics.nilReads === 'value';
-  const numbers = new Map<string | undefined, number>();
-  const keys: (string | undefined)[] = [];
-  const partitionOf = new Int32Array(calls.count).fill(-1);
-  const callCounts: number[] = [];
-  const eventCounts: number[] = [];
-  const outcomes = { ok: 0, fail: 0, info: 0 };
-  let constraining = 0;
-
-  for (let call = 0; call < calls.count; call++) {
-    const position = calls.invocations[call] as number;
-    const invocation = operations[position] as Operation;
-    if (!functions.has(invocation.f)) {
-      return problemAt(operations, position, unknownFunction(model, invocation.f));
-    }
-    const outcome = calls.outcomes[call] as number;
-    outcomes[outcome === OK ? 'ok' : outcome === FAIL ? 'fail' : 'info']++;
-    if (outcome === FAIL && !isObserved(call)) continue;
-    let key: string | undefined;
-    if (isPlain && outcome === OK) key = keyOf(invocation, completionOf(call));
-    else {
-      const subject = subjectOf(callOf(call), outcome, reading);
-      if (subject === undefined) continue;
-      if ('malformed' in subject) return problemAt(operations, position, subject.malformed);
-      key = subject.key;
-    }
-    let number = numbers.get(key);
-    if (number === undefined) {
-      number = keys.length;
-      numbers.set(key, number);
-      keys.push(key);
-      callCounts.push(0);
-      eventCounts.push(0);
-    }
-    partitionOf[call] = number;
-    callCounts[number] = (callCounts[number] as number) + 1;
-    eventCounts[number] = (eventCounts[number] as number) + (outcome === INFO ? 1 : 2);
-    if (outcome !== INFO) constraining++;
-  }
-
-  const order = realTimeOrder(operations, ties);
+  const members = new Members(calls.count);
+  const problem = assign(operations, calls, { model, semantics, partitionBy }, members);
+  if (problem !== undefined) return problem;
+  const { keys, partitionOf, callCounts, eventCounts, constraining } = members;
+  const order = realTimeOrder(operations, hasTies ? ties : 'recorded');
   const distributed = distribute(order, calls, partitionOf, callCounts, eventCounts);
+  const counted = (outcome: number): number => members.outcomes[outcome] as number;
   return {
     operations,
     calls,
     partitionCount: keys.length,
     constraining,
-    outcomes,
+    outcomes: { ok: counted(OK), fail: counted(FAIL), info: counted(INFO) },
     isFiner,
     isOrderExact: order.exact,
     isObserved,
@@ -132,6 +90,72 @@ export function partitionHistory<S>(
     placed: distributed.calls.length,
     partition: (number) => distributed.partition(number, keys[number]),
   };
+}
+
+function completionOf(operations: readonly Operation[], { completions }: Calls, call: number): Operation | undefined {
+  const at = completions[call] as number;
+  return at === -1 ? undefined : operations[at];
+}
+
+/** Which calls belong to which partition. Partitions are numbered in the order of their first calls. */
+class Members {
+  readonly keys: (string | undefined)[] = [];
+  /** Call → its partition, or -1 if it constrains nothing. */
+  readonly partitionOf: Int32Array;
+  readonly callCounts: number[] = [];
+  readonly eventCounts: number[] = [];
+  /** `OK`, `FAIL` or `INFO` → how many calls of the history ended so. */
+  readonly outcomes = new Int32Array(3);
+  constraining = 0;
+  readonly #numbers = new Map<string | undefined, number>();
+
+  constructor(calls: number) {
+    this.partitionOf = new Int32Array(calls).fill(-1);
+  }
+
+  add(call: number, key: string | undefined, outcome: number): void {
+    let number = this.#numbers.get(key);
+    if (number === undefined) {
+      number = this.keys.push(key) - 1;
+      this.#numbers.set(key, number);
+      this.callCounts.push(0);
+      this.eventCounts.push(0);
+    }
+    this.partitionOf[call] = number;
+    this.callCounts[number] = (this.callCounts[number] as number) + 1;
+    this.eventCounts[number] = (this.eventCounts[number] as number) + (outcome === INFO ? 1 : 2);
+    if (outcome !== INFO) this.constraining++;
+  }
+}
+
+/** Adds each call that constrains something to its partition. Stops at the first that the model can't take. */
+function assign<S>(
+  operations: readonly Operation[],
+  calls: Calls,
+  reading: Reading<S>,
+  members: Members,
+): { readonly problem: HistoryProblem } | undefined {
+  const { model, semantics, partitionBy } = reading;
+  // Then only the key of a completed call matters, and the loop need not build its `Call`.
+  const isPlain = model.problem === undefined && partitionBy === undefined && semantics.nilReads === 'value';
+  for (let call = 0; call < calls.count; call++) {
+    const position = calls.invocations[call] as number;
+    const invocation = operations[position] as Operation;
+    if (!model.functions.includes(invocation.f)) return problemAt(operations, position, unknownFunction(model, invocation.f));
+    const outcome = calls.outcomes[call] as number;
+    members.outcomes[outcome] = (members.outcomes[outcome] as number) + 1;
+    const completion = completionOf(operations, calls, call);
+    if (outcome === FAIL && !isObservedMismatch(completion as Operation, semantics)) continue;
+    if (isPlain && outcome === OK) {
+      members.add(call, keyOf(invocation, completion), outcome);
+      continue;
+    }
+    const subject = subjectOf(modelCall(invocation, completion), outcome, reading);
+    if (subject === undefined) continue;
+    if ('malformed' in subject) return problemAt(operations, position, subject.malformed);
+    members.add(call, subject.key, outcome);
+  }
+  return undefined;
 }
 
 /** Puts the calls of all partitions into one array, and their events into another. A partition is a view of its part of these arrays. */
@@ -151,7 +175,8 @@ export function distribute(
   const events = new Int32Array(firstEvents.at(-1) as number);
   const completedAt = new Int32Array(placed).fill(NEVER);
   const placeOf = new Int32Array(calls.count).fill(-1);
-  for (const position of positions) {
+  for (let at = 0; at < positions.length; at++) {
+    const position = positions[at] as number;
     const call = calls.callAt[position] as number;
     if (call === -1) continue;
     const number = partitionOf[call] as number;

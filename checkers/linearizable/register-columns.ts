@@ -9,12 +9,8 @@ export const REGISTER_WRITE = 2;
 export const REGISTER_CAS = 3;
 const NOT_A_REGISTER = 4;
 
-const kindNumber: Record<RegisterAction['kind'], number> = {
-  read: REGISTER_READ,
-  differs: REGISTER_DIFFERS,
-  write: REGISTER_WRITE,
-  cas: REGISTER_CAS,
-};
+const kindNumber = (kind: RegisterAction['kind']): number =>
+  kind === 'read' ? REGISTER_READ : kind === 'write' ? REGISTER_WRITE : kind === 'cas' ? REGISTER_CAS : REGISTER_DIFFERS;
 
 export interface RegisterColumns {
   readonly kinds: Uint8Array;
@@ -60,7 +56,7 @@ export class RegisterTable {
         this.#kinds[place] = NOT_A_REGISTER;
         continue;
       }
-      this.#kinds[place] = kindNumber[action.kind];
+      this.#kinds[place] = kindNumber(action.kind);
       this.#first[place] = this.#values.intern(action.kind === 'cas' ? action.expected : action.value);
       if (action.kind === 'cas') this.#second[place] = this.#values.intern(action.value);
     }

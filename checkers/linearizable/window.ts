@@ -76,9 +76,11 @@ export class Window {
     this.slotOf[operation] = -1;
     this.overwrites[slot >> 5] = (this.overwrites[slot >> 5] as number) & ~(1 << (slot & 31));
     if (this.slotNature[slot] !== READ) {
-      const at = this.order.indexOf(slot);
-      this.order.copyWithin(at, at + 1, this.orderCount);
-      this.orderCount--;
+      // The slot is mostly the first of a few. For so few, `indexOf` and `copyWithin` take longer than these loops.
+      const { order } = this;
+      let at = 0;
+      while (order[at] !== slot) at++;
+      for (this.orderCount--; at < this.orderCount; at++) order[at] = order[at + 1] as number;
     }
     this.#free.push(slot);
     this.#stamp++;
