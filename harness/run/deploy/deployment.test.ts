@@ -89,6 +89,25 @@ describe('a deployment', () => {
     await again;
   });
 
+  it('is healthy although another fault stops a node that was ready, while the others are still awaited', async () => {
+    const isAsked = new Set<string>();
+    let release = (_isReady: boolean): void => undefined;
+    const released = new Promise<boolean>((resolve) => {
+      release = resolve;
+    });
+    const { driver, healthy } = await open(
+      { early: serves, late: serves },
+      { overrides: { ready: ({ name }) => (name === 'late' ? released : Promise.resolve(true)) } },
+    );
+    const status = driver.status.bind(driver);
+    driver.status = (name) => status(name).finally(() => isAsked.add(name));
+    const result = healthy();
+    await expect.poll(() => isAsked.has('early')).toBe(true);
+    await driver.kill('early');
+    release(true);
+    await expect(result).resolves.toBeUndefined();
+  });
+
   it('is not healthy when another program responds on the port of a stopped node', async () => {
     const { deployment, driver, healthy } = await open({ a: serves });
     await healthy();

@@ -152,7 +152,8 @@ async function awaitHealth(
     );
   await withDeadline(signal, timeoutMs, ask);
   signal.throwIfAborted();
-  // Nodes that were ready early may have ended since then.
+  const unready = [...waiting];
+  // Nodes that were ready early may have ended by themselves since then. One that the next fault has stopped is not at fault.
   if (dead.size === 0) await Promise.all(nodes.map(isRunning));
   const logs = `their output is in ${path.join(runDirectory, 'logs')}`;
   if (dead.size > 0) {
@@ -163,8 +164,8 @@ async function awaitHealth(
     const advice = lastLines.length === 0 ? logs : `${logs}; the last lines:${lastLines.join('')}`;
     throw new InfrastructureError('deploy', `the target is not healthy: ${ends}`, advice);
   }
-  if (waiting.size > 0) {
-    const reasons = [...waiting].map(([node, reason]) => `${node} (${reason})`).join(', ');
+  if (unready.length > 0) {
+    const reasons = unready.map(([node, reason]) => `${node} (${reason})`).join(', ');
     throw new InfrastructureError('deploy', `the target was not healthy after ${timeoutMs / 1000} s: ${reasons}`, logs);
   }
 }
