@@ -134,7 +134,7 @@ function checkValue(key: string, value: string, { enqueues, dequeues }: ValueCal
   if (possible.length === 0) {
     const why = enqueues.length === 0 ? 'it was never enqueued' : 'its enqueue failed';
     findings.violation('unexpected', {
-      summary: `${value}${ofKey(key)} came out, but ${why}.`,
+      summary: `The value ${value}${ofKey(key)} came out, but ${why}.`,
       operations: operationIndexes(...enqueues, ...dequeues),
       data,
     });
@@ -142,7 +142,7 @@ function checkValue(key: string, value: string, { enqueues, dequeues }: ValueCal
   }
   if (dequeues.length > possible.length && !mayRepeat) {
     findings.violation('duplicated', {
-      summary: `${value}${ofKey(key)} came out ${times(dequeues.length)}, but was enqueued at most ${times(possible.length)}.`,
+      summary: `The value ${value}${ofKey(key)} came out ${times(dequeues.length)}, but was enqueued at most ${times(possible.length)}.`,
       operations: operationIndexes(...possible, ...dequeues),
       data,
     });
@@ -153,7 +153,7 @@ function checkValue(key: string, value: string, { enqueues, dequeues }: ValueCal
   );
   if (first === undefined || early === undefined) return;
   findings.violation('out-before-in', {
-    summary: `${value}${ofKey(key)} came out before its enqueue began.`,
+    summary: `The value ${value}${ofKey(key)} came out before its enqueue began.`,
     operations: operationIndexes(first, early),
     data,
   });
@@ -185,7 +185,7 @@ function reportLost(key: string, missing: readonly ValueCalls[], mayBeTaken: num
     const acknowledged = enqueues.filter(({ completion }) => completion?.type === 'ok');
     const [enqueue] = acknowledged;
     if (enqueue === undefined) continue;
-    const entered = `${canonical(enqueue.invocation.value)}${ofKey(key)} was enqueued and acknowledged`;
+    const entered = `The value ${canonical(enqueue.invocation.value)}${ofKey(key)} was enqueued and acknowledged`;
     const left =
       dequeues.length === 0
         ? `${entered}, but did not come out`
