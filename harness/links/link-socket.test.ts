@@ -1,7 +1,7 @@
 import { randomBytes } from 'node:crypto';
 import { once } from 'node:events';
 import { closeSync, openSync } from 'node:fs';
-import { type AddressInfo, connect, createServer, type Socket } from 'node:net';
+import { type AddressInfo, connect, createServer, Socket } from 'node:net';
 import { devNull } from 'node:os';
 import { buffer } from 'node:stream/consumers';
 import { expect, onTestFinished, test } from 'vitest';
@@ -32,6 +32,21 @@ test.each([10, 40_000, 300_000])('later reads leave the bytes of earlier ones al
     while (socket.bytesRead < (index + 1) * length) await once(socket, 'data');
   }
   expect(Buffer.concat(kept).equals(Buffer.concat(messages))).toBe(true);
+});
+
+test('a socket whose handle Node.js does not show stays an ordinary one, and flows', () => {
+  const plain = new Socket().pause();
+  onTestFinished(() => void plain.destroy());
+  expect(LinkSocket.takeOver(plain)).toBe(plain);
+  expect([plain.isPaused(), plain.destroyed]).toEqual([false, false]);
+});
+
+test('a socket without a descriptor, as on Windows, leaves all bytes to an ordinary write', async () => {
+  const { socket, peer } = await accepted();
+  Object.defineProperty(Reflect.get(socket, '_handle'), 'fd', { value: -1 });
+  expect(socket.writeAtOnce(Buffer.from('one'), 3)).toBe(0);
+  socket.end('one');
+  expect((await buffer(peer)).toString()).toBe('one');
 });
 
 test('a paused socket notices a reset', async () => {
