@@ -6,6 +6,7 @@
  */
 import type { Runtime } from '../runtime/port.ts';
 import { type Ballot, compareBallots } from './ballot.ts';
+import { decodeEntry, encodeEntry, type LogEntry } from './log-entry.ts';
 import type {
   Accepted,
   AcceptRequest,
@@ -51,12 +52,6 @@ interface Cell {
   envelope: Envelope | null;
 }
 
-/** A log record. Each record replaces a part of the state, so replaying it twice is harmless. */
-type LogEntry =
-  | { readonly type: 'promise'; readonly key: string; readonly ballot: Ballot }
-  | { readonly type: 'accept'; readonly key: string; readonly ballot: Ballot; readonly envelope: Envelope }
-  | { readonly type: 'fence'; readonly scope: string; readonly token: number };
-
 /** Compaction starts when the log is this many times as large as after the last compaction, and has at least `compactBytesMin` bytes. */
 const compactRatio = 4;
 
@@ -87,7 +82,7 @@ export class Acceptor {
     this.#fenceRejected = runtime.metrics.counter('fence_rejected_total', 'Requests rejected because their fencing token was stale.', [
       'scope',
     ]);
-    for (const record of records) this.#apply(JSON.parse(record) as LogEntry);
+    for (const record of records) this.#apply(decodeEntry(record));
   }
 
   static async open(runtime: Runtime, options: AcceptorOptions): Promise<Acceptor> {
@@ -249,7 +244,7 @@ export class Acceptor {
   }
 
   #append(entry: LogEntry): Promise<void> {
-    const durable = this.#log.append(JSON.stringify(entry));
+    const durable = this.#log.append(encodeEntry(entry));
     this.#compactWhenLarge();
     return durable;
   }
@@ -295,15 +290,14 @@ export class Acceptor {
   }
 
   *#snapshot(): Generator<string> {
-    const encode = (entry: LogEntry): string => JSON.stringify(entry);
     if (this.#options.rules.persistsFence) {
-      for (const [scope, token] of this.#fences) yield encode({ type: 'fence', scope, token });
+      for (const [scope, token] of this.#fences) yield encodeEntry({ type: 'fence', scope, token });
     }
     for (const [key, cell] of this.#cells) {
       if (cell.accepted !== null && cell.envelope !== null)
-        yield encode({ type: 'accept', key, ballot: cell.accepted, envelope: cell.envelope });
+        yield encodeEntry({ type: 'accept', key, ballot: cell.accepted, envelope: cell.envelope });
       if (cell.promised !== null && compareBallots(cell.promised, cell.accepted) > 0)
-        yield encode({ type: 'promise', key, ballot: cell.promised });
+        yield encodeEntry({ type: 'promise', key, ballot: cell.promised });
     }
   }
 }

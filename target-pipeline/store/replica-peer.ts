@@ -12,31 +12,42 @@ import {
   ReplicaUnreachableError,
   type ScanPage,
 } from './protocol.ts';
+import { afterValue, valueBytesHeader } from './sealed.ts';
 
-const encode = (body: object): Uint8Array => Buffer.from(JSON.stringify(body));
+interface Body {
+  readonly bytes: Uint8Array;
+  readonly headers?: Readonly<Record<string, string>>;
+}
+
+const encode = (body: object): Body => ({ bytes: Buffer.from(JSON.stringify(body)) });
 
 /** The same request goes to every replica, and its value can be large. So it is encoded only once. */
-const bodiesOfAccepts = new WeakMap<AcceptRequest, Uint8Array>();
+const bodiesOfAccepts = new WeakMap<AcceptRequest, Body>();
 
-function bodyOfAccept(request: AcceptRequest): Uint8Array {
-  const { ballot, envelope, from } = request;
-  const body = bodiesOfAccepts.get(request) ?? encode({ ballot, envelope, from });
+function bodyOfAccept(request: AcceptRequest): Body {
+  const body = bodiesOfAccepts.get(request) ?? encodeAccept(request);
   bodiesOfAccepts.set(request, body);
   return body;
 }
 
+function encodeAccept({ ballot, from, envelope: { operationIds, open, value } }: AcceptRequest): Body {
+  const before = `${JSON.stringify({ ballot, from, envelope: { operationIds, open } }).slice(0, -afterValue.length)},"value":`;
+  const bytes = Buffer.from(`${before}${JSON.stringify(value) ?? 'null'}${afterValue}`);
+  return { bytes, headers: { [valueBytesHeader]: String(bytes.length - Buffer.byteLength(before) - afterValue.length) } };
+}
+
 export function createReplicaPeer(runtime: Runtime, name: string, url: string): ReplicaPeer {
-  const send = async (method: string, path: string, deadlineMs: number, body?: Uint8Array, fence?: Fence): Promise<TransportResponse> => {
+  const send = async (method: string, path: string, deadlineMs: number, body?: Body, fence?: Fence): Promise<TransportResponse> => {
     try {
       return await runtime.transport.request({
         url: `${url}/replica/${path}`,
         method,
         deadlineMs,
         headers: {
-          ...(body === undefined ? {} : { 'content-type': 'application/json' }),
+          ...(body === undefined ? {} : { 'content-type': 'application/json', ...body.headers }),
           ...(fence === undefined ? {} : { 'x-fencing-scope': fence.scope, 'x-fencing-token': String(fence.token) }),
         },
-        ...(body === undefined ? {} : { body }),
+        ...(body === undefined ? {} : { body: body.bytes }),
       });
     } catch (error) {
       if (error instanceof TransportError) throw new ReplicaUnreachableError(`${name}: ${error.message}`);
@@ -50,10 +61,10 @@ export function createReplicaPeer(runtime: Runtime, name: string, url: string): 
     throw new ReplicaUnreachableError(`${name} responded with status ${response.status}`);
   };
 
-  const bodyOf = async <Body>(response: Promise<TransportResponse>): Promise<Body> => {
+  const bodyOf = async <Parsed>(response: Promise<TransportResponse>): Promise<Parsed> => {
     const { status, body } = await response;
     if (status !== 200) throw new ReplicaUnreachableError(`${name} responded with status ${status}`);
-    return JSON.parse(body) as Body;
+    return JSON.parse(body) as Parsed;
   };
 
   return {

@@ -5,8 +5,9 @@ import { z } from 'zod';
 import { defined } from '../runtime/defined.ts';
 import type { IncomingRequest, OutgoingResponse } from '../runtime/port.ts';
 import { problemResponse } from '../runtime/problem.ts';
-import type { AcceptResponse, Fence, FenceResponse, PrepareResponse } from './protocol.ts';
+import type { AcceptRequest, AcceptResponse, Fence, FenceResponse, PrepareResponse } from './protocol.ts';
 import { type AcceptorPort, ReplicaRefusesError } from './recovering-acceptor.ts';
+import { afterValue, SealedEnvelope, stringifyWithEnvelope, valueBytesHeader } from './sealed.ts';
 
 const ballotSchema = z.tuple([z.int().nonnegative(), z.int().positive(), z.string().min(1)]);
 const prepareSchema = z.object({ ballot: ballotSchema, from: z.string() });
@@ -37,35 +38,37 @@ async function serve(acceptor: AcceptorPort, request: IncomingRequest): Promise<
   if (fence === 'malformed') return badRequest('X-Fencing-Token must be a positive whole number and come with X-Fencing-Scope.');
   switch (`${request.method} ${verb ?? ''}`) {
     case 'POST prepare': {
-      const body = parse(prepareSchema, request);
+      const body = parse(prepareSchema, textOf(request));
       if (body === undefined) return badRequest('Expected a JSON body {ballot: [token, counter, proposer], from}.');
       return httpResponse(await acceptor.prepare({ key, ...body, ...defined({ fence }) }));
     }
     case 'POST accept': {
-      const body = parse(acceptSchema, request);
+      const body = parseAccept(request);
       if (body === undefined) return badRequest('Expected a JSON body {ballot, envelope: {value, operationIds, open}, from}.');
       return httpResponse(await acceptor.accept({ key, ...body, ...defined({ fence }) }));
     }
     case 'POST fence': {
-      const body = parse(fenceSchema, request);
+      const body = parse(fenceSchema, textOf(request));
       if (body === undefined || fence === undefined) return badRequest('Expected a JSON body {from}, X-Fencing-Scope and X-Fencing-Token.');
       return httpResponse(await acceptor.raiseFence(fence, body.from));
     }
     case 'GET read':
-      return json(200, await acceptor.read(key));
+      return jsonText(stringifyWithEnvelope(await acceptor.read(key)));
     case 'GET scan': {
       const limit = Math.min(scanLimitMax, Math.max(1, Number(request.query.get('limit') ?? scanLimitMax) || 1));
       const after = request.query.get('after');
-      const page = await acceptor.scan({
+      const { cells, next } = await acceptor.scan({
         prefix: request.query.get('prefix') ?? '',
         limit,
         openOnly: request.query.get('open') === 'true',
         ...(after === null ? {} : { after }),
       });
-      return json(200, page);
+      return jsonText(
+        `{"cells":[${cells.map(stringifyWithEnvelope).join(',')}]${next === undefined ? '' : `,"next":${JSON.stringify(next)}`}}`,
+      );
     }
     case 'GET fences':
-      return json(200, acceptor.fences());
+      return jsonText(JSON.stringify(acceptor.fences()));
     default:
       return problemResponse({ code: 'not-found', status: 404, detail: `A replica has no ${request.method} ${request.path}.` });
   }
@@ -79,9 +82,24 @@ function fenceOf(request: IncomingRequest): Fence | undefined | 'malformed' {
   return scope !== undefined && Number.isSafeInteger(token) && token > 0 ? { scope, token } : 'malformed';
 }
 
-function parse<Schema extends z.ZodType>(schema: Schema, request: IncomingRequest): z.infer<Schema> | undefined {
+function textOf({ body }: IncomingRequest, from = 0, to = body.length): string {
+  return Buffer.from(body.buffer, body.byteOffset, body.length).toString('utf8', from, to);
+}
+
+/** If the request says where its value is, only the rest is parsed. */
+function parseAccept(request: IncomingRequest): Omit<AcceptRequest, 'key' | 'fence'> | undefined {
+  const valueBytes = request.headers[valueBytesHeader];
+  if (valueBytes === undefined) return parse(acceptSchema, textOf(request));
+  const end = request.body.length - afterValue.length;
+  const start = end - Number(valueBytes);
+  if (!Number.isInteger(start) || start < 0 || start >= end || textOf(request, end) !== afterValue) return undefined;
+  const rest = parse(acceptSchema, `${textOf(request, 0, start)}null${afterValue}`);
+  return rest?.envelope.value === null ? { ...rest, envelope: new SealedEnvelope(rest.envelope, textOf(request, start, end)) } : undefined;
+}
+
+function parse<Schema extends z.ZodType>(schema: Schema, text: string): z.infer<Schema> | undefined {
   try {
-    const parsed = schema.safeParse(JSON.parse(Buffer.from(request.body).toString('utf8')));
+    const parsed = schema.safeParse(JSON.parse(text));
     return parsed.success ? parsed.data : undefined;
   } catch {
     return undefined;
@@ -104,8 +122,10 @@ function httpResponse(response: PrepareResponse | AcceptResponse | FenceResponse
         detail: 'A newer ballot was promised.',
         extra: { promised: response.promised },
       });
+    case 'promised':
+      return jsonText(stringifyWithEnvelope(response));
     default:
-      return json(200, response);
+      return jsonText(JSON.stringify(response));
   }
 }
 
@@ -113,6 +133,6 @@ function badRequest(detail: string): OutgoingResponse {
   return problemResponse({ code: 'invalid-request', status: 400, detail });
 }
 
-function json(status: number, body: unknown): OutgoingResponse {
-  return { status, headers: { 'content-type': 'application/json' }, body: JSON.stringify(body) };
+function jsonText(body: string): OutgoingResponse {
+  return { status: 200, headers: { 'content-type': 'application/json' }, body };
 }

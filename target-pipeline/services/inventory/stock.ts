@@ -78,8 +78,8 @@ function reservationOf(stock: Stock, orderId: string): Reservation | undefined {
 
 /** Returns the earlier decision for the same key, or `undefined` if the key is new. */
 function earlierDecision(stock: Stock, { key, fingerprint }: StockCall): StockDecision | undefined {
-  const records = Object.values(stock.reservations).flatMap(({ answers }) => answers);
-  const claimed = claim(records, key, fingerprint);
+  const earlier = Object.values(stock.reservations).find(({ answers }) => answers.some((record) => record.key === key));
+  const claimed = claim(earlier?.answers ?? [], key, fingerprint);
   if (claimed === 'new') return undefined;
   return claimed === 'mismatch' ? { kind: 'mismatch' } : { kind: 'duplicate', answer: claimed.result };
 }
