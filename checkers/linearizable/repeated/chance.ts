@@ -19,12 +19,21 @@ export class Chance {
     return Math.floor(this.#next() * bound);
   }
 
+  between(least: number, most: number): number {
+    return least + this.#next() * (most - least);
+  }
+
+  /** `undefined` if there is none. */
+  pick(numbers: readonly number[]): number | undefined {
+    return numbers[this.below(numbers.length)];
+  }
+
   happens(probability: number): boolean {
     return this.#next() < probability;
   }
 
-  /** How much worse a change may make things. Usually 0. (Metropolis et al., 1953.) */
+  /** How much worse a change may make things. (Metropolis et al., 1953.) */
   allowance(temperature: number): number {
-    return Math.floor(-temperature * Math.log(this.#next()));
+    return -temperature * Math.log(this.#next());
   }
 }

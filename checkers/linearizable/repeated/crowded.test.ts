@@ -43,7 +43,10 @@ it.each([
   { clients: 5, values: 5, operations: 3_000, oneLostIn: 50 },
   { clients: 10, values: 100, operations: 3_000, oneLostIn: 1e9 },
   { clients: 20, values: 100, operations: 1_000, oneLostIn: 50 },
-  { clients: 20, values: 5, operations: 300, oneLostIn: 50 },
+  { clients: 20, values: 5, operations: 3_000, oneLostIn: 50 },
+  { clients: 30, values: 100, operations: 3_000, oneLostIn: 50 },
+  { clients: 50, values: 5, operations: 3_000, oneLostIn: 1e9 },
+  { clients: 50, values: 20, operations: 3_000, oneLostIn: 1e9 },
 ])('a stack is valid with $clients clients and $values values', ({ values, ...crowd }) => {
   const history = crowdedHistory(withValues(stack, values), { ...crowd, seed: 1 });
   expect(checkLinearizable(history, { model: models.stack as Model<unknown>, limits }).verdict).toBe('valid');

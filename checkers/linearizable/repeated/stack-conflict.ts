@@ -5,8 +5,9 @@
 import type { Budget } from '../budget.ts';
 import { NEVER } from '../problem.ts';
 import type { CollectionCalls } from './collection-calls.ts';
-import { StackExplanation } from './stack.ts';
+import { explains } from './stack.ts';
 import { StackForward, type StackLimits } from './stack-forward.ts';
+import { StackSearch } from './stack-search.ts';
 
 const ALL_STACKS: StackLimits = { width: 5_000, early: 16, above: Number.POSITIVE_INFINITY, isHasty: false, steps: 8_000_000 };
 /** With more calls open at a time on average, the search for all stacks soon gives up, and comes again last. */
@@ -22,12 +23,8 @@ const SOME_STACKS: readonly StackLimits[] = [
   ALL_STACKS,
 ];
 
-/**
- * How many changes the search for an order may try for each call: at first, and after each of the searches above. It rarely finds the place of
- * calls that may have had no effect.
- */
-const FIRST_CHANGES = 100;
-const MORE_CHANGES = 1_000;
+/** How often the search for pairs may fail at one place: at first, and after each of the searches above. */
+const FAILURES = 9;
 
 /** `isExplained`: false says nothing about the history. */
 export function explainStack(
@@ -44,14 +41,13 @@ export function explainStack(
   };
   const isCrowded = averageOpen(calls, length) > CROWD;
   if (follow(isCrowded ? { ...ALL_STACKS, steps: CROWD_STEPS } : ALL_STACKS)) return { isExplained: true, steps };
-  const explanation = new StackExplanation(calls);
-  const isLost = calls.unknownRemovals.length > 0 || calls.insertions.some(({ completed }) => completed === NEVER);
-  if (!isLost && explanation.find(FIRST_CHANGES, budget)) return { isExplained: true, steps };
-  for (const limits of SOME_STACKS) {
-    if (follow(limits)) return { isExplained: true, steps };
-    if (!isLost && explanation.find(MORE_CHANGES, budget)) return { isExplained: true, steps };
-  }
-  return { isExplained: false, steps };
+  const search = new StackSearch(calls, length, budget);
+  const pairUp = (): boolean => {
+    const pairs = search.run(FAILURES);
+    return pairs !== undefined && explains(calls, pairs, length);
+  };
+  const isExplained = pairUp() || SOME_STACKS.some((limits) => follow(limits) || pairUp());
+  return { isExplained, steps: steps + search.steps };
 }
 
 /** How many calls are open at a time. `length`: the number of events. */

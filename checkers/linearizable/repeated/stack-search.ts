@@ -1,135 +1,142 @@
 /**
- * Looks for an explanation of a stack in which a value can be pushed several times.
+ * Looks for the pairs of pushes and pops that explain a stack in which a value can be pushed several times. It never proves a violation.
  *
- * It starts with any order that agrees with real time, and changes it at random until no mistake is left (simulated annealing). Most changes
- * are near a mistake. The search accepts each change that adds no mistake, and now and then one that does, because some mistakes disappear only
- * after a detour. It never proves a violation.
+ * It explains the history up to a *horizon*, which moves on in small steps. After each step, it changes the pairs at random until they fit again
+ * (simulated annealing). It keeps each change that does no harm, and now and then one that does, because some conflicts disappear only after a
+ * detour. If the pairs can't be made to fit, it takes some steps back: the more often that happens, the more steps.
  */
 import type { Budget } from '../budget.ts';
 import { NEVER } from '../problem.ts';
 import { Chance } from './chance.ts';
 import type { CollectionCalls } from './collection-calls.ts';
-import { EMPTY, firstOrder, PUSH, type StackCalls, stackCalls } from './stack-calls.ts';
-import { StackOrder } from './stack-order.ts';
+import { StackChanges } from './stack-changes.ts';
+import { type Misfit, StackMisfit } from './stack-misfit.ts';
+import { StackPairs } from './stack-pairs.ts';
 
-/** The higher, the more often the search accepts a change that adds mistakes. This and the numbers below were found by measuring. */
-const TEMPERATURE = 0.35;
-/** How far a call moves at most, in places. */
-const REACH = 10;
-const EXCHANGE_REACH = 30;
-/** How often the search changes something anywhere, and how often it moves calls that may have had no effect. */
-const ANYWHERE = 0.03;
-const OPTIONAL = 0.05;
-const BYTES_PER_CALL = 60;
-const STEPS_PER_CHECK = 1_024;
+/** How many events one step adds. */
+const STEP = 200;
+/** How many changes in a row may fail to bring a new best guess: with the pops of unknown result that are spent, and with more of them. */
+const THRIFTY_CHANGES = 200;
+const CHANGES = 1_000;
+/** The same for an attempt to do without such a pop. */
+const SAVING_CHANGES = 300;
+/** What a spent pop counts beside conflicts. A later conflict may need it more. */
+const PRICE = 0.5;
+/** The harm that a change may typically do: at first, and when the search is about to give up. */
+const COLD = 0.25;
+const HOT = 0.8;
+/** With each failure in a row, the most steps back grow by this factor. After some failures, they start with one again. */
+const BACK_FACTOR = 1.5;
+const BACK_FAILURES = 9;
 
-export class StackSearch {
-  readonly calls: StackCalls;
-  readonly #order: StackOrder | undefined;
-  /** The calls that may have had no effect. */
-  readonly #optional: readonly number[];
-  readonly #chance: Chance;
-  steps = 0;
-
-  /** With another `seed` (from 1), the search tries other changes. */
-  constructor(recorded: CollectionCalls, seed: number) {
-    this.#chance = new Chance(seed);
-    this.calls = stackCalls(recorded);
-    const { calls } = this;
-    const order = firstOrder(calls);
-    this.#order = order && new StackOrder(calls, order);
-    this.#optional = [...calls.completed.keys()].filter((call) => calls.completed[call] === NEVER && calls.isRecorded(call));
-  }
-
-  /** An order of the calls without mistakes. `undefined`: none found. The caller may call `run` again. */
-  run(mostSteps: number, budget: Budget): StackOrder | undefined {
-    const order = this.#order;
-    if (order === undefined) return undefined;
-    const end = this.steps + mostSteps;
-    while (order.mistakes.size > 0) {
-      if (this.steps === end) return undefined;
-      if (this.steps++ % STEPS_PER_CHECK === 0 && budget.exceeded(() => this.calls.count * BYTES_PER_CALL) !== undefined) return undefined;
-      if (this.#optional.length > 0 && this.#chance.happens(OPTIONAL)) this.#moveOptional(order);
-      else this.#change(order);
-    }
-    return order;
-  }
-
-  #change(order: StackOrder): void {
-    const chance = this.#chance;
-    const { count } = this.calls;
-    let place = chance.below(count);
-    if (!chance.happens(ANYWHERE)) {
-      place = this.#placeOfMistake(order);
-      if (chance.happens(0.5)) place = within(count, place + chance.below(2 * REACH + 1) - REACH);
-    }
-    const call = order.order[place] as number;
-    if (!this.calls.isRecorded(call)) return;
-    if (this.calls.kinds[call] !== EMPTY && chance.happens(0.3)) {
-      this.#exchange(order, call);
-      return;
-    }
-    const distance = 1 + chance.below(REACH);
-    order.move(call, within(count, chance.happens(0.5) ? place + distance : place - distance), chance.allowance(TEMPERATURE));
-  }
-
-  #placeOfMistake({ mistakes, partners, places }: StackOrder): number {
-    const call = mistakes.at(this.#chance.below(mistakes.size));
-    const isPop = this.calls.kinds[call] === PUSH && this.#chance.happens(0.5);
-    return places[isPop ? (partners[call] as number) : call] as number;
-  }
-
-  /** Exchanges the call with one nearby that has the value that its partner needs. */
-  #exchange(order: StackOrder, call: number): void {
-    const { kinds, values, invoked, completed, count } = this.calls;
-    const partner = order.partners[call] as number;
-    if (partner === -1) return;
-    const wanted = values[partner];
-    const place = order.places[call] as number;
-    const direction = this.#chance.happens(0.5) ? 1 : -1;
-    let skipped = this.#chance.below(3);
-    let found = -1;
-    let earliestCompleted = NEVER;
-    let latestInvoked = -1;
-    const end = within(count, place + direction * EXCHANGE_REACH);
-    for (let at = place; at !== end; ) {
-      at += direction;
-      const other = order.order[at] as number;
-      const [began, ended] = [invoked[other] as number, completed[other] as number];
-      if (direction === 1 ? (completed[call] as number) < began : ended < (invoked[call] as number)) break;
-      const canMove = direction === 1 ? earliestCompleted >= began : ended >= latestInvoked;
-      if (canMove && kinds[other] === kinds[call] && values[other] === wanted) {
-        found = other;
-        if (skipped-- === 0) break;
-      }
-      earliestCompleted = Math.min(earliestCompleted, ended);
-      latestInvoked = Math.max(latestInvoked, began);
-    }
-    if (found !== -1) order.exchange(call, found, this.#chance.allowance(TEMPERATURE));
-  }
-
-  /**
-   * Moves two calls that may have had no effect, wherever they are. One alone rarely helps: if a pop is missing, the stack holds one value too
-   * many from then on, until a push is missing as well.
-   */
-  #moveOptional(order: StackOrder): void {
-    const chance = this.#chance;
-    const { count } = this.calls;
-    const { places, mistakes } = order;
-    const allowed = mistakes.size + chance.allowance(TEMPERATURE);
-    const first = this.#optional[chance.below(this.#optional.length)] as number;
-    const second = this.#optional[chance.below(this.#optional.length)] as number;
-    const [firstPlace, secondPlace] = [places[first] as number, places[second] as number];
-    order.move(first, within(count, this.#placeOfMistake(order) + chance.below(2)), NEVER);
-    if (mistakes.size > 0 && second !== first) {
-      const last = chance.happens(0.3) ? count - 1 : undefined;
-      const near = chance.happens(0.6) ? (places[first] as number) + chance.below(3) - 1 : this.#placeOfMistake(order) + chance.below(2);
-      order.move(second, last ?? within(count, near), NEVER);
-    }
-    if (mistakes.size <= allowed) return;
-    if (second !== first) order.move(second, secondPlace, NEVER);
-    order.move(first, firstPlace, NEVER);
-  }
+/** A push, and the call that removed its value. */
+export interface Pair {
+  readonly push: number;
+  readonly pop: number;
 }
 
-const within = (count: number, place: number): number => Math.max(0, Math.min(count - 1, place));
+export class StackSearch {
+  readonly pairs: StackPairs;
+  steps = 0;
+  readonly #misfit: StackMisfit;
+  readonly #chance = new Chance(1);
+  readonly #changes: StackChanges;
+  readonly #length: number;
+  readonly #budget: Budget;
+  /** For each step that the horizon has made, the state before it. */
+  readonly #before: { readonly mark: number; readonly calls: number }[] = [];
+  /** How many calls were invoked before the horizon. */
+  #calls = 0;
+  #isOver = false;
+
+  /** `length`: the number of events. */
+  constructor(calls: CollectionCalls, length: number, budget: Budget) {
+    this.pairs = new StackPairs(calls);
+    this.#misfit = new StackMisfit(this.pairs, calls.empties);
+    this.#changes = new StackChanges(this.pairs, this.#chance);
+    this.#length = length;
+    this.#budget = budget;
+  }
+
+  /** Gives up after this many failures at the same place. It can be called again, and then goes on from there. */
+  run(mostFailures: number): readonly Pair[] | undefined {
+    let farthest = this.#before.length;
+    let failures = 0;
+    while (this.#horizon < this.#length) {
+      if (this.#isOver || failures === mostFailures) return undefined;
+      if (!this.#stepOn()) this.#stepBack(1 + this.#chance.below(Math.ceil(BACK_FACTOR ** (++failures % BACK_FAILURES))));
+      else if (this.#before.length > farthest) [farthest, failures] = [this.#before.length, 0];
+    }
+    return this.#found();
+  }
+
+  get #horizon(): number {
+    return STEP * this.#before.length;
+  }
+
+  #stepOn(): boolean {
+    const { pairs } = this;
+    const spentBefore = new Set(this.#measure().spent);
+    this.#before.push({ mark: pairs.mark, calls: this.#calls });
+    for (; this.#calls < pairs.count && (pairs.invoked[this.#calls] as number) < this.#horizon; this.#calls++) {
+      const [invoked, completed] = [pairs.invoked[this.#calls] as number, pairs.completed[this.#calls] as number];
+      if (!pairs.isUnknownPop(this.#calls))
+        pairs.place(this.#calls, invoked + (completed === NEVER ? pairs.span : completed - invoked) / 2);
+    }
+    if (!this.#anneal(THRIFTY_CHANGES, false) && !this.#anneal(CHANGES, true)) return false;
+    for (const pop of this.#measure().spent) {
+      if (spentBefore.has(pop)) continue;
+      const { mark } = pairs;
+      pairs.takeOut(pop);
+      if (!this.#anneal(SAVING_CHANGES, false)) pairs.undoTo(mark);
+    }
+    return true;
+  }
+
+  #stepBack(steps: number): void {
+    const [earliest] = this.#before.splice(-steps);
+    this.pairs.undoTo(earliest?.mark ?? 0);
+    this.#calls = earliest?.calls ?? 0;
+  }
+
+  /** True if the pairs fit in the end. */
+  #anneal(mostChanges: number, maySpend: boolean): boolean {
+    const { pairs } = this;
+    const calls = this.#calls;
+    const scope = { horizon: this.#horizon, calls, unknownPops: this.#misfit.unknownPops.filter((pop) => pop < calls), maySpend };
+    // A short history has few guesses.
+    const patience = Math.min(mostChanges, 10 * calls);
+    let now = this.#measure();
+    let best = now.size;
+    for (let idle = 0; now.size > 0; idle++) {
+      if (idle >= patience || this.#isOver) return false;
+      const { mark } = pairs;
+      this.#changes.make(this.#chance.pick(now.suspects) as number, scope);
+      if (pairs.mark === mark) continue;
+      const next = this.#measure();
+      const harm = next.size - now.size + PRICE * (next.spent.length - now.spent.length);
+      if (next.size === 0 || harm <= this.#chance.allowance(COLD + ((HOT - COLD) * idle) / patience)) now = next;
+      else {
+        pairs.undoTo(mark);
+        pairs.pairUp();
+      }
+      if (now.size < best - 0.05) [best, idle] = [now.size, 0];
+    }
+    return true;
+  }
+
+  #measure(): Misfit {
+    if (++this.steps % 64 === 0) this.#isOver ||= this.#budget.exceeded(() => this.pairs.bytes()) !== undefined;
+    return this.#misfit.measure(this.#horizon);
+  }
+
+  #found(): readonly Pair[] {
+    const { spent } = this.#measure();
+    const { partners, count } = this.pairs;
+    const pair = (pop: number, as: number): Pair => ({ push: partners[pop] as number, pop: as });
+    const known = Array.from({ length: count }, (_, call) => call).filter(
+      (call) => !this.pairs.isPush[call] && !this.pairs.isUnknownPop(call),
+    );
+    return [...known.map((pop) => pair(pop, pop)), ...spent.map((pop, rank) => pair(pop, this.#misfit.unknownPops[rank] as number))];
+  }
+}
