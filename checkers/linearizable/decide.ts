@@ -24,8 +24,9 @@ import type { Partition, PartitionedHistory } from './partitions.ts';
 import type { Problem } from './problem.ts';
 import { RegisterTable, relevantCalls } from './register-columns.ts';
 import { firstImpossibleCompletion, hasUniqueWrites } from './register-monitor.ts';
-import { type CollectionCalls, collectionCalls, collectionConflict, explainStack, miscount } from './repeated/index.ts';
+import { type CollectionCalls, collectionCalls, collectionConflict, miscount, stackConflict } from './repeated/index.ts';
 import { WideningSearch } from './widening.ts';
+import { withoutCalls } from './without-calls.ts';
 
 /** `configurations`: how many the search examined. `mostHeld`: how many it held at a time; its memory grows with this number. */
 export type Decision = { readonly configurations: number; readonly mostHeld: number } & (
@@ -69,8 +70,16 @@ export function decider<S>(
     return conflict === -1 ? { outcome: 'linearizable', configurations: steps, mostHeld: held } : located(partition, conflict);
   };
   const decideStack = (calls: CollectionCalls, partition: Partition): Decision => {
-    const { isExplained, steps } = explainStack(calls, partition.events.length, budget);
-    return isExplained ? { ...monitorDecision(-1), configurations: steps } : decideModel(partition);
+    const { conflict, steps } = stackConflict(calls, partition.events.length, budget, (spans) => {
+      const rest = withoutCalls(
+        partition,
+        spans.map(({ invoked }) => invoked),
+      );
+      const found = decideModel(rest.partition, eitherBudget(budget, countedBudget(LOCATE_STEPS)));
+      return found.outcome === 'not-linearizable' ? rest.positions[found.event] : undefined;
+    });
+    if (conflict === undefined) return decideModel(partition);
+    return conflict === -1 ? { ...monitorDecision(-1), configurations: steps } : located(partition, conflict);
   };
   const decideRepeated = (partition: Partition, { order, as }: NonNullable<Model<S>['collection']>): Decision => {
     const calls = collectionCalls(history, partition, as);

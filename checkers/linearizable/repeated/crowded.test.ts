@@ -60,3 +60,11 @@ it('a stack with repeated values is invalid if a pop returned what nobody pushed
     expect(checkLinearizable(history, { model, limits, evidence: 'none' }).verdict).toBe('invalid');
   }
 });
+
+it('a crowded stack is invalid if a pop returned a value from deep below, although all counts are possible', () => {
+  const fault = (f: string, output: unknown): unknown => (f === 'pop' && typeof output === 'number' ? (output + 1) % 100 : output);
+  const history = crowdedHistory(withValues(stack, 100), { seed: 11, clients: 20, operations: 3_000, fault });
+  const result = checkLinearizable(history, { model: models.stack as Model<unknown>, limits });
+  expect(result.verdict).toBe('invalid');
+  expect(result.firstImpossible?.completion).toBeGreaterThan((history.length * 2) / 3);
+});

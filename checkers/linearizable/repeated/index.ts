@@ -20,4 +20,4 @@ export function collectionConflict(calls: CollectionCalls, order: CollectionOrde
 
 export { miscount } from './bag-counts.ts';
 export { type CollectionCalls, collectionCalls } from './collection-calls.ts';
-export { explainStack } from './stack-conflict.ts';
+export { stackConflict } from './stack-conflict.ts';

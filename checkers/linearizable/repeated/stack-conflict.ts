@@ -1,10 +1,10 @@
 /**
- * Looks for an explanation of a stack in which a value can be pushed several times. No method is fast for all histories, so they take turns. Histories of up to ten
+ * Decides a stack in which a value can be pushed several times. No method is fast for all histories, so they take turns. Histories of up to ten
  * clients rarely need more than the first.
  */
 import type { Budget } from '../budget.ts';
 import { NEVER } from '../problem.ts';
-import type { CollectionCalls } from './collection-calls.ts';
+import type { CollectionCalls, Span } from './collection-calls.ts';
 import { explains } from './stack.ts';
 import { StackForward, type StackLimits } from './stack-forward.ts';
 import { StackSearch } from './stack-search.ts';
@@ -26,28 +26,49 @@ const SOME_STACKS: readonly StackLimits[] = [
 /** How often the search for pairs may fail at one place: at first, and after each of the searches above. */
 const FAILURES = 9;
 
-/** `isExplained`: false says nothing about the history. */
-export function explainStack(
+/** How many of the most suspected values are judged by themselves. */
+const SUSPECTS = [2, 3, 4, 6, 9, 14];
+
+export interface StackResult {
+  /** -1: the history has an explanation. Otherwise a completion that certainly has none, or `undefined` if neither is known. */
+  readonly conflict: number | undefined;
+  readonly steps: number;
+}
+
+/**
+ * `conflictWithout` judges the history without some calls, and returns an impossible completion if it finds one. A stack stays a stack if all
+ * pushes and pops of a value are left out. So a conflict among a few values is one of the whole history, and these rarely overlap.
+ */
+export function stackConflict(
   calls: CollectionCalls,
   length: number,
   budget: Budget,
-): { readonly isExplained: boolean; readonly steps: number } {
+  conflictWithout: (leftOut: readonly Span[]) => number | undefined,
+): StackResult {
   let steps = 0;
-  const follow = (limits: StackLimits): boolean => {
-    const search = new StackForward(calls, limits, budget);
-    const isExplained = search.run() === -1;
-    steps += search.steps;
-    return isExplained;
+  const follow = (limits: StackLimits): -1 | undefined => {
+    const forward = new StackForward(calls, limits, budget);
+    const isExplained = forward.run() === -1;
+    steps += forward.steps;
+    return isExplained ? -1 : undefined;
   };
   const isCrowded = averageOpen(calls, length) > CROWD;
-  if (follow(isCrowded ? { ...ALL_STACKS, steps: CROWD_STEPS } : ALL_STACKS)) return { isExplained: true, steps };
+  if (follow(isCrowded ? { ...ALL_STACKS, steps: CROWD_STEPS } : ALL_STACKS) === -1) return { conflict: -1, steps };
   const search = new StackSearch(calls, length, budget);
-  const pairUp = (): boolean => {
+  const pairUp = (): number | undefined => {
     const pairs = search.run(FAILURES);
-    return pairs !== undefined && explains(calls, pairs, length);
+    if (pairs !== undefined) return explains(calls, pairs, length) ? -1 : undefined;
+    const suspected = search.suspectedValues();
+    for (const count of SUSPECTS.filter((_, at) => (SUSPECTS[at - 1] ?? 0) < suspected.length)) {
+      const kept = new Set(suspected.slice(0, count));
+      const found = conflictWithout([...calls.insertions, ...calls.removals].filter(({ value }) => !kept.has(value)));
+      if (found !== undefined) return found;
+    }
+    return undefined;
   };
-  const isExplained = pairUp() || SOME_STACKS.some((limits) => follow(limits) || pairUp());
-  return { isExplained, steps: steps + search.steps };
+  let conflict = pairUp();
+  for (const limits of SOME_STACKS) conflict ??= follow(limits) ?? pairUp();
+  return { conflict, steps: steps + search.steps };
 }
 
 /** How many calls are open at a time. `length`: the number of events. */

@@ -48,6 +48,8 @@ export class StackSearch {
   /** How many calls were invoked before the horizon. */
   #calls = 0;
   #isOver = false;
+  /** Value → how often it took part in conflicts since the horizon last got farther than before. */
+  readonly #suspicion = new Map<number, number>();
 
   /** `length`: the number of events. */
   constructor(calls: CollectionCalls, length: number, budget: Budget) {
@@ -65,9 +67,17 @@ export class StackSearch {
     while (this.#horizon < this.#length) {
       if (this.#isOver || failures === mostFailures) return undefined;
       if (!this.#stepOn()) this.#stepBack(1 + this.#chance.below(Math.ceil(BACK_FACTOR ** (++failures % BACK_FAILURES))));
-      else if (this.#before.length > farthest) [farthest, failures] = [this.#before.length, 0];
+      else if (this.#before.length > farthest) {
+        [farthest, failures] = [this.#before.length, 0];
+        this.#suspicion.clear();
+      }
     }
     return this.#found();
+  }
+
+  /** After the search has given up: the values in its conflicts, the most frequent first. */
+  suspectedValues(): readonly number[] {
+    return [...this.#suspicion].sort(([, a], [, b]) => b - a).map(([value]) => value);
   }
 
   get #horizon(): number {
@@ -111,7 +121,10 @@ export class StackSearch {
     for (let idle = 0; now.size > 0; idle++) {
       if (idle >= patience || this.#isOver) return false;
       const { mark } = pairs;
-      this.#changes.make(this.#chance.pick(now.suspects) as number, scope);
+      const suspect = this.#chance.pick(now.suspects) as number;
+      const value = pairs.values[suspect] as number;
+      if (maySpend) this.#suspicion.set(value, (this.#suspicion.get(value) ?? 0) + 1);
+      this.#changes.make(suspect, scope);
       if (pairs.mark === mark) continue;
       const next = this.#measure();
       const harm = next.size - now.size + PRICE * (next.spent.length - now.spent.length);

@@ -4,9 +4,10 @@ import { type Model, models } from '../../models/index.ts';
 import { unlimited } from '../budget.ts';
 import { prepare } from '../check.ts';
 import { modelProblem } from '../formulate.ts';
-import type { PartitionedHistory } from '../partitions.ts';
+import type { Partition, PartitionedHistory } from '../partitions.ts';
 import { search } from '../search.ts';
 import { randomFrom, randomHistory } from '../testing/random-history.ts';
+import { withoutCalls } from '../without-calls.ts';
 import { type CollectionCalls, collectionCalls } from './collection-calls.ts';
 import { explains } from './stack.ts';
 import { StackPairs } from './stack-pairs.ts';
@@ -29,8 +30,11 @@ function* randomStacks() {
     if (prepared.partitionCount === 0) continue;
     const partition = prepared.partition(0);
     const calls = collectionCalls(prepared, partition, (stack.collection as NonNullable<typeof stack.collection>).as) as CollectionCalls;
-    const isValid = search(modelProblem(prepared, partition, stack, undefined), { budget: unlimited }).outcome === 'linearizable';
-    yield { seed, random, calls, length: partition.events.length, isValid };
+    const conflictIn = (part: Partition): number | undefined => {
+      const found = search(modelProblem(prepared, part, stack, undefined), { budget: unlimited });
+      return found.outcome === 'not-linearizable' ? found.event : undefined;
+    };
+    yield { seed, random, calls, partition, conflictIn, length: partition.events.length, isValid: conflictIn(partition) === undefined };
   }
 }
 
@@ -62,4 +66,19 @@ it('confirms no pairs of an invalid history, however they were chosen', () => {
     }
   }
   expect(confirmed).toBeGreaterThan(histories);
+});
+
+it('finds a conflict among some of the values only where the whole history has one, and never an earlier one', () => {
+  let found = 0;
+  for (const { seed, calls, partition, conflictIn } of randomStacks()) {
+    const ofFirstValue = [...calls.insertions, ...calls.removals].flatMap(({ value, invoked }) => (value === 0 ? [invoked] : []));
+    const rest = withoutCalls(partition, ofFirstValue);
+    const conflict = conflictIn(rest.partition);
+    if (conflict === undefined) continue;
+    found++;
+    const position = rest.positions[conflict] as number;
+    expect(position, `seed ${seed}`).toBeGreaterThanOrEqual(conflictIn(partition) ?? Number.POSITIVE_INFINITY);
+    expect((partition.events[position] as number) & 1).toBe(1);
+  }
+  expect(found).toBeGreaterThan(histories / 100);
 });
