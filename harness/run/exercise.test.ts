@@ -300,7 +300,7 @@ describe('a run', () => {
     const { history } = await run.result;
     expect(history.length).toBeGreaterThan(0);
     expect(gunzipSync(readFileSync(file)).toString()).toMatch(/^\{"id":0,.*\}\n$/s);
-    expect(readdirSync(run.runDirectory)).toEqual(expect.arrayContaining(['history.jsonl', 'signals.jsonl.gz']));
+    expect(readdirSync(run.runDirectory)).toEqual(expect.arrayContaining(['history.jsonl', 'signals.jsonl.gz', 'connections.jsonl.gz']));
     expect(readdirSync(run.runDirectory)).not.toContain('traffic.jsonl');
   });
 

@@ -109,7 +109,7 @@ export function openRun(prepared: PreparedRun, place: RunPlace): Run {
   });
   driver.onLost((reason) => evidence.lose(reason));
   const traffic = openJsonLines(file(largeFileName(runFiles.traffic, config)));
-  const connections = openJsonLines(file(runFiles.connections));
+  const connections = openJsonLines(file(largeFileName(runFiles.connections, config)));
   const links = createProxyPlane({
     protocol: registry.protocol,
     now: clock.now,

@@ -60,7 +60,7 @@ async function unpack(packed) {
   const [from, begun, to] = [new Float64Array(count), new Float64Array(count), new Float64Array(count)];
   // The latest end of all operations up to here: it shows where a search can begin.
   const ends = new Float64Array(count);
-  let [at, latest] = [0, 0];
+  let [at, latest, highestKey] = [0, 0, 0];
   for (let position = 0; position < count; position++) {
     at += columns.from[position];
     from[position] = at * unit;
@@ -68,6 +68,8 @@ async function unpack(packed) {
     to[position] = columns.took[position] < 0 ? Number.POSITIVE_INFINITY : (at + columns.took[position]) * unit;
     latest = Math.max(latest, to[position]);
     ends[position] = latest;
+    columns.key[position] += highestKey;
+    highestKey = Math.max(highestKey, columns.key[position]);
   }
   const rows = columns.row.reduce((most, row) => Math.max(most, row + 1), 0);
   return { ...columns, count, from, begun, to, ends, rows };

@@ -13,6 +13,7 @@ import type { ReportInput } from '../types.ts';
 import { createHtmlReporter } from './index.ts';
 
 const executable = findBrowser();
+const fixture = { seed: 1, outcome: 'invalid', seconds: 60, ratePerSecond: 60 } as const;
 
 interface Opened {
   readonly page: Page;
@@ -31,7 +32,7 @@ describe.skipIf(executable === undefined)('the HTML report in a browser', () => 
     directory = await mkdtemp(path.join(tmpdir(), 'report-'));
     address = pathToFileURL(path.join(directory, 'report.html')).href;
     await createHtmlReporter(await loadProofs(), await loadRules()).report(
-      withHostileEvidence(fixtureInput({ seed: 1, outcome: 'invalid', seconds: 60, ratePerSecond: 60 })),
+      withHostileEvidence(fixtureInput(fixture)),
       collectingOutput(directory),
     );
     browser = await launchBrowser(executable ?? '');
@@ -159,6 +160,16 @@ describe.skipIf(executable === undefined)('the HTML report in a browser', () => 
     await page.mouse.move(x + width * 0.6, y + 20, { steps: 3 });
     await page.mouse.up();
     await expect.poll(() => rowsOfMoment(page).count()).toBeGreaterThan(3);
+    // Keys are packed as steps from one to the next, so a mistake would show the key of another operation.
+    const orders = (await rowsOfMoment(page).allInnerTexts()).map((row) => row.split('\t')).filter(([, f]) => f === 'place-order');
+    const { history } = fixtureInput(fixture).evidence;
+    expect(orders.length).toBeGreaterThan(0);
+    for (const [at = '', , key] of orders) {
+      const near = history.filter(
+        ({ type, time, intended = time }) => type === 'invoke' && Math.abs(intended / 1e9 - Number.parseFloat(at)) < 0.002,
+      );
+      expect(near.map((invocation) => invocation.key)).toContain(key);
+    }
     await page.context().close();
   });
 

@@ -36,6 +36,21 @@ describe('html', () => {
 });
 
 describe('the page', () => {
+  it('lists every fault that had no effect, but only a hundred of the others', async () => {
+    const faults = Array.from({ length: 500 }, (_, at) => ({
+      id: `kill-${at}`,
+      nemesis: 'kill',
+      targets: ['a'],
+      startedAt: at * 1e9,
+      healedAt: at * 1e9 + 1,
+      proofs: [{ claim: `claim number ${at}.`, holds: at !== 400 }],
+      facts: {},
+    }));
+    const page = await reportPage(smallInput({ a: smallResult() }, { evidence: { faults } }));
+    expect([103, 104, 400].map((at) => page.includes(`claim number ${at}.`))).toEqual([true, false, true]);
+    expect(page).toContain('The other 395 are in <code>faults.json</code>');
+  });
+
   it('allows only its own script and its own style', async () => {
     const page = await reportPage(smallInput({ a: smallResult() }));
     const hash = (text: string): string => `'sha256-${createHash('sha256').update(text).digest('base64')}'`;

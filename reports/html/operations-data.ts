@@ -32,6 +32,7 @@ export function packOperations(model: ReportModel): { readonly packed: string; r
   };
   const rows = rowsOf(kept);
   let before = 0;
+  let highestKey = 0;
   const columns = {
     /** Since the operation before. */
     from: kept.map(({ from }) => {
@@ -47,7 +48,12 @@ export function packOperations(model: ReportModel): { readonly packed: string; r
     /** 1: served, 2: named by a violation. */
     flags: kept.map(({ completion, isNamed }) => Number(isServed(completion)) + 2 * Number(isNamed)),
     name: kept.map(({ invocation }) => textId(invocation.f)),
-    key: kept.map(({ invocation, completion }) => textId(clipped(invocation.key ?? completion?.key ?? ''))),
+    /** The step from the highest number so far. Most keys are new or recent, and small steps compress better. */
+    key: kept.map(({ invocation, completion }) => {
+      const step = textId(clipped(invocation.key ?? completion?.key ?? '')) - highestKey;
+      highestKey += Math.max(0, step);
+      return step;
+    }),
     result: kept.map(({ completion }) => textId(resultOf(completion))),
     node: kept.map(({ invocation, completion }) => textId(invocation.node ?? completion?.node ?? '')),
     texts: [...texts.keys()],

@@ -28,7 +28,9 @@ export const runFiles = {
 /** A run that is planned to last longer has gigabytes of traffic and signals, so these files are compressed. */
 const longRunMs = 10 * 60_000;
 
-export const largeFileName = (name: string, { timeMs }: { readonly timeMs: number }): string => (timeMs > longRunMs ? `${name}.gz` : name);
+export const isLongRun = ({ timeMs }: { readonly timeMs: number }): boolean => timeMs > longRunMs;
+
+export const largeFileName = (name: string, config: { readonly timeMs: number }): string => (isLongRun(config) ? `${name}.gz` : name);
 
 /** The path of a large file of a run, compressed or not. `undefined`: there is none. */
 export function findLargeFile(directory: string, name: string): string | undefined {

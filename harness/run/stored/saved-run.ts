@@ -18,7 +18,7 @@ import { readSignals } from '../gather/signals.ts';
 import { readTraffic } from '../gather/traffic.ts';
 import { withDefinitions } from '../own-definitions.ts';
 import type { Registry } from '../registry.ts';
-import { findLargeFile, runFiles } from './files.ts';
+import { findLargeFile, isLongRun, runFiles } from './files.ts';
 import { readSchedule } from './schedule-file.ts';
 
 export interface FinishedRun {
@@ -59,14 +59,15 @@ export async function saveRun({ config, report }: FinishedRun): Promise<void> {
   const file = (name: string) => path.join(run.runDirectory, name);
   await writeFile(file(runFiles.faults), asJson(evidence.faults));
   await writeFile(file(runFiles.verdict), asJson(verdict));
-  if (evidence.ledger !== undefined) await writeFile(file(runFiles.ledger), asJson(evidence.ledger));
+  // Indentation would double the size of a large final state.
+  if (evidence.ledger !== undefined) await writeFile(file(runFiles.ledger), asJson(evidence.ledger, isLongRun(config) ? 0 : 2));
   await writeFile(file(runFiles.events), evidence.logs.map((record) => `${JSON.stringify(record)}\n`).join(''));
   // Must be written last: this file marks the run as finished.
   await writeFile(file(runFiles.run), asJson({ schemaVersion: 1, config, summary: run, evidence: header }));
 }
 
-function asJson(value: unknown): string {
-  return `${JSON.stringify(value, undefined, 2)}\n`;
+function asJson(value: unknown, indent = 2): string {
+  return `${JSON.stringify(value, undefined, indent)}\n`;
 }
 
 /** Reads a finished run, also through a link such as `runs/latest`. Throws a `UsageError` when there is none, or one of another version. */

@@ -96,8 +96,15 @@ export function signalLane(
     domain: [low, high > low ? high : low + 1],
     layers: [{ name: 'curve', shape: 'steps', rows: shown.map(({ time, value }) => ({ at: time / second, value })) }],
     levels: [{ value: threshold, isLimit: true }],
-    points: html`${alarms.map((at) => triangleAt(frame, at, heightPx - 1))}`,
+    points: html`${apart(alarms, (4 * (frame.to - frame.from)) / most).map((at) => triangleAt(frame, at, heightPx - 1))}`,
   };
+}
+
+/** Signs that are closer than this would cover each other. A run of an hour has hundreds for each signal. */
+function apart(times: readonly number[], seconds: number): readonly number[] {
+  const kept: number[] = [];
+  for (const at of times.toSorted((a, b) => a - b)) if (at - (kept.at(-1) ?? Number.NEGATIVE_INFINITY) >= seconds) kept.push(at);
+  return kept;
 }
 
 /** Of neighbouring readings, the highest is kept: an alarm must stay visible. */

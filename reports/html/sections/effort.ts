@@ -8,6 +8,8 @@ import { prose } from '../prose.ts';
 import type { Section } from '../section.ts';
 
 const unfoldedFaults = 4;
+/** Nobody reads more proofs that all hold, and an hour of faults has a megabyte of them. */
+const foldedFaults = 100;
 
 export const effortSection: Section = {
   id: 'effort',
@@ -88,7 +90,7 @@ function faultList(faults: readonly FaultRecord[]): Markup | undefined {
 <ul class="rows faults">${sorted.filter(isOpen).map(faultItem)}</ul>${
     folded.length === 0
       ? undefined
-      : html`<details><summary>${plural(folded.length, 'more fault')}, ${folded.length === 1 ? 'proven' : 'each proven'}</summary><ul class="rows faults">${folded.map(faultItem)}</ul></details>`
+      : html`<details><summary>${plural(folded.length, 'more fault')}, ${folded.length === 1 ? 'proven' : 'each proven'}</summary><ul class="rows faults">${folded.slice(0, foldedFaults).map(faultItem)}</ul>${folded.length > foldedFaults ? html`<p class="quiet">The other ${formatCount(folded.length - foldedFaults)} are in <code>faults.json</code>.</p>` : undefined}</details>`
   }`;
 }
 

@@ -11,7 +11,7 @@ import { staleWritePicture } from './picture.ts';
 import { type Holding, type Reaction, type ReplicaResult, type StaleWrite, staleWrites } from './stale-write.ts';
 
 /** The first one is unfolded. If there are more than this, the others are only in the run's files. */
-const maxStaleWrites = 40;
+const maxStaleWrites = 10;
 
 export const pausedLeaderProof: Proof = {
   title: 'The write of a paused leader arrived late',
@@ -20,7 +20,8 @@ export const pausedLeaderProof: Proof = {
     return write === undefined ? undefined : staleWritePicture(write, evidence);
   },
   render({ input: { evidence, verdict } }) {
-    const [first, ...others] = staleWrites(evidence).slice(0, maxStaleWrites);
+    const all = staleWrites(evidence);
+    const [first, ...others] = all.slice(0, maxStaleWrites);
     if (first === undefined) return undefined;
     // An accepted write isn't always a violation, because the replica may not have received the new token yet. The checker decides.
     const isViolation = verdict.checkers['fencing']?.verdict === 'invalid';
@@ -29,7 +30,7 @@ export const pausedLeaderProof: Proof = {
     return html`<div class="${isViolation ? 'accused' : 'observed'}">${staleWriteMarkup(first, picture)}${
       others.length === 0
         ? undefined
-        : html`<details class="others"><summary>${plural(others.length, 'more paused leader')} in this run</summary>${others.map((one) => html`<section><h4>${one.faultId}</h4>${staleWriteMarkup(one, one.request === undefined ? undefined : staleWritePicture(one.request, evidence))}</section>`)}</details>`
+        : html`<details class="others"><summary>${plural(all.length - 1, 'more paused leader')} in this run${all.length > maxStaleWrites ? `, the first ${others.length} in detail` : ''}</summary>${others.map((one) => html`<section><h4>${one.faultId}</h4>${staleWriteMarkup(one, one.request === undefined ? undefined : staleWritePicture(one.request, evidence))}</section>`)}</details>`
     }</div>`;
   },
 };
