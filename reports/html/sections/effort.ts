@@ -8,7 +8,7 @@ import { prose } from '../prose.ts';
 import type { Section } from '../section.ts';
 
 const unfoldedFaults = 4;
-/** Nobody reads more proofs that all hold, and an hour of faults has a megabyte of them. */
+/** The page lists only this many faults whose proofs all hold. An hour of them would add 400 kB. */
 const foldedFaults = 100;
 
 export const effortSection: Section = {
