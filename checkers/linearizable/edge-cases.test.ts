@@ -8,6 +8,7 @@ import { models } from '../models/index.ts';
 import { determinize } from '../models/model.ts';
 import { evidenceOf, noLimits } from '../test-support/evidence.ts';
 import { checkLinearizable } from './index.ts';
+import { searchedStack } from './testing/searched-stack.ts';
 import { concurrent, history, type Line, sequential } from './testing/write-history.ts';
 
 const limits = { timeMs: 60_000, memoryBytes: 1e9 };
@@ -86,7 +87,7 @@ it('the verdict is invalid if one key has a violation and another is undecided a
     { process: 50, type: 'ok', f: 'pop', value: 1, key: 'b' },
   ];
   const at = (lines: readonly Line[]): Line[] => lines.map((line, index) => ({ ...line, time: index }));
-  const short = { model: models.stack, limits: { timeMs: 1, memoryBytes: 1e9 } };
+  const short = { model: searchedStack, limits: { timeMs: 1, memoryBytes: 1e9 } };
   expect(checkLinearizable(history(...at(undecided)), short)).toMatchObject({ verdict: 'unknown', reason: { kind: 'time-limit' } });
   expect(checkLinearizable(history(...at([...undecided, ...violated])), short)).toMatchObject({
     verdict: 'invalid',

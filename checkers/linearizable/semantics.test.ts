@@ -3,6 +3,7 @@ import type { Operation } from '../../harness/history/index.ts';
 import { type Model, type ModelName, models } from '../models/index.ts';
 import { checkLinearizable } from './index.ts';
 import type { LinearizabilityOptions } from './result.ts';
+import { searchedStack } from './testing/searched-stack.ts';
 import { history, type Line, sequential } from './testing/write-history.ts';
 
 const limits = { timeMs: 10_000, memoryBytes: 1e9 };
@@ -277,7 +278,7 @@ describe('an inconsistent history is an input error and never a violation', () =
 });
 
 describe('limits', () => {
-  // Equal values, because a monitor would decide distinct ones without a search. The second pop skips a value.
+  // The second pop skips a value. The search sees it only after it has tried every order of the pushes.
   const crowd = history(
     ...Array.from({ length: 14 }, (_, process) => invoke(process, 'push', process % 7)),
     ...Array.from({ length: 14 }, (_, process) => ok(process, 'push')),
@@ -286,12 +287,12 @@ describe('limits', () => {
   );
 
   it('on time make the verdict unknown', () => {
-    const result = checkLinearizable(crowd, { model: models.stack, limits: { timeMs: 1, memoryBytes: 1e9 } });
+    const result = checkLinearizable(crowd, { model: searchedStack, limits: { timeMs: 1, memoryBytes: 1e9 } });
     expect(result).toMatchObject({ verdict: 'unknown', reason: { kind: 'time-limit' } });
   });
 
   it('on memory make the verdict unknown', () => {
-    const result = checkLinearizable(crowd, { model: models.stack, limits: { timeMs: 60_000, memoryBytes: 100_000 } });
+    const result = checkLinearizable(crowd, { model: searchedStack, limits: { timeMs: 60_000, memoryBytes: 100_000 } });
     expect(result).toMatchObject({ verdict: 'unknown', reason: { kind: 'memory-limit' } });
   });
 });
