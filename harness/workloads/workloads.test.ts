@@ -126,6 +126,17 @@ describe('orders', () => {
     expect(changed).toBeLessThan(0.4);
   });
 
+  test('changes each detail of a repeated order in 40 seconds without faults, whatever the seed', () => {
+    for (let seed = 1; seed <= 60; seed++) {
+      const { history } = simulate({ generator: limit(1200, orders.operations(seed)), concurrency: 20, complete });
+      const first = new Map(firstPlaced(history).map((value) => [value.orderKey, value]));
+      const changed = (['amountCents', 'customer', 'items'] as const).filter((detail) =>
+        placed(history).some((value) => JSON.stringify(value[detail]) !== JSON.stringify(first.get(value.orderKey)?.[detail])),
+      );
+      expect(changed, `seed ${seed}`).toHaveLength(3);
+    }
+  });
+
   test('lists each SKU only once in an order, and uses the whole catalogue', () => {
     const skus = new Set<string>();
     for (const { items } of placed(history)) {

@@ -46,8 +46,8 @@ function drawAmount(random: Random, { declinesAboveCents }: OrderPromises): numb
   return declinesAboveCents + (kind < 0.07 ? 1 : usual);
 }
 
-/** The same order with one detail changed. Nested details too, because a shop may compare only what it sees first. */
-export function withOneChange<Value extends Basket>(value: Value, random: Random): Value {
+/** The same order with one detail changed, each in turn. Nested details too, because a shop may compare only what it sees first. */
+export function withOneChange<Value extends Basket>(value: Value, turn: number, random: Random): Value {
   const { customer, amountCents, items } = value;
   const changed = random.int(0, items.length - 1);
   const changes: readonly Partial<Basket>[] = [
@@ -55,5 +55,5 @@ export function withOneChange<Value extends Basket>(value: Value, random: Random
     { customer: `${customer}-too` },
     { items: items.map((item, at) => (at === changed ? { ...item, quantity: item.quantity + 1 } : item)) },
   ];
-  return { ...value, ...random.pick(changes) };
+  return { ...value, ...changes[turn % changes.length] };
 }

@@ -30,8 +30,11 @@ const twiceShare = 0.05;
 /** Share of the placements that repeat one without an answer, while there is any, and share that repeat one with an answer. */
 const againShare = 0.35;
 const anywayShare = 0.05;
-/** Share of these repetitions in which one detail of the order is changed. */
-const changedShare = 0.15;
+/**
+ * One in so many repetitions changes a detail of the order. Customers count them: half a minute without faults has about 25 repetitions,
+ * and by chance one such run in fifty would have no changed one.
+ */
+const changedOneIn = 6;
 const rememberedCount = 64;
 
 export interface Customers {
@@ -45,6 +48,8 @@ export interface Customers {
   readonly choices: Random;
   /** How many orders were placed. */
   readonly placed: number;
+  /** How many placements were sent again. */
+  readonly repeated: number;
   readonly last: Basket | undefined;
   /** The latest placements. */
   readonly sent: readonly PlaceOrderValue[];
@@ -72,6 +77,7 @@ export function firstCustomers(seed: Seed, keySuffix: string, promises: OrderPro
     details: createRandom(seed, 'workload/orders/details'),
     choices: createRandom(seed, 'workload/orders/choices'),
     placed: 0,
+    repeated: 0,
     last: undefined,
     sent: [],
     unanswered: [],
@@ -185,8 +191,9 @@ function place(state: Customers): Drawn {
 
 /** The same key again. The next process sends it, often to another node. */
 function repeat(state: Customers, sent: PlaceOrderValue): Drawn {
-  const value = state.choices.chance(changedShare) ? withOneChange(sent, state.choices) : sent;
-  return { template: { f: 'place-order', key: value.orderKey, value }, next: state };
+  const repeated = state.repeated + 1;
+  const value = repeated % changedOneIn === 0 ? withOneChange(sent, repeated / changedOneIn, state.choices) : sent;
+  return { template: { f: 'place-order', key: value.orderKey, value }, next: { ...state, repeated } };
 }
 
 function nextOrder({ keyPrefix, details, placed, last, promises }: Customers): PlaceOrderValue {
