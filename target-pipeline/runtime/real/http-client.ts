@@ -3,12 +3,9 @@
  * spends much of its time on requests to replicas (decision 0012).
  */
 import { type OutgoingRequest, type Transport, TransportError, type TransportErrorKind, type TransportResponse } from '../port.ts';
+import { encodeMessage, tokenPattern } from './http-message.ts';
 import { type Connection, type Exchange, Pool } from './http-pool.ts';
 import { readResponse } from './http-response.ts';
-
-const tokenPattern = /^[\w!#$%&'*+.^`|~-]+$/;
-/** A line break in a value would let its text add headers, or a second request. */
-const headerValuePattern = /^[\t\x20-\x7e\x80-\xff]*$/;
 
 export function createHttpClient(): Pick<Transport, 'request' | 'close'> {
   const pools = new Map<string, Pool>();
@@ -38,17 +35,11 @@ export function createHttpClient(): Pick<Transport, 'request' | 'close'> {
   };
 }
 
-/** The whole request, so that one system call sends it. `undefined` if its method or one of its headers can't be sent. */
-function encodeRequest(url: URL, { method, headers = {}, body }: OutgoingRequest): Buffer | undefined {
+/** `undefined` if its method or one of its headers can't be sent. */
+function encodeRequest(url: URL, { method, headers = {}, body }: OutgoingRequest): string | Buffer | undefined {
   if (!tokenPattern.test(method)) return undefined;
-  let head = `${method} ${url.pathname}${url.search} HTTP/1.1\r\nhost: ${url.host}\r\n`;
-  for (const [name, value] of Object.entries(headers)) {
-    if (!tokenPattern.test(name) || !headerValuePattern.test(value)) return undefined;
-    head += `${name}: ${value}\r\n`;
-  }
-  if (body === undefined && method === 'GET') return Buffer.from(`${head}\r\n`, 'latin1');
-  const bodyBytes = typeof body === 'string' ? Buffer.from(body) : (body ?? new Uint8Array());
-  return Buffer.concat([Buffer.from(`${head}content-length: ${bodyBytes.length}\r\n\r\n`, 'latin1'), bodyBytes]);
+  const length = body === undefined && method === 'GET' ? '' : `content-length: ${Buffer.byteLength(body ?? '')}\r\n`;
+  return encodeMessage(`${method} ${url.pathname}${url.search} HTTP/1.1\r\nhost: ${url.host}\r\n`, headers, length, body ?? '');
 }
 
 function sendRequest(pool: Pool, url: URL, request: OutgoingRequest): Promise<TransportResponse> {

@@ -7,10 +7,13 @@ import { connect as connectWithTls } from 'node:tls';
  * and be sent later than their caller expects.
  */
 const connectionsMax = 256;
-/** Shorter than the server's timeout, for the reason given in `http-server.ts`. */
+/** Shorter than the server's timeout, for the reason given in `http-connection.ts`. */
 const keepAliveTimeoutMs = 4_000;
 /** Long enough for one lost SYN packet, which Linux sends again after one second. */
 const connectTimeoutMs = 2_000;
+
+/** All connections read into this buffer, and copy what has arrived. That takes less time than a stream of new buffers. */
+const readBuffer = Buffer.allocUnsafe(64 * 1024);
 
 /** One request and its response. */
 export interface Exchange {
@@ -83,7 +86,15 @@ export class Pool {
     const usesTls = this.#origin.protocol === 'https:';
     const host = this.#origin.hostname.replace(/^\[|\]$/g, '');
     const port = Number(this.#origin.port || (usesTls ? 443 : 80));
-    const socket = usesTls ? connectWithTls({ host, port, ...(isIP(host) === 0 ? { servername: host } : {}) }) : connect({ host, port });
+    const onread = {
+      buffer: readBuffer,
+      callback: (count: number): boolean => {
+        receive(Buffer.from(readBuffer.subarray(0, count)));
+        return true;
+      },
+    };
+    const options = { host, port, onread };
+    const socket = usesTls ? connectWithTls({ ...options, ...(isIP(host) === 0 ? { servername: host } : {}) }) : connect(options);
     const connection: Connection = { socket, exchange, idleSinceMs: 0 };
     this.#all.add(connection);
     const timer = setTimeout(() => socket.destroy(new Error(`not connected after ${connectTimeoutMs} ms`)), connectTimeoutMs);
@@ -103,7 +114,7 @@ export class Pool {
       clearTimeout(timer);
       connection.exchange?.send(connection);
     });
-    socket.on('data', receive).on('end', receive).on('error', fail);
+    socket.on('end', receive).on('error', fail);
     socket.on('close', () => fail(new Error('it was closed')));
   }
 

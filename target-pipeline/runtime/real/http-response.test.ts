@@ -51,7 +51,7 @@ describe('reading a response', () => {
     ['invalid length', inChunks.replace('4\r\n', '-4\r\n')],
     ['longer than it says', inChunks.replace('4\r\n', '3\r\n')],
     ['unknown transfer encoding', inChunks.replace('chunked', 'gzip')],
-    ['a head or a line of more than', `HTTP/1.1 200 OK\r\nx: ${'y'.repeat(70_000)}`],
+    ['the head is larger than', `HTTP/1.1 200 OK\r\nx: ${'y'.repeat(70_000)}`],
   ])('refuses a malformed one with "%s"', (message, text) => {
     expect(() => read(text)).toThrow(message);
   });
