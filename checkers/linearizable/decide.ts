@@ -26,7 +26,6 @@ import { RegisterTable, relevantCalls } from './register-columns.ts';
 import { firstImpossibleCompletion, hasUniqueWrites } from './register-monitor.ts';
 import { type CollectionCalls, collectionCalls, collectionConflict, miscount, stackConflict } from './repeated/index.ts';
 import { WideningSearch } from './widening.ts';
-import { withoutCalls } from './without-calls.ts';
 
 /** `configurations`: how many the search examined. `mostHeld`: how many it held at a time; its memory grows with this number. */
 export type Decision = { readonly configurations: number; readonly mostHeld: number } & (
@@ -70,21 +69,14 @@ export function decider<S>(
     return conflict === -1 ? { outcome: 'linearizable', configurations: steps, mostHeld: held } : located(partition, conflict);
   };
   const decideStack = (calls: CollectionCalls, partition: Partition): Decision => {
-    const { conflict, steps } = stackConflict(calls, partition.events.length, budget, (spans) => {
-      const rest = withoutCalls(
-        partition,
-        spans.map(({ invoked }) => invoked),
-      );
-      const found = decideModel(rest.partition, eitherBudget(budget, countedBudget(LOCATE_STEPS)));
-      return found.outcome === 'not-linearizable' ? rest.positions[found.event] : undefined;
-    });
+    const { conflict, steps } = stackConflict(calls, partition.events.length, budget);
     if (conflict === undefined) return decideModel(partition);
     return conflict === -1 ? { ...monitorDecision(-1), configurations: steps } : located(partition, conflict);
   };
   const decideRepeated = (partition: Partition, { order, as }: NonNullable<Model<S>['collection']>): Decision => {
     const calls = collectionCalls(history, partition, as);
     if (calls === undefined) return decideModel(partition);
-    // Only counts are known to prove something about a stack.
+    // Counts are the quickest proof that a stack is wrong.
     const miscounted = order === 'lifo' ? miscount(calls) : -1;
     if (miscounted !== -1) return located(partition, miscounted);
     if (order === 'lifo') return decideStack(calls, partition);

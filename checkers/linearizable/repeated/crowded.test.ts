@@ -61,10 +61,16 @@ it('a stack with repeated values is invalid if a pop returned what nobody pushed
   }
 });
 
-it('a crowded stack is invalid if a pop returned a value from deep below, although all counts are possible', () => {
-  const fault = (f: string, output: unknown): unknown => (f === 'pop' && typeof output === 'number' ? (output + 1) % 100 : output);
-  const history = crowdedHistory(withValues(stack, 100), { seed: 11, clients: 20, operations: 3_000, fault });
-  const result = checkLinearizable(history, { model: models.stack as Model<unknown>, limits });
-  expect(result.verdict).toBe('invalid');
-  expect(result.firstImpossible?.completion).toBeGreaterThan((history.length * 2) / 3);
-});
+it.each([
+  { clients: 20, values: 100, seed: 11 },
+  { clients: 30, values: 20, seed: 12 },
+])(
+  'a stack with $clients clients is invalid if a pop returned a value from deep below, although all counts are possible',
+  ({ values, ...crowd }) => {
+    const fault = (f: string, output: unknown): unknown => (f === 'pop' && typeof output === 'number' ? (output + 1) % values : output);
+    const history = crowdedHistory(withValues(stack, values), { ...crowd, operations: 3_000, fault });
+    const result = checkLinearizable(history, { model: models.stack as Model<unknown>, limits });
+    expect(result.verdict).toBe('invalid');
+    expect(result.firstImpossible?.completion).toBeGreaterThan((history.length * 2) / 3);
+  },
+);

@@ -4,7 +4,7 @@
  */
 import type { Budget } from '../budget.ts';
 import { NEVER } from '../problem.ts';
-import type { CollectionCalls, Span } from './collection-calls.ts';
+import { type CollectionCalls, withValues } from './collection-calls.ts';
 import { explains } from './stack.ts';
 import { StackForward, type StackLimits } from './stack-forward.ts';
 import { StackSearch } from './stack-search.ts';
@@ -13,7 +13,7 @@ const ALL_STACKS: StackLimits = { width: 5_000, early: 16, above: Number.POSITIV
 /** With more calls open at a time on average, the search for all stacks soon gives up, and comes again last. */
 const CROWD = 6;
 const CROWD_STEPS = 150_000;
-/** These find explanations only. The more stacks a search may look at, the fewer of them are dead ends, and the longer it takes. */
+/** These leave out possibilities, so they rarely prove a conflict. The more stacks a search may look at, the fewer of them are dead ends, and the longer it takes. */
 const SOME_STACKS: readonly StackLimits[] = [
   { width: 30, early: 2, above: 2, isHasty: true, steps: 2_000_000 },
   { width: 30, early: 4, above: 8, isHasty: true, steps: 10_000_000 },
@@ -28,6 +28,7 @@ const FAILURES = 9;
 
 /** How many of the most suspected values are judged by themselves. */
 const SUSPECTS = [2, 3, 4, 6, 9, 14];
+const STACKS_OF_SUSPECTS: StackLimits = { ...ALL_STACKS, triesEachPop: true, steps: 600_000 };
 
 export interface StackResult {
   /** -1: the history has an explanation. Otherwise a completion that certainly has none, or `undefined` if neither is known. */
@@ -35,38 +36,34 @@ export interface StackResult {
   readonly steps: number;
 }
 
-/**
- * `conflictWithout` judges the history without some calls, and returns an impossible completion if it finds one. A stack stays a stack if all
- * pushes and pops of a value are left out. So a conflict among a few values is one of the whole history, and these rarely overlap.
- */
-export function stackConflict(
-  calls: CollectionCalls,
-  length: number,
-  budget: Budget,
-  conflictWithout: (leftOut: readonly Span[]) => number | undefined,
-): StackResult {
+/** `length`: the number of events. */
+export function stackConflict(calls: CollectionCalls, length: number, budget: Budget): StackResult {
   let steps = 0;
-  const follow = (limits: StackLimits): -1 | undefined => {
-    const forward = new StackForward(calls, limits, budget);
-    const isExplained = forward.run() === -1;
+  const follow = (limits: StackLimits, followed = calls): number | undefined => {
+    const forward = new StackForward(followed, limits, budget);
+    const found = forward.run();
     steps += forward.steps;
-    return isExplained ? -1 : undefined;
+    return found;
   };
-  const isCrowded = averageOpen(calls, length) > CROWD;
-  if (follow(isCrowded ? { ...ALL_STACKS, steps: CROWD_STEPS } : ALL_STACKS) === -1) return { conflict: -1, steps };
-  const search = new StackSearch(calls, length, budget);
-  const pairUp = (): number | undefined => {
-    const pairs = search.run(FAILURES);
-    if (pairs !== undefined) return explains(calls, pairs, length) ? -1 : undefined;
-    const suspected = search.suspectedValues();
+  // A stack stays a stack if all pushes and pops of a value are left out. So a conflict among a few values is one of the whole history.
+  // Their calls rarely overlap, which makes the search fast.
+  const conflictAmong = (suspected: readonly number[]): number | undefined => {
     for (const count of SUSPECTS.filter((_, at) => (SUSPECTS[at - 1] ?? 0) < suspected.length)) {
-      const kept = new Set(suspected.slice(0, count));
-      const found = conflictWithout([...calls.insertions, ...calls.removals].filter(({ value }) => !kept.has(value)));
-      if (found !== undefined) return found;
+      const found = follow(STACKS_OF_SUSPECTS, withValues(calls, new Set(suspected.slice(0, count))));
+      if (found !== -1) return found;
     }
     return undefined;
   };
-  let conflict = pairUp();
+  const isCrowded = averageOpen(calls, length) > CROWD;
+  let conflict = follow(isCrowded ? { ...ALL_STACKS, steps: CROWD_STEPS } : ALL_STACKS);
+  if (conflict !== undefined) return { conflict, steps };
+  const search = new StackSearch(calls, length, budget);
+  const pairUp = (): number | undefined => {
+    const pairs = search.run(FAILURES);
+    if (pairs === undefined) return conflictAmong(search.suspectedValues());
+    return explains(calls, pairs, length) ? -1 : undefined;
+  };
+  conflict = pairUp();
   for (const limits of SOME_STACKS) conflict ??= follow(limits) ?? pairUp();
   return { conflict, steps: steps + search.steps };
 }

@@ -1,47 +1,56 @@
 /** The search for the stacks that a history can leave, beside the search that keeps each of them apart. */
 import { expect, it } from 'vitest';
-import { type Model, models } from '../../models/index.ts';
 import { unlimited } from '../budget.ts';
-import { prepare } from '../check.ts';
-import { modelProblem } from '../formulate.ts';
-import type { PartitionedHistory } from '../partitions.ts';
-import { search } from '../search.ts';
-import { randomFrom, randomHistory } from '../testing/random-history.ts';
-import { type CollectionCalls, collectionCalls } from './collection-calls.ts';
+import { crowdedHistory } from '../testing/crowded-history.ts';
+import { collection, withValues as withFewValues } from '../testing/crowded-workloads.ts';
+import { preparedStack, randomStacks, stackCallsOf } from '../testing/random-stacks.ts';
+import { withValues } from './collection-calls.ts';
 import { StackForward } from './stack-forward.ts';
 
 const histories = Number(process.env.ORACLE_HISTORIES ?? 2_000);
-const stack = models.stack as Model<unknown>;
 const all = { width: 1e9, early: 1e9, above: 1e9, isHasty: false, steps: 1e9 };
+const each = { ...all, triesEachPop: true };
 const some = { width: 3, early: 1, above: 1, isHasty: true, steps: 1e9 };
+const narrow = { ...some, isHasty: false };
 
 it('finds the first impossible completion, and no explanation where there is none', () => {
   const seen = { valid: 0, invalid: 0, explained: 0 };
-  // With seed 25,900, a pop has to make room for another one before a third, which does the same and was invoked later, can.
-  for (const seed of [25_900, ...Array.from({ length: histories }, (_, at) => at + 1)]) {
-    const random = randomFrom(seed);
-    const values = [0, 1, 2].slice(0, 1 + (seed % 3));
-    const vocabulary = {
-      invent: () => (random.below(9) < 5 ? { f: 'push', input: random.pick(values) } : { f: 'pop', input: null }),
-      outputs: (f: string) => (f === 'pop' ? [null, ...values] : [null]),
-    };
-    const often = { oneWrongIn: 3 + random.below(20), oneLostIn: 3 + random.below(20) };
-    const history = randomHistory(stack, vocabulary, random, { calls: 4 + random.below(10), processes: 2 + random.below(5), ...often });
-    const prepared = prepare(history, { model: stack, limits: { timeMs: 0, memoryBytes: 0 } }) as PartitionedHistory;
-    if (prepared.partitionCount === 0) continue;
-    const partition = prepared.partition(0);
-    const calls = collectionCalls(prepared, partition, (stack.collection as NonNullable<typeof stack.collection>).as) as CollectionCalls;
-    const found = search(modelProblem(prepared, partition, stack, undefined), { budget: unlimited });
-    const expected = found.outcome === 'not-linearizable' ? found.event : -1;
-    seen[expected === -1 ? 'valid' : 'invalid']++;
-    const conflict = new StackForward(calls, all, unlimited).run();
-    if (conflict !== undefined && conflict !== expected) expect(conflict, `seed ${seed}: ${JSON.stringify(history)}`).toBe(expected);
-    const narrow = new StackForward(calls, some, unlimited).run();
-    if (narrow === -1) seen.explained++;
-    if (narrow !== undefined && narrow !== expected) expect(narrow, `seed ${seed}: ${JSON.stringify(history)}`).toBe(expected);
+  for (const { seed, calls, conflict } of randomStacks(histories)) {
+    seen[conflict === -1 ? 'valid' : 'invalid']++;
+    for (const limits of [each, all, narrow, some]) {
+      const found = new StackForward(calls, limits, unlimited).run();
+      if (found === -1 && limits === some) seen.explained++;
+      if (found !== conflict && (found !== undefined || limits === each)) expect(found, `seed ${seed}`).toBe(conflict);
+    }
   }
   expect(seen.invalid).toBeGreaterThan(histories / 50);
   expect(seen.explained).toBeGreaterThan(seen.valid / 2);
+});
+
+it('finds a conflict among some of the values only where the whole history has one, and never an earlier one', () => {
+  let conflicts = 0;
+  for (const { seed, calls, conflict } of randomStacks(histories)) {
+    const found = new StackForward(withValues(calls, new Set([1, 2])), each, unlimited).run() as number;
+    if (found === -1) continue;
+    conflicts++;
+    if (conflict === -1 || !(found >= conflict)) expect.fail(`seed ${seed}: at ${found}, but the whole history at ${conflict}`);
+  }
+  expect(conflicts).toBeGreaterThan(histories / 100);
+});
+
+it('finds no conflict in correct histories that are too long for the other search, nor among some of their values', () => {
+  const stack = collection('push', 'pop', (held) => held.pop());
+  const count = histories / 10;
+  let explained = 0;
+  for (let seed = 1; seed <= count; seed++) {
+    const crowd = { seed, clients: 3 + (seed % 7), operations: 60, oneLostIn: seed % 3 === 0 ? 15 : 1e9 };
+    const calls = stackCallsOf(preparedStack(crowdedHistory(withFewValues(stack, 2 + (seed % 5)), crowd)));
+    const kept = seed % 2 === 0 ? calls : withValues(calls, new Set([0, 1, 2]));
+    const found = new StackForward(kept, { ...(seed % 4 < 2 ? each : all), steps: 100_000 }, unlimited).run();
+    if (found === -1) explained++;
+    else if (found !== undefined) expect.fail(`seed ${seed}`);
+  }
+  expect(explained).toBeGreaterThan(0.8 * count);
 });
 
 it('decides or gives up where one push is open while thousands of values are on the stack', () => {

@@ -29,6 +29,8 @@ export interface StackLimits {
   readonly above: number;
   /** The search leaves out most of what a pop can do if the value that it returned can be removed at once. */
   readonly isHasty: boolean;
+  /** Of several open pops with the same value, the search tries each. That is slow among many clients, but a conflict is then certain. */
+  readonly triesEachPop?: boolean;
   readonly steps: number;
 }
 
@@ -209,7 +211,7 @@ export class StackForward {
       kinds[pop] === POP && pop !== call && (kinds[call] === EMPTY || values[pop] !== values[call]) && !early.includes(pop);
     const lost = this.#isSparing ? undefined : this.#lostPops.find((pop) => !early.includes(pop));
     const open = this.#open.filter(isPossible);
-    const rather = this.#leastUseful(open);
+    const rather = this.#limits.triesEachPop === true ? open : this.#leastUseful(open);
     // A pop that was invoked later may be too late for a place below other values.
     if (rather.length < open.length) this.#isNarrowed = true;
     return [...rather, ...(lost === undefined ? [] : [lost])];
