@@ -59,6 +59,29 @@ describe.skipIf(executable === undefined)('the HTML report in a browser', () => 
   const rowsOfMoment = (page: Page) => page.locator('#ops tr');
   const isShown = (page: Page) => page.locator('#moment').isVisible();
 
+  it('fits a long run with many faults on a phone, and keeps its times apart', async () => {
+    const input = fixtureInput({ ...fixture, seconds: 420, ratePerSecond: 2 });
+    const [first] = input.evidence.faults;
+    const faults = Array.from({ length: 20 }, (_, at) => ({
+      ...first,
+      id: `fault-${at}`,
+      targets: ['a node with a long name '.repeat(4)],
+    }));
+    const folder = await mkdtemp(path.join(directory, 'long-'));
+    const long = { ...input, evidence: { ...input.evidence, faults } } as ReportInput;
+    await createHtmlReporter(await loadProofs(), await loadRules()).report(long, collectingOutput(folder));
+    const page = await browser.newPage({ viewport: { width: 390, height: 844 } });
+    await page.goto(pathToFileURL(path.join(folder, 'report.html')).href);
+    await page.waitForSelector('#fault');
+    expect(await page.evaluate('document.documentElement.scrollWidth')).toBe(390);
+    const times = await page
+      .locator('#lanes .axis text:visible')
+      .evaluateAll((all) => all.map((one) => one.getBoundingClientRect().toJSON()));
+    expect(times.length).toBeGreaterThan(2);
+    expect(times.filter(({ left }, at) => left < (times[at - 1]?.right ?? 0))).toEqual([]);
+    await page.close();
+  });
+
   it.each([
     { width: 1280, colorScheme: 'light' },
     { width: 1280, colorScheme: 'dark' },
