@@ -16,6 +16,8 @@ const keepAliveTimeoutMs = 20_000;
 const requestTimeoutMs = 30_000;
 /** How long the caller has to read the last response before the connection is closed. */
 const lingerMs = 1_000;
+const staysOpen = `keep-alive: timeout=${keepAliveTimeoutMs / 1000}`;
+const closes = 'connection: close';
 
 export interface Service extends Limits {
   readonly handler: RequestHandler;
@@ -64,10 +66,7 @@ export class ServedConnection {
     this.#socket = socket;
     this.#service = service;
     this.#input = { bytes: noBytes, limits: service };
-    const onDisconnect = (): void => {
-      this.#state = 'ended';
-      this.#handled?.abort();
-    };
+    const onDisconnect = (): void => this.#abandon();
     socket.on('data', (bytes: Buffer) => this.#receive(bytes));
     socket.on('end', onDisconnect).on('error', onDisconnect).on('close', onDisconnect);
   }
@@ -88,7 +87,13 @@ export class ServedConnection {
   }
 
   destroy(): void {
+    this.#abandon();
     this.#socket.destroy();
+  }
+
+  #abandon(): void {
+    this.#state = 'ended';
+    this.#handled?.abort();
   }
 
   #receive(bytes: Buffer): void {
@@ -97,11 +102,16 @@ export class ServedConnection {
       const input = this.#input;
       input.bytes = input.bytes.length === 0 ? bytes : Buffer.concat([input.bytes, bytes]);
       if (this.#state === 'idle') this.#beginReading();
-      else if (input.bytes.length > this.#service.maxHeadBytes) this.#socket.pause();
+      // While the socket is paused, the server does not notice a disconnect. Only a caller that sends far ahead gets here.
+      else if (input.bytes.length > this.#service.maxHeadBytes + this.#service.maxBodyBytes) this.#socket.pause();
     }
   }
 
   #beginReading(): void {
+    const input = this.#input;
+    // Some clients send an empty line after a body (RFC 9112 §2.2). It does not begin a request.
+    while (input.bytes[0] === 0x0d || input.bytes[0] === 0x0a) input.bytes = input.bytes.subarray(1);
+    if (input.bytes.length === 0) return;
     this.#state = 'reading';
     this.#sinceMs = performance.now();
     this.#reading = readRequest(this.#input, this.#askForBody);
@@ -139,9 +149,9 @@ export class ServedConnection {
 
   #respond(request: CompleteRequest, response: OutgoingResponse): void {
     const isLast = this.#endsAfterResponse || !request.keepsAlive;
-    const message = encodeResponse(response, request.method, isLast);
+    const message = encodeResponse(response, request.method, isLast ? closes : staysOpen);
     if (message === undefined) {
-      const error = 'its status or one of its headers is not valid HTTP';
+      const error = 'its status, its body or one of its headers is not valid';
       this.#service.log.error('http.unsendable-answer', { method: request.method, path: request.target, error });
       this.#respond(request, problemResponse({ code: 'server-error', status: 500, detail: `The response could not be sent: ${error}` }));
     } else if (isLast) this.#endWith(message);
@@ -154,16 +164,18 @@ export class ServedConnection {
     this.#state = 'idle';
     this.#sinceMs = performance.now();
     if (this.#endsAfterResponse) this.finish();
-    else if (this.#input.bytes.length > 0) {
-      this.#socket.resume();
-      this.#beginReading();
-    }
+    else this.#beginReading();
+    if (this.#wantsBytes && this.#socket.isPaused()) this.#socket.resume();
+  }
+
+  get #wantsBytes(): boolean {
+    return this.#state === 'idle' || this.#state === 'reading';
   }
 
   /** Responds without reading the rest of the request. */
   #reject(response: OutgoingResponse): void {
     this.#socket.pause();
-    this.#endWith(encodeResponse(response, 'GET', true) ?? '');
+    this.#endWith(encodeResponse(response, 'GET', closes) ?? '');
   }
 
   /** If the connection were closed at once, the kernel could send a reset, and the caller could lose the response (RFC 9112 §9.6). */

@@ -19,8 +19,6 @@ export interface CompleteRequest {
  */
 export function* readRequest(input: Input, askForBody: () => void): Reading<CompleteRequest> {
   const lines = (yield* textBefore('\r\n\r\n', input)).split('\r\n');
-  // Some clients send an empty line after a body (RFC 9112 §2.2).
-  if (lines[0] === '') lines.shift();
   const requestLine = requestLinePattern.exec(lines[0] ?? '');
   if (requestLine === null) throw new Error('it does not begin with a request line');
   const headers = headersIn(lines);

@@ -19,6 +19,8 @@ import {
 /** They keep a very large response from filling this node's memory. */
 const limits: Limits = { maxHeadBytes: 64 * 1024, maxBodyBytes: 64 * 1024 * 1024 };
 const statusLinePattern = /^HTTP\/1\.([01]) ([1-9]\d\d)(?: |$)/;
+/** The server writes these itself. With two lengths, a caller could not tell where the response ends. */
+const serverHeaderPattern = /^(?:content-length|transfer-encoding|connection|keep-alive|date)$/i;
 
 export interface CompleteResponse {
   readonly response: TransportResponse;
@@ -66,15 +68,14 @@ function* allUntilEnd(input: Input): Reading<Buffer> {
   return Buffer.concat(parts);
 }
 
-/** `undefined` if the response can't be sent. */
-export function encodeResponse(
-  { status, headers = {}, body = '' }: OutgoingResponse,
-  method: string,
-  isLast: boolean,
-): string | Buffer | undefined {
+/** `undefined` if the response can't be sent. `connection`: the header that says what becomes of the connection. */
+export function encodeResponse(response: OutgoingResponse, method: string, connection: string): string | Buffer | undefined {
+  const { status, headers = {}, body = '' } = response;
   if (!Number.isInteger(status) || status < 200 || status > 999) return undefined;
+  if (typeof body !== 'string' && !(body instanceof Uint8Array)) return undefined;
+  if (Object.keys(headers).some((name) => serverHeaderPattern.test(name))) return undefined;
   const hasNoBody = status === 204 || status === 304;
-  const end = `date: ${dateNow()}\r\n${hasNoBody ? '' : `content-length: ${Buffer.byteLength(body)}\r\n`}${isLast ? 'connection: close\r\n' : ''}`;
+  const end = `date: ${dateNow()}\r\n${hasNoBody ? '' : `content-length: ${Buffer.byteLength(body)}\r\n`}${connection}\r\n`;
   return encodeMessage(`HTTP/1.1 ${status} ${STATUS_CODES[status] ?? ''}\r\n`, headers, end, hasNoBody || method === 'HEAD' ? '' : body);
 }
 

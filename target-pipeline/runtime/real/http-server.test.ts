@@ -94,7 +94,7 @@ describe('the server', () => {
   });
 
   it('responds in order to requests that were sent without waiting, also to more than fit in its buffers', async () => {
-    const { port } = await serve(async ({ path }) => ({ status: 200, body: `<${path}>${'x'.repeat(20_000)}` }));
+    const { port } = await serve(async ({ path }) => ({ status: 200, body: `<${path}>${'x'.repeat(20_000)}` }), 10);
     const paths = Array.from({ length: 200 }, (_, at) => `/${at}`);
     const requests = paths.map((path) => `GET ${path} HTTP/1.1\r\nhost: x\r\nx: ${'y'.repeat(2_000)}\r\n\r\n`);
     const received = await sendRaw(port, `${requests.join('')}GET /last HTTP/1.0\r\n\r\n`);
@@ -112,7 +112,8 @@ describe('the server', () => {
   });
 
   it.each([
-    ['that stays idle', 'GET / HTTP/1.1\r\nhost: x\r\n\r\n', /^HTTP\/1\.1 200 .*ok$/s],
+    ['that stays idle', 'GET / HTTP/1.1\r\nhost: x\r\n\r\n', /^HTTP\/1\.1 200 .*timeout=20.*ok$/s],
+    ['with only empty lines after its request', '\r\n\r\nGET / HTTP/1.1\r\nhost: x\r\n\r\n\r\n', /^HTTP\/1\.1 200 .*ok$/s],
     ['whose request never ends', 'GET / HTTP/1.1\r\nhost: x\r\n\r\nPOST / HTTP/1.1\r\n', /^HTTP\/1\.1 200 .*okHTTP\/1\.1 408 /s],
   ])('ends a connection %s', async (_case, bytes, expected) => {
     vi.useFakeTimers({ toFake: ['setInterval', 'clearInterval', 'performance'] });
@@ -130,14 +131,16 @@ describe('the server', () => {
   it('responds with status 500 and logs an error if the handler throws or returns an invalid response', async () => {
     const { url } = await serve(async ({ path }) => {
       if (path === '/throws') throw new Error('oops');
+      if (path === '/length') return { status: 200, headers: { 'Content-Length': '2' }, body: 'ok' };
+      if (path === '/body') return { status: 200, body: null as never };
       return { status: 200, headers: { bad: 'line\nbreak' } };
     });
     const { request } = client();
-    for (const path of ['/throws', '/unsendable']) {
+    for (const path of ['/throws', '/unsendable', '/length', '/body']) {
       const response = await request({ url: url + path, method: 'GET', deadlineMs });
       expect([response.status, problemCode(response.body)]).toEqual([500, 'server-error']);
     }
-    expect(logged).toEqual(['http.handler-failed', 'http.unsendable-answer']);
+    expect(logged).toEqual(['http.handler-failed', ...Array(3).fill('http.unsendable-answer')]);
   });
 
   it('tells the handler and the caller that the caller aborted the request', async () => {
