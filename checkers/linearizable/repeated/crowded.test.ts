@@ -4,6 +4,8 @@ import { type Model, type ModelName, models } from '../../models/index.ts';
 import { checkLinearizable } from '../index.ts';
 import { crowdedHistory, type LiveObject } from '../testing/crowded-history.ts';
 import { collection, log, withValues } from '../testing/crowded-workloads.ts';
+import { preparedStack, stackCallsOf } from '../testing/random-stacks.ts';
+import { miscount } from './bag-counts.ts';
 
 const limits = { timeMs: 60_000, memoryBytes: 1e9 };
 
@@ -61,14 +63,16 @@ it('a stack with repeated values is invalid if a pop returned what nobody pushed
   }
 });
 
+// With this seed, the two most suspected values have no conflict by themselves.
 it.each([
   { clients: 20, values: 100, seed: 11 },
-  { clients: 30, values: 20, seed: 12 },
+  { clients: 20, values: 20, seed: 11 },
 ])(
-  'a stack with $clients clients is invalid if a pop returned a value from deep below, although all counts are possible',
+  'a crowded stack with $values values is invalid if a pop returned a value from deep below, although all counts are possible',
   ({ values, ...crowd }) => {
     const fault = (f: string, output: unknown): unknown => (f === 'pop' && typeof output === 'number' ? (output + 1) % values : output);
-    const history = crowdedHistory(withValues(stack, values), { ...crowd, operations: 3_000, fault });
+    const history = crowdedHistory(withValues(stack, values), { ...crowd, operations: 3_000, oneLostIn: 1e9, fault });
+    expect(miscount(stackCallsOf(preparedStack(history)))).toBe(-1);
     const result = checkLinearizable(history, { model: models.stack as Model<unknown>, limits });
     expect(result.verdict).toBe('invalid');
     expect(result.firstImpossible?.completion).toBeGreaterThan((history.length * 2) / 3);

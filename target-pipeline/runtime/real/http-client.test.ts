@@ -7,6 +7,15 @@ import { cleanUp, client, deadlineMs, ok, outcomeOf, rawServer, serve } from '..
 afterEach(cleanUp);
 
 describe('the client', () => {
+  it('keeps large responses apart that arrive at the same time', async () => {
+    const bodyFor = (path: string): string => Array.from({ length: 50_000 }, (_, at) => `${path}${at}`).join();
+    const { url } = await serve(async ({ path }) => ({ status: 200, body: bodyFor(path) }));
+    const { request } = client();
+    const paths = ['/a', '/b', '/c'];
+    const responses = await Promise.all(paths.map((path) => request({ url: url + path, method: 'GET', deadlineMs })));
+    expect(responses.map(({ body }, at) => body === bodyFor(paths[at] ?? ''))).toEqual([true, true, true]);
+  });
+
   it('reuses its connections for later requests', async () => {
     let connections = 0;
     const { port } = await serve(async () => ok);
