@@ -103,9 +103,14 @@ export class StackPairs {
     if (Number.isNaN(moment)) return;
     const calls = this.ofValue[value] as number[];
     let at = calls.push(call) - 1;
-    for (; at > 0 && (this.moments[calls[at - 1] as number] as number) > moment; at--) calls[at] = calls[at - 1] as number;
+    for (; at > 0 && this.#comesAfter(calls[at - 1] as number, call); at--) calls[at] = calls[at - 1] as number;
     calls[at] = call;
     this.#changedValues.add(value);
+  }
+
+  /** Equal moments have a fixed order too. Otherwise undoing a change could give other pairs than before it. */
+  #comesAfter(one: number, other: number): boolean {
+    return ((this.moments[one] as number) - (this.moments[other] as number) || one - other) > 0;
   }
 
   /** A pop that comes before all pushes takes the next one, because the two may overlap. */
