@@ -5,7 +5,9 @@
  * return only the first part of what is there, but nothing only if nothing is there. So a poll shows that an entry is missing if it began after the entry
  * was known, and either returned a later one or nothing at all.
  */
+
 import type { RunEvidence } from '../harness/evidence/index.ts';
+import { maxOf, minOf } from '../harness/history/extremes.ts';
 import type { CheckResult } from '../harness/history/index.ts';
 import type { Checker } from './checker.ts';
 import {
@@ -172,7 +174,7 @@ function checkValues(key: string, appends: readonly Call[], entries: ReadonlyMap
   }
   for (const [name, found] of places) {
     const tried = attempts.get(name) ?? [];
-    const began = Math.min(...tried.map(({ invocation }) => invocation.time));
+    const began = minOf(tried.map(({ invocation }) => invocation.time));
     const [first] = found;
     if (first === undefined) continue;
     const early = found.find(({ knownAt }) => knownAt < began);
@@ -237,7 +239,7 @@ function checkPresence(
   const later = (known: Poll | undefined, poll: Poll): Poll =>
     known === undefined || known.call.invocation.time < poll.call.invocation.time ? poll : known;
   for (const poll of polls) {
-    const end = poll.entries.length === 0 ? Number.POSITIVE_INFINITY : Math.max(...lastOf(poll.entries));
+    const end = poll.entries.length === 0 ? Number.POSITIVE_INFINITY : maxOf(lastOf(poll.entries));
     for (let at = firstFrom(sorted, poll.from); at < sorted.length; at++) {
       const entry = sorted[at] as Entry;
       if (entry.offset > end) break;

@@ -1,4 +1,5 @@
 /** Explains anomalies: the transactions, why each must come before the next, and what that means. */
+import { minOf } from '../../harness/history/extremes.ts';
 import { NIL, type TransactionTable, UNRECORDED, UNSEEN, WRITE } from '../../harness/history/formats/transactions/index.ts';
 import { type AnomalyName, meaningOf, titleOf } from './anomalies.ts';
 import type { Collected, FoundConflict, FoundCycle } from './collected.ts';
@@ -172,7 +173,7 @@ function stepsOf({ cycle: { nodes, kinds } }: FoundCycle): { readonly from: numb
 
 /** A cycle can begin anywhere. Readers expect the transaction that began first. */
 function fromEarliest<Step extends { readonly from: number }>(steps: readonly Step[]): readonly Step[] {
-  const earliest = Math.min(...steps.map(({ from }) => from));
+  const earliest = minOf(steps.map(({ from }) => from));
   const start = steps.findIndex(({ from }) => from === earliest);
   return [...steps.slice(start), ...steps.slice(0, start)];
 }

@@ -3,6 +3,7 @@
  * point of its interval or not at all? Such freedom can only make more histories explainable. So if the part has no explanation, the whole
  * history has none.
  */
+import { minOf } from '../../harness/history/extremes.ts';
 import { type Call, Interner, MISMATCH, type Model, UNKNOWN_OUTPUT } from '../models/index.ts';
 import type { Budget } from './budget.ts';
 import { problemOfCalls } from './formulate.ts';
@@ -112,7 +113,7 @@ const MAX_STATES = 64;
 /** `overlapping`: at least every call that overlaps the span of the required ones, in ascending order. */
 export function excerpt<S>(cut: Cut<S>, required: ReadonlySet<number>, overlapping: readonly number[]): Excerpt {
   const { invokedAt, callOf } = cut;
-  const first = Math.min(...[...required].map((local) => invokedAt[local] as number));
+  const first = minOf([...required].map((local) => invokedAt[local] as number));
   const start = cut.written === undefined ? quietPosition(cut, first, overlapping) : first;
   const nearby = start === first ? overlapping : Array.from(invokedAt.keys()).filter((local) => (invokedAt[local] as number) < cut.event);
   const within = nearby.filter((local) => completionOf(cut, local) >= start);

@@ -10,6 +10,7 @@ import type { RunEvidence } from '../../harness/evidence/index.ts';
 import { nodesOfRole, requestKinds } from '../../harness/evidence/index.ts';
 import { retryStorm } from '../../harness/evidence/retries.ts';
 import { defined } from '../../harness/history/defined.ts';
+import { maxOf } from '../../harness/history/extremes.ts';
 import type { CheckResult, Evidence, Verdict } from '../../harness/history/index.ts';
 import { doubtOfBaseline } from '../baseline.ts';
 import type { Checker } from '../checker.ts';
@@ -54,8 +55,8 @@ export function checkBoundedRetries(evidence: RunEvidence): CheckResult {
   const proven = judged.filter(({ bounded, recovered }) => bounded === 'valid' && recovered === 'valid');
   const examined = {
     storms: read.length,
-    firstAttempts: Math.max(0, ...judged.map(({ counts }) => counts.firstAttempts)),
-    retries: Math.max(0, ...judged.map(({ counts }) => counts.retries)),
+    firstAttempts: maxOf([0, ...judged.map(({ counts }) => counts.firstAttempts)]),
+    retries: maxOf([0, ...judged.map(({ counts }) => counts.retries)]),
     stormsBounded: judged.filter(({ bounded }) => bounded === 'valid').length,
     stormsRecovered: judged.filter(({ recovered }) => recovered === 'valid').length,
   };

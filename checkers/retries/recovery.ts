@@ -7,8 +7,10 @@
  * A window is long enough that chance alone does not remove a tenth of its goodput: λW ≥ 9/(1−0.9)². A short run gets a shorter window,
  * which can only find less: a window counts as too low only if chance in its own count and in the baseline's can't explain it.
  */
+
 import type { FaultRecord, RunEvidence, RunWindow } from '../../harness/evidence/index.ts';
 import { nodesOfRole } from '../../harness/evidence/index.ts';
+import { maxOf, minOf } from '../../harness/history/extremes.ts';
 import { NEMESIS } from '../../harness/history/index.ts';
 import type { Findings } from '../evidence/index.ts';
 import { type Attempt, onTimeSuccesses } from './attempts.ts';
@@ -93,7 +95,7 @@ export function horizonOf(storm: Storm, evidence: RunEvidence, load: Load, basel
   const recoveryMs = longestRecoveryMs(facts, healedMs - pause.fromMs);
   if (recoveryMs === undefined)
     return `${faultId} leaves no capacity to recover with: ${facts.capacityPerSecond}/s is not above the load with its budgeted retries`;
-  const nextFaultMs = Math.min(...others.map(({ startedAt }) => startedAt / 1e6).filter((at) => at >= healedMs), Number.POSITIVE_INFINITY);
+  const nextFaultMs = minOf(others.map(({ startedAt }) => startedAt / 1e6).filter((at) => at >= healedMs));
   const endMs = Math.min(loadEndMs, nextFaultMs);
   const wantedMs = Math.max(windowMinMs, (9 / (1 - recoveredShare) ** 2 / facts.offeredPerSecond) * 1000);
   const windowMs = Math.min(wantedMs, endMs - healedMs - recoveryMs);
@@ -120,7 +122,7 @@ function pauseAround(storm: Span, others: readonly FaultRecord[]): Span {
   for (;;) {
     const { fromMs, toMs } = pause;
     const together = [pause, ...spans.filter((span) => span.fromMs < toMs && span.toMs > fromMs)];
-    pause = { fromMs: Math.min(...together.map((span) => span.fromMs)), toMs: Math.max(...together.map((span) => span.toMs)) };
+    pause = { fromMs: minOf(together.map((span) => span.fromMs)), toMs: maxOf(together.map((span) => span.toMs)) };
     if (pause.fromMs === fromMs && pause.toMs === toMs) return pause;
   }
 }
@@ -168,7 +170,7 @@ export function checkRecovered(
     ...(recovered === undefined ? {} : { recoveryMs: recovered.startMs - healedMs }),
     longestRecoveryMs: limitMs,
     baselinePerSecond: (baseline.successes / (baseline.toMs - baseline.fromMs)) * 1000,
-    leastPerSecond: perSecond(Math.min(...due.map(({ successes }) => successes))),
+    leastPerSecond: perSecond(minOf(due.map(({ successes }) => successes))),
   };
   const [first] = missed;
   if (first === undefined) return figures;

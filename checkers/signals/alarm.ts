@@ -3,7 +3,9 @@
  * deviations. A counter that never rose in the clean window raises it at its first increment, and a node that does not answer raises it at
  * once.
  */
+
 import type { FaultRecord, RunWindow } from '../../harness/evidence/index.ts';
+import { maxOf } from '../../harness/history/extremes.ts';
 import type { Reading, Signal } from './readings.ts';
 
 const deviations = 4;
@@ -94,7 +96,7 @@ const echoNs = 10e9;
 export function cleanAlarms(signal: Signal, windows: readonly RunWindow[], baseline: Baseline, faults: readonly FaultRecord[]): number {
   return cleanWindows(windows).reduce((sum, window) => {
     const healedAt = faults.flatMap(({ startedAt, healedAt = startedAt }) => (startedAt < window.from ? [healedAt] : []));
-    let echoUntil = Math.max(...healedAt) + echoNs;
+    let echoUntil = maxOf(healedAt) + echoNs;
     const unexplained = alarmsIn(signal, readingsIn(signal, [window]), baseline).filter(({ beganAt, endedAt }) => {
       if (beganAt >= echoUntil) return true;
       echoUntil = endedAt + echoNs;

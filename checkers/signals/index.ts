@@ -6,6 +6,7 @@
  */
 
 import type { FaultRecord, RunEvidence } from '../../harness/evidence/index.ts';
+import { minOf } from '../../harness/history/extremes.ts';
 import type { CheckResult, Evidence } from '../../harness/history/index.ts';
 import { doubtOfBaseline } from '../baseline.ts';
 import type { Checker } from '../checker.ts';
@@ -84,7 +85,7 @@ interface Horizon {
 function horizonOf({ startedAt, healedAt = startedAt }: FaultRecord, { faults, windows }: RunEvidence): Horizon {
   const next = faults.map((fault) => fault.startedAt).filter((at) => at > startedAt && at >= healedAt);
   const clean = windows.filter(({ name, from }) => name === 'clean-after' && from > startedAt).map(({ from }) => from);
-  return { from: startedAt, to: Math.min(...next, ...clean, Number.POSITIVE_INFINITY) };
+  return { from: startedAt, to: minOf([...next, ...clean]) };
 }
 
 interface Story {
@@ -111,7 +112,7 @@ function storyOf(
     detectedMs.set(signal.name, (alarm.raisedAt - from) / 1e6);
     if (falseAlarms === 0) trusted.set(signal.name, (alarm.raisedAt - from) / 1e6);
   }
-  const soonestMs = Math.min(...trusted.values());
+  const soonestMs = minOf(trusted.values());
   const first = [...trusted].filter(([, ms]) => ms - soonestMs < interval / 1e6).map(([name]) => name);
   const customer = noticed.find((at) => at >= from && at < to);
   const customerMs = customer === undefined ? undefined : (customer - from) / 1e6;

@@ -1,4 +1,5 @@
 /** The HTML page of a comparison: what differs most, latency and goodput of all runs in the same graphs, and a table of their figures. */
+import { maxOf, minOf } from '../../harness/history/extremes.ts';
 import type { ReportClient } from '../html/client.ts';
 import { documentOf } from '../html/document.ts';
 import { type Frame, timeRow } from '../html/lanes/frame.ts';
@@ -29,7 +30,7 @@ ${await graphs(runs)}
 }
 
 async function graphs(runs: readonly ComparedRun[]): Promise<Markup> {
-  const to = Math.max(1, ...runs.flatMap(({ series }) => series.to.map(Number)));
+  const to = maxOf([1, ...runs.flatMap(({ series }) => series.to.map(Number))]);
   const [first] = runs;
   // All runs have the same schedule, so it is enough to shade the faults of the first.
   const faults = (first?.faults ?? []).map(({ id, from, to: end }) => ({ name: id, nemesis: id, targets: [], from, to: end }));
@@ -48,8 +49,8 @@ function laneOf(
 ): Lane {
   const values = runs.flatMap(({ series }) => series[column].flatMap((value) => (typeof value === 'number' ? [value] : [])));
   const isLog = words.kind === 'log';
-  const top = isLog ? 10 ** Math.ceil(Math.log10(Math.max(10, ...values))) : Math.max(1, ...values);
-  const low = isLog ? 10 ** Math.floor(Math.log10(Math.max(0.1, Math.min(top / 10, ...values.filter((value) => value > 0))))) : 0;
+  const top = isLog ? 10 ** Math.ceil(Math.log10(maxOf([10, ...values]))) : maxOf([1, ...values]);
+  const low = isLog ? 10 ** Math.floor(Math.log10(Math.max(0.1, minOf([top / 10, ...values.filter((value) => value > 0)])))) : 0;
   const name = (position: number): string => `run${1 + (position % lineKinds)}`;
   return {
     ...words,

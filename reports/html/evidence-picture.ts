@@ -2,7 +2,9 @@
  * The picture of any violation: the few operations or requests that show it, one lane each, and the faults around them. What only the final state
  * shows is the last lane.
  */
+
 import type { TrafficRecord } from '../../harness/evidence/index.ts';
+import { maxOf, minOf } from '../../harness/history/extremes.ts';
 import type { Operation } from '../../harness/history/index.ts';
 import { second } from '../aggregate/axis.ts';
 import { resolveOperations, resolveTraffic } from '../evidence.ts';
@@ -36,8 +38,8 @@ export function evidencePicture({ example, lasting }: ViolationGroup, { input }:
   if (all.length === 0) return undefined;
   // The last ones decided, and the first one shows how it began.
   const rows = all.length <= maxRows ? all : [...all.slice(0, 1), ...all.slice(1 - maxRows)];
-  const begin = Math.min(...rows.map(({ from }) => from));
-  const end = Math.max(...rows.map(({ from, to }) => to ?? from));
+  const begin = minOf(rows.map(({ from }) => from));
+  const end = maxOf(rows.map(({ from, to }) => to ?? from));
   const length = Math.max(0.02, end - begin);
   const frame = frameOf(input, begin - 0.16 * length, end + 0.34 * length);
   const faults = frame.faults.filter(({ from, to }) => to >= frame.from && from <= frame.to);

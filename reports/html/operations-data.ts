@@ -2,7 +2,9 @@
  * The operations that the page's script can show one by one: packed by columns and compressed, so that 100,000 of them need about a megabyte. A
  * longer run keeps those near faults and violations; `history.jsonl` has all.
  */
+
 import { gzipSync } from 'node:zlib';
+import { minOf } from '../../harness/history/extremes.ts';
 import { isServed, NEMESIS, type Operation, shortText } from '../../harness/history/index.ts';
 import { second } from '../aggregate/axis.ts';
 import { shortenIds } from '../text/format.ts';
@@ -88,7 +90,7 @@ function nearestToFaults(all: readonly Shown[], { time, story }: ReportModel): r
     ...(time?.frame.faults ?? []).map(({ from, to }) => [from * second, to * second] as const),
     ...story.groups.flatMap(({ times }) => times.slice(0, 100).map((at) => [at, at] as const)),
   ].sort(([a], [b]) => a - b);
-  const distance = ({ from }: Shown): number => Math.min(...spans.map(([begin, end]) => Math.max(begin - from, from - end, 0)));
+  const distance = ({ from }: Shown): number => minOf(spans.map(([begin, end]) => Math.max(begin - from, from - end, 0)));
   // Comparing every operation with every fault would take too long in a run of hours, so neighbours share a distance.
   const block = 200;
   const distances = all.map((one, position) => (position % block === 0 ? distance(one) : 0));

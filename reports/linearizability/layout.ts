@@ -3,6 +3,7 @@
  * two of them is only as large as labels and linearization points need, plus a little after a long wait. All x positions follow from rules
  * of the form "a is at least n pixels to the right of b". `Positions` finds the leftmost positions that obey all of them.
  */
+import { maxOf } from '../../harness/history/extremes.ts';
 import type { Story, StoryCall } from './story.ts';
 import { shortReason } from './words.ts';
 
@@ -116,7 +117,7 @@ export function layOut(story: Story): Layout {
   const laneOf = (call: StoryCall): number => lanes.find(({ process }) => process === call.process)?.y ?? 0;
   const crosses =
     impossible === undefined ? [] : orders.flatMap(({ impossiblePoint }) => (impossiblePoint === undefined ? [] : [at(impossiblePoint)]));
-  const reasonX = Math.max(...crosses, impossible === undefined ? 0 : at(begin(impossible))) + metrics.pointRadius + 7;
+  const reasonX = maxOf([...crosses, impossible === undefined ? 0 : at(begin(impossible))]) + metrics.pointRadius + 7;
   const width = Math.ceil(Math.max(at(graph.rightEdge) + marginPx, reasonX + shortReason(story).length * metrics.reasonCharacterWidth + 8));
   const barY = (call: StoryCall): number => laneOf(call) + 6;
   const pointY = (call: StoryCall): number => barY(call) + metrics.barHeight + metrics.pointDrop;

@@ -1,4 +1,5 @@
 /** Explains a violation in sentences, for the terminal and for HTML pages. Each sentence is true even if it is read alone. */
+import { maxOf, minOf } from '../../harness/history/extremes.ts';
 import { valueText } from './label.ts';
 import type { Story, StoryCall } from './story.ts';
 
@@ -70,7 +71,7 @@ const nanosecondsBelowNs = 10e3;
 /** A time in seconds, or in nanoseconds if seconds would hide the differences. */
 export function instantText({ calls }: Story, timeNs: number): string {
   const times = calls.flatMap(({ fromNs, toNs }) => (toNs === undefined ? [fromNs] : [fromNs, toNs]));
-  const spanNs = Math.max(...times) - Math.min(...times);
+  const spanNs = maxOf(times) - minOf(times);
   if (spanNs < nanosecondsBelowNs) return `${timeNs} ns`;
   return `${(timeNs / 1e9).toFixed(spanNs < microsecondsBelowNs ? 6 : 3)} s`;
 }

@@ -1,5 +1,7 @@
 /** When something happened, and which fault was active then. */
+
 import type { FaultRecord, RunEvidence } from '../../harness/evidence/index.ts';
+import { maxOf } from '../../harness/history/extremes.ts';
 import type { Evidence, Operation, RuleViolations } from '../../harness/history/index.ts';
 import { resolveOperations, resolveTraffic } from '../evidence.ts';
 import { formatDuration } from '../text/format.ts';
@@ -17,7 +19,7 @@ export function momentOf(evidence: Evidence, run: RunEvidence): number | undefin
     requests.length > 0
       ? requests.map(({ forwardedAt, receivedAt }) => forwardedAt ?? receivedAt)
       : operations.records.map(({ time }) => time);
-  return times.length === 0 ? undefined : Math.max(...times);
+  return times.length === 0 ? undefined : maxOf(times);
 }
 
 /** When each violation of a rule happened, as far as it is known. Sorted. */

@@ -2,6 +2,7 @@
  * Lists the initial states to try for an object whose state before the first operation is unknown. The list is complete: if any initial
  * state explains the history of the object, one of the list does too.
  */
+import { minOf } from '../../../harness/history/extremes.ts';
 import { amountOf, type Call, canonical, type Model, type ModelName, UNKNOWN_OUTPUT } from '../../models/index.ts';
 import { invocationPositions, type Partition, type PartitionedHistory } from '../partitions.ts';
 import { NEVER } from '../problem.ts';
@@ -47,7 +48,7 @@ export function initialCandidates<S>(history: PartitionedHistory, partition: Par
  */
 function registerValues(calls: readonly TimedCall[], model: Model<unknown>): readonly unknown[] {
   const actions = calls.map((timed) => ({ ...timed, action: model.asRegister?.(timed.call) }));
-  const settledAt = Math.min(NEVER, ...endsOf(actions.filter(({ action }) => action?.kind !== 'differs')));
+  const settledAt = minOf([NEVER, ...endsOf(actions.filter(({ action }) => action?.kind !== 'differs'))]);
   const observed = actions
     .filter(({ invokedAt }) => invokedAt < settledAt)
     .sort((a, b) => a.completedAt - b.completedAt)
@@ -60,7 +61,7 @@ function registerValues(calls: readonly TimedCall[], model: Model<unknown>): rea
 
 /** As for a register, but a string that was read may have begun as a shorter one, to which other operations appended. */
 function strings(calls: readonly TimedCall[]): readonly unknown[] {
-  const settledAt = Math.min(NEVER, ...endsOf(calls.filter(({ call }) => call.f !== 'append')));
+  const settledAt = minOf([NEVER, ...endsOf(calls.filter(({ call }) => call.f !== 'append'))]);
   const appended = distinct(calls.flatMap(({ call }) => (call.f === 'append' && call.input !== '' ? [call.input] : []))) as string[];
   const found = new Set<string>();
   for (const { call, invokedAt } of calls) {

@@ -130,3 +130,12 @@ it('a history of writes only is unknown, and one that is malformed names its mis
   const orphan = history(...write('a', 1), { process: 9, type: 'ok', f: 'write', key: 'a' });
   expect(await check(orphan, { any: true })).toMatchObject({ reason: { kind: 'invalid-history', position: 2 } });
 });
+
+it.each([
+  ['register', 'read', 'write', 1],
+  ['key-value', 'get', 'put', 'a'],
+] as const)('finds the initial value of a %s with more operations than a call can have arguments', async (model, reads, writes, value) => {
+  const lines = [...on('x', reads, null, value), ...Array.from({ length: 200_000 }, () => on('x', writes, value)).flat()];
+  const operations = lines.map((line, index) => ({ ...line, index, time: index })) as Operation[];
+  expect(await check(operations, { any: true }, model)).toMatchObject({ verdict: 'valid' });
+});

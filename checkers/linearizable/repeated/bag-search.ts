@@ -109,8 +109,8 @@ export class BagSearch {
     for (const [value, waiting] of inserted) {
       const count = completedBefore(this.#insertions, waiting, moment);
       const partners = (removed.get(value) ?? []).slice(0, count);
-      insertions.push(...waiting.slice(0, count));
-      removals.push(...partners);
+      for (const insertion of waiting.slice(0, count)) insertions.push(insertion);
+      for (const partner of partners) removals.push(partner);
       unknown += count - partners.length;
     }
     if (unknown > 0 && (this.#unknown[this.#unknownUsed + unknown - 1] ?? NEVER) > moment) return undefined;

@@ -248,7 +248,7 @@ export class StackForward {
     this.#open.splice(this.#open.indexOf(call), 1);
     const settled = this.#open.findIndex((other) => completed[other] !== NEVER);
     const lost = this.#open.splice(0, settled === -1 ? this.#open.length : settled);
-    this.#lostPops.push(...lost);
+    for (const pop of lost) this.#lostPops.push(pop);
     const bounds = this.#open.map((other) => invoked[other] as number);
     const boundOf = (bound: number): number => bounds.findLast((position) => position <= bound) ?? -1;
     const least = invoked[call] as number;

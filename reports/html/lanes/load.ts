@@ -2,6 +2,7 @@
  * The load and the latency of each operation. Both count an operation where it was meant to begin, like the table of windows, and as served by the
  * rule of the checkers. So they agree.
  */
+import { maxOf } from '../../../harness/history/extremes.ts';
 import { binOf, binStarts, second, type TimeAxis } from '../../aggregate/axis.ts';
 import type { ClientOperations } from '../../aggregate/operations.ts';
 import { formatCount, formatLatency, formatShare } from '../../text/format.ts';
@@ -27,7 +28,7 @@ export function loadOverTime({ count, startNs, served }: ClientOperations, axis:
 
 export function loadLane({ served, unserved, binSeconds }: LoadOverTime, axis: TimeAxis): Lane {
   const starts = binStarts(axis);
-  const top = Math.max(1, ...served.map((count, bin) => count + (unserved[bin] ?? 0)));
+  const top = maxOf([1, ...served.map((count, bin) => count + (unserved[bin] ?? 0))]);
   const bar = (bin: number, low: number, high: number): readonly Mark[] => {
     const at = starts[bin] ?? 0;
     // A narrow gap separates the bars.

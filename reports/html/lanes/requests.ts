@@ -1,4 +1,5 @@
 /** Requests with side effects, as the proxies saw them: first attempts and retries. Without retries there is nothing to compare. */
+import { maxOf } from '../../../harness/history/extremes.ts';
 import { binOf, binStarts, type TimeAxis } from '../../aggregate/axis.ts';
 import { formatCount, plural } from '../../text/format.ts';
 import type { ReportInput } from '../../types.ts';
@@ -19,7 +20,7 @@ export function requestsLane({ traffic }: ReportInput['evidence'], axis: TimeAxi
   }
   if (retryTotal === 0) return undefined;
   const starts = binStarts(axis);
-  const top = Math.max(...first.map((count, bin) => count + (retries[bin] ?? 0)));
+  const top = maxOf(first.map((count, bin) => count + (retries[bin] ?? 0)));
   const bars = (low: (bin: number) => number, high: (bin: number) => number) =>
     starts.flatMap((at, bin) =>
       high(bin) > low(bin) ? [{ at: at + 0.08 * axis.binSeconds, to: at + 0.92 * axis.binSeconds, low: low(bin), high: high(bin) }] : [],

@@ -2,8 +2,10 @@
  * The signals of the target: what the `signals` checker found about each, and its readings over time. The readings are computed by the checker's own
  * code, so that a graph crosses its threshold exactly where the checker saw an alarm.
  */
+
 import { z } from 'zod';
 import { readSignals, type Signal } from '../../../checkers/signals/readings.ts';
+import { maxOf, minOf } from '../../../harness/history/extremes.ts';
 import { second } from '../../aggregate/axis.ts';
 import { formatLatency } from '../../text/format.ts';
 import type { ReportInput } from '../../types.ts';
@@ -81,8 +83,8 @@ export function signalLane(
     most,
   );
   const values = [...shown.map(({ value }) => value), threshold];
-  const low = Math.min(0, ...values);
-  const high = Math.max(...values);
+  const low = minOf([0, ...values]);
+  const high = maxOf(values);
   const alarms = detections.flatMap(({ injectedAt, detectedMs }) => {
     const ms = detectedMs[name];
     return typeof ms === 'number' ? [injectedAt / second + ms / 1000] : [];

@@ -2,8 +2,10 @@
  * The picture of a write that a paused leader sent before its pause, and that arrived after its successor had taken over: one lane for each leader
  * and each replica, and the replica that accepted the write last.
  */
+
 import { fencingPart, pauseLeader } from '../../../../harness/evidence/fencing.ts';
 import { type FaultRecord, factsOf, partOf, type RunEvidence, type TrafficRecord } from '../../../../harness/evidence/index.ts';
+import { maxOf, minOf } from '../../../../harness/history/extremes.ts';
 import { successorSince } from '../../../story/fencing.ts';
 import { formatDuration } from '../../../text/format.ts';
 import { type Frame, percent, timeText } from '../../lanes/frame.ts';
@@ -40,7 +42,7 @@ export function staleWritePicture(write: TrafficRecord, run: RunEvidence): Marku
   const scene = sceneOf(write, run);
   if (scene === undefined) return undefined;
   const { deliveries, facts, pausedAt, successorAt, resumedAt, faultFrom, faultTo } = scene;
-  const last = Math.max(...deliveries.map(({ at }) => at));
+  const last = maxOf(deliveries.map(({ at }) => at));
   const from = Math.min(pausedAt, successorAt) - 0.12 * (last - pausedAt);
   const frame: Frame = { from, to: from + (last - from) / arrival, faults: [] };
   const x = (at: number): string => percent(frame, Math.min(frame.to, Math.max(frame.from, at)));
@@ -48,7 +50,7 @@ export function staleWritePicture(write: TrafficRecord, run: RunEvidence): Marku
     `${Math.max(0, Number.parseFloat(x(end)) - Number.parseFloat(x(begin))).toFixed(2)}%`;
   const height = headPx + rowPx * (deliveries.length + 2);
   const track = (row: number): number => headPx + rowPx * row + 30;
-  const firstAt = Math.min(...deliveries.map(({ at }) => at));
+  const firstAt = minOf(deliveries.map(({ at }) => at));
   const accepted = deliveries.filter(({ isAccepted }) => isAccepted);
   return html`<figure><svg class="plot story" height="${height + 22}" role="img" aria-label="${descriptionOf(scene)}"><rect class="tint" x="${x(faultFrom)}" width="${width(faultFrom, faultTo)}" y="0" height="${height}"/><rect class="hatch" x="${x(faultFrom)}" width="${width(faultFrom, faultTo)}" y="0" height="5"/><text x="8" y="23" class="strong">${scene.fault}</text>
 ${accepted.map((one) => html`<rect class="wrong" x="0" width="100%" y="${headPx + rowPx * (deliveries.indexOf(one) + 2)}" height="${rowPx}"/>`)}${deliveries.map((_, row) => html`<line class="rail" x1="0" x2="100%" y1="${headPx + rowPx * (row + 1) - 0.5}" y2="${headPx + rowPx * (row + 1) - 0.5}"/>`)}

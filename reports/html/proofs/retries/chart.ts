@@ -2,6 +2,7 @@
  * The graphs of a retry storm: the load and the callee's capacity, the retries and their budget, the amplification, and the same storm without a
  * budget.
  */
+import { maxOf } from '../../../../harness/history/extremes.ts';
 import { formatCount, formatRate } from '../../../text/format.ts';
 import { type Frame, timeRow } from '../../lanes/frame.ts';
 import { drawLane, type Lane } from '../../lanes/lane.ts';
@@ -28,7 +29,7 @@ const columnOf = ({ table }: StormOverTime, name: StormColumn): readonly (number
   table[name].map((value) => (typeof value === 'number' ? value : null));
 
 function highest(...columns: readonly (readonly (number | null)[])[]): number {
-  return Math.max(1, ...columns.flatMap((column) => column.map((value) => value ?? 0)));
+  return maxOf([1, ...columns.flatMap((column) => column.map((value) => value ?? 0))]);
 }
 
 function bars(storm: StormOverTime, low: (bin: number) => number, high: (bin: number) => number): readonly Mark[] {

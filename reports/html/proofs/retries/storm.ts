@@ -3,9 +3,11 @@
  * the retries in each budget window τ with what the budget allows. If the run has a control (the same storm with unlimited retries), the
  * control's times are shifted so that both stalls begin together.
  */
+
 import type { FaultRecord, RunEvidence } from '../../../../harness/evidence/index.ts';
 import { type FactsOf, isFault, nodesOfRole } from '../../../../harness/evidence/index.ts';
 import { retryStorm } from '../../../../harness/evidence/retries.ts';
+import { maxOf } from '../../../../harness/history/extremes.ts';
 import { axisBetween, binOf, binStarts, round, second, type TimeAxis } from '../../../aggregate/axis.ts';
 import type { Table } from '../../../aggregate/table.ts';
 
@@ -72,10 +74,7 @@ export function stormsOverTime(evidence: RunEvidence): readonly StormOverTime[] 
 /** From the clean window before the faults to the end of the load. */
 function axisOf({ windows }: RunEvidence, facts: StormFigures): TimeAxis | undefined {
   const from = windows.find(({ name }) => name === 'clean-before')?.from ?? facts.stallStartedAt - 10 * second;
-  const to = Math.max(
-    facts.stallEndedAt,
-    ...windows.filter(({ name }) => name === 'faults' || name === 'clean-after').map((one) => one.to),
-  );
+  const to = maxOf([facts.stallEndedAt, ...windows.filter(({ name }) => name === 'faults' || name === 'clean-after').map((one) => one.to)]);
   return to > from ? axisBetween(from, to, maxBins) : undefined;
 }
 
