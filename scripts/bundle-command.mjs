@@ -35,13 +35,15 @@ const sources = (root) => ({
   },
 });
 
+/** Node.js parses JSON faster than the same value as code, and `--version` doesn't need it at all. */
+const knownModule = (value) =>
+  `let known;\nexport const loadKnown = async () => (known ??= JSON.parse(${JSON.stringify(JSON.stringify(value))}));`;
+
 const knownValue = (root, value) => ({
   name: 'known-value',
   setup(builder) {
     builder.onLoad({ filter: /[\\/]known\.ts$/ }, ({ path: file }) =>
-      path.relative(root, file) === path.normalize(known)
-        ? { contents: `const known = ${JSON.stringify(value)};\nexport const loadKnown = () => Promise.resolve(known);`, loader: 'js' }
-        : undefined,
+      path.relative(root, file) === path.normalize(known) ? { contents: knownModule(value), loader: 'js' } : undefined,
     );
   },
 });

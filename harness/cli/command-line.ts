@@ -7,7 +7,6 @@ import { dispatch } from './dispatch.ts';
 import { describeFailure } from './failure.ts';
 import { watchForInterruption } from './interruption.ts';
 import { createObserver } from './observer.ts';
-import { runAgain } from './run-again.ts';
 import { openTerminal } from './terminal.ts';
 
 /** How long a run may take to heal its faults after an uncaught exception. */
@@ -65,7 +64,8 @@ export async function runCommandLine(host: NodeJS.Process): Promise<number> {
     onCommand: (command: { readonly ownsNodes?: true }) => {
       ownsNodes = command.ownsNodes === true;
     },
-    runAgain: (how: CommandAgain) => {
+    runAgain: async (how: CommandAgain) => {
+      const { runAgain } = await import('./run-again.ts');
       crashes.stop();
       interruption.stop();
       return runAgain(host, how);

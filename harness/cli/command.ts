@@ -32,6 +32,9 @@ export interface Known {
   readonly commands: readonly CommandDescription[];
   /** The names of everything in the registry, and of the seeded bugs. */
   readonly catalogue: Catalogue;
+  /** What `harness check` takes for `--model` and `--format`. */
+  readonly models: readonly string[];
+  readonly formats: readonly string[];
   /** Workloads whose histories a model can judge. */
   readonly linearizableWorkloads: readonly string[];
   /** Shell → the script that makes it complete command lines. */

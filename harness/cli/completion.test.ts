@@ -4,7 +4,8 @@ import { listCommand } from './commands/list.ts';
 import { testCommand } from './commands/test.ts';
 import { complete } from './completion.ts';
 
-const completions = (...words: readonly string[]) => complete(['harness', ...words], [testCommand, listCommand], testCatalogue);
+const known = { commands: [testCommand, listCommand], catalogue: testCatalogue, models: ['set', 'stack'], formats: ['jsonl', 'edn'] };
+const completions = (...words: readonly string[]) => complete(['harness', ...words], known);
 
 describe('completion', () => {
   it('offers commands', () => {
@@ -22,6 +23,8 @@ describe('completion', () => {
     expect(completions('test', '--nemesis', 'p')).toEqual(['pause-leader']);
     expect(completions('test', '--nemesis', 'none,p')).toEqual(['none,pause-leader']);
     expect(completions('test', '--workload', '')).toEqual(['orders', 'registers']);
+    expect(completions('check', '--model', 'st')).toEqual(['stack']);
+    expect(completions('check', '--format', 'e')).toEqual(['edn']);
     expect(completions('list', 'ne')).toEqual(['nemeses']);
   });
 

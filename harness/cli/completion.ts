@@ -1,15 +1,15 @@
 /** Completes commands, flags and values of flags when the user presses Tab in a shell. */
-import type { Catalogue } from '../config/index.ts';
-import { formats, modelNames } from './check/options.ts';
-import type { CommandDescription } from './command.ts';
+import type { Known } from './command.ts';
 import { commonFlags } from './help.ts';
 import { listable } from './listable.ts';
 
+type Names = Pick<Known, 'catalogue' | 'models' | 'formats'>;
+
 /** `words` are the words typed so far. The first is `harness`, and the last is still unfinished. */
-export function complete(words: readonly string[], commands: readonly CommandDescription[], catalogue: Catalogue): readonly string[] {
+export function complete(words: readonly string[], { commands, ...known }: Pick<Known, 'commands'> & Names): readonly string[] {
   const current = words.at(-1) ?? '';
   const previous = words.at(-2) ?? '';
-  const values = previous === 'list' ? listable : valuesOf(previous, catalogue);
+  const values = previous === 'list' ? listable : valuesOf(previous, known);
   if (values !== undefined) return completeLast(values, current);
   const command = commands.find(({ name }) => words.slice(1, -1).includes(name));
   const candidates =
@@ -17,7 +17,7 @@ export function complete(words: readonly string[], commands: readonly CommandDes
   return candidates.filter((candidate) => candidate.startsWith(current) && !words.slice(0, -1).includes(candidate));
 }
 
-function valuesOf(flag: string, catalogue: Catalogue): readonly string[] | undefined {
+function valuesOf(flag: string, { catalogue, models, formats }: Names): readonly string[] | undefined {
   const names = (entries: readonly { readonly name: string }[]) => entries.map(({ name }) => name);
   switch (flag) {
     case '--nemesis':
@@ -31,7 +31,7 @@ function valuesOf(flag: string, catalogue: Catalogue): readonly string[] | undef
     case '--driver':
       return names(catalogue.drivers);
     case '--model':
-      return modelNames;
+      return models;
     case '--format':
       return formats;
     case '--checkers':

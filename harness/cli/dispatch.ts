@@ -1,6 +1,5 @@
 /** Runs one of the commands, or prints the help, the version or completions. */
 import { exitCodes } from '../config/index.ts';
-import { packageVersion } from '../package-version.ts';
 import type { CommandContext, CommandDescription, Example } from './command.ts';
 import { commandLoaders } from './commands.ts';
 import { loadKnown } from './known.ts';
@@ -28,6 +27,7 @@ export async function dispatch(words: readonly string[], { onCommand, runAgain, 
   const [first = ''] = words;
   const isHelp = words.some((word) => word === '--help' || word === '-h') || first === 'help';
   if (!isHelp && (first === '--version' || first === '-v')) {
+    const { packageVersion } = await import('../package-version.ts');
     io.stdout(`${packageVersion()}\n`);
     return exitCodes.valid.code;
   }
@@ -35,7 +35,7 @@ export async function dispatch(words: readonly string[], { onCommand, runAgain, 
   const { commands } = known;
   if (first === completionRequest) {
     const { complete } = await import('./completion.ts');
-    const suggestions = complete(words.slice(1), commands, known.catalogue);
+    const suggestions = complete(words.slice(1), known);
     io.stdout(suggestions.map((suggestion) => `${suggestion}\n`).join(''));
     return exitCodes.valid.code;
   }

@@ -13,16 +13,19 @@ export function loadKnown(): Promise<Known> {
 }
 
 async function describeEverything(): Promise<Known> {
-  const [{ commandLoaders }, { registry }, { loadCatalogue }, { completionScripts }] = await Promise.all([
+  const [{ commandLoaders }, { registry }, { loadCatalogue }, { completionScripts }, { formats, modelNames }] = await Promise.all([
     import('./commands.ts'),
     import('../registry.ts'),
     import('./catalogue.ts'),
     import('./completion-scripts.ts'),
+    import('./check/options.ts'),
   ]);
   const commands = await Promise.all(Object.values(commandLoaders).map((load) => load()));
   return {
     commands: commands.map(({ run: _run, flags, ...description }) => ({ ...description, flags: flags.map(plainFlag) })),
     catalogue: await loadCatalogue(registry),
+    models: modelNames,
+    formats,
     linearizableWorkloads: registry.workloads.filter(({ checkers }) => checkers.includes('linearizable')).map(({ name }) => name),
     completionScripts: completionScripts(),
   };

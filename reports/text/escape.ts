@@ -5,7 +5,6 @@
  * `harness/cli/terminal.ts` passes everything that the command prints through `escapeOutput`, so the code that makes the text needn't care.
  * JSON stays the same JSON, because there too an escape stands for the character itself.
  */
-import { randomInt } from 'node:crypto';
 
 /** What the harness itself prints for terminals and CI systems to act on: a colour, or the beginning of a GitHub command. */
 type OwnSequence = '::' | `\u001b[${number}m`;
@@ -15,8 +14,10 @@ const ownSequence = /^(?:::|\u001b\[\d+m)/;
 /**
  * Marks a sequence as our own. A history can contain the same sequences, but it can't contain this number, because each process draws a new
  * one. The mark is itself a colour code, and one that terminals ignore, so text that was never escaped is still readable.
+ *
+ * Node.js seeds `Math.random` from the system, and no history can learn from it. To load `node:crypto` would delay every command.
  */
-const ownMark = `\u001b[${randomInt(1e8, 1e9)}m`;
+const ownMark = `\u001b[${1e8 + Math.floor(Math.random() * 9e8)}m`;
 
 /** Control characters, characters without a width or that change the direction of text, line separators, and halves of characters. */
 const unseen = /[\p{Cc}\p{Cf}\p{Cs}\p{Zl}\p{Zp}\p{Default_Ignorable_Code_Point}]/gu;

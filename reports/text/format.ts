@@ -4,13 +4,13 @@
 
 const nanosecondsPerMillisecond = 1e6;
 const nanosecondsPerSecond = 1e9;
-/** Made once: a list of runs formats thousands of dates. */
-const days = new Intl.DateTimeFormat('en-GB', { day: 'numeric', month: 'short', year: 'numeric', timeZone: 'UTC' });
-const minutes = new Intl.DateTimeFormat('en-GB', { hour: '2-digit', minute: '2-digit', timeZone: 'UTC' });
-const grouped = new Intl.NumberFormat('en-US', { maximumFractionDigits: 0 });
+/** Each is made when it is first needed, because that takes as long as all of `harness --help`. A list of runs uses it thousands of times. */
+const formats: { days?: Intl.DateTimeFormat; minutes?: Intl.DateTimeFormat; grouped?: Intl.NumberFormat } = {};
 
 export function formatCount(count: number): string {
-  return Number.isFinite(count) ? grouped.format(count) : String(count);
+  if (Number.isInteger(count) && count >= 0 && count < 1000) return String(count);
+  formats.grouped ??= new Intl.NumberFormat('en-US', { maximumFractionDigits: 0 });
+  return Number.isFinite(count) ? formats.grouped.format(count) : String(count);
 }
 
 /** `1 request`, `2 requests`. Give `many` if the plural isn't the singular with an s. */
@@ -64,7 +64,9 @@ export function formatShare(part: number, whole: number): string {
 export function formatDate(iso: string): string {
   const date = new Date(iso);
   if (Number.isNaN(date.getTime())) return iso;
-  return `${days.format(date)}, ${minutes.format(date)} UTC`;
+  formats.days ??= new Intl.DateTimeFormat('en-GB', { day: 'numeric', month: 'short', year: 'numeric', timeZone: 'UTC' });
+  formats.minutes ??= new Intl.DateTimeFormat('en-GB', { hour: '2-digit', minute: '2-digit', timeZone: 'UTC' });
+  return `${formats.days.format(date)}, ${formats.minutes.format(date)} UTC`;
 }
 
 /** JSON on one line, cut after `limit` characters. A value that is a string gets no quotes. */

@@ -124,6 +124,21 @@ describe('the rest of the command', () => {
     expect(await harness('--version')).toMatchObject({ code: 0, stdout: expect.stringMatching(/^\d+\.\d+\.\d+\n$/) });
   });
 
+  it.each([['--version'], ['--help'], ['test', '--help'], ['--get-yargs-completions', 'harness', 'check', '--model', '']])(
+    'answers %s without the parts of Node.js that take long to load',
+    (...words) => {
+      const watch = `delete globalThis.Intl;
+        process.on('exit', () => console.log(JSON.stringify(process.moduleLoadList.filter((one) => / (?:crypto|child_process)$/.test(one)))));`;
+      const preload = path.join(directory, 'watch.cjs');
+      writeFileSync(preload, watch);
+      const stdout = execFileSync(process.execPath, ['--require', preload, main, ...words], {
+        env: cleanEnvironment({}),
+        encoding: 'utf8',
+      });
+      expect(stdout).toMatch(/.\n\[\]\n$/);
+    },
+  );
+
   it('prints a completion script that bash understands', async () => {
     const { stdout } = await harness('completion', { SHELL: '/bin/bash' });
     expect(stdout).toContain('complete -o bashdefault');

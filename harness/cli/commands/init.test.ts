@@ -38,7 +38,14 @@ async function init(file?: string, kind?: string): Promise<string> {
       io,
       environment: {},
       workingDirectory: directory,
-      known: { commands: [], catalogue: testCatalogue, linearizableWorkloads: [], completionScripts: { bash: '', zsh: '', fish: '' } },
+      known: {
+        commands: [],
+        catalogue: testCatalogue,
+        models: [],
+        formats: [],
+        linearizableWorkloads: [],
+        completionScripts: { bash: '', zsh: '', fish: '' },
+      },
       loadRegistry: () => Promise.reject(new Error('not needed')),
     },
   );
