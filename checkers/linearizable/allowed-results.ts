@@ -34,17 +34,19 @@ export function allowedResults<S>(
   const candidates = replacement === undefined ? undefined : candidatesOf(prefix, options);
   if (invoked === undefined || replacement === undefined || candidates === undefined) return undefined;
 
-  const deadline = performance.now() + options.limits.timeMs;
+  const startedAt = performance.now();
   const allowed: unknown[] = [];
-  for (const value of candidates) {
-    const timeMs = deadline - performance.now();
-    if (timeMs <= 0) return undefined;
+  for (const [tried, value] of candidates.entries()) {
+    const spentMs = performance.now() - startedAt;
+    const timeMs = options.limits.timeMs - spentMs;
+    // The checks take about equally long. A part of the list is of no use, so nobody should wait for it.
+    if (timeMs <= 0 || (spentMs / Math.max(1, tried)) * (candidates.length - tried) > timeMs) return undefined;
     const { f, input, output } = replacement(value);
     const modified = prefix.map((operation) => {
       if (operation === invoked) return { ...operation, f, value: input };
       return operation === cut ? { ...operation, f, type: 'ok' as const, value: output } : operation;
     });
-    const { verdict } = checkLinearizable(modified, { ...options, limits: { ...options.limits, timeMs } });
+    const { verdict } = checkLinearizable(modified, { ...options, evidence: 'none', limits: { ...options.limits, timeMs } });
     if (verdict === 'unknown') return undefined;
     if (verdict === 'valid') allowed.push(value);
   }

@@ -145,6 +145,7 @@ function elementWrongIn(
     ...defined({ completion: completedAt === undefined ? undefined : history[completedAt] }),
   });
   const call = callOf(pairs.get(impossible) as Pair);
+  if (!Array.isArray(call.completion?.value)) return undefined;
   const others = [...pairs.values()].map(callOf).filter(({ invocation }) => isAbout(invocation, call.invocation.key));
   return wrongElement(call, others, Array.isArray(initial) ? initial : []);
 }
@@ -152,17 +153,19 @@ function elementWrongIn(
 /** Maps the index of each invocation to the positions of the invocation and its completion. */
 function pairUp(history: readonly Operation[]): ReadonlyMap<number, Pair> {
   const pairs = new Map<number, Pair>();
-  const open = new Map<number, { readonly index: number; readonly position: number }>();
-  for (const [position, { index, process, type }] of history.entries()) {
+  const open = new Map<number, { readonly invokedAt: number; completedAt?: number }>();
+  for (let position = 0; position < history.length; position++) {
+    const { index, process, type } = history[position] as Operation;
     if (process === NEMESIS) continue;
     if (type === 'invoke') {
-      open.set(process, { index, position });
-      pairs.set(index, { invokedAt: position });
+      const pair = { invokedAt: position };
+      open.set(process, pair);
+      pairs.set(index, pair);
       continue;
     }
-    const invocation = open.get(process);
-    if (invocation === undefined) continue;
-    pairs.set(invocation.index, { invokedAt: invocation.position, completedAt: position });
+    const pair = open.get(process);
+    if (pair === undefined) continue;
+    pair.completedAt = position;
     open.delete(process);
   }
   return pairs;
@@ -199,13 +202,15 @@ function concurrentEffects(impossible: number, history: readonly Operation[], pa
   const invocation = impossiblePair === undefined ? undefined : history[impossiblePair.invokedAt];
   const completion = impossiblePair?.completedAt === undefined ? undefined : history[impossiblePair.completedAt];
   if (invocation === undefined || completion === undefined) return [];
-  return [...pairs].flatMap(([id, pair]) => {
+  const found: number[] = [];
+  for (const [id, pair] of pairs) {
     const from = history[pair.invokedAt] as Operation;
     const to = pair.completedAt === undefined ? undefined : history[pair.completedAt];
     if (id === impossible || onlyObserves(from) || !isAbout(from, invocation.key) || to?.type === 'fail' || from.time > completion.time)
-      return [];
-    return to === undefined || to.type === 'info' || to.time >= invocation.time ? [id] : [];
-  });
+      continue;
+    if (to === undefined || to.type === 'info' || to.time >= invocation.time) found.push(id);
+  }
+  return found;
 }
 
 /** Did no operation that began before the end of the impossible one name the value that it found? */

@@ -7,6 +7,7 @@ import { defined } from '../../history/defined.ts';
 import { countNilReads, type Judged, type Judging, judgeHistory } from './judging.ts';
 import { statesLeftOver } from './left-over.ts';
 import { modelFor } from './model-for.ts';
+import { nearViolation } from './near-violation.ts';
 import type { CheckSettings } from './settings.ts';
 
 export interface Hint {
@@ -38,7 +39,13 @@ export async function findHint(judging: Judging, settings: CheckSettings, violat
   if (alternatives.length === 0 || judging.isRun) return undefined;
   const judge = judgeWithin(judging, timeMs);
   const all = combined(settings, alternatives);
-  // Most violations stay under all settings. To see that on one key takes less time.
+  // Most violations stay under all settings. To see that near the violation, or on one key, takes less time.
+  const near = all.anyInitial === true ? nearViolation(violation) : undefined;
+  if (near !== undefined) {
+    const reading = { ...near, format: judging.reading.format, warnings: [] };
+    const { outcome } = await judgeWithin({ reading, partition: 'key', isRun: false }, timeMs / 2)(all);
+    if (outcome === 'invalid') return undefined;
+  }
   if (key !== undefined && !isExplained(await judge(all, key))) return undefined;
   const together = await judge(all);
   if (!isExplained(together)) return undefined;

@@ -139,7 +139,7 @@ const isKnownTo =
     process !== NEMESIS && key !== undefined && functions.includes(f);
 
 /** A completion may have no key. Then it has that of its invocation. */
-function isOnKey(wanted: string): (operation: Operation) => boolean {
+export function isOnKey(wanted: string): (operation: Operation) => boolean {
   const open = new Map<Operation['process'], string | undefined>();
   return ({ process, type, key }) => {
     if (type === 'invoke') open.set(process, key);
