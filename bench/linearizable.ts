@@ -10,14 +10,12 @@
  *     node dist/bench/linearizable.js --write h.jsonl --workload stack --operations 5000 --clients 20 --lost 0.01
  */
 import { execFileSync } from 'node:child_process';
-import { once } from 'node:events';
-import { createWriteStream, existsSync, mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
-import { finished } from 'node:stream/promises';
 import { parseArgs } from 'node:util';
 import { growthChart, type Point } from './linearizable/chart.ts';
-import { generateHistory, type HistoryShape, isWorkload } from './linearizable/histories.ts';
+import { type HistoryShape, isWorkload, writeHistory } from './linearizable/histories.ts';
 import { type Measurement, measure } from './linearizable/measure.ts';
 import { growth, type Row, rows } from './linearizable/rows.ts';
 import { head, rowOf } from './linearizable/table.ts';
@@ -130,17 +128,4 @@ async function filesOf({ name, source }: Row, folder: string): Promise<string[]>
   const file = path.join(folder, `${name.replaceAll(/[^a-z0-9]+/gi, '-')}.jsonl`);
   await writeHistory(file, source.shape);
   return [file];
-}
-
-async function writeHistory(file: string, shape: HistoryShape): Promise<void> {
-  const stream = createWriteStream(file);
-  let batch = '';
-  for (const operation of generateHistory(shape)) {
-    batch += `${JSON.stringify(operation)}\n`;
-    if (batch.length < 1 << 16) continue;
-    if (!stream.write(batch)) await once(stream, 'drain');
-    batch = '';
-  }
-  stream.end(batch);
-  await finished(stream);
 }

@@ -3,6 +3,9 @@
  * invokes an operation, the operation takes effect, or it completes. So about two thirds of the clients have an open operation at any time.
  * The seed determines the whole history.
  */
+import { once } from 'node:events';
+import { createWriteStream } from 'node:fs';
+import { finished } from 'node:stream/promises';
 import { uniformInt } from 'pure-rand/distribution/uniformInt';
 import { xoroshiro128plus } from 'pure-rand/generator/xoroshiro128plus';
 import type { Operation, OperationType } from '../../harness/history/index.ts';
@@ -189,4 +192,17 @@ function collection(insert: string, remove: string, below: Below, end: 'first' |
       return { type: 'ok', value: input };
     },
   };
+}
+
+export async function writeHistory(file: string, shape: HistoryShape): Promise<void> {
+  const stream = createWriteStream(file);
+  let batch = '';
+  for (const operation of generateHistory(shape)) {
+    batch += `${JSON.stringify(operation)}\n`;
+    if (batch.length < 1 << 16) continue;
+    if (!stream.write(batch)) await once(stream, 'drain');
+    batch = '';
+  }
+  stream.end(batch);
+  await finished(stream);
 }
