@@ -39,6 +39,17 @@ describe.each<[string, ModelName, () => LiveObject]>([
   });
 });
 
+it.each([
+  { clients: 50, values: 20, seed: 1, isChanged: false, verdict: 'valid' },
+  { clients: 30, values: 5, seed: 3, isChanged: false, verdict: 'valid' },
+  { clients: 20, values: 5, seed: 5, isChanged: true, verdict: 'invalid' },
+  { clients: 20, values: 10, seed: 6, isChanged: true, verdict: 'invalid' },
+])('a queue with lost results, $clients clients and $values values is $verdict', ({ values, isChanged, verdict, ...crowd }) => {
+  const fault = (_f: string, output: unknown): unknown => (isChanged && typeof output === 'number' ? (output + 1) % values : output);
+  const history = crowdedHistory(withValues(queue, values), { ...crowd, operations: 3_000, oneLostIn: 50, fault });
+  expect(checkLinearizable(history, { model: models['fifo-queue'] as Model<unknown>, limits }).verdict).toBe(verdict);
+});
+
 const stack = collection('push', 'pop', (held) => held.pop());
 
 it.each([

@@ -16,9 +16,8 @@ export interface Unexplained {
   readonly steps: number;
 }
 
-/** With more steps, the position of a known conflict stays as it is. It may then be too late, but the conflict is certain. */
+/** With more steps than these and ten times those for the verdict, the position of a known conflict stays as it is. It may then be too late, but the conflict is certain. */
 const LOCATE_STEPS = 150_000;
-const FIRST_DISTANCE = 32;
 
 /** `explain` judges the events before position `end`; operations that complete later may also have had no effect. */
 export function firstUnexplained(partition: Partition, explain: (end: number) => Explained): Unexplained {
@@ -27,14 +26,15 @@ export function firstUnexplained(partition: Partition, explain: (end: number) =>
   if (whole.isExplained !== false) return { event: whole.isExplained ? -1 : undefined, steps: whole.steps };
   let steps = 0;
   const isConflictBefore = (end: number): boolean => {
-    if (steps > LOCATE_STEPS) return false;
+    if (steps > LOCATE_STEPS + 10 * whole.steps) return false;
     const found = explain(end);
     steps += found.steps;
     return found.isExplained === false;
   };
   let explained = 0;
   let conflict = length;
-  for (let distance = FIRST_DISTANCE, end = whole.reached; end < length; end += distance, distance *= 2) {
+  // Small steps at first: to find an explanation takes far less time than to prove that there is none.
+  for (let distance = 1, end = whole.reached; end < length; end += distance, distance *= 2) {
     if (isConflictBefore(end)) {
       conflict = end;
       break;

@@ -3,17 +3,13 @@ import { NEVER } from '../problem.ts';
 import type { Span } from './collection-calls.ts';
 
 /** The calls have numbers, in the order of their completions. Those that never completed come last, in the order of their invocations. */
-export class WaitingCalls<S extends Span & { readonly value?: number }> {
+export class WaitingCalls<S extends Span> {
   readonly calls: readonly S[];
   /** How many calls completed. */
   readonly obliged: number;
   readonly #isDone: Uint8Array;
   /** Call → the earliest invocation of this call and the later ones that completed. */
   readonly #invokedFrom: Int32Array;
-  /** Value → its completed calls, and how many of them, from the first one on, have taken effect. */
-  readonly #sameValue = new Map<number | undefined, { readonly calls: number[]; done: number }>();
-  /** Call → its place in that list. */
-  readonly #places: Int32Array;
   /** All calls with a lower number have taken effect. */
   #first = 0;
   /** No call with this number or a higher one has taken effect, apart from those that never completed. */
@@ -24,13 +20,6 @@ export class WaitingCalls<S extends Span & { readonly value?: number }> {
     const open = this.calls.findIndex(({ completed }) => completed === NEVER);
     this.obliged = open === -1 ? calls.length : open;
     this.#isDone = new Uint8Array(calls.length);
-    this.#places = new Int32Array(this.obliged);
-    for (let call = 0; call < this.obliged; call++) {
-      const { value } = this.calls[call] as S;
-      const same = this.#sameValue.get(value);
-      if (same === undefined) this.#sameValue.set(value, { calls: [call], done: 0 });
-      else this.#places[call] = same.calls.push(call) - 1;
-    }
     this.#invokedFrom = new Int32Array(this.obliged + 1).fill(NEVER);
     for (let call = this.obliged - 1; call >= 0; call--) {
       this.#invokedFrom[call] = Math.min((this.calls[call] as S).invoked, this.#invokedFrom[call + 1] as number);
@@ -49,14 +38,6 @@ export class WaitingCalls<S extends Span & { readonly value?: number }> {
     return first < this.obliged ? (this.calls[first] as S).completed : NEVER;
   }
 
-  /** Of the calls with this value that have not taken effect, the one that completed first. `undefined` if none is left that completed. */
-  firstOf(value: number): number | undefined {
-    const same = this.#sameValue.get(value);
-    if (same === undefined) return undefined;
-    while (this.#isDone[same.calls[same.done] as number] === 1) same.done++;
-    return same.calls[same.done];
-  }
-
   isDone(call: number): boolean {
     return this.#isDone[call] === 1;
   }
@@ -71,8 +52,6 @@ export class WaitingCalls<S extends Span & { readonly value?: number }> {
     this.#isDone[call] = 0;
     if (call >= this.obliged) return;
     if (call < this.#first) this.#first = call;
-    const same = this.#sameValue.get((this.calls[call] as S).value);
-    if (same !== undefined) same.done = Math.min(same.done, this.#places[call] as number);
   }
 
   /** The completed calls that have not taken effect yet and were invoked before `position`, in the order of their completions. */

@@ -1,0 +1,77 @@
+/** Each kind of sweep by itself, beside the search over all states. The histories are too long for brute force. */
+import { expect, it } from 'vitest';
+import { type Model, models } from '../../models/index.ts';
+import { unlimited } from '../budget.ts';
+import { prepare } from '../check.ts';
+import { modelProblem } from '../formulate.ts';
+import type { PartitionedHistory } from '../partitions.ts';
+import { NEVER } from '../problem.ts';
+import { search } from '../search.ts';
+import { crowdedHistory } from '../testing/crowded-history.ts';
+import { collection, withValues } from '../testing/crowded-workloads.ts';
+import { randomFrom, randomHistory } from '../testing/random-history.ts';
+import { type CollectionCalls, callsBefore, collectionCalls } from './collection-calls.ts';
+import { QueueFronts } from './queue-fronts.ts';
+import { QueueSweep, type SweepLimits } from './queue-sweep.ts';
+
+const histories = Number(process.env['ORACLE_HISTORIES'] ?? 1_500);
+const model = models['fifo-queue'] as Model<unknown>;
+const actionOf = (model.collection as NonNullable<typeof model.collection>).as;
+
+const prepared = (history: Parameters<typeof prepare>[0]) =>
+  prepare(history, { model, limits: { timeMs: 0, memoryBytes: 0 } }) as PartitionedHistory;
+const callsOf = (history: PartitionedHistory) => collectionCalls(history, history.partition(0), actionOf) as CollectionCalls;
+const sweep = (calls: CollectionCalls, limits: SweepLimits) => new QueueSweep(new QueueFronts(calls), limits).run(unlimited).isExplained;
+
+it('a wide sweep finds the first impossible completion, and a narrow or loose one never contradicts it', () => {
+  const seen = { valid: 0, invalid: 0, narrowed: 0, provedLoosely: 0 };
+  for (let seed = 1; seed <= histories; seed++) {
+    const random = randomFrom(seed);
+    const values = [0, 1, 2].slice(0, 1 + (seed % 3));
+    const vocabulary = {
+      invent: () => (random.below(2) === 0 ? { f: 'enqueue', input: random.pick(values) } : { f: 'dequeue', input: null }),
+      outputs: (f: string) => (f === 'dequeue' ? [null, ...values] : [null]),
+    };
+    const shape = { calls: 6 + random.below(12), processes: 2 + random.below(5) };
+    const often = { oneWrongIn: 3 + random.below(20), oneLostIn: 3 + random.below(20) };
+    const history = prepared(randomHistory(model, vocabulary, random, { ...shape, ...often }));
+    if (history.partitionCount === 0) continue;
+    const found = search(modelProblem(history, history.partition(0), model, undefined), { budget: unlimited });
+    const all = callsOf(history);
+    const expected: (readonly [CollectionCalls, boolean])[] = [[all, found.outcome === 'linearizable']];
+    if (found.outcome === 'not-linearizable')
+      expected.push([callsBefore(all, found.event), true], [callsBefore(all, found.event + 1), false]);
+    for (const [calls, isValid] of expected) {
+      const [wide, narrow, loose] = [sweep(calls, { width: 1e6 }), sweep(calls, { width: 1 }), sweep(calls, { width: 1e6, isLoose: true })];
+      if (wide !== isValid || narrow === !isValid || loose === true || (loose === false && isValid))
+        expect.fail(`seed ${seed}: ${JSON.stringify({ isValid, wide, narrow, loose, calls })}`);
+      seen[isValid ? 'valid' : 'invalid']++;
+      if (narrow === undefined) seen.narrowed++;
+      if (loose === false) seen.provedLoosely++;
+    }
+  }
+  for (const count of Object.values(seen)) expect(count).toBeGreaterThan(histories / 200);
+});
+
+it('a lost call is spent only once, however long the history is', () => {
+  const one = (at: number) => ({ value: 0, invoked: 4 * at + 1, completed: 4 * at + 2 });
+  const pairs = Array.from({ length: 1_000 }, (_, at) => one(at + 1));
+  const calls = (lost: number): CollectionCalls => ({
+    valueCount: 2,
+    insertions: [...Array.from({ length: lost }, (_, at) => ({ value: 1, invoked: -1 - at, completed: NEVER })), ...pairs],
+    removals: [
+      { ...one(0), value: 1 },
+      ...pairs.map(({ invoked, completed }) => ({ value: 0, invoked: invoked + 2, completed: completed + 2 })),
+      { ...one(2_000), value: 1 },
+    ],
+    empties: [],
+    unknownRemovals: [],
+  });
+  expect([1, 2].map((lost) => sweep(calls(lost), { width: 4 }))).toEqual([false, true]);
+});
+
+it('a narrow sweep explains 50,000 operations of 20 clients, with five values and lost results', () => {
+  const queue = collection('enqueue', 'dequeue', (values) => values.shift());
+  const history = crowdedHistory(withValues(queue, 5), { seed: 1, clients: 20, operations: 50_000, oneLostIn: 50 });
+  expect(sweep(callsOf(prepared(history)), { width: 32 })).toBe(true);
+});
