@@ -1,11 +1,13 @@
 /** Histories of many clients that insert the same few values again and again. A search without these deciders would need hours for most. */
 import { describe, expect, it } from 'vitest';
 import { type Model, type ModelName, models } from '../../models/index.ts';
+import { countedBudget } from '../budget.ts';
 import { checkLinearizable } from '../index.ts';
 import { crowdedHistory, type LiveObject } from '../testing/crowded-history.ts';
 import { collection, log, withValues } from '../testing/crowded-workloads.ts';
 import { preparedStack, stackCallsOf } from '../testing/random-stacks.ts';
 import { miscount } from './bag-counts.ts';
+import { stackConflict } from './stack-conflict.ts';
 
 const limits = { timeMs: 60_000, memoryBytes: 1e9 };
 
@@ -63,6 +65,18 @@ it.each([
 ])('a stack is valid with $clients clients and $values values', ({ values, ...crowd }) => {
   const history = crowdedHistory(withValues(stack, values), { ...crowd, seed: 1 });
   expect(checkLinearizable(history, { model: models.stack as Model<unknown>, limits }).verdict).toBe('valid');
+});
+
+// Nearly all lost calls of these histories are needed. The search for pairs alone spends some of them wrongly, and finds no way back.
+it.each([
+  { clients: 20, values: 100, seed: 3 },
+  { clients: 20, values: 20, seed: 4 },
+  { clients: 30, values: 20, seed: 3 },
+])('a stack with lost results, $clients clients and $values values is valid after few steps', ({ values, ...crowd }) => {
+  const prepared = preparedStack(crowdedHistory(withValues(stack, values), { ...crowd, operations: 3_000, oneLostIn: 50 }));
+  const { conflict, steps } = stackConflict(stackCallsOf(prepared), prepared.partition(0).events.length, countedBudget(12_000));
+  expect(conflict).toBe(-1);
+  expect(steps).toBeLessThan(5_000_000);
 });
 
 it('a stack with repeated values is invalid if a pop returned what nobody pushed, whether results are lost or not', () => {

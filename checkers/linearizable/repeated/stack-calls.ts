@@ -1,5 +1,7 @@
-/** The calls on a stack, as numbers in typed arrays. */
-import type { Span } from './collection-calls.ts';
+/** The calls on a stack, as numbers in typed arrays, in the order of their invocations. */
+import { NEVER } from '../problem.ts';
+import type { CollectionCalls } from './collection-calls.ts';
+import { ANY_VALUE } from './stack-sets.ts';
 
 export const PUSH = 0;
 export const POP = 1;
@@ -13,7 +15,13 @@ export class StackCalls {
   /** `NEVER` if the call may also have had no effect. */
   readonly completed: Int32Array;
 
-  constructor(calls: readonly (Span & { readonly kind: number; readonly value: number })[]) {
+  constructor({ insertions, removals, empties, unknownRemovals }: CollectionCalls) {
+    const calls = [
+      ...insertions.map((call) => ({ ...call, kind: PUSH })),
+      ...removals.map((call) => ({ ...call, kind: POP })),
+      ...empties.map((call) => ({ ...call, kind: EMPTY, value: ANY_VALUE })),
+      ...unknownRemovals.map((invoked) => ({ kind: POP, value: ANY_VALUE, invoked, completed: NEVER })),
+    ].sort((a, b) => a.invoked - b.invoked);
     this.kinds = Uint8Array.from(calls, ({ kind }) => kind);
     this.values = Int32Array.from(calls, ({ value }) => value);
     this.invoked = Int32Array.from(calls, ({ invoked }) => invoked);

@@ -6,8 +6,11 @@ import type { Budget } from '../budget.ts';
 import { NEVER } from '../problem.ts';
 import { type CollectionCalls, withValues } from './collection-calls.ts';
 import { explains } from './stack.ts';
+import { StackCalls } from './stack-calls.ts';
+import { draftSteps } from './stack-draft-search.ts';
 import { StackForward, type StackLimits } from './stack-forward.ts';
-import { StackSearch } from './stack-search.ts';
+import { placeDraft } from './stack-from-draft.ts';
+import { type Pair, StackSearch } from './stack-search.ts';
 
 const ALL_STACKS: StackLimits = { width: 5_000, early: 16, above: Number.POSITIVE_INFINITY, isHasty: false, steps: 8_000_000 };
 /** With more calls open at a time on average, the search for all stacks soon gives up, and comes again last. */
@@ -23,8 +26,15 @@ const SOME_STACKS: readonly StackLimits[] = [
   ALL_STACKS,
 ];
 
-/** How often the search for pairs may fail at one place: at first, and after each of the searches above. */
+/** How often the search for pairs may fail at one place: at first, and in each later turn. */
+const FIRST_FAILURES = 2;
 const FAILURES = 9;
+/** Each width gives another draft. Most can be repaired, so several narrow ones are better than a wide one. */
+const DRAFT_WIDTHS = [
+  [12, 20, 30],
+  [15, 24, 36],
+  [18, 45, 70],
+];
 
 /** How many of the most suspected values are judged by themselves. */
 const SUSPECTS = [2, 3, 4, 6, 9, 14];
@@ -38,34 +48,80 @@ export interface StackResult {
 
 /** `length`: the number of events. */
 export function stackConflict(calls: CollectionCalls, length: number, budget: Budget): StackResult {
-  let steps = 0;
-  const follow = (limits: StackLimits, followed = calls): number | undefined => {
-    const forward = new StackForward(followed, limits, budget);
+  const methods = new StackMethods(calls, length, budget);
+  for (const conflict of methods.inTurns()) {
+    if (conflict !== undefined || budget.exceeded(() => 0) !== undefined) return { conflict, steps: methods.steps };
+  }
+  return { conflict: undefined, steps: methods.steps };
+}
+
+type Conflict = StackResult['conflict'];
+
+class StackMethods {
+  readonly #calls: CollectionCalls;
+  readonly #length: number;
+  readonly #budget: Budget;
+  /** Sets of values that were judged by themselves → the result. */
+  readonly #judged = new Map<string, Conflict>();
+  steps = 0;
+
+  constructor(calls: CollectionCalls, length: number, budget: Budget) {
+    this.#calls = calls;
+    this.#length = length;
+    this.#budget = budget;
+  }
+
+  *inTurns(): Generator<Conflict> {
+    const isCrowded = averageOpen(this.#calls, this.#length) > CROWD;
+    yield this.#follow(isCrowded ? { ...ALL_STACKS, steps: CROWD_STEPS } : ALL_STACKS);
+    const search = new StackSearch(this.#calls, this.#length, this.#budget);
+    const pairUp = (failures: number): Conflict => this.#searched(search, () => search.run(failures));
+    yield pairUp(FIRST_FAILURES);
+    for (const widths of DRAFT_WIDTHS) {
+      for (const width of widths) yield this.#fromDraft(width);
+      yield pairUp(FAILURES);
+    }
+    for (const limits of SOME_STACKS) {
+      yield this.#follow(limits);
+      yield pairUp(FAILURES);
+    }
+  }
+
+  #follow(limits: StackLimits, calls = this.#calls): Conflict {
+    const forward = new StackForward(calls, limits, this.#budget);
     const found = forward.run();
-    steps += forward.steps;
+    this.steps += forward.steps;
     return found;
-  };
-  // A stack stays a stack if all pushes and pops of a value are left out. So a conflict among a few values is one of the whole history.
-  // Their calls rarely overlap, which makes the search fast.
-  const conflictAmong = (suspected: readonly number[]): number | undefined => {
+  }
+
+  #fromDraft(width: number): Conflict {
+    const search = new StackSearch(this.#calls, this.#length, this.#budget);
+    const calls = new StackCalls(this.#calls);
+    const draft = draftSteps(calls, width, search.pairs.span, this.#budget);
+    return draft && this.#searched(search, () => search.repair((pairs) => placeDraft(pairs, calls, draft)));
+  }
+
+  #searched(search: StackSearch, find: () => readonly Pair[] | undefined): Conflict {
+    const stepsBefore = search.steps;
+    const pairs = find();
+    this.steps += search.steps - stepsBefore;
+    if (pairs === undefined) return this.#conflictAmong(search.suspectedValues());
+    return explains(this.#calls, pairs, this.#length) ? -1 : undefined;
+  }
+
+  /**
+   * A stack stays a stack if all pushes and pops of a value are left out. So a conflict among a few values is one of the whole history. Their calls
+   * rarely overlap, which makes the search fast.
+   */
+  #conflictAmong(suspected: readonly number[]): Conflict {
     for (const count of SUSPECTS.filter((_, at) => (SUSPECTS[at - 1] ?? 0) < suspected.length)) {
-      const found = follow(STACKS_OF_SUSPECTS, withValues(calls, new Set(suspected.slice(0, count))));
-      if (found !== -1) return found;
+      const values = suspected.slice(0, count).sort((a, b) => a - b);
+      const name = values.join();
+      if (!this.#judged.has(name)) this.#judged.set(name, this.#follow(STACKS_OF_SUSPECTS, withValues(this.#calls, new Set(values))));
+      if (this.#judged.get(name) !== -1) return this.#judged.get(name);
     }
     return undefined;
-  };
-  const isCrowded = averageOpen(calls, length) > CROWD;
-  let conflict = follow(isCrowded ? { ...ALL_STACKS, steps: CROWD_STEPS } : ALL_STACKS);
-  if (conflict !== undefined) return { conflict, steps };
-  const search = new StackSearch(calls, length, budget);
-  const pairUp = (): number | undefined => {
-    const pairs = search.run(FAILURES);
-    if (pairs === undefined) return conflictAmong(search.suspectedValues());
-    return explains(calls, pairs, length) ? -1 : undefined;
-  };
-  conflict = pairUp();
-  for (const limits of SOME_STACKS) conflict ??= follow(limits) ?? pairUp();
-  return { conflict, steps: steps + search.steps };
+  }
 }
 
 /** How many calls are open at a time. `length`: the number of events. */

@@ -70,14 +70,8 @@ export class StackForward {
   #checks = 0;
   mostHeld = 1;
 
-  constructor({ insertions, removals, empties, unknownRemovals }: CollectionCalls, limits: StackLimits, budget: Budget) {
-    const calls = [
-      ...insertions.map((call) => ({ ...call, kind: PUSH })),
-      ...removals.map((call) => ({ ...call, kind: POP })),
-      ...empties.map((call) => ({ ...call, kind: EMPTY, value: ANY_VALUE })),
-      ...unknownRemovals.map((invoked) => ({ kind: POP, value: ANY_VALUE, invoked, completed: NEVER })),
-    ];
-    this.#calls = new StackCalls(calls.sort((a, b) => a.invoked - b.invoked));
+  constructor(calls: CollectionCalls, limits: StackLimits, budget: Budget) {
+    this.#calls = new StackCalls(calls);
     this.#limits = limits;
     this.#sets = new StackSets(limits.above);
     this.#isNarrowed = limits.isHasty;

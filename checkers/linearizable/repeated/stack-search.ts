@@ -20,6 +20,8 @@ const THRIFTY_CHANGES = 200;
 const CHANGES = 1_000;
 /** The same for an attempt to do without such a pop. */
 const SAVING_CHANGES = 300;
+/** The same for pairs that come from a draft. */
+const REPAIRING_CHANGES = 3_000;
 /** What a spent pop counts beside conflicts. A later conflict may need it more. */
 const PRICE = 0.5;
 /** The harm that a change may typically do: at first, and when the search is about to give up. */
@@ -73,6 +75,14 @@ export class StackSearch {
       }
     }
     return this.#found();
+  }
+
+  /** Begins with pairs for the whole history, which `place` chooses, and repairs them. Only for a search that has not run. */
+  repair(place: (pairs: StackPairs) => void): readonly Pair[] | undefined {
+    place(this.pairs);
+    while (this.#horizon < this.#length) this.#before.push({ mark: 0, calls: 0 });
+    this.#calls = this.pairs.count;
+    return this.#anneal(REPAIRING_CHANGES, true) ? this.#found() : undefined;
   }
 
   /** After the search has given up: the values in its conflicts, the most frequent first. */

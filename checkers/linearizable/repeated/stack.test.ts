@@ -3,6 +3,9 @@ import { expect, it } from 'vitest';
 import { unlimited } from '../budget.ts';
 import { randomStacks } from '../testing/random-stacks.ts';
 import { explains } from './stack.ts';
+import { StackCalls } from './stack-calls.ts';
+import { draftSteps } from './stack-draft-search.ts';
+import { placeDraft } from './stack-from-draft.ts';
 import { StackPairs } from './stack-pairs.ts';
 import { StackSearch } from './stack-search.ts';
 
@@ -36,4 +39,21 @@ it('confirms no pairs of an invalid history, however they were chosen', () => {
     }
   }
   expect(confirmed).toBeGreaterThan(histories);
+});
+
+it('needs no repair for most drafts of valid histories, and finds no pairs from a draft of an invalid one', () => {
+  const valid = { all: 0, explained: 0, atOnce: 0 };
+  for (const { seed, calls, length, conflict } of randomStacks(histories)) {
+    const [search, ordered] = [new StackSearch(calls, length, unlimited), new StackCalls(calls)];
+    const draft = draftSteps(ordered, 12, search.pairs.span, unlimited) ?? [];
+    const pairs = search.repair((empty) => placeDraft(empty, ordered, draft));
+    if (conflict === -1) valid.all++;
+    if (pairs === undefined) continue;
+    if (conflict !== -1 || !explains(calls, pairs, length)) expect.fail(`seed ${seed}`);
+    valid.explained++;
+    // One measure of the draft, and one of the result.
+    if (search.steps === 2) valid.atOnce++;
+  }
+  expect(valid.explained).toBeGreaterThan(0.98 * valid.all);
+  expect(valid.atOnce).toBeGreaterThan(0.97 * valid.all);
 });

@@ -1,5 +1,7 @@
 /** Facts that a reader needs to judge the result of a check. */
+import { shortText } from '../../history/index.ts';
 import type { Judged } from './judging.ts';
+import { modelFor } from './model-for.ts';
 import type { CheckSettings, Partitioning } from './settings.ts';
 
 export function warningsFor(judged: Judged, settings: CheckSettings, partition: Partitioning): readonly string[] {
@@ -9,6 +11,7 @@ export function warningsFor(judged: Judged, settings: CheckSettings, partition: 
     ...unusedInitials(judged, settings),
     ...unclearAnswer(judged),
     ...initialOfExplanation(judged, settings),
+    ...repeatedValue(judged, settings),
   ];
 }
 
@@ -35,4 +38,22 @@ function initialOfExplanation({ result: { verdict, key }, initialStates }: Judge
   if (verdict !== 'invalid' || anyInitial !== true || initialStates === undefined) return [];
   const object = key === undefined ? 'The object' : `Key ${JSON.stringify(key)}`;
   return [`${object} begins with ${JSON.stringify(initialStates.get(key) ?? null)} in the explanation: no initial state explains more.`];
+}
+
+/** More time rarely decides such a history. A small change to the workload does. */
+function repeatedValue({ events, result: { reason } }: Judged, settings: CheckSettings): readonly string[] {
+  const { collection } = modelFor(settings);
+  if (collection === undefined || (reason?.kind !== 'time-limit' && reason?.kind !== 'memory-limit')) return [];
+  const seen = new Set<string>();
+  for (const { type, f, key, value: input } of events.operations) {
+    const action = type === 'invoke' ? collection.as({ f, key, input, output: null }) : undefined;
+    if (action?.kind !== 'insert') continue;
+    const name = JSON.stringify([key ?? null, action.value]);
+    if (seen.has(name))
+      return [
+        `Values repeat, such as ${shortText(JSON.stringify(action.value))}. If each ${f} has a value of its own, the check is far quicker.`,
+      ];
+    seen.add(name);
+  }
+  return [];
 }
