@@ -20,7 +20,15 @@ const ownSequence = /^(?:::|\u001b\[\d+m)/;
 const ownMark = `\u001b[${1e8 + Math.floor(Math.random() * 9e8)}m`;
 
 /** Control characters, characters without a width or that change the direction of text, line separators, and halves of characters. */
-const unseen = /[\p{Cc}\p{Cf}\p{Cs}\p{Zl}\p{Zp}\p{Default_Ignorable_Code_Point}]/gu;
+const unseenClasses = String.raw`[\p{Cc}\p{Cf}\p{Cs}\p{Zl}\p{Zp}\p{Default_Ignorable_Code_Point}]`;
+/** It is made when a text has more than ASCII, because that takes a fifth of the time of `harness --help`. */
+let anyUnseen: RegExp | undefined;
+
+function unseenIn(text: string): RegExp {
+  if (!/[^\n -~]/.test(text)) return /\n/g;
+  anyUnseen ??= new RegExp(unseenClasses, 'gu');
+  return anyUnseen;
+}
 
 /** Makes `escapeOutput` leave this sequence as it is. */
 export function letThrough(sequence: OwnSequence): string {
@@ -39,12 +47,12 @@ export function escapeOutput(text: string): string {
 
 /** Escapes all characters that a reader can't see, except for line breaks and tabs. */
 export function escapeUnseen(text: string): string {
-  return text.replace(unseen, (character) => (character === '\n' || character === '\t' ? character : escapeCharacter(character)));
+  return text.replace(unseenIn(text), (character) => (character === '\n' || character === '\t' ? character : escapeCharacter(character)));
 }
 
 /** Like `escapeUnseen`, for text that must stay on one line. */
 export function escapeLine(text: string): string {
-  return text.replace(unseen, escapeCharacter);
+  return text.replace(unseenIn(text), escapeCharacter);
 }
 
 /**

@@ -98,6 +98,8 @@ export function* textBefore(end: string, input: Input): Reading<string> {
   const { maxHeadBytes } = input.limits;
   let at = input.bytes.length === 0 ? -1 : input.bytes.indexOf(end, 0, 'latin1');
   while (at === -1 && input.bytes.length <= maxHeadBytes) {
+    // Such a sender waits for an answer, and never sends `end`.
+    if (input.bytes.includes('\n\n', 0, 'latin1')) throw new Error('a line ends without a carriage return');
     const more = arrived(yield);
     input.bytes = input.bytes.length === 0 ? more : Buffer.concat([input.bytes, more]);
     at = input.bytes.indexOf(end, 0, 'latin1');

@@ -74,6 +74,7 @@ describe('the server', () => {
     ['has two lengths', 'POST / HTTP/1.1\r\ncontent-length: 1\r\ncontent-length: 2\r\n\r\nab', 400],
     ['has a space before a colon', 'POST / HTTP/1.1\r\ncontent-length : 2\r\n\r\nab', 400],
     ['has a bare line feed in a header', 'POST / HTTP/1.1\r\nx: y\ncontent-length: 2\r\n\r\nab', 400],
+    ['has only bare line feeds', 'GET / HTTP/1.1\nhost: x\n\n', 400],
     ['has headers beyond the limit', `GET / HTTP/1.1\r\nhost: x\r\nx: ${'y'.repeat(20_000)}\r\n\r\n`, 431],
   ])('responds with a problem document if a request %s', async (_case, bytes, status) => {
     let handledRequests = 0;
