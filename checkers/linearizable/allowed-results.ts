@@ -34,13 +34,14 @@ export function allowedResults<S>(
   const candidates = replacement === undefined ? undefined : candidatesOf(prefix, options);
   if (invoked === undefined || replacement === undefined || candidates === undefined) return undefined;
 
-  const startedAt = performance.now();
+  const deadline = performance.now() + options.limits.timeMs;
   const allowed: unknown[] = [];
+  let quickestMs = Number.POSITIVE_INFINITY;
   for (const [tried, value] of candidates.entries()) {
-    const spentMs = performance.now() - startedAt;
-    const timeMs = options.limits.timeMs - spentMs;
-    // The checks take about equally long. A part of the list is of no use, so nobody should wait for it.
-    if (timeMs <= 0 || (spentMs / Math.max(1, tried)) * (candidates.length - tried) > timeMs) return undefined;
+    const startedAt = performance.now();
+    const timeMs = deadline - startedAt;
+    // A part of the list is of no use. So nobody should wait for it, if the other checks won't fit even at the best speed so far.
+    if (timeMs <= 0 || (tried >= 2 && quickestMs * (candidates.length - tried) > timeMs)) return undefined;
     const { f, input, output } = replacement(value);
     const modified = prefix.map((operation) => {
       if (operation === invoked) return { ...operation, f, value: input };
@@ -49,6 +50,7 @@ export function allowedResults<S>(
     const { verdict } = checkLinearizable(modified, { ...options, evidence: 'none', limits: { ...options.limits, timeMs } });
     if (verdict === 'unknown') return undefined;
     if (verdict === 'valid') allowed.push(value);
+    quickestMs = Math.min(quickestMs, performance.now() - startedAt);
   }
   return allowed.length === 0 ? undefined : allowed.sort(inOrder);
 }

@@ -16,7 +16,7 @@ export interface Unexplained {
   readonly steps: number;
 }
 
-/** With more steps than these and ten times those for the verdict, the position of a known conflict stays as it is. It may then be too late, but the conflict is certain. */
+/** The search for the position may take these steps, plus ten times those of the verdict. After that, the position may be too late, but the conflict is certain. */
 const LOCATE_STEPS = 150_000;
 
 /** `explain` judges the events before position `end`; operations that complete later may also have had no effect. */

@@ -14,7 +14,8 @@
  *   beginning. So the next pair has one of the two.
  * - Of the partners that can come next, the first to complete is the best: an order with another one is still correct if the two change places. But
  *   if the queue has to be empty again later, a dequeue that was invoked earlier can be better, so that is a choice too.
- * - If the partner is also the first of its value to complete, the pair can come first in any correct order. No other choice is needed.
+ * - If the partner is also the first of its value to complete, and the queue can be empty after it, a correct order can begin with this pair. No
+ *   other choice is needed.
  */
 import { NEVER } from '../problem.ts';
 import type { CollectionCalls } from './collection-calls.ts';
@@ -27,7 +28,10 @@ export interface Front {
   readonly empties: Done;
   /** The calls in the order that need not have taken effect. */
   readonly spent: Spent;
-  /** The latest invocation of a dequeue in the order, if the queue can't be empty after it until more values are removed. Otherwise -1. */
+  /**
+   * The latest invocation of a dequeue in the order, if an enqueue that is left completed before it: then the queue can't be empty here. Otherwise -1,
+   * also if no removal is left that found the queue empty.
+   */
   readonly dequeued: number;
 }
 

@@ -13,6 +13,8 @@ export const PRICE = 3;
 export const DEBT = 10;
 /** How far below the top a pop looks for its value. */
 const MOST_DEPTH = 80;
+/** How many values may be in the way of a pop that found the stack empty. Each takes a level of recursion. */
+const MOST_EMPTIED = 1_000;
 /** How many ways to remove values one draft tries in all. After that it takes the first for each value. */
 const MOST_WAYS = 40;
 
@@ -65,7 +67,7 @@ export class DraftStep {
     const above: Layer[] = [];
     /** Of the pushes that overlap the pop, the one that completed first is the least useful later. */
     let overlapping = -1;
-    for (let rest = draft.stack; kinds[pop] === EMPTY || above.length < MOST_DEPTH; ) {
+    for (let rest = draft.stack; above.length < (kinds[pop] === EMPTY ? MOST_EMPTIED : MOST_DEPTH); ) {
       while (isFork(rest)) rest = rest.branches[0]?.stack;
       if (rest === undefined) break;
       const { push, deadline, below } = rest;

@@ -41,6 +41,18 @@ it('confirms no pairs of an invalid history, however they were chosen', () => {
   expect(confirmed).toBeGreaterThan(histories);
 });
 
+it('drafts a stack that is emptied by more lost pops than the call stack has room for', () => {
+  const numbers = Array.from({ length: 5_000 }, (_, at) => at);
+  const calls = new StackCalls({
+    valueCount: 1,
+    insertions: numbers.map((at) => ({ value: 0, invoked: 2 * at, completed: 2 * at + 1 })),
+    removals: [],
+    unknownRemovals: numbers.map((at) => 10_000 + at),
+    empties: [{ invoked: 20_000, completed: 20_001 }],
+  });
+  expect(draftSteps(calls, 12, 1, unlimited)).toHaveLength(1);
+});
+
 it('needs no repair for most drafts of valid histories, and finds no pairs from a draft of an invalid one', () => {
   const valid = { all: 0, explained: 0, atOnce: 0 };
   for (const { seed, calls, length, conflict } of randomStacks(histories)) {

@@ -45,6 +45,18 @@ describe('the part of a long history near its violation', () => {
       'took effect long before',
       [line(1, 'invoke', 'cas', [null, 3]), ...read(3), ...write(5), ...reads(5), line(1, 'ok', 'cas', [null, 3]), ...read(null)],
     ],
+    ['named its value only in its completion', [line(1, 'invoke', 'write', null), ...late, line(1, 'ok', 'write', 5)]],
+    [
+      'began in the same millisecond, many lines later',
+      [
+        ...write(1),
+        ...reads(1),
+        ...read(null),
+        ...read(5),
+        ...reads(5).map((one) => one.replace(':0,', ':2,')),
+        ...write(5).map((one) => one.replace(':0,', ':1,')),
+      ].map((one, at) => one.replace('{', `{"time":${Math.min(at, 12_005)},`)),
+    ],
   ])('costs no hint that depends on an operation which %s', async (_, lines) => {
     expect((await violationOf(lines)).hint).toEqual(['--nil-reads', 'any']);
   });
