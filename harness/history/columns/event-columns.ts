@@ -3,7 +3,11 @@ import type { LocatedOperation } from '../formats/raw-operation.ts';
 import { ValueTable } from './value-table.ts';
 
 /** Types of events, in the column `types`. `OTHER`: the event isn't in the columns, but in `others`. */
-export const [INVOKE, OK, FAIL, INFO, OTHER] = [0, 1, 2, 3, 4] as const;
+export const INVOKE = 0;
+export const OK = 1;
+export const FAIL = 2;
+export const INFO = 3;
+export const OTHER = 4;
 
 /** In a column of codes: the entry has no such field. In a column of numbers, that is `NaN`. */
 export const ABSENT = -(2 ** 31);

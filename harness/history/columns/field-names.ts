@@ -10,7 +10,16 @@ export const wordBytes = 4;
 const wordOf = (text: string): number => Buffer.from(text).readInt32LE(0);
 
 /** Numbers come first. */
-export const [INDEX, TIME, PROCESS, INTENDED, TYPE, F, VALUE, KEY, NODE, ERROR] = [0, 1, 2, 3, 4, 5, 6, 7, 8, 9] as const;
+export const INDEX = 0;
+export const TIME = 1;
+export const PROCESS = 2;
+export const INTENDED = 3;
+export const TYPE = 4;
+export const F = 5;
+export const VALUE = 6;
+export const KEY = 7;
+export const NODE = 8;
+export const ERROR = 9;
 
 const indexBegin = wordOf('"ind');
 const indexEnd = wordOf('ex":');
@@ -34,17 +43,19 @@ const nodeEnd = wordOf('de":');
 const errorBegin = wordOf('"err');
 const errorEnd = wordOf('or":');
 
+export const isIndexAt = (words: DataView, at: number): boolean => has(words, at, indexBegin) && has(words, at + 4, indexEnd);
+export const isTimeAt = (words: DataView, at: number): boolean => has(words, at, timeBegin) && has(words, at + 3, timeEnd);
+export const isTypeAt = (words: DataView, at: number): boolean => has(words, at, typeBegin) && has(words, at + 3, typeEnd);
+export const isFAt = (words: DataView, at: number): boolean => has(words, at, fName);
+export const isValueAt = (words: DataView, at: number): boolean => has(words, at, valueBegin) && has(words, at + 4, valueEnd);
+export const isProcessAt = (words: DataView, at: number): boolean =>
+  has(words, at, processBegin) && has(words, at + 3, processMiddle) && has(words, at + 6, processEnd);
+
+const has = (words: DataView, at: number, word: number): boolean => words.getInt32(at, true) === word;
+
 /** The field whose name, with quotes and colon, begins at `at`. -1: it has another name. */
 export function fieldAt(words: DataView, at: number): number {
   switch (words.getInt32(at, true)) {
-    case indexBegin:
-      return words.getInt32(at + 4, true) === indexEnd ? INDEX : -1;
-    case timeBegin:
-      return words.getInt32(at + 3, true) === timeEnd ? TIME : -1;
-    case processBegin:
-      return words.getInt32(at + 3, true) === processMiddle && words.getInt32(at + 6, true) === processEnd ? PROCESS : -1;
-    case typeBegin:
-      return words.getInt32(at + 3, true) === typeEnd ? TYPE : -1;
     case fName:
       return F;
     case valueBegin:
@@ -53,6 +64,14 @@ export function fieldAt(words: DataView, at: number): number {
       return words.getInt32(at + 2, true) === keyEnd ? KEY : -1;
     case nodeBegin:
       return words.getInt32(at + 3, true) === nodeEnd ? NODE : -1;
+    case indexBegin:
+      return words.getInt32(at + 4, true) === indexEnd ? INDEX : -1;
+    case timeBegin:
+      return words.getInt32(at + 3, true) === timeEnd ? TIME : -1;
+    case processBegin:
+      return words.getInt32(at + 3, true) === processMiddle && words.getInt32(at + 6, true) === processEnd ? PROCESS : -1;
+    case typeBegin:
+      return words.getInt32(at + 3, true) === typeEnd ? TYPE : -1;
     case intendedBegin:
       return words.getInt32(at + 4, true) === intendedMiddle && words.getInt32(at + 7, true) === intendedEnd ? INTENDED : -1;
     case errorBegin:

@@ -21,6 +21,7 @@ import {
   VALUE,
 } from './field-names.ts';
 import { NOT_PLAIN, PlainValues } from './plain-values.ts';
+import { UsualBeginning, usualFields } from './usual-beginning.ts';
 import { NULL } from './value-table.ts';
 
 const required = (1 << PROCESS) | (1 << TYPE) | (1 << F);
@@ -31,6 +32,7 @@ export class PlainLines {
   readonly #words: DataView;
   readonly #columns: EventColumns;
   readonly #values: PlainValues;
+  readonly #beginning: UsualBeginning;
 
   /** The bytes may change between two calls. */
   constructor(bytes: Buffer, columns: EventColumns) {
@@ -38,6 +40,7 @@ export class PlainLines {
     this.#words = new DataView(bytes.buffer, bytes.byteOffset, bytes.length);
     this.#columns = columns;
     this.#values = new PlainValues(bytes, columns.table);
+    this.#beginning = new UsualBeginning(bytes, this.#values);
   }
 
   /**
@@ -60,8 +63,15 @@ export class PlainLines {
     let node = ABSENT;
     let error = ABSENT;
     let seen = 0;
-    let at = from + 1;
-    for (let next = COMMA; next !== CLOSE_BRACE; ) {
+    let at = this.#beginning.read(from + 1);
+    let next = COMMA;
+    if (at === -1) at = from + 1;
+    else {
+      next = bytes[at++] as number;
+      ({ index, time, process, type, f, value } = this.#beginning);
+      seen = usualFields;
+    }
+    while (next !== CLOSE_BRACE) {
       if (next !== COMMA) return -1;
       while (bytes[at] === SPACE) at++;
       const field = fieldAt(words, at);

@@ -26,6 +26,7 @@ export const NOT_PLAIN = ABSENT;
 
 export class PlainValues {
   readonly #bytes: Buffer;
+  readonly #words: DataView;
   readonly #table: ValueTable;
   /** Text of an error → its code. */
   readonly #errors = new Map<string, number>();
@@ -34,6 +35,7 @@ export class PlainValues {
 
   constructor(bytes: Buffer, table: ValueTable) {
     this.#bytes = bytes;
+    this.#words = new DataView(bytes.buffer, bytes.byteOffset, bytes.length);
     this.#table = table;
   }
 
@@ -44,6 +46,10 @@ export class PlainValues {
     const first = isNegative ? from + 1 : from;
     let at = first;
     let sum = 0;
+    for (let word = this.#words.getInt32(at, true); isFourDigits(word); word = this.#words.getInt32(at, true)) {
+      sum = sum * 10_000 + valueOfFourDigits(word);
+      at += 4;
+    }
     for (let next = bytes[at] as number; isDigit(next); next = bytes[++at] as number) sum = sum * 10 + (next - ZERO);
     const length = at - first;
     // JSON has no numbers such as 007, and -0 isn't 0.
@@ -60,7 +66,10 @@ export class PlainValues {
       return Number.isNaN(number) ? NOT_PLAIN : this.#table.number(number);
     }
     if (next === OPEN_BRACKET) return depth < deepest ? this.#list(at, depth + 1) : NOT_PLAIN;
-    if (this.#takes(nullWord, at)) return NULL;
+    if (this.#words.getInt32(at, true) === nullWord) {
+      this.end = at + 4;
+      return NULL;
+    }
     if (this.#takes(trueWord, at)) return this.#table.truth(true);
     return this.#takes(falseWord, at) ? this.#table.truth(false) : NOT_PLAIN;
   }
@@ -86,6 +95,8 @@ export class PlainValues {
 
   #list(from: number, depth: number): number {
     const bytes = this.#bytes;
+    const pair = this.#pairOfNumbers(from);
+    if (pair !== NOT_PLAIN) return pair;
     const codes: number[] = [];
     let at = from + 1;
     while (bytes[at] === SPACE) at++;
@@ -106,6 +117,15 @@ export class PlainValues {
       this.end = at;
       return this.#table.list(codes);
     }
+  }
+
+  /** Most lists are like `[1,2]`, the argument of a compare-and-set. */
+  #pairOfNumbers(from: number): number {
+    const first = this.number(from + 1);
+    if (Number.isNaN(first) || this.#bytes[this.end] !== COMMA) return NOT_PLAIN;
+    const second = this.number(this.end + 1);
+    if (Number.isNaN(second) || this.#bytes[this.end++] !== CLOSE_BRACKET) return NOT_PLAIN;
+    return this.#table.pair(this.#table.number(first), this.#table.number(second));
   }
 
   /** Errors may also be objects. Each text of one is parsed once. */
@@ -142,4 +162,18 @@ function codeOfError(text: string, table: ValueTable): number {
   }
 }
 
-const [nullWord, trueWord, falseWord] = ['null', 'true', 'false'].map((word) => Buffer.from(word)) as [Buffer, Buffer, Buffer];
+const nullWord = Buffer.from('null').readInt32LE(0);
+const trueWord = Buffer.from('true');
+const falseWord = Buffer.from('false');
+
+/** `word`: four bytes, the first one lowest. The digits are the bytes from 0x30 that stay below 0x40 when 6 is added. */
+function isFourDigits(word: number): boolean {
+  return (word & 0xf0f0f0f0) === 0x30303030 && ((word + 0x06060606) & 0xf0f0f0f0) === 0x30303030;
+}
+
+function valueOfFourDigits(word: number): number {
+  const digits = word & 0x0f0f0f0f;
+  // The first and the third byte now hold two digits each.
+  const pairs = Math.imul(digits, 10) + (digits >>> 8);
+  return (pairs & 0xff) * 100 + ((pairs >>> 16) & 0xff);
+}

@@ -45,7 +45,7 @@ export class ValueTable {
 
   /** `codes`: the values in the list. */
   list(codes: readonly number[]): number {
-    if (codes.length === 2) return this.#pair(codes[0] as number, codes[1] as number);
+    if (codes.length === 2) return this.pair(codes[0] as number, codes[1] as number);
     const name = codes.join();
     return (
       this.#lists.get(name) ??
@@ -58,7 +58,7 @@ export class ValueTable {
   }
 
   /** Compare-and-sets have pairs, and may all have different ones. */
-  #pair(first: number, second: number): number {
+  pair(first: number, second: number): number {
     const pairs = this.#pairs;
     const hash = (Math.imul(first, 0x9e3779b1) ^ Math.imul(second, 0x85ebca6b)) | 0;
     for (let slot = pairs.first(hash); ; slot = pairs.next(slot)) {
