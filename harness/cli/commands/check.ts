@@ -1,8 +1,7 @@
 /** `harness check` judges a recorded history from its file alone, also those of other tools: see docs/checking-histories.md. */
-import { writeFile } from 'node:fs/promises';
 import path from 'node:path';
-import { checkPage, escapeLine, loadReportClient, runReporters } from '../../../reports/index.ts';
-import { exitCodeForVerdict, UsageError } from '../../config/index.ts';
+import { escapeLine, runReporters } from '../../../reports/index.ts';
+import { exitCodeForVerdict } from '../../config/index.ts';
 import { defined } from '../../history/defined.ts';
 import { standardInput } from '../../history/text-file.ts';
 import { withoutEnd } from '../check/cut-off.ts';
@@ -11,7 +10,7 @@ import { jsonReport } from '../check/json.ts';
 import { judge, malformed } from '../check/judge.ts';
 import { checkFlags, readCheckOptions } from '../check/options.ts';
 import { concernsTransactions } from '../check/transactions/recognise.ts';
-import { type CheckReport, describeReport, examinedWords, facts } from '../check/words.ts';
+import { type CheckReport, describeReport } from '../check/words.ts';
 import type { LightCommand, LightContext } from '../command.ts';
 
 export const checkCommand: LightCommand = {
@@ -58,7 +57,8 @@ export const checkCommand: LightCommand = {
     for (const warning of done.warnings) io.stderr(`note: ${warning}\n`);
     const doubt = done.result.verdict === 'valid' ? input.run?.doubt : undefined;
     if (doubt !== undefined) io.stderr(`note: only the history is valid; the verdict of the whole run was: ${doubt}\n`);
-    if (options.htmlFile !== undefined) await writePage(path.resolve(workingDirectory, options.htmlFile), report);
+    if (options.htmlFile !== undefined)
+      await (await import('../check/page.ts')).writePage(path.resolve(workingDirectory, options.htmlFile), report);
     io.stdout(options.json ? jsonReport(report) : describeReport(withoutLineBreaks(report), io.colour, options.quiet));
     if (options.htmlFile !== undefined && !options.quiet) io.stderr(`picture: ${options.htmlFile}\n`);
     return exitCodeForVerdict(done.result.verdict, { allowUnknown: false });
@@ -92,32 +92,4 @@ function withoutLineBreaks({ file, done, ...rest }: CheckReport): CheckReport {
 /** Removes the index of the operation from the message, because the error already names the line. */
 function withoutIndex(message: string): string {
   return message.replace(/^Not a history: at index \d+, /, '').replace(/\.$/, '');
-}
-
-async function writePage(file: string, { file: history, settings, done }: CheckReport): Promise<void> {
-  const { verdict, summary } = done.result;
-  const [format = '', model = '', , timings = ''] = facts(settings, done);
-  const page = checkPage(
-    {
-      verdict,
-      summary,
-      file: path.basename(history),
-      facts: { Model: model, Operations: examinedWords(done.result), Format: format, Time: timings },
-      warnings: done.warnings,
-      ...defined({ story: done.story }),
-    },
-    (await loadReportClient()).style,
-  );
-  try {
-    await writeFile(file, page);
-  } catch (cause) {
-    throw new UsageError(
-      {
-        code: 'invalid-value',
-        happened: `--html ${file} cannot be written: ${cause instanceof Error ? cause.message : String(cause)}`,
-        expected: 'a file in a directory that exists',
-      },
-      { cause },
-    );
-  }
 }

@@ -1,0 +1,35 @@
+/** Writes the page of `harness check --html`. */
+import { writeFile } from 'node:fs/promises';
+import path from 'node:path';
+import { checkPage, loadReportClient } from '../../../reports/index.ts';
+import { UsageError } from '../../config/index.ts';
+import { defined } from '../../history/defined.ts';
+import { type CheckReport, examinedWords, facts } from './words.ts';
+
+export async function writePage(file: string, { file: history, settings, done }: CheckReport): Promise<void> {
+  const { verdict, summary } = done.result;
+  const [format = '', model = '', , timings = ''] = facts(settings, done);
+  const page = checkPage(
+    {
+      verdict,
+      summary,
+      file: path.basename(history),
+      facts: { Model: model, Operations: examinedWords(done.result), Format: format, Time: timings },
+      warnings: done.warnings,
+      ...defined({ story: done.story }),
+    },
+    (await loadReportClient()).style,
+  );
+  try {
+    await writeFile(file, page);
+  } catch (cause) {
+    throw new UsageError(
+      {
+        code: 'invalid-value',
+        happened: `--html ${file} cannot be written: ${cause instanceof Error ? cause.message : String(cause)}`,
+        expected: 'a file in a directory that exists',
+      },
+      { cause },
+    );
+  }
+}
