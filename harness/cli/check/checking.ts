@@ -1,25 +1,8 @@
-/** Reads a history, judges it and explains a violation. It sends `CheckMessage`s. */
-import { allowedResults, type LinearizabilityOptions } from '../../../checkers/index.ts';
-import { type Story, tellStory } from '../../../reports/index.ts';
-import { type EventColumns, readColumns, readingOf } from '../../history/columns/index.ts';
-import { defined } from '../../history/defined.ts';
-import { HistoryFormatError, type HistoryReading, looksIndependent, readHistory } from '../../history/formats/index.ts';
-import type { Operation } from '../../history/index.ts';
-import { readText, standardInput } from '../../history/text-file.ts';
-import { findHint } from './hints.ts';
-import { countNilReads, type Judged, type Judging, judgeHistory, optionsFor } from './judging.ts';
+import { type EventColumns, readColumns } from '../../history/columns/index.ts';
+import { HistoryFormatError } from '../../history/formats/index.ts';
+import { standardInput } from '../../history/text-file.ts';
 import { judgeColumns } from './plain-columns.ts';
-import type { CheckDone, CheckMessage, CheckRequest } from './protocol.ts';
-import type { Partitioning } from './settings.ts';
-import { warningsFor } from './warnings.ts';
-
-/** Time limit for finding the results that the impossible operation could have had. A shorter time limit of the check applies here too. */
-const explainMs = 5_000;
-/** Time limit for finding other settings under which the history is valid, within that of the check. */
-const hintMs = 5_000;
-const reportEveryCharacters = 4_000_000;
-
-type Send = (message: CheckMessage) => void;
+import { type CheckRequest, reportEveryCharacters, type Send } from './protocol.ts';
 
 /** Sends the result at the end, or what is wrong with the file. */
 export async function checkHistory(request: CheckRequest, send: Send): Promise<void> {
@@ -46,41 +29,9 @@ async function check(request: CheckRequest, send: Send): Promise<void> {
     if (judged !== undefined)
       return send({ kind: 'done', format: 'jsonl', warnings: [], partition: 'key', ...judged, readMs: columnsMs, checkMs });
   }
-  const readingSince = performance.now();
-  const given = columns === undefined ? await readHistory(readWithProgress(request.file, send), request.format) : readingOf(columns);
-  const readMs = columnsMs + performance.now() - readingSince;
-  const partition = partitioningOf(request, given);
-  const checkingSince = performance.now();
-  const judging: Judging = { reading: given, partition, isRun: request.onlyKnown };
-  const doneWith = (judged: Judged, checkMs: number, more: Pick<CheckDone, 'story' | 'hint'> = {}): CheckDone => ({
-    kind: 'done',
-    format: given.format,
-    ...defined({ order: given.order }),
-    warnings: [...given.warnings, ...warningsFor(judged, settings, partition), ...(more.hint === undefined ? [] : [more.hint.message])],
-    partition,
-    nilReads: countNilReads(judged),
-    result: judged.result,
-    ...defined({ problemLine: problemLineOf(judged) }),
-    readMs,
-    checkMs,
-    ...more,
-  });
-  const judged = await judgeHistory(
-    {
-      ...judging,
-      onBegin: (operations) => send({ kind: 'checking', operations }),
-      onViolation: (found) => send({ kind: 'decided', done: doneWith(found, performance.now() - checkingSince) }),
-    },
-    settings,
-    request.verdictOnly === true ? 'none' : 'full',
-  );
-  const checkMs = performance.now() - checkingSince;
-  if (judged.result.verdict !== 'invalid' || request.verdictOnly === true) return send(doneWith(judged, checkMs));
-  const story = defined({ story: storyOf(judged, optionsFor(settings, request.onlyKnown), send) });
-  send({ kind: 'explained', done: doneWith(judged, checkMs, story) });
-  const timeMs = Math.min(hintMs, settings.timeMs - (performance.now() - checkingSince));
-  const hint = await findHint(judging, settings, judged, timeMs);
-  send(doneWith(judged, checkMs, { ...story, ...defined({ hint }) }));
+  // Small plain histories needn't wait for this code to load.
+  const { checkOperations } = await import('./checking-operations.ts');
+  await checkOperations(request, send, columns, columnsMs);
 }
 
 function columnsOf({ file, format = 'jsonl' }: CheckRequest, send: Send): EventColumns | undefined {
@@ -91,69 +42,4 @@ function columnsOf({ file, format = 'jsonl' }: CheckRequest, send: Send): EventC
     reported = bytes;
     send({ kind: 'reading', characters: bytes });
   });
-}
-
-function problemLineOf({ events, result }: Judged): number | undefined {
-  return result.reason?.kind === 'invalid-history' ? events.lines[result.reason.position] : undefined;
-}
-
-function partitioningOf({ settings, onlyKnown: isRun }: CheckRequest, { operations }: HistoryReading): Partitioning {
-  return settings.partition ?? (!isRun && looksIndependent(operations) ? 'tuple' : 'key');
-}
-
-async function* readWithProgress(file: string, send: Send): AsyncGenerator<string> {
-  let characters = 0;
-  let reported = 0;
-  for await (const chunk of readText(file, 1 << 20)) {
-    characters += chunk.length;
-    if (characters - reported >= reportEveryCharacters) {
-      reported = characters;
-      send({ kind: 'reading', characters });
-    }
-    yield chunk;
-  }
-}
-
-function storyOf({ events, result, initialStates }: Judged, given: LinearizabilityOptions<unknown>, send: Send): Story | undefined {
-  const { operations, lines } = events;
-  const options = initialStates === undefined ? given : { ...given, initial: initialStates.get(result.key) };
-  const { firstImpossible, minimal, longestPartials = [] } = result;
-  if (firstImpossible === undefined) return undefined;
-  send({ kind: 'explaining' });
-  const allowed = allowedResults(
-    operations,
-    { ...options, limits: { ...options.limits, timeMs: Math.min(explainMs, options.limits.timeMs) } },
-    result,
-  );
-  // Other objects play no part in it, and a long history may have thousands.
-  const own = result.key === undefined ? [...operations.keys()] : positionsOnKey(operations, result.key);
-  const ids = (calls: readonly { readonly invocation: number }[]): readonly number[] => calls.map(({ invocation }) => invocation);
-  return tellStory(
-    {
-      impossible: firstImpossible.invocation,
-      core: ids(minimal?.core ?? []),
-      context: ids(minimal?.context ?? []),
-      minimal: minimal?.verified ?? false,
-      orders: longestPartials.map(({ calls, state }) => ({ calls: ids(calls), state })),
-      ...defined({ allowed }),
-    },
-    own.map((position) => operations[position] as Operation),
-    // If operations have no time, the reader uses their position as the time.
-    {
-      initial: options.initial,
-      lineOf: (at) => lines[own[at] as number],
-      timed: operations.some(({ time }, position) => time !== position),
-    },
-  );
-}
-
-/** The positions of all invocations that may be on this key, and of their completions. */
-function positionsOnKey(operations: readonly Operation[], wanted: string): readonly number[] {
-  const positions: number[] = [];
-  const open = new Map<Operation['process'], boolean>();
-  for (const [position, { process, type, key }] of operations.entries()) {
-    if (type === 'invoke') open.set(process, key === wanted || key === undefined);
-    if (open.get(process) === true) positions.push(position);
-  }
-  return positions;
 }

@@ -49,3 +49,8 @@ export type CheckMessage =
   | { readonly kind: 'malformed'; readonly line: number; readonly message: string }
   | { readonly kind: 'unreadable'; readonly message: string }
   | CheckDone;
+
+export type Send = (message: CheckMessage) => void;
+
+/** How often the message `reading` comes. */
+export const reportEveryCharacters = 4_000_000;
