@@ -1,5 +1,6 @@
 /** Each kind of sweep by itself, beside the search over all states. The histories are too long for brute force. */
 import { expect, it } from 'vitest';
+import type { Operation } from '../../../harness/history/index.ts';
 import { type Model, models } from '../../models/index.ts';
 import { unlimited } from '../budget.ts';
 import { prepare } from '../check.ts';
@@ -9,6 +10,7 @@ import { NEVER } from '../problem.ts';
 import { search } from '../search.ts';
 import { crowdedHistory } from '../testing/crowded-history.ts';
 import { collection, withValues } from '../testing/crowded-workloads.ts';
+import { oracle } from '../testing/oracle.ts';
 import { randomFrom, randomHistory } from '../testing/random-history.ts';
 import { type CollectionCalls, callsBefore, collectionCalls } from './collection-calls.ts';
 import { QueueFronts } from './queue-fronts.ts';
@@ -51,6 +53,33 @@ it('a wide sweep finds the first impossible completion, and a narrow or loose on
     }
   }
   for (const count of Object.values(seen)) expect(count).toBeGreaterThan(histories / 200);
+});
+
+/** `+1 0..4` enqueues 1 from time 0 to 4, `-1 2..3` dequeues it, and `-? 5..` is a dequeue that never completes. */
+function historyOf(calls: string): Operation[] {
+  const events = calls.split(', ').flatMap((call, process) => {
+    const [, sign, text = '', from, to] = /^([+-])(\S+) (\d+)\.\.(\d*)$/.exec(call) ?? [];
+    const [f, value] = [sign === '+' ? 'enqueue' : 'dequeue', text === '?' ? null : JSON.parse(text)];
+    const invocation = { process, f, type: 'invoke', value: sign === '+' ? value : null, time: Number(from) };
+    return to === '' ? [invocation] : [invocation, { process, f, type: 'ok', value, time: Number(to) }];
+  });
+  return events.sort((a, b) => a.time - b.time).map((event, index) => ({ ...event, index })) as Operation[];
+}
+
+/** The lost dequeue and either lost enqueue explain why 0 and 1 came out in the wrong order. */
+const exchanged = '+0 0.., +1 1.., -? 2.., +0 3..4, +1 5..6, -1 7..8, -0 9..10, +2 11..12, -2 13..14';
+
+// Random histories rarely have these.
+it.each([
+  ['needs the dequeue that was invoked first, to be empty in time', '+0 0..4, +0 1..6, +0 2..7, -0 3..11, -null 5..10, -0 8..9'],
+  ['keeps the first enqueue for a dequeue that is invoked later', '-1 0..4, +1 1..10, -0 2..11, +0 3..7, -0 5..6, +0 8..9'],
+  ['needs its lost 0 later', `${exchanged}, -0 15..16`],
+  ['needs its lost 1 later', `${exchanged}, -1 15..16`],
+])('a queue has an explanation if it %s', (_, text) => {
+  const history = historyOf(text);
+  expect(oracle(history, model)).toBe(true);
+  const calls = callsOf(prepared(history));
+  expect([sweep(calls, { width: 100 }), sweep(calls, { width: 100, isLoose: true })]).toEqual([true, undefined]);
 });
 
 it('a lost call is spent only once, however long the history is', () => {
