@@ -2,7 +2,7 @@ import { once } from 'node:events';
 import { readFileSync } from 'node:fs';
 import { createServer } from 'node:net';
 import { expect, onTestFinished, test } from 'vitest';
-import { assertPortsFree, freePorts } from './ports.ts';
+import { assertPortsFree, freePorts, randomPort } from './ports.ts';
 
 test('free ports are different, can be listened on, and lie below the range for outgoing connections', async () => {
   const ports = await freePorts(60);
@@ -33,4 +33,9 @@ test('ports are checked at the address that nodes will listen on', async () => {
 test('two nodes with the same port are an error even when the port is free', async () => {
   const [port = 0] = await freePorts(1);
   await expect(assertPortsFree([port, port])).rejects.toThrow(`Port ${port} is wanted by more than one node`);
+});
+
+test('a proxy gets no port that was chosen for a node, although nothing listens on it yet', async () => {
+  const ofNodes = new Set(await freePorts(50));
+  expect(Array.from({ length: 20_000 }, randomPort).filter((port) => ofNodes.has(port))).toEqual([]);
 });

@@ -10,6 +10,12 @@ const lowestPort = 10_240;
 /** By default Linux takes ports for outgoing connections from here upwards. Other systems begin higher. */
 const usualEphemeralStart = 32_768;
 const attemptsPerPort = 50;
+/**
+ * The ports that this process has chosen for nodes. They look free until their node has started, and while it is down, so a proxy could take one.
+ * The oldest are forgotten, because one process can do many runs.
+ */
+const promised = new Set<number>();
+const mostPromised = 2_000;
 
 /**
  * Finds `count` different free ports. They lie below the range from which the system takes ports for outgoing connections. Otherwise an
@@ -26,16 +32,29 @@ export async function freePorts(count: number, host: string = loopback): Promise
     }
     if (taken.length < count)
       throw new Error(`Found only ${taken.length} free ports of ${count} on ${host} below ${limit}. Free some, or choose ports yourself.`);
-    return taken.map((server) => (server.address() as AddressInfo).port);
+    return promise(taken.map((server) => (server.address() as AddressInfo).port));
   } finally {
     await Promise.all(taken.map((server) => close(server)));
   }
 }
 
-/** A port below the range for outgoing connections. It may be in use. 0, for any port, where there is no such range. */
+/** A port below the range for outgoing connections. It may be in use, but isn't meant for a node. 0, for any port, where there is no such range. */
 export function randomPort(): number {
   const limit = ephemeralStart();
-  return limit > lowestPort ? randomInt(lowestPort, limit) : 0;
+  for (let attempt = 0; limit > lowestPort && attempt < attemptsPerPort; attempt += 1) {
+    const port = randomInt(lowestPort, limit);
+    if (!promised.has(port)) return port;
+  }
+  return 0;
+}
+
+function promise(ports: readonly number[]): readonly number[] {
+  for (const port of ports) {
+    promised.delete(port);
+    promised.add(port);
+  }
+  for (const oldest of promised) if (promised.size > mostPromised) promised.delete(oldest);
+  return ports;
 }
 
 /** Rejects if nodes can't listen on all of these ports. The message names each port that is not free. */
@@ -61,7 +80,7 @@ export async function choosePorts(count: number, basePort: number | undefined, h
     if (basePort === undefined) return await freePorts(count, host);
     const ports = Array.from({ length: count }, (_, index) => basePort + index);
     await assertPortsFree(ports, host);
-    return ports;
+    return promise(ports);
   } catch (error) {
     const advice = basePort === undefined ? undefined : 'leave out --base-port, so that the harness finds free ports';
     throw new InfrastructureError('deploy', error instanceof Error ? error.message : String(error), advice, { cause: error });
