@@ -40,7 +40,7 @@ export function allowedResults<S>(
   for (const [tried, value] of candidates.entries()) {
     const startedAt = performance.now();
     const timeMs = deadline - startedAt;
-    // A part of the list is of no use. So nobody should wait for it, if the other checks won't fit even at the best speed so far.
+    // Only the whole list is of use. So this loop stops if the other checks won't fit even at the best speed so far.
     if (timeMs <= 0 || (tried >= 2 && quickestMs * (candidates.length - tried) > timeMs)) return undefined;
     const { f, input, output } = replacement(value);
     const modified = prefix.map((operation) => {

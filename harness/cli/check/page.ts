@@ -1,9 +1,8 @@
 /** Writes the page of `harness check --html`. */
-import { writeFile } from 'node:fs/promises';
 import path from 'node:path';
 import { checkPage, loadReportClient } from '../../../reports/index.ts';
-import { UsageError } from '../../config/index.ts';
 import { defined } from '../../history/defined.ts';
+import { savePage } from './save-page.ts';
 import { type CheckReport, examinedWords, facts } from './words.ts';
 
 export async function writePage(file: string, { file: history, settings, done }: CheckReport): Promise<void> {
@@ -20,16 +19,5 @@ export async function writePage(file: string, { file: history, settings, done }:
     },
     (await loadReportClient()).style,
   );
-  try {
-    await writeFile(file, page);
-  } catch (cause) {
-    throw new UsageError(
-      {
-        code: 'invalid-value',
-        happened: `--html ${file} cannot be written: ${cause instanceof Error ? cause.message : String(cause)}`,
-        expected: 'a file in a directory that exists',
-      },
-      { cause },
-    );
-  }
+  await savePage(file, page);
 }

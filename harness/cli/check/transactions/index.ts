@@ -1,5 +1,4 @@
 /** `harness check` for histories of transactions: which isolation levels hold? */
-import { writeFile } from 'node:fs/promises';
 import path from 'node:path';
 import { Worker } from 'node:worker_threads';
 import { checkPage, isolationPart, loadReportClient } from '../../../../reports/index.ts';
@@ -8,6 +7,7 @@ import { standardInput } from '../../../history/text-file.ts';
 import type { Arguments, LightContext } from '../../command.ts';
 import { findHistory } from '../input.ts';
 import { malformed } from '../judge.ts';
+import { savePage } from '../save-page.ts';
 import { readTransactionOptions, type TransactionOptions } from './options.ts';
 import type { TransactionsDone, TransactionsMessage, TransactionsRequest } from './protocol.ts';
 import { describeIsolation, factsOf, jsonOf, storyOf } from './words.ts';
@@ -59,16 +59,5 @@ async function writePage(file: string, history: string, done: TransactionsDone):
     },
     (await loadReportClient()).style,
   );
-  try {
-    await writeFile(file, page);
-  } catch (cause) {
-    throw new UsageError(
-      {
-        code: 'invalid-value',
-        happened: `--html ${file} cannot be written: ${cause instanceof Error ? cause.message : String(cause)}`,
-        expected: 'a file in a directory that exists',
-      },
-      { cause },
-    );
-  }
+  await savePage(file, page);
 }
