@@ -52,6 +52,18 @@ it('a violation describes the operations with their indexes, and lists the value
   expect(contradiction?.summary).toMatch(/process 1 a: read\(\) → 1 \(index 7–8\)/);
 });
 
+it('a read of a value that only a failed cas had offered is impossible by itself, and the evidence names the cas', async () => {
+  const refused: Line[] = [
+    { process: 0, type: 'invoke', f: 'cas', value: [null, 4], key: 'a' },
+    { process: 0, type: 'fail', f: 'cas', value: [null, 4], key: 'a' },
+  ];
+  const { evidence } = await check(history(...refused, ...on('a', 1, 'read', null, 4), ...on('a', 0, 'write', 4)));
+  expect(evidence.slice(1, 3)).toMatchObject([
+    { operations: [2, 3], summary: expect.stringMatching(/^This result is impossible, whatever the other operations did: process 1 /) },
+    { operations: [0, 1, 2, 3], summary: expect.stringContaining('an aborted read') },
+  ]);
+});
+
 it('a run without register operations is unknown, not valid', async () => {
   expect(await check(history(...on('order-1', 0, 'place-order', {})))).toMatchObject({
     verdict: 'unknown',

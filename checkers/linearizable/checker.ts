@@ -73,9 +73,11 @@ function evidenceOf(result: LinearizabilityResult, allowed: readonly unknown[] |
   }
   if (minimal !== undefined) {
     const shown = [...minimal.context, ...minimal.core].sort((a, b) => a.invocation - b.invocation);
+    const claim =
+      shown.length === 1 ? 'This result is impossible, whatever the other operations did' : 'These operations contradict each other';
     evidence.push({
       kind: 'violation',
-      summary: `These operations contradict each other: ${shown.slice(-STEPS_SHOWN).map(sentence).join('; ')}${shown.length > STEPS_SHOWN ? ` (the last ${STEPS_SHOWN} of ${shown.length})` : ''}.`,
+      summary: `${claim}: ${shown.slice(-STEPS_SHOWN).map(sentence).join('; ')}${shown.length > STEPS_SHOWN ? ` (the last ${STEPS_SHOWN} of ${shown.length})` : ''}.`,
       operations: indexesOf(shown),
       data: { core: indexesOf(minimal.core), minimal: minimal.verified },
     });

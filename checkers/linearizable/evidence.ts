@@ -54,7 +54,7 @@ function findAbortedReads<S>(history: PartitionedHistory, partition: Partition, 
   const { operations, calls } = history;
   // A finer partition has another name than its object.
   const key = history.callOf(partition.calls[0] as number).key;
-  /** Value → the first failed call that would have put it there. Values that another call may have put there are removed below. */
+  /** Value → the first failed call that would have put it there. */
   const failed = new Map<string, number>();
   for (let call = 0; call < calls.count; call++) {
     const invocation = operations[calls.invocations[call] as number] as Operation;
@@ -65,16 +65,20 @@ function findAbortedReads<S>(history: PartitionedHistory, partition: Partition, 
   if (model.asRegister !== undefined) failed.delete(canonical(model.init(initial)));
   else if (Array.isArray(initial)) for (const value of initial) failed.delete(canonical(value));
   if (failed.size === 0) return [];
+  /** Value → the first other call that may have put it there. */
+  const possible = new Map<string, number>();
   const reads: { readonly call: number; readonly value: string }[] = [];
   for (const call of partition.calls) {
     const put = valuePutBy(model, history.callOf(call));
-    if (put !== undefined) failed.delete(put);
-    else if (calls.outcomes[call] === OK) for (const value of valuesSeenBy(model, history.callOf(call))) reads.push({ call, value });
+    if (put === undefined) {
+      if (calls.outcomes[call] === OK) for (const value of valuesSeenBy(model, history.callOf(call))) reads.push({ call, value });
+    } else if (failed.has(put)) possible.set(put, Math.min(call, possible.get(put) ?? call));
   }
+  // A read can't have seen a write that began after it.
+  const mayHaveSeen = (read: number, write: number | undefined): boolean => write !== undefined && beganBefore(history, write, read);
   return reads.flatMap(({ call, value }) => {
     const write = failed.get(value);
-    // A read can't have seen a write that began after it.
-    if (write === undefined || !beganBefore(history, write, call)) return [];
+    if (write === undefined || !mayHaveSeen(call, write) || mayHaveSeen(call, possible.get(value))) return [];
     return [{ read: nameCall(history, model, call), write: nameFailed(history, model, write) }];
   });
 }

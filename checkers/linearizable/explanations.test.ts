@@ -87,10 +87,15 @@ function expectOrder(subject: Subject, { calls, state }: PartialLinearization, s
   ).toEqual(expect.arrayContaining(ended.map(({ index }) => index)));
 }
 
-function expectAborted({ history }: Subject, { read, write }: AbortedRead, seed: string): void {
+function expectAborted({ history, model, initial }: Subject, { read, write }: AbortedRead, seed: string): void {
   const at = (index: number | undefined): Operation => history.find((operation) => operation.index === index) as Operation;
   expect(at(write.completion).type, seed).toBe('fail');
   expect(at(write.invocation).time, seed).toBeLessThanOrEqual(at(read.completion).time);
+  // The read stays impossible if every other operation may have had any result, or no effect.
+  const alone = history.map(
+    (operation): Operation => (operation.type === 'ok' && operation.index !== read.completion ? { ...operation, type: 'info' } : operation),
+  );
+  expect(oracle(alone, model, initial), seed).toBe(false);
 }
 
 describe('explanations are true', () => {

@@ -106,6 +106,14 @@ describe('an operation that failed', () => {
     expect(result.abortedReads).toBeUndefined();
   });
 
+  it('is part of an aborted read if other writes of the value began only after the read', () => {
+    const seen = [invoke(1, 'read'), ok(1, 'read', 1)];
+    const result = check(
+      history(invoke(0, 'write', 1), fail(0, 'write', 'unavailable'), ...seen, invoke(0, 'write', 1), ok(0, 'write'), ...seen),
+    );
+    expect(result.abortedReads).toMatchObject([{ read: { invocation: 2 }, write: { invocation: 0 } }]);
+  });
+
   it.each<[ModelName, string, unknown, string, unknown]>([
     ['fifo-queue', 'enqueue', 7, 'dequeue', 7],
     ['set', 'add', 7, 'read', [7]],
