@@ -1,7 +1,10 @@
 /** Seeded bugs in whole runs: each is caught by the checker it names, and the reference under the same faults is not accused. */
+import path from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
+import { oracle } from '../checkers/linearizable/testing/oracle.ts';
+import { casRegister } from '../checkers/models/register.ts';
 import { bugs } from '../target-pipeline/bugs/index.ts';
-import { nodesLeft, runHarness, temporaryDirectory } from './support/whole-run.ts';
+import { nodesLeft, readHistoryOf, runHarness, temporaryDirectory } from './support/whole-run.ts';
 
 const directory = temporaryDirectory();
 afterAll(() => directory.remove());
@@ -55,9 +58,11 @@ describe('read-no-write-back with --fail-fast', () => {
     );
     expect(run.code).toBe(1);
     expect(run.stderr).toContain('stopped early');
-    const { linearizable } = run.report().checkers;
-    const minimal = linearizable?.evidence.find(({ data }) => data?.['core'] !== undefined);
-    expect(minimal?.operations?.length).toBeGreaterThanOrEqual(4);
+    const { checkers, runDirectory } = run.report();
+    const named = checkers['linearizable']?.evidence.find(({ data }) => data?.['core'] !== undefined)?.operations ?? [];
+    // Their number depends on chance. It is one if a read saw the value of a cas that failed in the end.
+    const operations = readHistoryOf(path.resolve(directory.path, runDirectory)).filter(({ index }) => named.includes(index));
+    expect(oracle(operations, casRegister)).toBe(false);
     expect(nodesLeft(directory.path)).toEqual([]);
   });
 });

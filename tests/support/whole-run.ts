@@ -5,7 +5,7 @@ import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import type { TrafficRecord } from '../../harness/evidence/index.ts';
-import type { CheckResult, Verdict } from '../../harness/history/index.ts';
+import type { CheckResult, Operation, Verdict } from '../../harness/history/index.ts';
 
 const root = path.resolve(import.meta.dirname, '../..');
 const main = path.join(root, 'dist/harness/cli/main.js');
@@ -123,7 +123,11 @@ export function nodesLeft(directory: string): readonly string[] {
   return list.split('\n').filter((line) => line.includes(`DATA_DIR=${directory}`));
 }
 
-export function readTrafficOf(runDirectory: string): readonly TrafficRecord[] {
-  const text = readFileSync(path.join(runDirectory, 'traffic.jsonl'), 'utf8');
-  return text.split('\n').flatMap((line) => (line === '' ? [] : [JSON.parse(line) as TrafficRecord]));
+function readLines<Line>(file: string): readonly Line[] {
+  const text = readFileSync(file, 'utf8');
+  return text.split('\n').flatMap((line) => (line === '' ? [] : [JSON.parse(line) as Line]));
 }
+
+export const readTrafficOf = (runDirectory: string): readonly TrafficRecord[] => readLines(path.join(runDirectory, 'traffic.jsonl'));
+
+export const readHistoryOf = (runDirectory: string): readonly Operation[] => readLines(path.join(runDirectory, 'history.jsonl'));
