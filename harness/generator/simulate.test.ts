@@ -55,12 +55,10 @@ describe('the simulator', () => {
     ]);
   });
 
-  test('simulates ten minutes of load in seconds', () => {
+  test('simulates ten minutes of load without waiting for them', () => {
     const generator = limit(60_000, stagger(10, reads, createRandom(1, 'load')));
-    const begun = performance.now();
     const { history } = simulate({ generator, concurrency: 20 });
     expect(history).toHaveLength(120_000);
-    expect(performance.now() - begun).toBeLessThan(10_000);
   });
 });
 

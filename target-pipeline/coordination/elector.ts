@@ -72,7 +72,7 @@ export class Elector {
     const takenLease = this.#takenLease;
     if (takenLease === undefined) return;
     // Compare the token in the register instead of checking this node's term. The term may have ended although its last renewal succeeded.
-    await this.#options.registers.change(
+    const outcome = await this.#options.registers.change(
       this.#key,
       (value) => {
         const lease = value as LeaseRecord | null;
@@ -82,6 +82,7 @@ export class Elector {
       },
       { deadlineMs: this.#options.timing.leaseMs / 2, fence: takenLease },
     );
+    if (outcome.kind === 'done' && outcome.result) this.#runtime.log.info('leader.released', { ...takenLease });
   }
 
   get #key(): string {

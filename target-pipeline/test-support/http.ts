@@ -1,6 +1,7 @@
 /** Servers and clients on real sockets, for the tests of the transport. */
 import { once } from 'node:events';
 import { connect, createServer, type Server, type Socket } from 'node:net';
+import { vi } from 'vitest';
 import type { Listener, Logger, OutgoingResponse, RequestHandler, Transport, TransportError } from '../runtime/port.ts';
 import { createHttpClient } from '../runtime/real/http-client.ts';
 import { listenHttp } from '../runtime/real/http-server.ts';
@@ -10,6 +11,7 @@ const log: Logger = { info: () => undefined, warn: () => undefined, error: (even
 export const cleanUps: (() => Promise<unknown>)[] = [];
 
 export async function cleanUp(): Promise<void> {
+  vi.useRealTimers();
   for (const one of cleanUps.splice(0).reverse()) await one();
   logged.length = 0;
 }
@@ -64,3 +66,8 @@ export const outcomeOf = (promise: Promise<unknown>): Promise<string> =>
   );
 export const ok: OutgoingResponse = { status: 200, body: 'ok' };
 export const deadlineMs = 5_000;
+
+/** Until the test ends, no timer fires by itself. So what still happens has not waited for one. */
+export function stopClock(): void {
+  vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout', 'setInterval', 'clearInterval'] });
+}

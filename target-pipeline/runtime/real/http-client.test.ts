@@ -1,8 +1,8 @@
 import { once } from 'node:events';
 import { connect, type Socket } from 'node:net';
-import { afterEach, describe, expect, it } from 'vitest';
+import { afterEach, describe, expect, it, vi } from 'vitest';
 
-import { cleanUp, client, deadlineMs, ok, outcomeOf, rawServer, serve } from '../../test-support/http.ts';
+import { cleanUp, client, deadlineMs, ok, outcomeOf, rawServer, serve, stopClock } from '../../test-support/http.ts';
 
 afterEach(cleanUp);
 
@@ -30,10 +30,14 @@ describe('the client', () => {
   });
 
   it('reports a timeout as soon as the deadline passes while the server handles the request', async () => {
-    const { url } = await serve(() => new Promise(() => undefined));
-    const start = performance.now();
-    expect(await outcomeOf(client().request({ url, method: 'GET', deadlineMs: 60 }))).toBe('timeout');
-    expect(performance.now() - start).toBeLessThan(2_000);
+    let startHandling: () => void = () => undefined;
+    const handlingStarted = new Promise<void>((resolve) => (startHandling = resolve));
+    const { url } = await serve(() => (startHandling(), new Promise(() => undefined)));
+    stopClock();
+    const outcome = outcomeOf(client().request({ url, method: 'GET', deadlineMs: 60 }));
+    await handlingStarted;
+    vi.advanceTimersByTime(60);
+    expect(await outcome).toBe('timeout');
   });
 
   it('reports "refused" if no server listens, if the deadline has already passed, and after the client was closed', async () => {

@@ -1,7 +1,7 @@
 import { once } from 'node:events';
 import { connect } from 'node:net';
 import { afterEach, describe, expect, it, vi } from 'vitest';
-import { cleanUp, cleanUps, client, deadlineMs, logged, ok, outcomeOf, sendRaw, serve } from '../../test-support/http.ts';
+import { cleanUp, cleanUps, client, deadlineMs, logged, ok, outcomeOf, sendRaw, serve, stopClock } from '../../test-support/http.ts';
 import type { IncomingRequest } from '../port.ts';
 import { problemCode } from '../problem.ts';
 
@@ -197,6 +197,7 @@ describe('closing a listener', () => {
     let finish: () => void = () => undefined;
     let startHandling: () => void = () => undefined;
     const handlingStarted = new Promise<void>((resolve) => (startHandling = resolve));
+    stopClock();
     const listener = await serve(async () => {
       startHandling();
       await new Promise<void>((resolve) => (finish = resolve));
@@ -207,19 +208,16 @@ describe('closing a listener', () => {
     await handlingStarted;
     const closed = listener.close({ graceMs: 5_000 });
     expect(await outcomeOf(client().request({ url: listener.url, method: 'GET', deadlineMs }))).toBe('refused');
-    const start = performance.now();
     finish();
     expect(await inProgress).toMatchObject({ status: 200, headers: { connection: 'close' } });
     await closed;
-    expect(performance.now() - start).toBeLessThan(2_000);
   });
 
   it('does not wait for idle connections', async () => {
+    stopClock();
     const listener = await serve(async () => ok);
     await client().request({ url: listener.url, method: 'GET', deadlineMs });
-    const start = performance.now();
-    await listener.close({ graceMs: 10_000 });
-    expect(performance.now() - start).toBeLessThan(2_000);
+    await expect(listener.close({ graceMs: 10_000 })).resolves.toBeUndefined();
   });
 
   it('closes the connections of requests that take longer than the grace period', async () => {
