@@ -69,7 +69,7 @@ export function decider<S>(
     return conflict === -1 ? { outcome: 'linearizable', configurations: steps, mostHeld: held } : located(partition, conflict);
   };
   const decideStack = (calls: CollectionCalls, partition: Partition): Decision => {
-    const { conflict, steps } = stackConflict(calls, partition.events.length, budget);
+    const { conflict, steps } = stackConflict(calls, partition, budget);
     if (conflict === undefined) return decideModel(partition);
     return conflict === -1 ? { ...monitorDecision(-1), configurations: steps } : located(partition, conflict);
   };

@@ -74,7 +74,7 @@ it.each([
   { clients: 30, values: 20, seed: 3 },
 ])('a stack with lost results, $clients clients and $values values is valid after few steps', ({ values, ...crowd }) => {
   const prepared = preparedStack(crowdedHistory(withValues(stack, values), { ...crowd, operations: 3_000, oneLostIn: 50 }));
-  const { conflict, steps } = stackConflict(stackCallsOf(prepared), prepared.partition(0).events.length, countedBudget(12_000));
+  const { conflict, steps } = stackConflict(stackCallsOf(prepared), prepared.partition(0), countedBudget(12_000));
   expect(conflict).toBe(-1);
   expect(steps).toBeLessThan(5_000_000);
 });

@@ -6,8 +6,8 @@ export interface Explained {
   /** `undefined`: not decided within the limits. */
   readonly isExplained: boolean | undefined;
   readonly steps: number;
-  /** A position near the first conflict, if there is one. */
-  readonly reached: number;
+  /** A position near the first conflict, if one is known. */
+  readonly reached?: number;
 }
 
 export interface Unexplained {
@@ -34,7 +34,7 @@ export function firstUnexplained(partition: Partition, explain: (end: number) =>
   let explained = 0;
   let conflict = length;
   // Small steps at first: to find an explanation takes far less time than to prove that there is none.
-  for (let distance = 1, end = whole.reached; end < length; end += distance, distance *= 2) {
+  for (let distance = 1, end = whole.reached ?? length; end < length; end += distance, distance *= 2) {
     if (isConflictBefore(end)) {
       conflict = end;
       break;

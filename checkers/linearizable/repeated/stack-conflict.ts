@@ -3,14 +3,18 @@
  * clients rarely need more than the first.
  */
 import type { Budget } from '../budget.ts';
+import type { Partition } from '../partitions.ts';
 import { NEVER } from '../problem.ts';
+import { bagExplained } from './bag.ts';
 import { type CollectionCalls, withValues } from './collection-calls.ts';
+import { firstUnexplained } from './first-unexplained.ts';
 import { explains } from './stack.ts';
 import { StackCalls } from './stack-calls.ts';
 import { draftSteps } from './stack-draft-search.ts';
 import { StackForward, type StackLimits } from './stack-forward.ts';
 import { placeDraft } from './stack-from-draft.ts';
 import { type Pair, StackSearch } from './stack-search.ts';
+import { staysExplained } from './stack-stays.ts';
 
 const ALL_STACKS: StackLimits = { width: 5_000, early: 16, above: Number.POSITIVE_INFINITY, isHasty: false, steps: 8_000_000 };
 /** With more calls open at a time on average, the search for all stacks soon gives up, and comes again last. */
@@ -46,9 +50,8 @@ export interface StackResult {
   readonly steps: number;
 }
 
-/** `length`: the number of events. */
-export function stackConflict(calls: CollectionCalls, length: number, budget: Budget): StackResult {
-  const methods = new StackMethods(calls, length, budget);
+export function stackConflict(calls: CollectionCalls, partition: Partition, budget: Budget): StackResult {
+  const methods = new StackMethods(calls, partition, budget);
   for (const conflict of methods.inTurns()) {
     if (conflict !== undefined || budget.exceeded(() => 0) !== undefined) return { conflict, steps: methods.steps };
   }
@@ -59,24 +62,29 @@ type Conflict = StackResult['conflict'];
 
 class StackMethods {
   readonly #calls: CollectionCalls;
+  readonly #partition: Partition;
   readonly #length: number;
   readonly #budget: Budget;
   /** Sets of values that were judged by themselves → the result. */
   readonly #judged = new Map<string, Conflict>();
   steps = 0;
 
-  constructor(calls: CollectionCalls, length: number, budget: Budget) {
+  constructor(calls: CollectionCalls, partition: Partition, budget: Budget) {
     this.#calls = calls;
-    this.#length = length;
+    this.#partition = partition;
+    this.#length = partition.events.length;
     this.#budget = budget;
   }
 
   *inTurns(): Generator<Conflict> {
     const isCrowded = averageOpen(this.#calls, this.#length) > CROWD;
     yield this.#follow(isCrowded ? { ...ALL_STACKS, steps: CROWD_STEPS } : ALL_STACKS);
+    // A stack is a bag, too.
+    yield this.#refute(bagExplained);
     const search = new StackSearch(this.#calls, this.#length, this.#budget);
     const pairUp = (failures: number): Conflict => this.#searched(search, () => search.run(failures));
     yield pairUp(FIRST_FAILURES);
+    yield this.#refute(staysExplained);
     for (const widths of DRAFT_WIDTHS) {
       for (const width of widths) yield this.#fromDraft(width);
       yield pairUp(FAILURES);
@@ -92,6 +100,13 @@ class StackMethods {
     const found = forward.run();
     this.steps += forward.steps;
     return found;
+  }
+
+  /** `explained` asks for less than a stack does. So only its conflicts count. */
+  #refute(explained: typeof bagExplained): Conflict {
+    const { event, steps } = firstUnexplained(this.#partition, (end) => explained(this.#calls, end, this.#budget));
+    this.steps += steps;
+    return event === -1 ? undefined : event;
   }
 
   #fromDraft(width: number): Conflict {

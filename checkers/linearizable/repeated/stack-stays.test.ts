@@ -1,0 +1,50 @@
+/** The limits of stays, beside the search over all states. */
+import { expect, it } from 'vitest';
+import { countedBudget, unlimited } from '../budget.ts';
+import { crowdedHistory } from '../testing/crowded-history.ts';
+import { collection, withValues } from '../testing/crowded-workloads.ts';
+import { preparedStack, randomStacks, stackCallsOf } from '../testing/random-stacks.ts';
+import { bagExplained } from './bag.ts';
+import { staysExplained } from './stack-stays.ts';
+
+const histories = Number(process.env['ORACLE_HISTORIES'] ?? 2_000);
+
+it('finds no conflict in what has an explanation, and most others', () => {
+  const invalid = { all: 0, found: 0 };
+  for (const { seed, calls, length, conflict } of randomStacks(histories)) {
+    const explained = conflict === -1 ? length : conflict;
+    if (staysExplained(calls, explained, unlimited).isExplained === false) expect.fail(`seed ${seed}`);
+    if (conflict === -1) continue;
+    invalid.all++;
+    if (staysExplained(calls, length, unlimited).isExplained === false) invalid.found++;
+  }
+  expect(invalid.found).toBeGreaterThan(invalid.all / 2);
+});
+
+const stack = collection('push', 'pop', (held) => held.pop());
+
+function crowded(crowd: Parameters<typeof crowdedHistory>[1], values: number) {
+  const prepared = preparedStack(crowdedHistory(withValues(stack, values), crowd));
+  return { calls: stackCallsOf(prepared), length: prepared.partition(0).events.length };
+}
+
+// Short histories end after one round. With few clients and many values, the limits come closest to the stays that really were.
+it('finds no conflict in longer histories of a real stack', () => {
+  for (let seed = 1; seed <= histories / 5; seed++) {
+    const crowd = { seed, clients: 2 + (seed % 7), operations: 150, oneLostIn: seed % 2 === 0 ? 1e9 : 25 };
+    const { calls, length } = crowded(crowd, 2 + (seed % 19));
+    if (staysExplained(calls, length, unlimited).isExplained === false) expect.fail(`seed ${seed}`);
+  }
+});
+
+it.each([
+  { clients: 20, values: 20, seed: 3 },
+  { clients: 50, values: 20, seed: 5 },
+  { clients: 30, values: 100, seed: 4 },
+])('finds a changed pop among $clients clients, $values values and lost results, unless it is out of time', ({ values, ...crowd }) => {
+  const fault = (f: string, output: unknown): unknown => (f === 'pop' && typeof output === 'number' ? (output + 1) % values : output);
+  const { calls, length } = crowded({ ...crowd, operations: 3_000, oneLostIn: 50, fault }, values);
+  expect(bagExplained(calls, length, unlimited).isExplained).toBe(true);
+  expect(staysExplained(calls, length, unlimited).isExplained).toBe(false);
+  expect(staysExplained(calls, length, countedBudget(0)).isExplained).toBeUndefined();
+});
