@@ -7,6 +7,7 @@ export { type IsolationStory, isolationPart } from './isolation/index.ts';
 export {
   type CheckPage,
   checkPage,
+  doubts,
   impossibleCall,
   instantText,
   notes,

@@ -1,50 +1,96 @@
 /**
- * Finds the operation to blame for a violation. The search knows from the start what each operation will return, so it can reject a completion
- * because of a result that was returned only later. A reader looks for the first moment at which the results so far contradict each other.
+ * Finds the operation to blame for a violation: the first at whose completion the results so far contradict each other. The decision may name another
+ * one. It knows from the start what each operation will return, so it can reject a completion because of a result that came only later. And some
+ * methods prove a conflict without showing that there is none before it. So the history is decided again, as the clients knew it at several moments.
  */
-import type { Model } from '../models/index.ts';
+import { type Model, UNKNOWN_OUTPUT } from '../models/index.ts';
 import { provesSomething } from './answers.ts';
-import { type Budget, budgetOf, eitherBudget } from './budget.ts';
-import { QuestionBudget, recentContradiction } from './contradiction.ts';
-import { type Cut, cutAsSeenAt } from './excerpt.ts';
+import type { Budget } from './budget.ts';
+import { type Conflict, type Decision, decider } from './decide.ts';
 import { invocationPositions, type Partition, type PartitionedHistory } from './partitions.ts';
 import { NEVER } from './problem.ts';
 
-/** Naming a later operation is only a help for readers, so it may not take long. */
-const LIMITS = { timeMs: 500, memoryBytes: 256e6 };
+export interface Judged<S> {
+  readonly history: PartitionedHistory;
+  readonly partition: Partition;
+  readonly model: Model<S>;
+  readonly initial: unknown;
+}
 
-/** `event`: position in the partition's events of the completion that the search rejected. Returns the position of the one to blame. */
-export function blamedCompletion<S>(
-  history: PartitionedHistory,
-  partition: Partition,
-  { model, initial, event }: Pick<Cut<S>, 'model' | 'initial' | 'event'>,
-  within: Budget,
-): number {
-  const later = laterResults(history, partition, model, event);
-  if (later.length === 0) return event;
-  const budget = eitherBudget(budgetOf(LIMITS), within);
-  const questions = new QuestionBudget(undefined, budget);
-  for (const at of [event, ...later]) {
-    if (questions.exhausted || budget.exceeded(() => 0) !== undefined) break;
-    if (recentContradiction(cutAsSeenAt(history, partition, { model, initial, event: at }), questions) !== undefined) return at;
+/** If the budget ends first, `isFirst` is false. The completion then still has no explanation, given all results of the history. */
+export function blamedCompletion<S>(judged: Judged<S>, conflict: Conflict, budget: Budget): Conflict {
+  let suspect = conflict.event;
+  // What was known at a position has an explanation if that is before `explained`, and has none from `certain` on.
+  let explained = conflict.isFirst ? suspect : 0;
+  let certain = lastResultUsed(judged, suspect, NEVER);
+  while (explained < certain) {
+    // The suspect is the one in most histories, so it is tried first.
+    const at = suspect < explained ? (explained + certain) >> 1 : Math.min(suspect, certain - 1);
+    const decision = budget.exceeded(() => 0) === undefined ? decideAsSeenAt(judged, at, budget) : undefined;
+    if (decision === undefined || decision.outcome === 'exhausted') return { event: suspect, isFirst: false };
+    if (decision.outcome === 'linearizable') explained = at + 1;
+    else {
+      suspect = decision.event;
+      certain = lastResultUsed(judged, suspect, at);
+      if (decision.isFirst) explained = Math.max(explained, suspect);
+    }
   }
-  return event;
+  return { event: certain, isFirst: true };
 }
 
 /**
- * When do the operations return that are open at this position, and change the state in a way that only their results tell? The search can have
- * used only these results too early.
+ * The last completion, up to position `end`, whose result a decision can have used to reject the one at `event`. Those are the results of operations that
+ * are open then, and change the state in a way that only their results tell.
  */
-function laterResults<S>(history: PartitionedHistory, partition: Partition, model: Model<S>, event: number): readonly number[] {
+function lastResultUsed<S>({ history, partition, model }: Judged<S>, event: number, end: number): number {
   // A write or a cas leaves the same value, whatever it returns.
-  if (model.asRegister !== undefined) return [];
+  if (model.asRegister !== undefined) return event;
   const invokedAt = invocationPositions(partition);
-  const found: number[] = [];
+  let last = event;
   for (const [local, number] of partition.calls.entries()) {
     const completed = partition.completedAt[local] as number;
-    if ((invokedAt[local] as number) > event || completed <= event || completed === NEVER) continue;
+    if ((invokedAt[local] as number) > event || completed <= last || completed > end || completed === NEVER) continue;
     const call = history.callOf(number);
-    if (model.nature?.(call) !== 'read' && provesSomething(model, call)) found.push(completed);
+    if (model.nature?.(call) !== 'read' && provesSomething(model, call)) last = completed;
   }
-  return found.sort((a, b) => a - b);
+  return last;
+}
+
+/** Decides the events up to this position. The operations that are open then have no result, and need not take effect. */
+function decideAsSeenAt<S>({ history, partition, model, initial }: Judged<S>, end: number, budget: Budget): Decision {
+  const open = new Set<number>();
+  const calls: number[] = [];
+  const events: number[] = [];
+  const completedAt: number[] = [];
+  /** For the calls and events that are kept: local call → its new number, and new position → position in the whole partition. */
+  const renumbered = new Int32Array(partition.count);
+  const positions: number[] = [];
+  for (let position = 0; position <= end; position++) {
+    const event = partition.events[position] as number;
+    const local = event >> 1;
+    if ((event & 1) === 1) completedAt[renumbered[local] as number] = events.length;
+    else {
+      const call = partition.calls[local] as number;
+      if ((partition.completedAt[local] as number) > end) {
+        if (model.nature?.({ ...history.callOf(call), output: UNKNOWN_OUTPUT }) === 'read') continue;
+        open.add(call);
+      }
+      renumbered[local] = calls.push(call) - 1;
+      completedAt.push(NEVER);
+    }
+    events.push(((renumbered[local] as number) << 1) | (event & 1));
+    positions.push(position);
+  }
+  if (open.size === calls.length) return { outcome: 'linearizable', configurations: 0, mostHeld: 0 };
+  const callOf: PartitionedHistory['callOf'] = (call) =>
+    open.has(call) ? { ...history.callOf(call), output: UNKNOWN_OUTPUT } : history.callOf(call);
+  const decide = decider({ ...history, callOf }, model, initial, budget, { locates: false });
+  const decision = decide({
+    ...partition,
+    count: calls.length,
+    calls: Int32Array.from(calls),
+    events: Int32Array.from(events),
+    completedAt: Int32Array.from(completedAt),
+  });
+  return decision.outcome === 'not-linearizable' ? { ...decision, event: positions[decision.event] as number } : decision;
 }

@@ -8,13 +8,16 @@ import type { CheckLimits } from '../checker.ts';
 import type { Model } from '../models/index.ts';
 import { provesSomething } from './answers.ts';
 import { blamedCompletion } from './blame.ts';
-import { type Budget, budgetOf } from './budget.ts';
+import { type Budget, budgetOf, eitherBudget } from './budget.ts';
 import { type HistoryProblem, INFO, type Ties } from './calls.ts';
-import { decider } from './decide.ts';
+import { type Conflict, decider } from './decide.ts';
 import { explain, nameCallCompletingAt } from './evidence.ts';
 import { judgeMeanings } from './meanings.ts';
 import { type Partition, type PartitionedHistory, partitionHistory } from './partitions.ts';
 import type { LinearizabilityOptions, LinearizabilityResult, NamedCall, UnknownReason } from './result.ts';
+
+/** Finding the operation to blame may take this long: some time for a short history, and more for one that took long to decide. */
+const blameMs = (decisionMs: number): number => Math.min(15_000, 4_000 + 3 * decisionMs);
 
 export function checkLinearizable<S>(operations: readonly Operation[], options: LinearizabilityOptions<S>): LinearizabilityResult {
   const meanings = judgeMeanings(operations, options);
@@ -70,22 +73,31 @@ export function judge<S>(
   let configurations = 0;
   let mostHeld = 0;
   let exhausted: UnknownReason | undefined;
-  const decide = decider(history, model, initial, budget);
+  // With evidence, `blamedCompletion` finds the first conflict, after the verdict is out.
+  const decide = decider(history, model, initial, budget, { locates: evidence === 'none' });
   for (let number = 0; number < history.partitionCount; number++) {
     const partition = history.partition(number);
+    const startedAt = performance.now();
     const decision = decide(partition);
     configurations += decision.configurations;
     mostHeld = Math.max(mostHeld, decision.mostHeld);
     const key = objectOf(history, partition, model);
     if (decision.outcome === 'exhausted') exhausted ??= exhaustion(decision.reason, key, limits);
     if (decision.outcome !== 'not-linearizable') continue;
-    const blaming = (event: number): LinearizabilityResult =>
-      notLinearizable(key, nameCallCompletingAt(history, partition, model, event), { ...count(history), configurations, mostHeld });
-    const found = blaming(decision.event);
+    const blaming = ({ event, isFirst }: Conflict): LinearizabilityResult => ({
+      ...notLinearizable(key, nameCallCompletingAt(history, partition, model, event), { ...count(history), configurations, mostHeld }),
+      ...(isFirst ? {} : { mayNotBeFirst: true }),
+    });
+    const found = blaming(decision);
     if (evidence === 'none') return found;
     onViolation?.(found);
-    const event = blamedCompletion(history, partition, { model, initial, event: decision.event }, budget);
-    return { ...blaming(event), ...explain(history, partition, { model, initial, event }, budget) };
+    const timeMs = blameMs(performance.now() - startedAt);
+    const blamed = blamedCompletion(
+      { history, partition, model, initial },
+      decision,
+      eitherBudget(budgetOf({ ...limits, timeMs }), budget),
+    );
+    return { ...blaming(blamed), ...explain(history, partition, { model, initial, event: blamed.event }, budget) };
   }
   const examined = { ...count(history), configurations, mostHeld };
   if (exhausted !== undefined) return unknown(exhausted, examined);

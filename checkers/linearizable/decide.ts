@@ -1,6 +1,6 @@
 /** Decides one partition by the fastest method that applies: a monitor if all written values are distinct, otherwise the search. */
 import type { CollectionOrder, Model } from '../models/index.ts';
-import { type Budget, countedBudget, eitherBudget, unlimited } from './budget.ts';
+import { type Budget, countedBudget, eitherBudget } from './budget.ts';
 import { cellConflict } from './cell-conflict.ts';
 import { contradictsItself } from './contradiction.ts';
 import { cutAt } from './excerpt.ts';
@@ -27,21 +27,34 @@ import { firstImpossibleCompletion, hasUniqueWrites } from './register-monitor.t
 import { type CollectionCalls, collectionCalls, collectionConflict, miscount, stackConflict } from './repeated/index.ts';
 import { WideningSearch } from './widening.ts';
 
+export interface Conflict {
+  /** The position in the partition's events of a completion that can't be explained. */
+  readonly event: number;
+  /** False: an earlier completion may have no explanation either. */
+  readonly isFirst: boolean;
+}
+
 /** `configurations`: how many the search examined. `mostHeld`: how many it held at a time; its memory grows with this number. */
 export type Decision = { readonly configurations: number; readonly mostHeld: number } & (
   | { readonly outcome: 'linearizable' }
-  /** `event`: position in the partition's events of the first completion that can't be explained. */
-  | { readonly outcome: 'not-linearizable'; readonly event: number }
+  | ({ readonly outcome: 'not-linearizable' } & Conflict)
   | { readonly outcome: 'exhausted'; readonly reason: 'time' | 'memory' }
 );
 
-/** Returns a function that decides the partitions of one history. `firstWidth` affects the speed only, never a decision. */
+export interface DeciderOptions {
+  /** It affects the speed only, never a decision. */
+  readonly firstWidth?: number;
+  /** False: if a conflict may not be the first, the search doesn't look for an earlier one. Among many clients it rarely finds one. */
+  readonly locates?: boolean;
+}
+
+/** Returns a function that decides the partitions of one history. */
 export function decider<S>(
   history: PartitionedHistory,
   model: Model<S>,
   initial: unknown,
   budget: Budget,
-  firstWidth?: number,
+  { firstWidth, locates = true }: DeciderOptions = {},
 ): (partition: Partition) => Decision {
   const { asRegister, collection, growing, counting, cells } = model;
   const decideBySearch = (problem: Problem, partition: Partition, within: Budget): Decision => {
@@ -54,14 +67,14 @@ export function decider<S>(
     const examined = { configurations: search.configurations, mostHeld: search.mostHeld };
     if (found.outcome === 'linearizable') return { outcome: 'linearizable', ...examined };
     if (found.outcome === 'exhausted') return { outcome: 'exhausted', reason: found.reason, ...examined };
-    return { outcome: 'not-linearizable', event: positionOf(found.event), ...examined };
+    return { outcome: 'not-linearizable', event: positionOf(found.event), isFirst: true, ...examined };
   };
   const decideModel = (partition: Partition, within: Budget = budget): Decision =>
     decideBySearch(modelProblem(history, partition, model, initial), partition, within);
   /** The search may find an earlier conflict than the one that is certain. */
   const located = (partition: Partition, certain: number): Decision => {
-    const found = decideModel(partition, eitherBudget(budget, countedBudget(LOCATE_STEPS)));
-    return found.outcome === 'exhausted' ? monitorDecision(certain) : found;
+    const found = locates ? decideModel(partition, eitherBudget(budget, countedBudget(LOCATE_STEPS))) : undefined;
+    return found === undefined || found.outcome === 'exhausted' ? monitorDecision(certain, false) : found;
   };
   const decideCells = (calls: CellCalls, partition: Partition): Decision => {
     const { conflict, steps, held } = cellConflict(calls, partition, () => modelProblem(history, partition, model, initial), budget);
@@ -80,15 +93,16 @@ export function decider<S>(
     const miscounted = order === 'lifo' ? miscount(calls) : -1;
     if (miscounted !== -1) return located(partition, miscounted);
     if (order === 'lifo') return decideStack(calls, partition);
-    const { event, steps } = collectionConflict(calls, order, partition, budget);
-    return event === undefined ? decideModel(partition) : { ...monitorDecision(event), configurations: steps };
+    const { event, isFirst, steps } = collectionConflict(calls, order, partition, budget);
+    return event === undefined ? decideModel(partition) : { ...monitorDecision(event, isFirst), configurations: steps };
   };
   const isEmptyAtFirst = model.canonical(model.init(initial)) === model.canonical(model.init(undefined));
   if (collection !== undefined && isEmptyAtFirst) {
     return (partition) => {
       const spans = collectionSpans(history, partition, collection.as);
       if (spans === undefined) return decideRepeated(partition, collection);
-      return decideCollection(spans, partition, collection.order, budget, (limits) => decideModel(partition, eitherBudget(budget, limits)));
+      const decision = decideCollection(spans, partition, collection.order, budget) ?? decideModel(partition);
+      return decision.outcome === 'not-linearizable' && !decision.isFirst ? located(partition, decision.event) : decision;
     };
   }
   if (growing !== undefined) {
@@ -136,15 +150,9 @@ const LOCATE_STEPS = 200;
  * - with a removal for every value that could need one. If it still finds a conflict, or if there are too few removals, the history has no
  *   explanation.
  *
- * For the histories in between, it tries other values for these removals. The search decides the rest. It also finds the exact position of a conflict, unless everything before it has an explanation.
+ * For the histories in between, it tries other values for these removals. `undefined`: the search has to decide.
  */
-function decideCollection(
-  spans: CollectionSpans,
-  { events }: Partition,
-  order: CollectionOrder,
-  budget: Budget,
-  searched: (limits: Budget) => Decision,
-): Decision {
+function decideCollection(spans: CollectionSpans, { events }: Partition, order: CollectionOrder, budget: Budget): Decision | undefined {
   const conflictBefore = collectionMonitors[order];
   const without = firstConflict((end) => conflictBefore(spans, end), events.length);
   if (without === -1 || spans.unknownRemovals.length === 0) return monitorDecision(without);
@@ -156,19 +164,15 @@ function decideCollection(
   const relaxed = withEveryUnknownRemoval(spans);
   const certain = firstConflict((end) => earlier(conflictBefore(relaxed, end), takeValues(spans, order, end).conflict), events.length);
   if (certain === -1)
-    return canChooseRemovals(spans, (chosen) => conflictBefore(chosen, events.length) === -1, budget)
-      ? monitorDecision(-1)
-      : searched(unlimited);
-  if (isExplained(certain)) return monitorDecision(certain);
-  const found = searched(countedBudget(LOCATE_STEPS));
-  return found.outcome === 'exhausted' ? monitorDecision(certain) : found;
+    return canChooseRemovals(spans, (chosen) => conflictBefore(chosen, events.length) === -1, budget) ? monitorDecision(-1) : undefined;
+  return monitorDecision(certain, isExplained(certain));
 }
 
 /** The earlier of two positions, each of which is -1 if there is none. */
 const earlier = (a: number, b: number): number => (a === -1 || b === -1 ? Math.max(a, b) : Math.min(a, b));
 
-/** The decision of a monitor. `event`: the first impossible completion, or -1. */
-function monitorDecision(event: number): Decision {
+/** The decision of a monitor. `event`: an impossible completion, or -1. */
+function monitorDecision(event: number, isFirst = true): Decision {
   const examined = { configurations: 0, mostHeld: 0 };
-  return event === -1 ? { outcome: 'linearizable', ...examined } : { outcome: 'not-linearizable', event, ...examined };
+  return event === -1 ? { outcome: 'linearizable', ...examined } : { outcome: 'not-linearizable', event, isFirst, ...examined };
 }

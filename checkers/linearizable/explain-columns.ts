@@ -25,7 +25,7 @@ export function explainColumns<S>(columns: EventColumns, { model, initial, limit
   if (history === undefined || history.constraining === 0) return undefined;
   const hasSeveralKeys = history.partitionCount > 1;
   const timeMs = hasSeveralKeys ? Math.min(limits.timeMs, oneThreadMs + oneThreadMsPerEvent * columns.length) : limits.timeMs;
-  const decide = decider(history, model, initial, budgetOf({ ...limits, timeMs }));
+  const decide = decider(history, model, initial, budgetOf({ ...limits, timeMs }), { locates: false });
   let configurations = 0;
   let mostHeld = 0;
   for (let number = 0; number < history.partitionCount; number++) {

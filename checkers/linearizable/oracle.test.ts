@@ -198,7 +198,7 @@ describe('the number of configurations that the first search keeps', () => {
         const shape = { calls: 20 + random.below(40), processes: 6 + random.below(6), distinctTimes: true, oneWrongIn: 60, oneLostIn: 60 };
         const history = prepare(randomHistory(model, vocabulary, random, shape), { model, limits });
         if ('problem' in history || history.constraining === 0) continue;
-        const decideWith = (width: number) => decider(history, model, vocabulary.initial, unlimited, width);
+        const decideWith = (width: number) => decider(history, model, vocabulary.initial, unlimited, { firstWidth: width });
         const [all, one] = [decideWith(Number.POSITIVE_INFINITY), decideWith(1)];
         for (let number = 0; number < history.partitionCount; number++) {
           const expected = all(history.partition(number));

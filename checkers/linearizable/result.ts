@@ -87,6 +87,8 @@ export interface LinearizabilityResult {
   readonly key?: string;
   /** The operation with the first completion that can't be explained. Everything before this completion has an explanation. */
   readonly firstImpossible?: NamedCall;
+  /** The check did not confirm that it is the first. It has no explanation, but the mistake may lie in an operation before it or beside it. */
+  readonly mayNotBeFirst?: true;
   readonly longestPartials?: readonly PartialLinearization[];
   /** Indexes of invocations and completions of `minimal.core` and `minimal.context`, ascending. */
   readonly minimalSubHistory?: readonly number[];

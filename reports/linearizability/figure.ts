@@ -3,7 +3,7 @@ import { html, type Markup } from '../html/markup.ts';
 import { plural } from '../text/format.ts';
 import { lanesOfPicture, picture, rowId } from './picture.ts';
 import type { Role, Story, StoryCall } from './story.ts';
-import { instantText, notes, steps } from './words.ts';
+import { doubts, instantText, notes, steps } from './words.ts';
 
 export function violationFigure(story: Story): Markup {
   return html`<div class="violation-story">${orderChoice(story)}
@@ -26,7 +26,7 @@ function pictureFigure(story: Story): Markup {
 /** The contradiction in words, with a table of its operations. */
 export function explainedSteps(story: Story): Markup {
   return html`<ol class="steps">${steps(story).map(({ call, text, why }) => html`<li class="${call.role}"><a href="#${rowId(call.id)}"><code>${call.label}</code></a> ${text}${why === undefined ? '' : ` ${why}`}</li>`)}</ol>
-${notes(story).map((note) => html`<p class="quiet">${note}</p>`)}
+${[...notes(story), ...doubts(story)].map((note) => html`<p class="quiet">${note}</p>`)}
 ${table(story)}`;
 }
 

@@ -5,4 +5,4 @@
 
 export { type CheckPage, checkPage } from './page.ts';
 export { type Contradiction, type Story, type StoryCall, type StoryOptions, tellStory } from './story.ts';
-export { impossibleCall, instantText, notes, reason, type Step, steps } from './words.ts';
+export { doubts, impossibleCall, instantText, notes, reason, type Step, steps } from './words.ts';

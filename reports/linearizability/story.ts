@@ -19,6 +19,8 @@ export interface Contradiction {
   readonly orders: readonly { readonly calls: readonly number[]; readonly state: string }[];
   /** All values that the impossible operation could have returned in some valid order. Absent if the checker didn't calculate them. */
   readonly allowed?: readonly unknown[];
+  /** The checker did not confirm that the impossible operation is the first. */
+  readonly mayNotBeFirst?: true;
 }
 
 /** Why an operation is shown: it is impossible, contradicts that one, explains the core (`context`), or happened near it (`around`). */
@@ -69,6 +71,7 @@ export interface Story {
   /** How many operations contradict each other. If there are too many, only the last are shown. */
   readonly coreSize: number;
   readonly allowed?: readonly unknown[];
+  readonly mayNotBeFirst?: true;
   /** No operation had put the value there that the impossible one found. */
   readonly neverWritten: boolean;
   /** What is wrong with the list that the impossible operation returned. It continues the sentence `It returned [1,7]`. */
@@ -125,7 +128,7 @@ export function tellStory(found: Contradiction, history: readonly Operation[], o
     omissions: omissions(calls, found.impossible, history, key),
     minimal: found.minimal,
     coreSize: new Set([...sortInvocations(found.core, pairs), found.impossible]).size,
-    ...defined({ allowed: found.allowed }),
+    ...defined({ allowed: found.allowed, mayNotBeFirst: found.mayNotBeFirst }),
     neverWritten: found.allowed !== undefined && isNeverWritten(found.impossible, history, pairs, options.initial),
     ...defined({
       wrongElement: found.allowed === undefined ? elementWrongIn(found.impossible, history, pairs, options.initial) : undefined,

@@ -124,6 +124,11 @@ function stepNumbers(numbers: readonly number[]): string {
   return shown.length < 2 ? (shown[0] ?? '') : `${shown.slice(0, -1).join(', ')} and ${shown.at(-1) ?? ''}`;
 }
 
+/** Remarks about the impossible operation, one sentence each. */
+export function doubts({ mayNotBeFirst }: Story): readonly string[] {
+  return mayNotBeFirst ? ['It may not be the first impossible operation: the mistake can lie in one before it or beside it.'] : [];
+}
+
 /** Further remarks about the contradiction, one sentence each. */
 export function notes({ minimal, coreSize, calls }: Story): readonly string[] {
   const shown = calls.filter(({ role }) => role !== 'around');

@@ -13,6 +13,8 @@ export interface Explained {
 export interface Unexplained {
   /** The position of the completion. -1: everything is explained. `undefined`: not decided within the limits. */
   readonly event: number | undefined;
+  /** Everything before that completion is known to be explained. */
+  readonly isFirst: boolean;
   readonly steps: number;
 }
 
@@ -23,12 +25,15 @@ const LOCATE_STEPS = 150_000;
 export function firstUnexplained(partition: Partition, explain: (end: number) => Explained): Unexplained {
   const { length } = partition.events;
   const whole = explain(length);
-  if (whole.isExplained !== false) return { event: whole.isExplained ? -1 : undefined, steps: whole.steps };
+  if (whole.isExplained !== false) return { event: whole.isExplained ? -1 : undefined, isFirst: false, steps: whole.steps };
   let steps = 0;
+  /** The events before this position are known to be explained. */
+  let proven = 0;
   const isConflictBefore = (end: number): boolean => {
     if (steps > LOCATE_STEPS + 10 * whole.steps) return false;
     const found = explain(end);
     steps += found.steps;
+    if (found.isExplained === true) proven = end;
     return found.isExplained === false;
   };
   let explained = 0;
@@ -46,5 +51,6 @@ export function firstUnexplained(partition: Partition, explain: (end: number) =>
     if (isConflictBefore(middle)) conflict = middle;
     else explained = middle;
   }
-  return { event: lastCompletion(partition, conflict), steps: whole.steps + steps };
+  const event = lastCompletion(partition, conflict);
+  return { event, isFirst: proven >= event, steps: whole.steps + steps };
 }

@@ -14,7 +14,7 @@ const deciders: Readonly<Partial<Record<CollectionOrder, (calls: CollectionCalls
 
 export function collectionConflict(calls: CollectionCalls, order: CollectionOrder, partition: Partition, budget: Budget): Unexplained {
   const explained = deciders[order];
-  if (explained === undefined) return { event: undefined, steps: 0 };
+  if (explained === undefined) return { event: undefined, isFirst: false, steps: 0 };
   return firstUnexplained(partition, (end) => explained(calls, end, budget));
 }
 

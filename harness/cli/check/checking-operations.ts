@@ -86,7 +86,7 @@ async function* readWithProgress(file: string, send: Send): AsyncGenerator<strin
 function storyOf({ events, result, initialStates }: Judged, given: LinearizabilityOptions<unknown>, send: Send): Story | undefined {
   const { operations, lines } = events;
   const options = initialStates === undefined ? given : { ...given, initial: initialStates.get(result.key) };
-  const { firstImpossible, minimal, longestPartials = [] } = result;
+  const { firstImpossible, mayNotBeFirst, minimal, longestPartials = [] } = result;
   if (firstImpossible === undefined) return undefined;
   send({ kind: 'explaining' });
   const allowed = allowedResults(
@@ -104,7 +104,7 @@ function storyOf({ events, result, initialStates }: Judged, given: Linearizabili
       context: ids(minimal?.context ?? []),
       minimal: minimal?.verified ?? false,
       orders: longestPartials.map(({ calls, state }) => ({ calls: ids(calls), state })),
-      ...defined({ allowed }),
+      ...defined({ allowed, mayNotBeFirst }),
     },
     own.map((position) => operations[position] as Operation),
     // If operations have no time, the reader uses their position as the time.

@@ -12,6 +12,7 @@ export function jsonReport({ file, settings, done }: CheckReport): string {
   const evidence = {
     key,
     firstImpossible,
+    mayNotBeFirst: result.mayNotBeFirst,
     /** The results that the impossible operation could have had, over all possible orders. */
     allowed: story?.allowed,
     minimalSubHistory,

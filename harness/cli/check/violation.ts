@@ -1,5 +1,6 @@
 /** Explains a violation: the impossible operation, the contradiction step by step, and orders that explain everything before. */
 import {
+  doubts,
   impossibleCall,
   instantText,
   notes,
@@ -24,6 +25,7 @@ function impossible(story: Story, paint: Paint): readonly string[] {
     paint('strong', '  Impossible'),
     `    ${paint('bad', call.label)} by process ${call.process}${story.key === undefined ? '' : ` on key ${JSON.stringify(story.key)}`}, ${place(call, story)}`,
     `    It ${reason(story)}.`,
+    ...doubts(story).map((doubt) => `    ${doubt}`),
   ];
 }
 
