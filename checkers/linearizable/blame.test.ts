@@ -10,7 +10,7 @@ import { allowedResults, checkLinearizable } from './index.ts';
 import type { PartitionedHistory } from './partitions.ts';
 import { crowdedHistory, type LiveObject } from './testing/crowded-history.ts';
 import { collection, otherValues, registers, withValues } from './testing/crowded-workloads.ts';
-import { history as historyOf, type Line } from './testing/write-history.ts';
+import { sequential } from './testing/write-history.ts';
 
 const limits = { timeMs: 120_000, memoryBytes: 1e9 };
 
@@ -50,11 +50,7 @@ it('without time, it is the one that was rejected, and is not called the first',
 });
 
 it('a result says so until it is confirmed, and then no other results are called possible', () => {
-  const call = (f: string, input: unknown, output: unknown): Line[] => [
-    { process: 0, type: 'invoke', f, value: input },
-    { process: 0, type: 'ok', f, value: output },
-  ];
-  const operations = historyOf(...call('push', 1, null), ...call('push', 1, null), ...call('pop', null, 2));
+  const operations = sequential(['push', 1], ['push', 1], ['pop', null, 2]);
   const options = { model: models.stack as Model<unknown>, limits };
   const early: ReturnType<typeof checkLinearizable>[] = [];
   const result = checkLinearizable(operations, { ...options, onViolation: (found) => early.push(found) });

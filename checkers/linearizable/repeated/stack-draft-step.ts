@@ -11,6 +11,8 @@ import { type Draft, type DraftPair, isFork, type Layer, LOST, layer, stacked } 
 /** What it costs to spend a call that need not have taken effect, and to need one that the history doesn't have. */
 export const PRICE = 3;
 export const DEBT = 10;
+/** What a choice costs that is rarely the right one. */
+const UNUSUAL = 0.1;
 /** How far below the top a pop looks for its value. */
 const MOST_DEPTH = 80;
 /** How many values may be in the way of a pop that found the stack empty. Each takes a level of recursion. */
@@ -65,8 +67,8 @@ export class DraftStep {
     this.#waysLeft = MOST_WAYS;
     const [value, end] = [values[pop] as number, invoked[pop] as number];
     const above: Layer[] = [];
-    /** Of the pushes that overlap the pop, the one that completed first is the least useful later. */
-    let overlapping = -1;
+    /** Where in `above` the pushes of the value lie that overlap the pop. */
+    const overlapping: number[] = [];
     for (let rest = draft.stack; above.length < (kinds[pop] === EMPTY ? MOST_EMPTIED : MOST_DEPTH); ) {
       while (isFork(rest)) rest = rest.branches[0]?.stack;
       if (rest === undefined) break;
@@ -75,15 +77,26 @@ export class DraftStep {
         this.#uncover(above, above.length - 1, { draft, below, start: deadline, end, pairs: [{ push, pop, deadline }] });
         break;
       }
-      if (values[push] === value) overlapping = above.length;
+      if (values[push] === value) overlapping.push(above.length);
       above.push(rest);
       rest = below;
     }
     if (kinds[pop] === EMPTY) this.#uncover(above, above.length - 1, { draft, below: undefined, start: -1, end, pairs: [] });
-    else if (overlapping === -1) this.#takeUnpushed(draft, value);
-    else {
-      const { push, below } = above[overlapping] as Layer;
-      this.#finish({ ...draft, stack: stacked(above.slice(0, overlapping), below) }, [{ push, pop }], end);
+    else if (overlapping.length === 0) this.#takeUnpushed(draft, value);
+    else this.#takeOverlapping(draft, above, overlapping);
+  }
+
+  /** The push that completed first is mostly the least useful later. But it can lie deeper than one that was invoked after it, so that is tried too. */
+  #takeOverlapping(draft: Draft, above: readonly Layer[], places: readonly number[]): void {
+    const { invoked } = this.#calls;
+    const pop = this.#pop;
+    let latest = -1;
+    for (const at of places.toReversed()) {
+      const { push, below } = above[at] as Layer;
+      if ((invoked[push] as number) < latest) continue;
+      const cost = draft.cost + (latest === -1 ? 0 : UNUSUAL);
+      this.#finish({ ...draft, cost, stack: stacked(above.slice(0, at), below) }, [{ push, pop }], invoked[pop] as number);
+      latest = invoked[push] as number;
     }
   }
 

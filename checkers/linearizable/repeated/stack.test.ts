@@ -53,6 +53,27 @@ it('drafts a stack that is emptied by more lost pops than the call stack has roo
   expect(draftSteps(calls, 12, 1, unlimited)).toHaveLength(1);
 });
 
+it('lets a pop take the later of two pushes that it overlaps, if only the earlier can lie below another value', () => {
+  const calls = new StackCalls({
+    valueCount: 2,
+    insertions: [
+      { value: 0, invoked: 0, completed: 5 },
+      { value: 1, invoked: 1, completed: 2 },
+      { value: 0, invoked: 3, completed: 6 },
+    ],
+    removals: [
+      { value: 0, invoked: 4, completed: 8 },
+      { value: 1, invoked: 7, completed: 9 },
+    ],
+    unknownRemovals: [],
+    empties: [],
+  });
+  expect(draftSteps(calls, 12, 4, unlimited)?.flatMap(({ pairs }) => pairs)).toMatchObject([
+    { push: 2, pop: 3 },
+    { push: 1, pop: 4 },
+  ]);
+});
+
 it('needs no repair for most drafts of valid histories, and finds no pairs from a draft of an invalid one', () => {
   const valid = { all: 0, explained: 0, atOnce: 0 };
   for (const { seed, calls, length, conflict } of randomStacks(histories)) {
