@@ -101,6 +101,14 @@ describe.skipIf(executable === undefined)('the HTML report in a browser', () => 
     await page.context().close();
   });
 
+  it('shows the labels of the latency above its dots', async () => {
+    const { page } = await open({ viewport: { width: 390, height: 844 } });
+    const [dots, labels] = [page.locator('#lanes canvas.over'), page.locator('#lanes canvas.over + svg')];
+    expect(await labels.locator('text').allTextContents()).toContain('100 ms');
+    expect(await labels.boundingBox()).toEqual(await dots.boundingBox());
+    await page.context().close();
+  });
+
   it('does not run scripts that are not its own, and shows hostile evidence as text', async () => {
     const { page, problems } = await open();
     expect(await page.locator('img').count()).toBe(0);
