@@ -23,9 +23,8 @@ export function allowedResults<S>(
   options: LinearizabilityOptions<S>,
   result: LinearizabilityResult,
 ): readonly unknown[] | undefined {
-  const { firstImpossible, mayNotBeFirst } = result;
-  // Each check here would take as long as the one that could not confirm the operation.
-  if (firstImpossible?.completion === undefined || mayNotBeFirst) return undefined;
+  const { firstImpossible } = result;
+  if (firstImpossible?.completion === undefined) return undefined;
   const { invocation, completion } = firstImpossible;
   const cut = operations.find(({ index, process }) => index === completion && process === firstImpossible.process);
   if (cut === undefined) return undefined;

@@ -6,11 +6,11 @@ import { countedBudget, unlimited } from './budget.ts';
 import { prepare } from './check.ts';
 import { type Conflict, decider } from './decide.ts';
 import { nameCallCompletingAt } from './evidence.ts';
-import { allowedResults, checkLinearizable } from './index.ts';
+import { checkLinearizable } from './index.ts';
 import type { PartitionedHistory } from './partitions.ts';
 import { crowdedHistory, type LiveObject } from './testing/crowded-history.ts';
 import { collection, otherValues, registers, withValues } from './testing/crowded-workloads.ts';
-import { sequential } from './testing/write-history.ts';
+import { history as historyOf, type Line, sequential } from './testing/write-history.ts';
 
 const limits = { timeMs: 120_000, memoryBytes: 1e9 };
 
@@ -37,25 +37,48 @@ it.each<[string, 'later' | 'earlier', ModelName, () => LiveObject, Parameters<ty
 ])('in %s, it is the first whose result makes the history invalid, %s than the one that was rejected', (_, side, name, create, crowd) => {
   const { operations, judged, conflict } = decided(name, create, crowd);
   const { history, partition, model } = judged;
-  const { event, isFirst } = blamedCompletion(judged, conflict, unlimited);
+  const { event, isConfirmed } = blamedCompletion(judged, conflict, unlimited);
   const completion = nameCallCompletingAt(history, partition, model, event).completion as number;
   const verdictBefore = (end: number) => checkLinearizable(operations.slice(0, end), { model, limits, evidence: 'none' }).verdict;
-  expect([isFirst, verdictBefore(completion), verdictBefore(completion + 1)]).toEqual([true, 'valid', 'invalid']);
+  expect([isConfirmed, verdictBefore(completion), verdictBefore(completion + 1)]).toEqual([true, 'valid', 'invalid']);
   expect(Math.sign(event - conflict.event)).toBe(side === 'later' ? 1 : -1);
 });
 
 it('without time, it is the one that was rejected, and is not called the first', () => {
   const { judged, conflict } = decided('fifo-queue', queue, { seed: 2, oneLostIn: 1e9, fault: olderValue });
-  expect(blamedCompletion(judged, conflict, countedBudget(0))).toEqual({ event: conflict.event, isFirst: false });
+  expect(blamedCompletion(judged, conflict, countedBudget(0))).toEqual({ event: conflict.event, isConfirmed: false });
 });
 
-it('a result says so until it is confirmed, and then no other results are called possible', () => {
-  const operations = sequential(['push', 1], ['push', 1], ['pop', null, 2]);
-  const options = { model: models.stack as Model<unknown>, limits };
-  const early: ReturnType<typeof checkLinearizable>[] = [];
-  const result = checkLinearizable(operations, { ...options, onViolation: (found) => early.push(found) });
-  expect([...early, result].map((one) => [one.mayNotBeFirst, allowedResults(operations, options, one)])).toEqual([
-    [true, undefined],
-    [undefined, [1]],
-  ]);
+const line = (process: number, type: Line['type'], f: string, value: unknown = null): Line => ({ process, type, f, value });
+
+/** The completion that is blamed when the verdict is out and in the end. A question mark: it may not be the first. */
+function blamedIn(name: ModelName, operations: Parameters<typeof checkLinearizable>[0]): readonly string[] {
+  const results: ReturnType<typeof checkLinearizable>[] = [];
+  const last = checkLinearizable(operations, {
+    model: models[name] as Model<unknown>,
+    limits,
+    onViolation: (early) => results.push(early),
+  });
+  return [...results, last].map(({ firstImpossible, mayNotBeFirst }) => `${firstImpossible?.completion}${mayNotBeFirst ? '?' : ''}`);
+}
+
+it('the verdict does not call an operation the first if it was rejected because of a later result', () => {
+  const between = [line(1, 'invoke', 'enqueue', 1), line(1, 'ok', 'enqueue'), line(1, 'invoke', 'dequeue'), line(1, 'ok', 'dequeue')];
+  const operations = historyOf(line(0, 'invoke', 'dequeue'), ...between, line(0, 'ok', 'dequeue'));
+  expect(blamedIn('fifo-queue', operations)).toEqual(['4?', '5']);
+});
+
+it('in a set, it is the first of all elements', () => {
+  const operations = sequential(['add', 1], ['add', 3], ['contains', 2, true], ['contains', 3, false], ['contains', 1, false]);
+  expect(blamedIn('set', operations)).toEqual(['9?', '5']);
+});
+
+it('in a log, it is no append that reports its position after others have completed', () => {
+  const operations = historyOf(
+    ...[line(0, 'invoke', 'append', 'r'), line(1, 'invoke', 'append', 'a'), line(1, 'ok', 'append'), line(1, 'invoke', 'append', 'b')],
+    ...[line(2, 'invoke', 'append', 'x'), line(2, 'ok', 'append', 3), line(0, 'ok', 'append', 0), line(1, 'ok', 'append')],
+    ...[line(1, 'invoke', 'read'), line(1, 'ok', 'read', [])],
+    ...['z0', 'z1', 'z2'].flatMap((value) => [line(1, 'invoke', 'append', value), line(1, 'ok', 'append')]),
+  );
+  expect(blamedIn('append-log', operations)).toEqual(['9', '9']);
 });

@@ -17,8 +17,22 @@ export interface Judged<S> {
   readonly initial: unknown;
 }
 
-/** If the budget ends first, `isFirst` is false. The completion then still has no explanation, given all results of the history. */
-export function blamedCompletion<S>(judged: Judged<S>, conflict: Conflict, budget: Budget): Conflict {
+export interface Blame {
+  /** A position in the partition's events. Given all results of the history, the completion there has no explanation. */
+  readonly event: number;
+  /** It is the first at which the results so far contradict each other. */
+  readonly isConfirmed: boolean;
+}
+
+export type Blamed<S> = Judged<S> & Blame;
+
+/** What is certain without another decision. */
+export function suspectedCompletion<S>(judged: Judged<S>, { event, isFirst }: Conflict): Blame {
+  return { event, isConfirmed: isFirst && lastResultUsed(judged, event, NEVER) === event };
+}
+
+/** It is confirmed unless the budget ends first. */
+export function blamedCompletion<S>(judged: Judged<S>, conflict: Conflict, budget: Budget): Blame {
   let suspect = conflict.event;
   // What was known at a position has an explanation if that is before `explained`, and has none from `certain` on.
   let explained = conflict.isFirst ? suspect : 0;
@@ -27,7 +41,7 @@ export function blamedCompletion<S>(judged: Judged<S>, conflict: Conflict, budge
     // The suspect is the one in most histories, so it is tried first.
     const at = suspect < explained ? (explained + certain) >> 1 : Math.min(suspect, certain - 1);
     const decision = budget.exceeded(() => 0) === undefined ? decideAsSeenAt(judged, at, budget) : undefined;
-    if (decision === undefined || decision.outcome === 'exhausted') return { event: suspect, isFirst: false };
+    if (decision === undefined || decision.outcome === 'exhausted') return { event: suspect, isConfirmed: false };
     if (decision.outcome === 'linearizable') explained = at + 1;
     else {
       suspect = decision.event;
@@ -35,7 +49,30 @@ export function blamedCompletion<S>(judged: Judged<S>, conflict: Conflict, budge
       if (decision.isFirst) explained = Math.max(explained, suspect);
     }
   }
-  return { event: certain, isFirst: true };
+  return { event: certain, isConfirmed: true };
+}
+
+/**
+ * The parts of one object, such as the elements of a set, are decided one by one. Returns the part with the first conflict: `found` or one of the `others`.
+ */
+export function firstBlamed<S>(found: Blamed<S>, others: Iterable<Partition>, budget: Budget): Blamed<S> {
+  const { history, model, initial } = found;
+  const decide = decider(history, model, initial, budget, { locates: false });
+  const completionOf = ({ partition, event }: Blamed<S>): number =>
+    history.calls.completions[partition.calls[(partition.events[event] as number) >> 1] as number] as number;
+  let first = found;
+  let { isConfirmed } = found;
+  for (const partition of others) {
+    if ((history.calls.invocations[partition.calls[0] as number] as number) > completionOf(first)) continue;
+    const decision = budget.exceeded(() => 0) === undefined ? decide(partition) : undefined;
+    if (decision === undefined || decision.outcome === 'exhausted') return { ...first, isConfirmed: false };
+    if (decision.outcome === 'linearizable') continue;
+    const judged = { history, partition, model, initial };
+    const other = { ...judged, ...blamedCompletion(judged, decision, budget) };
+    isConfirmed &&= other.isConfirmed;
+    if (completionOf(other) < completionOf(first)) first = other;
+  }
+  return { ...first, isConfirmed };
 }
 
 /**

@@ -7,10 +7,10 @@ import type { Operation } from '../../harness/history/index.ts';
 import type { CheckLimits } from '../checker.ts';
 import type { Model } from '../models/index.ts';
 import { provesSomething } from './answers.ts';
-import { blamedCompletion } from './blame.ts';
+import { type Blamed, blamedCompletion, firstBlamed, suspectedCompletion } from './blame.ts';
 import { type Budget, budgetOf, eitherBudget } from './budget.ts';
 import { type HistoryProblem, INFO, type Ties } from './calls.ts';
-import { type Conflict, decider } from './decide.ts';
+import { decider } from './decide.ts';
 import { explain, nameCallCompletingAt } from './evidence.ts';
 import { judgeMeanings } from './meanings.ts';
 import { type Partition, type PartitionedHistory, partitionHistory } from './partitions.ts';
@@ -84,20 +84,24 @@ export function judge<S>(
     const key = objectOf(history, partition, model);
     if (decision.outcome === 'exhausted') exhausted ??= exhaustion(decision.reason, key, limits);
     if (decision.outcome !== 'not-linearizable') continue;
-    const blaming = ({ event, isFirst }: Conflict): LinearizabilityResult => ({
-      ...notLinearizable(key, nameCallCompletingAt(history, partition, model, event), { ...count(history), configurations, mostHeld }),
-      ...(isFirst ? {} : { mayNotBeFirst: true }),
+    const blaming = (blamed: Blamed<S>): LinearizabilityResult => ({
+      ...notLinearizable(key, nameCallCompletingAt(history, blamed.partition, model, blamed.event), {
+        ...count(history),
+        configurations,
+        mostHeld,
+      }),
+      ...(blamed.isConfirmed ? {} : { mayNotBeFirst: true }),
     });
-    const found = blaming(decision);
+    const judged = { history, partition, model, initial };
+    const suspected = suspectedCompletion(judged, decision);
+    const hasOtherParts = history.isFiner && number + 1 < history.partitionCount;
+    const found = blaming({ ...judged, ...suspected, isConfirmed: suspected.isConfirmed && !hasOtherParts });
     if (evidence === 'none') return found;
     onViolation?.(found);
-    const timeMs = blameMs(performance.now() - startedAt);
-    const blamed = blamedCompletion(
-      { history, partition, model, initial },
-      decision,
-      eitherBudget(budgetOf({ ...limits, timeMs }), budget),
-    );
-    return { ...blaming(blamed), ...explain(history, partition, { model, initial, event: blamed.event }, budget) };
+    const within = eitherBudget(budgetOf({ ...limits, timeMs: blameMs(performance.now() - startedAt) }), budget);
+    const own = { ...judged, ...blamedCompletion(judged, decision, within) };
+    const blamed = hasOtherParts ? firstBlamed(own, partsOf(history, model, key, number + 1), within) : own;
+    return { ...blaming(blamed), ...explain(history, blamed.partition, blamed, budget) };
   }
   const examined = { ...count(history), configurations, mostHeld };
   if (exhausted !== undefined) return unknown(exhausted, examined);
@@ -115,6 +119,14 @@ export function hasAnswers<S>({ calls, placeOf, callOf }: PartitionedHistory, mo
 /** The key of the object. A partition by `finer` has a longer name (such as a key and an element), so the key comes from its first call. */
 function objectOf<S>(history: PartitionedHistory, partition: Partition, { finer }: Model<S>): string | undefined {
   return finer === undefined ? partition.key : history.callOf(partition.calls[0] as number).key;
+}
+
+/** The partitions of this object, from the one with the number `from` on. */
+function* partsOf<S>(history: PartitionedHistory, model: Model<S>, key: string | undefined, from: number): Generator<Partition> {
+  for (let number = from; number < history.partitionCount; number++) {
+    const partition = history.partition(number);
+    if (objectOf(history, partition, model) === key) yield partition;
+  }
 }
 
 export function notLinearizable(key: string | undefined, firstImpossible: NamedCall, examined: Examined): LinearizabilityResult {

@@ -68,9 +68,12 @@ function findAbortedReads<S>(history: PartitionedHistory, partition: Partition, 
   /** Value → the first other call that may have put it there. */
   const possible = new Map<string, number>();
   const reads: { readonly call: number; readonly value: string }[] = [];
+  /** The first call that may have left any value in a register, such as an append. */
+  let unnamed: number | undefined;
   for (const call of partition.calls) {
     const put = valuePutBy(model, history.callOf(call));
     if (put === undefined) {
+      if (model.asRegister !== undefined && model.nature?.(history.callOf(call)) !== 'read') unnamed ??= call;
       if (calls.outcomes[call] === OK) for (const value of valuesSeenBy(model, history.callOf(call))) reads.push({ call, value });
     } else if (failed.has(put)) possible.set(put, Math.min(call, possible.get(put) ?? call));
   }
@@ -78,7 +81,7 @@ function findAbortedReads<S>(history: PartitionedHistory, partition: Partition, 
   const mayHaveSeen = (read: number, write: number | undefined): boolean => write !== undefined && beganBefore(history, write, read);
   return reads.flatMap(({ call, value }) => {
     const write = failed.get(value);
-    if (write === undefined || !mayHaveSeen(call, write) || mayHaveSeen(call, possible.get(value))) return [];
+    if (write === undefined || !mayHaveSeen(call, write) || mayHaveSeen(call, possible.get(value)) || mayHaveSeen(call, unnamed)) return [];
     return [{ read: nameCall(history, model, call), write: nameFailed(history, model, write) }];
   });
 }

@@ -143,7 +143,9 @@ describe('monitors of distinct values', () => {
         if (result.verdict === 'unknown') continue;
         if (result.examined.configurations === 0) byMonitor++;
         compared++;
-        const bySearch = checkLinearizable(history, { model: searchedModel, initial, limits, evidence: 'none' });
+        // The monitor of a log uses no result before it came. The search does, until the evidence corrects that.
+        const evidence = monitored.growing?.order === 'log' ? 'full' : 'none';
+        const bySearch = checkLinearizable(history, { model: searchedModel, initial, limits, evidence });
         const found = [result.verdict, result.firstImpossible?.completion];
         const expected = [oracle(history, monitored, initial) ? 'valid' : 'invalid', bySearch.firstImpossible?.completion];
         if (found.join() !== expected.join()) expect(found, `seed ${seed}: ${JSON.stringify(history)}`).toEqual(expected);

@@ -85,7 +85,7 @@ export interface LinearizabilityResult {
   readonly unclearAnswer?: NamedCall;
   /** The key of the object whose history has no explanation. */
   readonly key?: string;
-  /** The operation with the first completion that can't be explained. Everything before this completion has an explanation. */
+  /** The operation with the first completion that can't be explained. Everything on its key before this completion has an explanation. */
   readonly firstImpossible?: NamedCall;
   /** The check did not confirm that it is the first. It has no explanation, but the mistake may lie in an operation before it or beside it. */
   readonly mayNotBeFirst?: true;

@@ -106,6 +106,13 @@ describe('an operation that failed', () => {
     expect(result.abortedReads).toBeUndefined();
   });
 
+  it('is not part of an aborted read if an append can have made the same value', () => {
+    const put = [invoke(0, 'put', 'a'), fail(0, 'put', 'unavailable'), invoke(0, 'append', 'a'), ok(0, 'append')];
+    const operations = history(...put, invoke(0, 'get'), ok(0, 'get', 'a'), invoke(0, 'get'), ok(0, 'get', 'z'));
+    const { verdict, abortedReads } = checkLinearizable(operations, { model: models['key-value'] as Model<unknown>, limits });
+    expect([verdict, abortedReads]).toEqual(['invalid', undefined]);
+  });
+
   it('is part of an aborted read if other writes of the value began only after the read', () => {
     const seen = [invoke(1, 'read'), ok(1, 'read', 1)];
     const result = check(

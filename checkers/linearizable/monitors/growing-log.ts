@@ -26,7 +26,7 @@ export function hasDistinctValues({ initial, valueCount, insertions }: GrowingCa
   return initial.every(isNew) && insertions.every(({ value }) => isNew(value));
 }
 
-/** Has the history before position `end` no explanation? Operations that complete later count as open. */
+/** Has the history before position `end` no explanation? Operations that complete later count as open, and have reported no position. */
 export function isLogImpossible(calls: GrowingCalls, end: number): boolean {
   const { initial, valueCount, insertions, reads } = calls;
   const valueAt = positionsOf(calls, end);
@@ -34,7 +34,7 @@ export function isLogImpossible(calls: GrowingCalls, end: number): boolean {
   const appends: (Append | undefined)[] = Array.from({ length: valueCount });
   for (const { value, invoked, completed, at } of insertions) {
     if (invoked >= end) continue;
-    appends[value] = { invoked, completed: completed < end ? completed : NEVER, at };
+    appends[value] = completed < end ? { invoked, completed, at } : { invoked, completed: NEVER, at: undefined };
   }
 
   const stages = new Stages(2 * (initial.length + insertions.length) + 2);
@@ -70,29 +70,14 @@ const initially: Append = { invoked: -1, completed: -1, at: undefined };
  * Returns the appends that are left, or `undefined` if there are too few.
  */
 function fillGaps(gaps: readonly number[], unread: readonly Append[], stages: Stages): readonly Append[] | undefined {
-  // Open appends whose position is reported later. Such an append can only have that position, so it serves as a reserve.
-  const reported = new Map(unread.flatMap((append) => (append.at === undefined ? [] : [[append.at, append]])));
-  const byInvocation = unread.filter(({ at }) => at === undefined).sort((a, b) => b.invoked - a.invoked);
+  const byInvocation = unread.toSorted((a, b) => b.invoked - a.invoked);
   const byCompletion: Append[] = [];
-  const filled: Append[] = [];
-  /** Places in `filled` that could have their own append instead. */
-  const exchangeable: { readonly place: number; readonly own: Append }[] = [];
   for (const [place, deadline] of stages.completedAfter(gaps.map((position) => 2 * position + 1)).entries()) {
     while ((byInvocation.at(-1)?.invoked ?? NEVER) < deadline) insertByCompletion(byCompletion, byInvocation.pop() as Append);
-    const reserve = reported.get(gaps[place] as number);
-    const own = reserve !== undefined && reserve.invoked < deadline ? reserve : undefined;
-    let append = byCompletion.pop();
-    if (append !== undefined && own !== undefined) exchangeable.push({ place, own });
-    append ??= own;
-    if (append === undefined) {
-      const exchanged = exchangeable.pop();
-      if (exchanged === undefined) return undefined;
-      append = filled[exchanged.place] as Append;
-      filled[exchanged.place] = exchanged.own;
-    }
-    filled.push(append);
+    const append = byCompletion.pop();
+    if (append === undefined) return undefined;
+    stages.add(2 * (gaps[place] as number) + 1, append.invoked, append.completed);
   }
-  for (const [place, { invoked, completed }] of filled.entries()) stages.add(2 * (gaps[place] as number) + 1, invoked, completed);
   return [...byInvocation, ...byCompletion];
 }
 

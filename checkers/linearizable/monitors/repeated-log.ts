@@ -38,8 +38,6 @@ function writersOf(
   end: number,
 ): (number | undefined)[] | undefined {
   const writers: (number | undefined)[] = valueAt.map(() => undefined);
-  /** Position → an append that reports it only later, so it can't have written any other. */
-  const reported = new Map<number, number>();
   /** Value → the appends that can have any position, in the order of their completions. */
   const completed = new Map<number, number[]>();
   /** The same for those that never completed, in the order of their invocations. */
@@ -50,8 +48,7 @@ function writersOf(
     if (at !== undefined && position < end) {
       if (writers[at] !== undefined || at < initial.length) return undefined;
       writers[at] = number;
-    } else if (at !== undefined) reported.set(at, number);
-    else {
+    } else {
       if (position < end) waiting.push(number);
       const byValue = position < end ? completed : open;
       const same = byValue.get(value);
@@ -76,12 +73,9 @@ function writersOf(
     const deadline = Math.min(deadlines[position] as number, next === undefined ? NEVER : completionOf(next));
     const isInTime = (number: number): boolean => (insertions[number] as Insertion).invoked < deadline;
     const value = valueAt[position] as number;
-    const reserved = reported.get(position);
     const writer =
-      reserved !== undefined && isInTime(reserved) && callOf(reserved)?.value === value
-        ? reserved
-        : (takeFrom(completed.get(value), (same) => same.findIndex(isInTime)) ??
-          takeFrom(open.get(value), (same) => same.findLastIndex(isInTime)));
+      takeFrom(completed.get(value), (same) => same.findIndex(isInTime)) ??
+      takeFrom(open.get(value), (same) => same.findLastIndex(isInTime));
     if (writer === undefined) return undefined;
     writers[position] = writer;
     isPlaced.add(writer);

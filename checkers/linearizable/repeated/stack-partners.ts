@@ -78,7 +78,10 @@ export class StackPartners {
     return this.pushOf.every((partner, pop) => partner !== NONE || this.findPartner(pop, NO_BARRIER));
   }
 
-  /** Gives the pop a partner without making any pair that crosses the barrier. If that is impossible, all pops keep their partners. */
+  /**
+   * Gives the pop a partner without making any pair that crosses the barrier. If that is impossible, all pops keep their partners.
+   * Other pairs may go on crossing it. That can only hide a conflict.
+   */
   findPartner(pop: number, { from, at, to }: Barrier): boolean {
     const { pushes, pops, pushOf, popOf } = this;
     const former = pushOf[pop] as number;

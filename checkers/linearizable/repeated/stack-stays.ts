@@ -24,7 +24,7 @@ const MOMENTS_PER_CHECK = 64;
 export function staysExplained(all: CollectionCalls, end: number, budget: Budget): Explained {
   const calls = callsBefore(all, end);
   const pairs = pairCount(calls);
-  if (pairs > MOST_PAIRS) return { isExplained: undefined, steps: 0 };
+  if (pairs > MOST_PAIRS || budget.exceeded(() => 4 * pairs) !== undefined) return { isExplained: undefined, steps: 0 };
   const stays = new Stays(calls, end, () => budget.exceeded(() => 4 * pairs) !== undefined);
   return { isExplained: stays.findsConflict() ? false : undefined, steps: Math.ceil(stays.steps / STEPS_PER_SEARCH_STEP) };
 }

@@ -59,10 +59,12 @@ describe.each<[string, Model<unknown>, (values: readonly unknown[]) => Vocabular
         oneWrongIn: 3 + random.below(20),
         oneLostIn: 3 + random.below(20),
       });
-      const result = checkLinearizable(history, { model, limits, evidence: 'none' });
+      // The monitor of a log uses no result before it came. The search does, until the evidence corrects that.
+      const evidence = model.growing === undefined ? 'none' : 'full';
+      const result = checkLinearizable(history, { model, limits, evidence });
       seen[result.verdict]++;
       if (result.verdict === 'unknown') continue;
-      const bySearch = checkLinearizable(history, { model: searched, limits, evidence: 'none' });
+      const bySearch = checkLinearizable(history, { model: searched, limits, evidence });
       const found = [result.verdict, result.firstImpossible?.completion];
       const expected = [oracle(history, model) ? 'valid' : 'invalid', bySearch.firstImpossible?.completion];
       if (found.join() !== expected.join()) expect(found, `seed ${seed}: ${JSON.stringify(history)}`).toEqual(expected);

@@ -89,11 +89,10 @@ function storyOf({ events, result, initialStates }: Judged, given: Linearizabili
   const { firstImpossible, mayNotBeFirst, minimal, longestPartials = [] } = result;
   if (firstImpossible === undefined) return undefined;
   send({ kind: 'explaining' });
-  const allowed = allowedResults(
-    operations,
-    { ...options, limits: { ...options.limits, timeMs: Math.min(explainMs, options.limits.timeMs) } },
-    result,
-  );
+  // Each check of another result would take as long as the one that could not confirm the operation.
+  const allowed = mayNotBeFirst
+    ? undefined
+    : allowedResults(operations, { ...options, limits: { ...options.limits, timeMs: Math.min(explainMs, options.limits.timeMs) } }, result);
   // Other objects play no part in it, and a long history may have thousands.
   const own = result.key === undefined ? [...operations.keys()] : positionsOnKey(operations, result.key);
   const ids = (calls: readonly { readonly invocation: number }[]): readonly number[] => calls.map(({ invocation }) => invocation);
