@@ -38,12 +38,14 @@ it('finds no conflict in longer histories of a real stack', () => {
 });
 
 it.each([
-  { clients: 20, values: 20, seed: 3 },
-  { clients: 50, values: 20, seed: 5 },
-  { clients: 30, values: 100, seed: 4 },
+  { clients: 20, values: 20, seed: 3, operations: 3_000 },
+  { clients: 50, values: 20, seed: 5, operations: 3_000 },
+  { clients: 30, values: 100, seed: 4, operations: 3_000 },
+  // Here the limits of the beginnings are not enough.
+  { clients: 20, values: 20, seed: 326, operations: 600 },
 ])('finds a changed pop among $clients clients, $values values and lost results, unless it is out of time', ({ values, ...crowd }) => {
   const fault = (f: string, output: unknown): unknown => (f === 'pop' && typeof output === 'number' ? (output + 1) % values : output);
-  const { calls, length } = crowded({ ...crowd, operations: 3_000, oneLostIn: 50, fault }, values);
+  const { calls, length } = crowded({ ...crowd, oneLostIn: 50, fault }, values);
   expect(bagExplained(calls, length, unlimited).isExplained).toBe(true);
   expect(staysExplained(calls, length, unlimited).isExplained).toBe(false);
   expect(staysExplained(calls, length, countedBudget(0)).isExplained).toBeUndefined();
