@@ -29,11 +29,12 @@ function crowded(crowd: Parameters<typeof crowdedHistory>[1], values: number) {
 }
 
 // Short histories end after one round. With few clients and many values, the limits come closest to the stays that really were.
-it('finds no conflict in longer histories of a real stack', () => {
+it('finds no conflict in longer histories of a real stack, nor in their beginnings', () => {
   for (let seed = 1; seed <= histories / 5; seed++) {
     const crowd = { seed, clients: 2 + (seed % 7), operations: 150, oneLostIn: seed % 2 === 0 ? 1e9 : 25 };
     const { calls, length } = crowded(crowd, 2 + (seed % 19));
-    if (staysExplained(calls, length, unlimited).isExplained === false) expect.fail(`seed ${seed}`);
+    for (const end of [length, length - 20, length >> 1, length >> 2])
+      if (staysExplained(calls, end, unlimited).isExplained === false) expect.fail(`seed ${seed}, up to ${end}`);
   }
 });
 
@@ -41,8 +42,11 @@ it.each([
   { clients: 20, values: 20, seed: 3, operations: 3_000 },
   { clients: 50, values: 20, seed: 5, operations: 3_000 },
   { clients: 30, values: 100, seed: 4, operations: 3_000 },
+  // These need the number of lost pops.
+  { clients: 20, values: 100, seed: 16, operations: 3_000 },
+  { clients: 20, values: 20, seed: 11, operations: 3_000 },
   // Here the limits of the beginnings are not enough.
-  { clients: 20, values: 20, seed: 326, operations: 600 },
+  { clients: 30, values: 20, seed: 643, operations: 600 },
 ])('finds a changed pop among $clients clients, $values values and lost results, unless it is out of time', ({ values, ...crowd }) => {
   const fault = (f: string, output: unknown): unknown => (f === 'pop' && typeof output === 'number' ? (output + 1) % values : output);
   const { calls, length } = crowded({ ...crowd, oneLostIn: 50, fault }, values);

@@ -1,17 +1,17 @@
 /**
  * Proves conflicts of a stack in which a value can be pushed several times, however many calls overlap. It never finds an explanation.
  *
- * A value *stays* on the stack from a moment of its push to a moment of its pop. No pop in this time can remove an older value, and no value that is
- * pushed in this time is there afterwards. If too few pushes are then left for the pops, no value can stay so long. That rules out some pairs of a
- * push and a pop. With fewer pairs, more stays are too long, and so on. If in the end a pop has no push, the history has no explanation.
- *
- * Any value may vanish at any time here, as if there were no end of pops with an unknown result. So it doesn't matter which values those removed.
+ * A value *stays* on the stack from a moment of its push to a moment of its pop. No pop in this time can remove an older value, and every value that is
+ * pushed in this time is removed in it. If too few pushes are then left for the pops, or too few pops for the pushes, no value can stay so long. That
+ * rules out some pairs of a push and a pop. With fewer pairs, more stays are too long, and so on. If in the end a call lacks a partner, the history has no
+ * explanation.
  */
 import type { Budget } from '../budget.ts';
 import { NEVER } from '../problem.ts';
 import { type CollectionCalls, callsBefore } from './collection-calls.ts';
 import type { Explained } from './first-unexplained.ts';
 import { type Spans, StackPartners } from './stack-partners.ts';
+import { type EmptyMoments, StackRemovers } from './stack-removers.ts';
 
 /** Time and memory grow with the square of the calls. These limits let about 20,000 calls with 20 values through. */
 const MOST_PAIRS = 10_000_000;
@@ -29,30 +29,39 @@ export function staysExplained(all: CollectionCalls, end: number, budget: Budget
   return { isExplained: stays.findsConflict() ? false : undefined, steps: Math.ceil(stays.steps / STEPS_PER_SEARCH_STEP) };
 }
 
-function pairCount({ insertions, removals, valueCount }: CollectionCalls): number {
+function lostPopsOf({ removals, unknownRemovals }: CollectionCalls): readonly number[] {
+  return [...unknownRemovals, ...removals.flatMap(({ invoked, completed }) => (completed === NEVER ? [invoked] : []))];
+}
+
+function pairCount(calls: CollectionCalls): number {
+  const { insertions, removals, valueCount } = calls;
   const pushes = new Int32Array(valueCount);
   for (const { value } of insertions) pushes[value] = (pushes[value] as number) + 1;
-  return removals.reduce((sum, { value }) => sum + (pushes[value] as number), 0);
+  return removals.reduce((sum, { value }) => sum + (pushes[value] as number), insertions.length * lostPopsOf(calls).length);
 }
 
 /** A moment lies between the position with its number and the next one. */
 class Stays {
   readonly #partners: StackPartners;
   readonly #empties: CollectionCalls['empties'];
+  /** The invocations of the pops that may have removed any value, or none. */
+  readonly #lostPops: readonly number[];
   readonly #length: number;
   readonly #isOutOfBudget: () => boolean;
   /** Moment → a stay that begins then ends before this moment, and a stay that ends then begins after this one. */
   readonly #endsBefore: Int32Array;
   readonly #beginsAfter: Int32Array;
-  /** Moment → 1 if a later pop needs a value that lies on the stack then. */
+  /** Moment → 1 if the stack can't be empty then. */
   readonly #isFilled: Uint8Array;
   /** The completed pushes, the last one invoked first. */
   readonly #pushes: readonly number[];
+  #removers: StackRemovers | undefined;
   #steps = 0;
 
   constructor(calls: CollectionCalls, length: number, isOutOfBudget: () => boolean) {
     this.#partners = new StackPartners(calls);
     this.#empties = calls.empties;
+    this.#lostPops = lostPopsOf(calls);
     this.#length = length;
     this.#isOutOfBudget = isOutOfBudget;
     this.#endsBefore = new Int32Array(length).fill(length);
@@ -65,36 +74,52 @@ class Stays {
   }
 
   get steps(): number {
-    return this.#steps + this.#partners.steps;
+    return this.#steps + this.#partners.matching.steps + (this.#removers?.steps ?? 0);
   }
 
   findsConflict(): boolean {
     for (let round = 0; ; round++) {
-      if (!this.#endAtEmpties()) return true;
+      const empties = this.#emptyMoments();
+      if (empties === undefined) return true;
+      this.#endAt(empties);
       const forgotten = this.#forgetLongStays();
       if (!this.#partners.findAll()) return true;
-      if ((round > 0 && forgotten === 0) || this.#isOver(0)) return false;
+      if ((round > 1 && forgotten === 0) || this.#isOver(0)) return false;
+      // At first, a push has too many pops to choose from.
+      if (round > 0 && !this.#findRemovers(empties)) return true;
       this.#limitEnds();
       this.#limitBeginnings();
     }
   }
 
-  /** No stay covers all moments at which a pop can have found the stack empty. False if such a pop has no moment left. */
-  #endAtEmpties(): boolean {
-    /** Moment → the earliest one by which the stack has been empty again. */
-    const emptyBy = new Int32Array(this.#length + 1).fill(this.#length);
+  /** False if there are too few pops for the values that certainly leave the stack. */
+  #findRemovers(empties: readonly EmptyMoments[]): boolean {
+    this.#steps += this.#removers?.steps ?? 0;
+    this.#removers = new StackRemovers(this.#partners, this.#lostPops, empties);
+    return this.#removers.findAll();
+  }
+
+  /** When can the pops that returned nothing have found the stack empty? `undefined`: one of them never. */
+  #emptyMoments(): readonly EmptyMoments[] | undefined {
+    const found: EmptyMoments[] = [];
     for (const { invoked, completed } of this.#empties) {
       const moments = this.#isFilled.subarray(invoked, completed);
-      if (!moments.includes(0)) return false;
-      const before = invoked + moments.indexOf(0) - 1;
-      if (before >= 0) emptyBy[before] = Math.min(emptyBy[before] as number, invoked + moments.lastIndexOf(0));
+      if (!moments.includes(0)) return undefined;
+      found.push({ first: invoked + moments.indexOf(0), last: invoked + moments.lastIndexOf(0) });
     }
+    return found;
+  }
+
+  /** No stay covers all moments at which a pop can have found the stack empty. */
+  #endAt(empties: readonly EmptyMoments[]): void {
+    /** Moment → the earliest one by which the stack has been empty again. */
+    const emptyBy = new Int32Array(this.#length).fill(this.#length);
+    for (const { first, last } of empties) if (first > 0) emptyBy[first - 1] = Math.min(emptyBy[first - 1] as number, last);
     for (let moment = this.#length - 1, last = this.#length; moment >= 0; moment--) {
       last = Math.min(last, emptyBy[moment] as number);
       // The pop that ends the stay can come just before the one that finds nothing.
       this.#endsBefore[moment] = Math.min(this.#endsBefore[moment] as number, last + 1);
     }
-    return true;
   }
 
   /** Returns the number of pairs that are no longer possible. A push and a pop that overlap need no time on the stack. */
@@ -102,7 +127,7 @@ class Stays {
     const { pushes, pops } = this.#partners;
     const endsBefore = loosest(pushes, this.#endsBefore, Math.max);
     const beginsAfter = loosest(pops, this.#beginsAfter, Math.min);
-    return this.#partners.keepOnly((push, pop) => {
+    return this.#partners.matching.keepOnly((pop, push) => {
       const [latestBeginning, earliestEnd] = [(pushes.completed[push] as number) - 1, pops.invoked[pop] as number];
       return (
         latestBeginning >= earliestEnd || (earliestEnd < (endsBefore[push] as number) && latestBeginning > (beginsAfter[pop] as number))
@@ -113,24 +138,24 @@ class Stays {
   /** For each moment: how long can the pops after it do without the values that were pushed before it? */
   #limitEnds(): void {
     const partners = this.#partners;
-    const { pushes, pops, pushOf } = partners;
+    const { pushes, pops, matching } = partners;
     for (let at = 0, first = 0; at < this.#length && !this.#isOver(at); at++) {
       while ((pops.completed[first] ?? NEVER) <= at) first++;
       for (let pop = first; (pops.completed[pop] ?? NEVER) < (this.#endsBefore[at] as number); pop++) {
         this.#steps++;
-        if ((pops.invoked[pop] as number) <= at || (pushes.completed[pushOf[pop] as number] as number) > at) continue;
+        if ((pops.invoked[pop] as number) <= at || (pushes.completed[matching.partnerOf[pop] as number] as number) > at) continue;
         const to = pops.completed[pop] as number;
-        if (partners.findPartner(pop, { from: -1, at, to })) continue;
+        if (matching.find(pop, partners.barrier(-1, at, to))) continue;
         this.#endsBefore[at] = to;
         this.#isFilled[at] = 1;
       }
     }
   }
 
-  /** For each moment: without how many of the last pushes before it can the pops after it do? */
+  /** For each moment: how many of the last pushes before it can be undone by then, without being missed later? */
   #limitBeginnings(): void {
     const partners = this.#partners;
-    const { pushes, pops, popOf } = partners;
+    const { pushes, pops, matching } = partners;
     const invocationOf = (rank: number): number =>
       rank < this.#pushes.length ? (pushes.invoked[this.#pushes[rank] as number] as number) : -1;
     for (let at = this.#length - 1, first = 0; at >= 0 && !this.#isOver(at); at--) {
@@ -138,10 +163,11 @@ class Stays {
       for (let rank = first; invocationOf(rank) - 1 > (this.#beginsAfter[at] as number); rank++) {
         this.#steps++;
         const push = this.#pushes[rank] as number;
-        const pop = popOf[push] as number;
-        if (pop === -1 || (pushes.completed[push] as number) > at || (pops.invoked[pop] as number) <= at) continue;
+        if ((pushes.completed[push] as number) > at) continue;
         const from = invocationOf(rank) - 1;
-        if (partners.findPartner(pop, { from, at, to: NEVER })) continue;
+        const pop = matching.seekerOf[push] as number;
+        const isMissed = (pops.invoked[pop] ?? -1) > at && !matching.find(pop, partners.barrier(from, at, NEVER));
+        if (!isMissed && this.#removers?.find(push, from, at) !== false) continue;
         this.#beginsAfter[at] = from;
         this.#isFilled[at] = 1;
       }
