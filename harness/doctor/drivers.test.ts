@@ -1,4 +1,5 @@
 import { spawn } from 'node:child_process';
+import { generateKeyPairSync } from 'node:crypto';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import type { AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
@@ -34,7 +35,8 @@ it('a host has Node.js also when its server does not send the exit status', asyn
   // The container engine of this machine has no part in this.
   vi.stubEnv('DOCKER_HOST', `unix://${directory}/none.sock`);
   onTestFinished(() => void vi.unstubAllEnvs());
-  const { private: key } = ssh2.utils.generateKeyPairSync('ed25519');
+  // Not the generator of ssh2: it cuts off leading zeros, so one of its keys in 256 is malformed.
+  const key = generateKeyPairSync('ec', { namedCurve: 'P-256' }).privateKey.export({ type: 'sec1', format: 'pem' }).toString();
   writeFileSync(path.join(directory, 'key'), key);
   const port = await startServerWithoutExitStatus(key);
   const examine = async (node: string) => {
