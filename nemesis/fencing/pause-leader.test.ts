@@ -13,6 +13,8 @@ interface ElectionOptions extends WorldOptions {
   readonly fencesOnlyMs?: number;
   /** A replica that refuses the old leader's connections once the successor leads. */
   readonly down?: string;
+  /** How many writes in a row go to one object; one by default. */
+  readonly writesPerObject?: number;
 }
 
 function createElection(options: ElectionOptions = {}): World {
@@ -35,7 +37,7 @@ function createElection(options: ElectionOptions = {}): World {
     if (world.states.get(currentLeader.node) !== 'running') return;
     written += 1;
     for (const to of replicas) {
-      const key = written % 5 === 1 ? 'lease/orders' : `order/${written}`;
+      const key = written % 5 === 1 ? 'lease/orders' : `order/${Math.floor(written / (options.writesPerObject ?? 1))}`;
       const fenceStatus = (): number => {
         const highest = tokens.get(to) ?? 1;
         if (currentLeader.token > highest) tokens.set(to, currentLeader.token);
@@ -90,6 +92,18 @@ describe('pause-leader', () => {
       const held = world.records.filter(({ faults, to }) => faults.includes('held') && to === replica).map(({ key }) => key);
       expect(held).toEqual(expect.arrayContaining([...heldKeys]));
     }
+  });
+
+  test('stops objects after one, two and three writes, so that the successor has something to go on with', async () => {
+    const world = createElection({ writesPerObject: 5 });
+    const { facts } = await world.inject(pauseLeader);
+    const writesBeforeHold = (facts['heldKeys'] as readonly string[]).map(
+      (held) => world.records.filter(({ key, to, status }) => key === held && to === 'replica-1' && status === 200).length,
+    );
+    expect(writesBeforeHold.slice(0, 3)).toEqual([1, 2, 3]);
+    // The successor may never learn of these objects, so only fencing protects them.
+    expect(writesBeforeHold).toContain(0);
+    expect(world.records.filter(({ key, faults }) => key === 'lease/orders' && faults.includes('held')).length).toBeGreaterThan(0);
   });
 
   test('holds only writes under the token of the leader that it pauses', async () => {

@@ -10,6 +10,7 @@
 import { pauseLeader as kind } from '../../harness/evidence/fencing.ts';
 import type { FactsOf, FaultRecord, TrafficRecord } from '../../harness/evidence/index.ts';
 import { requestKinds } from '../../harness/evidence/index.ts';
+import type { RequestView } from '../../harness/links/types.ts';
 import { fencingOf } from '../../harness/targets/fencing.ts';
 import { startRecording } from '../fault-recorder.ts';
 import { type Hold, holdRequests } from '../hold.ts';
@@ -20,6 +21,8 @@ import { waitFor } from '../wait.ts';
 const replicaWrite = requestKinds.replicaWrite;
 /** How long to collect writes to every replica before the pause. Well below any lease: otherwise the lease would end before the pause. */
 const holdWindowMs = 900;
+/** Before that window, how many objects to stop halfway through their writes, and how long to wait for them. Leases are renewed meanwhile. */
+const halfway = { objects: 3, windowMs: 1000 };
 
 /** How long to wait for a leader. On a busy machine elections can fail and have to be repeated. */
 const electionLimitMs = ({ leaseMs }: TargetProbe): number => leaseMs * 4 + 10_000;
@@ -61,6 +64,8 @@ async function inject(fault: PlannedFault, context: NemesisContext, signal: Abor
   const facts: Facts = { scope, oldLeader: leader.node, oldToken: leader.token, heldKeys: [] };
 
   const successorWrites = watchSuccessor(context, scope, leaseKey, leader.token);
+  const isHalfway = stopsHalfway(leaseKey);
+  let holdsAll = false;
   const hold = holdRequests(
     context.plane,
     fault.id,
@@ -69,11 +74,15 @@ async function inject(fault: PlannedFault, context: NemesisContext, signal: Abor
       request.kind === replicaWrite &&
       request.fenceScope === scope &&
       request.fencingToken === leader.token &&
-      request.edge.from === leader.node,
+      request.edge.from === leader.node &&
+      (holdsAll || isHalfway(request)),
   );
   let paused = false;
   try {
-    await waitFor(context, () => enoughHeld(hold, context.target.replicas, leaseKey, heldKeys), holdWindowMs, signal);
+    const holds = (objects: number) => () => enoughHeld(hold, context.target.replicas, leaseKey, objects);
+    await waitFor(context, holds(Math.min(halfway.objects, heldKeys)), halfway.windowMs, signal);
+    holdsAll = true;
+    await waitFor(context, holds(heldKeys), holdWindowMs, signal);
     // Set before the pause, so that the node is resumed even if the pause fails halfway.
     paused = true;
     await context.driver.pause(leader.node);
@@ -106,6 +115,22 @@ async function inject(fault: PlannedFault, context: NemesisContext, signal: Abor
   successorWrites.stop();
   proveArrivals(context, hold.ended, prove);
   return recorder.close(kind, facts);
+}
+
+/**
+ * Chooses writes to objects that the leader has just written to. A successor goes on with such objects, so it has a state there that a
+ * stale write could undo. If all writes were held at once, they might all be first writes, to objects that a successor need not learn of.
+ * The objects take turns to be stopped after one, two and three writes, so the stale writes come from different stages of their work.
+ */
+function stopsHalfway(leaseKey: string | undefined): (request: RequestView) => boolean {
+  const objects = new Map<string, { readonly allowed: number; readonly writesTo: Map<string, number> }>();
+  return ({ key, edge }) => {
+    if (key === undefined || key === leaseKey) return false;
+    const object = objects.get(key) ?? { allowed: 1 + (objects.size % 3), writesTo: new Map<string, number>() };
+    objects.set(key, object);
+    object.writesTo.set(edge.to, (object.writesTo.get(edge.to) ?? 0) + 1);
+    return Math.max(...object.writesTo.values()) > object.allowed;
+  };
 }
 
 /** Are there held writes of enough objects for every replica? Renewals of the lease don't count, because they change no data. */
