@@ -140,6 +140,26 @@ it('the core of a set has the element that is missing', () => {
   ]);
 });
 
+it('a contradiction shows the impossible operation also if its core does without it', () => {
+  const steps = [
+    [1, 'invoke', 'enqueue', 2],
+    [0, 'invoke', 'dequeue', null],
+    [1, 'ok', 'enqueue', 2],
+    [1, 'invoke', 'dequeue', null],
+    [1, 'ok', 'dequeue', null],
+    // Until now, this operation could have taken the value.
+    [0, 'ok', 'dequeue', null],
+  ] as const;
+  const operations = steps.map(([process, type, f, value], index) => ({ index, time: index, process, type, f, value }));
+  const { firstImpossible, minimal, minimalSubHistory } = checkLinearizable(operations, { model: models['fifo-queue'], limits });
+  expect(firstImpossible?.completion).toBe(5);
+  expect(indexes(minimal?.core)).toEqual([
+    [0, 2],
+    [3, 4],
+  ]);
+  expect(minimalSubHistory).toEqual([0, 1, 2, 3, 4, 5]);
+});
+
 describe('on random histories', () => {
   const names = [
     'cas-register',
@@ -164,6 +184,7 @@ describe('on random histories', () => {
       invalid++;
       const core = result.minimal?.core ?? [];
       expect(result.minimal?.verified, `seed ${seed}`).toBe(true);
+      expect(result.minimalSubHistory, `seed ${seed}`).toContain(result.firstImpossible?.completion);
       expect(coreIsExplained(operations, model, vocabulary.initial, core), `seed ${seed}`).toBe(false);
       for (const left of core) {
         const rest = core.filter((call) => call !== left);

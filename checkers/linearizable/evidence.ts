@@ -38,7 +38,10 @@ export function explain<S>(
   if (minimal === undefined) return found;
   const chronological = (a: NamedCall, b: NamedCall): number => a.invocation - b.invocation;
   const core = minimal.core.map(name).sort(chronological);
-  const context = minimal.context.map(name).sort(chronological);
+  // A core can do without the impossible operation if that only had to return something else to explain it. A reader still has to see its result.
+  const impossible = (partition.events[event] as number) >> 1;
+  const needed = new Set(minimal.core.includes(impossible) ? minimal.context : [...minimal.context, impossible]);
+  const context = [...needed].map(name).sort(chronological);
   const indexes = [...core, ...context].flatMap(({ invocation, completion }) =>
     completion === undefined ? [invocation] : [invocation, completion],
   );

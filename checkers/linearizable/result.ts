@@ -49,7 +49,10 @@ export interface MinimalSubHistory {
    * point of its interval or not at all. If one operation of the core is left out, an order explains the rest.
    */
   readonly core: readonly NamedCall[];
-  /** Other operations that a reader needs to follow the core, for example the write of a value that a read of the core returned. */
+  /**
+   * Other operations that a reader needs to follow the core, for example the write of a value that a read of the core returned. The first
+   * impossible operation is here if it is not in the core.
+   */
   readonly context: readonly NamedCall[];
   /** The checker left out each operation of the core once and found an explanation for the rest. False when its limits ran out first. */
   readonly verified: boolean;

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import type { Operation } from '../../harness/history/index.ts';
 import { history } from '../support/history.ts';
-import { type Contradiction, tellStory } from './story.ts';
+import { type Contradiction, type Story, tellStory } from './story.ts';
 import { notes, reason, shortReason, steps } from './words.ts';
 
 const nothing: Contradiction = { impossible: 0, core: [], context: [], minimal: true, orders: [] };
@@ -44,6 +44,12 @@ describe('the story of a violation', () => {
   it('says what was returned and what was possible', () => {
     const story = tellStory(found, staleRead);
     expect(story && [reason(story), shortReason(story)]).toEqual(['returned 1, but only 2 or 7 were possible', 'only 2 or 7 possible']);
+  });
+
+  it('calls the contradiction minimal only if it needs the impossible operation', () => {
+    const notesOf = (core: readonly number[]) => notes(tellStory({ ...found, core }, staleRead) as Story);
+    expect(notesOf([3, 6, 8])).toEqual([expect.stringContaining('Without any one of them')]);
+    expect(notesOf([3, 6])).toEqual([expect.stringMatching(/contradict each other\.$/)]);
   });
 
   it('says nothing about other orders if the checker did not calculate what they allow', () => {

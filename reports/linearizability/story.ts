@@ -126,7 +126,8 @@ export function tellStory(found: Contradiction, history: readonly Operation[], o
       return { calls: order.slice(earlier), earlier, state };
     }),
     omissions: omissions(calls, found.impossible, history, key),
-    minimal: found.minimal,
+    // The story adds the impossible operation to a core that does without it.
+    minimal: found.minimal && found.core.includes(found.impossible),
     coreSize: new Set([...sortInvocations(found.core, pairs), found.impossible]).size,
     ...defined({ allowed: found.allowed, mayNotBeFirst: found.mayNotBeFirst }),
     neverWritten: found.allowed !== undefined && isNeverWritten(found.impossible, history, pairs, options.initial),
