@@ -27,7 +27,8 @@ it('has an unknown outcome where it throws, hangs, blocks its thread, fills the 
     const end = ends.find((each) => each.value === value);
     return end === undefined ? undefined : `${end.type} ${end.error?.code ?? ''}`.trim();
   };
-  expect(Object.fromEntries([3, 5, 7, 9, 11].map((value) => [value, endOf(value)]))).toEqual({
+  expect(Object.fromEntries([1, 3, 5, 7, 9, 11].map((value) => [value, endOf(value)]))).toEqual({
+    1: 'info timeout',
     3: 'info unexpected-response',
     5: 'info timeout',
     7: 'fail refused',

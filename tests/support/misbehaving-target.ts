@@ -5,6 +5,8 @@ const hoard: unknown[] = [];
 
 /** What the client does instead of its operation, by the number of the operation. */
 const misdeeds: Readonly<Record<number, (signal: AbortSignal) => unknown>> = {
+  // As `fetch` does when its signal is aborted.
+  1: (signal) => new Promise((_, reject) => signal.addEventListener('abort', () => reject(signal.reason))),
   3: () => {
     throw new TypeError('a mistake in the client');
   },

@@ -97,7 +97,8 @@ function serve({ client = addressOnly, calls, teardown }: Members): void {
     const controller = new AbortController();
     open.set(order.id, {
       abort: () => {
-        controller.abort(new Error('the deadline of the operation has passed'));
+        // `fetch` rejects with this reason. Its name keeps a late response from counting as a wrong one.
+        controller.abort(new DOMException('the deadline of the operation has passed', 'TimeoutError'));
         // The function may ignore the signal for ever. Its connection must not outlive the operation.
         if (order.does === 'invoke') sessions.drop(order.operation.process);
       },
