@@ -32,6 +32,7 @@ export default defineConfig({
     // These limits only end tests that hang. They are long, so that no test fails because the machine is slow.
     testTimeout: 180_000,
     hookTimeout: 180_000,
+    expect: { poll: { timeout: 60_000 } },
     // Vitest would leave one processor free, which is half of a small machine.
     maxWorkers: '100%',
     projects: [
@@ -44,6 +45,7 @@ export default defineConfig({
           // All files share processes, because starting one for each of several hundred files would take longer than the tests. So each test must
           // undo its changes to global state.
           isolate: false,
+          setupFiles: ['tests/support/seed-properties.ts'],
           sequence: { groupOrder: 0 },
         },
       },

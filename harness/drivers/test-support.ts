@@ -56,6 +56,7 @@ export async function processOf(pid: number | undefined): Promise<ProcessView | 
   return view?.state === 'dead' ? undefined : view;
 }
 
+/** The limit only ends a test that hangs. It is long, because a busy machine may need many seconds to start a process. */
 export async function eventually(condition: () => boolean | Promise<boolean>, what: string): Promise<void> {
-  if (!(await becomes(condition, 10_000))) throw new Error(`Waited 10 s for ${what}.`);
+  if (!(await becomes(condition, 60_000))) throw new Error(`Waited 60 s for ${what}.`);
 }

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { gunzipSync } from 'node:zlib';
 import { buildSync } from 'esbuild';
-import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
+import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { openJsonLines, readJsonLines } from './jsonl.ts';
 
 let directory: string;
@@ -43,7 +43,7 @@ describe('a file of JSON lines', () => {
     const file = openJsonLines(path);
     file.append('evidence');
     expect(readFileSync(path, 'utf8')).toBe('');
-    await vi.waitFor(() => expect(readFileSync(path, 'utf8')).toBe('"evidence"\n'), { interval: 5 });
+    await expect.poll(() => readFileSync(path, 'utf8'), { interval: 5 }).toBe('"evidence"\n');
     await file.close();
   });
 

@@ -2,7 +2,7 @@ import { once } from 'node:events';
 import http from 'node:http';
 import { createServer } from 'node:net';
 import { request } from 'undici';
-import { describe, expect, onTestFinished, test, vi } from 'vitest';
+import { describe, expect, onTestFinished, test } from 'vitest';
 import { answer, callTcp, deadPort, deferred, openPlane, readAll, serveHttp, serveTcp } from './test-support.ts';
 
 const get = 'GET /x HTTP/1.1\r\nHost: a\r\n\r\n';
@@ -175,15 +175,15 @@ describe('a callee that is not running', () => {
         return String((error as NodeJS.ErrnoException).code);
       }
     };
-    await vi.waitUntil(async () => (await next()) === 'ECONNREFUSED');
+    await expect.poll(next).toBe('ECONNREFUSED');
     const cut = plane.plane.cut(() => ['request', 'response']);
-    await vi.waitUntil(async () => (await callTcp(port).catch(() => undefined)) !== undefined);
+    await expect.poll(() => callTcp(port).catch(() => undefined)).toBeDefined();
     cut.heal();
-    await vi.waitUntil(async () => (await next()) === 'ECONNREFUSED');
+    await expect.poll(next).toBe('ECONNREFUSED');
     const server = http.createServer((_, response) => answer(response, 'back')).listen(calleePort, '127.0.0.1');
     onTestFinished(() => server.closeAllConnections());
     onTestFinished(() => void server.close());
-    await vi.waitUntil(async () => (await next()) === 'answered');
+    await expect.poll(next).toBe('answered');
   });
 
   test('has the proxy reset a caller that only connects, too, and record nothing', async () => {
