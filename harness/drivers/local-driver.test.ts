@@ -1,8 +1,8 @@
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
-import { describe, expect, test } from 'vitest';
+import { describe, expect, onTestFinished, test, vi } from 'vitest';
 import { readJournal } from './journal.ts';
-import { eventually, openRun, processOf, runsForever, scriptNode, temporaryDirectory } from './test-support.ts';
+import { eventually, openRun, processOf, runsForever, scriptNode, type TestRun, temporaryDirectory } from './test-support.ts';
 import type { NodeExit } from './types.ts';
 
 /** The letter by which the kernel shows a process's state: T is stopped. */
@@ -17,6 +17,16 @@ const parent = `
   setInterval(() => {}, 1000);
 `;
 const childOf = (log: string): number => Number(/child=(\d+);/.exec(log)?.[1]);
+
+/** Stops the node, with a grace period that lasts until `beforeItEnds` has resolved. A busy machine may not run a node at all within a real one. */
+async function stopWithGrace({ driver }: TestRun, node: string, beforeItEnds: () => Promise<void>): Promise<void> {
+  const clock = vi.spyOn(performance, 'now').mockReturnValue(performance.now());
+  onTestFinished(() => clock.mockRestore());
+  const stopping = driver.stop(node);
+  await beforeItEnds();
+  clock.mockRestore();
+  await stopping;
+}
 
 describe('prepare', () => {
   test('makes a data directory for each node, so that a node can write there at once', async () => {
@@ -147,7 +157,7 @@ describe('stop', () => {
     const run = openRun(50);
     await run.driver.start(scriptNode('a', `process.on('SIGTERM', () => console.log('no')); ${runsForever}`));
     await run.printed('a', 'up');
-    await run.driver.stop('a');
+    await stopWithGrace(run, 'a', () => run.printed('a', 'no'));
     expect(run.log('a')).toBe('up\nno\n');
     expect(await run.driver.status('a')).toMatchObject({ state: 'exited', exit: 'SIGKILL' });
   });
@@ -172,7 +182,7 @@ describe('stop', () => {
     );
     await run.printed('a', 'ignoring SIGTERM');
     const child = childOf(run.log('a'));
-    await run.driver.stop('a');
+    await stopWithGrace(run, 'a', () => eventually(async () => (await run.driver.status('a')).state === 'exited', 'the exit'));
     expect(await run.driver.status('a')).toMatchObject({ exit: 'SIGTERM' });
     expect(await processOf(child)).toBeUndefined();
   });

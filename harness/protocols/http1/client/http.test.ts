@@ -39,6 +39,16 @@ const write = (behaviour: string, deadlineMs?: number): Promise<Outcome> => call
 const read = (behaviour: string, deadlineMs?: number): Promise<Outcome> =>
   call(behaviour, { method: 'GET', body: undefined, pure: true }, deadlineMs);
 
+/** A write without a response. A deadline could pass before the server has read the request. */
+async function giveUpAfterArrival(): Promise<Outcome> {
+  const before = server.arrived.length;
+  const stop = new AbortController();
+  const outcome = http.call({ endpoint: server.endpoint, method: 'POST', path: '/never', body: {}, pure: false, accept }, stop.signal);
+  await expect.poll(() => server.arrived.length, { interval: 1 }).toBeGreaterThan(before);
+  stop.abort();
+  return outcome;
+}
+
 /** Each behaviour of the server, with the outcome of an operation with effects. */
 const outcomes: readonly (readonly [behaviour: string, type: 'fail' | 'info', code: string])[] = [
   ['other-shape', 'info', 'unexpected-response'],
@@ -99,7 +109,7 @@ describe('an operation with effects', () => {
   test('sends exactly one request, whatever the server does', async () => {
     for (const behaviour of Object.keys(behaviours)) {
       const before = server.arrived.length;
-      await write(behaviour, behaviour === 'never' ? 30 : undefined);
+      await (behaviour === 'never' ? giveUpAfterArrival() : write(behaviour));
       expect(server.arrived.slice(before), behaviour).toEqual([`POST /${behaviour}`]);
     }
   });
