@@ -35,12 +35,15 @@ const post = (path: string, body: unknown, key?: string, node = 'order-1'): Prom
     ...(key === undefined ? {} : { headers: { 'idempotency-key': key } }),
   });
 
-/** The orders, payments and stock that the pipeline has stored, once the events of all orders are published. */
+/** The orders, payments and stock that the pipeline has stored, once the events of all orders are published and consumed. */
 async function state(): Promise<unknown> {
   for (;;) {
     const sections = await Promise.all(['orders', 'payments', 'stock'].map((section) => call(`/ledger/${section}`)));
     const orders = (sections[0]?.body['entries'] ?? []) as readonly { readonly unpublished: number }[];
-    if (orders.every(({ unpublished }) => unpublished === 0)) return sections.map(({ status, body }) => [status, body]);
+    // The units of a confirmed order stay reserved until the inventory has read its event.
+    const stock = (sections[2]?.body['entries'] ?? []) as readonly { readonly reserved: number }[];
+    const isSettled = orders.every(({ unpublished }) => unpublished === 0) && stock.every(({ reserved }) => reserved === 0);
+    if (isSettled) return sections.map(({ status, body }) => [status, body]);
   }
 }
 
