@@ -56,7 +56,8 @@ it.skipIf(programs === undefined)('every process of a PostgreSQL server is pause
   const processes = async () => {
     const found = new Set([pid]);
     const all = await table.all();
-    for (const view of all) if (found.has(view.parent)) found.add(view.pid);
+    // A child may be listed before its parent, for example when process ids begin again at the lowest.
+    for (const parent of found) for (const view of all) if (view.parent === parent) found.add(view.pid);
     return all.filter((view) => found.has(view.pid) && view.state !== 'dead');
   };
   const known = (await processes()).map((view) => view.pid);

@@ -1,13 +1,12 @@
 /** The programs of PostgreSQL, which Debian keeps outside of PATH, and servers that end with their test. */
 import { execFile, execFileSync, spawn } from 'node:child_process';
-import { once } from 'node:events';
 import { existsSync, mkdtempSync, readdirSync, rmSync } from 'node:fs';
-import { createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { promisify } from 'node:util';
 import { onTestFinished } from 'vitest';
 import { eventually } from '../../harness/drivers/test-support.ts';
+import { freePorts } from '../../harness/ports.ts';
 
 const run = promisify(execFile);
 
@@ -66,11 +65,8 @@ function isRoot(): boolean {
   return execFileSync('id', ['-u'], { encoding: 'utf8' }).trim() === '0';
 }
 
+/** Unlike a port that the system picks, it is never given twice, and no outgoing connection takes it before its server has started. */
 export async function freePort(): Promise<number> {
-  const server = createServer().listen(0, '127.0.0.1');
-  await once(server, 'listening');
-  const address = server.address();
-  server.close();
-  await once(server, 'close');
-  return typeof address === 'object' && address !== null ? address.port : 0;
+  const [port = 0] = await freePorts(1);
+  return port;
 }
