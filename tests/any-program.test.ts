@@ -13,8 +13,8 @@ const examples = path.resolve(import.meta.dirname, '../examples');
 const directory = temporaryDirectory();
 afterAll(() => directory.remove());
 
-const lineOf = (target: string, rest: string): string =>
-  `test --target ${examples}/${target}.ts --workload registers --time 25 --rate 40 --seed 3 --json ${rest}`;
+const lineOf = (target: string, rest: string, workload = 'registers'): string =>
+  `test --target ${examples}/${target}.ts --workload ${workload} --time 25 --rate 40 --seed 3 --json ${rest}`;
 const run = (target: string, rest: string): Promise<FinishedRun> => runHarness(directory.path, lineOf(target, rest));
 
 const outcomeOf = (finished: FinishedRun) => {
@@ -37,7 +37,9 @@ describe.runIf(hasOwnNetworksAnd('mkfs.ext4', 'perl') && canMountFiles() && find
       ['is valid after a power failure if it syncs each change before it confirms it', 'on', 'valid'],
       ['is invalid after a power failure if it syncs changes later', 'off', 'invalid'],
     ])('%s', async (_, commit, expected) => {
-      const finished = await run('postgresql-pair/target', `${powerFailure} --target-option commit=${commit}`);
+      // With repeated values, a lost write hides if the value before it was the same, or if a write of unknown outcome had that value.
+      const line = lineOf('postgresql-pair/target', `${powerFailure} --target-option commit=${commit}`, 'unique-registers');
+      const finished = await runHarness(directory.path, line);
       expect(outcomeOf(finished), finished.stderr).toEqual({ verdict: expected, linearizable: expected, efficacy: 'valid' });
       expect(disksLeft()).toEqual([]);
     });

@@ -3,7 +3,6 @@
  * What it breaks shows within a few seconds.
  */
 import { createServer } from 'node:http';
-import { setTimeout as sleep } from 'node:timers/promises';
 
 const [host, port, promises] = process.argv.slice(2);
 const broken = promises === 'broken';
@@ -13,6 +12,8 @@ const of = (key, initial) => {
   return objects.get(key);
 };
 const accounts = Object.fromEntries(Array.from({ length: 8 }, (_, id) => [id, 100]));
+/** Money that has left one account and has not reached the other. */
+const underWay = [];
 let calls = 0;
 let ids = 0;
 /** One call in so many breaks its promise. */
@@ -20,14 +21,19 @@ const fails = (oneIn) => broken && ++calls % oneIn === 0;
 const refusal = { status: 409 };
 
 const routes = {
-  'POST /transfers': async (_key, { from, to, amount }) => {
+  'POST /transfers': (_key, { from, to, amount }) => {
     if (accounts[from] < amount) return refusal;
     accounts[from] -= amount;
-    if (broken) await sleep(2);
-    accounts[to] += amount;
+    if (fails(5)) underWay.push({ to, amount });
+    else accounts[to] += amount;
     return {};
   },
-  'GET /accounts': () => ({ accounts }),
+  'GET /accounts': () => {
+    const seen = { ...accounts };
+    // It arrives only after a read has missed it, so no read has to hit a short moment.
+    for (const { to, amount } of underWay.splice(0)) accounts[to] += amount;
+    return { accounts: seen };
+  },
   'POST /sets': (key, { value }) => {
     if (!fails(15)) of(key, () => new Set()).add(value);
     return {};
@@ -99,10 +105,6 @@ createServer(async (request, response) => {
     response.writeHead(404).end();
     return;
   }
-  const { status = 200, ...body } = await route(
-    `${collection}/${key}`,
-    text === '' ? {} : JSON.parse(text),
-    Number(searchParams.get('from')),
-  );
+  const { status = 200, ...body } = route(`${collection}/${key}`, text === '' ? {} : JSON.parse(text), Number(searchParams.get('from')));
   response.writeHead(status, { 'content-type': 'application/json' }).end(JSON.stringify(body));
 }).listen(Number(port), host);
