@@ -1,8 +1,10 @@
 /** Collects what was found while a history is judged: levels, phenomena and cycles. The explanations are made from it at the end. */
+
+import { type Components, componentsOf } from '../cycles/index.ts';
 import { type AnomalyName, nameOfCycle } from './anomalies.ts';
 import { type Cycle, CycleSearch } from './cycles.ts';
 import { type Edges, IMPLIED } from './edges.ts';
-import { type Components, componentsOf, type Graph, graphOf } from './graph.ts';
+import { type Graph, graphOf } from './graph.ts';
 import { type Level, LevelFindings } from './levels.ts';
 import type { Choice } from './order-search.ts';
 import { forbiddenBy, Phenomena } from './phenomena.ts';

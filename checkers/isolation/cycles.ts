@@ -1,7 +1,9 @@
 /** Finds a shortest cycle. Only transactions count as steps: barriers, hubs and the inside of a transaction cost nothing. */
+
+import type { Components } from '../cycles/index.ts';
 import { IntList } from './columns.ts';
 import { INNER } from './edges.ts';
-import type { Components, Graph } from './graph.ts';
+import type { Graph } from './graph.ts';
 
 /** One after the other; the last step leads back to the first node. */
 export interface Cycle {

@@ -1,8 +1,9 @@
 /** Decides the levels for transactions on lists. */
 import { type TransactionTable, WRITE } from '../../harness/history/formats/transactions/index.ts';
+import { type Components, componentsOf } from '../cycles/index.ts';
 import { Collected } from './collected.ts';
 import { CLIENT, Edges, FROM_HUB, IMPLIED, READ_WRITE, TIME, WRITE_READ, WRITE_WRITE } from './edges.ts';
-import { type Components, componentsOf, graphOf } from './graph.ts';
+import { graphOf } from './graph.ts';
 import type { Level } from './levels.ts';
 import { addListEdges, readLength } from './list-edges.ts';
 import { type ListHistory, readLists } from './lists.ts';

@@ -3,9 +3,10 @@
  * it takes too long, they stay open. Read committed, read atomic and causal are decided exactly.
  */
 import { type TransactionTable, WRITE } from '../../harness/history/formats/transactions/index.ts';
+import { componentsOf } from '../cycles/index.ts';
 import { Collected } from './collected.ts';
 import { CLIENT, Edges, WRITE_READ } from './edges.ts';
-import { componentsOf, graphOf } from './graph.ts';
+import { graphOf } from './graph.ts';
 import { implies } from './levels.ts';
 import { previousOfClient } from './order-edges.ts';
 import type { SearchLimits } from './order-search.ts';

@@ -1,9 +1,11 @@
 /**
  * Explains why no order of the writes to registers fits what transactions read: by a few transactions that already contradict each other.
  */
+
+import { componentsOf } from '../cycles/index.ts';
 import type { Collected } from './collected.ts';
 import { type Edges, READ_WRITE, WRITE_WRITE } from './edges.ts';
-import { componentsOf, graphOf } from './graph.ts';
+import { graphOf } from './graph.ts';
 import { implies } from './levels.ts';
 import { OrderSearch, type SearchLimits } from './order-search.ts';
 import { Phenomena } from './phenomena.ts';

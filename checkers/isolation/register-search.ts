@@ -1,6 +1,8 @@
 /** Searches for an order of the writes to registers that explains all reads. */
+
+import { componentsOf } from '../cycles/index.ts';
 import type { Groups } from './columns.ts';
-import { componentsOf, graphOf } from './graph.ts';
+import { graphOf } from './graph.ts';
 import type { Level } from './levels.ts';
 import { type Answer, OrderSearch, type SearchLimits } from './order-search.ts';
 import { type CertainOrder, certainEdges, choicesOf, type Points } from './register-choices.ts';

@@ -1,6 +1,7 @@
 /** Cuts the cycles out of a large graph. All further questions concern only the transactions in them. */
+
+import type { Components } from '../cycles/index.ts';
 import { Edges, FROM_HUB, INNER, READ_WRITE } from './edges.ts';
-import type { Components } from './graph.ts';
 
 /** Nodes below `transactions` are transactions; `original` says which. The others are hubs and barriers. */
 export interface Tangle {

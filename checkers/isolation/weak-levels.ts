@@ -2,10 +2,12 @@
  * Decides AWDIT's read committed, read atomic and causal (Biswas and Enea's axioms). If a transaction read a key from one writer although
  * it knew of another one, that other one must have written earlier. A level holds if all that must be so has no cycle.
  */
+
+import { componentsOf } from '../cycles/index.ts';
 import type { Collected, Implied } from './collected.ts';
 import { IntList } from './columns.ts';
 import { CLIENT, Edges, IMPLIED, WRITE_READ } from './edges.ts';
-import { componentsOf, type Graph, graphOf } from './graph.ts';
+import { type Graph, graphOf } from './graph.ts';
 import { Chains, NO_MATTER, type WeakHistory, writes } from './weak-history.ts';
 
 /** The transactions that each one knew of are kept for all at once. */
