@@ -2,6 +2,7 @@
  * Gives *seekers* a partner of their own, from their candidates. A seeker can take the partner of another one, which then looks for a new one, and so on
  * (Berge, "Two theorems in graph theory", 1957). If that fails, no choice of partners has one for each.
  */
+import { componentsOf } from '../../cycles/index.ts';
 
 export const NONE = -1;
 
@@ -49,6 +50,29 @@ export class Matching {
       this.seekerOf[partner] = NONE;
     }
     return forgotten;
+  }
+
+  /**
+   * Forgets the pairs that would leave another seeker without a partner, and returns their number. All seekers must have one. A seeker can take the partner
+   * of another only if that one can take the next, and so on, back to the first or to a spare partner (Régin, "A filtering algorithm for constraints of
+   * difference in CSPs", 1994).
+   */
+  keepOnlyExchangeable(): number {
+    const spare = this.#candidates.length;
+    const holderOf = (partner: number): number => (this.seekerOf[partner] === NONE ? spare : (this.seekerOf[partner] as number));
+    const start = new Int32Array(spare + 2);
+    for (const [seeker, { length }] of this.#candidates.entries()) start[seeker + 1] = (start[seeker] as number) + length;
+    start[spare + 1] = (start[spare] as number) + spare;
+    const to = new Int32Array(start[spare + 1] as number);
+    for (const [seeker, candidates] of this.#candidates.entries()) {
+      to.set(candidates.map(holderOf), start[seeker]);
+      // Any seeker may leave its partner spare. So a chain that ends at a spare partner is a cycle too.
+      to[(start[spare] as number) + seeker] = seeker;
+    }
+    const cycleOf = componentsOf({ nodes: spare + 1, start, to }).of;
+    return this.keepOnly(
+      (seeker, partner) => holderOf(partner) === seeker || (cycleOf[seeker] !== -1 && cycleOf[seeker] === cycleOf[holderOf(partner)]),
+    );
   }
 
   /**

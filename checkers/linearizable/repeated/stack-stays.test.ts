@@ -45,6 +45,8 @@ it.each([
   // These need the number of lost pops.
   { clients: 20, values: 100, seed: 16, operations: 3_000 },
   { clients: 20, values: 20, seed: 11, operations: 3_000 },
+  // This needs to know that some pushes are the only ones left for other pops.
+  { clients: 20, values: 40, seed: 55, operations: 3_000 },
   // Here the limits of the beginnings are not enough.
   { clients: 30, values: 20, seed: 643, operations: 600 },
 ])('finds a changed pop among $clients clients, $values values and lost results, unless it is out of time', ({ values, ...crowd }) => {

@@ -82,8 +82,9 @@ class Stays {
       const empties = this.#emptyMoments();
       if (empties === undefined) return true;
       this.#endAt(empties);
-      const forgotten = this.#forgetLongStays();
+      let forgotten = this.#forgetLongStays();
       if (!this.#partners.findAll()) return true;
+      if (round > 0) forgotten += this.#partners.matching.keepOnlyExchangeable();
       if ((round > 1 && forgotten === 0) || this.#isOver(0)) return false;
       // At first, a push has too many pops to choose from.
       if (round > 0 && !this.#findRemovers(empties)) return true;
