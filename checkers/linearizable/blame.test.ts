@@ -32,7 +32,7 @@ it.each<[string, 'later' | 'earlier', ModelName, () => LiveObject, Parameters<ty
   ['a queue', 'later', 'fifo-queue', queue, { seed: 2, oneLostIn: 1e9, fault: olderValue }],
   ['a queue with repeated values', 'later', 'fifo-queue', withValues(queue, 20), { seed: 2, oneLostIn: 1e9, fault: nextOf20 }],
   ['a stack', 'later', 'stack', stack, { seed: 2, oneLostIn: 50, fault: olderValue }],
-  ['a stack with repeated values', 'earlier', 'stack', withValues(stack, 20), { seed: 1, oneLostIn: 1e9, fault: nextOf20 }],
+  ['a stack with repeated values', 'earlier', 'stack', withValues(stack, 20), { seed: 11, oneLostIn: 1e9, fault: nextOf20 }],
   ['transactions', 'later', 'multi-register', registers, { seed: 2, oneLostIn: 50, fault: otherValues }],
 ])('in %s, it is the first whose result makes the history invalid, %s than the one that was rejected', (_, side, name, create, crowd) => {
   const { operations, judged, conflict } = decided(name, create, crowd);

@@ -79,6 +79,16 @@ it.each([
   expect(steps).toBeLessThan(5_000_000);
 });
 
+// The changed pop is possible, but only if many pairs far from it change too, so that a lost call is left for it.
+it.each([
+  { clients: 20, seed: 12 },
+  { clients: 50, seed: 11 },
+])('a stack with lost results, $clients clients and a changed pop is valid after few steps', (crowd) => {
+  const fault = (f: string, output: unknown): unknown => (f === 'pop' && typeof output === 'number' ? (output + 1) % 20 : output);
+  const prepared = preparedStack(crowdedHistory(withValues(stack, 20), { ...crowd, operations: 3_000, oneLostIn: 50, fault }));
+  expect(stackConflict(stackCallsOf(prepared), prepared.partition(0), countedBudget(8_000)).conflict).toBe(-1);
+});
+
 it('a stack with repeated values is invalid if a pop returned what nobody pushed, whether results are lost or not', () => {
   const fault = (f: string, output: unknown): unknown => (f === 'pop' ? 'nobody pushed this' : output);
   for (const oneLostIn of [1e9, 50]) {

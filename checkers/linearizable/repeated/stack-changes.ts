@@ -1,101 +1,140 @@
-/** Random changes to a guess of pairs, near a call that takes part in a conflict. */
-import { NEVER } from '../problem.ts';
+/** Random changes to a guess of pairs. Each keeps the values of a pair equal, and its push invoked before its pop completed. Each may also change nothing. */
 import type { Chance } from './chance.ts';
-import type { StackPairs } from './stack-pairs.ts';
-
-/** Puts one call directly beside another. */
-const TINY = 0.01;
-
-export interface Scope {
-  readonly horizon: number;
-  /** How many calls were invoked before the horizon. */
-  readonly calls: number;
-  /** The pops with an unknown result among them. */
-  readonly unknownPops: readonly number[];
-  /** May one more of these be placed? */
-  readonly maySpend: boolean;
-}
+import { firstFrom, NOBODY, OWED, type StackPairs } from './stack-pairs.ts';
 
 export class StackChanges {
   readonly #pairs: StackPairs;
   readonly #chance: Chance;
-  /** Value → its pushes that may have had no effect. */
-  readonly #unknownPushes = new Map<number, number[]>();
+  /** Value → its pushes, in the order of their completions. */
+  readonly #pushesOf: readonly Int32Array[];
+  readonly #candidates: Int32Array;
 
   constructor(pairs: StackPairs, chance: Chance) {
     this.#pairs = pairs;
     this.#chance = chance;
-    for (const [call, value] of pairs.values.entries()) {
-      if (pairs.isPush[call] === 0 || pairs.completed[call] !== NEVER) continue;
-      if (this.#unknownPushes.get(value)?.push(call) === undefined) this.#unknownPushes.set(value, [call]);
-    }
+    const pushesOf = Array.from({ length: pairs.valueCount }, (): number[] => []);
+    for (const [push, value] of pairs.pushes.values.entries()) pushesOf[value]?.push(push);
+    this.#pushesOf = pushesOf.map((pushes) => Int32Array.from(pushes));
+    this.#candidates = new Int32Array(pairs.popOf.length);
   }
 
-  /** May also change nothing. */
-  make(suspect: number, scope: Scope): void {
+  /** Changes a call that may have taken effect at about this position. */
+  near(position: number): void {
+    const { pushes, pops, firstPush, firstLostPop, span } = this.#pairs;
+    const middle = position + span * this.#chance.between(-1, 1);
+    if (this.#chance.happens(0.5)) this.ofPush(firstFrom(pushes.completed, middle + span / 2, firstPush, pushes.completed.length - 1));
+    else if (firstLostPop > 0) this.ofPop(firstFrom(pops.invoked, middle - span / 2, 0, firstLostPop - 1));
+  }
+
+  /** `push` is no floor. */
+  ofPush(push: number): void {
+    const pairs = this.#pairs;
     const chance = this.#chance;
-    const call = this.#eitherOfPair(chance.happens(0.4) ? this.#neighbourOf(this.#eitherOfPair(suspect), scope) : suspect);
-    if (scope.unknownPops.length > 0 && chance.happens(0.2)) this.#moveUnknownPop(call, scope);
-    else if (this.#unknownPushes.has(this.#pairs.values[call] as number) && chance.happens(0.15)) this.#moveUnknownPush(call, scope);
-    else this.#exchange(call);
+    const pop = pairs.popOf[push];
+    if (pop === undefined) return;
+    if (pairs.isKnown(pop)) {
+      if (chance.happens(0.1)) this.#giveOtherEnd(push);
+      else this.ofPop(pop);
+    } else if (pairs.isLostPush(push) || chance.happens(0.6)) this.#takeKnownPop(push);
+    else if (pairs.firstLostPop === pairs.pushOf.length || chance.happens(0.5)) this.#giveOtherEnd(push);
+    else this.#takeLostPop(push);
   }
 
-  #eitherOfPair(call: number): number {
-    const partner = this.#pairs.partners[call] as number;
-    return partner !== -1 && this.#chance.happens(0.5) ? partner : call;
+  /** The pop takes another push. If a pop loses that, it gets the former push of this one, or is left without. */
+  ofPop(pop: number): void {
+    const pairs = this.#pairs;
+    const spare = pairs.pushOf[pop] as number;
+    const taken = this.#otherPush(pop, spare);
+    if (taken === NOBODY) return;
+    const loser = pairs.popOf[taken] as number;
+    if (spare !== NOBODY) pairs.join(spare, NOBODY);
+    pairs.join(taken, pop);
+    if (spare === NOBODY) return;
+    if (pairs.isKnown(loser)) pairs.join(spare, loser);
+    else this.#passEnd(taken, loser, spare);
   }
 
-  #neighbourOf(call: number, { calls }: Scope): number {
-    const other = Math.max(0, Math.min(calls - 1, call + Math.round(this.#pairs.span * this.#chance.between(-0.5, 0.5))));
-    return this.#pairs.isPlaced(other) ? other : call;
-  }
-
-  /** Reverses the order of two calls with the value of this one, if they overlap. */
-  #exchange(near: number): void {
-    const [pairs, chance] = [this.#pairs, this.#chance];
-    const calls = pairs.ofValue[pairs.values[near] as number] as number[];
-    const at = calls.lastIndexOf(near) + (chance.happens(0.5) ? chance.below(5) - 2 : 0);
-    const otherAt = at + (chance.happens(0.5) ? 1 : -1) * (chance.happens(0.33) ? 1 + chance.below(3) : 1);
-    const [earlier, later] = [calls[Math.min(at, otherAt)], calls[Math.max(at, otherAt)]];
-    if (earlier === undefined || later === undefined) return;
-    const [from, to] = [pairs.moments[earlier] as number, pairs.moments[later] as number];
-    const soonest = pairs.isUnknownPop(later) ? 0 : (pairs.invoked[later] as number);
-    const latest = pairs.completed[earlier] as number;
-    if (soonest > latest) return;
-    const moment = Math.max(soonest, Math.min(latest, chance.between(from, to)));
-    pairs.place(earlier, moment + chance.between(TINY / 10, TINY));
-    pairs.place(later, moment - chance.between(TINY / 10, TINY));
-  }
-
-  /** Lets a pop with an unknown result remove the value of this call, or no longer. */
-  #moveUnknownPop(near: number, { unknownPops, horizon, maySpend }: Scope): void {
-    const [pairs, chance] = [this.#pairs, this.#chance];
-    const value = pairs.values[near] as number;
-    const push = pairs.isPush[near] === 1 || pairs.partners[near] === -1 ? near : (pairs.partners[near] as number);
-    const pushedAt = pairs.moments[push] as number;
-    const placed = unknownPops.filter((pop) => pairs.isPlaced(pop));
-    const ofValue = chance.pick(placed.filter((pop) => pairs.values[pop] === value));
-    const distance = (pop: number | undefined): number => Math.abs((pairs.moments[pop as number] as number) - pushedAt);
-    const [close] = [chance.pick(placed), chance.pick(placed), chance.pick(placed)].sort((a, b) => distance(a) - distance(b));
-    const spare = maySpend ? (unknownPops.find((pop) => pairs.partners[pop] === -1) ?? close) : undefined;
-    const kind = chance.below(4);
-    if (kind === 0 && ofValue !== undefined) {
-      pairs.takeOut(ofValue);
-      return;
+  /** A push that this pop could take. If there is a `spare` one, the pop that loses it must be able to take that. */
+  #otherPush(pop: number, spare: number): number {
+    const pairs = this.#pairs;
+    const { pushes, pops, reachEnds } = pairs;
+    const invoked = pops.invoked[pop] as number;
+    const completed = pops.completed[pop] as number;
+    // Without a spare push, it mostly takes one that was needed a short while ago.
+    const neededSince =
+      spare === NOBODY ? invoked - pairs.span * (1 / this.#chance.between(0.02, 1) - 1) : (pushes.invoked[spare] as number);
+    let count = 0;
+    for (const push of this.#pushesOf[pops.values[pop] as number] as Int32Array) {
+      if ((pushes.invoked[push] as number) < completed && (reachEnds[push] as number) >= neededSince && push !== spare)
+        this.#candidates[count++] = push;
     }
-    const pop = (kind === 1 ? ofValue : kind === 2 ? close : undefined) ?? spare;
-    const wait = chance.happens(0.5) ? TINY : chance.between(0, chance.happens(0.5) ? 2 * pairs.span : Math.max(0, horizon - pushedAt));
-    if (pop !== undefined) pairs.place(pop, pushedAt + wait, value);
+    return count === 0 ? NOBODY : (this.#candidates[count - 1 - this.#mostlyFew(count)] as number);
   }
 
-  /** Lets a push with the value of this call take effect at another moment, or not at all. */
-  #moveUnknownPush(near: number, { calls, horizon }: Scope): void {
-    const [pairs, chance] = [this.#pairs, this.#chance];
-    const push = chance.pick(this.#unknownPushes.get(pairs.values[near] as number)?.filter((call) => call < calls) ?? []);
-    if (push === undefined) return;
-    const invoked = pairs.invoked[push] as number;
-    if (pairs.isPlaced(push) && chance.happens(0.5)) pairs.takeOut(push);
-    else if (chance.happens(0.5)) pairs.place(push, Math.max(invoked, (pairs.moments[near] as number) + chance.between(-TINY, TINY)));
-    else pairs.place(push, chance.between(invoked, chance.happens(0.8) ? invoked + 2 * pairs.span : horizon));
+  /** For a push whose pop is not known. */
+  #takeKnownPop(push: number): void {
+    const pairs = this.#pairs;
+    const { pushes, popOf, reachEnds } = pairs;
+    const invoked = pushes.invoked[push] as number;
+    const until = this.#chance.happens(0.4) ? pairs.length : (pushes.completed[push] as number) + pairs.span;
+    let count = 0;
+    for (const other of this.#pushesOf[pushes.values[push] as number] as Int32Array) {
+      if ((reachEnds[other] as number) > invoked && (pushes.invoked[other] as number) < until && pairs.isKnown(popOf[other] as number))
+        this.#candidates[count++] = other;
+    }
+    if (count === 0) return;
+    const loser = this.#candidates[this.#mostlyFew(count)] as number;
+    const end = popOf[push] as number;
+    const pop = popOf[loser] as number;
+    pairs.join(loser, NOBODY);
+    pairs.join(push, pop);
+    this.#passEnd(push, end, loser);
+  }
+
+  /** For a push whose pop is not known. */
+  #takeLostPop(push: number): void {
+    const pairs = this.#pairs;
+    const pop = pairs.firstLostPop + this.#chance.below(pairs.pushOf.length - pairs.firstLostPop);
+    const loser = pairs.pushOf[pop] as number;
+    if (loser === push) return;
+    const end = pairs.popOf[push] as number;
+    pairs.join(push, NOBODY);
+    if (loser !== NOBODY) pairs.join(loser, end);
+    pairs.join(push, pop);
+  }
+
+  /** The value of `giver` had this `end`: a lost pop, `NOBODY` or `OWED`. Mostly, that of `heir` can end in the same way. */
+  #passEnd(giver: number, end: number, heir: number): void {
+    const pairs = this.#pairs;
+    if (pairs.isLostPush(heir) || pairs.isLostPush(giver) || this.#chance.happens(0.2)) this.#giveOtherEnd(heir);
+    else pairs.join(heir, end);
+  }
+
+  /** Lets the value stay, or leave without a known pop. A lost push without a pop had no effect. */
+  #giveOtherEnd(push: number): void {
+    const pairs = this.#pairs;
+    pairs.join(push, NOBODY);
+    if (pairs.isLostPush(push) || this.#chance.happens(0.3)) return;
+    pairs.join(push, this.#chance.happens(0.8) ? this.#spareLostPop(pairs.pushes.completed[push] as number) : OWED);
+  }
+
+  /** Mostly the last one that was invoked before this position, or else the first. `OWED` if none is left. */
+  #spareLostPop(position: number): number {
+    const { pops, pushOf, firstLostPop } = this.#pairs;
+    let found = OWED;
+    for (let pop = firstLostPop; pop < pushOf.length; pop++) {
+      if (pushOf[pop] !== NOBODY) continue;
+      if (found !== OWED && (pops.invoked[pop] as number) > position && this.#chance.happens(0.7)) break;
+      found = pop;
+    }
+    return found;
+  }
+
+  /** A number below `bound`. Half of them are small. */
+  #mostlyFew(bound: number): number {
+    if (this.#chance.happens(0.5)) return this.#chance.below(bound);
+    let number = 0;
+    while (number < bound - 1 && this.#chance.happens(0.6)) number++;
+    return number;
   }
 }

@@ -13,7 +13,8 @@ import { StackCalls } from './stack-calls.ts';
 import { draftSteps } from './stack-draft-search.ts';
 import { StackForward, type StackLimits } from './stack-forward.ts';
 import { placeDraft } from './stack-from-draft.ts';
-import { type Pair, StackSearch } from './stack-search.ts';
+import { StackPairs } from './stack-pairs.ts';
+import { StackSearch } from './stack-search.ts';
 import { staysExplained } from './stack-stays.ts';
 
 const ALL_STACKS: StackLimits = { width: 5_000, early: 16, above: Number.POSITIVE_INFINITY, isHasty: false, steps: 8_000_000 };
@@ -30,14 +31,18 @@ const SOME_STACKS: readonly StackLimits[] = [
   ALL_STACKS,
 ];
 
-/** How often the search for pairs may fail at one place: at first, and in each later turn. */
-const FIRST_FAILURES = 2;
-const FAILURES = 9;
+/** How many changes the search for pairs may try for each call: at first, and then with the same draft. */
+const FIRST_CHANGES = 8;
+const MORE_CHANGES = 70;
 /** Each width gives another draft. Most can be repaired, so several narrow ones are better than a wide one. */
-const DRAFT_WIDTHS = [
-  [12, 20, 30],
-  [15, 24, 36],
-  [18, 45, 70],
+const FIRST_WIDTH = 12;
+const LATER_DRAFTS = [
+  { width: 20, changes: 80 },
+  { width: 8, changes: 80 },
+  { width: 15, changes: 150 },
+  { width: 30, changes: 150 },
+  { width: 10, changes: 300 },
+  { width: 45, changes: 300 },
 ];
 
 /** How many of the most suspected values are judged by themselves. */
@@ -81,17 +86,16 @@ class StackMethods {
     yield this.#follow(isCrowded ? { ...ALL_STACKS, steps: CROWD_STEPS } : ALL_STACKS);
     // A stack is a bag, too.
     yield this.#refute(bagExplained);
-    const search = new StackSearch(this.#calls, this.#length, this.#budget);
-    const pairUp = (failures: number): Conflict => this.#searched(search, () => search.run(failures));
-    yield pairUp(FIRST_FAILURES);
+    const search = this.#searchFromDraft(FIRST_WIDTH);
+    yield this.#pairUp(search, FIRST_CHANGES);
     yield this.#refute(staysExplained);
-    for (const widths of DRAFT_WIDTHS) {
-      for (const width of widths) yield this.#fromDraft(width);
-      yield pairUp(FAILURES);
-    }
-    for (const limits of SOME_STACKS) {
-      yield this.#follow(limits);
-      yield pairUp(FAILURES);
+    yield this.#conflictAmong(search.suspectedValues());
+    yield this.#pairUp(search, MORE_CHANGES);
+    for (const [turn, { width, changes }] of LATER_DRAFTS.entries()) {
+      const later = this.#searchFromDraft(width);
+      yield this.#pairUp(later, changes);
+      yield this.#conflictAmong(later.suspectedValues());
+      yield this.#follow(SOME_STACKS[turn] as StackLimits);
     }
   }
 
@@ -109,19 +113,18 @@ class StackMethods {
     return event === -1 ? undefined : event;
   }
 
-  #fromDraft(width: number): Conflict {
-    const search = new StackSearch(this.#calls, this.#length, this.#budget);
+  #searchFromDraft(width: number): StackSearch {
+    const pairs = new StackPairs(this.#calls, this.#length);
     const calls = new StackCalls(this.#calls);
-    const draft = draftSteps(calls, width, search.pairs.span, this.#budget);
-    return draft && this.#searched(search, () => search.repair((pairs) => placeDraft(pairs, calls, draft)));
+    placeDraft(pairs, calls, draftSteps(calls, width, pairs.span, this.#budget) ?? []);
+    return new StackSearch(pairs, width);
   }
 
-  #searched(search: StackSearch, find: () => readonly Pair[] | undefined): Conflict {
+  #pairUp(search: StackSearch, changesPerCall: number): Conflict {
     const stepsBefore = search.steps;
-    const pairs = find();
+    const pairs = search.run(changesPerCall * Math.ceil(this.#length / 2), this.#budget);
     this.steps += search.steps - stepsBefore;
-    if (pairs === undefined) return this.#conflictAmong(search.suspectedValues());
-    return explains(this.#calls, pairs, this.#length) ? -1 : undefined;
+    return pairs !== undefined && explains(this.#calls, pairs, this.#length) ? -1 : undefined;
   }
 
   /**

@@ -1,38 +1,38 @@
-/** Turns the steps of a draft into moments, as the search for pairs has them. */
-import { NEVER } from '../problem.ts';
+/** Turns the steps of a draft into the first guess of the search for pairs. */
 import type { StackCalls } from './stack-calls.ts';
 import { LOST, type Step } from './stack-draft.ts';
-import type { StackPairs } from './stack-pairs.ts';
+import { NOBODY, OWED, type StackPairs } from './stack-pairs.ts';
 
-/** Places all calls that completed, and the others that the steps spend. */
+/** `pairs` must have none yet. A draft that went on along another branch can spend a call twice or too early; such pairs are left out. */
 export function placeDraft(pairs: StackPairs, calls: StackCalls, steps: readonly Step[]): void {
-  const { count, invoked, completed, values, isPush } = pairs;
-  const all = Array.from({ length: count }, (_, call) => call);
-  const invokedAt = new Map(all.map((call) => [invoked[call] as number, call]));
-  const own = (call: number): number => invokedAt.get(calls.invoked[call] as number) as number;
-  const lostPops = all.filter((call) => pairs.isUnknownPop(call)).reverse();
-  const lostPushes = all.filter((call) => isPush[call] === 1 && completed[call] === NEVER);
-  const takeLostPush = (value: number | undefined): number | undefined => {
-    const at = lostPushes.findIndex((push) => values[push] === value);
-    return at === -1 ? undefined : lostPushes.splice(at, 1)[0];
-  };
-  const moments = new Map<number, readonly [moment: number, value: number]>();
-  /** It grows from pair to pair, so that a later pair lies around an earlier one with the same moments. */
-  let margin = 0;
-  for (const { pairs: found, end } of steps) {
-    for (const pair of found) {
-      const pop = pair.pop === LOST ? lostPops.pop() : own(pair.pop);
-      const push = pair.push === LOST ? takeLostPush(values[pop as number]) : own(pair.push);
-      if (push === undefined || pop === undefined) continue;
-      margin += 0.1 / count;
-      const together = Math.max(invoked[push] as number, invoked[pop] as number) + 0.5;
-      const [from, to] = pair.deadline === undefined ? [together, together] : [pair.deadline, end];
-      moments.set(push, [from - margin, values[push] as number]).set(pop, [to + margin, values[push] as number]);
-    }
+  const { pushes, pops, popOf, pushOf } = pairs;
+  const numbers = new Map([...pushes.invoked.entries(), ...pops.invoked.entries()].map(([number, invoked]) => [invoked, number]));
+  const own = (call: number): number | undefined => numbers.get(calls.invoked[call] as number);
+  const lostPushes = [...popOf.keys()].filter((push) => pairs.isLostPush(push));
+  const spareLostPush = (value: number | undefined): number | undefined =>
+    lostPushes.find((push) => pushes.values[push] === value && popOf[push] === NOBODY);
+  let lostPop = pairs.firstLostPop;
+  for (const pair of steps.flatMap((step) => step.pairs)) {
+    const pop = pair.pop === LOST ? lostPop++ : (own(pair.pop) as number);
+    const push = pair.push === LOST ? spareLostPush(pops.values[pop]) : own(pair.push);
+    if (push === undefined || popOf[push] !== NOBODY || pushOf[pop] !== NOBODY) continue;
+    if ((pushes.invoked[push] as number) < (pops.completed[pop] as number)) pairs.join(push, pop);
   }
-  for (const call of all) {
-    const alone = isPush[call] === 1 ? completed[call] : invoked[call];
-    const [moment, value] = moments.get(call) ?? [alone as number, values[call] as number];
-    if (moments.has(call) || completed[call] !== NEVER) pairs.place(call, moment, value);
+  for (const push of buried(pairs)) pairs.join(push, OWED);
+  pairs.keep();
+}
+
+/** The pushes without a pop that fall wholly into the core of a value with one. As debts, they take far less time to judge than as misfits. */
+function buried({ pushes, coreEnds, length }: StackPairs): readonly number[] {
+  /** Position → the latest end of such a core that begins before it. */
+  const heldUntil = new Int32Array(length + 1).fill(-1);
+  for (const [push, end] of coreEnds.entries()) {
+    const after = (pushes.completed[push] as number) + 1;
+    if (end >= 0 && end < length) heldUntil[after] = Math.max(heldUntil[after] as number, end);
   }
+  for (let position = 1; position <= length; position++)
+    heldUntil[position] = Math.max(heldUntil[position] as number, heldUntil[position - 1] as number);
+  return [...coreEnds.keys()].filter(
+    (push) => coreEnds[push] === length && (heldUntil[pushes.invoked[push] as number] as number) > (pushes.completed[push] as number),
+  );
 }

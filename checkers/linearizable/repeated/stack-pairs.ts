@@ -1,138 +1,133 @@
 /**
- * A guess which pop removed the value of which push. Each call gets a *moment*. In the order of their moments, the pushes and pops of one value
- * belong together like opening and closing brackets. Moments only serve to form these pairs: they say nothing about calls with different values.
+ * A guess which pop removed the value of which push. With its pairs, a history is like one of distinct values: each pair has a *core* and a *reach*
+ * (see `monitors/lifo.ts`). A change is tried first, and then kept or undone.
  *
- * Calls that may have had no effect count only while they are *placed*. A placed pop with an unknown result has a value, like any other.
+ * A pop that found the stack empty counts as the pop of a *floor*: a value of its own, which was pushed before the history began.
  */
 import { NEVER } from '../problem.ts';
-import type { CollectionCalls } from './collection-calls.ts';
+import type { CollectionCalls, Span, ValueSpan } from './collection-calls.ts';
 
-/** The value of a pop with an unknown result, until it is placed. */
-const NO_VALUE = -1;
+/** Instead of a partner. A value without a pop stays on the stack to the end. */
+export const NOBODY = -1;
+/** Instead of a pop: the value leaves the stack, although the guess has no pop for it. */
+export const OWED = -2;
+/** Instead of the end of a core. It comes before all positions. */
+export const NO_CORE = -3;
 
-export class StackPairs {
-  /** Calls are numbered in the order of their invocations. */
+export interface Columns {
   readonly invoked: Int32Array;
   readonly completed: Int32Array;
-  readonly isPush: Uint8Array;
   readonly values: Int32Array;
-  /** `NaN` for a call that is not placed. */
-  readonly moments: Float64Array;
-  /** Value → its placed calls, in the order of their moments. */
-  readonly ofValue: readonly number[][];
-  /** Call → the other call of its pair, or -1. This and `strays` are up to date after `pairUp`. */
-  readonly partners: Int32Array;
-  /** Pops that have no push, or one that was invoked after they had completed. */
-  readonly strays = new Set<number>();
-  /** How many events pass during an average call. */
+}
+
+/** What a push had before the change that is being tried. */
+export interface Former {
+  readonly push: number;
+  readonly pop: number;
+  readonly coreEnd: number;
+}
+
+export class StackPairs {
+  /** The floors, and from `firstPush` on the pushes, in the order of their completions. */
+  readonly pushes: Columns;
+  readonly firstPush: number;
+  /** The pops that returned a value, and from `firstLostPop` on those with an unknown result. Both are in the order of their invocations. */
+  readonly pops: Columns;
+  readonly firstLostPop: number;
+  readonly valueCount: number;
+  /** The number of events, and how many of them pass during an average pop. */
+  readonly length: number;
   readonly span: number;
-  readonly #changedValues = new Set<number>();
-  /** Three numbers for each change: the call, and its value and moment before. */
-  readonly #changes: number[] = [];
+  readonly popOf: Int32Array;
+  readonly pushOf: Int32Array;
+  /** By push. */
+  readonly coreEnds: Int32Array;
+  readonly reachEnds: Int32Array;
+  readonly isChanged: Uint8Array;
+  readonly changes: Former[] = [];
 
-  constructor({ insertions, removals, unknownRemovals, valueCount }: CollectionCalls) {
-    const calls = [
-      ...insertions.map((call) => ({ ...call, isPush: 1 })),
-      ...removals.map((call) => ({ ...call, isPush: 0 })),
-      ...unknownRemovals.map((invoked) => ({ invoked, completed: NEVER, value: NO_VALUE, isPush: 0 })),
-    ].sort((a, b) => a.invoked - b.invoked);
-    this.invoked = Int32Array.from(calls, ({ invoked }) => invoked);
-    this.completed = Int32Array.from(calls, ({ completed }) => completed);
-    this.isPush = Uint8Array.from(calls, ({ isPush }) => isPush);
-    this.values = Int32Array.from(calls, ({ value }) => value);
-    this.moments = new Float64Array(calls.length).fill(Number.NaN);
-    this.partners = new Int32Array(calls.length).fill(-1);
-    this.ofValue = Array.from({ length: valueCount }, () => []);
-    const ended = calls.filter(({ completed }) => completed !== NEVER);
-    this.span = ended.reduce((sum, { invoked, completed }) => sum + completed - invoked, 1) / Math.max(1, ended.length);
+  /** At first, no call has a partner. */
+  constructor({ insertions, removals, unknownRemovals, empties, valueCount }: CollectionCalls, length: number) {
+    const floors = innermost(empties);
+    const pushes = [...floors.map(() => ({ invoked: -1, completed: -1, value: -1 })), ...insertions.toSorted(byCompletion)];
+    this.pushes = columnsOf(pushes);
+    this.firstPush = floors.length;
+    this.pops = columnsOf([...removals, ...unknownRemovals.map((invoked) => ({ invoked, completed: NEVER, value: -1 }))]);
+    this.firstLostPop = removals.length;
+    this.valueCount = valueCount;
+    this.length = length;
+    this.span = removals.reduce((sum, { invoked, completed }) => sum + completed - invoked, 1) / Math.max(1, removals.length);
+    this.popOf = new Int32Array(pushes.length).fill(NOBODY);
+    this.pushOf = new Int32Array(this.pops.invoked.length).fill(NOBODY);
+    this.coreEnds = Int32Array.from(pushes, ({ completed }, push) => floors[push]?.invoked ?? (completed === NEVER ? NO_CORE : length));
+    this.reachEnds = Int32Array.from(pushes, (_, push) => floors[push]?.completed ?? NEVER);
+    this.isChanged = new Uint8Array(pushes.length);
   }
 
-  get count(): number {
-    return this.invoked.length;
+  /** Is this a pop that returned a value? */
+  isKnown(pop: number): boolean {
+    return pop >= 0 && pop < this.firstLostPop;
   }
 
-  /** What `undoTo` needs to come back to the present guess. */
-  get mark(): number {
-    return this.#changes.length;
+  isLostPush(push: number): boolean {
+    return this.pushes.completed[push] === NEVER;
   }
 
-  bytes(): number {
-    return 8 * this.#changes.length + 64 * this.count;
-  }
-
-  isPlaced(call: number): boolean {
-    return !Number.isNaN(this.moments[call]);
-  }
-
-  isUnknownPop(call: number): boolean {
-    return this.isPush[call] === 0 && this.completed[call] === NEVER;
-  }
-
-  place(call: number, moment: number, value = this.values[call] as number): void {
-    this.#changes.push(call, this.values[call] as number, this.moments[call] as number);
-    this.#set(call, value, moment);
-  }
-
-  takeOut(call: number): void {
-    this.place(call, Number.NaN);
-  }
-
-  undoTo(mark: number): void {
-    const changes = this.#changes;
-    while (changes.length > mark) {
-      const [moment, value, call] = [changes.pop() as number, changes.pop() as number, changes.pop() as number];
-      this.#set(call, value, moment);
+  /** `pop` must not have another push. It can also be `NOBODY` or `OWED`. */
+  join(push: number, pop: number): void {
+    if (this.isChanged[push] === 0) {
+      this.isChanged[push] = 1;
+      this.changes.push({ push, pop: this.popOf[push] as number, coreEnd: this.coreEnds[push] as number });
     }
+    this.#set(push, pop);
   }
 
-  pairUp(): void {
-    for (const value of this.#changedValues) this.#pairUp(this.ofValue[value] as number[]);
-    this.#changedValues.clear();
+  keep(): void {
+    for (let former = this.changes.pop(); former !== undefined; former = this.changes.pop()) this.isChanged[former.push] = 0;
   }
 
-  #set(call: number, value: number, moment: number): void {
-    if (this.isPlaced(call)) {
-      const calls = this.ofValue[this.values[call] as number] as number[];
-      calls.splice(calls.lastIndexOf(call), 1);
-      this.#changedValues.add(this.values[call] as number);
-      this.partners[call] = -1;
-      this.strays.delete(call);
-    }
-    this.values[call] = value;
-    this.moments[call] = moment;
-    if (Number.isNaN(moment)) return;
-    const calls = this.ofValue[value] as number[];
-    let at = calls.push(call) - 1;
-    for (; at > 0 && this.#comesAfter(calls[at - 1] as number, call); at--) calls[at] = calls[at - 1] as number;
-    calls[at] = call;
-    this.#changedValues.add(value);
+  undo(): void {
+    for (const { push } of this.changes) this.#set(push, NOBODY);
+    for (const { push, pop } of this.changes) this.#set(push, pop);
+    this.keep();
   }
 
-  /** Equal moments have a fixed order too. Otherwise undoing a change could give other pairs than before it. */
-  #comesAfter(one: number, other: number): boolean {
-    return ((this.moments[one] as number) - (this.moments[other] as number) || one - other) > 0;
+  #set(push: number, pop: number): void {
+    const former = this.popOf[push] as number;
+    if (former >= 0) this.pushOf[former] = NOBODY;
+    if (pop >= 0) this.pushOf[pop] = push;
+    this.popOf[push] = pop;
+    const end = pop >= 0 ? (this.pops.invoked[pop] as number) : pop === OWED ? NO_CORE : this.length;
+    // A push and a pop that overlap have no core: they fit anywhere.
+    this.coreEnds[push] = end < (this.pushes.completed[push] as number) ? NO_CORE : end;
+    this.reachEnds[push] = pop >= 0 ? (this.pops.completed[pop] as number) : NEVER;
   }
+}
 
-  /** A pop that comes before all pushes takes the next one, because the two may overlap. */
-  #pairUp(calls: readonly number[]): void {
-    const { partners, isPush, strays } = this;
-    for (const pop of strays) if (this.values[pop] === this.values[calls[0] as number]) strays.delete(pop);
-    const held: number[] = [];
-    const waiting: number[] = [];
-    for (const call of calls) {
-      partners[call] = -1;
-      if (isPush[call] === 1) {
-        if (waiting.length > 0) this.#join(call, waiting.shift() as number);
-        else held.push(call);
-      } else if (held.length > 0) this.#join(held.pop() as number, call);
-      else if (!this.isUnknownPop(call)) waiting.push(call);
-    }
-    for (const pop of waiting) strays.add(pop);
-  }
+const byCompletion = (a: Span, b: Span): number => a.completed - b.completed;
 
-  #join(push: number, pop: number): void {
-    this.partners[push] = pop;
-    this.partners[pop] = push;
-    if ((this.invoked[push] as number) > (this.completed[pop] as number)) this.strays.add(pop);
+/** Leaves out the spans that contain another one. */
+function innermost(spans: readonly Span[]): readonly Span[] {
+  const found: Span[] = [];
+  for (const span of spans.toSorted(byCompletion)) if (span.invoked > (found.at(-1)?.invoked ?? -1)) found.push(span);
+  return found;
+}
+
+function columnsOf(calls: readonly ValueSpan[]): Columns {
+  return {
+    invoked: Int32Array.from(calls, ({ invoked }) => invoked),
+    completed: Int32Array.from(calls, ({ completed }) => completed),
+    values: Int32Array.from(calls, ({ value }) => value),
+  };
+}
+
+/** The first index from `first` on whose position is not before this one, or `end`. The positions up to `end` must be in ascending order. */
+export function firstFrom(positions: Int32Array, position: number, first: number, end: number): number {
+  let [low, high] = [first, end];
+  while (low < high) {
+    const middle = (low + high) >> 1;
+    if ((positions[middle] as number) < position) low = middle + 1;
+    else high = middle;
   }
+  return low;
 }

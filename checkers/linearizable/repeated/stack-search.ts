@@ -1,165 +1,162 @@
 /**
  * Looks for the pairs of pushes and pops that explain a stack in which a value can be pushed several times. It never proves a violation.
  *
- * It explains the history up to a *horizon*, which moves on in small steps. After each step, it changes the pairs at random until they fit again
- * (simulated annealing). It keeps each change that does no harm, and now and then one that does, because some conflicts disappear only after a
- * detour. If the pairs can't be made to fit, it takes some steps back: the more often that happens, the more steps.
+ * It changes a guess at random until no flaw is left. It keeps each change that does not raise the price, and now and then one that does. Most
+ * changes are far from any flaw: what is missing in one place is often a lost call that was spent in another, without need.
  */
 import type { Budget } from '../budget.ts';
-import { NEVER } from '../problem.ts';
 import { Chance } from './chance.ts';
-import type { CollectionCalls } from './collection-calls.ts';
+import type { Pair } from './stack.ts';
 import { StackChanges } from './stack-changes.ts';
-import { type Misfit, StackMisfit } from './stack-misfit.ts';
-import { StackPairs } from './stack-pairs.ts';
+import { StackNesting } from './stack-nesting.ts';
+import { NOBODY, OWED, type StackPairs } from './stack-pairs.ts';
+import { type Flaws, StackPrices } from './stack-prices.ts';
 
-/** How many events one step adds. */
-const STEP = 200;
-/** How many changes in a row may fail to bring a new best guess: with the pops of unknown result that are spent, and with more of them. */
-const THRIFTY_CHANGES = 200;
-const CHANGES = 1_000;
-/** The same for an attempt to do without such a pop. */
-const SAVING_CHANGES = 300;
-/** The same for pairs that come from a draft. */
-const REPAIRING_CHANGES = 3_000;
-/** What a spent pop counts beside conflicts. A later conflict may need it more. */
-const PRICE = 0.5;
-/** The harm that a change may typically do: at first, and when the search is about to give up. */
-const COLD = 0.25;
-const HOT = 0.8;
-/** With each failure in a row, the most steps back grow by this factor. After some failures, they start with one again. */
-const BACK_FACTOR = 1.5;
-const BACK_FAILURES = 9;
-
-/** A push, and the call that removed its value. */
-export interface Pair {
-  readonly push: number;
-  readonly pop: number;
-}
+/** How much a change may typically raise the price. */
+const TEMPERATURE = 0.17;
+/** The share of the changes that are made near a flaw. */
+const AIMED = 0.3;
+const CHANGES_PER_RAISE = 1_000;
+/** All stays are made anew when the changes have taken this many times the steps of that; sooner if a flaw may be gone. */
+const STEPS_PER_RENEWAL = 10;
+/** What a change takes besides its stays, in the steps of those. */
+const STEPS_PER_CHANGE = 100;
+const BYTES_PER_CALL = 150;
 
 export class StackSearch {
-  readonly pairs: StackPairs;
+  /** How many changes were tried. */
   steps = 0;
-  readonly #misfit: StackMisfit;
-  readonly #chance = new Chance(1);
+  readonly #pairs: StackPairs;
+  readonly #chance: Chance;
+  readonly #prices: StackPrices;
+  readonly #nesting: StackNesting;
   readonly #changes: StackChanges;
-  readonly #length: number;
-  readonly #budget: Budget;
-  /** For each step that the horizon has made, the state before it. */
-  readonly #before: { readonly mark: number; readonly calls: number }[] = [];
-  /** How many calls were invoked before the horizon. */
-  #calls = 0;
-  #isOver = false;
-  /** Value → how often it took part in conflicts since the horizon last got farther than before. */
+  #flaws: Flaws = { strays: [], debts: [], misfits: [] };
+  /** Value → how often it took part in a flaw. */
   readonly #suspicion = new Map<number, number>();
 
-  /** `length`: the number of events. */
-  constructor(calls: CollectionCalls, length: number, budget: Budget) {
-    this.pairs = new StackPairs(calls);
-    this.#misfit = new StackMisfit(this.pairs, calls.empties);
-    this.#changes = new StackChanges(this.pairs, this.#chance);
-    this.#length = length;
-    this.#budget = budget;
+  /** `pairs`: the first guess. `seed`: any whole number except 0. */
+  constructor(pairs: StackPairs, seed: number) {
+    this.#pairs = pairs;
+    this.#chance = new Chance(seed);
+    this.#prices = new StackPrices(pairs);
+    this.#nesting = new StackNesting(pairs, this.#prices);
+    this.#changes = new StackChanges(pairs, this.#chance);
   }
 
-  /** Gives up after this many failures at the same place. It can be called again, and then goes on from there. */
-  run(mostFailures: number): readonly Pair[] | undefined {
-    let farthest = this.#before.length;
-    let failures = 0;
-    while (this.#horizon < this.#length) {
-      if (this.#isOver || failures === mostFailures) return undefined;
-      if (!this.#stepOn()) this.#stepBack(1 + this.#chance.below(Math.ceil(BACK_FACTOR ** (++failures % BACK_FAILURES))));
-      else if (this.#before.length > farthest) {
-        [farthest, failures] = [this.#before.length, 0];
-        this.#suspicion.clear();
+  /** Gives up after this many changes. It can be called again, and then goes on from there. */
+  run(mostChanges: number, budget: Budget): readonly Pair[] | undefined {
+    const last = this.steps + mostChanges;
+    const bytes = BYTES_PER_CALL * (this.#pairs.popOf.length + this.#pairs.pushOf.length);
+    for (let raiseAt = this.steps + CHANGES_PER_RAISE; ; ) {
+      if (this.steps >= raiseAt) {
+        raiseAt = this.steps + CHANGES_PER_RAISE;
+        this.#prices.raise(this.#flaws);
+        this.#suspect();
+      }
+      const before = this.#work;
+      if (this.#renew() === 0) return this.#found();
+      if (this.steps >= last || budget.exceeded(() => bytes) !== undefined) return undefined;
+      const renewed = this.#work;
+      for (let share = STEPS_PER_RENEWAL; this.steps < last && this.#work - renewed <= share * (renewed - before); ) {
+        if (this.#triesChange()) share = 1;
       }
     }
-    return this.#found();
   }
 
-  /** Begins with pairs for the whole history, which `place` chooses, and repairs them. Only for a search that has not run. */
-  repair(place: (pairs: StackPairs) => void): readonly Pair[] | undefined {
-    place(this.pairs);
-    while (this.#horizon < this.#length) this.#before.push({ mark: 0, calls: 0 });
-    this.#calls = this.pairs.count;
-    return this.#anneal(REPAIRING_CHANGES, true) ? this.#found() : undefined;
-  }
-
-  /** After the search has given up: the values in its conflicts, the most frequent first. */
+  /** The values in the flaws that lasted, the most frequent first. */
   suspectedValues(): readonly number[] {
     return [...this.#suspicion].sort(([, a], [, b]) => b - a).map(([value]) => value);
   }
 
-  get #horizon(): number {
-    return STEP * this.#before.length;
+  get #work(): number {
+    return this.#nesting.steps + STEPS_PER_CHANGE * this.steps;
   }
 
-  #stepOn(): boolean {
-    const { pairs } = this;
-    const spentBefore = new Set(this.#measure().spent);
-    this.#before.push({ mark: pairs.mark, calls: this.#calls });
-    for (; this.#calls < pairs.count && (pairs.invoked[this.#calls] as number) < this.#horizon; this.#calls++) {
-      const [invoked, completed] = [pairs.invoked[this.#calls] as number, pairs.completed[this.#calls] as number];
-      if (!pairs.isUnknownPop(this.#calls))
-        pairs.place(this.#calls, invoked + (completed === NEVER ? pairs.span : completed - invoked) / 2);
+  /** Returns the number of flaws. */
+  #renew(): number {
+    const pairs = this.#pairs;
+    this.#nesting.renew();
+    const [strays, debts, misfits]: [number[], number[], number[]] = [[], [], []];
+    for (let pop = 0; pop < pairs.firstLostPop; pop++) if (pairs.pushOf[pop] === NOBODY) strays.push(pop);
+    for (let push = 0; push < pairs.popOf.length; push++) {
+      if ((this.#nesting.stays.prices[push] as number) > 0) misfits.push(push);
+      else if (pairs.popOf[push] === OWED) debts.push(push);
     }
-    if (!this.#anneal(THRIFTY_CHANGES, false) && !this.#anneal(CHANGES, true)) return false;
-    for (const pop of this.#measure().spent) {
-      if (spentBefore.has(pop)) continue;
-      const { mark } = pairs;
-      pairs.takeOut(pop);
-      if (!this.#anneal(SAVING_CHANGES, false)) pairs.undoTo(mark);
+    this.#flaws = { strays, debts, misfits };
+    return strays.length + debts.length + misfits.length;
+  }
+
+  /** True if a flaw may be gone. */
+  #triesChange(): boolean {
+    const pairs = this.#pairs;
+    this.steps++;
+    const misfit = this.#change();
+    if (pairs.changes.length === 0) return false;
+    const added = this.#prices.ofChange();
+    const priceOfMisfits = this.#nesting.price;
+    if (!this.#nesting.follows(this.#chance.allowance(TEMPERATURE) - added, misfit)) {
+      pairs.undo();
+      return false;
     }
-    return true;
+    pairs.keep();
+    return added + this.#nesting.price - priceOfMisfits < -2 * TEMPERATURE;
   }
 
-  #stepBack(steps: number): void {
-    const [earliest] = this.#before.splice(-steps);
-    this.pairs.undoTo(earliest?.mark ?? 0);
-    this.#calls = earliest?.calls ?? 0;
-  }
-
-  /** True if the pairs fit in the end. */
-  #anneal(mostChanges: number, maySpend: boolean): boolean {
-    const { pairs } = this;
-    const calls = this.#calls;
-    const scope = { horizon: this.#horizon, calls, unknownPops: this.#misfit.unknownPops.filter((pop) => pop < calls), maySpend };
-    // A short history has few guesses.
-    const patience = Math.min(mostChanges, 10 * calls);
-    let now = this.#measure();
-    let best = now.size;
-    for (let idle = 0; now.size > 0; idle++) {
-      if (idle >= patience || this.#isOver) return false;
-      const { mark } = pairs;
-      const suspect = this.#chance.pick(now.suspects) as number;
-      const value = pairs.values[suspect] as number;
-      if (maySpend) this.#suspicion.set(value, (this.#suspicion.get(value) ?? 0) + 1);
-      this.#changes.make(suspect, scope);
-      if (pairs.mark === mark) continue;
-      const next = this.#measure();
-      const harm = next.size - now.size + PRICE * (next.spent.length - now.spent.length);
-      if (next.size === 0 || harm <= this.#chance.allowance(COLD + ((HOT - COLD) * idle) / patience)) now = next;
-      else {
-        pairs.undoTo(mark);
-        pairs.pairUp();
-      }
-      if (now.size < best - 0.05) [best, idle] = [now.size, 0];
+  /** Returns the misfit that the change is meant to mend, or `NOBODY`. */
+  #change(): number {
+    const { firstPush, popOf, pushes, pops } = this.#pairs;
+    const chance = this.#chance;
+    if (!chance.happens(AIMED)) {
+      this.#changes.ofPush(firstPush + chance.below(popOf.length - firstPush));
+      return NOBODY;
     }
-    return true;
+    const { strays, debts, misfits } = this.#flaws;
+    const number = chance.below(strays.length + debts.length + misfits.length);
+    const misfit = misfits[number];
+    const stray = strays[number - misfits.length];
+    const debt = debts[number - misfits.length - strays.length] as number;
+    if (misfit !== undefined) this.#changeAtMisfit(misfit);
+    else if (chance.happens(0.5)) this.#changes.near((stray === undefined ? pushes.completed[debt] : pops.invoked[stray]) as number);
+    else if (stray === undefined) this.#changes.ofPush(debt);
+    else this.#changes.ofPop(stray);
+    return misfit ?? NOBODY;
   }
 
-  #measure(): Misfit {
-    if (++this.steps % 64 === 0) this.#isOver ||= this.#budget.exceeded(() => this.pairs.bytes()) !== undefined;
-    return this.#misfit.measure(this.#horizon);
+  #changeAtMisfit(misfit: number): void {
+    const { pushes, coreEnds, firstPush } = this.#pairs;
+    const chance = this.#chance;
+    const [begin, end] = [this.#nesting.stays.begins[misfit] as number, this.#nesting.stays.ends[misfit] as number];
+    if (misfit >= firstPush && chance.happens(0.2)) this.#changes.ofPush(misfit);
+    else if (chance.happens(0.4)) this.#changes.ofPush(chance.pick(this.#inTheWayOf(misfit)) ?? firstPush);
+    else {
+      const places = [begin, begin, end, end, pushes.completed[misfit] as number, coreEnds[misfit] as number];
+      this.#changes.near(chance.happens(0.75) ? (chance.pick(places) as number) : chance.between(begin, end));
+    }
+  }
+
+  /** Some of the pushes that make the stay of this one too long. */
+  #inTheWayOf(misfit: number): readonly number[] {
+    const { coreEnds, reachEnds, firstPush } = this.#pairs;
+    const { begins, ends } = this.#nesting.stays;
+    if (misfit < firstPush)
+      return this.#nesting.heldAt(this.#chance.between(coreEnds[misfit] as number, reachEnds[misfit] as number), misfit);
+    return this.#nesting.heldAt(this.#chance.happens(0.5) ? (begins[misfit] as number) + 1 : (ends[misfit] as number) - 1, misfit);
+  }
+
+  #suspect(): void {
+    const { pushes, pops, firstPush } = this.#pairs;
+    const { strays, debts, misfits } = this.#flaws;
+    const suspects = [...debts, ...misfits.flatMap((misfit) => [misfit, ...this.#inTheWayOf(misfit).slice(-1)])];
+    const values = suspects.flatMap((push) => (push < firstPush ? [] : [pushes.values[push] as number]));
+    for (const value of [...values, ...strays.map((pop) => pops.values[pop] as number)])
+      this.#suspicion.set(value, (this.#suspicion.get(value) ?? 0) + 1);
   }
 
   #found(): readonly Pair[] {
-    const { spent } = this.#measure();
-    const { partners, count } = this.pairs;
-    const pair = (pop: number, as: number): Pair => ({ push: partners[pop] as number, pop: as });
-    const known = Array.from({ length: count }, (_, call) => call).filter(
-      (call) => !this.pairs.isPush[call] && !this.pairs.isUnknownPop(call),
+    const { pushes, pops, pushOf } = this.#pairs;
+    return [...pushOf].flatMap((push, pop) =>
+      push === NOBODY ? [] : [{ push: pushes.invoked[push] as number, pop: pops.invoked[pop] as number }],
     );
-    return [...known.map((pop) => pair(pop, pop)), ...spent.map((pop, rank) => pair(pop, this.#misfit.unknownPops[rank] as number))];
   }
 }

@@ -1,20 +1,26 @@
 /** The search for pairs of pushes and pops, and their confirmation, beside the search over all states. */
 import { expect, it } from 'vitest';
 import { unlimited } from '../budget.ts';
-import { randomStacks } from '../testing/random-stacks.ts';
+import { crowdedHistory } from '../testing/crowded-history.ts';
+import { collection, withValues } from '../testing/crowded-workloads.ts';
+import { preparedStack, randomStacks, stackCallsOf } from '../testing/random-stacks.ts';
+import { Chance } from './chance.ts';
 import { explains } from './stack.ts';
 import { StackCalls } from './stack-calls.ts';
+import { StackChanges } from './stack-changes.ts';
 import { draftSteps } from './stack-draft-search.ts';
 import { placeDraft } from './stack-from-draft.ts';
-import { StackPairs } from './stack-pairs.ts';
+import { StackNesting } from './stack-nesting.ts';
+import { NO_CORE, NOBODY, StackPairs } from './stack-pairs.ts';
+import { StackPrices } from './stack-prices.ts';
 import { StackSearch } from './stack-search.ts';
 
 const histories = Number(process.env.ORACLE_HISTORIES ?? 2_000);
 
-it('finds pairs for almost all valid histories and for no others, and all are confirmed', () => {
+it('finds pairs for almost all valid histories and for no others, also without a draft, and all are confirmed', () => {
   const valid = { all: 0, explained: 0 };
   for (const { seed, calls, length, conflict } of randomStacks(histories)) {
-    const pairs = new StackSearch(calls, length, unlimited).run(3);
+    const pairs = new StackSearch(new StackPairs(calls, length), 1).run(500, unlimited);
     if (conflict === -1) valid.all++;
     if (pairs === undefined) continue;
     valid.explained++;
@@ -26,12 +32,11 @@ it('finds pairs for almost all valid histories and for no others, and all are co
 it('confirms no pairs of an invalid history, however they were chosen', () => {
   let confirmed = 0;
   for (const { seed, random, calls, length, conflict } of randomStacks(histories)) {
-    const { isPush, count } = new StackPairs(calls);
-    const numbers = Array.from({ length: count }, (_, call) => call);
-    const pushes = numbers.filter((call) => isPush[call] === 1);
+    const pushes = calls.insertions.map(({ invoked }) => invoked);
+    const all = [...calls.removals.map(({ invoked }) => invoked), ...calls.unknownRemovals];
     for (let attempt = 0; attempt < 30 && pushes.length > 0; attempt++) {
-      // Some pops are left out or come twice, and some share a push.
-      const pops = numbers.filter((call) => isPush[call] === 0).flatMap((pop) => random.pick([[pop], [pop], [pop], [pop], [], [pop, pop]]));
+      // Some pops are left out or come twice, some share a push, and some are no pops at all.
+      const pops = all.flatMap((pop) => random.pick([[pop], [pop], [pop], [pop], [pop], [], [pop, pop], [pop, random.below(length)]]));
       const pairs = pops.map((pop) => ({ push: random.pick(pushes), pop }));
       if (!explains(calls, pairs, length)) continue;
       confirmed++;
@@ -39,6 +44,44 @@ it('confirms no pairs of an invalid history, however they were chosen', () => {
     }
   }
   expect(confirmed).toBeGreaterThan(histories);
+});
+
+/** The pushes whose stay lacks a part of its core, leaves its reach without a price, or crosses another one. */
+function wrongStays({ pushes, coreEnds, reachEnds }: StackPairs, { stays }: StackNesting): readonly number[] {
+  const all = [...coreEnds.keys()]
+    .filter((push) => coreEnds[push] !== NO_CORE)
+    .map((push) => ({ push, begin: Number(stays.begins[push]), end: Number(stays.ends[push]) }));
+  const isWrong = ({ push, begin, end }: (typeof all)[number]): boolean =>
+    begin > Number(pushes.completed[push]) ||
+    end < Number(coreEnds[push]) ||
+    (stays.prices[push] === 0 && (begin < Number(pushes.invoked[push]) || end > Number(reachEnds[push]))) ||
+    all.some((other) => begin < other.begin && other.begin < end && end < other.end);
+  return all.filter(isWrong).map(({ push }) => push);
+}
+
+it('keeps the stays nested and around their cores, although it renews only those near a change', () => {
+  const stack = collection('push', 'pop', (held) => held.pop());
+  let followed = 0;
+  for (let seed = 1; seed <= 12; seed++) {
+    const prepared = preparedStack(crowdedHistory(withValues(stack, 4), { seed, clients: 2 + seed, operations: 200, oneLostIn: 20 }));
+    const pairs = new StackPairs(stackCallsOf(prepared), prepared.partition(0).events.length);
+    const prices = new StackPrices(pairs);
+    const [nesting, chance] = [new StackNesting(pairs, prices), new Chance(seed)];
+    const changes = new StackChanges(pairs, chance);
+    nesting.renew();
+    for (let change = 0; change < 1_000; change++) {
+      changes.near(chance.below(pairs.length));
+      if (!nesting.follows(chance.allowance(0.5) - prices.ofChange(), NOBODY)) {
+        pairs.undo();
+        continue;
+      }
+      pairs.keep();
+      followed++;
+      const wrong = wrongStays(pairs, nesting);
+      if (wrong.length > 0) expect.fail(`seed ${seed}, change ${change}: pushes ${wrong}`);
+    }
+  }
+  expect(followed).toBeGreaterThan(1_000);
 });
 
 it('drafts a stack that is emptied by more lost pops than the call stack has room for', () => {
@@ -77,15 +120,15 @@ it('lets a pop take the later of two pushes that it overlaps, if only the earlie
 it('needs no repair for most drafts of valid histories, and finds no pairs from a draft of an invalid one', () => {
   const valid = { all: 0, explained: 0, atOnce: 0 };
   for (const { seed, calls, length, conflict } of randomStacks(histories)) {
-    const [search, ordered] = [new StackSearch(calls, length, unlimited), new StackCalls(calls)];
-    const draft = draftSteps(ordered, 12, search.pairs.span, unlimited) ?? [];
-    const pairs = search.repair((empty) => placeDraft(empty, ordered, draft));
+    const [guess, ordered] = [new StackPairs(calls, length), new StackCalls(calls)];
+    placeDraft(guess, ordered, draftSteps(ordered, 12, guess.span, unlimited) ?? []);
+    const search = new StackSearch(guess, 1);
+    const pairs = search.run(200, unlimited);
     if (conflict === -1) valid.all++;
     if (pairs === undefined) continue;
     if (conflict !== -1 || !explains(calls, pairs, length)) expect.fail(`seed ${seed}`);
     valid.explained++;
-    // One measure of the draft, and one of the result.
-    if (search.steps === 2) valid.atOnce++;
+    if (search.steps === 0) valid.atOnce++;
   }
   expect(valid.explained).toBeGreaterThan(0.98 * valid.all);
   expect(valid.atOnce).toBeGreaterThan(0.97 * valid.all);

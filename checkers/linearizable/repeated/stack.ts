@@ -2,29 +2,35 @@
 import { collectionMonitors } from '../monitors/index.ts';
 import { NEVER } from '../problem.ts';
 import type { CollectionCalls } from './collection-calls.ts';
-import { StackPairs } from './stack-pairs.ts';
-import type { Pair } from './stack-search.ts';
+
+/** A push, and the call that removed its value. Both are named by the positions of their invocations. */
+export interface Pair {
+  readonly push: number;
+  readonly pop: number;
+}
 
 /** Gives each push a value of its own, and asks the monitor. `length`: the number of events. */
-export function explains(calls: CollectionCalls, pairs: readonly Pair[], length: number): boolean {
-  const recorded = new StackPairs(calls);
-  const { count, isPush, values, invoked, completed } = recorded;
+export function explains(
+  { insertions, removals, unknownRemovals, empties }: CollectionCalls,
+  pairs: readonly Pair[],
+  length: number,
+): boolean {
+  const pushed = new Map(insertions.map(({ invoked, value }) => [invoked, value]));
+  const known = new Map(removals.map((removal) => [removal.invoked, removal]));
+  const lost = new Set(unknownRemovals);
   const popOf = new Map(pairs.map(({ push, pop }) => [push, pop]));
   const pops = new Set(popOf.values());
-  const fits = ({ push, pop }: Pair): boolean =>
-    isPush[push] === 1 && isPush[pop] === 0 && (recorded.isUnknownPop(pop) || values[push] === values[pop]);
-  const known = [...pops].filter((pop) => !recorded.isUnknownPop(pop));
-  if (!pairs.every(fits) || pops.size < pairs.length || known.length < calls.removals.length) return false;
-  const pushes = Int32Array.from({ length: count }, (_, call) => call).filter((call) => isPush[call] === 1);
-  const ofPop = (positions: Int32Array): Int32Array => pushes.map((push) => positions[popOf.get(push) ?? -1] ?? NEVER);
+  const fits = ({ push, pop }: Pair): boolean => pushed.has(push) && (lost.has(pop) || known.get(pop)?.value === pushed.get(push));
+  if (!pairs.every(fits) || pops.size < pairs.length || !removals.every(({ invoked }) => pops.has(invoked))) return false;
+  const removers = insertions.map(({ invoked }) => popOf.get(invoked) ?? NEVER);
   const spans = {
-    insertInvoked: pushes.map((push) => invoked[push] as number),
-    insertCompleted: pushes.map((push) => completed[push] as number),
-    removeInvoked: ofPop(invoked.map((position, call) => (completed[call] === NEVER ? NEVER : position))),
-    removeCompleted: ofPop(completed),
-    mayBeRemoved: ofPop(invoked),
-    emptyInvoked: Int32Array.from(calls.empties, (empty) => empty.invoked),
-    emptyCompleted: Int32Array.from(calls.empties, (empty) => empty.completed),
+    insertInvoked: Int32Array.from(insertions, ({ invoked }) => invoked),
+    insertCompleted: Int32Array.from(insertions, ({ completed }) => completed),
+    removeInvoked: Int32Array.from(removers, (pop) => known.get(pop)?.invoked ?? NEVER),
+    removeCompleted: Int32Array.from(removers, (pop) => known.get(pop)?.completed ?? NEVER),
+    mayBeRemoved: Int32Array.from(removers),
+    emptyInvoked: Int32Array.from(empties, ({ invoked }) => invoked),
+    emptyCompleted: Int32Array.from(empties, ({ completed }) => completed),
     secondRemoval: NEVER,
     unknownRemovals: new Int32Array(0),
   };

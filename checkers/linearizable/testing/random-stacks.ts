@@ -30,8 +30,7 @@ export function stackCallsOf(prepared: PartitionedHistory): CollectionCalls {
 
 export function* randomStacks(count: number): Generator<RandomStack> {
   // With seed 25,900, a pop has to make room for another one before a third, which does the same and was invoked later, can.
-  // With seed 77,146, the search for pairs undoes a change between calls with equal moments.
-  for (const seed of [25_900, 77_146, ...Array.from({ length: count }, (_, at) => at + 1)]) {
+  for (const seed of [25_900, ...Array.from({ length: count }, (_, at) => at + 1)]) {
     const random = randomFrom(seed);
     const values = [0, 1, 2].slice(0, 1 + (seed % 3));
     const vocabulary = {
