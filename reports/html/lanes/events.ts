@@ -41,24 +41,28 @@ const kindOf = ({ nemesis }: FaultSpan): string => nemesis;
 const targetsOf = ({ targets }: FaultSpan): string => targets.slice(0, 2).join(', ');
 
 /** A label needs this much of the width for each of its characters. Without the space, it is left out: the list of faults has it too. */
-const shareOfCharacter = 0.0085;
+const shareOfCharacter = { wide: 0.0085, phone: 0.024 };
 /** With more faults in a row, labels would cover them. */
 const labelledFaults = 8;
 
 function labels(frame: Frame, faults: readonly FaultSpan[], name: (fault: FaultSpan) => string): readonly Markup[] {
   if (faults.length > labelledFaults) return [];
-  let occupied = Number.NEGATIVE_INFINITY;
-  const span = frame.to - frame.from;
-  return faults.flatMap((fault) => {
-    const text = name(fault);
-    const middle = (Math.max(fault.from, frame.from) + Math.min(fault.to, frame.to)) / 2;
-    const half = (text.length * shareOfCharacter * span) / 2;
-    if (text === '' || middle - half < occupied || middle - half < frame.from || middle + half > frame.to) return [];
-    occupied = middle + half;
-    return [
-      html`<text class="halo strong" data-a="${fault.from.toFixed(2)}" data-b="${fault.to.toFixed(2)}" x="${percent(frame, middle)}" text-anchor="middle" y="19">${text}</text>`,
-    ];
-  });
+  const middleOf = (fault: FaultSpan): number => (Math.max(fault.from, frame.from) + Math.min(fault.to, frame.to)) / 2;
+  const withRoom = (among: readonly FaultSpan[], share: number): readonly FaultSpan[] => {
+    let occupied = frame.from;
+    return among.filter((fault) => {
+      const half = (name(fault).length * share * (frame.to - frame.from)) / 2;
+      if (half === 0 || middleOf(fault) - half < occupied || middleOf(fault) + half > frame.to) return false;
+      occupied = middleOf(fault) + half;
+      return true;
+    });
+  };
+  const shown = withRoom(faults, shareOfCharacter.wide);
+  const onPhone = withRoom(shown, shareOfCharacter.phone);
+  return shown.map(
+    (fault) =>
+      html`<text class="halo strong${onPhone.includes(fault) ? '' : ' needs-room'}" data-a="${fault.from.toFixed(2)}" data-b="${fault.to.toFixed(2)}" x="${percent(frame, middleOf(fault))}" text-anchor="middle" y="19">${name(fault)}</text>`,
+  );
 }
 
 /** Violations that are closer than this share of the width become one cross with a number. */
