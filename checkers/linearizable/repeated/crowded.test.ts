@@ -67,6 +67,17 @@ it.each([
   expect(checkLinearizable(history, { model: models.stack as Model<unknown>, limits }).verdict).toBe('valid');
 });
 
+it.each([10, 90, 100])('a stack with repeated values of whose operations %i in 100 are pushes is valid after few steps', (pushes) => {
+  const lopsided = (): LiveObject => ({
+    ...stack(),
+    invent: (random) => (random.below(100) < pushes ? { f: 'push', input: random.below(5) } : { f: 'pop', input: null }),
+  });
+  const prepared = preparedStack(crowdedHistory(lopsided, { clients: 20, seed: 1, operations: 3_000, oneLostIn: 50 }));
+  const { conflict, steps } = stackConflict(stackCallsOf(prepared), prepared.partition(0), countedBudget(12_000));
+  expect(conflict).toBe(-1);
+  expect(steps).toBeLessThan(1_000_000);
+});
+
 // Nearly all lost calls of these histories are needed. The search for pairs alone spends some of them wrongly, and finds no way back.
 it.each([
   { clients: 20, values: 100, seed: 3 },

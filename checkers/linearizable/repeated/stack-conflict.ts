@@ -8,7 +8,7 @@ import { NEVER } from '../problem.ts';
 import { bagExplained } from './bag.ts';
 import { type CollectionCalls, withValues } from './collection-calls.ts';
 import { firstUnexplained } from './first-unexplained.ts';
-import { explains } from './stack.ts';
+import { explains, type Pair } from './stack.ts';
 import { StackCalls } from './stack-calls.ts';
 import { draftSteps } from './stack-draft-search.ts';
 import { StackForward, type StackLimits } from './stack-forward.ts';
@@ -86,13 +86,16 @@ class StackMethods {
     yield this.#follow(isCrowded ? { ...ALL_STACKS, steps: CROWD_STEPS } : ALL_STACKS);
     // A stack is a bag, too.
     yield this.#refute(bagExplained);
-    const search = this.#searchFromDraft(FIRST_WIDTH);
+    const guess = this.#drafted(FIRST_WIDTH);
+    // For a deep stack, the monitor is far quicker than the first step of the search.
+    yield this.#confirm(guess.list());
+    const search = new StackSearch(guess, FIRST_WIDTH, this.#budget);
     yield this.#pairUp(search, FIRST_CHANGES);
     yield this.#refute(staysExplained);
     yield this.#conflictAmong(search.suspectedValues());
     yield this.#pairUp(search, MORE_CHANGES);
     for (const [turn, { width, changes }] of LATER_DRAFTS.entries()) {
-      const later = this.#searchFromDraft(width);
+      const later = new StackSearch(this.#drafted(width), width, this.#budget);
       yield this.#pairUp(later, changes);
       yield this.#conflictAmong(later.suspectedValues());
       yield this.#follow(SOME_STACKS[turn] as StackLimits);
@@ -113,18 +116,22 @@ class StackMethods {
     return event === -1 ? undefined : event;
   }
 
-  #searchFromDraft(width: number): StackSearch {
+  #drafted(width: number): StackPairs {
     const pairs = new StackPairs(this.#calls, this.#length);
     const calls = new StackCalls(this.#calls);
     placeDraft(pairs, calls, draftSteps(calls, width, pairs.span, this.#budget) ?? []);
-    return new StackSearch(pairs, width);
+    return pairs;
   }
 
   #pairUp(search: StackSearch, changesPerCall: number): Conflict {
     const stepsBefore = search.steps;
-    const pairs = search.run(changesPerCall * Math.ceil(this.#length / 2), this.#budget);
+    const pairs = search.run(changesPerCall * Math.ceil(this.#length / 2));
     this.steps += search.steps - stepsBefore;
-    return pairs !== undefined && explains(this.#calls, pairs, this.#length) ? -1 : undefined;
+    return pairs && this.#confirm(pairs);
+  }
+
+  #confirm(pairs: readonly Pair[]): Conflict {
+    return explains(this.#calls, pairs, this.#length) ? -1 : undefined;
   }
 
   /**

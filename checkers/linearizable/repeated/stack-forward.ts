@@ -45,7 +45,9 @@ interface Configuration {
 
 const FIRST_SWEEP = 1 << 17;
 const STEPS_PER_REMOVAL = 20;
+/** The sets can grow many times over within a few calls, so the steps count too. */
 const CALLS_PER_CHECK = 256;
+const STEPS_PER_CHECK = 50_000;
 
 export class StackForward {
   readonly #calls: StackCalls;
@@ -68,6 +70,7 @@ export class StackForward {
   #isStopped = false;
   #tried = 0;
   #checks = 0;
+  #checkedSteps = 0;
   mostHeld = 1;
 
   constructor(calls: CollectionCalls, limits: StackLimits, budget: Budget) {
@@ -267,7 +270,8 @@ export class StackForward {
   }
 
   #isLimitReached(): boolean {
-    if (this.#checks++ % CALLS_PER_CHECK !== 0) return this.#isStopped;
+    if (this.#checks++ % CALLS_PER_CHECK !== 0 && this.steps < this.#checkedSteps + STEPS_PER_CHECK) return this.#isStopped;
+    this.#checkedSteps = this.steps;
     this.#isStopped ||= this.steps > this.#limits.steps || this.#budget.exceeded(() => this.#sets.bytes) !== undefined;
     return this.#isStopped;
   }

@@ -37,11 +37,11 @@ export class StackNesting {
   readonly #blockEnds: Int32Array;
   #steps = 0;
 
-  constructor(pairs: StackPairs, prices: StackPrices) {
+  constructor(pairs: StackPairs, prices: StackPrices, isOver: () => boolean) {
     const count = pairs.popOf.length;
     this.stays = staysFor(count);
     this.#pairs = pairs;
-    this.#peeling = new StackPeeling(pairs, prices);
+    this.#peeling = new StackPeeling(pairs, prices, isOver);
     this.#cores = new Int32Array(count);
     this.#coreBegins = new Int32Array(count);
     this.#touched = new Int32Array(count);
@@ -54,7 +54,7 @@ export class StackNesting {
     return this.#steps + this.#peeling.steps;
   }
 
-  /** Makes all stays anew. */
+  /** Makes all stays anew. They mean nothing if the search was over meanwhile. */
   renew(): void {
     const { coreEnds, pushes } = this.#pairs;
     const { begins, ends } = this.#peeling.stays;

@@ -6,6 +6,7 @@
  */
 import { NEVER } from '../problem.ts';
 import type { CollectionCalls, Span, ValueSpan } from './collection-calls.ts';
+import type { Pair } from './stack.ts';
 
 /** Instead of a partner. A value without a pop stays on the stack to the end. */
 export const NOBODY = -1;
@@ -71,6 +72,12 @@ export class StackPairs {
 
   isLostPush(push: number): boolean {
     return this.pushes.completed[push] === NEVER;
+  }
+
+  list(): readonly Pair[] {
+    return [...this.pushOf].flatMap((push, pop) =>
+      push === NOBODY ? [] : [{ push: this.pushes.invoked[push] as number, pop: this.pops.invoked[pop] as number }],
+    );
   }
 
   /** `pop` must not have another push. It can also be `NOBODY` or `OWED`. */

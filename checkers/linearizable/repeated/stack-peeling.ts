@@ -5,6 +5,9 @@
 import type { StackPairs } from './stack-pairs.ts';
 import type { StackPrices } from './stack-prices.ts';
 
+/** The steps grow with the cores times the depth of the stack, so a single run can outlast a time limit. */
+const STEPS_PER_CHECK = 2_000_000;
+
 /** By push. */
 export interface Stays {
   readonly begins: Int32Array;
@@ -29,9 +32,12 @@ export class StackPeeling {
   readonly #left: Int32Array;
   /** The beginnings and ends of the sections of `#left` that wait. */
   readonly #sections: Int32Array;
+  readonly #isOver: () => boolean;
   #price = 0;
+  #checkedSteps = 0;
 
-  constructor(pairs: StackPairs, prices: StackPrices) {
+  constructor(pairs: StackPairs, prices: StackPrices, isOver: () => boolean) {
+    this.#isOver = isOver;
     this.stays = staysFor(pairs.popOf.length);
     this.#pairs = pairs;
     this.#prices = prices;
@@ -39,7 +45,10 @@ export class StackPeeling {
     this.#sections = new Int32Array(2 * pairs.popOf.length + 2);
   }
 
-  /** Takes the first `count` pushes, which are in ascending order. Returns the price of the misfits. It stops as soon as that is above `limit`. */
+  /**
+   * Takes the first `count` pushes, which are in ascending order. Returns the price of the misfits. It stops as soon as that is above `limit`, and with an
+   * infinite price if the search is over.
+   */
   run(pushes: Int32Array, count: number, limit: number): number {
     const left = this.#left;
     const sections = this.#sections;
@@ -55,12 +64,18 @@ export class StackPeeling {
         for (; to < last && (begins[left[to] as number] as number) < end; to++) end = Math.max(end, ends[left[to] as number] as number);
         const kept = this.#takeLowest(from, to, end);
         if (this.#price > limit) return this.#price;
+        if (this.steps > this.#checkedSteps + STEPS_PER_CHECK && this.#asksIfOver()) return Number.POSITIVE_INFINITY;
         if (kept === from) continue;
         sections[waiting++] = from;
         sections[waiting++] = kept;
       }
     }
     return this.#price;
+  }
+
+  #asksIfOver(): boolean {
+    this.#checkedSteps = this.steps;
+    return this.#isOver();
   }
 
   /** The cores from `from` to before `to` overlap until `end`. Moves those that can't lie lowest to the front, and returns where they end. */

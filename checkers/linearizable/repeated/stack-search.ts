@@ -21,6 +21,7 @@ const CHANGES_PER_RAISE = 1_000;
 const STEPS_PER_RENEWAL = 10;
 /** What a change takes besides its stays, in the steps of those. */
 const STEPS_PER_CHANGE = 100;
+const CHANGES_PER_CHECK = 512;
 const BYTES_PER_CALL = 150;
 
 export class StackSearch {
@@ -31,23 +32,25 @@ export class StackSearch {
   readonly #prices: StackPrices;
   readonly #nesting: StackNesting;
   readonly #changes: StackChanges;
+  readonly #budget: Budget;
+  #isOver = false;
   #flaws: Flaws = { strays: [], debts: [], misfits: [] };
   /** Value → how often it took part in a flaw. */
   readonly #suspicion = new Map<number, number>();
 
   /** `pairs`: the first guess. `seed`: any whole number except 0. */
-  constructor(pairs: StackPairs, seed: number) {
+  constructor(pairs: StackPairs, seed: number, budget: Budget) {
+    this.#budget = budget;
     this.#pairs = pairs;
     this.#chance = new Chance(seed);
     this.#prices = new StackPrices(pairs);
-    this.#nesting = new StackNesting(pairs, this.#prices);
+    this.#nesting = new StackNesting(pairs, this.#prices, () => this.#asksIfOver());
     this.#changes = new StackChanges(pairs, this.#chance);
   }
 
   /** Gives up after this many changes. It can be called again, and then goes on from there. */
-  run(mostChanges: number, budget: Budget): readonly Pair[] | undefined {
+  run(mostChanges: number): readonly Pair[] | undefined {
     const last = this.steps + mostChanges;
-    const bytes = BYTES_PER_CALL * (this.#pairs.popOf.length + this.#pairs.pushOf.length);
     for (let raiseAt = this.steps + CHANGES_PER_RAISE; ; ) {
       if (this.steps >= raiseAt) {
         raiseAt = this.steps + CHANGES_PER_RAISE;
@@ -55,11 +58,13 @@ export class StackSearch {
         this.#suspect();
       }
       const before = this.#work;
-      if (this.#renew() === 0) return this.#found();
-      if (this.steps >= last || budget.exceeded(() => bytes) !== undefined) return undefined;
+      const flaws = this.#renew();
+      if (flaws === 0 && !this.#isOver) return this.#pairs.list();
+      if (this.steps >= last || this.#asksIfOver()) return undefined;
       const renewed = this.#work;
-      for (let share = STEPS_PER_RENEWAL; this.steps < last && this.#work - renewed <= share * (renewed - before); ) {
+      for (let share = STEPS_PER_RENEWAL; this.steps < last && !this.#isOver && this.#work - renewed <= share * (renewed - before); ) {
         if (this.#triesChange()) share = 1;
+        if (this.steps % CHANGES_PER_CHECK === 0) this.#asksIfOver();
       }
     }
   }
@@ -153,10 +158,8 @@ export class StackSearch {
       this.#suspicion.set(value, (this.#suspicion.get(value) ?? 0) + 1);
   }
 
-  #found(): readonly Pair[] {
-    const { pushes, pops, pushOf } = this.#pairs;
-    return [...pushOf].flatMap((push, pop) =>
-      push === NOBODY ? [] : [{ push: pushes.invoked[push] as number, pop: pops.invoked[pop] as number }],
-    );
+  #asksIfOver(): boolean {
+    this.#isOver ||= this.#budget.exceeded(() => BYTES_PER_CALL * (this.#pairs.popOf.length + this.#pairs.pushOf.length)) !== undefined;
+    return this.#isOver;
   }
 }

@@ -15,6 +15,7 @@ import { type EmptyMoments, StackRemovers } from './stack-removers.ts';
 
 /** Time and memory grow with the square of the calls. These limits let about 20,000 calls with 20 values through. */
 const MOST_PAIRS = 10_000_000;
+const BYTES_PER_PAIR = 8;
 const STEPS_PER_EVENT = 8_000;
 /** The steps here are far smaller than those of a search. */
 const STEPS_PER_SEARCH_STEP = 100;
@@ -24,8 +25,8 @@ const MOMENTS_PER_CHECK = 64;
 export function staysExplained(all: CollectionCalls, end: number, budget: Budget): Explained {
   const calls = callsBefore(all, end);
   const pairs = pairCount(calls);
-  if (pairs > MOST_PAIRS || budget.exceeded(() => 4 * pairs) !== undefined) return { isExplained: undefined, steps: 0 };
-  const stays = new Stays(calls, end, () => budget.exceeded(() => 4 * pairs) !== undefined);
+  if (pairs > MOST_PAIRS || budget.exceeded(() => BYTES_PER_PAIR * pairs) !== undefined) return { isExplained: undefined, steps: 0 };
+  const stays = new Stays(calls, end, () => budget.exceeded(() => BYTES_PER_PAIR * pairs) !== undefined);
   return { isExplained: stays.findsConflict() ? false : undefined, steps: Math.ceil(stays.steps / STEPS_PER_SEARCH_STEP) };
 }
 

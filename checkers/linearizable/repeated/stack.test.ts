@@ -1,6 +1,6 @@
 /** The search for pairs of pushes and pops, and their confirmation, beside the search over all states. */
 import { expect, it } from 'vitest';
-import { unlimited } from '../budget.ts';
+import { countedBudget, unlimited } from '../budget.ts';
 import { crowdedHistory } from '../testing/crowded-history.ts';
 import { collection, withValues } from '../testing/crowded-workloads.ts';
 import { preparedStack, randomStacks, stackCallsOf } from '../testing/random-stacks.ts';
@@ -20,7 +20,7 @@ const histories = Number(process.env.ORACLE_HISTORIES ?? 2_000);
 it('finds pairs for almost all valid histories and for no others, also without a draft, and all are confirmed', () => {
   const valid = { all: 0, explained: 0 };
   for (const { seed, calls, length, conflict } of randomStacks(histories)) {
-    const pairs = new StackSearch(new StackPairs(calls, length), 1).run(500, unlimited);
+    const pairs = new StackSearch(new StackPairs(calls, length), 1, unlimited).run(500);
     if (conflict === -1) valid.all++;
     if (pairs === undefined) continue;
     valid.explained++;
@@ -66,7 +66,7 @@ it('keeps the stays nested and around their cores, although it renews only those
     const prepared = preparedStack(crowdedHistory(withValues(stack, 4), { seed, clients: 2 + seed, operations: 200, oneLostIn: 20 }));
     const pairs = new StackPairs(stackCallsOf(prepared), prepared.partition(0).events.length);
     const prices = new StackPrices(pairs);
-    const [nesting, chance] = [new StackNesting(pairs, prices), new Chance(seed)];
+    const [nesting, chance] = [new StackNesting(pairs, prices, () => false), new Chance(seed)];
     const changes = new StackChanges(pairs, chance);
     nesting.renew();
     for (let change = 0; change < 1_000; change++) {
@@ -82,6 +82,13 @@ it('keeps the stays nested and around their cores, although it renews only those
     }
   }
   expect(followed).toBeGreaterThan(1_000);
+});
+
+it('ends with its budget while it nests the stays of a deep stack', () => {
+  const insertions = Array.from({ length: 5_000 }, (_, at) => ({ value: 0, invoked: 2 * at, completed: 2 * at + 1 }));
+  const calls = { valueCount: 1, insertions, removals: [], unknownRemovals: [], empties: [] };
+  const pairsWithin = (budget: typeof unlimited) => new StackSearch(new StackPairs(calls, 10_000), 1, budget).run(1);
+  expect([pairsWithin(unlimited), pairsWithin(countedBudget(1))]).toEqual([[], undefined]);
 });
 
 it('drafts a stack that is emptied by more lost pops than the call stack has room for', () => {
@@ -122,8 +129,8 @@ it('needs no repair for most drafts of valid histories, and finds no pairs from 
   for (const { seed, calls, length, conflict } of randomStacks(histories)) {
     const [guess, ordered] = [new StackPairs(calls, length), new StackCalls(calls)];
     placeDraft(guess, ordered, draftSteps(ordered, 12, guess.span, unlimited) ?? []);
-    const search = new StackSearch(guess, 1);
-    const pairs = search.run(200, unlimited);
+    const search = new StackSearch(guess, 1, unlimited);
+    const pairs = search.run(200);
     if (conflict === -1) valid.all++;
     if (pairs === undefined) continue;
     if (conflict !== -1 || !explains(calls, pairs, length)) expect.fail(`seed ${seed}`);
