@@ -106,6 +106,21 @@ describe('pause-leader', () => {
     expect(world.records.filter(({ key, faults }) => key === 'lease/orders' && faults.includes('held')).length).toBeGreaterThan(0);
   });
 
+  test('holds a write to a new object also if enough others are held already', async () => {
+    const world = createElection({ writesPerObject: 5 });
+    const { facts } = await world.inject(pauseLeader, { heldKeys: 2 });
+    const isNew = (held: string): boolean =>
+      !world.records.some(({ key, fencingToken, status }) => key === held && fencingToken === 1 && status === 200);
+    expect((facts['heldKeys'] as readonly string[]).map(isNew)).toEqual([false, false, true]);
+  });
+
+  test('pauses a leader that is stuck at one object before a short lease can end', async () => {
+    const world = createElection({ writesPerObject: 1_000 });
+    const { facts } = await world.inject(pauseLeader);
+    const firstHeld = Math.min(...world.records.filter(({ faults }) => faults.includes('held')).map(({ receivedAt }) => receivedAt));
+    expect((Number(facts['pausedAt']) - firstHeld) / 1e6).toBeCloseTo(900, -2);
+  });
+
   test('holds only writes under the token of the leader that it pauses', async () => {
     const world = createElection();
     world.every(30, () => void world.call({ from: 'order-1', to: 'replica-1', kind: 'replica-write', key: 'k', fencingToken: 9 }));

@@ -19,15 +19,17 @@ import { millisecondsOf, readOptions } from '../options.ts';
 import { waitFor } from '../wait.ts';
 
 const replicaWrite = requestKinds.replicaWrite;
-/** How long to collect writes to every replica before the pause. Well below any lease: otherwise the lease would end before the pause. */
+/** How long a write may be held before the pause. A lease must be longer: otherwise it would end before the pause. */
 const holdWindowMs = 900;
-/** Before that window, how many objects to stop halfway through their writes, and how long to wait for them. Leases are renewed meanwhile. */
-const halfway = { objects: 3, windowMs: 1000 };
+/** How many objects to stop halfway through their writes, how long to wait for the first, and how much of the window the others may take. */
+const halfway = { objects: 3, firstMs: 1000, othersMs: 400 };
 
 /** How long to wait for a leader. On a busy machine elections can fail and have to be repeated. */
 const electionLimitMs = ({ leaseMs }: TargetProbe): number => leaseMs * 4 + 10_000;
 
 type Facts = FactsOf<typeof kind>;
+/** Key → how many of its writes may pass, and how many went to each replica. */
+type Written = Map<string | undefined, { readonly allowed: number; readonly writesTo: Map<string, number> }>;
 
 const options = {
   holdMs: { default: 0, description: 'how much longer the old leader stays paused once the successor has written, milliseconds' },
@@ -64,7 +66,7 @@ async function inject(fault: PlannedFault, context: NemesisContext, signal: Abor
   const facts: Facts = { scope, oldLeader: leader.node, oldToken: leader.token, heldKeys: [] };
 
   const successorWrites = watchSuccessor(context, scope, leaseKey, leader.token);
-  const isHalfway = stopsHalfway(leaseKey);
+  const objects: Written = new Map();
   let holdsAll = false;
   const hold = holdRequests(
     context.plane,
@@ -75,14 +77,17 @@ async function inject(fault: PlannedFault, context: NemesisContext, signal: Abor
       request.fenceScope === scope &&
       request.fencingToken === leader.token &&
       request.edge.from === leader.node &&
-      (holdsAll || isHalfway(request)),
+      (holdsAll || (request.key !== leaseKey && isHalfway(request, objects))),
   );
   let paused = false;
   try {
-    const holds = (objects: number) => () => enoughHeld(hold, context.target.replicas, leaseKey, objects);
-    await waitFor(context, holds(Math.min(halfway.objects, heldKeys)), halfway.windowMs, signal);
+    const holds = (count: number): true | undefined => enoughHeld(hold, context.target.replicas, leaseKey, count);
+    const first = await waitFor(context, () => hold.held[0], halfway.firstMs, signal);
+    const heldSince = first?.receivedAt ?? context.now();
+    if (first !== undefined) await waitFor(context, () => holds(Math.min(halfway.objects, heldKeys)), halfway.othersMs, signal);
     holdsAll = true;
-    await waitFor(context, holds(heldKeys), holdWindowMs, signal);
+    const holdsNew = (): boolean => hold.held.some(({ key }) => key !== leaseKey && !objects.has(key));
+    await waitFor(context, () => (holdsNew() ? holds(heldKeys) : undefined), holdWindowMs - (context.now() - heldSince) / 1e6, signal);
     // Set before the pause, so that the node is resumed even if the pause fails halfway.
     paused = true;
     await context.driver.pause(leader.node);
@@ -122,15 +127,12 @@ async function inject(fault: PlannedFault, context: NemesisContext, signal: Abor
  * stale write could undo. If all writes were held at once, they might all be first writes, to objects that a successor need not learn of.
  * The objects take turns to be stopped after one, two and three writes, so the stale writes come from different stages of their work.
  */
-function stopsHalfway(leaseKey: string | undefined): (request: RequestView) => boolean {
-  const objects = new Map<string, { readonly allowed: number; readonly writesTo: Map<string, number> }>();
-  return ({ key, edge }) => {
-    if (key === undefined || key === leaseKey) return false;
-    const object = objects.get(key) ?? { allowed: 1 + (objects.size % 3), writesTo: new Map<string, number>() };
-    objects.set(key, object);
-    object.writesTo.set(edge.to, (object.writesTo.get(edge.to) ?? 0) + 1);
-    return Math.max(...object.writesTo.values()) > object.allowed;
-  };
+function isHalfway({ key, edge }: RequestView, objects: Written): boolean {
+  if (key === undefined) return false;
+  const object = objects.get(key) ?? { allowed: 1 + (objects.size % 3), writesTo: new Map<string, number>() };
+  objects.set(key, object);
+  object.writesTo.set(edge.to, (object.writesTo.get(edge.to) ?? 0) + 1);
+  return Math.max(...object.writesTo.values()) > object.allowed;
 }
 
 /** Are there held writes of enough objects for every replica? Renewals of the lease don't count, because they change no data. */
