@@ -45,11 +45,16 @@ export function openTunnels(client: Client): Tunnels {
         track(socket);
         // The socket may fail before `join` listens for errors. Without a listener, the error would end the harness.
         socket.on('error', () => undefined);
-        client.forwardOut(loopback, socket.remotePort ?? 0, loopback, port, (error, channel) => {
-          // An error means that nothing listens on the host's port. The connection is then reset, as a direct one would be.
-          if (error === undefined) join(socket, channel);
-          else socket.resetAndDestroy();
-        });
+        try {
+          client.forwardOut(loopback, socket.remotePort ?? 0, loopback, port, (error, channel) => {
+            // An error means that nothing listens on the host's port. The connection is then reset, as a direct one would be.
+            if (error === undefined) join(socket, channel);
+            else socket.resetAndDestroy();
+          });
+        } catch {
+          // The SSH connection is lost. Clients still call until the run has ended because of that.
+          socket.resetAndDestroy();
+        }
       });
       servers.push(server);
       server.listen(0, loopback);
