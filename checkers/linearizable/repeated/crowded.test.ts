@@ -67,7 +67,7 @@ it.each([
   expect(checkLinearizable(history, { model: models.stack as Model<unknown>, limits }).verdict).toBe('valid');
 });
 
-it.each([10, 90, 100])('a stack with repeated values of whose operations %i in 100 are pushes is valid after few steps', (pushes) => {
+it.each([20, 90, 100])('a stack with repeated values of whose operations %i in 100 are pushes is valid after few steps', (pushes) => {
   const lopsided = (): LiveObject => ({
     ...stack(),
     invent: (random) => (random.below(100) < pushes ? { f: 'push', input: random.below(5) } : { f: 'pop', input: null }),

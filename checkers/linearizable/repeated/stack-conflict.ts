@@ -150,8 +150,8 @@ class StackMethods {
 }
 
 /** How many calls are open at a time. `length`: the number of events. */
-function averageOpen({ insertions, removals }: CollectionCalls, length: number): number {
+function averageOpen({ insertions, removals, empties }: CollectionCalls, length: number): number {
   let total = 0;
-  for (const { invoked, completed } of [...insertions, ...removals]) if (completed !== NEVER) total += completed - invoked;
+  for (const { invoked, completed } of [...insertions, ...removals, ...empties]) if (completed !== NEVER) total += completed - invoked;
   return total / length;
 }
