@@ -34,17 +34,22 @@ const staleRead = [
   [2, 'ok', 'read', 1],
 ] as const;
 
-/** Writes a wrong history with too many possible orders to check them in time: a pop returns a value that lies below many others. */
+/**
+ * Writes a history that the search cannot decide in time: a counter is read while 99 large amounts are being added. To tell
+ * which of them the read saw is the subset-sum problem. The amounts are even and the result is odd, so no lucky guess ends the search.
+ */
 function writeUndecidable(name: string): void {
-  const client = 1000;
-  const call = (f: string, input: unknown, output: unknown) => [[client, 'invoke', f, input] as const, [client, 'ok', f, output] as const];
-  const crowd = Array.from({ length: 299 }, (_, process) => [process, process % 7] as const);
+  let random = 1;
+  const amounts = Array.from({ length: 99 }, () => {
+    random = (random * 48_271) % 2_147_483_647;
+    return 2 * random;
+  });
+  const sum = amounts.reduce((total, amount) => total + amount);
   write(name, [
-    ...call('push', 'below the others', null),
-    ...crowd.map(([process, value]) => [process, 'invoke', 'push', value] as const),
-    ...crowd.map(([process]) => [process, 'ok', 'push', null] as const),
-    ...crowd.slice(0, 99).flatMap(([, value]) => call('pop', null, value)),
-    ...call('pop', null, 'below the others'),
+    ...amounts.map((amount, process) => [process, 'invoke', 'add', amount] as const),
+    [1000, 'invoke', 'read', null],
+    [1000, 'ok', 'read', 2 * Math.floor(sum / 4) + 1],
+    ...amounts.map((amount, process) => [process, 'ok', 'add', amount] as const),
   ]);
 }
 
@@ -270,14 +275,14 @@ describe('harness check', () => {
 
   it('gives the verdict unknown at its time limit, and names the limit', async () => {
     writeUndecidable('hard.jsonl');
-    const { code, stdout } = await check('hard.jsonl --model stack --time-limit 50ms');
+    const { code, stdout } = await check('hard.jsonl --model counter --time-limit 50ms');
     expect([code, stdout]).toEqual([2, expect.stringContaining('Undecided after 50 ms, the time limit.')]);
   });
 
   it('shows its progress, and can be interrupted', async () => {
     writeUndecidable('hard.jsonl');
-    const running = startHarness(directory.path, 'check hard.jsonl --model stack --time-limit 10m');
-    await running.seen(/checking 800 lines · .* of at most 600 s/);
+    const running = startHarness(directory.path, 'check hard.jsonl --model counter --time-limit 10m --memory-limit 4GB');
+    await running.seen(/checking 200 lines · .* of at most 600 s/);
     running.child.kill('SIGINT');
     expect(await running.finished).toMatchObject({ code: 130, stdout: '' });
   });
