@@ -5,6 +5,7 @@
  *     node dist/bench/linearizable.js                         every row
  *     node dist/bench/linearizable.js --rows unique            rows whose name contains this
  *     node dist/bench/linearizable.js --keep histories/        keep the files, to compare with another checker
+ *     node dist/bench/linearizable.js --against ../other/dist/bench/linearizable.js    ratios to another build, which takes turns with this one
  *     node dist/bench/linearizable.js --chart growth.svg       a chart of time and memory from a thousand operations to a million
  *     node dist/bench/linearizable.js --file h.jsonl --model cas-register    measure an existing history
  *     node dist/bench/linearizable.js --write h.jsonl --workload stack --operations 5000 --clients 20 --lost 0.01
@@ -15,6 +16,7 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { parseArgs } from 'node:util';
 import { growthChart, type Point } from './linearizable/chart.ts';
+import { compare, comparisonHead, comparisonRow } from './linearizable/comparison.ts';
 import { type HistoryShape, isWorkload, writeHistory } from './linearizable/histories.ts';
 import { type Measurement, measure } from './linearizable/measure.ts';
 import { growth, type Row, rows } from './linearizable/rows.ts';
@@ -25,6 +27,8 @@ const { values: options } = parseArgs({
     rows: { type: 'string', default: '' },
     runs: { type: 'string', default: '3' },
     keep: { type: 'string' },
+    against: { type: 'string' },
+    rounds: { type: 'string', default: '3' },
     chart: { type: 'string' },
     file: { type: 'string', multiple: true },
     model: { type: 'string', default: 'cas-register' },
@@ -46,6 +50,7 @@ const { values: options } = parseArgs({
 if (options.file !== undefined) await measureFiles(options.file);
 else if (options.write !== undefined) await writeHistory(options.write, requestedShape());
 else if (options.chart !== undefined) await drawGrowth(options.chart);
+else if (options.against !== undefined) await printComparison(options.against);
 else await printTable();
 
 async function measureFiles(files: readonly string[]): Promise<void> {
@@ -75,6 +80,22 @@ async function printTable(): Promise<void> {
   });
 }
 
+async function printComparison(other: string): Promise<void> {
+  console.log(comparisonHead);
+  await inFolder(async (folder) => {
+    for (const row of rows.filter(({ name }) => name.includes(options.rows))) {
+      const compared = await withFiles(row, folder, (files) =>
+        compare(
+          () => measureInOwnProcess(row, files),
+          () => measureInOwnProcess(row, files, other),
+          Number(options.rounds),
+        ),
+      );
+      if (compared !== undefined) console.log(comparisonRow(row.name, compared));
+    }
+  });
+}
+
 async function drawGrowth(file: string): Promise<void> {
   const points: Point[] = [];
   await inFolder(async (folder) => {
@@ -100,18 +121,21 @@ async function inFolder(act: (folder: string) => Promise<void>): Promise<void> {
   }
 }
 
+function measuredRow(row: Row, folder: string): Promise<Measurement | undefined> {
+  return withFiles(row, folder, (files) => measureInOwnProcess(row, files));
+}
+
 /** `undefined`: the files of the row are not available. */
-async function measuredRow(row: Row, folder: string): Promise<Measurement | undefined> {
+async function withFiles<T>(row: Row, folder: string, measureAll: (files: readonly string[]) => T): Promise<T | undefined> {
   const files = await filesOf(row, folder);
   if (files.length === 0) return undefined;
-  const measured = measureInOwnProcess(row, files);
+  const measured = measureAll(files);
   if (options.keep === undefined && 'shape' in row.source) for (const file of files) rmSync(file);
   return measured;
 }
 
-function measureInOwnProcess(row: Row, files: readonly string[]): Measurement {
-  const own = process.argv[1] as string;
-  const args = [own, ...files.flatMap((file) => ['--file', file]), '--model', row.model, '--runs', options.runs, '--json'];
+function measureInOwnProcess(row: Row, files: readonly string[], benchmark = process.argv[1] as string): Measurement {
+  const args = [benchmark, ...files.flatMap((file) => ['--file', file]), '--model', row.model, '--runs', options.runs, '--json'];
   return JSON.parse(execFileSync(process.execPath, ['--max-old-space-size=8192', ...args], { encoding: 'utf8', maxBuffer: 1e8 }));
 }
 
