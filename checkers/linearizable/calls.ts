@@ -167,9 +167,9 @@ export function realTimeOrder(operations: readonly Operation[], ties: Ties = 'co
         for (let at = from; at < to; at++) if (belongs(operations[at] as Operation)) positions[filled++] = at;
       };
       // All other clients invoke first and complete last. So their operations overlap those of the one client that began again.
-      add(({ type, process }) => type === 'invoke' && process !== sequential);
-      add(({ process }) => process === sequential);
-      add(({ type, process }) => type !== 'invoke' && process !== sequential);
+      add((one) => one.type === 'invoke' && clientOf(one) !== sequential);
+      add((one) => clientOf(one) === sequential);
+      add((one) => one.type !== 'invoke' && clientOf(one) !== sequential);
     }
     from = to;
   }
@@ -181,12 +181,15 @@ function clientsThatBeganAgain(operations: readonly Operation[], from: number, t
   const ended = new Set<Process>();
   const found = new Set<Process>();
   for (let at = from; at < to; at++) {
-    const { type, process } = operations[at] as Operation;
-    if (process === NEMESIS) continue;
-    if (type !== 'invoke') ended.add(process);
-    else if (ended.has(process)) found.add(process);
+    const operation = operations[at] as Operation;
+    const client = clientOf(operation);
+    if (client === NEMESIS || operation.type === 'info') continue;
+    if (operation.type !== 'invoke') ended.add(client);
+    else if (ended.has(client)) found.add(client);
   }
   return found;
 }
+
+export const clientOf = ({ client, process }: Operation): Process => client ?? process;
 
 const isConcurrent = (instant: number, { time, process }: Operation): boolean => time === instant || process === NEMESIS;

@@ -10,7 +10,7 @@ import { NEMESIS, type Operation, type Process } from '../../harness/history/ind
 import type { CheckLimits } from '../checker.ts';
 import { provesSomething } from './answers.ts';
 import { type Budget, budgetOf } from './budget.ts';
-import { FAIL, type HistoryProblem, IDLE, INFO, OK, problemWith, RETIRED } from './calls.ts';
+import { clientOf, FAIL, type HistoryProblem, IDLE, INFO, OK, problemWith, RETIRED } from './calls.ts';
 import {
   type Examined,
   exhaustion,
@@ -109,7 +109,7 @@ export class OnlineLinearizability<S> {
     if (message !== undefined) return this.#stopAt({ position, index: operation.index, message });
     if (operation.time > this.#time) this.#endInstant();
     this.#time = operation.time;
-    if (open === undefined && this.#completing.some(({ invocation }) => invocation.process === operation.process))
+    if (open === undefined && this.#completing.some(({ invocation }) => clientOf(invocation) === clientOf(operation)))
       this.#isOrderExact = false;
     if (open === undefined) this.#invoke(operation, position);
     else this.#complete(open, operation);

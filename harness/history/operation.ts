@@ -20,6 +20,11 @@ export interface Operation {
   /** Nanoseconds since the run began, monotonic. */
   readonly time: number;
   readonly process: Process;
+  /**
+   * The process that the file names, if the reader gave the operation another one. It does so if an earlier operation of the client stays open.
+   * At equal times, the operation still comes after those that this client has finished.
+   */
+  readonly client?: number;
   readonly type: OperationType;
   /** The name of the operation: `read`, `write`, `cas`, `place-order`, … */
   readonly f: string;

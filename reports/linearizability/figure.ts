@@ -82,8 +82,8 @@ interface RowOptions {
 }
 
 function row(call: StoryCall, show: RowOptions): Markup {
-  const { id, label, role, process, node, completion, fromNs, toNs, outcome } = call;
-  return html`<tr id="${rowId(id)}" class="${role}"><th scope="row"><code>${label}</code></th><td>${roleWords[role]}</td><td>${process}</td>${show.nodes ? html`<td>${node}</td>` : undefined}<td>${range([id, ...(completion === undefined ? [] : [completion])])}</td>${show.lines ? html`<td>${range(call.lines ?? [])}</td>` : undefined}${
+  const { id, label, role, client, process, node, completion, fromNs, toNs, outcome } = call;
+  return html`<tr id="${rowId(id)}" class="${role}"><th scope="row"><code>${label}</code></th><td>${roleWords[role]}</td><td>${client ?? process}</td>${show.nodes ? html`<td>${node}</td>` : undefined}<td>${range([id, ...(completion === undefined ? [] : [completion])])}</td>${show.lines ? html`<td>${range(call.lines ?? [])}</td>` : undefined}${
     show.instant === undefined
       ? undefined
       : html`<td>${show.instant(fromNs)}</td><td>${toNs === undefined ? 'unknown' : show.instant(toNs)}</td>`

@@ -38,7 +38,7 @@ export interface Layout {
   readonly height: number;
   /** Where the text to the right of the crosses begins. */
   readonly reasonX: number;
-  readonly lanes: readonly { readonly process: number; readonly y: number; readonly height: number }[];
+  readonly lanes: readonly { readonly process: number; readonly name: number; readonly y: number; readonly height: number }[];
   readonly bars: readonly Bar[];
   readonly orders: readonly OrderLine[];
   /** The times at which an operation begins or ends. `labelled`: there is enough room for a caption. */
@@ -188,6 +188,7 @@ function lanesOf(calls: readonly StoryCall[]): Layout['lanes'] {
   const processes = [...new Set(calls.map(({ process }) => process))];
   return processes.map((process, position) => ({
     process,
+    name: calls.find((call) => call.process === process)?.client ?? process,
     y: metrics.headHeight + position * metrics.laneHeight,
     height: metrics.laneHeight,
   }));

@@ -12,7 +12,7 @@ export function rowId(id: number): string {
 export function lanesOfPicture(story: Story): Markup {
   const { height, lanes } = layOut(story);
   return html`<svg class="lane-names" width="64" height="${height}" viewBox="0 0 64 ${height}" aria-hidden="true"><text class="caption" x="0" y="17">process</text>${lanes.map(
-    ({ process, y }) => html`<text class="process" x="0" y="${y + 6 + metrics.barHeight / 2 + 4.5}">${process}</text>`,
+    ({ name, y }) => html`<text class="process" x="0" y="${y + 6 + metrics.barHeight / 2 + 4.5}">${name}</text>`,
   )}</svg>`;
 }
 
@@ -58,7 +58,7 @@ function barOf({ call, x, y, width, open, text }: Bar, story: Story): Markup {
   const shape = open
     ? html`<path d="M${px(x + 5)} ${y}H${px(x + width)}V${y + barHeight}H${px(x + 5)}Q${px(x)} ${y + barHeight} ${px(x)} ${y + barHeight - 5}V${y + 5}Q${px(x)} ${y} ${px(x + 5)} ${y}Z"/>`
     : html`<rect x="${px(x)}" y="${y}" width="${px(width)}" height="${barHeight}" rx="5"/>`;
-  const description = `${call.label}, process ${call.process}, ${whenOf(call, story)}${call.role === 'impossible' ? `: impossible, it ${reason(story)}` : ''}`;
+  const description = `${call.label}, process ${call.client ?? call.process}, ${whenOf(call, story)}${call.role === 'impossible' ? `: impossible, it ${reason(story)}` : ''}`;
   return html`<a class="bar-link" href="#${rowId(call.id)}" aria-label="${description}"><g class="operation ${call.role} ${call.outcome}"><title>${description}</title>${shape}<text x="${px(x + 11)}" y="${y + barHeight / 2 + 4.5}">${text}</text></g></a>`;
 }
 

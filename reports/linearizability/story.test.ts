@@ -30,6 +30,21 @@ const found: Contradiction = {
 };
 
 describe('the story of a violation', () => {
+  it('names the client that the file names, and keeps its order at equal times', () => {
+    const operations = history(`
+      0  0 invoke write 1
+      10 0 ok     write 1
+      10 5 invoke read null
+      20 5 ok     read null
+    `);
+    const lastStep = (client: number) => {
+      const renumbered = operations.map((one) => (one.process === 5 ? { ...one, client } : one));
+      return steps(tellStory({ ...nothing, impossible: 2, core: [0, 2] }, renumbered) as Story).at(-1)?.text;
+    };
+    expect(lastStep(0)).toBe('by process 0 began after (1) had ended.');
+    expect(lastStep(1)).toBe('by process 1 began while (1) was still open.');
+  });
+
   it('contains the contradicting operations, their context, an order, and concurrent writes', () => {
     const story = tellStory(found, staleRead);
     expect(story?.calls.map(({ id, label, role }) => [id, label, role])).toEqual([

@@ -31,6 +31,8 @@ export interface StoryCall {
   readonly id: number;
   readonly completion?: number;
   readonly process: number;
+  /** The process that the file names, if that is another one. See `Operation`. */
+  readonly client?: number;
   readonly label: string;
   readonly f: string;
   readonly input: unknown;
@@ -262,6 +264,7 @@ function storyCall(
     id,
     ...(completion === undefined ? {} : { completion: completion.index }),
     process: Number(invocation.process),
+    ...defined({ client: invocation.client }),
     label: `${withKeys && invocation.key !== undefined ? `${invocation.key}: ` : ''}${callLabel(invocation, completion)}`,
     f: invocation.f,
     input: invocation.value,

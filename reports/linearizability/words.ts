@@ -103,7 +103,7 @@ export function steps(story: Story): readonly Step[] {
     const sentence = shown.length === 1 ? 'is impossible on its own' : when === '' ? 'comes first' : `began ${when}`;
     return {
       call,
-      text: `by process ${call.process} ${sentence}.${ending(call)}`,
+      text: `by process ${call.client ?? call.process} ${sentence}.${ending(call)}`,
       ...(call.role === 'impossible' ? { why: `Impossible: it ${reason(story)}.` } : {}),
     };
   });
@@ -111,7 +111,11 @@ export function steps(story: Story): readonly Step[] {
 
 /** An operation that ends exactly when one of another client begins did not end before it: the two overlap. */
 function endedBefore(one: StoryCall, other: StoryCall): boolean {
-  return one.toNs !== undefined && (one.toNs < other.fromNs || (one.process === other.process && one.id < other.id));
+  if (one.toNs === undefined) return false;
+  if (one.process === other.process && one.id < other.id) return true;
+  if (one.toNs !== other.fromNs || (one.client ?? one.process) !== (other.client ?? other.process)) return one.toNs < other.fromNs;
+  // The dequeues that stand for one drain have the same lines, and overlap.
+  return one.fromNs < one.toNs || other.toNs !== one.toNs || (one.lines?.at(-1) ?? one.id) < (other.lines?.[0] ?? other.id);
 }
 
 function ending({ outcome, f }: StoryCall): string {

@@ -224,3 +224,11 @@ describe('keys judged by several threads', () => {
     expect(stopped.sort()).toEqual([0, 1, 2]);
   });
 });
+
+it('a shard keeps the client of an operation, which decides its order at equal times', () => {
+  const invocation: Operation = { index: 0, time: 0, process: 5, client: 1, type: 'invoke', f: 'read', value: null, key: 'a' };
+  const operations: readonly Operation[] = [invocation, { ...invocation, index: 1, type: 'ok' }];
+  const paired = pairCalls(operations);
+  if (!('calls' in paired)) throw new Error(paired.problem.message);
+  expect(shardByKey(operations, paired.calls, 1).flatMap((shard) => [...operationsOf(shard)])).toEqual(operations);
+});

@@ -12,6 +12,8 @@ export interface Shard {
   readonly indexes: Float64Array<ArrayBuffer>;
   readonly times: Float64Array<ArrayBuffer>;
   readonly processes: Float64Array<ArrayBuffer>;
+  /** Position in the shard → `client`, for the few operations that have one. */
+  readonly clients: ReadonlyMap<number, number>;
   readonly types: Uint8Array<ArrayBuffer>;
   /** Indexes in `functions`. */
   readonly fs: Int32Array<ArrayBuffer>;
@@ -59,6 +61,7 @@ export function shardByKey(operations: readonly Operation[], calls: Calls, most:
     shard.indexes[at] = operation.index;
     shard.times[at] = operation.time;
     shard.processes[at] = Number(operation.process);
+    if (operation.client !== undefined) shard.clients.set(at, operation.client);
     shard.types[at] = typeNumbers[operation.type];
     shard.fs[at] = f;
     shard.keys[at] = operation.key === undefined ? -1 : (localKey[key] as number);
@@ -72,7 +75,7 @@ interface Draft {
   readonly names: string[];
 }
 
-type Filling = Shard & { readonly values: unknown[]; readonly errors: Map<number, string> };
+type Filling = Shard & { readonly values: unknown[]; readonly errors: Map<number, string>; readonly clients: Map<number, number> };
 
 function emptyShard(size: number, names: readonly string[], functions: readonly string[]): Filling {
   return {
@@ -80,6 +83,7 @@ function emptyShard(size: number, names: readonly string[], functions: readonly 
     indexes: new Float64Array(size),
     times: new Float64Array(size),
     processes: new Float64Array(size),
+    clients: new Map(),
     types: new Uint8Array(size),
     fs: new Int32Array(size),
     functions,
@@ -128,6 +132,7 @@ export function* operationsOf(shard: Shard): Generator<Operation> {
   for (let at = 0; at < shard.positions.length; at++) {
     const key = shard.keys[at] as number;
     const code = shard.errors.get(at);
+    const client = shard.clients.get(at);
     yield {
       index: shard.indexes[at] as number,
       time: shard.times[at] as number,
@@ -135,6 +140,7 @@ export function* operationsOf(shard: Shard): Generator<Operation> {
       type: types[shard.types[at] as number] as OperationType,
       f: shard.functions[shard.fs[at] as number] as string,
       value: shard.values[at],
+      ...(client === undefined ? {} : { client }),
       ...(key === -1 ? {} : { key: shard.names[key] as string }),
       ...(code === undefined ? {} : { error: { code, message: code } }),
     };

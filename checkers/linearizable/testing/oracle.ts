@@ -21,7 +21,7 @@ function intervals(operations: readonly Operation[]): Interval[] {
   for (const [position, invoke] of operations.entries()) {
     if (invoke.type !== 'invoke' || invoke.process === 'nemesis') continue;
     const end = operations.slice(position + 1).find((other) => other.process === invoke.process);
-    const { process } = invoke;
+    const process = invoke.client ?? invoke.process;
     const place = position;
     const key = invoke.key === undefined ? {} : { key: invoke.key };
     if (end?.type === 'fail') continue;

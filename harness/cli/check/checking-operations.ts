@@ -10,6 +10,7 @@ import { findHint } from './hints.ts';
 import { countNilReads, type Judged, type Judging, judgeHistory, optionsFor } from './judging.ts';
 import { type CheckDone, type CheckRequest, reportEveryCharacters, type Send } from './protocol.ts';
 import type { Partitioning } from './settings.ts';
+import { violationNotes } from './violation-notes.ts';
 import { warningsFor } from './warnings.ts';
 
 /** Time limit for finding the results that the impossible operation could have had. A shorter time limit of the check applies here too. */
@@ -35,7 +36,12 @@ export async function checkOperations(
     kind: 'done',
     format: given.format,
     ...defined({ order: given.order }),
-    warnings: [...given.warnings, ...warningsFor(judged, settings, partition), ...(more.hint === undefined ? [] : [more.hint.message])],
+    warnings: [
+      ...given.warnings,
+      ...warningsFor(judged, settings, partition),
+      ...violationNotes(judged, given, settings, partition),
+      ...(more.hint === undefined ? [] : [more.hint.message]),
+    ],
     partition,
     nilReads: countNilReads(judged),
     result: judged.result,

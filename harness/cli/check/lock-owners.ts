@@ -6,7 +6,7 @@ export function namedOwners(operations: readonly Operation[]): PlainReads {
   if (operations.some(({ type, value }) => type === 'invoke' && value !== null && value !== undefined)) return { operations, notes: [] };
   return {
     operations: operations.map((operation) =>
-      operation.type === 'invoke' ? { ...operation, value: `client ${operation.process}` } : operation,
+      operation.type === 'invoke' ? { ...operation, value: `client ${operation.client ?? operation.process}` } : operation,
     ),
     notes: ['No operation names its caller, so each client counts as one.'],
   };

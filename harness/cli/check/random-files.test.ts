@@ -13,7 +13,7 @@ import { judgeHistory } from './judging.ts';
 
 const histories = Number(process.env['ORACLE_HISTORIES'] ?? 2_000) / 10;
 
-type Fields = Partial<Record<keyof Operation, unknown>>;
+type Fields = Partial<Record<keyof Operation | 'call' | 'return' | 'status' | 'result', unknown>>;
 
 function shuffled<T>(items: readonly T[], random: Random): readonly T[] {
   return items
@@ -33,13 +33,24 @@ const clientByClient = (operations: readonly Operation[]): readonly Operation[] 
 interface Recorder {
   /** The file says all of what happened. */
   readonly exact: boolean;
-  write(operations: readonly Operation[], random: Random): readonly Fields[];
+  write(operations: readonly Operation[], random: Random, clients: number): readonly Fields[];
   /** What the file says. Absent: what happened. */
-  said?(operations: readonly Operation[]): readonly Operation[];
+  said?(operations: readonly Operation[], clients: number): readonly Operation[];
 }
 
 const ticking = (operations: readonly Operation[]): readonly Operation[] =>
   operations.map((one) => ({ ...one, time: Math.floor(one.time / 4) }));
+
+/** After an operation without a known outcome, the generator adds the number of clients to a process. This undoes that. */
+const keepingNumbers = (operations: readonly Operation[], clients: number): readonly Operation[] =>
+  ticking(operations).map((one) => (one.process === 'nemesis' ? one : { ...one, client: one.process % clients }));
+
+function asWhole(invocation: Operation, at: number, operations: readonly Operation[]): readonly Fields[] {
+  const { type, client, f, key, value, time } = invocation;
+  if (type !== 'invoke') return [];
+  const end = operations.slice(at + 1).find(({ process }) => process === invocation.process);
+  return [{ client, f, key, value, call: time, return: end?.time, status: end?.type, result: end?.type === 'ok' ? end.value : null }];
+}
 
 const recorders: Readonly<Record<string, Recorder>> = {
   'its lines in order, without times': { exact: true, write: (operations) => operations.map(without('index', 'time')) },
@@ -59,6 +70,17 @@ const recorders: Readonly<Record<string, Recorder>> = {
     exact: false,
     write: (operations) => ticking(operations).map(without('index')),
     said: ticking,
+  },
+  'equal times, and clients that go on after an unknown outcome': {
+    exact: false,
+    write: (operations, _, clients) =>
+      keepingNumbers(operations, clients).map(({ client, index: __, ...one }) => ({ ...one, process: client ?? one.process })),
+    said: keepingNumbers,
+  },
+  'equal times, and one entry for each operation with its argument and its result': {
+    exact: false,
+    write: (operations, _, clients) => keepingNumbers(operations, clients).flatMap(asWhole),
+    said: keepingNumbers,
   },
   'answers that repeat the argument or say OK': {
     exact: true,
@@ -82,12 +104,14 @@ describe.each(Object.entries(recorders))('a file with %s', (recorder, { exact, w
       const random = randomFrom(seed);
       const shape = { calls: 3 + random.below(5), processes: 1 + random.below(4), distinctTimes: true };
       const happened = randomHistory(model, vocabulary, random, shape).filter(({ key }) => key !== '__proto__');
-      const text = write(happened, random)
+      const text = write(happened, random, shape.processes)
         .map((fields) => JSON.stringify(fields))
         .join('\n');
       const reading = parseHistory(`${text}\n`);
       // By chance, the lines of one client all stand before those of the next. Then the file looks as if it was written client by client.
       if (recorder === 'times that step back' && reading.order === 'times') continue;
+      // If all times are equal, the lines decide, and not the times.
+      if (recorder.startsWith('equal times') && reading.order !== 'times') continue;
       const { result } = await judgeHistory(
         { reading, partition: 'key', isRun: false },
         { model: name, nilReads: 'value', failedCas: 'ignore', writeAnswers: 'ignore', timeMs: 60_000, memoryBytes: 1e9, workers: 1 },
@@ -95,7 +119,7 @@ describe.each(Object.entries(recorders))('a file with %s', (recorder, { exact, w
       );
       seen[result.verdict]++;
       const label = `seed ${seed}: ${result.summary}\n${text}`;
-      const expected = oracle(said(happened), model, vocabulary.initial) ? 'valid' : 'invalid';
+      const expected = oracle(said(happened, shape.processes), model, vocabulary.initial) ? 'valid' : 'invalid';
       if (result.verdict !== 'unknown') expect(result.verdict, label).toBe(expected);
       else if (exact) expect(result.summary, label).toMatch(/^Nothing to judge/);
     }

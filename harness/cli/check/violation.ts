@@ -23,7 +23,7 @@ function impossible(story: Story, paint: Paint): readonly string[] {
   const call = impossibleCall(story);
   return [
     paint('strong', '  Impossible'),
-    `    ${paint('bad', call.label)} by process ${call.process}${story.key === undefined ? '' : ` on key ${JSON.stringify(story.key)}`}, ${place(call, story)}`,
+    `    ${paint('bad', call.label)} by process ${call.client ?? call.process}${story.key === undefined ? '' : ` on key ${JSON.stringify(story.key)}`}, ${place(call, story)}`,
     `    It ${reason(story)}.`,
     ...doubts(story).map((doubt) => `    ${doubt}`),
   ];

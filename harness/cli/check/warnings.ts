@@ -16,7 +16,7 @@ export function warningsFor(judged: Judged, settings: CheckSettings, partition: 
 }
 
 const tuplesFound =
-  'The reads show that values are pairs [key value], so each key was judged alone. If the pairs are plain values, use --partition key.';
+  'The invocations show that values are pairs [key value], so each key was judged alone. If the pairs are plain values, use --partition key.';
 
 function unusedInitials({ events }: Judged, { initialByKey }: CheckSettings): readonly string[] {
   if (initialByKey === undefined) return [];

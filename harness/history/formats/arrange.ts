@@ -1,7 +1,7 @@
 /** Turns the operations that were read from a file into a history: in the order in which they happened, with a number for each client. */
 import { defined } from '../defined.ts';
 import { separateClients } from './clients.ts';
-import { expandDrains, openDrainLine } from './drains.ts';
+import { drainLines, expandDrains, openDrainLine } from './drains.ts';
 import { type EventList, type OrderedHistory, orderEvents } from './order.ts';
 import { type OperationBuilder, show } from './raw-operation.ts';
 import { refuseIndexRestart } from './runs.ts';
@@ -9,7 +9,7 @@ import { toNanoseconds } from './times.ts';
 import { orderWhole } from './whole-operations.ts';
 
 export function arrange(builder: OperationBuilder, clientsOfWholes: 'known' | 'unknown' | undefined): OrderedHistory {
-  builder.numberClients();
+  builder.end();
   const { lines, indexes, hasTimes, exactTimes, timeUnit, clientNames, sequence } = builder;
   const { operations, warnings: unitWarnings } = hasTimes
     ? toNanoseconds({ operations: builder.operations, span: sequence, exact: exactTimes, unit: timeUnit })
@@ -26,7 +26,7 @@ export function arrange(builder: OperationBuilder, clientsOfWholes: 'known' | 'u
   return {
     ...ordered,
     ...expanded(recorded),
-    ...defined({ openDrainLine: sequence.hasDrains ? openDrainLine(recorded) : undefined }),
+    ...(sequence.hasDrains ? defined({ openDrainLine: openDrainLine(recorded), drainLines: drainLines(recorded) }) : {}),
     ...(ordered.byTimes === undefined ? {} : { byTimes: expanded(separated(ordered.byTimes)) }),
     warnings: [...(line === undefined ? [] : [abandoned(line)]), ...namesGiven(clientNames), ...unitWarnings, ...ordered.warnings],
   };

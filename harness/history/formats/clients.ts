@@ -43,7 +43,7 @@ export function separateClients(operations: readonly Operation[]): SeparatedClie
     else large.set(process, after);
     if (separated === undefined) continue;
     const current = renamed.get(process);
-    separated.push(current === undefined ? operation : { ...operation, process: current });
+    separated.push(current === undefined ? operation : { ...operation, process: current, client: operation.client ?? process });
   }
   return { operations: separated ?? operations, ...(abandonedAt === undefined ? {} : { abandonedAt }) };
 }

@@ -7,6 +7,7 @@
  *   the end of the history. So each such value has a dequeue that begins with the drain and ends with the history.
  */
 import { NEMESIS, type Operation, type Process } from '../operation.ts';
+import { byKeys, looksIndependent } from './independent.ts';
 import type { EventList } from './order.ts';
 import { HistoryFormatError, show } from './raw-operation.ts';
 import { textOf } from './text-of.ts';
@@ -24,7 +25,20 @@ export function openDrainLine({ operations, lines }: EventList): number | undefi
   return open && lines[open.invokedAt];
 }
 
+/** The lines on which the drains begin that ended as `ok`. */
+export function drainLines({ operations, lines }: EventList): readonly number[] {
+  return findDrains(operations).flatMap(({ invokedAt, completedAt }) =>
+    completedAt !== undefined && (operations[completedAt] as Operation).type === 'ok' ? [lines[invokedAt] as number] : [],
+  );
+}
+
 export function expandDrains(events: EventList): EventList {
+  // Only a drain of one of several queues is invoked with a value: `[key nil]`.
+  const hasPairs = events.operations.some(({ type, f, value }) => type === 'invoke' && f === 'drain' && Array.isArray(value));
+  return hasPairs && looksIndependent(events.operations) ? byKeys(events, expandByKey) : expandByKey(events);
+}
+
+function expandByKey(events: EventList): EventList {
   const { operations, lines } = events;
   const drains = findDrains(operations);
   if (drains.length === 0 || !operations.some(({ f }) => f === 'enqueue' || f === 'dequeue')) return events;
@@ -48,6 +62,11 @@ export function expandDrains(events: EventList): EventList {
   }
   for (const [key, invokedAt] of firstUnfinished) {
     const ofKey = operations.filter((operation) => operation.key === key);
+    // Without any real result, results that are only assumed would pass for evidence.
+    if (!ofKey.some(({ type, f }) => type === 'ok' && (f === 'dequeue' || f === 'drain'))) {
+      added.dequeue(invokedAt);
+      continue;
+    }
     // If a single dequeue may have taken one of the values, it is open which one.
     const isOpen = hasUnfinishedDequeue(ofKey);
     for (const value of valuesNotTaken(ofKey)) added.dequeue(invokedAt, isOpen ? undefined : { at: operations.length, value });
@@ -154,7 +173,7 @@ class AddedOperations {
   #add(position: number, drain: Operation, fields: Pick<Operation, 'process' | 'type' | 'value'>): void {
     const { error: _, ...common } = drain;
     const added = this.#byPosition.get(position) ?? [];
-    added.push({ ...common, f: 'dequeue', index: this.#index++, ...fields });
+    added.push({ ...common, client: drain.client ?? Number(drain.process), f: 'dequeue', index: this.#index++, ...fields });
     this.#byPosition.set(position, added);
   }
 }

@@ -23,4 +23,4 @@ export function parseEdnEntry({ text, line }: Form): RawOperation | undefined {
   return isUsual(raw, () => form.keys()) ? raw : respell({ ...(plain(form) as object), ...raw });
 }
 
-const fields = ['index', 'process', 'type', 'f', 'value', 'error', 'node', 'key', 'output', 'result'] as const;
+const fields = ['index', 'process', 'type', 'f', 'value', 'error', 'node', 'key', 'output', 'result', 'ok', 'success'] as const;

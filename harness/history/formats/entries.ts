@@ -6,9 +6,9 @@ import type { Form } from './form.ts';
 import { isBareOperation, parseLogLine } from './jepsen-log.ts';
 import { parseJsonLine } from './jsonl.ts';
 import { refuseTooDeep } from './limits.ts';
+import { withOutcome } from './outcomes.ts';
 import { HistoryFormatError, type LocatedOperation, type RawOperation } from './raw-operation.ts';
 import { LoggedRuns } from './runs.ts';
-import { withValue } from './spelling.ts';
 import { TableRows } from './table.ts';
 import { isWhole, splitWhole } from './whole-operations.ts';
 
@@ -87,7 +87,7 @@ export class EntryParser {
   #eventsOf(raw: RawOperation, line: number): readonly LocatedOperation[] {
     if (raw.process === NEMESIS) return this.#areWhole === true ? [] : [{ raw, line }];
     this.#areWhole ??= isWhole(raw);
-    if (!this.#areWhole) return [{ raw: withValue(raw), line }];
+    if (!this.#areWhole) return [{ raw: withOutcome(raw, line), line }];
     if (!isWhole(raw)) throw new HistoryFormatError(line, 'expected the time of the call, as in the entries before it, got none');
     this.#clientsOfWholes ??= raw.process === undefined ? 'unknown' : 'known';
     const { invocation, completion } = splitWhole(raw, line);

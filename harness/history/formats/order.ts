@@ -24,6 +24,8 @@ export interface OrderedHistory extends EventList {
   readonly byTimes?: EventList;
   /** The line of a drain that may have taken values which nobody named: also those that were there at the start. */
   readonly openDrainLine?: number;
+  /** The lines of the drains that ended as `ok`. The operations have dequeues in their place. */
+  readonly drainLines?: readonly number[];
   readonly warnings: readonly string[];
 }
 
@@ -35,7 +37,13 @@ export interface RecordedEvents extends EventList {
   readonly isInOrder: boolean;
 }
 
-export function orderEvents({ hasTimes, indexes, operations, lines, isInOrder }: RecordedEvents): OrderedHistory {
+export function orderEvents(events: RecordedEvents): OrderedHistory {
+  const ordered = inOrder(events);
+  if (events.indexes !== 'some') return ordered;
+  return { ...ordered, warnings: ['Only some operations have an index, so it was not used.', ...ordered.warnings] };
+}
+
+function inOrder({ hasTimes, indexes, operations, lines, isInOrder }: RecordedEvents): OrderedHistory {
   const events = { operations, lines };
   if (isInOrder && indexes !== 'some')
     return { ...events, order: indexes === 'all' ? 'index' : hasTimes ? 'times' : 'lines', warnings: [] };

@@ -35,6 +35,8 @@ export interface RawOperation {
   /** The times at which a whole operation began and ended, if the entry describes both. */
   readonly call?: unknown;
   readonly return?: unknown;
+  /** The word or the HTTP status that says how the operation ended, if `type` says something else: the function, or only that it returned. */
+  readonly status?: unknown;
   /** `true` or `false`, from a field such as `ok`. */
   readonly succeeded?: unknown;
   /** The unit that the name of a time states. Absent: nanoseconds, unless the times look like another unit. */
@@ -68,7 +70,34 @@ export class OperationBuilder {
   /** Times are counted from this one. Absent: they are small enough. */
   #base: bigint | undefined;
 
+  /** Entries of the nemesis that stand before the first one of a client. `undefined`: that one has come. */
+  #beforeClients: LocatedOperation[] | undefined = [];
+  #clientsHave = { time: false, index: false };
+
+  /** An entry of the nemesis is left out if it differs from those of the clients in having a time or an index. It must not change their order. */
   add(raw: RawOperation, line: number): void {
+    if (raw.process !== NEMESIS) {
+      if (this.#beforeClients !== undefined) this.#beginWith(raw);
+      this.#append(raw, line);
+    } else if (this.#beforeClients !== undefined) this.#beforeClients.push({ raw, line });
+    else if (hasTime(raw) === this.#clientsHave.time && hasIndex(raw) === this.#clientsHave.index) this.#append(raw, line);
+  }
+
+  /** Call this after the last entry. */
+  end(): void {
+    const [first] = this.#beforeClients ?? [];
+    if (first !== undefined) this.#beginWith(first.raw);
+    this.#numberClients();
+  }
+
+  #beginWith(first: RawOperation): void {
+    const waiting = this.#beforeClients ?? [];
+    this.#beforeClients = undefined;
+    this.#clientsHave = { time: hasTime(first), index: hasIndex(first) };
+    for (const { raw, line } of waiting) this.add(raw, line);
+  }
+
+  #append(raw: RawOperation, line: number): void {
     const position = this.operations.length;
     const { type, value = null, error, node, key, intended } = raw;
     const f = raw.f ?? (type === 'invoke' ? undefined : this.#invokedBy(raw.process, line));
@@ -76,7 +105,7 @@ export class OperationBuilder {
     if (typeof f !== 'string') throw new HistoryFormatError(line, `expected f to name a function, got ${show(f)}`);
     const time = this.#time(raw.time, position, line);
     this.timeUnit ??= raw.timeUnit;
-    const isIndexed = Number.isSafeInteger(raw.index);
+    const isIndexed = hasIndex(raw);
     if (isIndexed) this.#indexed++;
     const index = isIndexed ? (raw.index as number) : position;
     const process = this.#processOf(raw.process, line);
@@ -106,7 +135,7 @@ export class OperationBuilder {
   }
 
   /** Gives the named clients numbers that no other client has. */
-  numberClients(): void {
+  #numberClients(): void {
     if (this.#names.size === 0) return;
     const first = this.operations.reduce((largest, { process }) => Math.max(largest, Number(process) || 0), -1) + 1;
     for (const [position, operation] of this.operations.entries()) {
@@ -152,6 +181,9 @@ export class OperationBuilder {
     return this.#base === undefined || !Number.isInteger(Number(raw)) ? Number(raw) : Number(BigInt(raw) - this.#base);
   }
 }
+
+const hasTime = ({ time }: RawOperation): boolean => time !== undefined && time !== null;
+const hasIndex = ({ index }: RawOperation): boolean => Number.isSafeInteger(index);
 
 /** Other tools write errors in any form. A string, or the first string of a list, becomes the error code. */
 function errorOf(raw: unknown): OperationError {

@@ -25,6 +25,8 @@ export interface HistoryReading {
   readonly byTimes?: EventList;
   /** The line of a drain that may have taken values which nobody named: also those that were there at the start. */
   readonly openDrainLine?: number;
+  /** The lines of the drains that ended as `ok`. The operations have dequeues in their place. */
+  readonly drainLines?: readonly number[];
   /** Facts that affect the verdict: an incomplete last line that was omitted, or times that were not used. */
   readonly warnings: readonly string[];
 }

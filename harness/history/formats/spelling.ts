@@ -71,12 +71,15 @@ const types: ReadonlySet<unknown> = new Set(['invoke', 'ok', 'fail', 'info']);
 
 const ownNames: ReadonlySet<unknown> = new Set(['index', 'time', 'process', 'type', 'f', 'value', 'key', 'error', 'node', 'intended']);
 
+type OtherFields = Readonly<Partial<Record<'result' | 'ok' | 'success', unknown>>>;
+
 /**
  * True for an entry as this tool and most others write it. Only others take the time to be respelled. `names`: the names of its fields in the
  * file.
  */
-export function isUsual(entry: RawOperation & { readonly result?: unknown }, names: () => Iterable<unknown>): boolean {
-  const { index, process, type, time, f, value, output, result } = entry;
+export function isUsual(entry: RawOperation & OtherFields, names: () => Iterable<unknown>): boolean {
+  const { index, process, type, time, f, value, output, result, ok, success } = entry;
+  if (ok !== undefined || success !== undefined) return false;
   if (typeof index === 'string' || !types.has(type) || (typeof process !== 'number' && process !== NEMESIS) || typeof f !== 'string')
     return false;
   const hasTime = typeof time === 'number' || typeof time === 'bigint';
@@ -103,9 +106,16 @@ export function respell(entry: object): RawOperation {
   const { index, process, type, f } = raw;
   if (typeof index === 'string' && /^\d+$/.test(index)) raw['index'] = Number(index);
   if (typeof process === 'string') raw['process'] = /^\d+$/.test(process) ? Number(process) : withoutColon(process);
-  if (typeof type === 'string') raw['type'] = typeOf(type) ?? type;
+  if (typeof type === 'string')
+    raw['type'] = returning.has(lettersOf(type)) && raw['process'] !== NEMESIS ? RETURNED : (typeOf(type) ?? type);
+  // A status beside `ok` or `invoke` may be anything, such as the state of an order. Other types leave the outcome open.
+  raw['status'] = types.has(raw['type']) ? undefined : statusOf(entry, type);
   if (typeof f === 'string') raw['f'] = functionOf(f.trim());
   return f === undefined ? withNestedFunction(raw) : raw;
+}
+
+function statusOf(entry: object, type: unknown): unknown {
+  return Object.entries(entry).find(([name, word]) => /^:?(?:status|outcome)$/i.test(name) && word !== type)?.[1];
 }
 
 /** The invocation of a whole operation has no value if its function only observes. So the name of such a function must be known here. */
@@ -132,21 +142,15 @@ const typesByWord = new Map(
   Object.entries(typeWords).flatMap(([type, words]) => words.split(' ').map((word) => [word, type as OperationType] as const)),
 );
 
-export const typeOf = (word: string): OperationType | undefined => typesByWord.get(word.toLowerCase().replace(/[^a-z]/g, ''));
+/** The type of a completion whose word doesn't say how the operation ended. Its other fields decide that. */
+export const RETURNED = 'returned';
+const returning: ReadonlySet<string> = new Set(['complete', 'completed', 'return', RETURNED, 'response']);
+
+const lettersOf = (word: string): string => word.toLowerCase().replace(/[^a-z]/g, '');
+
+export const typeOf = (word: string): OperationType | undefined => typesByWord.get(lettersOf(word));
 
 const withoutColon = (word: string): string => word.replace(/^:/, '');
 
 /** Functions whose result is the value. Their invocation has none. */
 export const observing: ReadonlySet<unknown> = new Set(['read', 'get', 'dequeue', 'pop']);
-
-/** The value of an event that has separate fields for its argument and its result. */
-export function withValue(event: RawOperation): RawOperation {
-  const { type, f, value, input, output } = event;
-  if (input === undefined && output === undefined) return event;
-  return { ...event, value: type === 'invoke' ? (value ?? input) : resultOf(f, value, output) };
-}
-
-/** The value of a completion. A compare-and-set may repeat its argument and say apart from it whether it found the expected value. */
-export function resultOf(f: unknown, value: unknown, output: unknown): unknown {
-  return value === null || value === undefined || (f === 'cas' && typeof output === 'boolean') ? (output ?? null) : value;
-}

@@ -4,8 +4,9 @@
  */
 import { NEMESIS, type Operation, type Process } from '../operation.ts';
 import type { EventList } from './order.ts';
-import { HistoryFormatError, type RawOperation, show } from './raw-operation.ts';
-import { observing, resultOf, typeOf } from './spelling.ts';
+import { outcomeOf, readsFrom, resultOf } from './outcomes.ts';
+import { HistoryFormatError, type RawOperation } from './raw-operation.ts';
+import { observing, typeOf } from './spelling.ts';
 
 /** True for an entry that describes a whole operation. An invocation may have a time named `start`, too. */
 export const isWhole = ({ type, call }: RawOperation): boolean => call !== undefined && call !== null && type !== 'invoke';
@@ -20,31 +21,14 @@ export function splitWhole(entry: RawOperation, line: number): Split {
   const { call, return: returned, succeeded: _, index: __, ...common } = entry;
   // Some recorders call the function `type`.
   const f = entry.f ?? (typeof entry.type === 'string' && typeOf(entry.type) === undefined ? entry.type : undefined);
-  const { value = null, input = observing.has(f) ? null : value, output = null } = entry;
+  const { value = null, input = observing.has(f) && !readsFrom(entry) ? null : value } = entry;
   const invocation = { ...common, f, type: 'invoke', time: call, value: input, error: undefined };
   if (returned === undefined || returned === null) return { invocation };
   return {
     invocation,
-    completion: { ...common, f, type: outcomeOf({ ...entry, f }, line), time: returned, value: resultOf(f, value, output) },
+    completion: { ...common, f, type: outcomeOf({ ...entry, f }, line), time: returned, value: resultOf({ ...entry, f }, line) },
   };
 }
-
-function outcomeOf({ f, type, succeeded, error, output }: RawOperation, line: number): string {
-  if (typeof type === 'number') return type >= 200 && type < 300 ? 'ok' : 'info';
-  if (type !== undefined && type !== null && type !== f) {
-    const outcome = typeOf(String(type));
-    if (outcome === undefined || outcome === 'invoke')
-      throw new HistoryFormatError(line, `expected the outcome of the operation to be ok, fail or info, got ${show(type)}`);
-    return outcome;
-  }
-  if (succeeded === true) return 'ok';
-  // A compare-and-set that says `false` found another value. Other operations may have had an effect although they ended with an error.
-  if (succeeded === false) return f === 'cas' && !isGiven(error) ? 'fail' : 'info';
-  if (typeof output === 'string' && !observing.has(f)) return typeOf(output) ?? 'ok';
-  return isGiven(error) ? 'info' : 'ok';
-}
-
-const isGiven = (value: unknown): boolean => value !== undefined && value !== null && value !== false && value !== '';
 
 /**
  * Orders the events of whole operations by their times. Each invocation stands before its completion, if it has one. Operations of one client
@@ -52,7 +36,7 @@ const isGiven = (value: unknown): boolean => value !== undefined && value !== nu
  */
 export function orderWhole({ operations, lines }: EventList, areClientsKnown: boolean): EventList {
   const wholes = pairUp({ operations, lines }).filter(({ invocation }) => invocation.process !== NEMESIS);
-  wholes.sort((a, b) => a.invocation.time - b.invocation.time || endOf(a) - endOf(b));
+  wholes.sort((a, b) => a.invocation.time - b.invocation.time || certainEnd(a) - certainEnd(b));
   const events = separateOverlapping(wholes, areClientsKnown)
     .flatMap(({ invocation, completion, line }) =>
       [invocation, completion].flatMap((operation) => (operation === undefined ? [] : [{ operation, line }])),
@@ -70,7 +54,10 @@ interface Whole {
   readonly line: number;
 }
 
-const endOf = ({ completion }: Whole): number => completion?.time ?? Number.POSITIVE_INFINITY;
+/** The client may have given up an operation without a known outcome at once, and have begun the next one at the same time. */
+const certainEnd = (whole: Whole): number => (staysOpen(whole) ? whole.invocation : (whole.completion as Operation)).time;
+
+const staysOpen = ({ completion }: Whole): boolean => completion === undefined || completion.type === 'info';
 
 function pairUp({ operations, lines }: EventList): Whole[] {
   const wholes: Whole[] = [];
@@ -102,22 +89,37 @@ const maxTried = 64;
 /** Gives operations of one client that overlap different process numbers. `wholes` are in the order of their calls. */
 function separateOverlapping(wholes: readonly Whole[], areClientsKnown: boolean): readonly Whole[] {
   const lanesOf = new Map<Process, Lane[]>();
+  const concurrent = clientsThatOverlap(wholes);
   let next = wholes.reduce((largest, { invocation }) => Math.max(largest, Number(invocation.process) || 0), 0) + 1;
   return wholes.map((whole) => {
     const { invocation, completion } = whole;
     const { process, time } = invocation;
     const lanes = lanesOf.get(process) ?? [];
     lanesOf.set(process, lanes);
-    // One client's operations follow one another, also at equal times. Those of unknown clients may overlap then.
-    let lane = lanes.slice(-maxTried).find(({ freeAt }) => freeAt < time || (areClientsKnown && freeAt === time));
+    // One client's operations follow one another, also at equal times. Not so if it is unknown, or does several things at once elsewhere.
+    const isSequential = areClientsKnown && !concurrent.has(process);
+    let lane = lanes.slice(-maxTried).find(({ freeAt }) => freeAt < time || (isSequential && freeAt === time));
     if (lane === undefined) {
       lane = { process: lanes.length === 0 ? process : next++, freeAt: 0 };
       lanes.push(lane);
     }
     // An operation without a known outcome may still take effect much later, so the next one doesn't come after it.
-    lane.freeAt = completion === undefined || completion.type === 'info' ? Number.POSITIVE_INFINITY : completion.time;
+    lane.freeAt = staysOpen(whole) ? Number.POSITIVE_INFINITY : certainEnd(whole);
     if (lane.process === process) return whole;
-    const numbered = (operation: Operation): Operation => ({ ...operation, process: (lane as Lane).process });
+    const names = { process: lane.process, ...(isSequential ? { client: Number(process) } : {}) };
+    const numbered = (operation: Operation): Operation => ({ ...operation, ...names });
     return { ...whole, invocation: numbered(invocation), ...(completion === undefined ? {} : { completion: numbered(completion) }) };
   });
+}
+
+/** Clients that began an operation while an earlier one was still waiting for its answer. */
+function clientsThatOverlap(wholes: readonly Whole[]): ReadonlySet<Process> {
+  const busyUntil = new Map<Process, number>();
+  const found = new Set<Process>();
+  for (const whole of wholes) {
+    const { process, time } = whole.invocation;
+    if (time < (busyUntil.get(process) ?? time)) found.add(process);
+    else busyUntil.set(process, certainEnd(whole));
+  }
+  return found;
 }
