@@ -1,6 +1,6 @@
 /** Random changes to a guess of pairs. Each keeps the values of a pair equal, and its push invoked before its pop completed. Each may also change nothing. */
 import type { Chance } from './chance.ts';
-import { firstFrom, NOBODY, OWED, type StackPairs } from './stack-pairs.ts';
+import { firstFrom, OWED, type StackPairs, UNPAIRED } from './stack-pairs.ts';
 
 export class StackChanges {
   readonly #pairs: StackPairs;
@@ -45,11 +45,11 @@ export class StackChanges {
     const pairs = this.#pairs;
     const spare = pairs.pushOf[pop] as number;
     const taken = this.#otherPush(pop, spare);
-    if (taken === NOBODY) return;
+    if (taken === UNPAIRED) return;
     const loser = pairs.popOf[taken] as number;
-    if (spare !== NOBODY) pairs.join(spare, NOBODY);
+    if (spare !== UNPAIRED) pairs.join(spare, UNPAIRED);
     pairs.join(taken, pop);
-    if (spare === NOBODY) return;
+    if (spare === UNPAIRED) return;
     if (pairs.isKnown(loser)) pairs.join(spare, loser);
     else this.#passEnd(taken, loser, spare);
   }
@@ -62,13 +62,13 @@ export class StackChanges {
     const completed = pops.completed[pop] as number;
     // Without a spare push, it mostly takes one that was needed a short while ago.
     const neededSince =
-      spare === NOBODY ? invoked - pairs.span * (1 / this.#chance.between(0.02, 1) - 1) : (pushes.invoked[spare] as number);
+      spare === UNPAIRED ? invoked - pairs.span * (1 / this.#chance.between(0.02, 1) - 1) : (pushes.invoked[spare] as number);
     let count = 0;
     for (const push of this.#pushesOf[pops.values[pop] as number] as Int32Array) {
       if ((pushes.invoked[push] as number) < completed && (reachEnds[push] as number) >= neededSince && push !== spare)
         this.#candidates[count++] = push;
     }
-    return count === 0 ? NOBODY : (this.#candidates[count - 1 - this.#mostlyFew(count)] as number);
+    return count === 0 ? UNPAIRED : (this.#candidates[count - 1 - this.#mostlyFew(count)] as number);
   }
 
   /** For a push whose pop is not known. */
@@ -86,7 +86,7 @@ export class StackChanges {
     const loser = this.#candidates[this.#mostlyFew(count)] as number;
     const end = popOf[push] as number;
     const pop = popOf[loser] as number;
-    pairs.join(loser, NOBODY);
+    pairs.join(loser, UNPAIRED);
     pairs.join(push, pop);
     this.#passEnd(push, end, loser);
   }
@@ -98,12 +98,12 @@ export class StackChanges {
     const loser = pairs.pushOf[pop] as number;
     if (loser === push) return;
     const end = pairs.popOf[push] as number;
-    pairs.join(push, NOBODY);
-    if (loser !== NOBODY) pairs.join(loser, end);
+    pairs.join(push, UNPAIRED);
+    if (loser !== UNPAIRED) pairs.join(loser, end);
     pairs.join(push, pop);
   }
 
-  /** The value of `giver` had this `end`: a lost pop, `NOBODY` or `OWED`. Mostly, that of `heir` can end in the same way. */
+  /** The value of `giver` had this `end`: a lost pop, `UNPAIRED` or `OWED`. Mostly, that of `heir` can end in the same way. */
   #passEnd(giver: number, end: number, heir: number): void {
     const pairs = this.#pairs;
     if (pairs.isLostPush(heir) || pairs.isLostPush(giver) || this.#chance.happens(0.2)) this.#giveOtherEnd(heir);
@@ -113,7 +113,7 @@ export class StackChanges {
   /** Lets the value stay, or leave without a known pop. A lost push without a pop had no effect. */
   #giveOtherEnd(push: number): void {
     const pairs = this.#pairs;
-    pairs.join(push, NOBODY);
+    pairs.join(push, UNPAIRED);
     if (pairs.isLostPush(push) || this.#chance.happens(0.3)) return;
     pairs.join(push, this.#chance.happens(0.8) ? this.#spareLostPop(pairs.pushes.completed[push] as number) : OWED);
   }
@@ -123,7 +123,7 @@ export class StackChanges {
     const { pops, pushOf, firstLostPop } = this.#pairs;
     let found = OWED;
     for (let pop = firstLostPop; pop < pushOf.length; pop++) {
-      if (pushOf[pop] !== NOBODY) continue;
+      if (pushOf[pop] !== UNPAIRED) continue;
       if (found !== OWED && (pops.invoked[pop] as number) > position && this.#chance.happens(0.7)) break;
       found = pop;
     }

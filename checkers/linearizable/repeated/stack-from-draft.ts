@@ -1,7 +1,7 @@
 /** Turns the steps of a draft into the first guess of the search for pairs. */
 import type { StackCalls } from './stack-calls.ts';
 import { LOST, type Step } from './stack-draft.ts';
-import { NOBODY, OWED, type StackPairs } from './stack-pairs.ts';
+import { OWED, type StackPairs, UNPAIRED } from './stack-pairs.ts';
 
 /** `pairs` must have none yet. A draft that went on along another branch can spend a call twice or too early; such pairs are left out. */
 export function placeDraft(pairs: StackPairs, calls: StackCalls, steps: readonly Step[]): void {
@@ -10,12 +10,12 @@ export function placeDraft(pairs: StackPairs, calls: StackCalls, steps: readonly
   const own = (call: number): number | undefined => numbers.get(calls.invoked[call] as number);
   const lostPushes = [...popOf.keys()].filter((push) => pairs.isLostPush(push));
   const spareLostPush = (value: number | undefined): number | undefined =>
-    lostPushes.find((push) => pushes.values[push] === value && popOf[push] === NOBODY);
+    lostPushes.find((push) => pushes.values[push] === value && popOf[push] === UNPAIRED);
   let lostPop = pairs.firstLostPop;
   for (const pair of steps.flatMap((step) => step.pairs)) {
     const pop = pair.pop === LOST ? lostPop++ : (own(pair.pop) as number);
     const push = pair.push === LOST ? spareLostPush(pops.values[pop]) : own(pair.push);
-    if (push === undefined || popOf[push] !== NOBODY || pushOf[pop] !== NOBODY) continue;
+    if (push === undefined || popOf[push] !== UNPAIRED || pushOf[pop] !== UNPAIRED) continue;
     if ((pushes.invoked[push] as number) < (pops.completed[pop] as number)) pairs.join(push, pop);
   }
   for (const push of buried(pairs)) pairs.join(push, OWED);

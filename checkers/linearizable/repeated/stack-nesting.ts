@@ -6,7 +6,7 @@
  * points are made anew. That can miss a better nesting, so the search calls `renew` from time to time.
  */
 import { NEVER } from '../problem.ts';
-import { firstFrom, NO_CORE, NOBODY, type StackPairs } from './stack-pairs.ts';
+import { firstFrom, NO_CORE, type StackPairs, UNPAIRED } from './stack-pairs.ts';
 import { StackPeeling, type Stays, staysFor } from './stack-peeling.ts';
 import type { StackPrices } from './stack-prices.ts';
 
@@ -76,7 +76,7 @@ export class StackNesting {
 
   /**
    * Follows the change that is being tried, if that adds no more than `allowance` to the price. `misfit`: a push whose stay is made anew even if it is
-   * around the change, or `NOBODY`.
+   * around the change, or `UNPAIRED`.
    */
   follows(allowance: number, misfit: number): boolean {
     if (allowance + this.price < 0) return false;
@@ -117,7 +117,7 @@ export class StackNesting {
       if (coreEnd !== NO_CORE || coreEnds[push] !== NO_CORE) this.#addPoint(pushes.completed[push] as number);
     }
     if (this.#pointCount === 0) return false;
-    if (misfit !== NOBODY && this.stays.ends[misfit] !== NO_CORE) {
+    if (misfit !== UNPAIRED && this.stays.ends[misfit] !== NO_CORE) {
       this.#addPoint((this.stays.begins[misfit] as number) - 1);
       this.#addPoint((this.stays.ends[misfit] as number) + 1);
     }

@@ -9,7 +9,7 @@ import type { CollectionCalls, Span, ValueSpan } from './collection-calls.ts';
 import type { Pair } from './stack.ts';
 
 /** Instead of a partner. A value without a pop stays on the stack to the end. */
-export const NOBODY = -1;
+export const UNPAIRED = -1;
 /** Instead of a pop: the value leaves the stack, although the guess has no pop for it. */
 export const OWED = -2;
 /** Instead of the end of a core. It comes before all positions. */
@@ -58,8 +58,8 @@ export class StackPairs {
     this.valueCount = valueCount;
     this.length = length;
     this.span = removals.reduce((sum, { invoked, completed }) => sum + completed - invoked, 1) / Math.max(1, removals.length);
-    this.popOf = new Int32Array(pushes.length).fill(NOBODY);
-    this.pushOf = new Int32Array(this.pops.invoked.length).fill(NOBODY);
+    this.popOf = new Int32Array(pushes.length).fill(UNPAIRED);
+    this.pushOf = new Int32Array(this.pops.invoked.length).fill(UNPAIRED);
     this.coreEnds = Int32Array.from(pushes, ({ completed }, push) => floors[push]?.invoked ?? (completed === NEVER ? NO_CORE : length));
     this.reachEnds = Int32Array.from(pushes, (_, push) => floors[push]?.completed ?? NEVER);
     this.isChanged = new Uint8Array(pushes.length);
@@ -76,11 +76,11 @@ export class StackPairs {
 
   list(): readonly Pair[] {
     return [...this.pushOf].flatMap((push, pop) =>
-      push === NOBODY ? [] : [{ push: this.pushes.invoked[push] as number, pop: this.pops.invoked[pop] as number }],
+      push === UNPAIRED ? [] : [{ push: this.pushes.invoked[push] as number, pop: this.pops.invoked[pop] as number }],
     );
   }
 
-  /** `pop` must not have another push. It can also be `NOBODY` or `OWED`. */
+  /** `pop` must not have another push. It can also be `UNPAIRED` or `OWED`. */
   join(push: number, pop: number): void {
     if (this.isChanged[push] === 0) {
       this.isChanged[push] = 1;
@@ -94,14 +94,14 @@ export class StackPairs {
   }
 
   undo(): void {
-    for (const { push } of this.changes) this.#set(push, NOBODY);
+    for (const { push } of this.changes) this.#set(push, UNPAIRED);
     for (const { push, pop } of this.changes) this.#set(push, pop);
     this.keep();
   }
 
   #set(push: number, pop: number): void {
     const former = this.popOf[push] as number;
-    if (former >= 0) this.pushOf[former] = NOBODY;
+    if (former >= 0) this.pushOf[former] = UNPAIRED;
     if (pop >= 0) this.pushOf[pop] = push;
     this.popOf[push] = pop;
     const end = pop >= 0 ? (this.pops.invoked[pop] as number) : pop === OWED ? NO_CORE : this.length;

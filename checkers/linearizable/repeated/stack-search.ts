@@ -9,7 +9,7 @@ import { Chance } from './chance.ts';
 import type { Pair } from './stack.ts';
 import { StackChanges } from './stack-changes.ts';
 import { StackNesting } from './stack-nesting.ts';
-import { NOBODY, OWED, type StackPairs } from './stack-pairs.ts';
+import { OWED, type StackPairs, UNPAIRED } from './stack-pairs.ts';
 import { type Flaws, StackPrices } from './stack-prices.ts';
 
 /** How much a change may typically raise the price. */
@@ -83,7 +83,7 @@ export class StackSearch {
     const pairs = this.#pairs;
     this.#nesting.renew();
     const [strays, debts, misfits]: [number[], number[], number[]] = [[], [], []];
-    for (let pop = 0; pop < pairs.firstLostPop; pop++) if (pairs.pushOf[pop] === NOBODY) strays.push(pop);
+    for (let pop = 0; pop < pairs.firstLostPop; pop++) if (pairs.pushOf[pop] === UNPAIRED) strays.push(pop);
     for (let push = 0; push < pairs.popOf.length; push++) {
       if ((this.#nesting.stays.prices[push] as number) > 0) misfits.push(push);
       else if (pairs.popOf[push] === OWED) debts.push(push);
@@ -108,13 +108,13 @@ export class StackSearch {
     return added + this.#nesting.price - priceOfMisfits < -2 * TEMPERATURE;
   }
 
-  /** Returns the misfit that the change is meant to mend, or `NOBODY`. */
+  /** Returns the misfit that the change is meant to mend, or `UNPAIRED`. */
   #change(): number {
     const { firstPush, popOf, pushes, pops } = this.#pairs;
     const chance = this.#chance;
     if (!chance.happens(AIMED)) {
       this.#changes.ofPush(firstPush + chance.below(popOf.length - firstPush));
-      return NOBODY;
+      return UNPAIRED;
     }
     const { strays, debts, misfits } = this.#flaws;
     const number = chance.below(strays.length + debts.length + misfits.length);
@@ -125,7 +125,7 @@ export class StackSearch {
     else if (chance.happens(0.5)) this.#changes.near((stray === undefined ? pushes.completed[debt] : pops.invoked[stray]) as number);
     else if (stray === undefined) this.#changes.ofPush(debt);
     else this.#changes.ofPop(stray);
-    return misfit ?? NOBODY;
+    return misfit ?? UNPAIRED;
   }
 
   #changeAtMisfit(misfit: number): void {

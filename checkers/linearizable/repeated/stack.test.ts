@@ -11,7 +11,7 @@ import { StackChanges } from './stack-changes.ts';
 import { draftSteps } from './stack-draft-search.ts';
 import { placeDraft } from './stack-from-draft.ts';
 import { StackNesting } from './stack-nesting.ts';
-import { NO_CORE, NOBODY, StackPairs } from './stack-pairs.ts';
+import { NO_CORE, StackPairs, UNPAIRED } from './stack-pairs.ts';
 import { StackPrices } from './stack-prices.ts';
 import { StackSearch } from './stack-search.ts';
 
@@ -71,7 +71,7 @@ it('keeps the stays nested and around their cores, although it renews only those
     nesting.renew();
     for (let change = 0; change < 1_000; change++) {
       changes.near(chance.below(pairs.length));
-      if (!nesting.follows(chance.allowance(0.5) - prices.ofChange(), NOBODY)) {
+      if (!nesting.follows(chance.allowance(0.5) - prices.ofChange(), UNPAIRED)) {
         pairs.undo();
         continue;
       }
