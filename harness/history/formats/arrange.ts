@@ -19,7 +19,7 @@ export function arrange(builder: OperationBuilder, clientsOfWholes: 'known' | 'u
   const ordered: OrderedHistory =
     clientsOfWholes === undefined
       ? orderEvents(events)
-      : { ...orderWhole(events, clientsOfWholes === 'known'), order: 'times', warnings: [] };
+      : { ...orderWhole(events, clientsOfWholes === 'known'), order: 'times', warnings: withoutReturns(events) };
   const { abandonedAt, ...recorded } = separated(ordered);
   const expanded = (events: EventList): EventList => (sequence.hasDrains ? expandDrains(events) : events);
   const line = abandonedAt === undefined ? undefined : ordered.lines[abandonedAt];
@@ -35,6 +35,11 @@ export function arrange(builder: OperationBuilder, clientsOfWholes: 'known' | 'u
 function separated({ operations, lines }: EventList): EventList & { readonly abandonedAt?: number } {
   return { ...separateClients(operations), lines };
 }
+
+const withoutReturns = ({ operations }: EventList): readonly string[] =>
+  operations.some(({ type }) => type !== 'invoke')
+    ? []
+    : ['No entry has a time of return, so no outcome is known. A duration is not enough: add a field such as "end".'];
 
 const abandoned = (line: number): string =>
   `On line ${line}, a client began an operation although its previous one had no completion. The previous one counts as without a known outcome.`;

@@ -21,6 +21,12 @@ describe.each(Object.entries(forms))('%s', (_, completionOf) => {
     ['info', { result: '', error: 'timeout' }],
     ['info', { result: 'ERR', error: 'timeout' }],
     ['info', { result: 'timeout' }],
+    ['ok', { timeout: 5000 }],
+    ['ok', { output: { ok: false, unknown: false, err: '' } }],
+    ['info', { timed_out: true }],
+    ['info', { errorMessage: 'no leader' }],
+    ['info', { output: { Unknown: true } }],
+    ['info', { output: { ok: false, error: 'timeout' } }],
     ['info', { success: 0 }],
     ['info', { success: 'False' }],
     ['info', { status: 'timeout' }],
@@ -67,4 +73,14 @@ it('a status beside the type ok is not the outcome', () => {
 it('a completion in EDN that says :ok false did not succeed', () => {
   const text = '{:process 0 :type :invoke :f :cas :value [1 2] :time 1} {:process 0 :type :ok :f :cas :value [1 2] :ok false :time 2}';
   expect(parseHistory(text).operations[1]?.type).toBe('fail');
+});
+
+it('a call and a return in different units are refused', () => {
+  expect(() => read({ ...write, start_ms: 1, end_ns: 2_000_000 })).toThrow(/expected the call and the return in one unit/);
+});
+
+it('a note says what is missing if entries have only a duration', () => {
+  expect(parseHistory(JSON.stringify({ ...write, start: 1, duration: 2 })).warnings).toEqual([
+    expect.stringContaining('No entry has a time of return'),
+  ]);
 });

@@ -1,22 +1,23 @@
 /** How an operation ended, and with which result, if its entry says so in several fields. */
 import type { OperationType } from '../operation.ts';
 import { HistoryFormatError, type RawOperation, show } from './raw-operation.ts';
-import { observing, RETURNED, typeOf } from './spelling.ts';
+import { observing, RETURNED, respell, typeOf } from './spelling.ts';
 import { textOf } from './text-of.ts';
 
 /** An event with the type and the value that its other fields give it. */
 export function withOutcome(event: RawOperation, line: number): RawOperation {
-  const { type, value, input, output, succeeded, status } = event;
-  if (input === undefined && output === undefined && succeeded === undefined && status === undefined && type !== RETURNED) return event;
+  const { type, value, input, output, succeeded, status, gaveUp } = event;
+  if ((input ?? output ?? succeeded ?? status ?? gaveUp) === undefined && type !== RETURNED) return event;
   if (type === 'invoke') return { ...event, value: value ?? input };
   return { ...event, type: type === 'ok' || type === RETURNED ? outcomeOf(event, line) : type, value: resultOf(event, line) };
 }
 
 /** If one field reports success and another doesn't, the operation does not count as `ok`: only `ok` can make a history invalid. */
-export function outcomeOf({ f, type, status, succeeded, error, value, output }: RawOperation, line: number): OperationType {
+export function outcomeOf({ f, type, status, succeeded, gaveUp, error, value, output }: RawOperation, line: number): OperationType {
   const stated = [type, status].flatMap((word) => (isAbsent(word) || word === f || word === RETURNED ? [] : [statedBy(word, line)]));
   const unsuccessful = stated.find((outcome) => outcome !== 'ok');
   if (unsuccessful !== undefined) return unsuccessful;
+  if (gaveUp !== undefined || hasNoAnswer(output)) return 'info';
   const didSucceed = truthOf(succeeded);
   // A compare-and-set that says `false` found another value. Other operations may have had an effect although they ended with an error.
   if (didSucceed === false) return f === 'cas' && !isError(error) ? 'fail' : 'info';
@@ -24,6 +25,13 @@ export function outcomeOf({ f, type, status, succeeded, error, value, output }: 
   // The result of a read is a value, unless another field holds that.
   const word = observing.has(f) && isAbsent(value) ? undefined : outcomeIn(output);
   return word ?? (isError(error) ? 'info' : 'ok');
+}
+
+/** Porcupine and others keep the outcome in the output: `{"unknown": true}`. An `"ok": false` in it may be only Go's value for an unused field. */
+function hasNoAnswer(output: unknown): boolean {
+  if (typeof output !== 'object' || output === null || Array.isArray(output)) return false;
+  const { gaveUp, error } = respell(output);
+  return gaveUp !== undefined || isError(error);
 }
 
 function statedBy(word: unknown, line: number): OperationType {

@@ -39,6 +39,10 @@ export interface RawOperation {
   readonly status?: unknown;
   /** `true` or `false`, from a field such as `ok`. */
   readonly succeeded?: unknown;
+  /** Present if a field such as `unknown` or `timed_out` is true. */
+  readonly gaveUp?: unknown;
+  /** The names of `call` and `return` state different units. */
+  readonly hasTwoUnits?: true;
   /** The unit that the name of a time states. Absent: nanoseconds, unless the times look like another unit. */
   readonly timeUnit?: TimeUnit;
 }

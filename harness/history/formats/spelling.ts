@@ -16,7 +16,8 @@ const namesOf: Readonly<Partial<Record<keyof RawOperation, string>>> = {
   value: 'value val',
   input: 'input arg args argument arguments request',
   output: 'output result response',
-  error: 'error err exception',
+  gaveUp: 'unknown indeterminate timeout timedout',
+  error: 'error err exception errormessage errormsg errmsg',
   node: 'node',
   key: 'key',
   intended: 'intended',
@@ -93,15 +94,20 @@ export function isUsual(entry: RawOperation & OtherFields, names: () => Iterable
 export function respell(entry: object): RawOperation {
   const raw: Record<string, unknown> = {};
   const ranks: Record<string, number> = {};
+  let callUnit: TimeUnit | undefined;
   for (const [name, value] of Object.entries(entry)) {
     const meaning = meaningOf(name);
-    if (meaning === undefined || value === undefined) continue;
+    // A field such as `timeout` may also be a setting.
+    if (meaning === undefined || value === undefined || (meaning.field === 'gaveUp' && value !== true && value !== 'True')) continue;
     const { field, rank, unit } = meaning;
     const isBetter = raw[field] === undefined || raw[field] === null || (value !== null && rank < (ranks[field] as number));
     if (!isBetter) continue;
     raw[field] = isTime(field) && typeof value === 'string' ? (readTime(value.trim()) ?? value) : value;
     ranks[field] = rank;
-    if (unit !== undefined) raw['timeUnit'] = unit;
+    if (unit === undefined) continue;
+    if (field !== 'time' && callUnit !== undefined && callUnit !== unit) raw['hasTwoUnits'] = true;
+    if (field !== 'time') callUnit = unit;
+    raw['timeUnit'] = unit;
   }
   const { index, process, type, f } = raw;
   if (typeof index === 'string' && /^\d+$/.test(index)) raw['index'] = Number(index);

@@ -18,6 +18,7 @@ export interface Split {
 }
 
 export function splitWhole(entry: RawOperation, line: number): Split {
+  if (entry.hasTwoUnits) throw new HistoryFormatError(line, 'expected the call and the return in one unit of time, got two units');
   const { call, return: returned, succeeded: _, index: __, ...common } = entry;
   // Some recorders call the function `type`.
   const f = entry.f ?? (typeof entry.type === 'string' && typeOf(entry.type) === undefined ? entry.type : undefined);
