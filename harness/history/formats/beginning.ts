@@ -7,7 +7,7 @@ export type HistoryFormat = 'jsonl' | 'edn' | 'jepsen-log';
 
 export interface Beginning {
   readonly format: HistoryFormat;
-  /** The text with blank lines in place of what comes before the first operation, so that line numbers stay right. */
+  /** Except for a log, the text with blank lines in place of what comes before the first operation, so that line numbers stay right. */
   readonly text: string;
   /** Lines before the first operation that are neither blank nor comments. */
   readonly skipped: readonly number[];
@@ -20,17 +20,17 @@ export interface Beginning {
 const firstEntry: readonly (readonly [HistoryFormat, RegExp])[] = [
   ['jsonl', /^\[?\s*\{\s*"/],
   // Lines such as `[ok] done` and `(node:71) Warning` are part of a log.
-  ['edn', /^(?:[[(]\s*)?(?:[{;\])]|#\S)/],
-  ['jepsen-log', /^[^\n]*\s:(invoke|ok|fail|info)\s/],
+  ['edn', /^(?:[[(]\s*)?(?:[{;\])]|#_|#[^\s{[(]*\s*[{[(](?![\s{]*"))/],
+  ['jepsen-log', /^[^\n]*\s:(invoke|ok|fail|info)\s/i],
 ];
 /** In a log, a map may stand on a line of its own long before the first operation. */
 const logLine = /^\S*.{0,40}\b(?:INFO|WARN|ERROR|DEBUG)\b/;
 
 /** Comments as people write them above their data, and the fences of Markdown. `#{`, `#_` and `#tag` are EDN. */
-export const isComment = (line: string): boolean => /^\s*(?:;|\/\/|#(?:\s|$)|```)/.test(line);
+export const isComment = (line: string): boolean => /^\s*(?:;|\/\/|#+(?:\s|$)|```)/.test(line);
 
 /** Some recorders begin with a line about the run: `{"test": "register", "seed": 7}`. */
-function isAboutHistory(line: string): boolean {
+export function isAboutHistory(line: string): boolean {
   if (!/^\{\s*".*\}\s*$/.test(line)) return false;
   try {
     const fields = new Set(Object.keys(JSON.parse(line) as object).map((name) => meaningOf(name)?.field));
@@ -48,6 +48,21 @@ export function findBeginning(text: string, given?: HistoryFormat): Beginning | 
   const [before = ''] = given === undefined || given === 'jsonl' ? (wrapper.exec(text) ?? []) : [];
   if (before !== '')
     return { format: 'jsonl', text: before.replace(/[^\n]/g, '') + text.slice(before.length), skipped: [], isWrapped: true };
+  const found = search(text, given, true);
+  if (found !== undefined || given !== undefined) return found;
+  // A title such as `INFO starting` only looks like a log.
+  const belowTitle = search(text, undefined, false);
+  return belowTitle?.isTable === true || beginsWithOperation(belowTitle?.text ?? '') ? belowTitle : undefined;
+}
+
+function beginsWithOperation(text: string): boolean {
+  const [entry = ''] = text.trimStart().slice(0, 2_000).split('}', 1);
+  const fields = new Set(entry.match(/"[^"]*"(?=\s*:)|:[\w-]+/g)?.map((name) => meaningOf(name)?.field));
+  return (fields.has('f') || fields.has('input')) && (fields.has('call') || (fields.has('type') && fields.has('process')));
+}
+
+/** `expectsLog`: after a line of a log, only a logged operation counts. */
+function search(text: string, given: HistoryFormat | undefined, expectsLog: boolean): Beginning | undefined {
   const skipped: number[] = [];
   let wanted = given;
   let from = 0;
@@ -57,10 +72,12 @@ export function findBeginning(text: string, given?: HistoryFormat): Beginning | 
     if (own.trim() !== '' && !isComment(own)) {
       const rest = text.slice(from, from + 2_000).trimStart();
       const format = firstEntry.find(([name, pattern]) => (wanted ?? name) === name && pattern.test(rest))?.[0];
+      // The reader of logs skips other lines itself, and notices a damaged operation among them.
+      if (format === 'jepsen-log') return { format, text, skipped };
       if (format !== undefined && !isAboutHistory(own)) return { format, text: '\n'.repeat(line - 1) + text.slice(from), skipped };
       if ((wanted ?? 'jsonl') === 'jsonl' && readTitleRow(own) !== undefined)
         return { format: 'jsonl', text: '\n'.repeat(line - 1) + text.slice(from), skipped, isTable: true };
-      if (wanted === undefined && logLine.test(own)) wanted = 'jepsen-log';
+      if (expectsLog && wanted === undefined && logLine.test(own)) wanted = 'jepsen-log';
       skipped.push(line);
     }
     if (end === -1) return undefined;

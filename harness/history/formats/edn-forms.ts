@@ -8,9 +8,12 @@ import { refuseTooLong } from './limits.ts';
 import { stringEnd } from './nesting.ts';
 import type { PlainEntries } from './plain-entries.ts';
 
-/** An incomplete form at the end of the stream. */
-export interface Torn {
-  readonly line: number;
+/** How the stream ends. */
+export interface FormsEnd {
+  /** The last form, if it is incomplete. */
+  readonly rest?: Form;
+  /** Set if the top-level vector is still open: the line on which it begins. */
+  readonly openVectorLine?: number;
 }
 
 export class EdnForms {
@@ -20,6 +23,9 @@ export class EdnForms {
   #line = 1;
   /** A top-level vector or list is open. */
   #inside = false;
+  /** The lines on which the top-level vectors begin. */
+  readonly vectorLines: number[] = [];
+  #hasLongForms = false;
   /** The next search for the end of an incomplete form begins when there is this much text. Each search reads the whole form. */
   #searchAt = 0;
 
@@ -30,6 +36,11 @@ export class EdnForms {
   constructor(plain: PlainEntries, endsWithVector = false) {
     this.#plain = plain;
     this.#endsWithVector = endsWithVector;
+  }
+
+  /** True if a complete form had more than one line. */
+  get hasLongForms(): boolean {
+    return this.#hasLongForms;
   }
 
   /** Adds a chunk and yields the forms that are complete now, except those that `PlainEntries` takes. */
@@ -52,6 +63,7 @@ export class EdnForms {
       if (next === undefined) break;
       if (!this.#inside && (next === '[' || next === '(')) {
         this.#inside = true;
+        this.vectorLines.push(line);
         at++;
         continue;
       }
@@ -70,7 +82,9 @@ export class EdnForms {
       const end = formEnd(text, at);
       if (end === undefined) break;
       yield { text: text.slice(at, end), line };
-      line += lineBreaks(text, at, end);
+      const breaks = lineBreaks(text, at, end);
+      this.#hasLongForms ||= breaks > 0;
+      line += breaks;
       at = end;
     }
     this.#rest = text.slice(at);
@@ -79,12 +93,12 @@ export class EdnForms {
     this.#searchAt = 2 * this.#rest.length;
   }
 
-  /** Ends the stream. Yields the last complete forms, and returns the incomplete form, if any. */
-  *end(): Generator<Form, Torn | undefined> {
+  /** Ends the stream. Yields the last complete forms. */
+  *end(): Generator<Form, FormsEnd> {
     this.#searchAt = 0;
     yield* this.push('\n');
-    if (this.#rest.trim() !== '') return { line: this.#line };
-    return this.#inside ? { line: this.#line } : undefined;
+    if (this.#rest.trim() !== '') return { rest: { text: this.#rest.slice(0, -1), line: this.#line } };
+    return this.#inside ? { openVectorLine: this.vectorLines.at(-1) ?? 1 } : {};
   }
 
   /** The position after white space and comments. `undefined`: the text ends within a comment. */
@@ -94,7 +108,7 @@ export class EdnForms {
       const next = text[at];
       if (next === undefined) return at;
       if (next === ',' || next <= ' ') at++;
-      else if (next === ';') {
+      else if (next === ';' || ((next === '#' || next === '/') && otherComment.test(text.slice(at, at + 100)))) {
         const end = commentEnd(text, at);
         if (end === undefined) return undefined;
         at = end + 1;
@@ -102,6 +116,12 @@ export class EdnForms {
     }
   }
 }
+
+/** Between entries, people also write the comments of other languages. They have no meaning in EDN. */
+const otherComment = /^(?:#+\s|\/\/)/;
+
+/** A tag or `#_` belongs to the form after it. */
+const awaitsForm = (text: string): boolean => text.length < 200 && /^(?:#_\s*)*(?:#[^_\s]\S*\s*)?$/.test(text);
 
 /** The end of the form that begins at `from`. `undefined`: the form is not complete. */
 function formEnd(text: string, from: number): number | undefined {
@@ -121,13 +141,15 @@ function formEnd(text: string, from: number): number | undefined {
     else if (next === '}' || next === ']' || next === ')') {
       // An unmatched bracket becomes a separate form. `parseEdn` then reports it as an error.
       if (--depth <= 0) return depth < 0 && at > from ? at : at + 1;
-    } else if (depth === 0 && (next === ',' || next <= ' ') && !/^#\S*$/.test(text.slice(from, at))) return at;
+    } else if (depth === 0 && (next === ',' || next <= ' ') && !awaitsForm(text.slice(from, at))) return at;
   }
   return undefined;
 }
 
 function lineBreaks(text: string, from: number, to: number): number {
+  // A search in the whole text would run to its end for each form, if all forms are on one line.
+  const part = text.slice(from, to);
   let count = 0;
-  for (let at = text.indexOf('\n', from); at !== -1 && at < to; at = text.indexOf('\n', at + 1)) count++;
+  for (let at = part.indexOf('\n'); at !== -1; at = part.indexOf('\n', at + 1)) count++;
   return count;
 }

@@ -4,6 +4,7 @@
  * becomes a string of its digits, so that different values stay different. The members of a set are sorted, so that equal sets stay equal
  * whatever order they were printed in.
  */
+import { maxDigits, maxNesting } from './limits.ts';
 import { textOf } from './text-of.ts';
 
 export class EdnError extends Error {
@@ -16,6 +17,9 @@ export class EdnError extends Error {
     this.offset = offset;
   }
 }
+
+/** The text has no mistake, but ends within a form. */
+class EarlyEnd extends EdnError {}
 
 /** A keyword. It is not a plain string, because the meaning can differ: the keyword `:timed-out` in place of a value is an error. */
 export class Keyword {
@@ -41,6 +45,17 @@ export function parseFirstEdn(text: string): { readonly form: unknown; readonly 
   const reader = new EdnReader(text);
   const form = reader.form();
   return { form, rest: text.slice(reader.at) };
+}
+
+/** Is this text the beginning of a form, without a mistake so far? */
+export function endsEarly(text: string): boolean {
+  try {
+    parseFirstEdn(text);
+    return false;
+  } catch (error) {
+    if (error instanceof EdnError) return error instanceof EarlyEnd;
+    throw error;
+  }
 }
 
 /** Converts a parsed form to plain JSON. */
@@ -81,6 +96,7 @@ const characters: Readonly<Record<string, string>> = {
 };
 const escapes: Readonly<Record<string, string>> = { n: '\n', t: '\t', r: '\r', b: '\b', f: '\f', '"': '"', '\\': '\\', '/': '/' };
 const delimiter = /[\s,;"()[\]{}]/;
+const endOfPlainText = /["\\]/g;
 const lineBreak = /[\n\r]/g;
 
 /** The end of a comment that begins at `from`: the next `\n` or `\r`, as in Clojure's reader. `undefined`: the text ends first. */
@@ -92,6 +108,7 @@ export function commentEnd(text: string, from: number): number | undefined {
 class EdnReader {
   readonly #text: string;
   at = 0;
+  #depth = 0;
 
   constructor(text: string) {
     this.#text = text;
@@ -108,7 +125,7 @@ class EdnReader {
         this.at = end === undefined ? this.#text.length : end + 1;
       } else if (next === '#' && this.#text[this.at + 1] === '_') {
         this.at += 2;
-        this.form();
+        this.#inner();
       } else return;
     }
   }
@@ -117,7 +134,7 @@ class EdnReader {
     this.skip();
     const start = this.at;
     const next = this.#text[start];
-    if (next === undefined) throw new EdnError('expected a form, got the end of the text', start);
+    if (next === undefined) throw new EarlyEnd('expected a form, got the end of the text', start);
     if (next === '"') return this.#string();
     if (next === '[' || next === '(') return this.#sequence(closing[next] as string);
     if (next === '{') return this.#map();
@@ -125,6 +142,20 @@ class EdnReader {
     if (next === '\\') return this.#character();
     if (next === ')' || next === ']' || next === '}') throw new EdnError(`expected a form, got an unmatched ${next}`, start);
     return this.#atom(this.#token());
+  }
+
+  /** The form after a tag or `#_`. */
+  #inner(): unknown {
+    this.#descend();
+    const form = this.form();
+    this.#depth--;
+    return form;
+  }
+
+  /** The reader calls itself for each bracket, tag and `#_`, so it would run out of stack. */
+  #descend(): void {
+    if (++this.#depth > maxNesting)
+      throw new EdnError(`expected values nested at most ${maxNesting} deep, got a value that is nested deeper`, this.at);
   }
 
   #token(): string {
@@ -138,6 +169,8 @@ class EdnReader {
     if (token.startsWith(':') && token.length > 1) return new Keyword(token.slice(1));
     if (/^[+-]?\d+N?$/.test(token)) {
       const digits = token.replace('N', '').replace('+', '');
+      if (digits.length > maxDigits)
+        throw new EdnError(`expected a number with at most ${maxDigits} digits, got a number with ${digits.length} digits`, this.at);
       const number = Number(digits);
       return Number.isSafeInteger(number) ? number : BigInt(digits);
     }
@@ -150,12 +183,14 @@ class EdnReader {
   #sequence(end: string): unknown[] {
     const start = this.at++;
     const forms: unknown[] = [];
+    this.#descend();
     for (;;) {
       this.skip();
       const next = this.#text[this.at];
-      if (next === undefined) throw new EdnError(`expected ${end} to close what begins here`, start);
+      if (next === undefined) throw new EarlyEnd(`expected ${end} to close what begins here`, start);
       if (next === end) {
         this.at++;
+        this.#depth--;
         return forms;
       }
       forms.push(this.form());
@@ -180,8 +215,8 @@ class EdnReader {
     if (next === '#') return this.#atom(this.#token());
     this.at++;
     const tag = this.#token();
-    if (tag === '') throw new EdnError('expected a tag after #', this.at);
-    return this.form();
+    if (tag === '' && next !== undefined) throw new EdnError('expected a tag after #', this.at);
+    return this.#inner();
   }
 
   #character(): string {
@@ -195,15 +230,19 @@ class EdnReader {
     const start = this.at++;
     let value = '';
     for (;;) {
-      const next = this.#text[this.at++];
-      if (next === undefined) throw new EdnError('expected " to close the string that begins here', start);
-      if (next === '"') return value;
-      if (next !== '\\') value += next;
-      else value += this.#escape();
+      endOfPlainText.lastIndex = this.at;
+      const end = endOfPlainText.exec(this.#text)?.index;
+      if (end === undefined) throw new EarlyEnd('expected " to close the string that begins here', start);
+      value += this.#text.slice(this.at, end);
+      this.at = end + 1;
+      if (this.#text[end] === '"') return value;
+      value += this.#escape();
     }
   }
 
   #escape(): string {
+    if (/^(?:u[0-9a-fA-F]{0,3})?$/.test(this.#text.slice(this.at, this.at + 5)))
+      throw new EarlyEnd('expected an escape in a string, got the end of the text', this.at);
     const letter = this.#text[this.at++] ?? '';
     if (letter === 'u') {
       const code = this.#text.slice(this.at, this.at + 4);

@@ -1,22 +1,21 @@
 /** Turns each line or form of a file into the operations that it describes. */
 import { NEMESIS } from '../operation.ts';
-import { type HistoryFormat, isComment } from './beginning.ts';
+import { type HistoryFormat, isAboutHistory, isComment } from './beginning.ts';
 import { parseEdnEntry } from './edn-entry.ts';
+import { isTornJson } from './ending.ts';
 import type { Form } from './form.ts';
-import { isBareOperation, parseLogLine } from './jepsen-log.ts';
 import { parseJsonLine } from './jsonl.ts';
 import { refuseTooDeep } from './limits.ts';
+import { LogLines } from './log-lines.ts';
 import { withOutcome } from './outcomes.ts';
 import { HistoryFormatError, type LocatedOperation, type RawOperation } from './raw-operation.ts';
-import { LoggedRuns } from './runs.ts';
-import { TableRows } from './table.ts';
+import { type LineEnding, TableRows } from './table.ts';
 import { isWhole, splitWhole } from './whole-operations.ts';
 
 export class EntryParser {
   readonly #format: HistoryFormat;
   readonly #table: TableRows | undefined;
-  readonly #runs = new LoggedRuns();
-  #hasLogLines = false;
+  readonly #log = new LogLines();
   /** The code block in Markdown that holds the history is closed. Text follows. */
   #isClosed = false;
   /** Whether each entry describes a whole operation. The first entry decides. */
@@ -35,14 +34,19 @@ export class EntryParser {
 
   /** True if each entry is one event, with its fields in the entry. The first entry of a client decides. */
   get areEvents(): boolean {
-    return this.#areWhole === false && this.#table === undefined;
+    return this.#areWhole === false && this.#table === undefined && !this.#isClosed;
   }
 
   /** For each operation that `parse` didn't see. */
   follow(raw: RawOperation, line: number): void {
-    if (this.#format !== 'jepsen-log') return;
-    this.#hasLogLines = true;
-    this.#runs.operation(raw, line);
+    if (this.#format === 'jepsen-log') this.#log.follow(raw, line);
+  }
+
+  /** For a last line without a line end, before it is parsed. */
+  endingOf(last: Form): LineEnding {
+    if (this.#table !== undefined) return this.#table.endingOf(last);
+    const isTorn = this.#format === 'jepsen-log' ? this.#log.breaksOff(last.text) : !this.#isClosed && isTornJson(last.text);
+    return isTorn ? 'torn' : 'whole';
   }
 
   parse(given: Form): readonly LocatedOperation[] {
@@ -65,23 +69,12 @@ export class EntryParser {
         return parseEdnEntry(form);
       case 'jsonl':
         this.#isClosed ||= /^\s*```/.test(text);
+        if (this.#isClosed && /^\{\s*"/.test(text) && !isAboutHistory(text))
+          throw new HistoryFormatError(line, 'expected all operations in one code block, got more below it. Check each block on its own');
         return this.#isClosed || (!text.startsWith('{') && isComment(text)) ? undefined : parseJsonLine(text, line);
       case 'jepsen-log':
-        return this.#logged(text, line);
+        return this.#log.parse(text, line);
     }
-  }
-
-  #logged(text: string, line: number): RawOperation | undefined {
-    // Below the log of a run, Knossos repeats operations in its report, without the beginning of a log line.
-    const isBare = isBareOperation(text);
-    if (isBare && this.#hasLogLines) return undefined;
-    const raw = parseLogLine(text, line);
-    if (raw === undefined) this.#runs.other(text);
-    else {
-      this.#hasLogLines ||= !isBare;
-      this.#runs.operation(raw, line);
-    }
-    return raw;
   }
 
   #eventsOf(raw: RawOperation, line: number): readonly LocatedOperation[] {

@@ -1,4 +1,5 @@
 /** Reads `history.jsonl`: each line is a JSON object with one invocation or completion. */
+import { maxDigits, refuseLongTimes } from './limits.ts';
 import { stringEnd } from './nesting.ts';
 import { HistoryFormatError, type RawOperation, show } from './raw-operation.ts';
 import { isUsual, meaningOf, respell } from './spelling.ts';
@@ -13,6 +14,7 @@ export function parseJsonLine(text: string, line: number): RawOperation {
   }
   if (typeof parsed !== 'object' || parsed === null || Array.isArray(parsed))
     throw new HistoryFormatError(line, `expected a JSON object, got ${show(parsed)}`);
+  if (text.length > maxDigits) refuseLongTimes(parsed, line);
   return isUsual(parsed, () => Object.keys(parsed)) ? parsed : respell(parsed);
 }
 

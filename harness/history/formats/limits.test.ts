@@ -38,3 +38,29 @@ describe('a file that is no text', () => {
     expect(() => parseHistory(text)).toThrow(message);
   });
 });
+
+describe('a number', () => {
+  const digits = (count: number): string => '7'.repeat(count);
+  const edn = (fields: string): string => `{:process 0 :type :invoke :f :write ${fields}}\n`;
+
+  it('may have 1000 digits, and a text may have more', () => {
+    expect(parseHistory(edn(`:value [${digits(1000)} "${digits(5000)}"]`)).operations[0]?.value).toEqual([digits(1000), digits(5000)]);
+  });
+
+  it.each([
+    ['a value in EDN', edn(`:value ${digits(1001)}`)],
+    ['a time as text in EDN', edn(`:time "${digits(1001)}"`)],
+    ['a time in JSON', `{"process":0,"type":"invoke","f":"read","time":${digits(1001)}}`],
+    ['a fraction in a table', `time,process,type,f\n0.${digits(1001)},0,invoke,read\n`],
+  ])('is refused if it has more: %s', (_, text) => {
+    expect(() => parseHistory(text)).toThrow(/Line \d: .*at most 1000 digits/);
+  });
+});
+
+it.each([
+  ['tags', `${'#a '.repeat(50_000)}1`],
+  ['discarded forms', `${'#_'.repeat(50_000)}${'1 '.repeat(50_001)}`],
+  ['brackets after a comment with closing ones', `; ${']'.repeat(50_000)}\n${nested(50_000)}`],
+])('EDN is refused before the stack runs out: %s', (_, value) => {
+  expect(() => parseHistory(`{:process 0 :type :invoke :f :write :value ${value}}\n`)).toThrow(/nested at most 500 deep/);
+});

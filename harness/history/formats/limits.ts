@@ -1,9 +1,12 @@
 /** How large an entry of a history may be. The limits are far above what recorders write, and keep a broken file from using all memory. */
 import { nestingOf } from './nesting.ts';
 import { HistoryFormatError } from './raw-operation.ts';
+import { meaningOf } from './spelling.ts';
 
 const maxCharacters = 64 * 1024 * 1024;
-const maxNesting = 500;
+export const maxNesting = 500;
+/** Exact arithmetic on a longer number takes long, and no time limit can interrupt it. */
+export const maxDigits = 1000;
 
 /** `length`: of the entry that begins on `line`, as far as it is known. */
 export function refuseTooLong(length: number, line: number): void {
@@ -16,5 +19,15 @@ export function refuseTooDeep(text: string, line: number): void {
   // Each level has two brackets.
   if (text.length <= 2 * maxNesting) return;
   if (nestingOf(text).deepest > maxNesting)
-    throw new HistoryFormatError(line, `expected values nested at most ${maxNesting} deep, got a deeper one`);
+    throw new HistoryFormatError(line, `expected values nested at most ${maxNesting} deep, got a value that is nested deeper`);
+}
+
+/** For the fields of an entry. A time may be written as text, and is converted exactly. */
+export function refuseLongTimes(entry: object, line: number): void {
+  for (const [name, value] of Object.entries(entry)) {
+    if (typeof value !== 'string' || value.length <= maxDigits) continue;
+    const field = meaningOf(name)?.field;
+    if (field === 'time' || field === 'call' || field === 'return')
+      throw new HistoryFormatError(line, `expected a time with at most ${maxDigits} digits, got a time of ${value.length} characters`);
+  }
 }

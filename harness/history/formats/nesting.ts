@@ -13,6 +13,7 @@ export interface Nesting {
   readonly deepest: number;
   /** A string, a list or a map goes on after the end of the text. */
   readonly isUnclosed: boolean;
+  readonly endsInString: boolean;
 }
 
 export function nestingOf(text: string): Nesting {
@@ -22,11 +23,11 @@ export function nestingOf(text: string): Nesting {
     const next = text[at];
     if (next === '"') {
       const end = stringEnd(text, at);
-      if (end === undefined) return { deepest, isUnclosed: true };
+      if (end === undefined) return { deepest, isUnclosed: true, endsInString: true };
       at = end;
     } else if (next === '[' || next === '{' || next === '(') {
       if (++depth > deepest) deepest = depth;
     } else if (next === ']' || next === '}' || next === ')') depth--;
   }
-  return { deepest, isUnclosed: depth > 0 };
+  return { deepest, isUnclosed: depth > 0, endsInString: false };
 }

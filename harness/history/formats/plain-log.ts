@@ -1,5 +1,5 @@
 /** Reads a line that Jepsen logged for an operation, if the value is simple. `jepsen-log.ts` describes the format. */
-import { COLON, isDigit, LINE_END, SPACE, TAB } from './characters.ts';
+import { COLON, HASH, isDigit, LINE_END, SEMICOLON, SLASH, SPACE, TAB } from './characters.ts';
 import { readPlainForm } from './plain-edn.ts';
 import type { PlainFields } from './plain-fields.ts';
 import type { PlainText } from './plain-text.ts';
@@ -22,7 +22,7 @@ export function readPlainLog(text: PlainText, fields: PlainFields): boolean {
 
 /**
  * Finds the number of the process, which stands before the first word with a colon. `undefined`: there is none, or only white space stands before
- * it. Such a line may belong to a report below the log.
+ * it. Such a line may belong to a report below the log. A line that may be a comment is left to the full parser too.
  */
 function findProcess(text: PlainText): number | undefined {
   const start = text.at;
@@ -34,7 +34,10 @@ function findProcess(text: PlainText): number | undefined {
   if (!isDigit(text.codeAt(at))) return undefined;
   while (at > start && isDigit(text.codeAt(at - 1))) at--;
   if (at === start || !isBlank(text.codeAt(at - 1))) return undefined;
-  for (let before = at - 1; before >= start; before--) if (isVisible(text.codeAt(before))) return at;
+  for (let first = start; first < at; first++) {
+    const code = text.codeAt(first);
+    if (isVisible(code)) return code === HASH || code === SEMICOLON || code === SLASH ? undefined : at;
+  }
   return undefined;
 }
 

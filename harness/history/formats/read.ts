@@ -5,7 +5,7 @@ import { arrange } from './arrange.ts';
 import { detectFormat, findBeginning, type HistoryFormat } from './beginning.ts';
 import { refuseBinary } from './binary.ts';
 import { EdnForms } from './edn-forms.ts';
-import { breaksOff, isSpread } from './ending.ts';
+import { isSpread, isTornEdn, isTornJson, isValueCutOff, neverEnds, withoutZeros } from './ending.ts';
 import { EntryParser } from './entries.ts';
 import type { Form } from './form.ts';
 import { refuseTooDeep } from './limits.ts';
@@ -13,6 +13,7 @@ import { LineSplitter } from './lines.ts';
 import type { EventList, OrderSource } from './order.ts';
 import { PlainEntries } from './plain-entries.ts';
 import { OperationBuilder } from './raw-operation.ts';
+import { refuseSecondArray } from './runs.ts';
 
 export interface HistoryReading {
   readonly format: HistoryFormat;
@@ -27,6 +28,8 @@ export interface HistoryReading {
   readonly openDrainLine?: number;
   /** The lines of the drains that ended as `ok`. The operations have dequeues in their place. */
   readonly drainLines?: readonly number[];
+  /** The line of a last entry that breaks off and was left out. A verdict holds only for the entries before it. */
+  readonly tornLine?: number;
   /** Facts that affect the verdict: an incomplete last line that was omitted, or times that were not used. */
   readonly warnings: readonly string[];
 }
@@ -64,6 +67,9 @@ class HistoryReader {
   #undetected = '';
   #splitter: LineSplitter | EdnForms | undefined;
   #entries: EntryParser | undefined;
+  /** No bracket ends an entry: the file is a log or a table. */
+  #hasOpenEnds = false;
+  #tornLine: number | undefined;
 
   readonly #wanted: HistoryFormat | undefined;
   #detectAt = detectFirstAt;
@@ -100,6 +106,7 @@ class HistoryReader {
       format,
       ...recorded,
       ...(byTimes === undefined ? {} : { byTimes }),
+      ...(this.#tornLine === undefined ? {} : { tornLine: this.#tornLine }),
       warnings: [...this.#warnings, ...warnings],
     };
   }
@@ -107,7 +114,7 @@ class HistoryReader {
   /** Looks for the first operation. Unless there is enough text to give up, it may still come. */
   #detect(): void {
     const given = this.#undetected.replace(/^\uFEFF/, '');
-    refuseBinary(given);
+    refuseBinary(withoutZeros(given) || given);
     this.#endsLinesWithReturn = /\r[^\n]/.test(given) && !given.includes('\n');
     const text = this.#endsLinesWithReturn ? given.replaceAll('\r', '\n') : given;
     const found = findBeginning(text, this.#wanted);
@@ -126,6 +133,7 @@ class HistoryReader {
     if (format !== 'jepsen-log' && skipped.length > 0)
       this.#warnings.push(`The first operation is on line ${(skipped.at(-1) ?? 0) + 1}; what stands before it was left out.`);
     this.#format = format;
+    this.#hasOpenEnds = isTable || format === 'jepsen-log';
     this.#entries = new EntryParser(format, isTable);
     const plain = new PlainEntries(format, this.#entries, this.#builder);
     const hasForms = format === 'edn' || (format === 'jsonl' && !isTable && isSpread(operations));
@@ -139,15 +147,19 @@ class HistoryReader {
 
   #endForms(forms: EdnForms): void {
     const ending = forms.end();
-    for (;;) {
-      const { value, done } = ending.next();
-      if (done) {
-        if (value !== undefined)
-          this.#warnings.push(`The file ends within the entry that begins on line ${value.line}; that entry was left out.`);
-        return;
-      }
-      this.#take(value);
-    }
+    let next = ending.next();
+    for (; !next.done; next = ending.next()) this.#take(next.value);
+    refuseSecondArray(forms.vectorLines, this.#builder.indexes);
+    const { rest, openVectorLine } = next.value;
+    if (openVectorLine !== undefined)
+      this.#warnings.unshift(`The array that begins on line ${openVectorLine} is never closed, so its last entries may be missing.`);
+    if (rest === undefined) return;
+    const text = withoutZeros(rest.text);
+    refuseTooDeep(text, rest.line);
+    // Where each entry has one line, a line end shows that the recorder finished this one.
+    const isTorn = this.#format === 'edn' ? (forms.hasLongForms || !text.includes('\n')) && isTornEdn(text) : isTornJson(text);
+    if (!isTorn) throw neverEnds(rest);
+    this.#leaveOut(rest.line, `The file ends within the entry that begins on line ${rest.line}; that entry was left out.`);
   }
 
   /**
@@ -155,13 +167,31 @@ class HistoryReader {
    * rest of the history still counts.
    */
   #endLines(lines: LineSplitter): void {
-    const last = lines.rest();
-    if (last === undefined) return;
-    refuseTooDeep(last.text, last.line);
-    if (!breaksOff(last.text, this.#format as HistoryFormat)) {
-      this.#take(last);
+    const rest = lines.rest();
+    if (rest === undefined) return;
+    const last = { text: withoutZeros(rest.text).replace(/\r$/, ''), line: rest.line };
+    const { text, line } = last;
+    refuseTooDeep(text, line);
+    const entries = this.#entries as EntryParser;
+    // Half of a Windows line end shows that the line is whole.
+    const isWhole = text.trim() === '' || rest.text.endsWith('\r');
+    const hasOnlyZeros = rest.text.endsWith('\0') && text === '';
+    const ending = hasOnlyZeros ? 'torn' : isWhole ? 'whole' : entries.endingOf(last);
+    const events = ending === 'torn' ? [] : entries.parse(last);
+    const mayEndInValue = this.#hasOpenEnds && !isWhole;
+    if (ending === 'torn' || (mayEndInValue && events.some(({ raw }) => isValueCutOff(raw, this.#builder.operations, last)))) {
+      this.#leaveOut(line, `Line ${line}, the last, breaks off after ${text.length} characters, so it was left out.`);
       return;
     }
-    this.#warnings.push(`Line ${last.line}, the last, breaks off after ${last.text.length} characters, so it was left out.`);
+    for (const { raw } of events) this.#builder.add(raw, line);
+    if (ending === 'without-return')
+      this.#warnings.unshift(`Line ${line}, the last, ends before the time of the return, so its operation has no known outcome.`);
+    if (ending === 'empty-value')
+      this.#warnings.unshift(`Line ${line}, the last, has no value and no line end. It counts as whole; remove it if it was cut off.`);
+  }
+
+  #leaveOut(line: number, warning: string): void {
+    this.#tornLine = line;
+    this.#warnings.unshift(warning);
   }
 }

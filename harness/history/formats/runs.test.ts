@@ -57,3 +57,19 @@ describe('a second run in the same file', () => {
     for (const events of [own, shared]) expect(parseHistory(events.map(line).join('\n')).operations).toHaveLength(events.length);
   });
 });
+
+describe('a second list of operations', () => {
+  const run = (...indexes: readonly (number | undefined)[]): readonly object[] =>
+    ['invoke', 'ok'].map((type, at) => ({ index: indexes[at], process: 0, type, f: 'read' }));
+  const vector = '[{:process 0 :type :invoke :f :read} {:process 0 :type :ok :f :read}]\n';
+
+  it('is refused as a second array, unless the index goes on', () => {
+    for (const text of [`${JSON.stringify(run())}\n`, vector]) expect(() => parseHistory(text + text)).toThrow(/Line 2: .*second array/);
+    expect(parseHistory(JSON.stringify(run(0, 1)) + JSON.stringify(run(2, 3))).operations).toHaveLength(4);
+  });
+
+  it('is refused as a second code block', () => {
+    const block = ['```json', ...run().map((event) => JSON.stringify(event)), '```', ''].join('\n');
+    expect(() => parseHistory(block + block)).toThrow(/Line 6: .*one code block/);
+  });
+});

@@ -28,6 +28,13 @@ export function refuseIndexRestart({ operations, lines, indexes, isInOrder }: Re
   }
 }
 
+/** A recorder writes one array for a run. Only an index can show that several arrays are parts of the same run. */
+export function refuseSecondArray([first, second]: readonly number[], indexes: RecordedEvents['indexes']): void {
+  if (first === undefined || second === undefined || indexes === 'all') return;
+  const advice = 'Check each array on its own, or join them if they are parts of one run';
+  throw new HistoryFormatError(second, `expected one run, got a second array here; the first begins on line ${first}. ${advice}`);
+}
+
 /** What Jepsen logs once a run, before its first operation or after its last. */
 const runBoundary =
   /\bjepsen\S* ?[-:]? +(?:Running test|Relative time begins now|Run complete|Analyzing|Analysis complete|Everything looks good|Analysis invalid)/;

@@ -12,7 +12,7 @@ describe('a table', () => {
     expect(read('\uFEFFtime,process,type,f,value', '0,0,invoke,write,"{""a"":1}"', ',,,,', '10,1,invoke,read,').operations).toEqual(
       expected,
     );
-    expect(read('"Time";"Client";"Type";"Op";"Value"', '0;0;Invoke;write;{"a":1}', '10;1;Invoke;read').operations).toEqual(expected);
+    expect(read('"Time";"Client";"Type";"Op";"Value"', '0;0;Invoke;write;{"a":1}', '10;1;Invoke;read', '').operations).toEqual(expected);
     expect(read('f\ttype\tprocess\tvalue\ttime', 'write\tinvoke\t0\t{"a":1}\t0', 'read\tinvoke\t1\t\t10').operations).toEqual(expected);
   });
 

@@ -4,8 +4,9 @@
  */
 import { EdnError, parseEdn, plain } from './edn.ts';
 import type { Form } from './form.ts';
+import { nestingOf } from './nesting.ts';
 import { HistoryFormatError, type RawOperation } from './raw-operation.ts';
-import { meaningOf } from './spelling.ts';
+import { meaningOf, typeOf } from './spelling.ts';
 
 interface TitleRow {
   readonly delimiter: string;
@@ -23,17 +24,31 @@ export function readTitleRow(line: string): TitleRow | undefined {
   return undefined;
 }
 
+/**
+ * What a last line without a line end is. `without-return`: a whole operation up to the time of its return. `empty-value`: it may be whole, or
+ * end just before its value.
+ */
+export type LineEnding = 'whole' | 'torn' | 'without-return' | 'empty-value';
+
+/** The fields that tell how a whole operation ended. */
+const outcomeFields: ReadonlySet<unknown> = new Set(['return', 'output', 'type', 'succeeded']);
+const optionalFields: ReadonlySet<unknown> = new Set([undefined, 'error', 'node']);
+
 /** Turns the lines of a table into lines of JSON. */
 export class TableRows {
   #row: { readonly titles: readonly string[]; readonly delimiter: string; readonly splitter: RowSplitter } | undefined;
   /** The line on which the current row begins. */
   #from: number | undefined;
+  /** The kinds of rows that had fewer cells than titles. Some writers leave out empty cells at the end. */
+  readonly #shortKinds = new Set<string>();
+  #fields: readonly (keyof RawOperation | undefined)[] = [];
 
   /** `undefined`: the line holds no operation, or its row goes on on the next line. */
   add({ text, line }: Form): Form | undefined {
     if (this.#row === undefined) {
       const found = readTitleRow(text);
       if (found !== undefined) this.#row = { ...found, splitter: new RowSplitter(found.delimiter) };
+      this.#fields = found?.titles.map((title) => meaningOf(title)?.field) ?? [];
       return undefined;
     }
     const { titles, delimiter, splitter } = this.#row;
@@ -48,10 +63,11 @@ export class TableRows {
         `${expected}, got ${cells.length}; a cell that contains ${JSON.stringify(delimiter)} needs quotes`,
       );
     }
+    if (cells.length < titles.length) this.#shortKinds.add(this.#kindOf(cells));
     const members = titles.flatMap((title, column) => {
       const cell = cells[column]?.trim() ?? '';
       if (title === '' || cell === '') return [];
-      const field = meaningOf(title)?.field;
+      const field = this.#fields[column];
       if (shortened.test(cell) && (field === 'value' || field === 'key' || field === 'input' || field === 'output'))
         throw new HistoryFormatError(
           from,
@@ -60,6 +76,35 @@ export class TableRows {
       return [`${JSON.stringify(title)}:${jsonOf(cell, field, delimiter)}`];
     });
     return { text: `{${members.join(',')}}`, line: from };
+  }
+
+  /** For a last line without a line end, before it is added. Throws an error if it may as well be whole as torn. */
+  endingOf({ text, line }: Form): LineEnding {
+    if (this.#row === undefined || this.#from !== undefined) return 'whole';
+    const cells = new RowSplitter(this.#row.delimiter).add(text);
+    if (cells === undefined) return 'torn';
+    if (cells.every((cell) => cell.trim() === '')) return 'whole';
+    const last = cells.at(-1)?.trim() ?? '';
+    if (/^[[{]/.test(last) && !text.endsWith('"') && nestingOf(last).isUnclosed) return 'torn';
+    const missing = this.#fields.slice(cells.length);
+    const type = typeOf(cells[this.#fields.indexOf('type')] ?? '');
+    if (missing.length === 0) {
+      const field = this.#fields.at(-1);
+      return last === '' && (field === 'value' || field === 'output') && (type ?? 'ok') === 'ok' ? 'empty-value' : 'whole';
+    }
+    if (this.#shortKinds.has(this.#kindOf(cells))) return 'whole';
+    // Without this row, a read of the value that it wrote would have no explanation.
+    const lacksOnlyOutcome = missing.every((field) => outcomeFields.has(field) || optionalFields.has(field));
+    if (missing.includes('return') && lacksOnlyOutcome && last !== '') return 'without-return';
+    if (this.#shortKinds.size === 0) return 'torn';
+    if (missing.every((field) => optionalFields.has(field))) return 'whole';
+    if (type === 'invoke') return 'torn';
+    const expected = `${this.#fields.length} cells or a line end. Add a line end if the row is whole, or else remove the row`;
+    throw new HistoryFormatError(line, `expected ${expected}, got ${cells.length} cells at the end of the file`);
+  }
+
+  #kindOf(cells: readonly string[]): string {
+    return `${cells.length} ${cells[this.#fields.indexOf('type')]} ${cells[this.#fields.indexOf('f')]}`;
   }
 
   /** Throws an error if the last row has a quoted cell that never ends. Its text would hide all rows that follow. */

@@ -1,0 +1,28 @@
+import { expect, it } from 'vitest';
+import { parseHistory } from './read.ts';
+
+const json = '{"process":0,"type":"invoke","f":"read"}\n';
+const edn = '{:process 0, :type :invoke, :f :read}\n';
+
+it.each(['## Run 5', '#run5', 'INFO starting recorder', 'History (ERROR case)'])('the title %j may stand above any format', (title) => {
+  expect(parseHistory(`${title}\n${json}`)).toMatchObject({ format: 'jsonl', lines: [2] });
+  expect(parseHistory(`${title}\n[${json}]`)).toMatchObject({ format: 'jsonl', lines: [2] });
+  expect(parseHistory(`${title}\n${edn}`).lines).toHaveLength(1);
+  expect(parseHistory(`${title}\nprocess,type,f\n0,invoke,read\n`).lines).toEqual([3]);
+});
+
+it('a log stays a log if its set-up shows an operation as a map', () => {
+  const log = `INFO  jepsen.core - Example:\n${edn}INFO  jepsen.util - 0\t:invoke\t:read\tnil\n`;
+  expect(parseHistory(log)).toMatchObject({ format: 'jepsen-log', lines: [3] });
+});
+
+it.each(['# note', '#', '## a { note', '// "note', `# ${edn.trim()}`, '#_note', `#_ #op ${edn.trim()}`])(
+  '%j between the entries of EDN is left out',
+  (comment) => {
+    expect(parseHistory(`${edn}${comment}\n${edn}`).lines).toEqual([1, 3]);
+  },
+);
+
+it('#_#_ before two entries is refused, because only the first would be left out', () => {
+  expect(() => parseHistory(`${edn}#_#_${edn}${edn}`)).toThrow(/Line 2: expected one #_/);
+});
