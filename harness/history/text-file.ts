@@ -1,5 +1,5 @@
 /** Reads text files in UTF-8 or UTF-16, also compressed ones. PowerShell writes UTF-16 when output is redirected to a file. */
-import { createReadStream } from 'node:fs';
+import { createReadStream, constants as fileFlags, fstatSync, openSync, statSync } from 'node:fs';
 import { pipeline, Readable } from 'node:stream';
 import { constants, createGunzip } from 'node:zlib';
 import { type Decoder, decoderFor } from './decode.ts';
@@ -14,14 +14,37 @@ export function decodeText(bytes: Buffer): string {
 
 /** Yields the text of a file in pieces. */
 export async function* readText(path: string, chunkBytes = 64 * 1024): AsyncGenerator<string> {
-  const options = { highWaterMark: chunkBytes };
-  const file = path === standardInput ? createReadStream('', { ...options, fd: 0, autoClose: false }) : createReadStream(path, options);
   let decoder: Decoder | undefined;
-  for await (const chunk of uncompressed(file)) {
-    decoder ??= decoderFor(chunk);
-    yield decoder.write(chunk);
+  try {
+    for await (const chunk of uncompressed(await bytesOf(path, chunkBytes))) {
+      decoder ??= decoderFor(chunk);
+      yield decoder.write(chunk);
+    }
+  } catch (error) {
+    if (error instanceof Error && 'code' in error && error.code === 'Z_BUF_ERROR') error.message = gzipBreaksOff;
+    throw error;
   }
   yield decoder?.end() ?? '';
+}
+
+const gzipBreaksOff =
+  'the gzip data breaks off. Copy the file again, or unpack the part that is there with gzip -dc FILE > part, and check that';
+
+/**
+ * The bytes of a file or of standard input. Pipes and terminals are not read like files. Such a read blocks a thread until data comes, and the process couldn't end at its time limit.
+ * Their modules load only when they are needed, to keep the start short.
+ */
+export async function bytesOf(path: string, highWaterMark: number): Promise<AsyncIterable<Buffer>> {
+  const isStandardInput = path === standardInput;
+  const stats = isStandardInput ? fstatSync(0) : statSync(path, { throwIfNoEntry: false });
+  if (stats?.isFIFO() === true || (isStandardInput && stats?.isSocket() === true)) {
+    const { Socket } = await import('node:net');
+    const fd = isStandardInput ? 0 : openSync(path, fileFlags.O_RDONLY | fileFlags.O_NONBLOCK);
+    return new Socket({ fd, readable: true, writable: false });
+  }
+  if (!isStandardInput) return createReadStream(path, { highWaterMark });
+  const { isatty, ReadStream } = await import('node:tty');
+  return isatty(0) ? new ReadStream(0) : createReadStream('', { highWaterMark, fd: 0, autoClose: false });
 }
 
 /** The bytes of a file, unpacked if it is a gzip file. A compressed file that breaks off is an error, unless `end` allows that. */

@@ -11,8 +11,9 @@ import { withDefinitions } from '../../run/own-definitions.ts';
 import { readRun } from '../../run/stored/saved-run.ts';
 import type { Arguments, RegistryContext } from '../command.ts';
 import { registryFor } from '../config-of.ts';
+import { withTornLine } from './cut-off.ts';
 import { findHistory } from './input.ts';
-import { malformed } from './judge.ts';
+import { malformed, unreadable } from './judge.ts';
 import { readCheckOptions } from './options.ts';
 
 /** Resolves with the exit code. `name`: that of the checker. */
@@ -27,8 +28,8 @@ export async function checkByChecker(name: string, args: Arguments, context: Reg
   const { json, quiet, settings } = readCheckOptions(args);
   const { io } = context;
   const given = String(args['history']);
-  const { evidence, registry } = await evidenceOf(given, args, context);
-  const result = await checkerNamed(name, registry.checkers).check(evidence, settings);
+  const { evidence, registry, tornLine } = await evidenceOf(given, args, context);
+  const result = withTornLine(await checkerNamed(name, registry.checkers).check(evidence, settings), tornLine);
   const exitCode = exitCodeForVerdict(result.verdict, { allowUnknown: false });
   io.stdout(
     json
@@ -55,6 +56,7 @@ interface Judgeable {
   readonly evidence: RunEvidence;
   /** With the checkers that the run's own files define now. */
   readonly registry: RegistryContext['registry'];
+  readonly tornLine?: number | undefined;
 }
 
 /** Of a file there is only its history. Checkers that need more than that say so. */
@@ -66,13 +68,14 @@ async function evidenceOf(given: string, args: Arguments, context: RegistryConte
     const { config, report } = await readRun(file, registry);
     return { evidence: report.evidence, registry: await withDefinitions(registry, config) };
   }
-  const { operations, warnings } = await readHistoryFile(input.file).catch((error: unknown) => {
+  const { operations, warnings, tornLine } = await readHistoryFile(input.file).catch((error: unknown) => {
+    if (error instanceof Error && 'code' in error && String(error.code).startsWith('Z_')) throw unreadable(given, error.message);
     throw error instanceof HistoryFormatError ? malformed(given, error.line, error.message.replace(/^Line \d+: /, '')) : error;
   });
   for (const warning of warnings) io.stderr(`note: ${warning}\n`);
   const workload = input.run?.workload ?? '';
   const nothingElse = { traffic: [], logs: [], faults: [], windows: [], signals: [], nodes: [], replicas: [], nemeses: [] };
-  return { evidence: { history: operations, workload, ...nothingElse }, registry: await registryFor(args, context) };
+  return { evidence: { history: operations, workload, ...nothingElse }, registry: await registryFor(args, context), tornLine };
 }
 
 function describe({ verdict, question, summary, examined, evidence }: CheckResult, colour: boolean, quiet: boolean): string {

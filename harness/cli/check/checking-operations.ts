@@ -6,10 +6,12 @@ import { defined } from '../../history/defined.ts';
 import { type HistoryReading, looksIndependent, readHistory } from '../../history/formats/index.ts';
 import type { Operation } from '../../history/index.ts';
 import { readText } from '../../history/text-file.ts';
+import { withTornLine } from './cut-off.ts';
 import { findHint } from './hints.ts';
 import { countNilReads, type Judged, type Judging, judgeHistory, optionsFor } from './judging.ts';
 import { type CheckDone, type CheckRequest, reportEveryCharacters, type Send } from './protocol.ts';
 import type { Partitioning } from './settings.ts';
+import { afterReading, withWholeLimit } from './time-left.ts';
 import { violationNotes } from './violation-notes.ts';
 import { warningsFor } from './warnings.ts';
 
@@ -25,10 +27,10 @@ export async function checkOperations(
   columns: EventColumns | undefined,
   columnsMs: number,
 ): Promise<void> {
-  const { settings } = request;
   const readingSince = performance.now();
   const given = columns === undefined ? await readHistory(readWithProgress(request.file, send), request.format) : readingOf(columns);
   const readMs = columnsMs + performance.now() - readingSince;
+  const settings = afterReading(request.settings, readMs);
   const partition = partitioningOf(request, given);
   const checkingSince = performance.now();
   const judging: Judging = { reading: given, partition, isRun: request.onlyKnown };
@@ -44,7 +46,7 @@ export async function checkOperations(
     ],
     partition,
     nilReads: countNilReads(judged),
-    result: judged.result,
+    result: withTornLine(withWholeLimit(judged.result, request.settings), given.tornLine),
     ...defined({ problemLine: problemLineOf(judged) }),
     readMs,
     checkMs,
@@ -79,6 +81,7 @@ function partitioningOf({ settings, onlyKnown: isRun }: CheckRequest, { operatio
 async function* readWithProgress(file: string, send: Send): AsyncGenerator<string> {
   let characters = 0;
   let reported = 0;
+  send({ kind: 'reading', characters });
   for await (const chunk of readText(file, 1 << 20)) {
     characters += chunk.length;
     if (characters - reported >= reportEveryCharacters) {

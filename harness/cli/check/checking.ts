@@ -3,6 +3,7 @@ import { HistoryFormatError } from '../../history/formats/index.ts';
 import { standardInput } from '../../history/text-file.ts';
 import { judgeColumns } from './plain-columns.ts';
 import { type CheckRequest, reportEveryCharacters, type Send } from './protocol.ts';
+import { afterReading } from './time-left.ts';
 
 /** Sends the result at the end, or what is wrong with the file. */
 export async function checkHistory(request: CheckRequest, send: Send): Promise<void> {
@@ -24,7 +25,7 @@ async function check(request: CheckRequest, send: Send): Promise<void> {
   const columnsMs = performance.now() - startedAt;
   if (columns !== undefined && !request.onlyKnown) {
     send({ kind: 'checking', operations: columns.length });
-    const judged = judgeColumns(columns, settings);
+    const judged = judgeColumns(columns, afterReading(settings, columnsMs));
     const checkMs = performance.now() - startedAt - columnsMs;
     if (judged !== undefined)
       return send({ kind: 'done', format: 'jsonl', warnings: [], partition: 'key', ...judged, readMs: columnsMs, checkMs });

@@ -1,8 +1,14 @@
-/** Judges the history of a run that never finished. What is missing could still show a violation, so such a history is never valid. */
+/** Verdicts on histories whose end is missing. */
 import type { CheckDone } from './protocol.ts';
 
 const note = 'This run was cut off, or is still going. Its history may lack the end.';
 
+/** Scripts and `--quiet` show only the summary, so it begins with the line that was not judged. */
+export function withTornLine<Result extends { readonly summary: string }>(result: Result, line: number | undefined): Result {
+  return line === undefined ? result : { ...result, summary: `Line ${line} breaks off and was left out. ${result.summary}` };
+}
+
+/** For the history of a run that never finished. What is missing could still show a violation, so such a history is never valid. */
 export function withoutEnd(done: CheckDone): CheckDone {
   const { result } = done;
   const warnings = [note, ...done.warnings];

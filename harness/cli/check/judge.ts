@@ -8,9 +8,10 @@ import { checkHistory } from './checking.ts';
 import { modelNames } from './options.ts';
 import { type CheckProgress, startProgress } from './progress.ts';
 import type { CheckDone, CheckMessage, CheckRequest } from './protocol.ts';
+import { freeReadingMs, longestDelayMs, stillReadingWords } from './time-left.ts';
 
-/** The search stops itself at its time limit. If the thread sends no result within this time after the limit, it hangs. */
-const graceMs = 30_000;
+/** The search stops itself at its time limit, but its preparation doesn't. The thread is stopped this long after the limit. */
+const graceMs = 3_000;
 
 /** An explanation gets what is left of the time limit, and at least this. */
 const leastExplainMs = 500;
@@ -25,15 +26,23 @@ export async function judge(request: CheckRequest, io: Parameters<typeof startPr
   return (await judgeSmall(request)) ?? judgeInThread(request, io, quiet);
 }
 
+/** A small compressed file can hold a long history. */
+class NotSmall extends Error {}
+
 /** `undefined`: the history isn't small, or it isn't plainly valid. A search for the reason may take long. */
 async function judgeSmall({ settings, ...request }: CheckRequest): Promise<CheckDone | undefined> {
   const file = request.file === standardInput ? undefined : statSync(request.file, { throwIfNoEntry: false });
   if (file?.isFile() !== true || file.size > smallBytes) return undefined;
   let done: CheckDone | undefined;
   const limited = { ...settings, timeMs: Math.min(settings.timeMs, smallMs), workers: 1 };
-  await checkHistory({ ...request, settings: limited, verdictOnly: true }, (message) => {
-    if (message.kind === 'done' && message.result.verdict === 'valid') done = message;
-  });
+  try {
+    await checkHistory({ ...request, settings: limited, verdictOnly: true }, (message) => {
+      if (message.kind === 'reading' && message.characters > smallBytes) throw new NotSmall();
+      if (message.kind === 'done' && message.result.verdict === 'valid') done = message;
+    });
+  } catch (error) {
+    if (!(error instanceof NotSmall)) throw error;
+  }
   return done;
 }
 
@@ -53,7 +62,9 @@ function outcomeOf(worker: Worker, request: CheckRequest, progress: CheckProgres
   const { file, settings } = request;
   return new Promise((resolve, reject) => {
     let checking = false;
-    let checkingSince = 0;
+    /** When the thread began to read. The time limit counts from then. */
+    let since: number | undefined;
+    const leftMs = (): number => settings.timeMs - (performance.now() - (since ?? performance.now()));
     let deadline: NodeJS.Timeout | undefined;
     /** The result so far, once it is known that the history is invalid. */
     let decided: CheckDone | undefined;
@@ -61,27 +72,30 @@ function outcomeOf(worker: Worker, request: CheckRequest, progress: CheckProgres
       clearTimeout(deadline);
       act();
     };
+    const stopIn = (ms: number, outcome: () => CheckDone): void => {
+      clearTimeout(deadline);
+      deadline = setTimeout(() => resolve(outcome()), Math.min(ms, longestDelayMs));
+    };
     worker.on('message', (message: CheckMessage) => {
       switch (message.kind) {
         case 'reading':
+          // Loading the code doesn't count, so that a busy machine can still read a small file under a tiny limit.
+          if (since === undefined || message.characters === 0) {
+            since ??= performance.now();
+            stopIn(Math.max(leftMs(), freeReadingMs), () => stillReading(request, settings.timeMs - leftMs()));
+          }
           progress.reading(message.characters);
           return;
         case 'checking':
           checking = true;
-          checkingSince = performance.now();
-          clearTimeout(deadline);
+          since ??= performance.now();
           progress.checking(message.operations);
-          deadline = setTimeout(
-            () => settle(() => resolve(undecided('time-limit', `Undecided after ${settings.timeMs} ms, the time limit.`))),
-            settings.timeMs + graceMs,
-          );
+          stopIn(Math.max(leftMs(), 0) + graceMs, () => undecided('time-limit', `Undecided after ${settings.timeMs} ms, the time limit.`));
           return;
         case 'decided': {
           const { done } = message;
           decided = { ...done, warnings: [...done.warnings, unexplained] };
-          clearTimeout(deadline);
-          const leftMs = settings.timeMs - (performance.now() - checkingSince);
-          deadline = setTimeout(() => settle(() => resolve(decided ?? done)), Math.max(leftMs, leastExplainMs));
+          stopIn(Math.max(leftMs(), leastExplainMs), () => decided ?? done);
           progress.explaining();
           return;
         }
@@ -96,7 +110,7 @@ function outcomeOf(worker: Worker, request: CheckRequest, progress: CheckProgres
           settle(() => reject(malformed(file, message.line, message.message)));
           return;
         case 'unreadable':
-          settle(() => reject(new UsageError({ code: 'history-unreadable', happened: `${file} cannot be read: ${message.message}` })));
+          settle(() => reject(unreadable(file, message.message)));
           return;
         case 'done':
           settle(() => resolve(message));
@@ -121,6 +135,9 @@ function outcomeOf(worker: Worker, request: CheckRequest, progress: CheckProgres
     );
   });
 }
+
+export const unreadable = (file: string, why: string): UsageError =>
+  new UsageError({ code: 'history-unreadable', happened: `${file} cannot be read: ${why}` });
 
 /** Returns the error for a file with a malformed line. */
 export function malformed(file: string, line: number | undefined, message: string): UsageError {
@@ -155,6 +172,11 @@ function unknownFunction(file: string, line: number | undefined, message: string
     expected: 'a history in which the model knows all operations',
     ...(fitting.length === 0 ? {} : { advice: fitting.map((name) => `--model ${name}`).join(' or ') }),
   });
+}
+
+function stillReading({ file, format, settings }: CheckRequest, readMs: number): CheckDone {
+  const message = stillReadingWords(file, settings.timeMs);
+  return { ...undecided('time-limit', message), format: format ?? 'jsonl', isUnread: true, readMs };
 }
 
 function undecided(kind: 'time-limit' | 'memory-limit', message: string): CheckDone {

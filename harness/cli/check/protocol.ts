@@ -34,11 +34,14 @@ export interface CheckDone {
   readonly hint?: Hint;
   /** How many reads returned `null`. */
   readonly nilReads?: number;
+  /** The time ran out while the file was read, so its format and its operations are not known. */
+  readonly isUnread?: true;
   readonly readMs: number;
   readonly checkMs: number;
 }
 
 export type CheckMessage =
+  /** With 0 characters: the reader for all formats is loaded, and begins. */
   | { readonly kind: 'reading'; readonly characters: number }
   | { readonly kind: 'checking'; readonly operations: number }
   /** The history is invalid. The explanation still has to be found. */

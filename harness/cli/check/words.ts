@@ -17,7 +17,7 @@ export function describeReport({ file, settings, done }: CheckReport, colour: bo
   const paint = painter(colour);
   const { verdict, summary } = result;
   const verdictLine = `${paint(verdictTone[verdict], `${verdictMark[verdict]} ${verdict.toUpperCase()}`)}  ${summary}`;
-  if (quiet) return `${verdictLine}\n`;
+  if (quiet || done.isUnread === true) return `${verdictLine}\n`;
   const blocks = [
     [verdictLine],
     [paint('quiet', `  ${file}: ${facts(settings, done).join(' · ')}`)],

@@ -2,7 +2,7 @@
  * Reads a file of JSON lines into columns, several times as fast as into objects. Lines that aren't plain go to the full parser. A file that begins
  * in any other way, or has a mistake, is left to `readHistory`, which knows all forms and all messages.
  */
-import { closeSync, fstatSync, openSync, readSync } from 'node:fs';
+import { closeSync, openSync, readSync, statSync } from 'node:fs';
 import { LINE_END, OPEN_BRACE, RETURN } from '../formats/characters.ts';
 import { EntryParser } from '../formats/entries.ts';
 import { HistoryFormatError } from '../formats/raw-operation.ts';
@@ -19,11 +19,11 @@ const mostOthers = 1000;
 
 /** `undefined`: the file isn't of this kind. `onProgress` gets the number of bytes read so far. */
 export function readColumns(file: string, onProgress?: (bytes: number) => void): EventColumns | undefined {
+  const stats = statSync(file);
+  // What was read from a pipe can't be read again, and opening it may block.
+  if (!stats.isFile()) return undefined;
   const descriptor = openSync(file, 'r');
   try {
-    const stats = fstatSync(descriptor);
-    // What was read from a pipe can't be read again.
-    if (!stats.isFile()) return undefined;
     const reader = new ColumnReader(stats.size);
     let total = 0;
     for (let count = reader.fill(descriptor); count > 0; count = reader.fill(descriptor)) {

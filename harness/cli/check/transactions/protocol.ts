@@ -19,5 +19,7 @@ export interface TransactionsDone {
 
 export type TransactionsMessage =
   | TransactionsDone
+  | { readonly kind: 'reading' }
+  | { readonly kind: 'checking' }
   | { readonly kind: 'malformed'; readonly line: number; readonly message: string }
   | { readonly kind: 'unreadable'; readonly message: string };

@@ -4,16 +4,22 @@ import { checkIsolation } from '../../../../checkers/isolation/check.ts';
 import { defined } from '../../../history/defined.ts';
 import { HistoryFormatError } from '../../../history/formats/raw-operation.ts';
 import { readTransactions } from '../../../history/formats/transactions/index.ts';
+import { afterReading } from '../time-left.ts';
 import type { TransactionsMessage, TransactionsRequest } from './protocol.ts';
 
 const { file, model, promised, timeMs } = workerData as TransactionsRequest;
 
+const send = (message: TransactionsMessage): void => parentPort?.postMessage(message);
+
 async function judged(): Promise<TransactionsMessage> {
+  send({ kind: 'reading' });
   const began = performance.now();
   try {
     const { format, table } = await readTransactions(file, defined({ model }));
     const read = performance.now();
-    const result = checkIsolation(table, { ...defined({ promised }), limits: { timeMs, memoryBytes: Number.POSITIVE_INFINITY } });
+    send({ kind: 'checking' });
+    const limits = afterReading({ timeMs, memoryBytes: Number.POSITIVE_INFINITY }, read - began);
+    const result = checkIsolation(table, { ...defined({ promised }), limits });
     return { kind: 'done', format, result, readMs: read - began, checkMs: performance.now() - read };
   } catch (error) {
     if (error instanceof HistoryFormatError)
@@ -23,4 +29,4 @@ async function judged(): Promise<TransactionsMessage> {
   }
 }
 
-parentPort?.postMessage(await judged());
+send(await judged());

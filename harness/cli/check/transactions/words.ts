@@ -45,6 +45,17 @@ export function describeIsolation(file: string, done: TransactionsDone, colour: 
   return `${blocks.map((lines) => lines.join('\n')).join('\n\n')}\n`;
 }
 
+/** The answer if the time ran out before the file was read. */
+export function describeUnread(
+  file: string,
+  summary: string,
+  { colour, json }: { readonly colour: boolean; readonly json: boolean },
+): string {
+  if (!json) return `${painter(colour)(verdictTone.unknown, `${verdictMark.unknown} UNKNOWN`)}  ${summary}\n`;
+  const exitCode = exitCodeForVerdict('unknown', { allowUnknown: false });
+  return `${JSON.stringify({ schemaVersion: 1, verdict: 'unknown', summary, exitCode, file })}\n`;
+}
+
 export function factsOf({ format, result, readMs, checkMs }: TransactionsDone): Readonly<Record<string, string>> {
   const { transactions, committed, failed, unknown, keys } = result.examined;
   return {

@@ -4,6 +4,8 @@
  *     {:index 3, :type :ok, :process 1, :f :txn, :value [[:append 255 8] [:r 253 [1 3 4]]]}
  *     {"index":3,"type":"ok","process":1,"f":"txn","value":[["append",255,8],["r",253,[1,3,4]]]}
  */
+import { isTornEdn, isTornJson, neverEnds, withoutZeros } from '../ending.ts';
+import { refuseTooLong } from '../limits.ts';
 import { type EntryType, TransactionRecorder } from './recorder.ts';
 import { CLOSE_BRACE, CLOSE_BRACKET, CLOSE_LIST, incomplete, OPEN_BRACE, OPEN_BRACKET, OPEN_LIST, QUOTE, Scanner } from './scanner.ts';
 import { EITHER, LIST, REGISTER, type StagedOperations } from './staged.ts';
@@ -57,9 +59,18 @@ export class EntryReader {
       scanner.line = line;
       if (!isLast) return from;
       scanner.next();
+      this.#refuseUnlessTorn();
       this.recorder.table.problems.push({ line: scanner.line, message: 'the last entry breaks off, so it was left out' });
       return end;
     }
+  }
+
+  /** An entry with a missing bracket also reaches to the end of the file, and hides all entries after it. */
+  #refuseUnlessTorn(): void {
+    const { bytes, at, end, line, isJson } = this.#scanner;
+    refuseTooLong(end - at, line);
+    const text = withoutZeros(new TextDecoder().decode(bytes.subarray(at, end)));
+    if (!(isJson ? isTornJson(text) : isTornEdn(text))) throw neverEnds({ text, line });
   }
 
   #readEntry(): void {

@@ -1,8 +1,7 @@
 /** Reads a file of transactions, in any format that this folder knows. */
-import { createReadStream } from 'node:fs';
 import { pipeline, Readable } from 'node:stream';
 import { createGunzip } from 'node:zlib';
-import { decodeText, standardInput } from '../../text-file.ts';
+import { bytesOf, decodeText } from '../../text-file.ts';
 import { HistoryFormatError } from '../raw-operation.ts';
 import { ClientTextReader } from './client-text.ts';
 import { EntryReader } from './entries.ts';
@@ -59,9 +58,7 @@ export async function readTransactions(
 }
 
 async function* chunksOf(path: string): AsyncGenerator<Buffer> {
-  const options = { highWaterMark: partBytes };
-  const file = path === standardInput ? createReadStream('', { ...options, fd: 0, autoClose: false }) : createReadStream(path, options);
-  const chunks = file[Symbol.asyncIterator]() as AsyncIterator<Buffer>;
+  const chunks = (await bytesOf(path, partBytes))[Symbol.asyncIterator]();
   const first = await chunks.next();
   if (first.done === true) return;
   const all = (async function* (): AsyncGenerator<Buffer> {

@@ -1,5 +1,5 @@
 /** Tells whether a file holds transactions, and in which format, from its beginning alone. */
-import { type FileHandle, open } from 'node:fs/promises';
+import { type FileHandle, open, stat } from 'node:fs/promises';
 import { gunzipSync } from 'node:zlib';
 import { decodeText } from '../../text-file.ts';
 
@@ -22,6 +22,8 @@ export function transactionFormat(beginning: string): TransactionFormat | undefi
 export async function holdsTransactions(path: string): Promise<boolean> {
   let file: FileHandle | undefined;
   try {
+    // What was read from a pipe would be missing from the history.
+    if (!(await stat(path)).isFile()) return false;
     file = await open(path, 'r');
     const sample = Buffer.alloc(sampleBytes);
     const { bytesRead } = await file.read(sample, 0, sampleBytes);

@@ -122,6 +122,13 @@ describe('a history of transactions', () => {
     expect(table.problems).toEqual([{ line: 8, message: expect.stringContaining('breaks off') }]);
   });
 
+  it.each([
+    '{:process 0, :type :invoke, :f :txn, :value [[:append 1 1]]}\n',
+    '{"process":0,"type":"invoke","f":"txn","value":[["append",1,1]]}\n',
+  ])('is refused if an entry before the last one lacks its closing bracket: %s', async (entry) => {
+    await expect(readTransactions(fileWith(entry + entry.replace('}', '') + entry))).rejects.toThrow(/Line 2: .*never ends/);
+  });
+
   const invocation = '{:process 0, :type :invoke, :f :txn, :value [[:append 1 1]]}\n';
   it.each([
     [
