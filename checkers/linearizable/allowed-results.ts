@@ -8,6 +8,7 @@ import { NEMESIS, type Operation } from '../../harness/history/index.ts';
 import { type Call, canonical, MISMATCH, type Model, UNKNOWN_OUTPUT } from '../models/index.ts';
 import { realTimeOrder } from './calls.ts';
 import { checkLinearizable } from './check.ts';
+import { namesValuesLater } from './open-values.ts';
 import type { LinearizabilityOptions, LinearizabilityResult } from './result.ts';
 import { modelCall } from './semantics.ts';
 
@@ -27,7 +28,8 @@ export function allowedResults<S>(
   if (firstImpossible?.completion === undefined) return undefined;
   const { invocation, completion } = firstImpossible;
   const cut = operations.find(({ index, process }) => index === completion && process === firstImpossible.process);
-  if (cut === undefined) return undefined;
+  // The candidates come from the invocations, so they would miss values that only completions name.
+  if (cut === undefined || namesValuesLater(operations, options.model)) return undefined;
   const prefix = prefixUpTo(operations, cut, result.key);
   const invoked = prefix.find(({ index, type }) => index === invocation && type === 'invoke');
   const replacement = invoked === undefined ? undefined : replacementFor(invoked, cut, options.model);

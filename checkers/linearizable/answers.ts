@@ -2,6 +2,7 @@
  * What the completion of a successful operation says. Some recorders know a value only when the operation has ended, and some repeat the
  * argument as an acknowledgement.
  */
+import { fillIn, isOpen } from '../models/fill-in.ts';
 import { type Call, MISMATCH, type Model, sameValue } from '../models/index.ts';
 
 /** Functions whose completion may name the value that they put in place. */
@@ -10,7 +11,7 @@ export const writing: ReadonlySet<string> = new Set(['write', 'put', 'append', '
 /** Takes a successful operation as it was recorded, and returns what it means. */
 export function readAnswer(call: Call): Call {
   const { f, input, output } = call;
-  if (f === 'cas') return isRefusal(input, output) ? { ...call, output: MISMATCH } : call;
+  if (f === 'cas') return readCas(call);
   if (f === 'read' || output === null || output === undefined || !writing.has(f)) return call;
   if (isOpen(input)) {
     const filled = fillIn(input, output);
@@ -34,30 +35,35 @@ export function isRefusal(input: unknown, output: unknown): boolean {
   return truths.length === 1 && truths[0] === false && !hasTruths;
 }
 
-/** Did the invocation leave a value, or a part of one, to the completion? */
-export const isOpen = (input: unknown): boolean =>
-  input === null || input === undefined || (typeof input === 'object' && Object.values(input).some(isOpen));
-
-/** The input with its open parts taken from the output. `undefined`: the output is something else, such as an acknowledgement. */
-function fillIn(input: unknown, output: unknown): unknown {
-  if (input === null || input === undefined) return isAcknowledgement(output) ? undefined : output;
-  if (!Array.isArray(input)) return sameValue(input, output) ? input : fillInMembers(input, output);
-  if (!Array.isArray(output) || output.length !== input.length) return undefined;
-  const parts = input.map((part, at) => (output[at] === null ? part : fillIn(part, output[at])));
-  return parts.includes(undefined) ? undefined : parts;
+/**
+ * Does a compare-and-set leave a part of its pair to the completion? An expected value of `null` alone is not open: it expects an empty register.
+ */
+export function isOpenCas(input: unknown): boolean {
+  if (!Array.isArray(input)) return input === null || input === undefined;
+  return isOpen(input[1]) || (input[0] !== null && isOpen(input[0]));
 }
 
-function fillInMembers(input: unknown, output: unknown): unknown {
-  if (typeof input !== 'object' || typeof output !== 'object' || input === null || output === null) return undefined;
-  const names = Object.keys(input);
-  if (names.length !== Object.keys(output).length || !names.every((name) => Object.hasOwn(output, name))) return undefined;
-  const partsOf = (value: object): unknown[] => names.map((name) => (value as Readonly<Record<string, unknown>>)[name]);
-  const parts = fillIn(partsOf(input), partsOf(output));
-  return Array.isArray(parts) ? Object.fromEntries(names.map((name, at) => [name, parts[at] as unknown])) : undefined;
+/** The pair of an open compare-and-set, as its completion names it. `undefined`: it is not open, or the completion says something else. */
+export function filledCas(input: unknown, output: unknown): unknown {
+  return Array.isArray(output) && output.length === 2 && isOpenCas(input) ? fillIn(input, output) : undefined;
 }
 
-export const isAcknowledgement = (output: unknown): boolean =>
-  typeof output === 'boolean' || (typeof output === 'string' && output.toLowerCase() === 'ok');
+function readCas(call: Call): Call {
+  if (isRefusal(call.input, call.output)) return { ...call, output: MISMATCH };
+  const filled = filledCas(call.input, call.output);
+  return filled === undefined ? call : { ...call, input: filled, output: null };
+}
+
+const successNames = /^(?:ok|success|succeeded|applied|acquired|released|reserved|committed)$/i;
+
+/** Is the answer `false`, or a response such as `{"success": false}`? Then the operation may not have happened. */
+export function isDenial(output: unknown): boolean {
+  if (typeof output !== 'object' || output === null) return output === false || output === 'false';
+  return !Array.isArray(output) && Object.entries(output).some(([name, part]) => part === false && successNames.test(name));
+}
+
+/** Functions that never change the state. `false` is a possible result of theirs, not a refusal. */
+export const observing: ReadonlySet<string> = new Set(['read', 'get', 'contains']);
 
 /** Could this result have been wrong? Only such operations are evidence. */
 export function provesSomething<S>(model: Model<S>, call: Call): boolean {

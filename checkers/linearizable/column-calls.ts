@@ -1,6 +1,7 @@
 /** Pairs the invocations of a history in columns with their completions. Unlike `pairCalls`, it understands only plain histories. */
 import { ABSENT, type EventColumns, FAIL, INVOKE, NULL, OK, OTHER } from '../../harness/history/columns/index.ts';
-import { isOpen, writing } from './answers.ts';
+import { isOpen } from '../models/fill-in.ts';
+import { writing } from './answers.ts';
 import * as outcome from './calls.ts';
 
 /** `undefined`: the history has a mistake, or answers that could have another meaning than the usual one. */

@@ -95,7 +95,6 @@ describe('an answer has one meaning if', () => {
     ['it is an acknowledgement', 'register', ['write', 'a', 'OK'], ['read', null, 'a']],
     ['it is a new total', 'counter', ['add', 5, 12], ['read', null, 5]],
     ['it is the new string', 'key-value', ['append', 'b', 'ab'], ['get', null, 'b']],
-    ['it says that an element was there already', 'set', ['add', 3, false], ['contains', 3, true]],
     ['it is the new value of a cas', 'cas-register', ['cas', [null, 3], 3], ['read', null, 3]],
     ['it is the old value of a cas', 'cas-register', ['cas', [null, 3], null], ['read', null, 3]],
   ])('%s', (_, model, write, read) => {

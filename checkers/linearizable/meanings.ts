@@ -2,12 +2,13 @@
  * Judges a history under both meanings of its answers, if some of them have two (see `otherValues`). Either may be the true one. So the verdict
  * counts only if it is the same for both. It also judges what writes may have written whose value nobody recorded (see `openValues`).
  */
-import { NEMESIS, type Operation } from '../../harness/history/index.ts';
-import { canonical } from '../models/index.ts';
-import { writing } from './answers.ts';
+import { NEMESIS, type Operation, shortValue } from '../../harness/history/index.ts';
+import { repeatsWrites } from '../models/micro-operations.ts';
+import { isDenial, observing, writing } from './answers.ts';
 import { isOpenWrite, type OpenValues, openValues } from './open-values.ts';
-import { isEqual, type OtherMeaning, type OtherValues, otherValues } from './other-values.ts';
+import { isEqual, type OtherMeaning, type OtherValues, otherValues, withoutRefusedLocks } from './other-values.ts';
 import type { LinearizabilityOptions, LinearizabilityResult } from './result.ts';
+import { roundedAmount } from './rounded-sums.ts';
 
 /** A history to check in which each answer has one meaning. */
 export interface Question<O> {
@@ -20,6 +21,20 @@ export interface Question<O> {
  * uses threads.
  */
 export function* judgeMeanings<S, O extends LinearizabilityOptions<S>>(
+  operations: readonly Operation[],
+  options: O,
+): Generator<Question<O>, LinearizabilityResult, LinearizabilityResult> {
+  const rounded = roundedAmount(operations, options);
+  if (rounded === undefined) return yield* judgeValues(withoutRefusedLocks(operations, options.model), options);
+  const result = yield* judgeValues(operations, quiet(options));
+  if (result.verdict !== 'invalid') return result;
+  const message =
+    `Undecided: sums with ${rounded} are rounded, so a read may differ from the count without being wrong. ` +
+    'Record whole numbers, such as cents instead of euros.';
+  return { verdict: 'unknown', summary: message, examined: result.examined, reason: { kind: 'vacuous', message } };
+}
+
+function* judgeValues<S, O extends LinearizabilityOptions<S>>(
   operations: readonly Operation[],
   options: O,
 ): Generator<Question<O>, LinearizabilityResult, LinearizabilityResult> {
@@ -48,16 +63,19 @@ function onlyRepeatsArguments(operations: readonly Operation[]): boolean {
     if (type === 'invoke') {
       if (isOpenWrite(operation)) return false;
       inputs[process] = value;
-    } else if (type === 'ok' && value !== null && value !== undefined && !isEqual(inputs[process], value)) {
-      if (f === 'cas' || writing.has(f)) return false;
+    } else if (type === 'ok' && value !== null && value !== undefined && !repeats(f, inputs[process], value)) {
+      if (f === 'cas' || f === 'txn' || writing.has(f) || (isDenial(value) && !observing.has(f))) return false;
     }
   }
   return true;
 }
 
+const repeats = (f: string, input: unknown, output: unknown): boolean =>
+  f === 'txn' ? repeatsWrites(input, output) : isEqual(input, output);
+
 function unrecorded({ first }: OpenValues, { examined }: LinearizabilityResult): LinearizabilityResult {
   const message =
-    `Undecided: the history doesn't say which value ${first.f}(${canonical(first.value)}) (index ${first.index}) left behind, and the verdict ` +
+    `Undecided: the history doesn't say which value ${first.f}(${shortValue(first.value)}) (index ${first.index}) left behind, and the verdict ` +
     'depends on it.';
   return { verdict: 'unknown', summary: message, examined, reason: { kind: 'vacuous', message } };
 }
@@ -100,8 +118,8 @@ const conditions: Readonly<Record<OtherMeaning, (value: string) => string>> = {
 
 function unclear({ first }: OtherValues, ifConfirmed: LinearizabilityResult, ifOther: LinearizabilityResult): LinearizabilityResult {
   const { invocation, completion, meaning } = first;
-  const answer = canonical(completion.value);
-  const description = `${invocation.f}(${canonical(invocation.value)})`;
+  const answer = shortValue(completion.value);
+  const description = `${invocation.f}(${shortValue(invocation.value)})`;
   const message =
     `Undecided: ${description} was answered with ${answer} (index ${completion.index}). The history is ${ifConfirmed.verdict} if that only ` +
     `confirms the ${invocation.f}, but ${ifOther.verdict} ${conditions[meaning](answer)}.`;

@@ -24,7 +24,7 @@ import {
 } from './check.ts';
 import { nameOperation } from './evidence.ts';
 import type { LinearizabilityOptions, LinearizabilityResult, UnknownReason } from './result.ts';
-import { isObservedMismatch, modelCall, type Reading, subjectOf, unknownFunction } from './semantics.ts';
+import { isObservedMismatch, judgedCall, type Reading, subjectOf, unknownFunction } from './semantics.ts';
 import { WatchedObject } from './watched-object.ts';
 
 /** One operation. It is in the queue twice: for its invocation and for its completion. */
@@ -158,7 +158,7 @@ export class OnlineLinearizability<S> {
     const { invocation, completion, position } = call;
     call.outcome = outcome;
     if (outcome === FAIL && !isObservedMismatch(completion as Operation, this.#reading.semantics)) return;
-    const subject = subjectOf(modelCall(invocation, completion), outcome, this.#reading);
+    const subject = subjectOf(judgedCall(invocation, completion, this.#reading), outcome, this.#reading);
     if (subject === undefined) return;
     if ('malformed' in subject) {
       this.#stopAt({ position, index: invocation.index, message: subject.malformed });
@@ -166,7 +166,7 @@ export class OnlineLinearizability<S> {
     }
     if (outcome !== INFO) {
       this.#counts.constraining++;
-      this.#hasAnswers ||= provesSomething(this.#reading.model, modelCall(invocation, completion));
+      this.#hasAnswers ||= provesSomething(this.#reading.model, judgedCall(invocation, completion, this.#reading));
     }
     if (!this.#undecided.has(subject.key)) call.object = this.#objectOf(subject.key);
   }
@@ -215,7 +215,7 @@ export class OnlineLinearizability<S> {
   #follow(recorded: RecordedCall<S>, object: WatchedObject<S>): void {
     const { invocation, completion, operation, outcome, completed } = recorded;
     if (operation === undefined) {
-      const call = modelCall(invocation, completion);
+      const call = judgedCall(invocation, completion, this.#reading);
       if (outcome === INFO) object.invokeInfo(call);
       else recorded.operation = object.invoke(call, completed);
       return;

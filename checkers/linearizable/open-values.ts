@@ -3,8 +3,10 @@
  * an outcome they never learn it. So such a write can explain a value that no other operation wrote.
  */
 import { NEMESIS, type Operation, type Process } from '../../harness/history/index.ts';
+import { isOpen } from '../models/fill-in.ts';
 import { canonical, type Model, sameValue } from '../models/index.ts';
-import { isOpen, readAnswer, writing } from './answers.ts';
+import { completedTransaction, isOpenTransaction } from '../models/micro-operations.ts';
+import { isOpenCas, readAnswer, writing } from './answers.ts';
 
 export interface OpenValues {
   /** Each unknown value has become one that was read and that nobody else wrote. If this history is valid, so is the recorded one. */
@@ -46,11 +48,26 @@ export function openValues<S>(operations: readonly Operation[], model: Model<S>)
 
 /** A value that was added to a number or a text can't be read by itself. */
 function putsInPlace<S>({ f, key, value }: Operation, { name, asRegister, collection }: Model<S>): boolean {
+  if (f === 'cas') return Array.isArray(value) && !isOpen(value[0]);
   if (asRegister !== undefined) return asRegister({ f, key, input: value, output: null })?.kind === 'write';
   return collection !== undefined || name === 'set' || name === 'append-log';
 }
 
-export const isOpenWrite = ({ type, f, value }: Operation): boolean => type === 'invoke' && writing.has(f) && isOpen(value);
+export function isOpenWrite({ type, f, value }: Operation): boolean {
+  if (type !== 'invoke') return false;
+  if (f === 'cas') return isOpenCas(value);
+  return f === 'txn' ? isOpenTransaction(value) : writing.has(f) && isOpen(value);
+}
+
+/** Did any completion name a value that its invocation left open? */
+export const namesValuesLater = <S>(operations: readonly Operation[], model: Model<S>): boolean =>
+  operations.some(isOpenWrite) && survey(operations, model).areNamedLater;
+
+/** The argument with which this write would have left the value behind. `undefined`: it can't, or the value doesn't tell the argument. */
+function argumentFor({ f, value: open }: Operation, value: unknown): unknown {
+  if (f === 'cas') return Array.isArray(open) && fits(open[1], value) ? [open[0], value] : undefined;
+  return f !== 'txn' && fits(open, value) ? value : undefined;
+}
 
 interface Survey {
   /** The writes with an open value and an unknown outcome. Empty if no completion ever named an open value: then null is a value. */
@@ -58,6 +75,7 @@ interface Survey {
   readonly seen: readonly Seen[];
   /** Keys and values that are known to have been written. */
   readonly written: ReadonlySet<string>;
+  readonly areNamedLater: boolean;
 }
 
 function survey<S>(operations: readonly Operation[], model: Model<S>): Survey {
@@ -85,14 +103,18 @@ function survey<S>(operations: readonly Operation[], model: Model<S>): Survey {
     if (type === 'info') write.completedAt = position;
     else writes.delete(write);
     if (type !== 'ok') continue;
-    if (isOpenWrite(invocation)) {
+    if (f === 'txn') {
+      areNamedLater ||= isOpenWrite(invocation) && !isOpenTransaction(completedTransaction(invocation.value, value));
+    } else if (isOpenWrite(invocation)) {
       const { input } = readAnswer({ f, key, input: invocation.value, output: value });
-      areNamedLater ||= input !== invocation.value;
-      written.add(nameOf(key, input));
+      areNamedLater ||= !sameValue(input, invocation.value);
+      const isPair = f === 'cas' && Array.isArray(input);
+      written.add(nameOf(key, isPair ? input[1] : input));
+      if (isPair) seen.push({ key, value: input[0], position });
     } else if (reading.has(f)) for (const one of valuesIn(value, model)) seen.push({ key, value: one, position });
     else if (f === 'cas' && Array.isArray(invocation.value)) seen.push({ key, value: invocation.value[0], position });
   }
-  return { writes: areNamedLater ? [...writes] : [], seen, written };
+  return { writes: areNamedLater ? [...writes] : [], seen, written, areNamedLater };
 }
 
 const nameOf = (key: string | undefined, value: unknown): string => `${key ?? ''}\n${canonical(value)}`;
@@ -114,11 +136,13 @@ function guess(
   for (const { key, value, position } of seen) {
     const name = nameOf(key, value);
     if (explained.has(name)) continue;
-    const write = [...free].find((one) => one.position < position && one.invocation.key === key && fits(one.invocation.value, value));
+    const write = [...free].find(
+      (one) => one.position < position && one.invocation.key === key && argumentFor(one.invocation, value) !== undefined,
+    );
     if (write === undefined) continue;
     explained.add(name);
     free.delete(write);
-    guessed[write.position] = { ...write.invocation, value };
+    guessed[write.position] = { ...write.invocation, value: argumentFor(write.invocation, value) };
   }
   for (const write of free) leaveOut(guessed, write);
   return guessed;
@@ -142,10 +166,10 @@ function loosen<S>(
   let next = operations.reduce((largest, { process }) => Math.max(largest, Number(process) || 0), 0) + 1;
   const added = new Map<number, readonly Operation[]>();
   for (const { position, invocation } of writes) {
-    const possible = values.filter(({ key, value }) => key === invocation.key && fits(invocation.value, value));
+    const possible = values.filter(({ key, value }) => key === invocation.key && argumentFor(invocation, value) !== undefined);
     added.set(
       position,
-      possible.map(({ value }) => ({ ...invocation, process: next++, value })),
+      possible.map(({ value }) => ({ ...invocation, process: next++, value: argumentFor(invocation, value) })),
     );
   }
   const rest = [...operations];

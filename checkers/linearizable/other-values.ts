@@ -1,10 +1,13 @@
 /**
  * Finds writes that were answered with another value than they were given, such as write 3 → ok 4. The answer has two possible meanings: it
- * only confirms the write (with a version, a number of rows, or the previous value), or it is the value that was really written.
+ * only confirms the write (with a version, a number of rows, or the previous value), or it is the value that was really written. Likewise, any
+ * operation that was answered with `false` may not have happened.
  */
 import { NEMESIS, type Operation } from '../../harness/history/index.ts';
+import { fillIn, isAcknowledgement, isOpen } from '../models/fill-in.ts';
 import { canonical, type Model, sameValue } from '../models/index.ts';
-import { isAcknowledgement, isOpen, isRefusal } from './answers.ts';
+import { withAnsweredWrites } from '../models/micro-operations.ts';
+import { filledCas, isDenial, isRefusal, observing, writing } from './answers.ts';
 
 /** What an answer means if it doesn't just confirm: the operation wrote this value, found this value, or did not happen. */
 export type OtherMeaning = 'written' | 'found' | 'refused';
@@ -22,6 +25,8 @@ interface Found {
   readonly invokedAt: number;
   readonly completedAt: number;
   readonly meaning: OtherMeaning;
+  /** For `written`: the argument that the operation really had. Absent: the whole answer. */
+  readonly argument?: unknown;
   readonly isUnlikely?: boolean;
 }
 
@@ -30,49 +35,81 @@ const valuesOfOneAnswer = 3;
 
 /** Returns nothing if every answer has one meaning only, as in almost all histories. */
 export function otherValues<S>(operations: readonly Operation[], model: Model<S>): readonly OtherValues[] {
-  const functions = new Set(['write', 'put', 'add', 'append', 'enqueue', 'push', 'cas'].filter((f) => answersWithValue(model, f)));
+  const withValues = new Set([...writing, 'cas'].filter((f) => answersWithValue(model, f)));
+  const functions = new Set(model.functions.filter((f) => !observing.has(f)));
+  // In a collection that holds `false`, a removal can return it.
+  if (model.collection !== undefined && operations.some(({ type, value }) => type === 'invoke' && isDenial(value)))
+    for (const f of ['dequeue', 'pop']) functions.delete(f);
   const open: number[] = [];
   const found: Found[] = [];
+  /** Third meanings of some answers. */
+  const unlikely: Found[] = [];
   /** Compare-and-sets that were answered with 0. `undefined`: another answer than 0 or 1 shows that these are no numbers of changed rows. */
   let withoutRows: Found[] | undefined = [];
   let constant: unknown;
   let isConstant = true;
-  for (let position = 0; position < operations.length; position++) {
-    const { process, type, f, value } = operations[position] as Operation;
+  for (let completedAt = 0; completedAt < operations.length; completedAt++) {
+    const { process, type, f, value } = operations[completedAt] as Operation;
     if (type === 'invoke') {
-      if (process !== NEMESIS) open[process] = position;
+      if (process !== NEMESIS) open[process] = completedAt;
       continue;
     }
     if (type !== 'ok' || value === null || value === undefined || process === NEMESIS || !functions.has(f)) continue;
     const invokedAt = open[process];
     if (invokedAt === undefined) continue;
+    const input = (operations[invokedAt] as Operation).value;
+    if (!withValues.has(f)) {
+      const argument = f === 'txn' ? withAnsweredWrites(input, value) : undefined;
+      if (argument !== undefined) found.push({ invokedAt, completedAt, meaning: 'written', argument });
+      else if (isDenial(value) && !isEqual(input, value)) found.push({ invokedAt, completedAt, meaning: 'refused' });
+      continue;
+    }
     constant ??= value;
     isConstant &&= value === constant;
-    const input = (operations[invokedAt] as Operation).value;
     if (f === 'cas') {
-      if (value === 0) withoutRows?.push({ invokedAt, completedAt: position, meaning: 'refused', isUnlikely: isPartOf(input, value) });
+      if (value === 0) withoutRows?.push({ invokedAt, completedAt, meaning: 'refused', isUnlikely: isPartOf(input, value) });
       else if (value !== 1) withoutRows = undefined;
     }
-    const meaning = isEqual(input, value) ? undefined : otherMeaning(f, input, value);
-    if (meaning !== undefined) found.push({ invokedAt, completedAt: position, meaning });
-    else if (f === 'write' && isWithin(input, value))
-      found.push({ invokedAt, completedAt: position, meaning: 'written', isUnlikely: true });
+    if (isEqual(input, value)) continue;
+    const meaning = otherMeaning(f, input, value);
+    if (meaning !== undefined) found.push({ invokedAt, completedAt, meaning });
+    else if (f === 'write' && isWithin(input, value)) found.push({ invokedAt, completedAt, meaning: 'written', isUnlikely: true });
+    const argument = f === 'cas' ? withNewValue(input, value) : undefined;
+    if (argument !== undefined) unlikely.push({ invokedAt, completedAt, meaning: 'written', argument, isUnlikely: true });
   }
-  const inputs = new Set(found.map(({ invokedAt }) => canonical((operations[invokedAt] as Operation).value)));
-  const confirms = isConstant && constant !== false && constant !== 0 && inputs.size >= valuesOfOneAnswer;
-  return [confirms ? [] : found, withoutRows ?? []].flatMap((answers) => withOtherMeaning(operations, answers));
+  const refused = found.filter(({ meaning }) => meaning === 'refused');
+  const named = found.filter(({ meaning }) => meaning !== 'refused');
+  const inputs = new Set(named.map(({ invokedAt }) => canonical((operations[invokedAt] as Operation).value)));
+  const confirms = constant !== undefined && isConstant && constant !== 0 && inputs.size >= valuesOfOneAnswer;
+  // `false` may be a refusal although the other answers only confirm.
+  const readings = confirms || named.length === 0 ? [refused] : [found, refused];
+  return [...readings, withoutRows ?? [], unlikely].flatMap((answers) => withOtherMeaning(operations, answers));
+}
+
+/** The pair of a compare-and-set whose new value is open, if the answer is that value alone. */
+function withNewValue(input: unknown, output: unknown): readonly unknown[] | undefined {
+  if (!Array.isArray(input) || !isOpen(input[1]) || isPartOf(input, output) || filledCas(input, output) !== undefined) return undefined;
+  const filled = fillIn(input[1], output);
+  return filled === undefined ? undefined : [input[0], filled];
+}
+
+/** Lets an acquisition fail that returned `false` where the model expects a token. Such an answer can't confirm it. */
+export function withoutRefusedLocks<S>(operations: readonly Operation[], { name }: Model<S>): readonly Operation[] {
+  if (name !== 'fenced-mutex') return operations;
+  return operations.map((one) => (one.type === 'ok' && one.f === 'acquire' && isDenial(one.value) ? { ...one, type: 'fail' } : one));
 }
 
 function withOtherMeaning(operations: readonly Operation[], found: readonly Found[]): readonly OtherValues[] {
   const [first] = found;
   if (first === undefined) return [];
   const changed = [...operations];
-  for (const { invokedAt, completedAt, meaning } of found) {
+  for (const { invokedAt, completedAt, meaning, argument } of found) {
     const [invocation, completion] = [operations[invokedAt], operations[completedAt]] as [Operation, Operation];
     if (meaning === 'refused') changed[completedAt] = { ...completion, type: 'fail' };
     else if (meaning === 'written') {
-      changed[invokedAt] = { ...invocation, value: completion.value };
-      changed[completedAt] = { ...completion, value: null };
+      changed[invokedAt] = { ...invocation, value: argument ?? completion.value };
+      // The completion of a transaction also has the results of its reads.
+      if (completion.f !== 'txn') changed[completedAt] = { ...completion, value: null };
     } else {
       changed[invokedAt] = { ...invocation, f: 'read', value: null };
       changed[completedAt] = { ...completion, f: 'read' };
@@ -99,10 +136,9 @@ export function isEqual(input: unknown, output: unknown): boolean {
 
 function otherMeaning(f: string, input: unknown, output: unknown): OtherMeaning | undefined {
   if (f === 'cas') return otherMeaningOfCas(input, output);
-  // An answer to an open invocation has one meaning: see `readAnswer`.
+  if (output === false || (isDenial(output) && input !== null && !haveSameForm(input, output))) return 'refused';
+  // Any other answer to an open invocation has one meaning: see `readAnswer`.
   if (isOpen(input)) return undefined;
-  // An element that was already in the set is not added again.
-  if (output === false) return f === 'add' ? undefined : 'refused';
   // A log may answer with an offset.
   if (isAcknowledgement(output) || (f === 'append' && typeof output === 'number')) return undefined;
   return haveSameForm(input, output) ? 'written' : undefined;
@@ -111,6 +147,7 @@ function otherMeaning(f: string, input: unknown, output: unknown): OtherMeaning 
 /** Some recorders answer a compare-and-set with the value that it found, even if it was not the expected one. */
 function otherMeaningOfCas(input: unknown, output: unknown): OtherMeaning | undefined {
   if (!Array.isArray(input) || isAcknowledgement(output) || isRefusal(input, output)) return undefined;
+  if (filledCas(input, output) !== undefined) return undefined;
   if (haveSameForm(input, output)) return 'written';
   return isPartOf(input, output) || !input.some((part) => haveSameForm(part, output)) ? undefined : 'found';
 }

@@ -6,7 +6,7 @@ import type { Operation } from '../../harness/history/index.ts';
 import type { Call, Model } from '../models/index.ts';
 import { type Calls, FAIL, type HistoryProblem, INFO, OK, pairCalls, type RealTimeOrder, realTimeOrder, type Ties } from './calls.ts';
 import { NEVER } from './problem.ts';
-import { isObservedMismatch, keyOf, modelCall, type Reading, type Semantics, subjectOf, unknownFunction } from './semantics.ts';
+import { isObservedMismatch, judgedCall, keyOf, type Reading, type Semantics, subjectOf, unknownFunction } from './semantics.ts';
 
 /** The calls of one partition. Their *local* numbers count from 0, in the order of their invocations. */
 export interface Partition {
@@ -65,12 +65,13 @@ export function partitionHistory<S>(
   if ('problem' in paired) return paired;
   const { calls, hasTies } = paired;
   const callOf = (call: number): Call =>
-    modelCall(operations[calls.invocations[call] as number] as Operation, completionOf(operations, calls, call));
+    judgedCall(operations[calls.invocations[call] as number] as Operation, completionOf(operations, calls, call), reading);
   const isObserved = (call: number): boolean => isObservedMismatch(completionOf(operations, calls, call) as Operation, semantics);
   const isFiner = model.finer !== undefined && !operations.some(({ f }) => model.finer?.without.includes(f));
   const partitionBy = isFiner ? model.finer?.partition : model.partition?.bind(model);
+  const reading = { model, semantics, partitionBy };
   const members = new Members(calls.count);
-  const problem = assign(operations, calls, { model, semantics, partitionBy }, members);
+  const problem = assign(operations, calls, reading, members);
   if (problem !== undefined) return problem;
   const { keys, partitionOf, callCounts, eventCounts, constraining } = members;
   const order = realTimeOrder(operations, hasTies ? ties : 'recorded');
@@ -150,7 +151,7 @@ function assign<S>(
       members.add(call, keyOf(invocation, completion), outcome);
       continue;
     }
-    const subject = subjectOf(modelCall(invocation, completion), outcome, reading);
+    const subject = subjectOf(judgedCall(invocation, completion, reading), outcome, reading);
     if (subject === undefined) continue;
     if ('malformed' in subject) return problemAt(operations, position, subject.malformed);
     members.add(call, subject.key, outcome);

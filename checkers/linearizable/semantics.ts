@@ -1,5 +1,5 @@
 /** Translates a recorded operation into the terms of the model, and finds the object that it constrains. */
-import type { Operation } from '../../harness/history/index.ts';
+import { type Operation, shortValue } from '../../harness/history/index.ts';
 import { type Call, MISMATCH, type Model, sameValue, UNKNOWN_OUTPUT } from '../models/index.ts';
 import { readAnswer } from './answers.ts';
 import { INFO } from './calls.ts';
@@ -23,20 +23,18 @@ export interface Reading<S> {
 
 /** `outcome`: `OK`, `INFO`, or `FAIL` for a failed cas that counts as an observation. */
 export function subjectOf<S>(call: Call, outcome: number, { model, semantics, partitionBy }: Reading<S>): Subject {
+  // This comes first, because `null` is a malformed result for a model whose reads return lists.
+  if (semantics.nilReads === 'any' && isNilRead(call)) return undefined;
   const malformed = model.problem?.(call);
   if (malformed !== undefined) return { malformed };
-  if (constrainsNothing(model, call, outcome, semantics)) return undefined;
+  if (outcome === INFO && model.nature?.(call) === 'read') return undefined;
   return { key: partitionBy === undefined ? call.key : partitionBy(call) };
 }
 
-/** True for an `info` operation that can't change the state, and for a read of `null` under `nilReads: 'any'`. */
-function constrainsNothing<S>(model: Model<S>, call: Call, outcome: number, semantics: Semantics): boolean {
-  if (outcome === INFO) return model.nature?.(call) === 'read';
-  return semantics.nilReads === 'any' && (call.f === 'read' || call.f === 'get') && (call.output === null || call.output === undefined);
-}
+const isNilRead = ({ f, output }: Call): boolean => (f === 'read' || f === 'get') && (output === null || output === undefined);
 
 export function unknownFunction<S>(model: Model<S>, f: string): string {
-  return `the model ${model.name} has no function ${JSON.stringify(f)}; it knows ${model.functions.join(', ')}`;
+  return `the model ${model.name} has no function ${shortValue(f)}; it knows ${model.functions.join(', ')}`;
 }
 
 /** Is this a failed cas that counts as an observation? */
@@ -53,7 +51,13 @@ export function keyOf(invocation: Operation, completion: Operation | undefined):
   return invocation.key ?? completion?.key;
 }
 
-/** The operation as the model sees it. */
+/** The operation as the model judges it. */
+export function judgedCall<S>(invocation: Operation, completion: Operation | undefined, { model, semantics }: Reading<S>): Call {
+  const call = modelCall(invocation, completion);
+  return model.interpret === undefined ? call : model.interpret(call, semantics.nilReads);
+}
+
+/** The operation in the terms of a model, before `Model.interpret`. */
 export function modelCall(invocation: Operation, completion: Operation | undefined): Call {
   const key = keyOf(invocation, completion);
   const { f, value: input } = invocation;

@@ -4,7 +4,7 @@
  *     step(state, { f: 'write', input: 3, output: null }) → the next state, or REJECTED: this result cannot come from this state
  */
 
-import { shortValue } from '../../harness/history/index.ts';
+import { shortText, shortValue } from '../../harness/history/index.ts';
 
 /** Returned by `step`: the operation can't have this output in this state. */
 export const REJECTED: unique symbol = Symbol('rejected');
@@ -91,6 +91,11 @@ export interface Model<S> {
   canonical(state: S): string;
   describeState(state: S): string;
   describeCall(call: Call): string;
+  /**
+   * Turns a recorded operation into the one that the other functions of the model receive. Only for models whose results have parts that the
+   * completion may leave out. `nilReads: 'any'`: a part that was read as `null` says nothing.
+   */
+  interpret?(call: Call, nilReads: 'any' | 'value'): Call;
   /** Why this operation is malformed, for example a cas without a pair. A wrong result does not make an operation malformed. */
   problem?(call: Call): string | undefined;
   /** Absent: every operation is an `update`. */
@@ -177,5 +182,5 @@ export function describe(call: Call): string {
   const input = isNothing(call.input) || call.f === 'get' ? '' : shortValue(call.input);
   const showsOutput = returnsValue || !(isNothing(call.output) || call.output === call.input);
   const output = call.output === UNKNOWN_OUTPUT ? ' → ?' : showsOutput ? ` → ${shortValue(call.output)}` : '';
-  return `${call.key === undefined ? '' : `${call.key}: `}${call.f}(${input})${output}`;
+  return `${call.key === undefined ? '' : `${shortText(call.key)}: `}${call.f}(${input})${output}`;
 }

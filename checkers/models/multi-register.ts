@@ -2,21 +2,18 @@
  * Several registers in one object. `read` and `write` take `{ name: value }`. `txn` takes a list of micro-operations
  * `['read' | 'write', name, value]` that take effect together. The initial state is `{ name: value }`; a register that it omits is `null`.
  */
+import { shortValue } from '../../harness/history/index.ts';
 import { canonical, sameValue } from './canonical.ts';
+import { completedTransaction, isTransaction, isWrite, type MicroOperation, nameOf, repeatsWrites } from './micro-operations.ts';
 import { type Call, type CellActions, describe, type Model, REJECTED, UNKNOWN_OUTPUT } from './model.ts';
 
 type Registers = ReadonlyMap<string, unknown>;
-type MicroOperation = readonly ['read' | 'r' | 'write' | 'w', unknown, unknown];
-
-function isMicroOperation(value: unknown): value is MicroOperation {
-  return Array.isArray(value) && value.length === 3 && ['read', 'r', 'write', 'w'].includes(value[0]);
-}
 
 /** The micro-operations of an operation, with the results of its reads if they are known. */
 function transaction(call: Call): readonly MicroOperation[] | undefined {
   // The output of a write is ignored: it says nothing about the registers.
   const value = call.f === 'write' || call.output === UNKNOWN_OUTPUT ? call.input : (call.output ?? call.input);
-  if (call.f === 'txn') return Array.isArray(value) && value.every(isMicroOperation) ? value : undefined;
+  if (call.f === 'txn') return isTransaction(value) ? value : undefined;
   if (typeof value !== 'object' || value === null || Array.isArray(value)) return undefined;
   const f = call.f === 'read' ? 'read' : 'write';
   return Object.entries(value).map(([name, content]) => [f, name, content] as const);
@@ -48,14 +45,40 @@ export const multiRegister: Model<Registers> = {
   alwaysFits: (call) => transaction(call)?.every(([f]) => f === 'write' || f === 'w') ?? false,
   partition: () => undefined,
   cells: { as: asCells, initial: (state, name) => state.get(name) ?? null },
-  problem: (call) =>
-    transaction(call) === undefined && !(call.f === 'read' && call.output === UNKNOWN_OUTPUT)
-      ? `expected ${call.f === 'txn' ? "a list of ['read' | 'write', register, value]" : 'an object of registers'}, got ${canonical(call.input)}`
-      : undefined,
+  interpret,
+  problem,
 };
 
-const nameOf = (register: unknown): string => (typeof register === 'string' ? register : canonical(register));
-const isWrite = (f: MicroOperation[0]): boolean => f === 'write' || f === 'w';
+/** Stands for the result of a transaction whose completion doesn't fit its invocation. */
+class Misfit {
+  readonly output: unknown;
+
+  constructor(output: unknown) {
+    this.output = output;
+  }
+}
+
+function interpret(call: Call, nilReads: 'any' | 'value'): Call {
+  const { f, input, output } = call;
+  if (output === UNKNOWN_OUTPUT || f === 'write') return call;
+  if (f === 'read') {
+    if (nilReads === 'value' || typeof output !== 'object' || output === null || Array.isArray(output)) return call;
+    return { ...call, output: Object.fromEntries(Object.entries(output).filter(([, value]) => value !== null)) };
+  }
+  if (nilReads === 'value' && repeatsWrites(input, output)) return call;
+  const done = completedTransaction(input, output);
+  if (done === undefined) return { ...call, output: new Misfit(output) };
+  const known = nilReads === 'any' ? done.filter(([kind, , value]) => isWrite(kind) || (value ?? null) !== null) : done;
+  return { ...call, input: known, output: known };
+}
+
+function problem(call: Call): string | undefined {
+  const { f, input, output } = call;
+  if (transaction(call) !== undefined || (f === 'read' && output === UNKNOWN_OUTPUT)) return undefined;
+  if (output instanceof Misfit && isTransaction(input))
+    return `expected the completion of txn ${shortValue(input)} to answer its reads and writes, got ${shortValue(output.output)}`;
+  return `expected ${f === 'txn' ? "a list of ['read' | 'write', register, value]" : 'an object of registers'}, got ${shortValue(input)}`;
+}
 
 function asCells(call: Call): CellActions {
   const reads = new Map<string, unknown>();
