@@ -38,7 +38,10 @@ describe('an unknown initial state', () => {
     const seen = { valid: 0, invalid: 0, unknown: 0 };
     for (let seed = 1; seed <= histories; seed++) {
       const random = randomFrom(seed);
-      const vocabulary = { ...vocabularies[name], initial: random.pick(initials) };
+      const usual = vocabularies[name];
+      // A counter needs two reads for a verdict, so it gets more of them, and begins at a count that a read can return.
+      const invent = () => (name === 'counter' && random.below(2) === 0 ? { f: 'read', input: null } : usual.invent(random));
+      const vocabulary = { ...usual, invent, initial: name === 'counter' ? random.below(4) : random.pick(initials) };
       const operations = randomHistory(model, vocabulary, random, {
         calls: 2 + random.below(5),
         processes: 1 + random.below(4),
@@ -135,7 +138,11 @@ it.each([
   ['register', 'read', 'write', 1],
   ['key-value', 'get', 'put', 'a'],
 ] as const)('finds the initial value of a %s with more operations than a call can have arguments', async (model, reads, writes, value) => {
-  const lines = [...on('x', reads, null, value), ...Array.from({ length: 200_000 }, () => on('x', writes, value)).flat()];
+  const lines = [
+    ...on('x', reads, null, value),
+    ...on('x', reads, null, value),
+    ...Array.from({ length: 200_000 }, () => on('x', writes, value)).flat(),
+  ];
   const operations = lines.map((line, index) => ({ ...line, index, time: index })) as Operation[];
   expect(await check(operations, { any: true }, model)).toMatchObject({ verdict: 'valid' });
 });

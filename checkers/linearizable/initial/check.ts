@@ -5,7 +5,7 @@
  *
  * Objects with the same initial state are judged together. If several initial states are possible for an object, each is tried.
  */
-import type { Operation } from '../../../harness/history/index.ts';
+import { type Operation, shortValue } from '../../../harness/history/index.ts';
 import { canonical } from '../../models/index.ts';
 import {
   count,
@@ -25,6 +25,7 @@ import type { PartitionedHistory } from '../partitions.ts';
 import type { LinearizabilityResult } from '../result.ts';
 import { keyOf } from '../semantics.ts';
 import { initialCandidates } from './candidates.ts';
+import { couldBeWrong } from './could-be-wrong.ts';
 
 export interface InitialStates {
   /** The state before the first operation is unknown, and may differ by key. */
@@ -86,6 +87,8 @@ class InitialStateSearch<S> {
   #configurations = 0;
   #mostHeld = 0;
   #hasAnswers = false;
+  /** Some answer says more than what an unknown initial state was. */
+  #couldBeWrong = false;
   #undecided: LinearizabilityResult | undefined;
 
   constructor(history: PartitionedHistory, options: FromInitialStates<S>, deadline: number) {
@@ -109,7 +112,8 @@ class InitialStateSearch<S> {
     }
     const initialStates = this.#found;
     if (this.#undecided !== undefined) return { ...this.#undecided, examined: this.#examined(), initialStates };
-    return { ...(this.#hasAnswers ? explained : nothingRead)(this.#examined()), initialStates };
+    if (!this.#hasAnswers) return { ...nothingRead(this.#examined()), initialStates };
+    return { ...(this.#couldBeWrong ? explained : onlyInitialStates)(this.#examined()), initialStates };
   }
 
   /** Divides the objects into those with one possible initial state, and those with several. */
@@ -128,9 +132,11 @@ class InitialStateSearch<S> {
       const partition = this.#history.partition(number);
       // A finer partition has a longer name than its object.
       const key = model.finer === undefined ? partition.key : this.#history.callOf(partition.calls[0] as number).key;
+      const isNamed = key !== undefined && initially.byKey !== undefined && Object.hasOwn(initially.byKey, key);
+      this.#couldBeWrong ||= couldBeWrong(this.#history, partition, model, isNamed || initially.any !== true);
       if (seen.has(key)) continue;
       seen.add(key);
-      if (key !== undefined && initially.byKey !== undefined && Object.hasOwn(initially.byKey, key)) add(key, initially.byKey[key]);
+      if (isNamed) add(key, initially.byKey[key]);
       else if (initially.any !== true) add(key, initial);
       else {
         const candidates = initialCandidates(this.#history, partition, model);
@@ -203,8 +209,13 @@ class InitialStateSearch<S> {
   }
 }
 
+function onlyInitialStates(examined: LinearizabilityResult['examined']): LinearizabilityResult {
+  const message = 'Nothing to judge: the initial state is unknown, and some initial state would explain any result of these operations.';
+  return unknown({ kind: 'vacuous', message }, examined);
+}
+
 function tooManyStates(key: string | undefined): LinearizabilityResult {
-  const message = `Undecided: the initial state${key === undefined ? '' : ` of key ${JSON.stringify(key)}`} could be one of too many.`;
+  const message = `Undecided: the initial state${key === undefined ? '' : ` of key ${shortValue(key)}`} could be one of too many.`;
   return unknown({ kind: 'vacuous', message }, nothingExamined);
 }
 

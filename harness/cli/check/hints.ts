@@ -49,11 +49,11 @@ export async function findHint(judging: Judging, settings: CheckSettings, violat
   if (key !== undefined && !isExplained(await judge(all, key))) return undefined;
   const together = await judge(all);
   if (!isExplained(together)) return undefined;
-  const chosen = (await oneOf(settings, alternatives, judge)) ?? { alternatives, trial: together };
-  const exact = await withKnownInitial(settings, chosen, judge);
-  const flags = exact.flatMap((one) => one.flags);
+  const chosen =
+    (await oneOf(settings, alternatives, judge)) ?? (await withKnownInitial(settings, { alternatives, trial: together }, judge));
+  const flags = chosen.alternatives.flatMap((one) => one.flags);
   const verdict = chosen.trial.outcome === 'valid' ? 'this history is valid' : 'the verdict on this history is unknown, not invalid';
-  const conditions = exact.map(({ condition }) => condition).join(', and ');
+  const conditions = chosen.alternatives.map(({ condition }) => condition).join(', and ');
   return { flags, message: `With ${flags.join(' ')}, ${verdict}. Use it if ${conditions}.` };
 }
 
@@ -84,8 +84,10 @@ async function oneOf(settings: CheckSettings, alternatives: readonly Alternative
   let unclear: Chosen | undefined;
   for (const alternative of alternatives) {
     const trial = await judge(combined(settings, [alternative]));
-    if (trial.outcome === 'valid') return { alternatives: [alternative], trial };
-    if (trial.outcome === 'unclear') unclear ??= { alternatives: [alternative], trial };
+    if (!isExplained(trial)) continue;
+    const chosen = await withKnownInitial(settings, { alternatives: [alternative], trial }, judge);
+    if (chosen.trial.outcome === 'valid') return chosen;
+    unclear ??= chosen;
   }
   return unclear;
 }
@@ -130,13 +132,14 @@ const combined = (settings: CheckSettings, alternatives: readonly Alternative[])
   alternatives.reduce((changed, { changes }) => ({ ...changed, ...changes }), settings);
 
 /** Replaces `--initial any` by one initial state, if a single one explains all objects. */
-async function withKnownInitial(settings: CheckSettings, { alternatives, trial }: Chosen, judge: Judge): Promise<readonly Alternative[]> {
-  if (!alternatives.includes(anyState)) return alternatives;
+async function withKnownInitial(settings: CheckSettings, chosen: Chosen, judge: Judge): Promise<Chosen> {
+  const { alternatives, trial } = chosen;
+  if (!alternatives.includes(anyState)) return chosen;
   const model = modelFor(settings);
   const nameOf = (initial: unknown): string => model.canonical(model.init(initial));
   const states = new Map([...(trial.initialStates?.values() ?? [])].map((initial) => [nameOf(initial), initial]));
   states.delete(nameOf(undefined));
-  if (states.size !== 1) return alternatives;
+  if (states.size !== 1) return chosen;
   const [initial] = states.values();
   const known: Alternative = {
     flags: ['--initial', quoted(JSON.stringify(initial))],
@@ -144,7 +147,9 @@ async function withKnownInitial(settings: CheckSettings, { alternatives, trial }
     condition: 'that was the state before the first operation',
   };
   const exact = alternatives.map((one) => (one === anyState ? known : one));
-  return (await judge(combined(settings, exact))).outcome === trial.outcome ? exact : alternatives;
+  const again = await judge(combined(settings, exact));
+  // A single read proves nothing if the initial state is unknown, but it does if the state is known.
+  return again.outcome === 'valid' || again.outcome === trial.outcome ? { alternatives: exact, trial: again } : chosen;
 }
 
 /** Quotes a text for a shell, if it needs quotes. */
