@@ -15,7 +15,7 @@ import { plainRemovals } from './empty-words.ts';
 import { namedOwners } from './lock-owners.ts';
 import { modelFor } from './model-for.ts';
 import { plainFunctions } from './plain-functions.ts';
-import { type PlainReads, plainReads } from './read-values.ts';
+import { type PlainReads, plainReads, unwrappedReads } from './read-values.ts';
 import type { CheckSettings, Partitioning } from './settings.ts';
 import { plainVersions } from './versions.ts';
 
@@ -110,8 +110,14 @@ function plainOperations(operations: readonly Operation[], model: string, initia
       return plainRegister(operations, initial);
     case 'fifo-queue':
     case 'unordered-queue':
+      return plainCollection(operations, 'dequeue', initial);
     case 'stack':
-      return plainRemovals(operations, initial);
+      return plainCollection(operations, 'pop', initial);
+    case 'key-value':
+    case 'key-value-store':
+      return unwrappedReads(operations, 'get');
+    case 'counter':
+      return unwrappedReads(operations, 'read');
     case 'owner-mutex':
       return namedOwners(operations);
     default:
@@ -123,6 +129,12 @@ function plainRegister(operations: readonly Operation[], initial: unknown): Plai
   const unversioned = plainVersions(operations);
   const { operations: plain, notes } = plainReads(unversioned.operations, initial);
   return { operations: plain, notes: [...unversioned.notes, ...notes] };
+}
+
+function plainCollection(operations: readonly Operation[], removes: string, initial: unknown): PlainReads {
+  const unwrapped = unwrappedReads(operations, removes, Array.isArray(initial) ? initial : []);
+  const { operations: plain, notes } = plainRemovals(unwrapped.operations, initial);
+  return { operations: plain, notes: [...unwrapped.notes, ...notes] };
 }
 
 function selected({ operations, lines }: EventList, isWanted: (operation: Operation) => boolean): EventList {
@@ -150,6 +162,11 @@ export function isOnKey(wanted: string): (operation: Operation) => boolean {
 /** Counts the reads that returned `null`. Their meaning depends on `--nil-reads`. */
 export function countNilReads({ events }: Judged): number {
   let count = 0;
-  for (const { type, f, value } of events.operations) if (type === 'ok' && value === null && (f === 'read' || f === 'get')) count++;
+  for (const { type, f, value } of events.operations) if (type === 'ok' && readsNil(f, value)) count++;
   return count;
+}
+
+function readsNil(f: string, value: unknown): boolean {
+  if (f !== 'txn') return value === null && (f === 'read' || f === 'get');
+  return Array.isArray(value) && value.some((one) => Array.isArray(one) && (one[0] === 'r' || one[0] === 'read') && one[2] === null);
 }

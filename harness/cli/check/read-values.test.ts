@@ -52,3 +52,14 @@ describe('a read stays as it is', () => {
     expect((await check([read([3])], { initial: '[3]' })).verdict).toBe('valid');
   });
 });
+
+it.each<[string, Step, string, unknown, unknown]>([
+  ['key-value', ['put', 'a', {}], 'get', 'a', 'b'],
+  ['key-value-store', ['append', 'a'], 'get', 'a', 'b'],
+  ['counter', ['add', 2], 'read', 2, 3],
+  ['fifo-queue', ['enqueue', 2], 'dequeue', 2, 3],
+  ['stack', ['push', 2], 'pop', 2, 3],
+])('the value is found in the responses of a %s', async (model, change, f, right, wrong) => {
+  expect(await check([change, [f, null, { value: right }]], { model })).toMatchObject({ verdict: 'valid', notes: [expect.any(String)] });
+  expect((await check([change, [f, null, { value: wrong }]], { model })).verdict).toBe('invalid');
+});

@@ -2,7 +2,7 @@
  * Finds the value in what a recorder wrote down for a read. Some recorders keep the whole response, such as `{"value":3}` or the rows `[3]`, and
  * some have a word such as "nil" for no value. This can only help: a value that no operation wrote would be a violation.
  */
-import type { Operation } from '../../history/index.ts';
+import { type Operation, shortValue } from '../../history/index.ts';
 
 export interface PlainReads {
   readonly operations: readonly Operation[];
@@ -15,8 +15,8 @@ export function plainReads(operations: readonly Operation[], initial: unknown): 
   const isOdd = ({ type, f, value }: Operation): boolean =>
     type === 'ok' && f === 'read' && ((typeof value === 'object' && value !== null) || isNothing(value));
   if (!operations.some(isOdd)) return { operations, notes: [] };
-  const written = [...writtenValues(operations), initial];
-  const unwrapped = unwrap(operations, written);
+  const written = [...writtenValues(operations, 'read'), initial];
+  const unwrapped = unwrap(operations, written, 'read');
   const words = new Set(written);
   const missing = new Set<string>();
   const plain = unwrapped.operations.map((operation) => {
@@ -35,9 +35,17 @@ export function plainReads(operations: readonly Operation[], initial: unknown): 
   };
 }
 
+/** For other models whose function `reads` returns a single value. `initial`: the values that the object holds at first. */
+export function unwrappedReads(operations: readonly Operation[], reads: string, initial: readonly unknown[] = []): PlainReads {
+  const isWrapped = ({ type, f, value }: Operation): boolean => type === 'ok' && f === reads && typeof value === 'object' && value !== null;
+  return operations.some(isWrapped)
+    ? unwrap(operations, [...writtenValues(operations, reads), ...initial], reads)
+    : { operations, notes: [] };
+}
+
 /** Some recorders know a value only when the operation has ended. Otherwise the result of a write only confirms it. */
-function writtenValues(operations: readonly Operation[]): readonly unknown[] {
-  const writes = operations.filter(({ f }) => f !== 'read');
+function writtenValues(operations: readonly Operation[], reads: string): readonly unknown[] {
+  const writes = operations.filter(({ f }) => f !== reads);
   const isOpen = writes.some(({ type, value }) => type === 'invoke' && value === null);
   return writes
     .filter(({ type }) => type === 'invoke' || (isOpen && type === 'ok'))
@@ -47,14 +55,14 @@ function writtenValues(operations: readonly Operation[]): readonly unknown[] {
 const isNothing = (value: unknown): boolean => typeof value === 'string' && /^(?:nil|null|none|undefined|)$/i.test(value);
 
 /** Takes the value out of each read, if all reads have the same form and no written value has it. */
-function unwrap(operations: readonly Operation[], written: readonly unknown[]): PlainReads {
-  const reads = operations.filter(({ type, f, value }) => type === 'ok' && f === 'read' && value !== null).map(({ value }) => value);
+function unwrap(operations: readonly Operation[], written: readonly unknown[], reader: string): PlainReads {
+  const reads = operations.filter(({ type, f, value }) => type === 'ok' && f === reader && value !== null).map(({ value }) => value);
   const form = forms(reads).find((one) => reads.every(one.has) && !written.some((value) => typeof value === 'object' && value !== null));
   if (form === undefined) return { operations, notes: [] };
   return {
     operations: operations.map((operation) => {
       const { type, f, value } = operation;
-      return type === 'ok' && f === 'read' && value !== null ? { ...operation, value: form.valueIn(value) ?? null } : operation;
+      return type === 'ok' && f === reader && value !== null ? { ...operation, value: form.valueIn(value) ?? null } : operation;
     }),
     notes: [`All reads returned ${form.name}. The value in it was judged.`],
   };
@@ -77,5 +85,5 @@ function forms([first]: readonly unknown[]): readonly Form[] {
   if (name === undefined) return [];
   const has = (value: unknown): boolean =>
     typeof value === 'object' && value !== null && !Array.isArray(value) && Object.hasOwn(value, name);
-  return [{ name: `an object with ${JSON.stringify(name)}`, has, valueIn: (value) => (value as Readonly<Record<string, unknown>>)[name] }];
+  return [{ name: `an object with ${shortValue(name)}`, has, valueIn: (value) => (value as Readonly<Record<string, unknown>>)[name] }];
 }
