@@ -2,7 +2,7 @@
  * Pairs the invocations of a history with their completions. A *call* in this folder is such a pair: one client operation.
  * An inconsistent history gives an input error with its position, never a violation: a broken recording says nothing about the system.
  */
-import { NEMESIS, type Operation, type Process } from '../../harness/history/index.ts';
+import { NEMESIS, type Operation, type Process, shortText, shortValue } from '../../harness/history/index.ts';
 
 export const OK = 0;
 export const FAIL = 1;
@@ -88,27 +88,26 @@ export function pairCalls(operations: readonly Operation[]): PairedCalls {
 export function problemWith(operation: Operation, time: number, open: Operation | number): string | undefined {
   const { process, type, f } = operation;
   if (!Number.isInteger(process) || Number(process) < 0)
-    return `expected process to be a whole number or "${NEMESIS}", got ${JSON.stringify(process)}`;
+    return `expected process to be a whole number or "${NEMESIS}", got ${shortValue(process)}`;
   if (!Number.isFinite(operation.time)) return `expected time to be a number of nanoseconds, got ${String(operation.time)}`;
   if (operation.time < time) return `time goes backwards: ${operation.time} ns after ${time} ns`;
   if (type === 'invoke') {
     if (open === IDLE) return undefined;
     if (open === RETIRED)
-      return `process ${process} invokes ${f}, but its last operation ended as info: its number is retired, and the client needs a new one`;
-    return `process ${process} invokes ${f} while its ${describe(open as Operation)} is still open`;
+      return `process ${process} invokes ${shortText(f)}, but its last operation ended as info: its number is retired, and the client needs a new one`;
+    return `process ${process} invokes ${shortText(f)} while its ${describe(open as Operation)} is still open`;
   }
-  if (type !== 'ok' && type !== 'fail' && type !== 'info')
-    return `expected type to be invoke, ok, fail or info, got ${JSON.stringify(type)}`;
+  if (type !== 'ok' && type !== 'fail' && type !== 'info') return `expected type to be invoke, ok, fail or info, got ${shortValue(type)}`;
   if (typeof open === 'number')
-    return `process ${process} completes ${f} (${type}) but has no open operation: the invocation is missing, or was completed before`;
-  if (open.f !== f) return `process ${process} completes ${f}, but its open operation is ${describe(open)}`;
+    return `process ${process} completes ${shortText(f)} (${type}) but has no open operation: the invocation is missing, or was completed before`;
+  if (open.f !== f) return `process ${process} completes ${shortText(f)}, but its open operation is ${describe(open)}`;
   if (open.key !== operation.key && open.key !== undefined && operation.key !== undefined) {
-    return `${f} was invoked on key ${JSON.stringify(open.key)} and completed on key ${JSON.stringify(operation.key)}: one operation can't have two keys`;
+    return `${shortText(f)} was invoked on key ${shortValue(open.key)} and completed on key ${shortValue(operation.key)}: one operation can't have two keys`;
   }
   return undefined;
 }
 
-const describe = ({ f, index }: Operation): string => `${f} invoked at index ${index}`;
+const describe = ({ f, index }: Operation): string => `${shortText(f)} invoked at index ${index}`;
 
 /** Process → its open call, `IDLE` or `RETIRED`. An array holds small process numbers, which are the usual ones; a map holds the others. */
 class PendingCalls {

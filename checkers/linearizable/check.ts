@@ -3,7 +3,7 @@
  *
  *     checkLinearizable(history, { model: models['cas-register'], limits: { timeMs: 10_000, memoryBytes: 1e9 } })
  */
-import type { Operation } from '../../harness/history/index.ts';
+import { type Operation, shortValue } from '../../harness/history/index.ts';
 import type { CheckLimits } from '../checker.ts';
 import type { Model } from '../models/index.ts';
 import { provesSomething } from './answers.ts';
@@ -149,7 +149,7 @@ export function explained(examined: Examined): LinearizabilityResult {
   };
 }
 
-const onKey = (key: string | undefined): string => (key === undefined ? '' : ` on key ${JSON.stringify(key)}`);
+const onKey = (key: string | undefined): string => (key === undefined ? '' : ` on key ${shortValue(key)}`);
 
 export function exhaustion(reason: 'time' | 'memory', key: string | undefined, limits: CheckLimits): UnknownReason {
   return reason === 'time'

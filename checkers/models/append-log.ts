@@ -2,6 +2,7 @@
  * A log. `append` returns the offset of the new value, or nothing if the log does not report offsets. `read` returns the values from the
  * offset in its input (default 0) to the end.
  */
+import { shortValue } from '../../harness/history/index.ts';
 import { canonical } from './canonical.ts';
 import { type Call, describe, type GrowingAction, initialForms, type Model, REJECTED, UNKNOWN_OUTPUT } from './model.ts';
 
@@ -71,10 +72,10 @@ export const appendLog: Model<Log> = {
   problem(call) {
     if (call.f !== 'read') return undefined;
     if (call.input !== null && call.input !== undefined && (!Number.isInteger(call.input) || offset(call.input) < 0)) {
-      return `expected the input of read to be an offset, got ${canonical(call.input)}`;
+      return `expected the input of read to be an offset, got ${shortValue(call.input)}`;
     }
     if (call.output !== UNKNOWN_OUTPUT && !Array.isArray(call.output))
-      return `expected a read of a log to return a list, got ${canonical(call.output)}`;
+      return `expected a read of a log to return a list, got ${shortValue(call.output)}`;
     return undefined;
   },
 };

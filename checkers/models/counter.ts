@@ -1,5 +1,5 @@
 /** A counter. `add` and `inc` add their input, `dec` subtracts it, `read` returns the count. Without an input, `inc` and `dec` count by one. */
-import { canonical } from './canonical.ts';
+import { shortValue } from '../../harness/history/index.ts';
 import { type Call, describe, initialForms, type Model, REJECTED, UNKNOWN_OUTPUT } from './model.ts';
 
 /** How much the call adds. */
@@ -31,5 +31,7 @@ export const counter: Model<number> = {
     },
   },
   problem: (call) =>
-    call.f === 'add' && !Number.isFinite(call.input) ? `expected the input of add to be a number, got ${canonical(call.input)}` : undefined,
+    call.f === 'add' && !Number.isFinite(call.input)
+      ? `expected the input of add to be a number, got ${shortValue(call.input)}`
+      : undefined,
 };

@@ -4,6 +4,7 @@
  * `keyValue` judges each key alone. That gives the same verdict (linearizability is local) and is much faster. `keyValueStore` keeps all
  * keys in one state, for histories that must be judged without partitions.
  */
+import { shortValue } from '../../harness/history/index.ts';
 import { canonical } from './canonical.ts';
 import {
   type Call,
@@ -47,7 +48,7 @@ function nature(call: Call): Nature {
 
 function problem(call: Call): string | undefined {
   if (call.f !== 'get' && typeof call.input !== 'string')
-    return `expected the input of ${call.f} to be a string, got ${canonical(call.input)}`;
+    return `expected the input of ${call.f} to be a string, got ${shortValue(call.input)}`;
   return undefined;
 }
 

@@ -2,6 +2,7 @@
  * Locks. A plain `mutex` does not know its holder: acquisitions and releases must alternate. Only the holder of an `owner-mutex` can
  * release it. A `fenced-mutex` returns a fencing token with each acquisition, always greater than the token before.
  */
+import { shortValue } from '../../harness/history/index.ts';
 import { canonical } from './canonical.ts';
 import { describe, initialForms, type Model, REJECTED, UNKNOWN_OUTPUT } from './model.ts';
 
@@ -68,10 +69,10 @@ export const fencedMutex: Model<FencedLock> = {
   problem(call) {
     if (call.f === 'acquire') {
       if (call.output === UNKNOWN_OUTPUT || Number.isFinite(call.output)) return undefined;
-      return `expected an acquisition to return a token (a number), got ${canonical(call.output)}`;
+      return `expected an acquisition to return a token (a number), got ${shortValue(call.output)}`;
     }
     if (call.input === null || call.input === undefined || Number.isFinite(call.input)) return undefined;
-    return `expected a release to carry a token (a number) or nothing, got ${canonical(call.input)}`;
+    return `expected a release to carry a token (a number) or nothing, got ${shortValue(call.input)}`;
   },
 };
 

@@ -2,6 +2,7 @@
  * Single registers: `read`, `write`, and `cas` (compare and set) with input `[expected, new]`.
  * If operations have a key, each key is a separate register.
  */
+import { shortText, shortValue } from '../../harness/history/index.ts';
 import { canonical, sameValue } from './canonical.ts';
 import { type Call, describe, type Model, type Nature, REJECTED, type RegisterAction, UNKNOWN_OUTPUT } from './model.ts';
 
@@ -56,7 +57,7 @@ function describeCall(call: Call): string {
   if (call.f === 'read') return describe({ ...call, input: null });
   if (call.f !== 'cas' || !isPair(call.input)) return describe({ ...call, output: call.output === UNKNOWN_OUTPUT ? UNKNOWN_OUTPUT : null });
   const outcome = call.output === UNKNOWN_OUTPUT ? ' → ?' : call.output === MISMATCH ? ' → found another value' : '';
-  return `${call.key === undefined ? '' : `${call.key}: `}cas(${canonical(call.input[0])} → ${canonical(call.input[1])})${outcome}`;
+  return `${call.key === undefined ? '' : `${shortText(call.key)}: `}cas(${shortValue(call.input[0])} → ${shortValue(call.input[1])})${outcome}`;
 }
 
 const shared = {
@@ -83,7 +84,7 @@ export const casRegister: Model<unknown> = {
   functions: ['read', 'write', 'cas'],
   problem(call) {
     return call.f === 'cas' && !isPair(call.input)
-      ? `expected the input of a cas to be [expected, new], got ${canonical(call.input)}`
+      ? `expected the input of a cas to be [expected, new], got ${shortValue(call.input)}`
       : undefined;
   },
 };

@@ -1,4 +1,5 @@
 /** A set: `add`, `remove`, `contains` (true or false) and `read` (a list of all elements). */
+import { shortValue } from '../../harness/history/index.ts';
 import { canonical } from './canonical.ts';
 import { type Call, describe, type GrowingAction, initialForms, type Model, REJECTED, UNKNOWN_OUTPUT } from './model.ts';
 
@@ -50,9 +51,10 @@ export const set: Model<Elements> = {
   },
   problem(call) {
     if (call.output === UNKNOWN_OUTPUT) return undefined;
-    if (call.f === 'read' && !Array.isArray(call.output)) return `expected a read of a set to return a list, got ${canonical(call.output)}`;
+    if (call.f === 'read' && !Array.isArray(call.output))
+      return `expected a read of a set to return a list, got ${shortValue(call.output)}`;
     if (call.f === 'contains' && typeof call.output !== 'boolean')
-      return `expected contains to return true or false, got ${canonical(call.output)}`;
+      return `expected contains to return true or false, got ${shortValue(call.output)}`;
     return undefined;
   },
 };

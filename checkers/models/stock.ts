@@ -4,6 +4,7 @@
  * The model rejects a second reservation of the same order, the end of a reservation that does not exist, and a reservation of more than
  * is available. The initial state is the available quantity.
  */
+import { shortValue } from '../../harness/history/index.ts';
 import { canonical, sameValue } from './canonical.ts';
 import { describe, initialForms, type Model, REJECTED, UNKNOWN_OUTPUT } from './model.ts';
 
@@ -47,10 +48,10 @@ export const stock: Model<Stock> = {
   nature: (call) => (call.f === 'read' ? 'read' : 'update'),
   problem(call) {
     if (call.f === 'read') return undefined;
-    if (!isStockInput(call.input)) return `expected the input of ${call.f} to be { orderId, quantity }, got ${canonical(call.input)}`;
+    if (!isStockInput(call.input)) return `expected the input of ${call.f} to be { orderId, quantity }, got ${shortValue(call.input)}`;
     const { quantity } = call.input;
     if (call.f !== 'reserve' || (Number.isInteger(quantity) && Number(quantity) > 0)) return undefined;
-    return `expected a positive whole quantity to reserve, got ${canonical(quantity)}`;
+    return `expected a positive whole quantity to reserve, got ${shortValue(quantity)}`;
   },
 };
 

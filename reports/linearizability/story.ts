@@ -4,7 +4,7 @@
  */
 
 import { defined } from '../../harness/history/defined.ts';
-import { NEMESIS, type Operation } from '../../harness/history/index.ts';
+import { NEMESIS, type Operation, shortText } from '../../harness/history/index.ts';
 import { callLabel, onlyObserves, outcomeOf } from './label.ts';
 import { type ListCall, wrongElement } from './wrong-element.ts';
 
@@ -265,7 +265,7 @@ function storyCall(
     ...(completion === undefined ? {} : { completion: completion.index }),
     process: Number(invocation.process),
     ...defined({ client: invocation.client }),
-    label: `${withKeys && invocation.key !== undefined ? `${invocation.key}: ` : ''}${callLabel(invocation, completion)}`,
+    label: `${withKeys && invocation.key !== undefined ? `${shortText(invocation.key)}: ` : ''}${callLabel(invocation, completion)}`,
     f: invocation.f,
     input: invocation.value,
     output: completion?.value ?? null,

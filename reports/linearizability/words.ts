@@ -1,6 +1,6 @@
 /** Explains a violation in sentences, for the terminal and for HTML pages. Each sentence is true even if it is read alone. */
 import { maxOf, minOf } from '../../harness/history/extremes.ts';
-import { valueText } from './label.ts';
+import { distinctTexts, valueText } from './label.ts';
 import type { Story, StoryCall } from './story.ts';
 
 /** `0`, `0 or 3`, `0, 1 or 3`. */
@@ -12,20 +12,22 @@ export function joinWithOr(values: readonly string[]): string {
 /** Says why the operation is impossible: `returned 2, but only 0 was possible`. */
 export function reason(story: Story): string {
   const call = impossibleCall(story);
-  const { found, claim, place } = claimOf(call);
+  const { found, verb, place } = claimOf(call);
   const { allowed } = story;
+  const [foundText, ...allowedTexts] = distinctTexts([found, ...(allowed ?? [])]);
+  const claim = verb === 'succeeded' ? verb : `${verb} ${foundText}`;
   if (allowed === undefined) return `${claim}${story.wrongElement ?? ', which no order of the operations allows'}`;
   const alike = allowed.find((one) => differsInTypeOnly(one, found));
   if (alike !== undefined)
     return `${place === '' ? 'returned' : 'found'} ${withType(found)}, but only ${withType(alike)} was possible${place}`;
-  const only = `only ${joinWithOr(allowed.map(valueText))} ${allowed.length === 1 ? 'was' : 'were'} possible${place}`;
+  const only = `only ${joinWithOr(allowedTexts)} ${allowed.length === 1 ? 'was' : 'were'} possible${place}`;
   const put = call.f === 'dequeue' || call.f === 'pop' ? 'added' : 'wrote';
   return story.neverWritten ? `${claim}, which nobody ${put} before that; ${only}` : `${claim}, but ${only}`;
 }
 
 interface Claim {
-  /** What the operation says about the state. */
-  readonly claim: string;
+  /** What the operation says about the value `found`. */
+  readonly verb: 'found' | 'found something other than' | 'returned' | 'succeeded';
   readonly found: unknown;
   readonly place: '' | ' there';
 }
@@ -33,12 +35,11 @@ interface Claim {
 function claimOf({ f, input, output, outcome }: StoryCall): Claim {
   if (f === 'cas' && Array.isArray(input)) {
     const [expected] = input as readonly unknown[];
-    const claim =
-      outcome === 'fail' || output === false ? `found something other than ${valueText(expected)}` : `found ${valueText(expected)}`;
-    return { claim, found: expected, place: ' there' };
+    const verb = outcome === 'fail' || output === false ? 'found something other than' : 'found';
+    return { verb, found: expected, place: ' there' };
   }
   const isAnswer = output !== null || f === 'read' || f === 'get' || f === 'dequeue' || f === 'pop';
-  return { claim: isAnswer ? `returned ${valueText(output)}` : 'succeeded', found: output, place: '' };
+  return { verb: isAnswer ? 'returned' : 'succeeded', found: output, place: '' };
 }
 
 const differsInTypeOnly = (one: unknown, other: unknown): boolean => {
@@ -53,8 +54,9 @@ function withType(value: unknown): string {
 
 /** The reason in a few words, for the text beside the cross in the picture. */
 export function shortReason(story: Story): string {
-  if (story.allowed !== undefined) return `only ${joinWithOr(story.allowed.map(valueText))} possible`;
-  return 'fits no order';
+  if (story.allowed === undefined) return 'fits no order';
+  const [, ...texts] = distinctTexts([claimOf(impossibleCall(story)).found, ...story.allowed]);
+  return `only ${joinWithOr(texts)} possible`;
 }
 
 export function impossibleCall(story: Story): StoryCall {

@@ -11,6 +11,7 @@ import {
   type StoryCall,
   steps,
 } from '../../../reports/index.ts';
+import { shortValue } from '../../history/index.ts';
 
 type Paint = ReturnType<typeof painter>;
 
@@ -23,7 +24,7 @@ function impossible(story: Story, paint: Paint): readonly string[] {
   const call = impossibleCall(story);
   return [
     paint('strong', '  Impossible'),
-    `    ${paint('bad', call.label)} by process ${call.client ?? call.process}${story.key === undefined ? '' : ` on key ${JSON.stringify(story.key)}`}, ${place(call, story)}`,
+    `    ${paint('bad', call.label)} by process ${call.client ?? call.process}${story.key === undefined ? '' : ` on key ${shortValue(story.key)}`}, ${place(call, story)}`,
     `    It ${reason(story)}.`,
     ...doubts(story).map((doubt) => `    ${doubt}`),
   ];

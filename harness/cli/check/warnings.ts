@@ -1,5 +1,5 @@
 /** Facts that a reader needs to judge the result of a check. */
-import { shortText } from '../../history/index.ts';
+import { shortValue } from '../../history/index.ts';
 import type { Judged } from './judging.ts';
 import { modelFor } from './model-for.ts';
 import type { CheckSettings, Partitioning } from './settings.ts';
@@ -22,7 +22,7 @@ function unusedInitials({ events }: Judged, { initialByKey }: CheckSettings): re
   if (initialByKey === undefined) return [];
   const keys = new Set(events.operations.map(({ key }) => key));
   const unused = Object.keys(initialByKey).filter((key) => !keys.has(key));
-  return unused.map((key) => `No operation has the key ${JSON.stringify(key)} of --initial-by-key.`);
+  return unused.map((key) => `No operation has the key ${shortValue(key)} of --initial-by-key.`);
 }
 
 function unclearAnswer({ events, result: { unclearAnswer: answer } }: Judged): readonly string[] {
@@ -36,8 +36,8 @@ function unclearAnswer({ events, result: { unclearAnswer: answer } }: Judged): r
 
 function initialOfExplanation({ result: { verdict, key }, initialStates }: Judged, { anyInitial }: CheckSettings): readonly string[] {
   if (verdict !== 'invalid' || anyInitial !== true || initialStates === undefined) return [];
-  const object = key === undefined ? 'The object' : `Key ${JSON.stringify(key)}`;
-  return [`${object} begins with ${JSON.stringify(initialStates.get(key) ?? null)} in the explanation: no initial state explains more.`];
+  const object = key === undefined ? 'The object' : `Key ${shortValue(key)}`;
+  return [`${object} begins with ${shortValue(initialStates.get(key) ?? null)} in the explanation: no initial state explains more.`];
 }
 
 /** More time rarely decides such a history. A small change to the workload does. */
@@ -50,9 +50,7 @@ function repeatedValue({ events, result: { reason } }: Judged, settings: CheckSe
     if (action?.kind !== 'insert') continue;
     const name = JSON.stringify([key ?? null, action.value]);
     if (seen.has(name))
-      return [
-        `Values repeat, such as ${shortText(JSON.stringify(action.value))}. If each ${f} has a value of its own, the check is far quicker.`,
-      ];
+      return [`Values repeat, such as ${shortValue(action.value)}. If each ${f} has a value of its own, the check is far quicker.`];
     seen.add(name);
   }
   return [];
