@@ -28,6 +28,8 @@ export function* judgeMeanings<S, O extends LinearizabilityOptions<S>>(
   if (rounded === undefined) return yield* judgeValues(withoutRefusedLocks(operations, options.model), options);
   const result = yield* judgeValues(operations, quiet(options));
   if (result.verdict !== 'invalid') return result;
+  const onKey = operations.filter(({ key }) => key === undefined || key === result.key);
+  if (result.key !== undefined && roundedAmount(onKey, options) === undefined) return yield* judgeValues(operations, options);
   const message =
     `Undecided: sums with ${rounded} are rounded, so a read may differ from the count without being wrong. ` +
     'Record whole numbers, such as cents instead of euros.';

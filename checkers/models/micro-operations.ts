@@ -37,12 +37,24 @@ export const isOpenTransaction = (input: unknown): boolean =>
 export function completedTransaction(input: unknown, output: unknown): readonly MicroOperation[] | undefined {
   if (isNothing(input) || repeatsWrites(input, output)) return isTransaction(output) ? output : undefined;
   if (!isTransaction(input)) return undefined;
+  if (isTransaction(output) && onlyAddsReads(input, output)) return output;
   return answersTo(input, output)?.flatMap((answer, at): MicroOperation[] => {
     const asked = input[at] as MicroOperation;
     const [f, register, value] = asked;
     if (answer === undefined) return isWrite(f) || !isNothing(value) ? [asked] : [];
     return [isWrite(f) ? [f, register, fillIn(value, answer[2]) ?? value] : answer];
   });
+}
+
+/** True if the completion has the invocation in it, in its order, and further reads. A client may read a register before it writes it. */
+function onlyAddsReads(input: readonly MicroOperation[], output: readonly MicroOperation[]): boolean {
+  let matched = 0;
+  for (const answer of output) {
+    const asked = input[matched];
+    if (asked !== undefined && accessOf(asked) === accessOf(answer) && (!isWrite(asked[0]) || sameValue(asked[2], answer[2]))) matched++;
+    else if (isWrite(answer[0])) return false;
+  }
+  return matched === input.length && output.length > input.length;
 }
 
 /** The invocation with the values that the completion names for its writes. `undefined`: it names no value that contradicts the invocation. */

@@ -140,3 +140,30 @@ describe('pairs [key value]', () => {
     expect(await check('register', stale, { partition: 'tuple' })).toEqual({ verdict: 'invalid', notes: [] });
   });
 });
+
+it.each([
+  ['unknown', 22],
+  ['invalid', 1],
+])('a torn entry for a whole operation may have written a value that no other did: %s', async (verdict, read) => {
+  const rows = ['client,op,value,call,return', '0,write,1,1,2', '0,write,2,3,4', `1,read,${read},5,9`, '0,write,22'];
+  const { result } = await judgeHistory(
+    { reading: parseHistory(rows.join('\n')), partition: 'key', isRun: false },
+    { model: 'register', nilReads: 'value', failedCas: 'ignore', timeMs: 60_000, memoryBytes: 1e9, workers: 1 },
+  );
+  expect(result.verdict).toBe(verdict);
+});
+
+it('fractions on one counter leave the verdict on another', async () => {
+  const on = (key: string, events: readonly object[]) => events.map((one) => ({ ...one, key }));
+  const entries = [on('a', call(0, 'add', 0.1, null)), on('b', call(0, 'add', 1, null)), on('b', call(0, 'read', null, 500))];
+  expect(await check('counter', entries)).toMatchObject({ verdict: 'invalid' });
+});
+
+it.each([
+  ['valid', 1],
+  ['invalid', 7],
+])('a read counts that only the completion of a transaction has: %s', async (verdict, read) => {
+  const write = (value: number) => ['w', 'y', value];
+  const entries = [call(0, 'txn', [write(1)], null), call(0, 'txn', [write(2)], [['r', 'y', read], write(2)])];
+  expect(await check('multi-register', entries)).toMatchObject({ verdict });
+});

@@ -11,6 +11,7 @@ import { defined } from '../../history/defined.ts';
 import { type EventList, type HistoryReading, splitIndependent } from '../../history/formats/index.ts';
 import { NEMESIS, type Operation } from '../../history/index.ts';
 import { judgeOrders } from './both-orders.ts';
+import { mayHaveDoubts, unlessInDoubt } from './doubts.ts';
 import { plainRemovals } from './empty-words.ts';
 import { namedOwners } from './lock-owners.ts';
 import { modelFor } from './model-for.ts';
@@ -41,7 +42,7 @@ export interface Judging {
 export function judgeHistory(judging: Judging, settings: CheckSettings, evidence: 'full' | 'none' = 'full'): Promise<Judged> {
   const { reading, onBegin, onViolation } = judging;
   // If the verdict has to hold under two orders, a violation under one of them decides nothing.
-  const decidesAlone = (reading.byTimes === undefined || settings.order !== undefined) && !mayBeDrained(reading, settings);
+  const decidesAlone = (reading.byTimes === undefined || settings.order !== undefined) && !mayHaveDoubts(reading, settings);
   return judgeOrders(reading, settings, async (list, timeMs) => {
     const events = eventsFor(judging, settings, list);
     onBegin?.(events.operations.length);
@@ -58,23 +59,12 @@ export function judgeHistory(judging: Judging, settings: CheckSettings, evidence
     };
     if (anyInitial !== true && initialByKey === undefined) {
       const result = await checkLinearizableInParallel(events.operations, check);
-      return { events, result: mayBeDrained(reading, settings) ? unlessInvalid(result, reading.openDrainLine) : result };
+      return { events, result: unlessInDoubt(result, events.operations, reading, settings) };
     }
     const initially = { any: anyInitial === true, ...defined({ byKey: initialByKey }) };
     const { initialStates, ...result } = await checkFromInitialStates(events.operations, { ...check, initially });
-    return { events, result, initialStates };
+    return { events, result: unlessInDoubt(result, events.operations, reading, settings), initialStates };
   });
-}
-
-/** A value from the start of the history can have come out in a drain whose outcome is unknown. Only the enqueued values count as drained. */
-function mayBeDrained({ openDrainLine }: HistoryReading, { initial }: CheckSettings): boolean {
-  return openDrainLine !== undefined && Array.isArray(initial) && initial.length > 0;
-}
-
-function unlessInvalid(result: LinearizabilityResult, line: number | undefined): LinearizabilityResult {
-  if (result.verdict !== 'invalid') return result;
-  const message = `Undecided: the drain on line ${line ?? '?'} has no known outcome, and may have taken values that --initial names.`;
-  return { verdict: 'unknown', summary: message, examined: result.examined, reason: { kind: 'vacuous', message } };
 }
 
 export function optionsFor(

@@ -45,7 +45,10 @@ interface Destination {
 class ColumnReader {
   readonly #buffer = Buffer.allocUnsafeSlow(bufferBytes + 1 + wordBytes);
   readonly #size: number;
-  readonly #entries = new EntryParser('jsonl', false);
+  /** Only the full parser knows the invocation of a completion. The error leaves the file to it. */
+  readonly #entries = new EntryParser('jsonl', false, (_, line) => {
+    throw new HistoryFormatError(line, 'expected a value or a result, got both');
+  });
   /** How many bytes at the beginning of the buffer are still to be taken. */
   #filled = 0;
   #line = 1;

@@ -103,3 +103,15 @@ describe('a last row without its last cells and without a line end', () => {
     expect([operations[2]?.value, warnings[0]]).toEqual([2, expect.stringContaining('no known outcome')]);
   });
 });
+
+it('an entry that breaks off within an exception of Jepsen is torn', () => {
+  const invoked = '{:type :invoke, :f :write, :value 2, :process 0}';
+  expect(parseHistory(`${invoked}\n{:type :info, :f :write, :process 0, :exception {:via [{:type java.io.IOException, :me`).tornLine).toBe(
+    2,
+  );
+});
+
+it('a value is whole if another cell follows it', () => {
+  const rows = ['process,type,f,value,time', '0,invoke,write,21,5', '0,ok,write,21,6', '1,invoke,read,,7', '1,ok,read,2,12'];
+  expect(parseHistory(rows.join('\n')).operations).toHaveLength(4);
+});

@@ -36,7 +36,8 @@ export function isTornEdn(given: string): boolean {
   // If a bracket or a quote is missing, the next entry looks like a part of this one. Its fields give it away.
   const [, firstName = ':f'] = /\{\s*(:[\w-]+)/.exec(text) ?? [];
   const isRepeated = (name: string): boolean => text.split(new RegExp(String.raw`[\s,{]${name}\s`), 3).length > 2;
-  return ![firstName, ':f', ':process'].some(isRepeated) && endsEarly(text);
+  // The exceptions that Jepsen records have a `:type` of their own.
+  return ![firstName === ':type' ? ':f' : firstName, ':f', ':process'].some(isRepeated) && endsEarly(text);
 }
 
 /** An entry that ends with its closing bracket was written to its end, even if that bracket seems to be within a string. */
@@ -51,11 +52,12 @@ const words = ['nil', 'null', 'true', 'false'];
 
 /**
  * In logs and tables, no bracket shows that a value is whole. `value` stands at the very end of the file, and `earlier` are the operations before
- * it. True: it is a part of a word such as `nil`. Throws an error if it is more likely the part of another value than a value of its own.
+ * it. True: it is a part of a word such as `nil`, or of a number. Throws an error if it is more likely the part of another value than a value of its own.
  */
 export function isValueCutOff({ value, type }: RawOperation, earlier: readonly Operation[], last: Form): boolean {
+  if (typeof value === 'number' && /\d\.$/.test(last.text.slice(-2))) return true;
   const text = isScalar(value) ? String(value) : '';
-  if (text === '' || !last.text.endsWith(text)) return false;
+  if (text === '' || !last.text.endsWith(text) || /[\w.]/.test(last.text.at(-text.length - 1) ?? '')) return false;
   let longer: string | undefined;
   for (const operation of earlier) {
     for (const known of Array.isArray(operation.value) ? operation.value : [operation.value]) {
@@ -63,7 +65,7 @@ export function isValueCutOff({ value, type }: RawOperation, earlier: readonly O
       if (typeof known === typeof value && String(known).length > text.length && String(known).startsWith(text)) longer = String(known);
     }
   }
-  if (words.some((word) => word.startsWith(text.toLowerCase()))) return true;
+  if (words.some((word) => word.startsWith(text.toLowerCase())) || /^(?:[-+:]|[-+]?\d+\.)$/.test(text)) return true;
   if (longer === undefined || type !== 'ok') return false;
   throw new HistoryFormatError(
     last.line,

@@ -12,9 +12,13 @@ import { HistoryFormatError, type LocatedOperation, type RawOperation } from './
 import { type LineEnding, TableRows } from './table.ts';
 import { isWhole, splitWhole } from './whole-operations.ts';
 
+/** Finds the value of the invocation that this client has open. */
+type ArgumentOf = (process: unknown, line: number) => unknown;
+
 export class EntryParser {
   readonly #format: HistoryFormat;
   readonly #table: TableRows | undefined;
+  readonly #argumentOf: ArgumentOf;
   readonly #log = new LogLines();
   /** The code block in Markdown that holds the history is closed. Text follows. */
   #isClosed = false;
@@ -22,7 +26,8 @@ export class EntryParser {
   #areWhole: boolean | undefined;
   #clientsOfWholes: 'known' | 'unknown' | undefined;
 
-  constructor(format: HistoryFormat, isTable: boolean) {
+  constructor(format: HistoryFormat, isTable: boolean, argumentOf: ArgumentOf) {
+    this.#argumentOf = argumentOf;
     this.#format = format;
     this.#table = isTable ? new TableRows() : undefined;
   }
@@ -80,7 +85,7 @@ export class EntryParser {
   #eventsOf(raw: RawOperation, line: number): readonly LocatedOperation[] {
     if (raw.process === NEMESIS) return this.#areWhole === true ? [] : [{ raw, line }];
     this.#areWhole ??= isWhole(raw);
-    if (!this.#areWhole) return [{ raw: withOutcome(raw, line), line }];
+    if (!this.#areWhole) return [{ raw: withOutcome(raw, line, ({ process }) => this.#argumentOf(process, line)), line }];
     if (!isWhole(raw)) throw new HistoryFormatError(line, 'expected the time of the call, as in the entries before it, got none');
     this.#clientsOfWholes ??= raw.process === undefined ? 'unknown' : 'known';
     const { invocation, completion } = splitWhole(raw, line);

@@ -5,7 +5,6 @@
 import { NEMESIS, type Operation } from '../operation.ts';
 import type { EventList } from './order.ts';
 import { HistoryFormatError, show } from './raw-operation.ts';
-import type { HistoryReading } from './read.ts';
 import { observing } from './spelling.ts';
 import { textOf } from './text-of.ts';
 
@@ -32,7 +31,7 @@ export function looksIndependent(operations: readonly Operation[]): boolean {
 }
 
 /** Moves the keys from the values to the `key` field. Throws a `HistoryFormatError` if a value that has to be a pair is none. */
-export function splitIndependent(reading: HistoryReading): HistoryReading {
+export function splitIndependent<Reading extends EventList>(reading: Reading): Reading {
   return { ...reading, operations: withKeys(reading) };
 }
 

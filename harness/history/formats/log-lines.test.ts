@@ -70,3 +70,22 @@ describe('among logged operations', () => {
     expect(parseHistory(`${invoke}${ok}Not linearizable:\n${bare}`).lines).toEqual([1, 2]);
   });
 });
+
+describe('a log with other messages', () => {
+  const line = (text: string): string => `INFO [2031-05-04 11:00:00,000] jepsen worker 0 - ${text}`;
+  const invoked = line('jepsen.util 1\t:invoke\t:read\tnil');
+
+  it.each([
+    'jepsen.etcd.client :retrying :read',
+    'jepsen.etcd.client n1 returned :not-leader :read',
+    'jepsen.etcd.client Sending :invoke :read to n1',
+    'jepsen.util :clock-nemesis\t:info\t:bump\t5',
+    'jepsen.util nil\t:info\t:sleep\t5',
+  ])('is read without %j', (other) => {
+    expect(parseHistory(`${invoked}\n${line(other)}\n${line('jepsen.util 1\t:ok\t:read\t1')}\n`).operations).toHaveLength(2);
+  });
+
+  it.each(['-', ':', '1.'])('is torn if it ends in the value %s', (value) => {
+    expect(parseHistory(`${invoked}\n${line(`jepsen.util 1\t:ok\t:read\t${value}`)}`).tornLine).toBe(2);
+  });
+});

@@ -1,4 +1,5 @@
 /** Follows a Jepsen log line by line, and decides which lines are operations of its history. */
+import { NEMESIS } from '../operation.ts';
 import { isComment } from './beginning.ts';
 import { endsEarly } from './edn.ts';
 import type { Form } from './form.ts';
@@ -16,6 +17,7 @@ const withoutColours = (text: string): string => text.replace(colour, '');
 export class LogLines {
   readonly #runs = new LoggedRuns();
   readonly #functions = new Set<unknown>();
+  readonly #namedClients = new Set<string>();
   #hasLogLines = false;
   /** Other text came after the last operation. It may be the heading of a report. */
   #isAfterText = false;
@@ -47,6 +49,11 @@ export class LogLines {
       this.#isAfterText = true;
       this.#runs.other(text);
       return undefined;
+    }
+    if (typeof raw.process === 'string' && raw.process !== NEMESIS) {
+      if (raw.type === 'invoke') this.#namedClients.add(raw.process);
+      // A second nemesis, for example.
+      else if (raw.type === 'info' && !this.#namedClients.has(raw.process)) return undefined;
     }
     this.#hasLogLines ||= !isBare;
     this.#sample ||= text;

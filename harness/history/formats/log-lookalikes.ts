@@ -15,6 +15,7 @@ export function resemblesOperation(line: string, functions: ReadonlySet<unknown>
   // Words and the white space between them take turns. Maps and lists in reports and messages have the same keywords as operations.
   const [beforeMaps = ''] = line.slice(0, sampleCharacters).split(/(?:^|\s)(?:[[(#]*\{|[[(]+:)/, 1);
   const parts = beforeMaps.trim().split(/(\s+)/);
+  const isOfOperationLogger = /\bjepsen\.(?:util|print)\b/.test(beforeMaps);
   const isFunction = (word: string): boolean => isKeyword(word) && functions.has(word.slice(1));
   for (let at = 0; at + 2 < parts.length; at += 2) {
     const [client = '', gap = '', type = '', , f = ''] = parts.slice(at, at + 5);
@@ -26,7 +27,9 @@ export function resemblesOperation(line: string, functions: ReadonlySet<unknown>
     const beginsMessage = before === undefined || beforeMessage.test(before);
     // A map that is printed over several lines has pairs such as `:f :read`.
     if (client === ':type' || type === ':type' || type === ':f') return false;
-    if (isFunction(f) && !isFunction(type) && (isKeyword(type) || isType)) return true;
+    // Other messages name functions too: `Sending :invoke :read to n1`.
+    const mayBeOperation = hasTab || (beginsMessage && (isNumber || before === undefined || isOfOperationLogger));
+    if (mayBeOperation && isFunction(f) && !isFunction(type) && (isKeyword(type) || isType)) return true;
     if (hasTab && (isKeyword(type) ? isNumber || isType : isNumber && beginsMessage && (isKeyword(f) || isType))) return true;
     if (beginsMessage && isNumber && (isKeyword(type) ? isKeyword(f) || isType : isType && isKeyword(f))) return true;
   }

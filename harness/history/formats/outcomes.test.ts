@@ -31,10 +31,13 @@ describe.each(Object.entries(forms))('%s', (_, completionOf) => {
     ['info', { success: 'False' }],
     ['info', { status: 'timeout' }],
     ['info', { status: 503 }],
-    ['info', { type: 'ok', ok: false }],
+    ['info', { type: 'ok', ok: false, error: 'timeout' }],
+    ['ok', { status: 'done' }],
+    ['ok', { f: 'read', value: null, result: { n: 1, error: 'none yet' } }],
+    ['info', { f: 'read', value: null, result: { value: 0, err: 'timeout' } }],
     ['info', { f: 'read', result: 'timeout' }],
     ['fail', { status: 'failed' }],
-    ['fail', { f: 'cas', value: [1, 2], status: 'ok', ok: false }],
+    ['fail', { f: 'cas', value: [1, 2], ok: false }],
   ])('ends as %s with %j', (type, fields) => {
     expect(completionOf(fields)?.type).toBe(type);
   });
@@ -45,6 +48,11 @@ describe.each(Object.entries(forms))('%s', (_, completionOf) => {
     [false, { result: false }],
     [false, { f: 'acquire', value: 'b', result: false }],
     [true, { f: 'contains', result: true }],
+    [false, { f: 'cas', value: [1, 2], status: 'ok', ok: false }],
+    [false, { type: 'ok', success: false }],
+    [null, { f: 'read', value: 'no such key', status: 404 }],
+    [[['r', 'x', 9]], { f: 'txn', value: [['r', 'x', 9]], result: true }],
+    [5, { f: 'acquire', value: 5, result: true }],
     [1, { result: true }],
     [1, { result: '' }],
     [1, { result: 'OK' }],
@@ -62,6 +70,17 @@ describe.each(Object.entries(forms))('%s', (_, completionOf) => {
   });
 });
 
+it.each<[string, unknown, unknown, object]>([
+  ['read', null, 3, { result: [{ id: 0, val: 3 }] }],
+  ['read', null, 0, { result: 'found' }],
+  ['read', null, null, { ok: false }],
+  ['write', null, 3, { result: 1 }],
+  ['contains', 1, false, { ok: false }],
+])('a %s of %j that ended as ok with the value %j keeps it beside %j', (f, input, value, fields) => {
+  const [, completion] = read({ process: 0, type: 'invoke', f, value: input }, { process: 0, type: 'ok', f, value, ...fields });
+  expect(completion).toMatchObject({ type: 'ok', value });
+});
+
 it('the status counts if the field type names the function', () => {
   expect(read({ client: 0, type: 'write', value: 1, status: 'failed', call: 1, return: 2 })[1]).toMatchObject({ f: 'write', type: 'fail' });
 });
@@ -70,9 +89,9 @@ it('a status beside the type ok is not the outcome', () => {
   expect(read({ ...write, type: 'invoke' }, { ...write, type: 'ok', status: 'shipped' })[1]?.type).toBe('ok');
 });
 
-it('a completion in EDN that says :ok false did not succeed', () => {
+it('a completion in EDN that says :ok false has that answer', () => {
   const text = '{:process 0 :type :invoke :f :cas :value [1 2] :time 1} {:process 0 :type :ok :f :cas :value [1 2] :ok false :time 2}';
-  expect(parseHistory(text).operations[1]?.type).toBe('fail');
+  expect(parseHistory(text).operations[1]).toMatchObject({ type: 'ok', value: false });
 });
 
 it('a call and a return in different units are refused', () => {

@@ -104,7 +104,7 @@ export class OperationBuilder {
   #append(raw: RawOperation, line: number): void {
     const position = this.operations.length;
     const { type, value = null, error, node, key, intended } = raw;
-    const f = raw.f ?? (type === 'invoke' ? undefined : this.#invokedBy(raw.process, line));
+    const f = raw.f ?? (type === 'invoke' ? undefined : this.invokedBy(raw.process, line)?.f);
     if (!types.has(type)) throw new HistoryFormatError(line, `expected type to be invoke, ok, fail or info, got ${show(type)}`);
     if (typeof f !== 'string') throw new HistoryFormatError(line, `expected f to name a function, got ${show(f)}`);
     const time = this.#time(raw.time, position, line);
@@ -148,10 +148,10 @@ export class OperationBuilder {
     }
   }
 
-  /** The function that this client invoked last. Some recorders don't repeat it in the completion. */
-  #invokedBy(rawProcess: unknown, line: number): string | undefined {
+  /** The last event of this client. Some recorders don't repeat its function in the completion. */
+  invokedBy(rawProcess: unknown, line: number): Operation | undefined {
     const process = this.#processOf(rawProcess, line);
-    return this.operations.findLast((operation) => operation.process === process)?.f;
+    return this.operations.findLast((operation) => operation.process === process);
   }
 
   /** Until all are known, a client with a name has a negative number. */

@@ -30,6 +30,8 @@ export interface HistoryReading {
   readonly drainLines?: readonly number[];
   /** The line of a last entry that breaks off and was left out. A verdict holds only for the entries before it. */
   readonly tornLine?: number;
+  /** That entry described a whole operation, which may have begun at any time. */
+  readonly lacksOperation?: true;
   /** Facts that affect the verdict: an incomplete last line that was omitted, or times that were not used. */
   readonly warnings: readonly string[];
 }
@@ -105,6 +107,7 @@ class HistoryReader {
     return {
       format,
       ...recorded,
+      ...(this.#tornLine !== undefined && entries.clientsOfWholes !== undefined ? { lacksOperation: true } : {}),
       ...(byTimes === undefined ? {} : { byTimes }),
       ...(this.#tornLine === undefined ? {} : { tornLine: this.#tornLine }),
       warnings: [...this.#warnings, ...warnings],
@@ -134,7 +137,7 @@ class HistoryReader {
       this.#warnings.push(`The first operation is on line ${(skipped.at(-1) ?? 0) + 1}; what stands before it was left out.`);
     this.#format = format;
     this.#hasOpenEnds = isTable || format === 'jepsen-log';
-    this.#entries = new EntryParser(format, isTable);
+    this.#entries = new EntryParser(format, isTable, (process, line) => this.#builder.invokedBy(process, line)?.value);
     const plain = new PlainEntries(format, this.#entries, this.#builder);
     const hasForms = format === 'edn' || (format === 'jsonl' && !isTable && isSpread(operations));
     this.#splitter = hasForms ? new EdnForms(plain, isWrapped) : new LineSplitter(plain);

@@ -37,7 +37,7 @@ export function refuseSecondArray([first, second]: readonly number[], indexes: R
 
 /** What Jepsen logs once a run, before its first operation or after its last. */
 const runBoundary =
-  /\bjepsen\S* ?[-:]? +(?:Running test|Relative time begins now|Run complete|Analyzing|Analysis complete|Everything looks good|Analysis invalid)/;
+  /\bjepsen\S{0,100} ?[-:]? +(?:Running test|Relative time begins now|Run complete|Analyzing|Analysis complete|Everything looks good|Analysis invalid)/;
 
 /** Follows a Jepsen log, line by line. */
 export class LoggedRuns {

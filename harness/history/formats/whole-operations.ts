@@ -4,7 +4,7 @@
  */
 import { NEMESIS, type Operation, type Process } from '../operation.ts';
 import type { EventList } from './order.ts';
-import { outcomeOf, readsFrom, resultOf } from './outcomes.ts';
+import { completionOf, readsFrom } from './outcomes.ts';
 import { HistoryFormatError, type RawOperation } from './raw-operation.ts';
 import { observing, typeOf } from './spelling.ts';
 
@@ -27,7 +27,7 @@ export function splitWhole(entry: RawOperation, line: number): Split {
   if (returned === undefined || returned === null) return { invocation };
   return {
     invocation,
-    completion: { ...common, f, type: outcomeOf({ ...entry, f }, line), time: returned, value: resultOf({ ...entry, f }, line) },
+    completion: { ...common, f, time: returned, ...completionOf({ ...entry, f }, line) },
   };
 }
 
