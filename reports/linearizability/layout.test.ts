@@ -115,3 +115,27 @@ describe('the layout of a violation', () => {
     expect(lanes.map(({ y }) => y)).toEqual([0, 1, 2].map((lane) => metrics.headHeight + lane * metrics.laneHeight));
   });
 });
+
+describe('operations that end and begin at the same time', () => {
+  const intervals = [0, 10, 10].map((from, at) => ({ from, length: at === 1 ? 0 : 10, open: false }));
+  const areApart = (processes: readonly number[], order = [0, 1]): readonly boolean[] => {
+    const story = storyOf(intervals);
+    const calls = story.calls.map((call, at) => ({ ...call, process: processes[at] as number }));
+    const { bars } = layOut({ ...story, calls, orders: [{ calls: order, earlier: 0, state: '?' }] });
+    for (const { width } of bars) expect(width).toBeGreaterThan(metrics.characterWidth);
+    return bars.slice(1).map(({ x }, at) => x > (bars[at]?.x ?? 0) + (bars[at]?.width ?? 0));
+  };
+
+  it('follow one another if one client did them', () => {
+    expect(areApart([0, 0, 0])).toEqual([true, true]);
+  });
+
+  it('overlap if different clients did them', () => {
+    expect(areApart([0, 1, 2])).toEqual([false, false]);
+    expect(areApart([0, 0, 2])).toEqual([true, false]);
+  });
+
+  it('overlap if an order has them the other way round', () => {
+    expect(areApart([0, 0, 0], [1, 0])).toEqual([false, false]);
+  });
+});

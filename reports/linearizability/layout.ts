@@ -5,6 +5,7 @@
  */
 import { maxOf } from '../../harness/history/extremes.ts';
 import type { Story, StoryCall } from './story.ts';
+import { type TurnOf, turnsIn } from './turns.ts';
 import { shortReason } from './words.ts';
 
 export interface Bar {
@@ -66,21 +67,19 @@ const pointStep = 26;
 const omissionGapPx = 46;
 const captionWidthPx = 76;
 
-/**
- * A position on the time axis at which operations begin or end. If one operation begins exactly when another one ends, the beginning comes
- * first, because the two count as overlapping.
- */
+/** A position on the time axis at which operations begin or end. */
 interface Slot {
   readonly timeNs: number;
-  readonly isEnd: boolean;
+  readonly turn: number;
 }
 
 export function layOut(story: Story): Layout {
-  const slots = slotsOf(story);
-  const slotAt = (timeNs: number, isEnd: boolean): number => slots.findIndex((slot) => slot.timeNs === timeNs && slot.isEnd === isEnd);
+  const turnOf = turnsIn(story);
+  const slots = slotsOf(story, turnOf);
+  const slotAt = (timeNs: number, turn: number): number => slots.findIndex((slot) => slot.timeNs === timeNs && slot.turn === turn);
   const graph = new Positions(slots.length);
-  const begin = (call: StoryCall): number => slotAt(call.fromNs, false);
-  const end = (call: StoryCall): number | undefined => (call.toNs === undefined ? undefined : slotAt(call.toNs, true));
+  const begin = (call: StoryCall): number => slotAt(call.fromNs, turnOf(call, false));
+  const end = (call: StoryCall): number | undefined => (call.toNs === undefined ? undefined : slotAt(call.toNs, turnOf(call, true)));
   const calls = new Map(story.calls.map((call) => [call.id, call]));
 
   for (const [slot, { timeNs }] of slots.entries()) {
@@ -168,13 +167,13 @@ function textOf({ label }: StoryCall): string {
   return label.length <= maxCharacters ? label : `${label.slice(0, maxCharacters - 1)}…`;
 }
 
-function slotsOf({ calls }: Story): readonly Slot[] {
-  const slots = calls.flatMap(({ fromNs, toNs }) => [
-    { timeNs: fromNs, isEnd: false },
-    ...(toNs === undefined ? [] : [{ timeNs: toNs, isEnd: true }]),
+function slotsOf({ calls }: Story, turnOf: TurnOf): readonly Slot[] {
+  const slots = calls.flatMap((call) => [
+    { timeNs: call.fromNs, turn: turnOf(call, false) },
+    ...(call.toNs === undefined ? [] : [{ timeNs: call.toNs, turn: turnOf(call, true) }]),
   ]);
-  slots.sort((a, b) => a.timeNs - b.timeNs || Number(a.isEnd) - Number(b.isEnd));
-  return slots.filter(({ timeNs, isEnd }, at) => at === 0 || slots[at - 1]?.timeNs !== timeNs || slots[at - 1]?.isEnd !== isEnd);
+  slots.sort((a, b) => a.timeNs - b.timeNs || a.turn - b.turn);
+  return slots.filter(({ timeNs, turn }, at) => at === 0 || slots[at - 1]?.timeNs !== timeNs || slots[at - 1]?.turn !== turn);
 }
 
 function gapAfter(fromNs: number, toNs: number, { omissions, timed }: Story): number {

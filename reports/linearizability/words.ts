@@ -112,7 +112,7 @@ export function steps(story: Story): readonly Step[] {
 }
 
 /** An operation that ends exactly when one of another client begins did not end before it: the two overlap. */
-function endedBefore(one: StoryCall, other: StoryCall): boolean {
+export function endedBefore(one: StoryCall, other: StoryCall): boolean {
   if (one.toNs === undefined) return false;
   if (one.process === other.process && one.id < other.id) return true;
   if (one.toNs !== other.fromNs || (one.client ?? one.process) !== (other.client ?? other.process)) return one.toNs < other.fromNs;
