@@ -121,8 +121,11 @@ describe('operations that end and begin at the same time', () => {
   const areApart = (processes: readonly number[], order = [0, 1]): readonly boolean[] => {
     const story = storyOf(intervals);
     const calls = story.calls.map((call, at) => ({ ...call, process: processes[at] as number }));
-    const { bars } = layOut({ ...story, calls, orders: [{ calls: order, earlier: 0, state: '?' }] });
-    for (const { width } of bars) expect(width).toBeGreaterThan(metrics.characterWidth);
+    const { bars, orders } = layOut({ ...story, calls, orders: [{ calls: order, earlier: 0, state: '?' }] });
+    for (const { id, x } of orders[0]?.points ?? []) {
+      const { x: from = 0, width = 0 } = bars[id] ?? {};
+      expect([x > from, x < from + width]).toEqual([true, true]);
+    }
     return bars.slice(1).map(({ x }, at) => x > (bars[at]?.x ?? 0) + (bars[at]?.width ?? 0));
   };
 
