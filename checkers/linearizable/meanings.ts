@@ -55,6 +55,19 @@ function* judgeValues<S, O extends LinearizabilityOptions<S>>(
   return explained.verdict === 'invalid' ? explained : guessed;
 }
 
+export type MeaningOptions<S> = Pick<LinearizabilityOptions<S>, 'model' | 'initial' | 'writeAnswers'>;
+
+/** For a check that can't go back to try another meaning. False: a violation on the object of this operation may be none. */
+export function hasOneMeaning<S>(invocation: Operation, completion: Operation | undefined, options: MeaningOptions<S>): boolean {
+  const { model, writeAnswers } = options;
+  if (invocation.f === 'read' && model.counting === undefined) return true;
+  const operations = completion === undefined ? [invocation] : [invocation, completion];
+  if (roundedAmount(operations, options) !== undefined) return false;
+  if (writeAnswers === 'ignore' || onlyRepeatsArguments(operations)) return true;
+  // Only later operations may show whether `null` is a value here, or a value that the recorder never learned.
+  return completion?.type === 'ok' ? otherValues(operations, model).length === 0 : !isOpenWrite(invocation);
+}
+
 /** In most histories each write names its value at once, and its answer is empty or repeats it. One pass shows that, instead of two. */
 function onlyRepeatsArguments(operations: readonly Operation[]): boolean {
   const inputs: unknown[] = [];

@@ -65,7 +65,9 @@ function beginsAgainAtOnce(operations: readonly Operation[]): boolean {
  */
 function compare(operations: readonly Operation[], options: LinearizabilityOptions<unknown>, label: string) {
   const expected = checkLinearizable(operations, { ...options, evidence: 'none', writeAnswers: 'ignore' });
-  const { result, after } = watch(operations, options);
+  const { result, after } = watch(operations, { ...options, writeAnswers: 'ignore' });
+  if (watch(operations, options).result.verdict === 'invalid')
+    expect(checkLinearizable(operations, { ...options, evidence: 'none' }).verdict, label).toBe('invalid');
   if (beginsAgainAtOnce(operations)) {
     // The online check takes these operations of one client for concurrent. So it may find less, or later, but nothing that isn't there.
     expect([expected.verdict, 'unknown'], label).toContain(result.verdict);
@@ -254,5 +256,29 @@ describe('the work for each operation does not grow with the length of the histo
     const steps = stepsFor(100_000);
     expect(steps).toBeGreaterThan(0);
     expect(stepsFor(200_000) / steps).toBeCloseTo(2, 1);
+  });
+});
+
+describe('an operation with two meanings', () => {
+  it.each<[string, ModelName, readonly Line[]]>([
+    ['a refused lock', 'mutex', [...call(0, 'acquire', null), ...call(1, 'acquire', null, false)]],
+    ['a write with another answer', 'register', [...call(0, 'write', 3, 4), ...call(0, 'read', null, 4)]],
+    ['a write without a value', 'register', [invoke(0, 'write'), info(0, 'write'), ...call(1, 'read', null, 4)]],
+    ['a rounded sum', 'counter', [...call(0, 'add', 0.1), ...call(0, 'add', 0.2), ...call(0, 'read', null, 0.3)]],
+  ])('is never the cause of a violation: %s', (_, name, lines) => {
+    const { result, online } = watch(history(...lines), { model: models[name] as Model<unknown> });
+    expect(result).toMatchObject({ verdict: 'unknown', summary: expect.stringContaining('two meanings') });
+    expect(online.undecided.size).toBe(1);
+  });
+
+  it('has only one with writeAnswers: ignore', () => {
+    const recorded = history(...call(0, 'write', 3, 4), ...call(0, 'read', null, 4));
+    expect(watch(recorded, { writeAnswers: 'ignore' }).result.verdict).toBe('invalid');
+  });
+
+  it("doesn't hide a violation on another key", () => {
+    const on = (key: string, lines: readonly Line[]): Line[] => lines.map((line) => ({ ...line, key }));
+    const lines = [...on('a', call(0, 'write', 3, 4)), ...on('b', [...call(0, 'write', 1), ...call(0, 'read', null, 2)])];
+    expect(watch(history(...lines)).result).toMatchObject({ verdict: 'invalid', key: 'b' });
   });
 });

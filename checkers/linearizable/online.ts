@@ -23,6 +23,7 @@ import {
   vacuous,
 } from './check.ts';
 import { nameOperation } from './evidence.ts';
+import { hasOneMeaning, type MeaningOptions } from './meanings.ts';
 import type { LinearizabilityOptions, LinearizabilityResult, UnknownReason } from './result.ts';
 import { isObservedMismatch, judgedCall, type Reading, subjectOf, unknownFunction } from './semantics.ts';
 import { WatchedObject } from './watched-object.ts';
@@ -59,6 +60,7 @@ interface RecordedCall<S> {
 export class OnlineLinearizability<S> {
   readonly #reading: Reading<S>;
   readonly #initial: unknown;
+  readonly #meanings: MeaningOptions<S>;
   readonly #limits: CheckLimits;
   readonly #functions: ReadonlySet<string>;
   readonly #open = new Map<Process, RecordedCall<S>>();
@@ -66,6 +68,8 @@ export class OnlineLinearizability<S> {
   readonly #retired = new Set<Process>();
   readonly #objects = new Map<string | undefined, WatchedObject<S>>();
   readonly #undecided = new Map<string | undefined, UnknownReason>();
+  /** Key → the first operation on it that has two meanings. The search tries only one of them. */
+  readonly #unclear = new Map<string | undefined, Operation>();
   /** Events in real-time order. Those before `#next` have been processed. */
   #queue: RecordedCall<S>[] = [];
   #next = 0;
@@ -81,7 +85,9 @@ export class OnlineLinearizability<S> {
   #answer: LinearizabilityResult | undefined;
   #budget: Budget;
 
-  constructor({ model, initial, limits, nilReads = 'value', failedCas = 'ignore' }: Omit<LinearizabilityOptions<S>, 'evidence'>) {
+  constructor(options: Omit<LinearizabilityOptions<S>, 'evidence'>) {
+    const { model, initial, limits, nilReads = 'value', failedCas = 'ignore' } = options;
+    this.#meanings = options;
     // `finer` partitions don't apply: only at the end is it known that the history has none of the functions they exclude.
     this.#reading = { model, semantics: { nilReads, failedCas }, partitionBy: model.partition?.bind(model) };
     this.#initial = initial;
@@ -168,6 +174,8 @@ export class OnlineLinearizability<S> {
       this.#counts.constraining++;
       this.#hasAnswers ||= provesSomething(this.#reading.model, judgedCall(invocation, completion, this.#reading));
     }
+    if (!this.#unclear.has(subject.key) && !hasOneMeaning(invocation, completion, this.#meanings))
+      this.#unclear.set(subject.key, invocation);
     if (!this.#undecided.has(subject.key)) call.object = this.#objectOf(subject.key);
   }
 
@@ -221,14 +229,20 @@ export class OnlineLinearizability<S> {
       return;
     }
     const found = object.complete(operation);
-    if (found.outcome === 'not-linearizable') {
+    const unclear = this.#unclear.get(object.key);
+    if (found.outcome === 'not-linearizable' && unclear !== undefined) {
+      const message = `Undecided: the operation at index ${unclear.index} has two meanings. Pass the history to checkLinearizable, which tries both.`;
+      this.#giveUp(object, { kind: 'vacuous', message });
+    } else if (found.outcome === 'not-linearizable') {
       // Everything before this completion had an explanation, so this operation is the impossible one.
       const impossible = nameOperation(this.#reading.model, invocation, completion);
       this.#answer = notLinearizable(object.key, impossible, this.#examined());
-    } else if (found.outcome === 'exhausted') {
-      this.#undecided.set(object.key, exhaustion(found.reason, object.key, this.#limits));
-      this.#objects.delete(object.key);
-    }
+    } else if (found.outcome === 'exhausted') this.#giveUp(object, exhaustion(found.reason, object.key, this.#limits));
+  }
+
+  #giveUp({ key }: WatchedObject<S>, reason: UnknownReason): void {
+    this.#undecided.set(key, reason);
+    this.#objects.delete(key);
   }
 
   #stopAt(problem: HistoryProblem): LinearizabilityResult {

@@ -5,7 +5,7 @@
 import type { Operation } from '../../harness/history/index.ts';
 import type { LinearizabilityOptions } from './result.ts';
 
-interface Options<S> extends LinearizabilityOptions<S> {
+interface Options<S> extends Pick<LinearizabilityOptions<S>, 'model' | 'initial'> {
   readonly initially?: { readonly byKey?: Readonly<Record<string, unknown>> };
 }
 

@@ -46,7 +46,7 @@ async function* linesOf(path: string): AsyncGenerator<string> {
 
 async function watch(): Promise<void> {
   const tell = (message: FailFastMessage): void => parentPort?.postMessage(message);
-  const online = new OnlineLinearizability({ model: models['cas-register'], limits });
+  const online = new OnlineLinearizability({ model: models['cas-register'], limits, writeAnswers: 'ignore' });
   const isolation = new OnlineIsolation({ promised, limits });
   /** How many undecided keys were reported so far. */
   let reported = 0;
