@@ -26,3 +26,14 @@ it.each(['# note', '#', '## a { note', '// "note', `# ${edn.trim()}`, '#_note', 
 it('#_#_ before two entries is refused, because only the first would be left out', () => {
   expect(() => parseHistory(`${edn}#_#_${edn}${edn}`)).toThrow(/Line 2: expected one #_/);
 });
+
+it('a log may begin with a map that is no operation, also long before the first operation', () => {
+  const setUp = 'INFO  jepsen.db - Setting up\n'.repeat(500);
+  const log = `{:nodes [:n1 :n2]}\n${setUp}INFO  jepsen.util - 0\t:invoke\t:read\tnil\n`;
+  expect(parseHistory(log)).toMatchObject({ format: 'jepsen-log', lines: [502] });
+});
+
+it('EDN stays EDN if its first operation begins with a map that names an error', () => {
+  const first = '{:value {:level "ERROR"}, :process 0, :type :invoke :f :write}\n';
+  expect(parseHistory(first)).toMatchObject({ format: 'edn', lines: [1] });
+});

@@ -49,10 +49,18 @@ export function findBeginning(text: string, given?: HistoryFormat): Beginning | 
   if (before !== '')
     return { format: 'jsonl', text: before.replace(/[^\n]/g, '') + text.slice(before.length), skipped: [], isWrapped: true };
   const found = search(text, given, true);
+  if (given === undefined && found?.format === 'edn' && isLogBelowMap(found.text)) return search(text, 'jepsen-log', true);
   if (found !== undefined || given !== undefined) return found;
   // A title such as `INFO starting` only looks like a log.
   const belowTitle = search(text, undefined, false);
   return belowTitle?.isTable === true || beginsWithOperation(belowTitle?.text ?? '') ? belowTitle : undefined;
+}
+
+/** The output of a build tool may begin with a map that is no operation. */
+function isLogBelowMap(text: string): boolean {
+  if (beginsWithOperation(text)) return false;
+  const lines = text.trimStart().slice(0, 4_000).split('\n');
+  return lines.some((line) => /^\w/.test(line) && logLine.test(line));
 }
 
 function beginsWithOperation(text: string): boolean {

@@ -7,6 +7,7 @@ export const QUOTE = 34;
 export const HASH = 35;
 export const COMMA = 44;
 export const MINUS = 45;
+export const POINT = 46;
 export const SLASH = 47;
 export const ZERO = 48;
 export const COLON = 58;

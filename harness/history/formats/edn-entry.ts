@@ -25,8 +25,15 @@ export function parseEdnEntry({ text, line }: Form): RawOperation | undefined {
   const raw: Record<string, unknown> = {};
   for (const name of fields) if (form.has(name)) raw[name] = plain(form.get(name));
   // `plain` would turn a large time into a string. `OperationBuilder` needs the bigint.
-  if (form.has('time')) raw['time'] = form.get('time');
+  if (form.has('time')) raw['time'] = withAllDigits(form.get('time'), text);
   return isUsual(raw, () => form.keys()) ? raw : respell({ ...(plain(form) as object), ...raw });
+}
+
+/** Seconds since 1970 with nanoseconds have more digits than a double. Rounding would make different times equal, so they stay text. */
+function withAllDigits(time: unknown, entry: string): unknown {
+  if (typeof time !== 'number' || time < 1e8) return time;
+  const [, digits] = /:time[\s,]+(\d{9,1000}\.\d{7,1000})M?[\s,}]/.exec(entry) ?? [];
+  return Number(digits) === time ? digits : time;
 }
 
 const fields = ['index', 'process', 'type', 'f', 'value', 'error', 'node', 'key', 'output', 'result', 'ok', 'success'] as const;

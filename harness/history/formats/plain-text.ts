@@ -4,10 +4,12 @@
  *
  * Anything else isn't plain. Then the position moves to the last line end, where nothing matches any more, so a caller needs no checks in between.
  */
-import { BACKSLASH, isDigit, MINUS, QUOTE, SPACE, ZERO } from './characters.ts';
+import { BACKSLASH, isDigit, MINUS, POINT, QUOTE, SPACE, ZERO } from './characters.ts';
 
 /** Longer numbers may need more digits than a double has. */
 const maxDigits = 15;
+/** Seconds since 1970 with this many places have one digit more, and a double still tells them apart. */
+const microsecondPlaces = 6;
 const maxWordLength = 40;
 const knownWords = 4096;
 
@@ -51,7 +53,7 @@ export class PlainText {
     return undefined;
   }
 
-  /** A whole number. The caller has to check that no fraction or exponent follows. */
+  /** The caller has to check that no exponent follows. */
   number(): number | undefined {
     const text = this.#text;
     const isNegative = text.charCodeAt(this.at) === MINUS;
@@ -63,7 +65,23 @@ export class PlainText {
     // JSON has no numbers such as 007, and -0 isn't 0.
     if (length === 0 || length > maxDigits || (text.charCodeAt(from) === ZERO && (length > 1 || isNegative))) return this.giveUp();
     this.at = at;
-    return isNegative ? -value : value;
+    const size = text.charCodeAt(at) === POINT ? this.#withFraction(value, length) : value;
+    return isNegative && size !== undefined ? -size : size;
+  }
+
+  /** One division of two exact numbers rounds as a full parser does. */
+  #withFraction(whole: number, wholeDigits: number): number | undefined {
+    const text = this.#text;
+    const from = ++this.at;
+    let digits = whole;
+    let divisor = 1;
+    for (let next = text.charCodeAt(from); isDigit(next); next = text.charCodeAt(++this.at)) {
+      digits = digits * 10 + (next - ZERO);
+      divisor *= 10;
+    }
+    const places = this.at - from;
+    const fits = wholeDigits + places <= maxDigits || (places <= microsecondPlaces && Number.isSafeInteger(digits));
+    return places > 0 && fits ? digits / divisor : this.giveUp();
   }
 
   /** The string whose first quote comes next. */

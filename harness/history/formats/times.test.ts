@@ -50,3 +50,8 @@ describe('times', () => {
     ]);
   });
 });
+
+it('seconds since 1970 keep their nanoseconds in EDN', () => {
+  const lines = ['1935833400.000000001', '1935833400.000000004'].map((time) => `{:process 0, :type :info, :f :x, :time ${time}}`);
+  expect(parseHistory(lines.join('\n')).operations.map(({ time }) => time)).toEqual([0, 3]);
+});
