@@ -15,16 +15,21 @@ export function decodeText(bytes: Buffer): string {
 /** Yields the text of a file in pieces. */
 export async function* readText(path: string, chunkBytes = 64 * 1024): AsyncGenerator<string> {
   let decoder: Decoder | undefined;
+  for await (const chunk of readBytes(path, chunkBytes)) {
+    decoder ??= decoderFor(chunk);
+    yield decoder.write(chunk);
+  }
+  yield decoder?.end() ?? '';
+}
+
+/** Yields the bytes of a file in pieces, unpacked if it is a gzip file. */
+export async function* readBytes(path: string, chunkBytes: number): AsyncGenerator<Buffer> {
   try {
-    for await (const chunk of uncompressed(await bytesOf(path, chunkBytes))) {
-      decoder ??= decoderFor(chunk);
-      yield decoder.write(chunk);
-    }
+    yield* uncompressed(await bytesOf(path, chunkBytes));
   } catch (error) {
     if (error instanceof Error && 'code' in error && error.code === 'Z_BUF_ERROR') error.message = gzipBreaksOff;
     throw error;
   }
-  yield decoder?.end() ?? '';
 }
 
 const gzipBreaksOff =
@@ -34,7 +39,7 @@ const gzipBreaksOff =
  * The bytes of a file or of standard input. Pipes and terminals are not read like files. Such a read blocks a thread until data comes, and the process couldn't end at its time limit.
  * Their modules load only when they are needed, to keep the start short.
  */
-export async function bytesOf(path: string, highWaterMark: number): Promise<AsyncIterable<Buffer>> {
+async function bytesOf(path: string, highWaterMark: number): Promise<AsyncIterable<Buffer>> {
   const isStandardInput = path === standardInput;
   const stats = isStandardInput ? fstatSync(0) : statSync(path, { throwIfNoEntry: false });
   if (stats?.isFIFO() === true || (isStandardInput && stats?.isSocket() === true)) {

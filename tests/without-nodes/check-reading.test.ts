@@ -35,13 +35,22 @@ it('begins its verdict with a line that was left out', async () => {
   expect([code, stdout]).toEqual([0, expect.stringContaining('VALID  Line 5 breaks off and was left out. Linearizable')]);
 });
 
-it.each(['', '--checker linearizable'])('says what to do with a gzip file that breaks off %s', async (flags) => {
+it('begins its verdict on transactions with a line that was left out', async () => {
+  const transaction = (process: number, value: unknown): string =>
+    ['invoke', 'ok'].map((type) => `${JSON.stringify({ process, type, f: 'txn', value })}\n`).join('');
+  const whole = transaction(0, [['append', 1, 7]]) + transaction(1, [['r', 1, [7]]]);
+  writeFileSync(path.join(directory.path, 'torn.jsonl'), `${whole}{"process":0,"ty`);
+  const { code, stdout } = await runHarness(directory.path, 'check torn.jsonl --quiet');
+  expect([code, stdout]).toEqual([0, expect.stringContaining('VALID  Line 5 breaks off and was left out.')]);
+});
+
+it.each(['', '--checker linearizable', '--model list-append'])('says what to do with a gzip file that breaks off %s', async (flags) => {
   writeFileSync(path.join(directory.path, 'torn.gz'), gzipSync(history(1)).subarray(0, -12));
   const { code, stderr } = await runHarness(directory.path, `check torn.gz ${flags}`);
   expect([code, stderr]).toEqual([64, expect.stringContaining('gzip -dc')]);
 });
 
-it.each(['-', 'pipe', '- --model list-append'])('keeps its time limit while its input stalls: %s', async (input) => {
+it.each(['-', 'pipe', '- --model list-append', '- --checker bank'])('keeps its time limit while its input stalls: %s', async (input) => {
   // A pipe that is also open for writing never ends.
   const stalled = openSync(makePipe(), 'r+');
   onTestFinished(() => closeSync(stalled));

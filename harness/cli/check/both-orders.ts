@@ -1,6 +1,7 @@
 /** Judges a history whose lines and times contradict each other under both orders, because either may be the true one. */
 import type { LinearizabilityResult } from '../../../checkers/index.ts';
 import type { EventList, HistoryReading } from '../../history/formats/index.ts';
+import type { Verdict } from '../../history/index.ts';
 import type { GivenOrder } from './settings.ts';
 
 interface JudgedOrder {
@@ -23,12 +24,17 @@ export async function judgeOrders<J extends JudgedOrder>(
   const timed = await judge(byTimes, Math.max(1, timeMs - (performance.now() - startedAt)));
   if (timed.result.verdict === recorded.result.verdict) return recorded;
   if (timed.result.verdict === 'unknown') return timed;
-  const by = reading.order === 'index' ? 'index' : 'order of the lines';
-  const message =
-    `Undecided: times go backwards, and the history is ${recorded.result.verdict} by the ${by}, but ${timed.result.verdict} by the times. ` +
-    'Choose with --order recorded or --order times.';
+  const message = differingOrdersWords(reading, recorded.result.verdict, timed.result.verdict);
   return {
     events: recorded.events,
     result: { verdict: 'unknown', summary: message, examined: recorded.result.examined, reason: { kind: 'vacuous', message } },
   };
+}
+
+export function differingOrdersWords({ order }: Pick<HistoryReading, 'order'>, recorded: Verdict, timed: Verdict): string {
+  const by = order === 'index' ? 'index' : 'order of the lines';
+  return (
+    `Undecided: times go backwards, and the history is ${recorded} by the ${by}, but ${timed} by the times. ` +
+    'Choose with --order recorded or --order times.'
+  );
 }

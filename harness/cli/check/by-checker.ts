@@ -3,18 +3,16 @@ import path from 'node:path';
 import type { Checker } from '../../../checkers/index.ts';
 import { escapeLine, formatCount, painter, verdictMark, verdictTone } from '../../../reports/index.ts';
 import { exitCodeForVerdict, suggest, UsageError } from '../../config/index.ts';
-import type { RunEvidence } from '../../evidence/index.ts';
 import type { CheckResult } from '../../history/index.ts';
-import { HistoryFormatError, readHistoryFile } from '../../history/index.ts';
 import { standardInput } from '../../history/text-file.ts';
 import { withDefinitions } from '../../run/own-definitions.ts';
 import { readRun } from '../../run/stored/saved-run.ts';
 import type { Arguments, RegistryContext } from '../command.ts';
 import { registryFor } from '../config-of.ts';
-import { withTornLine } from './cut-off.ts';
+import { judgeFile } from './file-by-checker.ts';
 import { findHistory } from './input.ts';
-import { malformed, unreadable } from './judge.ts';
 import { readCheckOptions } from './options.ts';
+import type { CheckSettings } from './settings.ts';
 
 /** Resolves with the exit code. `name`: that of the checker. */
 export async function checkByChecker(name: string, args: Arguments, context: RegistryContext): Promise<number> {
@@ -25,11 +23,15 @@ export async function checkByChecker(name: string, args: Arguments, context: Reg
       expected: 'only one of the two: a model judges linearizability, a checker asks its own question',
     });
   }
-  const { json, quiet, settings } = readCheckOptions(args);
-  const { io } = context;
+  const { json, quiet, ...options } = readCheckOptions(args);
+  const { io, workingDirectory, known } = context;
   const given = String(args['history']);
-  const { evidence, registry, tornLine } = await evidenceOf(given, args, context);
-  const result = withTornLine(await checkerNamed(name, registry.checkers).check(evidence, settings), tornLine);
+  const file = given === standardInput ? given : path.resolve(workingDirectory, given);
+  const input = await findHistory(file, known.linearizableWorkloads);
+  const result =
+    input.run !== undefined && input.run.isCutOff !== true
+      ? await judgeRun(name, file, options.settings, context)
+      : await judgeFile(checkerNamed(name, (await registryFor(args, context)).checkers), { ...options, ...input, given }, io.stderr);
   const exitCode = exitCodeForVerdict(result.verdict, { allowUnknown: false });
   io.stdout(
     json
@@ -52,30 +54,11 @@ function checkerNamed(name: string, checkers: readonly Checker[]): Checker {
   });
 }
 
-interface Judgeable {
-  readonly evidence: RunEvidence;
-  /** With the checkers that the run's own files define now. */
-  readonly registry: RegistryContext['registry'];
-  readonly tornLine?: number | undefined;
-}
-
-/** Of a file there is only its history. Checkers that need more than that say so. */
-async function evidenceOf(given: string, args: Arguments, context: RegistryContext): Promise<Judgeable> {
-  const { registry, workingDirectory, io, known } = context;
-  const file = given === standardInput ? given : path.resolve(workingDirectory, given);
-  const input = await findHistory(file, known.linearizableWorkloads);
-  if (input.run !== undefined && input.run.isCutOff !== true) {
-    const { config, report } = await readRun(file, registry);
-    return { evidence: report.evidence, registry: await withDefinitions(registry, config) };
-  }
-  const { operations, warnings, tornLine } = await readHistoryFile(input.file).catch((error: unknown) => {
-    if (error instanceof Error && 'code' in error && String(error.code).startsWith('Z_')) throw unreadable(given, error.message);
-    throw error instanceof HistoryFormatError ? malformed(given, error.line, error.message.replace(/^Line \d+: /, '')) : error;
-  });
-  for (const warning of warnings) io.stderr(`note: ${warning}\n`);
-  const workload = input.run?.workload ?? '';
-  const nothingElse = { traffic: [], logs: [], faults: [], windows: [], signals: [], nodes: [], replicas: [], nemeses: [] };
-  return { evidence: { history: operations, workload, ...nothingElse }, registry: await registryFor(args, context), tornLine };
+/** A finished run, with the checkers that its own files define now. */
+async function judgeRun(name: string, directory: string, settings: CheckSettings, context: RegistryContext): Promise<CheckResult> {
+  const { config, report } = await readRun(directory, context.registry);
+  const { checkers } = await withDefinitions(context.registry, config);
+  return checkerNamed(name, checkers).check(report.evidence, settings);
 }
 
 function describe({ verdict, question, summary, examined, evidence }: CheckResult, colour: boolean, quiet: boolean): string {
@@ -84,5 +67,5 @@ function describe({ verdict, question, summary, examined, evidence }: CheckResul
   if (quiet) return `${verdictLine}\n`;
   const counts = Object.entries(examined).map(([what, count]) => `${formatCount(count)} ${what}`);
   const violations = evidence.map((found) => `  • ${escapeLine(found.summary)}`);
-  return `${[verdictLine, '', `  ${question}`, paint('quiet', `  examined ${counts.join(', ')}`), ...violations].join('\n')}\n`;
+  return `${[verdictLine, '', `  ${question}`, paint('quiet', `  examined ${counts.join(', ') || 'nothing'}`), ...violations].join('\n')}\n`;
 }

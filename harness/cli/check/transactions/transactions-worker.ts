@@ -4,6 +4,7 @@ import { checkIsolation } from '../../../../checkers/isolation/check.ts';
 import { defined } from '../../../history/defined.ts';
 import { HistoryFormatError } from '../../../history/formats/raw-operation.ts';
 import { readTransactions } from '../../../history/formats/transactions/index.ts';
+import { withTornLine } from '../cut-off.ts';
 import { afterReading } from '../time-left.ts';
 import type { TransactionsMessage, TransactionsRequest } from './protocol.ts';
 
@@ -19,7 +20,7 @@ async function judged(): Promise<TransactionsMessage> {
     const read = performance.now();
     send({ kind: 'checking' });
     const limits = afterReading({ timeMs, memoryBytes: Number.POSITIVE_INFINITY }, read - began);
-    const result = checkIsolation(table, { ...defined({ promised }), limits });
+    const result = withTornLine(checkIsolation(table, { ...defined({ promised }), limits }), table.tornLine);
     return { kind: 'done', format, result, readMs: read - began, checkMs: performance.now() - read };
   } catch (error) {
     if (error instanceof HistoryFormatError)

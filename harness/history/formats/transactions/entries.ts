@@ -60,6 +60,7 @@ export class EntryReader {
       if (!isLast) return from;
       scanner.next();
       this.#refuseUnlessTorn();
+      this.recorder.table.tornLine = scanner.line;
       this.recorder.table.problems.push({ line: scanner.line, message: 'the last entry breaks off, so it was left out' });
       return end;
     }

@@ -1,11 +1,9 @@
 /** Reads a file of transactions, in any format that this folder knows. */
-import { pipeline, Readable } from 'node:stream';
-import { createGunzip } from 'node:zlib';
-import { bytesOf, decodeText } from '../../text-file.ts';
+import { decodeText, readBytes } from '../../text-file.ts';
 import { HistoryFormatError } from '../raw-operation.ts';
 import { ClientTextReader } from './client-text.ts';
 import { EntryReader } from './entries.ts';
-import { isZipped, sampleBytes, type TransactionFormat, transactionFormat } from './recognise.ts';
+import { sampleBytes, type TransactionFormat, transactionFormat } from './recognise.ts';
 import type { TransactionModel, TransactionTable } from './table.ts';
 
 const partBytes = 1 << 22;
@@ -58,20 +56,13 @@ export async function readTransactions(
 }
 
 async function* chunksOf(path: string): AsyncGenerator<Buffer> {
-  const chunks = (await bytesOf(path, partBytes))[Symbol.asyncIterator]();
-  const first = await chunks.next();
-  if (first.done === true) return;
-  const all = (async function* (): AsyncGenerator<Buffer> {
-    yield first.value;
-    yield* { [Symbol.asyncIterator]: () => chunks };
-  })();
-  const bytes = isZipped(first.value) ? (pipeline(Readable.from(all), createGunzip(), () => undefined) as AsyncIterable<Buffer>) : all;
   // Windows programs write UTF-16, which has to be decoded as a whole.
-  if (first.value[0] === 0xff || first.value[0] === 0xfe) {
-    const parts: Buffer[] = [];
-    for await (const chunk of bytes) parts.push(chunk);
-    yield Buffer.from(decodeText(Buffer.concat(parts)));
-    return;
+  const wide: Buffer[] = [];
+  let isWide: boolean | undefined;
+  for await (const chunk of readBytes(path, partBytes)) {
+    isWide ??= chunk[0] === 0xff || chunk[0] === 0xfe;
+    if (isWide) wide.push(chunk);
+    else yield chunk;
   }
-  yield* bytes;
+  if (isWide === true) yield Buffer.from(decodeText(Buffer.concat(wide)));
 }

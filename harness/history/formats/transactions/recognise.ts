@@ -36,7 +36,7 @@ export async function holdsTransactions(path: string): Promise<boolean> {
   }
 }
 
-export const isZipped = (bytes: Uint8Array): boolean => bytes[0] === 0x1f && bytes[1] === 0x8b;
+const isZipped = (bytes: Uint8Array): boolean => bytes[0] === 0x1f && bytes[1] === 0x8b;
 
 function textOf(sample: Buffer): string {
   if (!isZipped(sample)) return decodeText(sample);

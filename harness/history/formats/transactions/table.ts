@@ -73,6 +73,8 @@ export class TransactionTable {
   /** Some client began a transaction before its previous one had ended, so the order of its transactions is not known. */
   clientsOverlap = false;
   readonly problems: InputProblem[] = [];
+  /** The line of a last entry that breaks off and was left out. */
+  tornLine: number | undefined;
 
   constructor(
     names: Pick<TransactionTable, 'keys' | 'values' | 'clients'> = { keys: new Names(), values: new Values(), clients: new Names() },
