@@ -2,10 +2,10 @@
 import { describe, expect, it } from 'vitest';
 import { type Model, type ModelName, models } from '../models/index.ts';
 import { unlimited } from './budget.ts';
-import { prepare } from './check.ts';
 import { DepthFirstSearch, type Forecast } from './depth-first.ts';
 import { EarlyWrites } from './early-writes.ts';
 import { modelProblem } from './formulate.ts';
+import { prepare } from './judge.ts';
 import { type CellCalls, cellCalls, elementCalls, Timetable } from './monitors/index.ts';
 import { narrowedProblem } from './narrowed-problem.ts';
 import type { Partition, PartitionedHistory } from './partitions.ts';

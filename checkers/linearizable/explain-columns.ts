@@ -7,12 +7,13 @@ import { type Call, type Model, UNKNOWN_OUTPUT } from '../models/index.ts';
 import { readAnswer } from './answers.ts';
 import { budgetOf } from './budget.ts';
 import { type Calls, FAIL, INFO, OK } from './calls.ts';
-import { count, exhaustion, explained, hasAnswers, unknown } from './check.ts';
 import { pairColumns } from './column-calls.ts';
 import { decider } from './decide.ts';
+import { hasAnswers } from './judge.ts';
 import { distribute, type PartitionedHistory } from './partitions.ts';
 import type { LinearizabilityOptions, LinearizabilityResult } from './result.ts';
 import { subjectOf } from './semantics.ts';
+import { count, exhaustion, explained, unknown } from './verdicts.ts';
 
 type Options<S> = Pick<LinearizabilityOptions<S>, 'model' | 'initial' | 'limits'>;
 

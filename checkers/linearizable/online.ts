@@ -11,6 +11,10 @@ import type { CheckLimits } from '../checker.ts';
 import { provesSomething } from './answers.ts';
 import { type Budget, budgetOf } from './budget.ts';
 import { clientOf, FAIL, type HistoryProblem, IDLE, INFO, OK, problemWith, RETIRED } from './calls.ts';
+import { nameOperation } from './evidence.ts';
+import { hasOneMeaning, type MeaningOptions } from './meanings.ts';
+import type { LinearizabilityOptions, LinearizabilityResult, UnknownReason } from './result.ts';
+import { isObservedMismatch, judgedCall, type Reading, subjectOf, unknownFunction } from './semantics.ts';
 import {
   type Examined,
   exhaustion,
@@ -21,11 +25,7 @@ import {
   unclearOrder,
   unknown,
   vacuous,
-} from './check.ts';
-import { nameOperation } from './evidence.ts';
-import { hasOneMeaning, type MeaningOptions } from './meanings.ts';
-import type { LinearizabilityOptions, LinearizabilityResult, UnknownReason } from './result.ts';
-import { isObservedMismatch, judgedCall, type Reading, subjectOf, unknownFunction } from './semantics.ts';
+} from './verdicts.ts';
 import { WatchedObject } from './watched-object.ts';
 
 /** One operation. It is in the queue twice: for its invocation and for its completion. */

@@ -7,23 +7,13 @@
  */
 import { type Operation, shortValue } from '../../../harness/history/index.ts';
 import { canonical } from '../../models/index.ts';
-import {
-  count,
-  exhaustion,
-  explained,
-  notAHistory,
-  nothingExamined,
-  nothingRead,
-  prepare,
-  unclearOrder,
-  unknown,
-  vacuous,
-} from '../check.ts';
+import { prepare } from '../judge.ts';
 import { judgeMeanings } from '../meanings.ts';
 import { checkOneMeaningInParallel, type ParallelOptions } from '../parallel/index.ts';
 import type { PartitionedHistory } from '../partitions.ts';
 import type { LinearizabilityResult } from '../result.ts';
 import { keyOf } from '../semantics.ts';
+import { count, exhaustion, explained, notAHistory, nothingExamined, nothingRead, unclearOrder, unknown, vacuous } from '../verdicts.ts';
 import { initialCandidates } from './candidates.ts';
 import { couldBeWrong } from './could-be-wrong.ts';
 

@@ -1,7 +1,8 @@
 import { expect, it } from 'vitest';
 import { type Model, models } from '../../models/index.ts';
 import { unlimited } from '../budget.ts';
-import { checkLinearizable, prepare } from '../check.ts';
+import { checkLinearizable } from '../check.ts';
+import { prepare } from '../judge.ts';
 import { crowdedHistory } from '../testing/crowded-history.ts';
 import { collection } from '../testing/crowded-workloads.ts';
 import { canChooseRemovals, collectionMonitors, collectionSpans } from './index.ts';

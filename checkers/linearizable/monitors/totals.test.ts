@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { models } from '../../models/index.ts';
-import { prepare } from '../check.ts';
+import { prepare } from '../judge.ts';
 import { randomFrom, randomHistory, type Vocabulary } from '../testing/random-history.ts';
 import { wrongTotal } from './index.ts';
 

@@ -5,8 +5,8 @@
 
 import type { SharedLimits } from '../budget.ts';
 import type { HistoryProblem } from '../calls.ts';
-import type { Examined } from '../check.ts';
 import type { LinearizabilityOptions, LinearizabilityResult } from '../result.ts';
+import type { Examined } from '../verdicts.ts';
 import type { Shard } from './shards.ts';
 
 /** The options of a check, in a form that can be sent to a thread: the name of the model replaces the model. */

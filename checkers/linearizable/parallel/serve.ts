@@ -1,8 +1,9 @@
 /** Runs in each thread: splits the shard it receives into partitions, reports their counts, and judges them on request. */
 import { modelNamed } from '../../models/index.ts';
 import { sharedBudget } from '../budget.ts';
-import { count, judge, prepare, vacuous } from '../check.ts';
+import { judge, prepare } from '../judge.ts';
 import type { LinearizabilityOptions, LinearizabilityResult } from '../result.ts';
+import { count, vacuous } from '../verdicts.ts';
 import type { FromWorker, ShardRequest, ToWorker } from './protocol.ts';
 import { operationsOf } from './shards.ts';
 

@@ -1,8 +1,8 @@
 /** Small random histories of a stack with up to three values, each with the result of the search over all states. */
 import { type Model, models } from '../../models/index.ts';
 import { unlimited } from '../budget.ts';
-import { prepare } from '../check.ts';
 import { modelProblem } from '../formulate.ts';
+import { prepare } from '../judge.ts';
 import type { PartitionedHistory } from '../partitions.ts';
 import { type CollectionCalls, collectionCalls } from '../repeated/collection-calls.ts';
 import { search } from '../search.ts';
