@@ -111,8 +111,11 @@ class ColumnReader {
     if (to <= from) return true;
     if (this.#buffer[from] !== OPEN_BRACE) return false;
     try {
-      for (const event of this.#entries.parse({ text: decodeText(this.#buffer.subarray(from, to)), line: this.#line }))
+      for (const event of this.#entries.parse({ text: decodeText(this.#buffer.subarray(from, to)), line: this.#line })) {
+        // Only `readHistory` compares such an entry with all others.
+        if (event.remark !== undefined) return false;
         columns.addOther(event);
+      }
       return true;
     } catch (error) {
       if (error instanceof HistoryFormatError) return false;

@@ -2,6 +2,7 @@
 import { EdnError, parseEdn, plain } from './edn.ts';
 import type { Form } from './form.ts';
 import { maxDigits, refuseLongTimes } from './limits.ts';
+import { withOthers } from './other-fields.ts';
 import { HistoryFormatError, type RawOperation, show } from './raw-operation.ts';
 import { isUsual, respell } from './spelling.ts';
 
@@ -26,7 +27,9 @@ export function parseEdnEntry({ text, line }: Form): RawOperation | undefined {
   for (const name of fields) if (form.has(name)) raw[name] = plain(form.get(name));
   // `plain` would turn a large time into a string. `OperationBuilder` needs the bigint.
   if (form.has('time')) raw['time'] = withAllDigits(form.get('time'), text);
-  return isUsual(raw, () => form.keys()) ? raw : respell({ ...(plain(form) as object), ...raw });
+  const names = (): Iterable<unknown> => form.keys();
+  const isPlain = isUsual(raw, names);
+  return withOthers(isPlain ? raw : respell({ ...(plain(form) as object), ...raw }), !isPlain, names, (name) => plain(form.get(name)));
 }
 
 /** Seconds since 1970 with nanoseconds have more digits than a double. Rounding would make different times equal, so they stay text. */

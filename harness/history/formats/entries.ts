@@ -7,7 +7,7 @@ import type { Form } from './form.ts';
 import { parseJsonLine } from './jsonl.ts';
 import { refuseTooDeep } from './limits.ts';
 import { LogLines } from './log-lines.ts';
-import { withOutcome } from './outcomes.ts';
+import { remarkOn, withOutcome } from './outcomes.ts';
 import { HistoryFormatError, type LocatedOperation, type RawOperation } from './raw-operation.ts';
 import { type LineEnding, TableRows } from './table.ts';
 import { isWhole, splitWhole } from './whole-operations.ts';
@@ -85,11 +85,24 @@ export class EntryParser {
   #eventsOf(raw: RawOperation, line: number): readonly LocatedOperation[] {
     if (raw.process === NEMESIS) return this.#areWhole === true ? [] : [{ raw, line }];
     this.#areWhole ??= isWhole(raw);
-    if (!this.#areWhole) return [{ raw: withOutcome(raw, line, ({ process }) => this.#argumentOf(process, line)), line }];
+    if (!this.#areWhole)
+      return [
+        located(
+          withOutcome(raw, line, ({ process }) => this.#argumentOf(process, line)),
+          raw,
+          line,
+        ),
+      ];
     if (!isWhole(raw)) throw new HistoryFormatError(line, 'expected the time of the call, as in the entries before it, got none');
     this.#clientsOfWholes ??= raw.process === undefined ? 'unknown' : 'known';
     const { invocation, completion } = splitWhole(raw, line);
     const client = this.#clientsOfWholes === 'unknown' && raw.process === undefined ? { process: 0 } : {};
-    return [invocation, completion].flatMap((event) => (event === undefined ? [] : [{ raw: { ...event, ...client }, line }]));
+    return [invocation, completion].flatMap((event) => (event === undefined ? [] : [located({ ...event, ...client }, raw, line)]));
   }
+}
+
+/** `entry`: the fields from which the event was made. */
+function located(raw: RawOperation, entry: RawOperation, line: number): LocatedOperation {
+  const remark = raw.type === 'ok' ? remarkOn(entry, raw.f) : undefined;
+  return remark === undefined ? { raw, line } : { raw, line, remark };
 }

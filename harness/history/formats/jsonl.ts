@@ -1,6 +1,7 @@
 /** Reads `history.jsonl`: each line is a JSON object with one invocation or completion. */
 import { maxDigits, refuseLongTimes } from './limits.ts';
 import { stringEnd } from './nesting.ts';
+import { withOthers } from './other-fields.ts';
 import { HistoryFormatError, type RawOperation, show } from './raw-operation.ts';
 import { isUsual, meaningOf, respell } from './spelling.ts';
 
@@ -15,7 +16,10 @@ export function parseJsonLine(text: string, line: number): RawOperation {
   if (typeof parsed !== 'object' || parsed === null || Array.isArray(parsed))
     throw new HistoryFormatError(line, `expected a JSON object, got ${show(parsed)}`);
   if (text.length > maxDigits) refuseLongTimes(parsed, line);
-  return isUsual(parsed, () => Object.keys(parsed)) ? parsed : respell(parsed);
+  const names = (): readonly string[] => Object.keys(parsed);
+  // A field of the file that is called `others` must not pass for the reader's own.
+  const isPlain = isUsual(parsed, names) && !('others' in parsed);
+  return withOthers(isPlain ? parsed : respell(parsed), !isPlain, names, (name) => (parsed as Record<string, unknown>)[name]);
 }
 
 /**

@@ -1,6 +1,7 @@
 /** How an operation ended, and with which result, if its entry says so in several fields. */
 import type { OperationType } from '../operation.ts';
-import { HistoryFormatError, type RawOperation, show } from './raw-operation.ts';
+import { HistoryFormatError, type RawOperation, type Remark, show } from './raw-operation.ts';
+import { isBadNews, wordIn } from './result-words.ts';
 import { meaningOf, observing, RETURNED, respell, typeOf } from './spelling.ts';
 import { textOf } from './text-of.ts';
 
@@ -25,10 +26,21 @@ export function completionOf(entry: RawOperation, line: number): { readonly type
   return { type: outcome, value: isDenied ? false : resultOf(entry, line) };
 }
 
+/** For an entry that counts as `ok` so far. `undefined`: the other entries can't change its meaning. */
+export function remarkOn(entry: RawOperation, f: unknown): Remark | undefined {
+  const { type, status, succeeded, value, output, others } = entry;
+  const isOpen = !isAbsent(output) && (observing.has(f) || typeof output === 'string' || typeof output === 'object');
+  if (!isOpen && others === undefined) return undefined;
+  const saysOk = truthOf(succeeded) === true || [type, status].some((word) => isOutcome(word, f));
+  return { value, output, others, saysOk };
+}
+
+const isOutcome = (word: unknown, f: unknown): boolean => !isAbsent(word) && word !== f && word !== RETURNED;
+
 const NOT_FOUND = 404;
 
 function outcomeOf({ f, type, status, succeeded, gaveUp, error, value, output }: RawOperation, line: number): OperationType {
-  const stated = [type, status].flatMap((word) => (isAbsent(word) || word === f || word === RETURNED ? [] : [statedBy(word, line)]));
+  const stated = [type, status].flatMap((word) => (isOutcome(word, f) ? [statedBy(word, line)] : []));
   const unsuccessful = stated.find((outcome) => outcome !== 'ok');
   if (unsuccessful !== undefined) return unsuccessful;
   if (gaveUp !== undefined || hasNoAnswer(f, output)) return 'info';
@@ -37,9 +49,9 @@ function outcomeOf({ f, type, status, succeeded, gaveUp, error, value, output }:
   if (didSucceed === true || stated.length > 0) return 'ok';
   // A compare-and-set that says `false` found another value. Other operations may have had an effect.
   if (didSucceed === false) return f === 'cas' ? 'fail' : 'info';
-  // The result of a read is a value, unless another field holds that.
-  const word = observing.has(f) && isAbsent(value) ? undefined : outcomeIn(output);
-  return word ?? (isError(error) ? 'info' : 'ok');
+  // Without an error, a word in the result may also be a value. `settleResults` decides that.
+  if (!isError(error)) return 'ok';
+  return (observing.has(f) && isAbsent(value) ? undefined : outcomeIn(output)) ?? 'info';
 }
 
 /** Porcupine and others keep the outcome in the output: `{"unknown": true}`. An `"ok": false` in it may be only Go's value for an unused field. */
@@ -66,14 +78,14 @@ function outcomeIn(output: unknown): OperationType | undefined {
 }
 
 /** Tables write truth as 1 and 0, or as a word. */
-function truthOf(given: unknown): boolean | undefined {
+export function truthOf(given: unknown): boolean | undefined {
   if (isAbsent(given)) return undefined;
   if (/^(?:true|t|yes|y|1)$/i.test(String(given))) return true;
   return /^(?:false|f|no|n|0)$/i.test(String(given)) ? false : undefined;
 }
 
 const isNull = (given: unknown): boolean => given === undefined || given === null;
-const isAbsent = (given: unknown): boolean => isNull(given) || given === '';
+export const isAbsent = (given: unknown): boolean => isNull(given) || given === '';
 
 /** Go prints an absent error as `<nil>`, and Python as `None`. */
 const isError = (error: unknown): boolean =>
@@ -96,6 +108,7 @@ function resultOf({ f, value, output }: RawOperation, line: number): unknown {
   // Go writes 0 or an empty text for an argument that a read doesn't have.
   if ((value === 0 && typeof output === 'number') || value === '' || readsFrom({ value, output })) return output;
   if (isResponse || typeof output === 'boolean' || textOf(value) === textOf(output)) return value;
+  if (typeof output === 'string' && isBadNews(wordIn(output))) return value;
   throw new HistoryFormatError(
     line,
     `expected one result of the ${String(f)}, got the value ${show(value)} and the result ${show(output)}. Rename the field that is not the result`,

@@ -41,15 +41,29 @@ export interface RawOperation {
   readonly succeeded?: unknown;
   /** Present if a field such as `unknown` or `timed_out` is true. */
   readonly gaveUp?: unknown;
+  /** The names and values of fields that the reader doesn't use, but that may hold the result or the outcome. */
+  readonly others?: OtherFields;
   /** The names of `call` and `return` state different units. */
   readonly hasTwoUnits?: true;
   /** The unit that the name of a time states. Absent: nanoseconds, unless the times look like another unit. */
   readonly timeUnit?: TimeUnit;
 }
 
+type OtherFields = readonly (readonly [name: string, value: unknown])[];
+
+/** The fields of a completion as the file has them, if their meaning depends on the other entries. */
+export interface Remark {
+  readonly value: unknown;
+  readonly output: unknown;
+  readonly others: OtherFields | undefined;
+  /** A field states that the operation ended as `ok`. Otherwise that is only the default. */
+  readonly saysOk: boolean;
+}
+
 export interface LocatedOperation {
   readonly raw: RawOperation;
   readonly line: number;
+  readonly remark?: Remark;
 }
 
 type Mutable<T> = { -readonly [Name in keyof T]: T[Name] };

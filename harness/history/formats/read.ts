@@ -11,9 +11,12 @@ import type { Form } from './form.ts';
 import { refuseTooDeep } from './limits.ts';
 import { LineSplitter } from './lines.ts';
 import type { EventList, OrderSource } from './order.ts';
+import { settleResults } from './outcomes-in-results.ts';
 import { PlainEntries } from './plain-entries.ts';
-import { OperationBuilder } from './raw-operation.ts';
+import { type LocatedOperation, OperationBuilder } from './raw-operation.ts';
+import { Remarks } from './remarks.ts';
 import { refuseSecondArray } from './runs.ts';
+import { settleUnknownFields } from './unknown-fields.ts';
 
 export interface HistoryReading {
   readonly format: HistoryFormat;
@@ -64,6 +67,7 @@ const detectLastAt = 4 ** 12;
 
 class HistoryReader {
   readonly #builder = new OperationBuilder();
+  readonly #remarks = new Remarks(this.#builder.operations);
   readonly #warnings: string[] = [];
   #format: HistoryFormat | undefined;
   #undetected = '';
@@ -103,6 +107,7 @@ class HistoryReader {
     else this.#endLines(this.#splitter as LineSplitter);
     const entries = this.#entries as EntryParser;
     entries.end();
+    settleResults(this.#remarks, settleUnknownFields(this.#remarks));
     const { warnings, byTimes, ...recorded } = arrange(this.#builder, entries.clientsOfWholes);
     return {
       format,
@@ -110,7 +115,7 @@ class HistoryReader {
       ...(this.#tornLine !== undefined && entries.clientsOfWholes !== undefined ? { lacksOperation: true } : {}),
       ...(byTimes === undefined ? {} : { byTimes }),
       ...(this.#tornLine === undefined ? {} : { tornLine: this.#tornLine }),
-      warnings: [...this.#warnings, ...warnings],
+      warnings: [...this.#warnings, ...this.#remarks.notes, ...warnings],
     };
   }
 
@@ -145,7 +150,12 @@ class HistoryReader {
   }
 
   #take(form: Form): void {
-    for (const { raw, line } of (this.#entries as EntryParser).parse(form)) this.#builder.add(raw, line);
+    for (const event of (this.#entries as EntryParser).parse(form)) this.#add(event);
+  }
+
+  #add({ raw, line, remark }: LocatedOperation): void {
+    this.#builder.add(raw, line);
+    if (remark !== undefined) this.#remarks.add(remark, line);
   }
 
   #endForms(forms: EdnForms): void {
@@ -186,7 +196,7 @@ class HistoryReader {
       this.#leaveOut(line, `Line ${line}, the last, breaks off after ${text.length} characters, so it was left out.`);
       return;
     }
-    for (const { raw } of events) this.#builder.add(raw, line);
+    for (const event of events) this.#add(event);
     if (ending === 'without-return')
       this.#warnings.unshift(`Line ${line}, the last, ends before the time of the return, so its operation has no known outcome.`);
     if (ending === 'empty-value')

@@ -70,7 +70,18 @@ function meaningWithUnit(words: string): Meaning | undefined {
 
 const types: ReadonlySet<unknown> = new Set(['invoke', 'ok', 'fail', 'info']);
 
-const ownNames: ReadonlySet<unknown> = new Set(['index', 'time', 'process', 'type', 'f', 'value', 'key', 'error', 'node', 'intended']);
+export const ownNames: ReadonlySet<unknown> = new Set([
+  'index',
+  'time',
+  'process',
+  'type',
+  'f',
+  'value',
+  'key',
+  'error',
+  'node',
+  'intended',
+]);
 
 type OtherFields = Readonly<Partial<Record<'result' | 'ok' | 'success', unknown>>>;
 

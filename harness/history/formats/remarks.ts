@@ -1,0 +1,95 @@
+/**
+ * Keeps the parts of a completion whose meaning only the whole file shows. The result "ok" may be a value or an outcome, and a field with an
+ * unknown name may be the result. The entry first counts as `ok`, and is corrected after the last one was read.
+ */
+import type { Operation, OperationType } from '../operation.ts';
+import type { Remark } from './raw-operation.ts';
+import { observing } from './spelling.ts';
+
+/** A completion that counts as `ok` so far. */
+export interface Remarked extends Remark {
+  readonly position: number;
+  readonly line: number;
+  readonly f: string;
+}
+
+export class Remarks {
+  readonly completions: Remarked[] = [];
+  readonly #notes = new Map<string, string>();
+  readonly #operations: Operation[];
+  #written: Written | undefined;
+
+  /** `operations`: those of the file, as they are read. Corrections change this list. */
+  constructor(operations: Operation[]) {
+    this.#operations = operations;
+  }
+
+  /** For the operation that was added last. */
+  add({ value, output, others, saysOk }: Remark, line: number): void {
+    const position = this.#operations.length - 1;
+    this.completions.push({ value, output, others, saysOk, position, line, f: (this.#operations[position] as Operation).f });
+  }
+
+  get operations(): readonly Operation[] {
+    return this.#operations;
+  }
+
+  get notes(): readonly string[] {
+    return [...this.#notes.values()];
+  }
+
+  /** Only the first note on a topic is kept, because thousands of lines may be alike. */
+  note(topic: string, text: () => string): void {
+    if (!this.#notes.has(topic)) this.#notes.set(topic, text());
+  }
+
+  current({ position }: Remarked): Operation {
+    return this.#operations[position] as Operation;
+  }
+
+  correct(completion: Remarked, type: OperationType, value: unknown = completion.value ?? null): void {
+    this.#operations[completion.position] = { ...this.current(completion), type, value };
+  }
+
+  /** The operation returned, and says that it had no effect. The checker knows what `false` may mean for each function. */
+  deny(completion: Remarked, answer: unknown = false): void {
+    if (withOwnResults.has(completion.f) || observing.has(completion.f)) this.correct(completion, 'info');
+    else this.correct(completion, 'ok', answer);
+  }
+
+  get written(): Written {
+    this.#written ??= writtenIn(this.#operations, this.completions);
+    return this.#written;
+  }
+}
+
+/** For these functions, the checker would take `false` as the result. */
+const withOwnResults: ReadonlySet<string> = new Set(['contains', 'txn', 'drain']);
+
+/** What the operations of a file may have stored. */
+export interface Written {
+  /** The numbers, texts and truth values, also those in lists and objects. */
+  readonly parts: ReadonlySet<unknown>;
+  readonly hasObjects: boolean;
+}
+
+function writtenIn(operations: readonly Operation[], completions: readonly Remarked[]): Written {
+  const parts = new Set<unknown>();
+  let hasObjects = false;
+  const add = (value: unknown): void => {
+    if (value === null || value === undefined) return;
+    hasObjects ||= isObject(value);
+    if (typeof value === 'object') Object.values(value).forEach(add);
+    else parts.add(value);
+  };
+  let next = 0;
+  for (const [position, { process, type, f, value }] of operations.entries()) {
+    // Some recorders know a value only at the completion. Its result doesn't count, because the meaning of that is still open.
+    const stated = completions[next]?.position === position ? completions[next++]?.value : value;
+    if (typeof process === 'number' && !observing.has(f) && (type === 'invoke' || type === 'ok')) add(stated);
+  }
+  return { parts, hasObjects };
+}
+
+export const isObject = (value: unknown): value is Readonly<Record<string, unknown>> =>
+  typeof value === 'object' && value !== null && !Array.isArray(value);

@@ -1,0 +1,49 @@
+/** Texts that recorders put in the result of an operation to say how it ended. */
+import { typeOf } from './spelling.ts';
+
+/**
+ * `ok`, `fail` and `info` are the words for these outcomes. `error`: a message, which doesn't exclude an effect. `refusal`: the system answered
+ * no. `nothing`: no value was there. `confirmation`: another word for success.
+ */
+export type ResultWord = 'ok' | 'fail' | 'info' | 'error' | 'refusal' | 'nothing' | 'confirmation';
+
+const anyOf = (words: string): RegExp => new RegExp(`^(?:${words.replaceAll(' ', '|')})$`);
+
+const confirmations =
+  'done acked ack acknowledged accepted applied committed created updated inserted replaced deleted removed added appended stored saved ' +
+  'written set swapped queued enqueued pushed acquired granted locked released unlocked reserved';
+const confirmation = anyOf(`${confirmations} found hit yes true`);
+const refusal = anyOf(`not(?:${confirmations.replaceAll(' ', '|')}) refused denied (?:cas|value)?mismatch nomatch preconditionfailed`);
+const nothing = anyOf('(?:key)?notfound nosuchkey nokey missing miss absent empty nothing nil null none');
+
+const errorWords = new RegExp(
+  String.raw`\b(?:err|error|exception|fail|failure|time ?out|timed out|deadline|unavailable|unreachable|refused|reset by|broken pipe|eof|` +
+    String.raw`connection|disconnected|no (?:leader|quorum|response|route)|not (?:the )?leader|econn\w+|etimedout|epipe)\b`,
+);
+
+/** A message says what it is in its first words. */
+const longestRead = 200;
+
+/** True for a text that is hardly the value of anything. "pending" or "failed" may well be the state of an order. */
+export const readsAsError = (text: string): boolean =>
+  errorWords.test(
+    text
+      .slice(0, longestRead)
+      .replace(/(?<=[a-z])(?=[A-Z])|[_-]/g, ' ')
+      .toLowerCase(),
+  );
+
+/** `undefined`: the text says nothing about an outcome. */
+export function wordIn(text: string): ResultWord | undefined {
+  const start = text.slice(0, longestRead);
+  const type = typeOf(start);
+  if (type !== undefined) return type === 'invoke' ? undefined : type;
+  const letters = start.toLowerCase().replace(/[^a-z0-9]/g, '');
+  if (confirmation.test(letters)) return 'confirmation';
+  if (refusal.test(letters)) return 'refusal';
+  if (nothing.test(letters)) return 'nothing';
+  return readsAsError(start) ? 'error' : undefined;
+}
+
+export const isBadNews = (word: ResultWord | undefined): boolean =>
+  word === 'fail' || word === 'info' || word === 'error' || word === 'refusal';
