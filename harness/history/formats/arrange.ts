@@ -8,7 +8,11 @@ import { refuseIndexRestart } from './runs.ts';
 import { toNanoseconds } from './times.ts';
 import { orderWhole } from './whole-operations.ts';
 
-export function arrange(builder: OperationBuilder, clientsOfWholes: 'known' | 'unknown' | undefined): OrderedHistory {
+export function arrange(
+  builder: OperationBuilder,
+  clientsOfWholes: 'known' | 'unknown' | undefined,
+  indexesOfWholes: readonly unknown[] = [],
+): OrderedHistory {
   builder.end();
   const { lines, indexes, hasTimes, exactTimes, timeUnit, clientNames, sequence } = builder;
   const { operations, warnings: unitWarnings } = hasTimes
@@ -17,9 +21,7 @@ export function arrange(builder: OperationBuilder, clientsOfWholes: 'known' | 'u
   const events = { operations, lines, indexes, hasTimes, isInOrder: sequence.isInOrder };
   refuseIndexRestart(events);
   const ordered: OrderedHistory =
-    clientsOfWholes === undefined
-      ? orderEvents(events)
-      : { ...orderWhole(events, clientsOfWholes === 'known'), order: 'times', warnings: withoutReturns(events) };
+    clientsOfWholes === undefined ? orderEvents(events) : orderWhole(events, clientsOfWholes === 'known', indexesOfWholes);
   const { abandonedAt, ...recorded } = separated(ordered);
   const expanded = (events: EventList): EventList => (sequence.hasDrains ? expandDrains(events) : events);
   const line = abandonedAt === undefined ? undefined : ordered.lines[abandonedAt];
@@ -35,11 +37,6 @@ export function arrange(builder: OperationBuilder, clientsOfWholes: 'known' | 'u
 function separated({ operations, lines }: EventList): EventList & { readonly abandonedAt?: number } {
   return { ...separateClients(operations), lines };
 }
-
-const withoutReturns = ({ operations }: EventList): readonly string[] =>
-  operations.some(({ type }) => type !== 'invoke')
-    ? []
-    : ['No entry has a time of return, so no outcome is known. A duration is not enough: add a field such as "end".'];
 
 const abandoned = (line: number): string =>
   `On line ${line}, a client began an operation although its previous one had no completion. The previous one counts as without a known outcome.`;

@@ -25,6 +25,8 @@ export class EntryParser {
   /** Whether each entry describes a whole operation. The first entry decides. */
   #areWhole: boolean | undefined;
   #clientsOfWholes: 'known' | 'unknown' | undefined;
+  /** The `index` of each whole operation. Its two events get their own. */
+  readonly indexesOfWholes: unknown[] = [];
 
   constructor(format: HistoryFormat, isTable: boolean, argumentOf: ArgumentOf) {
     this.#argumentOf = argumentOf;
@@ -96,6 +98,7 @@ export class EntryParser {
     if (!isWhole(raw)) throw new HistoryFormatError(line, 'expected the time of the call, as in the entries before it, got none');
     this.#clientsOfWholes ??= raw.process === undefined ? 'unknown' : 'known';
     const { invocation, completion } = splitWhole(raw, line);
+    this.indexesOfWholes.push(raw.index);
     const client = this.#clientsOfWholes === 'unknown' && raw.process === undefined ? { process: 0 } : {};
     return [invocation, completion].flatMap((event) => (event === undefined ? [] : [located({ ...event, ...client }, raw, line)]));
   }
@@ -103,6 +106,6 @@ export class EntryParser {
 
 /** `entry`: the fields from which the event was made. */
 function located(raw: RawOperation, entry: RawOperation, line: number): LocatedOperation {
-  const remark = raw.type === 'ok' ? remarkOn(entry, raw.f) : undefined;
+  const remark = remarkOn(entry, raw);
   return remark === undefined ? { raw, line } : { raw, line, remark };
 }

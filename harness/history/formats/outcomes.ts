@@ -26,10 +26,16 @@ export function completionOf(entry: RawOperation, line: number): { readonly type
   return { type: outcome, value: isDenied ? false : resultOf(entry, line) };
 }
 
-/** For an entry that counts as `ok` so far. `undefined`: the other entries can't change its meaning. */
-export function remarkOn(entry: RawOperation, f: unknown): Remark | undefined {
-  const { type, status, succeeded, value, output, others } = entry;
-  const isOpen = !isAbsent(output) && (observing.has(f) || typeof output === 'string' || typeof output === 'object');
+/** `event` was made from `entry`. `undefined`: the other entries can't change its meaning. */
+export function remarkOn(entry: RawOperation, event: RawOperation): Remark | undefined {
+  const { type, status, succeeded, value, output, others, error, gaveUp } = entry;
+  const { f } = event;
+  if (event.type !== 'ok') {
+    if (event.type === 'invoke' || truthOf(succeeded) !== false) return undefined;
+    const isExplained = [type, status].some((word) => isOutcome(word, f)) || isError(error) || gaveUp !== undefined || !isAbsent(output);
+    return isExplained ? undefined : { value, output, others, saysOk: false, isBareFailure: true };
+  }
+  const isOpen = !isAbsent(output) && (observing.has(f) || typeof output === 'string' || typeof output === 'object' || output === false);
   if (!isOpen && others === undefined) return undefined;
   const saysOk = truthOf(succeeded) === true || [type, status].some((word) => isOutcome(word, f));
   return { value, output, others, saysOk };

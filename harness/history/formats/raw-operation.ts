@@ -58,6 +58,8 @@ export interface Remark {
   readonly others: OtherFields | undefined;
   /** A field states that the operation ended as `ok`. Otherwise that is only the default. */
   readonly saysOk: boolean;
+  /** A field such as `ok` is false, and no other field says how the operation ended. */
+  readonly isBareFailure?: true;
 }
 
 export interface LocatedOperation {

@@ -2,6 +2,7 @@
 import type { Operation } from '../operation.ts';
 import { readText } from '../text-file.ts';
 import { arrange } from './arrange.ts';
+import { settleBareFailures } from './bare-failures.ts';
 import { detectFormat, findBeginning, type HistoryFormat } from './beginning.ts';
 import { refuseBinary } from './binary.ts';
 import { EdnForms } from './edn-forms.ts';
@@ -108,7 +109,8 @@ class HistoryReader {
     const entries = this.#entries as EntryParser;
     entries.end();
     settleResults(this.#remarks, settleUnknownFields(this.#remarks));
-    const { warnings, byTimes, ...recorded } = arrange(this.#builder, entries.clientsOfWholes);
+    settleBareFailures(this.#remarks);
+    const { warnings, byTimes, ...recorded } = arrange(this.#builder, entries.clientsOfWholes, entries.indexesOfWholes);
     return {
       format,
       ...recorded,

@@ -6,7 +6,6 @@ import type { Operation, OperationType } from '../operation.ts';
 import type { Remark } from './raw-operation.ts';
 import { observing } from './spelling.ts';
 
-/** A completion that counts as `ok` so far. */
 export interface Remarked extends Remark {
   readonly position: number;
   readonly line: number;
@@ -14,7 +13,9 @@ export interface Remarked extends Remark {
 }
 
 export class Remarks {
+  /** Those that count as `ok` so far. */
   readonly completions: Remarked[] = [];
+  readonly bareFailures: Remarked[] = [];
   readonly #notes = new Map<string, string>();
   readonly #operations: Operation[];
   #written: Written | undefined;
@@ -25,9 +26,10 @@ export class Remarks {
   }
 
   /** For the operation that was added last. */
-  add({ value, output, others, saysOk }: Remark, line: number): void {
+  add({ value, output, others, saysOk, isBareFailure }: Remark, line: number): void {
     const position = this.#operations.length - 1;
-    this.completions.push({ value, output, others, saysOk, position, line, f: (this.#operations[position] as Operation).f });
+    const list = isBareFailure ? this.bareFailures : this.completions;
+    list.push({ value, output, others, saysOk, position, line, f: (this.#operations[position] as Operation).f });
   }
 
   get operations(): readonly Operation[] {

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { parseHistory } from './read.ts';
+import { type HistoryReading, parseHistory } from './read.ts';
 
 const entry = { client: 0, op: 'write', value: 1 };
 const read = (...entries: readonly object[]) => parseHistory(entries.map((one) => JSON.stringify(one)).join('\n'));
@@ -83,5 +83,48 @@ describe('whole operations that overlap', () => {
 
   it('follow no operation without a known outcome', () => {
     expect(processes(at(10, undefined, 0), at(20, 30, 0))).toEqual(['0 invoke', '1 invoke', '1 ok']);
+  });
+});
+
+describe('whole operations whose times are all equal', () => {
+  const at = (index: number | undefined, client: number, value: number) => ({ index, client, op: 'write', value, call: 0, return: 0 });
+  const timed = (list: Pick<HistoryReading, 'operations'> | undefined) =>
+    list?.operations.map(({ time, value }) => [time, value].join(' '));
+
+  it('have two orders: that of the index, and one in which they overlap', () => {
+    const reading = read(at(1, 0, 8), at(0, 1, 7));
+    expect([reading.order, timed(reading)]).toEqual(['index', ['0 7', '1 7', '2 8', '3 8']]);
+    expect(timed(reading.byTimes)).toEqual(['0 7', '0 7', '0 8', '0 8']);
+    expect(reading.warnings).toEqual([expect.stringContaining('--order recorded')]);
+  });
+
+  it('have the order of the lines if indexes are missing or repeat', () => {
+    for (const index of [undefined, 0]) {
+      const reading = read(at(index, 0, 8), at(0, 1, 7));
+      expect([reading.order, timed(reading)]).toEqual(['lines', ['0 8', '1 8', '2 7', '3 7']]);
+    }
+  });
+
+  it('follow the index if they have one client', () => {
+    const reading = read(at(1, 0, 8), at(0, 0, 7));
+    expect([timed(reading), reading.byTimes]).toEqual([['0 7', '0 7', '0 8', '0 8'], undefined]);
+  });
+});
+
+describe('a cas that only says "ok": false', () => {
+  const cas = { client: 0, op: 'cas', value: [5, 2], ok: false, call: 1, return: 2 };
+  const later = { call: 3, return: 4 };
+
+  it('has failed, and a note names the option that checks it', () => {
+    const { operations, warnings } = read(cas);
+    expect([operations[1]?.type, warnings]).toEqual(['fail', [expect.stringMatching(/line 1.*--failed-cas observe/)]]);
+  });
+
+  it.each([
+    { ...entry, ...later, ok: false },
+    { ...cas, ...later, ok: true, result: false },
+  ])('has no known outcome if %j shows that the field is about the request', (other) => {
+    const { operations, warnings } = read(cas, other);
+    expect([operations[1]?.type, warnings]).toEqual(['info', [expect.stringContaining('line 2 shows')]]);
   });
 });

@@ -1,9 +1,9 @@
 /**
  * Reads files that have one entry for a whole operation, with the time of its call and that of its return. Each becomes an invocation and a
- * completion. Such files don't say in which order the events happened, so only the times order them.
+ * completion. Such files don't say in which order the events happened, so the times order them, unless all are equal.
  */
 import { NEMESIS, type Operation, type Process } from '../operation.ts';
-import type { EventList } from './order.ts';
+import type { EventList, OrderedHistory } from './order.ts';
 import { completionOf, readsFrom } from './outcomes.ts';
 import { HistoryFormatError, type RawOperation } from './raw-operation.ts';
 import { observing, typeOf } from './spelling.ts';
@@ -31,13 +31,46 @@ export function splitWhole(entry: RawOperation, line: number): Split {
   };
 }
 
+/** `indexes`: the `index` of each whole operation, in the order of the file. */
+export function orderWhole(events: EventList, areClientsKnown: boolean, indexes: readonly unknown[]): OrderedHistory {
+  const paired = pairUp(events).filter(({ invocation }) => invocation.process !== NEMESIS);
+  const byIndex = sortByIndex(paired, indexes);
+  const wholes = byIndex ?? paired;
+  const byTimes = eventsOf(wholes, areClientsKnown);
+  if (wholes.every(({ completion }) => completion === undefined)) return { ...byTimes, order: 'times', warnings: [withoutReturns] };
+  const [first] = byTimes.operations;
+  const isOneClient = areClientsKnown && wholes.every(({ invocation }) => invocation.process === first?.process);
+  if (first?.time !== byTimes.operations.at(-1)?.time || isOneClient || wholes.length === 1)
+    return { ...byTimes, order: 'times', warnings: [] };
+  // One place in a list can't show that two operations overlapped. Taking the list as the order could invent a violation, and ignoring it could
+  // hide one. So the verdict has to hold under both.
+  const order = byIndex === undefined ? 'lines' : 'index';
+  const warning =
+    `All times are equal, and the ${order} can't show which operations overlapped. ` +
+    'With --order recorded, each ended before the next began. With --order times, those of different clients overlap.';
+  return { ...eventsOf(wholes.map(atItsPlace), areClientsKnown), order, byTimes, warnings: [warning] };
+}
+
+const withoutReturns = 'No entry has a time of return, so no outcome is known. A duration is not enough: add a field such as "end".';
+
+/** `undefined`: not every operation has an index of its own. */
+function sortByIndex(wholes: readonly Whole[], indexes: readonly unknown[]): readonly Whole[] | undefined {
+  if (!indexes.every(Number.isSafeInteger) || new Set(indexes).size < indexes.length) return undefined;
+  return [...wholes.keys()].sort((a, b) => Number(indexes[a]) - Number(indexes[b])).map((at) => wholes[at] as Whole);
+}
+
+const atItsPlace = ({ invocation, completion, line }: Whole, place: number): Whole => ({
+  invocation: { ...invocation, time: 2 * place },
+  ...(completion === undefined ? {} : { completion: { ...completion, time: 2 * place + 1 } }),
+  line,
+});
+
 /**
  * Orders the events of whole operations by their times. Each invocation stands before its completion, if it has one. Operations of one client
  * that overlap are given to several clients, because a client does one at a time.
  */
-export function orderWhole({ operations, lines }: EventList, areClientsKnown: boolean): EventList {
-  const wholes = pairUp({ operations, lines }).filter(({ invocation }) => invocation.process !== NEMESIS);
-  wholes.sort((a, b) => a.invocation.time - b.invocation.time || certainEnd(a) - certainEnd(b));
+function eventsOf(recorded: readonly Whole[], areClientsKnown: boolean): EventList {
+  const wholes = recorded.toSorted((a, b) => a.invocation.time - b.invocation.time || certainEnd(a) - certainEnd(b));
   const events = separateOverlapping(wholes, areClientsKnown)
     .flatMap(({ invocation, completion, line }) =>
       [invocation, completion].flatMap((operation) => (operation === undefined ? [] : [{ operation, line }])),
