@@ -51,6 +51,7 @@ describe.each(Object.entries(forms))('%s', (_, completionOf) => {
     [false, { f: 'cas', value: [1, 2], status: 'ok', ok: false }],
     [false, { type: 'ok', success: false }],
     [null, { f: 'read', value: 'no such key', status: 404 }],
+    [null, { f: 'read', value: '', result: 'gone', status: 404 }],
     [[['r', 'x', 9]], { f: 'txn', value: [['r', 'x', 9]], result: true }],
     [5, { f: 'acquire', value: 5, result: true }],
     [1, { result: true }],

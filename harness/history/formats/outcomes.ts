@@ -35,6 +35,7 @@ export function remarkOn(entry: RawOperation, event: RawOperation): Remark | und
     const isExplained = [type, status].some((word) => isOutcome(word, f)) || isError(error) || gaveUp !== undefined || !isAbsent(output);
     return isExplained ? undefined : { value, output, others, saysOk: false, isBareFailure: true };
   }
+  if (observing.has(f) && [type, status].includes(NOT_FOUND)) return undefined;
   const isOpen = !isAbsent(output) && (observing.has(f) || typeof output === 'string' || typeof output === 'object' || output === false);
   if (!isOpen && others === undefined) return undefined;
   const saysOk = truthOf(succeeded) === true || [type, status].some((word) => isOutcome(word, f));

@@ -26,6 +26,25 @@ describe.each(Object.entries(forms))('an unknown field in %s', (_, parse) => {
     expect([endsOf(reading), reading.warnings]).toEqual([['ok null', 'ok 1', 'ok 1'], []]);
   });
 
+  it('is not the result if it is the same for all operations', () => {
+    const reading = parse([
+      { ...read, ret: 0 },
+      { ...write, ret: 0 },
+    ]);
+    expect([endsOf(reading), reading.warnings]).toEqual([['ok null', 'ok 1'], [expect.stringContaining('field "ret"')]]);
+  });
+
+  it('is not the result if reads return a written word', () => {
+    expect(
+      endsOf(
+        parse([
+          { ...write, value: 'pending' },
+          { ...read, value: 'pending', res: 'db' },
+        ]),
+      ).at(-1),
+    ).toBe('ok "pending"');
+  });
+
   it.each<[object, string]>([
     [{ ...cas, swapped: false }, 'ok false'],
     [{ ...cas, applied: false }, 'ok false'],

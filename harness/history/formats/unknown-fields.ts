@@ -52,17 +52,18 @@ export function settleUnknownFields(remarks: Remarks): readonly Remarked[] {
 
 /** The field that holds the results of reads, if no read has one in a usual field. */
 function fieldOfReads(remarks: Remarks, roleOf: RoleOf): string | undefined {
-  const isResult = (value: unknown): boolean => !isAbsent(value) && !(typeof value === 'string' && wordIn(value) !== undefined);
+  const isResult = (value: unknown): boolean =>
+    !isAbsent(value) && (typeof value !== 'string' || wordIn(value) === undefined || remarks.written.parts.has(value));
   if (remarks.operations.some(({ type, f, value }) => type === 'ok' && observing.has(f) && isResult(value))) return undefined;
   const fields = remarks.completions
     .filter(({ f }) => observing.has(f))
     .flatMap(({ f, line, others = [] }) => others.map(([name, value]) => ({ f, line, name, value })));
   const named = fields.find(({ name }) => roleOf(name) === 'result');
-  if (named !== undefined) {
+  if (named !== undefined && !isConstant(remarks, named.name, named.value)) {
     remarks.note('results', () => `The field ${show(named.name)} was taken as the result of each ${named.f}.`);
     return named.name;
   }
-  const unknown = fields.filter(({ name, value }) => roleOf(name) === 'unknown' && isResult(value));
+  const unknown = fields.filter(({ name, value }) => (roleOf(name) === 'unknown' || name === named?.name) && isResult(value));
   const [first] = unknown;
   if (first === undefined) return undefined;
   const holdsResult = resultTest(remarks);
@@ -84,6 +85,12 @@ function fieldOfReads(remarks: Remarks, roleOf: RoleOf): string | undefined {
 }
 
 const mostNamed = 5;
+
+/** True for a field such as a return code: reads and changes all have the same value in it, and no operation wrote that. */
+function isConstant({ completions, written }: Remarks, name: string, value: unknown): boolean {
+  const isSame = ({ others = [] }: Remarked): boolean => others.some(([one, its]) => one === name && its === value);
+  return !written.parts.has(value) && completions.every(isSame) && completions.some(({ f }) => !observing.has(f));
+}
 
 /** A field of a read is likely its result if it has a written value, and isn't just a field that all operations have. */
 function resultTest({ completions, written: { parts } }: Remarks): (name: string, value: unknown) => boolean {
