@@ -6,11 +6,12 @@
  */
 import { NEMESIS, type Operation } from '../../harness/history/index.ts';
 import { type Call, canonical, MISMATCH, type Model, UNKNOWN_OUTPUT } from '../models/index.ts';
-import { realTimeOrder } from './calls.ts';
+import { clientOf, realTimeOrder } from './calls.ts';
 import { checkLinearizable } from './check.ts';
 import { namesValuesLater } from './open-values.ts';
 import type { LinearizabilityOptions, LinearizabilityResult } from './result.ts';
 import { modelCall } from './semantics.ts';
+import { withOpenOnesApart } from './ties/prefix.ts';
 
 /** With more candidates than this, the list would be too long to help. */
 const maxCandidates = 24;
@@ -27,7 +28,7 @@ export function allowedResults<S>(
   const { firstImpossible } = result;
   if (firstImpossible?.completion === undefined) return undefined;
   const { invocation, completion } = firstImpossible;
-  const cut = operations.find(({ index, process }) => index === completion && process === firstImpossible.process);
+  const cut = operations.find((one) => one.index === completion && clientOf(one) === firstImpossible.process);
   // The candidates come from the invocations, so they would miss values that only completions name.
   if (cut === undefined || namesValuesLater(operations, options.model)) return undefined;
   const prefix = prefixUpTo(operations, cut, result.key);
@@ -90,7 +91,7 @@ function prefixUpTo(operations: readonly Operation[], cut: Operation, key: strin
     if (type === 'invoke') open.set(process, operation);
     else open.delete(process);
   }
-  return prefix.filter((operation) => !failedLater.has(operation));
+  return withOpenOnesApart(prefix.filter((operation) => !failedLater.has(operation)));
 }
 
 /** The impossible operation as it would have been if it had found this value. */

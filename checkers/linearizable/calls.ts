@@ -125,8 +125,11 @@ class PendingCalls {
   }
 }
 
-/** What equal times mean: the operations overlap (`concurrent`), or the history has them in the order in which they happened (`recorded`). */
-export type Ties = 'concurrent' | 'recorded';
+/**
+ * What equal times mean: the operations overlap (`concurrent`), or the history has them in the order in which they happened (`recorded`).
+ * With `client` they overlap, and if only one client can keep its order, it is this one.
+ */
+export type Ties = 'concurrent' | 'recorded' | { readonly client: Process };
 
 export interface RealTimeOrder {
   /** Positions of the history, in the order in which the events happened. */
@@ -134,7 +137,7 @@ export interface RealTimeOrder {
   /**
    * False if several clients each completed one operation and invoked another at the same instant. Then no order of events can keep each
    * client's own operations apart and let those of different clients overlap. This order lets them all overlap. So a history that it can't
-   * explain is not linearizable, but a history that it explains may not be linearizable either.
+   * explain is not linearizable, but a history that it explains may not be linearizable either: see `ties/`.
    */
   readonly exact: boolean;
 }
@@ -161,7 +164,7 @@ export function realTimeOrder(operations: readonly Operation[], ties: Ties = 'co
     else {
       const restarted = clientsThatBeganAgain(operations, from, to);
       exact &&= restarted.size < 2;
-      const sequential = restarted.size === 1 ? [...restarted][0] : undefined;
+      const sequential = restarted.size === 1 ? [...restarted][0] : typeof ties === 'object' ? ties.client : undefined;
       const add = (belongs: (operation: Operation) => boolean): void => {
         for (let at = from; at < to; at++) if (belongs(operations[at] as Operation)) positions[filled++] = at;
       };

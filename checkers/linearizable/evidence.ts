@@ -2,7 +2,7 @@
 import type { Operation } from '../../harness/history/index.ts';
 import { type Call, canonical, type Model, UNKNOWN_OUTPUT } from '../models/index.ts';
 import { type Budget, budgetOf, eitherBudget } from './budget.ts';
-import { FAIL, OK } from './calls.ts';
+import { clientOf, FAIL, OK } from './calls.ts';
 import { type Cut, cutAsSeenAt } from './excerpt.ts';
 import { minimalContradiction } from './minimal.ts';
 import { ordersBefore } from './orders-before.ts';
@@ -111,7 +111,7 @@ function beganBefore({ operations, calls }: PartitionedHistory, one: number, oth
   return from < to || (operations[from] as Operation).time === (operations[to] as Operation).time;
 }
 
-function nameCall<S>(history: PartitionedHistory, model: Model<S>, call: number): NamedCall {
+export function nameCall<S>(history: PartitionedHistory, model: Model<S>, call: number): NamedCall {
   const { operations, calls } = history;
   const invocation = operations[calls.invocations[call] as number] as Operation;
   const at = calls.completions[call] as number;
@@ -128,7 +128,7 @@ export function nameOperation<S>(model: Model<S>, invocation: Operation, complet
   return {
     invocation: invocation.index,
     ...(completion === undefined ? {} : { completion: completion.index }),
-    process: Number(invocation.process),
+    process: Number(clientOf(invocation)),
     description: model.describeCall(modelCall(invocation, completion)),
   };
 }

@@ -12,7 +12,7 @@ import type { LinearizabilityOptions, LinearizabilityResult, UnknownReason } fro
 import { count, exhaustion, explained, nothingRead, notLinearizable, unknown } from './verdicts.ts';
 
 /** Finding the operation to blame may take this long: some time for a short history, and more for one that took long to decide. */
-const blameMs = (decisionMs: number): number => Math.min(15_000, 4_000 + 3 * decisionMs);
+export const blameMs = (decisionMs: number): number => Math.min(15_000, 4_000 + 3 * decisionMs);
 
 /** Splits the history into partitions that can be judged alone. */
 export function prepare<S>(
@@ -76,7 +76,7 @@ export function hasAnswers<S>({ calls, placeOf, callOf }: PartitionedHistory, mo
 }
 
 /** The key of the object. A partition by `finer` has a longer name (such as a key and an element), so the key comes from its first call. */
-function objectOf<S>(history: PartitionedHistory, partition: Partition, { finer }: Model<S>): string | undefined {
+export function objectOf<S>(history: PartitionedHistory, partition: Partition, { finer }: Model<S>): string | undefined {
   return finer === undefined ? partition.key : history.callOf(partition.calls[0] as number).key;
 }
 

@@ -10,7 +10,7 @@ export interface LinearizabilityOptions<S> extends Partial<Semantics> {
   readonly initial?: unknown;
   /**
    * The meaning of a write that was answered with another value than it was given. `ignore`: the answer only confirms the write. `value`: it is
-   * the value that was written. Default: the verdict has to hold for both, or is unknown. `OnlineLinearizability` always ignores it.
+   * the value that was written. Default: the verdict has to hold for both, or is unknown. `OnlineLinearizability` tries only the first.
    */
   readonly writeAnswers?: 'ignore' | 'value';
   readonly limits: CheckLimits;
@@ -31,6 +31,7 @@ export interface NamedCall {
   readonly invocation: number;
   /** Absent when the operation never completed. */
   readonly completion?: number;
+  /** The `client` of the operation if it has one, else its process. */
   readonly process: number;
   readonly description: string;
 }
@@ -86,7 +87,7 @@ export interface LinearizabilityResult {
   readonly reason?: UnknownReason;
   /** The verdict is unknown because the result of this operation has two meanings: see `writeAnswers`. */
   readonly unclearAnswer?: NamedCall;
-  /** The key of the object whose history has no explanation. */
+  /** The key of the object whose history has no explanation. Absent also if only the order of a client across several keys shows that. */
   readonly key?: string;
   /** The operation with the first completion that can't be explained. Everything on its key before this completion has an explanation. */
   readonly firstImpossible?: NamedCall;

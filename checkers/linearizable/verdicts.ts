@@ -82,6 +82,6 @@ export function unknown(reason: UnknownReason, examined: Examined): Linearizabil
 
 export function unclearOrder(examined: Examined): LinearizabilityResult {
   const message =
-    'Undecided: clients did more than one operation at the same time by the clock, and the verdict depends on which came first.';
+    'Undecided: clients did more than one operation at the same time by the clock, and the verdict may depend on which came first. Record an index or finer times.';
   return unknown({ kind: 'vacuous', message }, examined);
 }

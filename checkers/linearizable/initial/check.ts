@@ -7,12 +7,14 @@
  */
 import { type Operation, shortValue } from '../../../harness/history/index.ts';
 import { canonical } from '../../models/index.ts';
-import { prepare } from '../judge.ts';
+import { budgetOf } from '../budget.ts';
+import { objectOf, prepare } from '../judge.ts';
 import { judgeMeanings } from '../meanings.ts';
 import { checkOneMeaningInParallel, type ParallelOptions } from '../parallel/index.ts';
-import type { PartitionedHistory } from '../partitions.ts';
+import type { Partition, PartitionedHistory } from '../partitions.ts';
 import type { LinearizabilityResult } from '../result.ts';
 import { keyOf } from '../semantics.ts';
+import { searchTies } from '../ties/search.ts';
 import { count, exhaustion, explained, notAHistory, nothingExamined, nothingRead, unclearOrder, unknown, vacuous } from '../verdicts.ts';
 import { initialCandidates } from './candidates.ts';
 import { couldBeWrong } from './could-be-wrong.ts';
@@ -53,14 +55,18 @@ async function checkOneMeaning<S>(operations: readonly Operation[], options: Fro
   if (examined.constraining === 0) return { ...vacuous(examined), ...none };
   const deadline = performance.now() + options.limits.timeMs;
   if (history.isOrderExact) return new InitialStateSearch(history, options, deadline).run();
-  // See `judgeInexact`: if several clients did more than one operation at one instant, their order concerns all objects at once.
+  // If several clients did more than one operation at one instant, their order concerns all objects at once: see `../ties/`.
   const inOrder = operations.map((operation, position) => ({ ...operation, time: position }));
   const { onViolation: _, ...quiet } = options;
   const recorded = prepare(inOrder, options) as PartitionedHistory;
   const strict = await new InitialStateSearch(recorded, { ...quiet, evidence: 'none' }, deadline).run();
   if (strict.verdict === 'valid') return strict;
-  const loose = await new InitialStateSearch(history, options, deadline).run();
-  return loose.verdict === 'valid' ? { ...unclearOrder(loose.examined), ...none } : loose;
+  const apart = await new InitialStateSearch(history, options, deadline).run();
+  if (apart.verdict !== 'valid' || apart.initialStates.size < 2) return apart;
+  const { model, limits } = options;
+  const initialOf = (partition: Partition): unknown => apart.initialStates.get(objectOf(history, partition, model));
+  const together = searchTies(history, model, initialOf, budgetOf({ ...limits, timeMs: deadline - performance.now() }));
+  return together.outcome === 'linearizable' ? apart : { ...unclearOrder(apart.examined), ...none };
 }
 
 /** Objects that begin in the same state. */
