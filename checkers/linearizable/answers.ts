@@ -26,7 +26,8 @@ export function readAnswer(call: Call): Call {
  * `[false, 1]` with the value that it found.
  */
 export function isRefusal(input: unknown, output: unknown): boolean {
-  if (typeof output !== 'object' || output === null) return output === false || output === 'false';
+  if (typeof output !== 'object' || output === null)
+    return output === false || output === 'false' || (isFailure(output) && !(Array.isArray(input) && input.includes(output)));
   // Most answers repeat the pair of the invocation. This spares them two copies.
   if (Array.isArray(output) && !output.includes(false)) return false;
   const truths = Object.values(output).filter((part) => typeof part === 'boolean');
@@ -54,11 +55,13 @@ function readCas(call: Call): Call {
   return filled === undefined ? call : { ...call, input: filled, output: null };
 }
 
+const isFailure = (output: unknown): boolean => output === 'fail' || output === 'failed';
+
 const successNames = /^(?:ok|success|succeeded|applied|acquired|released|reserved|committed)$/i;
 
-/** Is the answer `false`, or a response such as `{"success": false}`? Then the operation may not have happened. */
+/** Is the answer `false`, `fail`, or a response such as `{"success": false}`? Then the operation may not have happened. */
 export function isDenial(output: unknown): boolean {
-  if (typeof output !== 'object' || output === null) return output === false || output === 'false';
+  if (typeof output !== 'object' || output === null) return output === false || output === 'false' || isFailure(output);
   return !Array.isArray(output) && Object.entries(output).some(([name, part]) => part === false && successNames.test(name));
 }
 

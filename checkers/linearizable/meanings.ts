@@ -5,6 +5,7 @@
 import { NEMESIS, type Operation, shortValue } from '../../harness/history/index.ts';
 import { repeatsWrites } from '../models/micro-operations.ts';
 import { isDenial, observing, writing } from './answers.ts';
+import { clientOf } from './calls.ts';
 import { isOpenWrite, type OpenValues, openValues } from './open-values.ts';
 import { isEqual, type OtherMeaning, type OtherValues, otherValues, withoutRefusedLocks } from './other-values.ts';
 import type { LinearizabilityOptions, LinearizabilityResult } from './result.ts';
@@ -146,7 +147,7 @@ function unclear({ first }: OtherValues, ifConfirmed: LinearizabilityResult, ifO
     unclearAnswer: {
       invocation: invocation.index,
       completion: completion.index,
-      process: Number(invocation.process),
+      process: Number(clientOf(invocation)),
       description: `${description} → ${answer}`,
     },
   };

@@ -36,6 +36,12 @@ describe('a write whose value would have been known only at its end, but whose o
     expect(check('register', ...before, ...done([2, 'read', null, [2, 5]])).verdict).toBe('invalid');
   });
 
+  it('may be the only write', () => {
+    expect(check('register', ...lost([1, 'write', [null, 3]]), ...done([2, 'read', null, [1, 3]])).verdict).toBe('valid');
+    expect(check('register', ...lost([1, 'write', [null, 3]]), ...done([2, 'read', null, [1, 4]])).verdict).toBe('invalid');
+    expect(check('register', ...lost([1, 'write', null]), ...done([2, 'read', null, null])).verdict).toBe('valid');
+  });
+
   it('comes after its invocation', () => {
     const read = done([2, 'read', null, 45]);
     expect(check('register', ...done([0, 'write', null, 44]), ...read, ...lost([1, 'write', null])).verdict).toBe('invalid');

@@ -70,7 +70,7 @@ function argumentFor({ f, value: open }: Operation, value: unknown): unknown {
 }
 
 interface Survey {
-  /** The writes with an open value and an unknown outcome. Empty if no completion ever named an open value: then null is a value. */
+  /** The writes with an open value and an unknown outcome. Empty if other writes show that null is a value here. */
   readonly writes: readonly OpenWrite[];
   readonly seen: readonly Seen[];
   /** Keys and values that are known to have been written. */
@@ -84,12 +84,15 @@ function survey<S>(operations: readonly Operation[], model: Model<S>): Survey {
   const seen: Seen[] = [];
   const written = new Set<string>();
   let areNamedLater = false;
+  /** Some write shows that this recorder knows its values from the beginning, or that it writes null. */
+  let areKnownAtOnce = false;
   for (const [position, operation] of operations.entries()) {
     const { process, type, f, value } = operation;
     if (process === NEMESIS) continue;
     if (type === 'invoke') {
       const write = { position, invocation: operation };
       pending.set(process, write);
+      areKnownAtOnce ||= (writing.has(f) || f === 'cas' || f === 'txn') && !isOpenWrite(operation);
       if (isOpenWrite(operation)) writes.add(write);
       else if (writing.has(f)) written.add(nameOf(operation.key, value));
       else if (f === 'cas' && Array.isArray(value)) written.add(nameOf(operation.key, value[1]));
@@ -103,6 +106,7 @@ function survey<S>(operations: readonly Operation[], model: Model<S>): Survey {
     if (type === 'info') write.completedAt = position;
     else writes.delete(write);
     if (type !== 'ok') continue;
+    areKnownAtOnce ||= isOpenWrite(invocation);
     if (f === 'txn') {
       areNamedLater ||= isOpenWrite(invocation) && !isOpenTransaction(completedTransaction(invocation.value, value));
     } else if (isOpenWrite(invocation)) {
@@ -114,6 +118,7 @@ function survey<S>(operations: readonly Operation[], model: Model<S>): Survey {
     } else if (reading.has(f)) for (const one of valuesIn(value, model)) seen.push({ key, value: one, position });
     else if (f === 'cas' && Array.isArray(invocation.value)) seen.push({ key, value: invocation.value[0], position });
   }
+  areNamedLater ||= !areKnownAtOnce && writes.size > 0;
   return { writes: areNamedLater ? [...writes] : [], seen, written, areNamedLater };
 }
 

@@ -31,10 +31,15 @@ export async function judgeOrders<J extends JudgedOrder>(
   };
 }
 
-export function differingOrdersWords({ order }: Pick<HistoryReading, 'order'>, recorded: Verdict, timed: Verdict): string {
+export function differingOrdersWords(
+  { order, byTimes }: Pick<HistoryReading, 'order' | 'byTimes'>,
+  recorded: Verdict,
+  timed: Verdict,
+): string {
   const by = order === 'index' ? 'index' : 'order of the lines';
+  const areEqual = byTimes?.operations[0]?.time === byTimes?.operations.at(-1)?.time;
   return (
-    `Undecided: times go backwards, and the history is ${recorded} by the ${by}, but ${timed} by the times. ` +
+    `Undecided: ${areEqual ? 'all times are equal' : 'times go backwards'}, and the history is ${recorded} by the ${by}, but ${timed} by the times. ` +
     'Choose with --order recorded or --order times.'
   );
 }

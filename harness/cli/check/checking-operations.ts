@@ -63,7 +63,7 @@ export async function checkOperations(
   );
   const checkMs = performance.now() - checkingSince;
   if (judged.result.verdict !== 'invalid' || request.verdictOnly === true) return send(doneWith(judged, checkMs));
-  const story = defined({ story: storyOf(judged, optionsFor(settings, request.onlyKnown), send) });
+  const story = defined({ story: storyOf(judged, optionsFor(settings, request.onlyKnown), settings.anyInitial === true, send) });
   send({ kind: 'explained', done: doneWith(judged, checkMs, story) });
   const timeMs = Math.min(hintMs, settings.timeMs - (performance.now() - checkingSince));
   const hint = await findHint(judging, settings, judged, timeMs);
@@ -92,16 +92,25 @@ async function* readWithProgress(file: string, send: Send): AsyncGenerator<strin
   }
 }
 
-function storyOf({ events, result, initialStates }: Judged, given: LinearizabilityOptions<unknown>, send: Send): Story | undefined {
+function storyOf(
+  { events, result, initialStates }: Judged,
+  given: LinearizabilityOptions<unknown>,
+  isInitialUnknown: boolean,
+  send: Send,
+): Story | undefined {
   const { operations, lines } = events;
   const options = initialStates === undefined ? given : { ...given, initial: initialStates.get(result.key) };
   const { firstImpossible, mayNotBeFirst, minimal, longestPartials = [] } = result;
   if (firstImpossible === undefined) return undefined;
   send({ kind: 'explaining' });
   // Each check of another result would take as long as the one that could not confirm the operation.
-  const allowed = mayNotBeFirst
+  const found = mayNotBeFirst
     ? undefined
     : allowedResults(operations, { ...options, limits: { ...options.limits, timeMs: Math.min(explainMs, options.limits.timeMs) } }, result);
+  // The explanation chose one initial state. If that is still possible, other initial states may be too.
+  const isOneOfMany =
+    isInitialUnknown && found?.some((value) => JSON.stringify(value) === JSON.stringify(options.model.init(options.initial))) === true;
+  const allowed = isOneOfMany ? undefined : found;
   // Other objects play no part in it, and a long history may have thousands.
   const own = result.key === undefined ? [...operations.keys()] : positionsOnKey(operations, result.key);
   const ids = (calls: readonly { readonly invocation: number }[]): readonly number[] => calls.map(({ invocation }) => invocation);

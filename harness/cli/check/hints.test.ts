@@ -51,7 +51,7 @@ describe('a hint names the setting with which an invalid history is valid:', () 
     ],
     ['a lock that was held', ['release', 'acquire'], { model: 'mutex' }, '--initial true'],
   ])('%s', async (_, steps, args, flags) => {
-    expect((await hintFor(historyOf(...steps), args))?.flags.join(' ')).toBe(flags);
+    expect((await hintFor(historyOf(...steps), args))?.flags?.join(' ')).toBe(flags);
   });
 
   it('a verdict that is only unknown is not called valid', async () => {

@@ -4,6 +4,7 @@
  */
 import { type LinearizabilityResult, modelsFromAnyState } from '../../../checkers/index.ts';
 import { defined } from '../../history/defined.ts';
+import { shortText } from '../../history/short-value.ts';
 import { countNilReads, type Judged, type Judging, judgeHistory } from './judging.ts';
 import { statesLeftOver } from './left-over.ts';
 import { modelFor } from './model-for.ts';
@@ -11,8 +12,8 @@ import { nearViolation } from './near-violation.ts';
 import type { CheckSettings } from './settings.ts';
 
 export interface Hint {
-  /** The flags to add to the command. */
-  readonly flags: readonly string[];
+  /** The flags to add to the command. Absent: a value is too long to show. */
+  readonly flags?: readonly string[];
   readonly message: string;
 }
 
@@ -54,7 +55,9 @@ export async function findHint(judging: Judging, settings: CheckSettings, violat
   const flags = chosen.alternatives.flatMap((one) => one.flags);
   const verdict = chosen.trial.outcome === 'valid' ? 'this history is valid' : 'the verdict on this history is unknown, not invalid';
   const conditions = chosen.alternatives.map(({ condition }) => condition).join(', and ');
-  return { flags, message: `With ${flags.join(' ')}, ${verdict}. Use it if ${conditions}.` };
+  const shown = flags.map((flag) => (isTooLong(flag) ? shortText(flag) : flag));
+  const message = `With ${shown.join(' ')}, ${verdict}. Use it if ${conditions}.`;
+  return flags.some(isTooLong) ? { message } : { flags, message };
 }
 
 function judgeWithin(judging: Judging, totalMs: number): Judge {
@@ -146,11 +149,15 @@ async function withKnownInitial(settings: CheckSettings, chosen: Chosen, judge: 
     changes: { initial },
     condition: 'that was the state before the first operation',
   };
+  if (known.flags.some(isTooLong)) return chosen;
   const exact = alternatives.map((one) => (one === anyState ? known : one));
   const again = await judge(combined(settings, exact));
   // A single read proves nothing if the initial state is unknown, but it does if the state is known.
   return again.outcome === 'valid' || again.outcome === trial.outcome ? { alternatives: exact, trial: again } : chosen;
 }
+
+/** Nobody copies a longer value from a terminal. */
+const isTooLong = (flag: string): boolean => flag.length > 1_000;
 
 /** Quotes a text for a shell, if it needs quotes. */
 const quoted = (text: string): string => (/^[\w.-]+$/.test(text) ? text : `'${text.replaceAll("'", "'\\''")}'`);
