@@ -2,7 +2,9 @@
  * Pairs the invocations of a history with their completions. A *call* in this folder is such a pair: one client operation.
  * An inconsistent history gives an input error with its position, never a violation: a broken recording says nothing about the system.
  */
+
 import { NEMESIS, type Operation, type Process, shortText, shortValue } from '../../harness/history/index.ts';
+import { pooledBytes, pooledInts } from './pooled.ts';
 
 export const OK = 0;
 export const FAIL = 1;
@@ -40,10 +42,10 @@ export const IDLE = -1;
 
 export function pairCalls(operations: readonly Operation[]): PairedCalls {
   const length = operations.length;
-  const invocations = new Int32Array(length);
-  const completions = new Int32Array(length).fill(-1);
-  const outcomes = new Uint8Array(length).fill(INFO);
-  const callAt = new Int32Array(length).fill(-1);
+  const invocations = pooledInts(length);
+  const completions = pooledInts(length).fill(-1);
+  const outcomes = pooledBytes(length).fill(INFO);
+  const callAt = pooledInts(length).fill(-1);
   const pending = new PendingCalls();
   let count = 0;
   let time = Number.NEGATIVE_INFINITY;
@@ -111,7 +113,7 @@ const describe = ({ f, index }: Operation): string => `${shortText(f)} invoked a
 
 /** Process → its open call, `IDLE` or `RETIRED`. An array holds small process numbers, which are the usual ones; a map holds the others. */
 class PendingCalls {
-  #small = new Int32Array(1024).fill(IDLE);
+  #small = pooledInts(1024).fill(IDLE);
   readonly #large = new Map<number, number>();
 
   get(process: number): number {
@@ -148,7 +150,7 @@ export interface RealTimeOrder {
  * nemesis may use another clock.
  */
 export function realTimeOrder(operations: readonly Operation[], ties: Ties = 'concurrent'): RealTimeOrder {
-  const positions = new Int32Array(operations.length);
+  const positions = pooledInts(operations.length);
   if (ties === 'recorded') {
     for (let position = 0; position < positions.length; position++) positions[position] = position;
     return { positions, exact: true };

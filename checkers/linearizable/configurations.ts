@@ -14,6 +14,7 @@
  * the available operations of B, and needs no operation that B does not need. Then A can explain every continuation of the history that B
  * can explain. The comparison is exact: it never relies on hashes.
  */
+import { pooledInts } from './pooled.ts';
 import type { Trace } from './trace.ts';
 
 /** Index of the first mask word in a row. */
@@ -31,17 +32,17 @@ export class Configurations {
   count = 0;
   traces: (Trace | undefined)[] | undefined;
   /** Row → the next row with the same state, or -1. */
-  #chain = new Int32Array(INITIAL_ROWS);
+  #chain = pooledInts(INITIAL_ROWS);
   /** State → the first row of its chain. Valid only if the state's stamp equals `#stamp`. */
-  #heads = new Int32Array(64);
-  #stamps = new Int32Array(64);
+  #heads = pooledInts(64);
+  #stamps = pooledInts(64);
   #stamp = 1;
   #dropped = 0;
 
   constructor(words: number, traced: boolean) {
     this.words = words;
     this.stride = AVAILABLE + 2 * words;
-    this.rows = new Int32Array(INITIAL_ROWS * this.stride);
+    this.rows = pooledInts(INITIAL_ROWS * this.stride);
     this.traces = traced ? [] : undefined;
   }
 
@@ -179,7 +180,7 @@ export class Configurations {
   /** A copy with longer masks, for more slots. */
   widened(words: number): Configurations {
     const wider = new Configurations(words, this.traces !== undefined);
-    const row = new Int32Array(wider.stride);
+    const row = pooledInts(wider.stride);
     for (let at = 0; at < this.count; at++) {
       const base = at * this.stride;
       row.fill(0);
@@ -198,20 +199,20 @@ export class Configurations {
   }
 
   #growRows(): void {
-    const rows = new Int32Array(this.rows.length * 2);
+    const rows = pooledInts(this.rows.length * 2);
     rows.set(this.rows);
     this.rows = rows;
-    const chain = new Int32Array(this.#chain.length * 2);
+    const chain = pooledInts(this.#chain.length * 2);
     chain.set(this.#chain);
     this.#chain = chain;
   }
 
   #growHeads(state: number): void {
     const length = Math.max(state + 1, this.#heads.length * 2);
-    const heads = new Int32Array(length);
+    const heads = pooledInts(length);
     heads.set(this.#heads);
     this.#heads = heads;
-    const stamps = new Int32Array(length);
+    const stamps = pooledInts(length);
     stamps.set(this.#stamps);
     this.#stamps = stamps;
   }

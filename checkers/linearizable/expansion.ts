@@ -16,8 +16,10 @@
  *    useful as B if A completes earlier, A is needed if B is, and A could not be hidden before the last overwrite if B could not. Every
  *    explanation that uses B now and A later also works the other way round.
  */
+
 import type { Budget } from './budget.ts';
 import { AVAILABLE, Configurations } from './configurations.ts';
+import { pooledInts } from './pooled.ts';
 import { NEVER, OVERWRITE, type Problem, READ, UPDATE } from './problem.ts';
 import type { Trace } from './trace.ts';
 import { traceApplied, traceHidden } from './tracing.ts';
@@ -51,8 +53,8 @@ export class Expansion {
   #target = 0;
   #event = 0;
   /** Action → the ranks of its operations that have been tried (see `#isTried`). Valid only if `#triedSerial` equals `#serial`. */
-  #tried = new Int32Array(64);
-  #triedSerial = new Int32Array(64);
+  #tried = pooledInts(64);
+  #triedSerial = pooledInts(64);
   #serial = 0;
   #stopped: Stopped | undefined;
   #steps = 0;
@@ -69,7 +71,7 @@ export class Expansion {
     this.#before = this.#survivors;
     this.#after = this.#survivors;
     this.#hiddenSequences = this.#survivors;
-    this.#row = new Int32Array(0);
+    this.#row = pooledInts(0);
     this.#hiddenRow = this.#row;
     this.widen(1);
   }
@@ -78,16 +80,16 @@ export class Expansion {
     this.#before = new Configurations(words, this.#traced);
     this.#after = new Configurations(words, this.#traced);
     this.#hiddenSequences = new Configurations(words, this.#traced);
-    this.#row = new Int32Array(this.#before.stride);
-    this.#hiddenRow = new Int32Array(this.#before.stride);
+    this.#row = pooledInts(this.#before.stride);
+    this.#hiddenRow = pooledInts(this.#before.stride);
   }
 
   /** Makes room for an action. Call this before an operation with the action becomes available. */
   addAction(action: number): void {
     if (action < this.#tried.length) return;
     const length = Math.max(action + 1, this.#tried.length * 2);
-    this.#tried = new Int32Array(length);
-    this.#triedSerial = new Int32Array(length);
+    this.#tried = pooledInts(length);
+    this.#triedSerial = pooledInts(length);
     this.#serial = 0;
   }
 

@@ -1,7 +1,9 @@
 /** Translates the calls of a partition into a `Problem` for the search. */
+
 import { type Call, canonical, type Model, UNKNOWN_OUTPUT } from '../models/index.ts';
 import { modelSpace } from './model-space.ts';
 import type { Partition, PartitionedHistory } from './partitions.ts';
+import { pooledBytes } from './pooled.ts';
 import { NEVER, type Problem } from './problem.ts';
 import type { RegisterColumns } from './register-columns.ts';
 import { registerSpace } from './register-space.ts';
@@ -67,7 +69,7 @@ export function registerProblem(columns: RegisterColumns, relevant: Uint8Array, 
 
 function obligations(completedAt: Int32Array): Uint8Array {
   // `Uint8Array.from` with a function takes ten times as long as this loop.
-  const obliged = new Uint8Array(completedAt.length);
+  const obliged = pooledBytes(completedAt.length);
   for (let call = 0; call < obliged.length; call++) obliged[call] = completedAt[call] === NEVER ? 0 : 1;
   return obliged;
 }

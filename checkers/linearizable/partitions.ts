@@ -2,9 +2,11 @@
  * Splits a history into partitions that can be judged alone (linearizability is local: Herlihy and Wing 1990, §3.3). Calls that constrain
  * nothing are left out.
  */
+
 import type { Operation } from '../../harness/history/index.ts';
 import type { Call, Model } from '../models/index.ts';
 import { type Calls, FAIL, type HistoryProblem, INFO, OK, pairCalls, type RealTimeOrder, realTimeOrder, type Ties } from './calls.ts';
+import { pooledInts } from './pooled.ts';
 import { NEVER } from './problem.ts';
 import { isObservedMismatch, judgedCall, keyOf, type Reading, type Semantics, subjectOf, unknownFunction } from './semantics.ts';
 
@@ -24,7 +26,7 @@ export interface Partition {
 
 /** Local call → position of its invocation in `events`. */
 export function invocationPositions({ count, events }: Partition): Int32Array {
-  const invokedAt = new Int32Array(count);
+  const invokedAt = pooledInts(count);
   for (let position = 0; position < events.length; position++) {
     const event = events[position] as number;
     if ((event & 1) === 0) invokedAt[event >> 1] = position;
@@ -106,12 +108,12 @@ class Members {
   readonly callCounts: number[] = [];
   readonly eventCounts: number[] = [];
   /** `OK`, `FAIL` or `INFO` → how many calls of the history ended so. */
-  readonly outcomes = new Int32Array(3);
+  readonly outcomes = pooledInts(3);
   constraining = 0;
   readonly #numbers = new Map<string | undefined, number>();
 
   constructor(calls: number) {
-    this.partitionOf = new Int32Array(calls).fill(-1);
+    this.partitionOf = pooledInts(calls).fill(-1);
   }
 
   add(call: number, key: string | undefined, outcome: number): void {
@@ -172,10 +174,10 @@ export function distribute(
   const nextCalls = firstCalls.slice();
   const nextEvents = firstEvents.slice();
   const placed = firstCalls.at(-1) as number;
-  const placedCalls = new Int32Array(placed);
-  const events = new Int32Array(firstEvents.at(-1) as number);
-  const completedAt = new Int32Array(placed).fill(NEVER);
-  const placeOf = new Int32Array(calls.count).fill(-1);
+  const placedCalls = pooledInts(placed);
+  const events = pooledInts(firstEvents.at(-1) as number);
+  const completedAt = pooledInts(placed).fill(NEVER);
+  const placeOf = pooledInts(calls.count).fill(-1);
   for (let at = 0; at < positions.length; at++) {
     const position = positions[at] as number;
     const call = calls.callAt[position] as number;
@@ -216,7 +218,7 @@ export function distribute(
 
 /** The start of each part when parts with these lengths follow one another, and the end of the last part. */
 function beginnings(counts: readonly number[]): Int32Array {
-  const found = new Int32Array(counts.length + 1);
+  const found = pooledInts(counts.length + 1);
   for (const [number, count] of counts.entries()) found[number + 1] = (found[number] as number) + count;
   return found;
 }

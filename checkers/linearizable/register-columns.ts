@@ -1,6 +1,8 @@
 /** Stores the calls of a history as register actions, in columns (typed arrays), with a number for each value. */
+
 import { type Call, Interner, type RegisterAction } from '../models/index.ts';
 import type { Partition, PartitionedHistory } from './partitions.ts';
+import { pooledBytes, pooledInts } from './pooled.ts';
 import { NEVER } from './problem.ts';
 
 export const REGISTER_READ = 0;
@@ -44,9 +46,9 @@ export class RegisterTable {
 
   constructor(history: PartitionedHistory, asRegister: (call: Call) => RegisterAction | undefined, initial: unknown) {
     const { placeOf, placed } = history;
-    this.#kinds = new Uint8Array(placed);
-    this.#first = new Int32Array(placed);
-    this.#second = new Int32Array(placed);
+    this.#kinds = pooledBytes(placed);
+    this.#first = pooledInts(placed);
+    this.#second = pooledInts(placed);
     this.#initial = this.#values.intern(initial);
     for (let call = 0; call < placeOf.length; call++) {
       const place = placeOf[call] as number;
@@ -60,8 +62,8 @@ export class RegisterTable {
       this.#first[place] = this.#values.intern(action.kind === 'cas' ? action.expected : action.value);
       if (action.kind === 'cas') this.#second[place] = this.#values.intern(action.value);
     }
-    this.#local = new Int32Array(this.#values.size);
-    this.#stamps = new Int32Array(this.#values.size);
+    this.#local = pooledInts(this.#values.size);
+    this.#stamps = pooledInts(this.#values.size);
   }
 
   /**
@@ -98,8 +100,8 @@ export class RegisterTable {
  * expects.) If an order of the calls explains the history, it still does so after this call is removed.
  */
 export function relevantCalls({ kinds, first, second, valueCount }: RegisterColumns, completedAt: Int32Array): Uint8Array {
-  const relevant = new Uint8Array(kinds.length).fill(1);
-  const observed = new Uint8Array(valueCount);
+  const relevant = pooledBytes(kinds.length).fill(1);
+  const observed = pooledBytes(valueCount);
   const expecting: number[] = [];
   let unknowns = 0;
   for (let local = 0; local < kinds.length; local++) {

@@ -1,7 +1,9 @@
 /**
  * The state space of a register. A state is the number of a value, and a step only compares two numbers, so no table of steps is needed.
  */
+
 import { canonical } from '../models/index.ts';
+import { pooledBytes, pooledInts } from './pooled.ts';
 import { OVERWRITE, READ, type StateSpace, UPDATE } from './problem.ts';
 import { REGISTER_CAS, REGISTER_DIFFERS, REGISTER_READ, REGISTER_WRITE, type RegisterColumns } from './register-columns.ts';
 
@@ -12,7 +14,7 @@ export interface RegisterSpace extends StateSpace {
 
 export function registerSpace({ kinds, first, second, valueCount, valueAt }: RegisterColumns): RegisterSpace {
   const numbers = new Map<number, number>();
-  const actions = new Int32Array(kinds.length);
+  const actions = pooledInts(kinds.length);
   const examples: number[] = [];
   for (let local = 0; local < kinds.length; local++) {
     const key = (kinds[local] as number) + 4 * ((first[local] as number) + valueCount * (second[local] as number));
@@ -24,13 +26,18 @@ export function registerSpace({ kinds, first, second, valueCount, valueAt }: Reg
     }
     actions[local] = action;
   }
-  const kindOf = Uint8Array.from(examples, (local) => kinds[local] as number);
-  const firstOf = Int32Array.from(examples, (local) => first[local] as number);
-  const secondOf = Int32Array.from(examples, (local) => second[local] as number);
-  const natures = kindOf.map((kind, action) => {
-    if (kind === REGISTER_WRITE) return OVERWRITE;
-    return kind === REGISTER_CAS && firstOf[action] !== secondOf[action] ? UPDATE : READ;
-  });
+  const kindOf = pooledBytes(examples.length);
+  const firstOf = pooledInts(examples.length);
+  const secondOf = pooledInts(examples.length);
+  const natures = pooledBytes(examples.length);
+  for (let action = 0; action < examples.length; action++) {
+    const local = examples[action] as number;
+    const kind = kinds[local] as number;
+    kindOf[action] = kind;
+    firstOf[action] = first[local] as number;
+    secondOf[action] = second[local] as number;
+    natures[action] = kind === REGISTER_WRITE ? OVERWRITE : kind === REGISTER_CAS && first[local] !== second[local] ? UPDATE : READ;
+  }
   return {
     actions,
     nature: (action) => natures[action] as number,

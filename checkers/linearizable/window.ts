@@ -3,6 +3,7 @@
  * frees its slot when it completes. So the length of a mask depends on how many operations are open at a time, not on the length of the
  * history.
  */
+import { pooledBytes, pooledInts } from './pooled.ts';
 import { NEVER, OVERWRITE, type Problem, READ, UPDATE } from './problem.ts';
 
 /** How many earlier events the window caches `invokedBefore` for. */
@@ -12,18 +13,18 @@ export class Window {
   /** Words in a mask. Each word has 32 slots. */
   words = 1;
   /** Slot → operation, -1 when free. */
-  slotOperation = new Int32Array(32).fill(-1);
-  slotAction = new Int32Array(32);
-  slotNature = new Uint8Array(32);
+  slotOperation = pooledInts(32).fill(-1);
+  slotAction = pooledInts(32);
+  slotNature = pooledBytes(32);
   /** Slot → position of its operation's invocation. */
-  slotInvokedAt = new Int32Array(32);
+  slotInvokedAt = pooledInts(32);
   /** Operation → slot, or -1 when it is not open. */
   slotOf: Int32Array<ArrayBuffer>;
   /** Slots of the open operations that can change the state, in the order of their completions. */
-  order = new Int32Array(32);
+  order = pooledInts(32);
   orderCount = 0;
   /** Mask of the slots whose operation overwrites the state. */
-  overwrites = new Int32Array(1);
+  overwrites = pooledInts(1);
   /** Some `info` operations are open without a slot (see `search.ts`). */
   hasWaitingInfo = false;
   /** Slots from this number on have never been used. */
@@ -33,20 +34,20 @@ export class Window {
 
   // Caches. An entry is valid if its stamp equals `#stamp`, which changes whenever an operation is opened or closed.
   // By state: the masks that `unchanging` and `updates` return.
-  #unchanging = new Int32Array(64);
-  #updates = new Int32Array(64);
-  #stamps = new Int32Array(64);
+  #unchanging = pooledInts(64);
+  #updates = pooledInts(64);
+  #stamps = pooledInts(64);
   #stamp = 1;
   // By earlier event: the results of `invokedBefore` and `earliestEquivalent`. Configurations refer to few such events at a time.
-  readonly #pastEvents = new Int32Array(PASTS).fill(-1);
-  readonly #pastStamps = new Int32Array(PASTS);
-  readonly #pastEquivalents = new Int32Array(PASTS);
-  #pasts = new Int32Array(PASTS);
+  readonly #pastEvents = pooledInts(PASTS).fill(-1);
+  readonly #pastStamps = pooledInts(PASTS);
+  readonly #pastEquivalents = pooledInts(PASTS);
+  #pasts = pooledInts(PASTS);
   readonly #problem: Problem;
 
   constructor(problem: Problem) {
     this.#problem = problem;
-    this.slotOf = new Int32Array(problem.actions.length).fill(-1);
+    this.slotOf = pooledInts(problem.actions.length).fill(-1);
   }
 
   /** No slot is free. Call `widen` before the next `open`. */
@@ -93,13 +94,13 @@ export class Window {
     this.slotAction = grown(this.slotAction, slots);
     this.slotInvokedAt = grown(this.slotInvokedAt, slots);
     this.order = grown(this.order, slots);
-    const natures = new Uint8Array(slots);
+    const natures = pooledBytes(slots);
     natures.set(this.slotNature);
     this.slotNature = natures;
     this.overwrites = grown(this.overwrites, this.words);
-    this.#unchanging = new Int32Array(this.#stamps.length * this.words);
-    this.#updates = new Int32Array(this.#stamps.length * this.words);
-    this.#pasts = new Int32Array(PASTS * this.words);
+    this.#unchanging = pooledInts(this.#stamps.length * this.words);
+    this.#updates = pooledInts(this.#stamps.length * this.words);
+    this.#pasts = pooledInts(PASTS * this.words);
     this.#stamp++;
   }
 
@@ -199,7 +200,7 @@ export class Window {
 }
 
 function grown(from: Int32Array<ArrayBuffer>, length: number): Int32Array<ArrayBuffer> {
-  const to = new Int32Array(length);
+  const to = pooledInts(length);
   to.set(from);
   return to;
 }
