@@ -8,10 +8,12 @@ import { NEMESIS, type Operation } from '../../harness/history/index.ts';
 import { type Call, canonical, MISMATCH, type Model, UNKNOWN_OUTPUT } from '../models/index.ts';
 import { clientOf, realTimeOrder } from './calls.ts';
 import { checkLinearizable } from './check.ts';
+import { prepare } from './judge.ts';
 import { namesValuesLater } from './open-values.ts';
+import type { PartitionedHistory } from './partitions.ts';
 import type { LinearizabilityOptions, LinearizabilityResult } from './result.ts';
 import { modelCall } from './semantics.ts';
-import { withOpenOnesApart } from './ties/prefix.ts';
+import { endedCalls, operationsOn, withResultsOf } from './ties/prefix.ts';
 
 /** With more candidates than this, the list would be too long to help. */
 const maxCandidates = 24;
@@ -31,7 +33,8 @@ export function allowedResults<S>(
   const cut = operations.find((one) => one.index === completion && clientOf(one) === firstImpossible.process);
   // The candidates come from the invocations, so they would miss values that only completions name.
   if (cut === undefined || namesValuesLater(operations, options.model)) return undefined;
-  const prefix = prefixUpTo(operations, cut, result.key);
+  const { positions, exact } = realTimeOrder(operations);
+  const prefix = exact ? prefixUpTo(operations, positions, cut, result.key) : tiedPrefixUpTo(operations, options, cut, result.key);
   const invoked = prefix.find(({ index, type }) => index === invocation && type === 'invoke');
   const replacement = invoked === undefined ? undefined : replacementFor(invoked, cut, options.model);
   const candidates = replacement === undefined ? undefined : candidatesOf(prefix, options);
@@ -69,11 +72,15 @@ function inOrder(a: unknown, b: unknown): number {
  * The history of the object up to the completion `cut`. Operations that complete later are still open in it. Operations that fail later are
  * left out, because they never took effect.
  */
-function prefixUpTo(operations: readonly Operation[], cut: Operation, key: string | undefined): readonly Operation[] {
+function prefixUpTo(
+  operations: readonly Operation[],
+  positions: Int32Array,
+  cut: Operation,
+  key: string | undefined,
+): readonly Operation[] {
   const open = new Map<Operation['process'], Operation>();
   const failedLater = new Set<Operation>();
   const prefix: Operation[] = [];
-  const { positions } = realTimeOrder(operations);
   const past = new Uint8Array(operations.length);
   for (let at = positions.findIndex((position) => operations[position] === cut) + 1; at < positions.length; at++)
     past[positions[at] as number] = 1;
@@ -91,7 +98,22 @@ function prefixUpTo(operations: readonly Operation[], cut: Operation, key: strin
     if (type === 'invoke') open.set(process, operation);
     else open.delete(process);
   }
-  return withOpenOnesApart(prefix.filter((operation) => !failedLater.has(operation)));
+  return prefix.filter((operation) => !failedLater.has(operation));
+}
+
+/** The same if several clients did more than one operation at one time. The cut is the one with which the operation was blamed. */
+function tiedPrefixUpTo<S>(
+  operations: readonly Operation[],
+  options: LinearizabilityOptions<S>,
+  cut: Operation,
+  key: string | undefined,
+): readonly Operation[] {
+  const whole = prepare(operations, options);
+  if ('problem' in whole) return [];
+  const own = prepare(operationsOn(whole, key), options) as PartitionedHistory;
+  const ended = endedCalls(own, options.model);
+  const known = ended.slice(0, ended.findIndex((call) => own.operations[own.calls.completions[call] as number] === cut) + 1);
+  return known.length === 0 ? [] : withResultsOf(own, known);
 }
 
 /** The impossible operation as it would have been if it had found this value. */

@@ -36,18 +36,20 @@ export function explain<S>(
   const longestPartials = history.isFiner ? [] : ordersBefore(cut, recorded, name, within);
   const found = { ...(abortedReads.length === 0 ? {} : { abortedReads }), ...(longestPartials.length === 0 ? {} : { longestPartials }) };
   if (minimal === undefined) return found;
-  const chronological = (a: NamedCall, b: NamedCall): number => a.invocation - b.invocation;
-  const core = minimal.core.map(name).sort(chronological);
   // A core can do without the impossible operation if that only had to return something else to explain it. A reader still has to see its result.
   const impossible = (partition.events[event] as number) >> 1;
   const needed = new Set(minimal.core.includes(impossible) ? minimal.context : [...minimal.context, impossible]);
-  const context = [...needed].map(name).sort(chronological);
+  return { ...found, ...withIndexes(minimal.core.map(name), [...needed].map(name), minimal.verified) };
+}
+
+/** A contradiction in both forms of the result. */
+export function withIndexes(core: readonly NamedCall[], context: readonly NamedCall[], verified: boolean): Found {
+  const chronological = (a: NamedCall, b: NamedCall): number => a.invocation - b.invocation;
   const indexes = [...core, ...context].flatMap(({ invocation, completion }) =>
     completion === undefined ? [invocation] : [invocation, completion],
   );
   return {
-    ...found,
-    minimal: { core, context, verified: minimal.verified, before: [] },
+    minimal: { core: core.toSorted(chronological), context: context.toSorted(chronological), verified, before: [] },
     minimalSubHistory: indexes.sort((a, b) => a - b),
   };
 }

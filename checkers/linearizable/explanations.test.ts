@@ -115,6 +115,8 @@ describe('explanations are true', () => {
       seen.invalid++;
       const seed = `seed ${number}: ${JSON.stringify(history)}`;
       const subject = { history, model, initial, impossible: result.firstImpossible as NamedCall };
+      // `ties/` has tests for these.
+      if (!realTimeOrder(history).exact) continue;
       const prefix = upTo(subject);
       expect(oracle(prefix, model, initial), seed).toBe(false);
       const open = prefix.filter(({ index }) => index !== subject.impossible.completion);

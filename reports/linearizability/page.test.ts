@@ -99,3 +99,12 @@ describe('the page of a check', () => {
     expect(text).toContain('only 2 possible');
   });
 });
+
+it('calls an operation impossible on its own only if the checker found that', () => {
+  const pageOf = (core: readonly number[]): string => {
+    const story = tellStory({ impossible: 4, core, context: [], minimal: false, orders: [] }, operations);
+    return checkPage({ verdict: 'invalid', summary: '', file: 'a', facts: {}, warnings: [], ...defined({ story }) }, '');
+  };
+  expect(pageOf([4])).toContain('impossible on its own');
+  expect(pageOf([])).not.toMatch(/on its own|No order of these/);
+});

@@ -35,7 +35,7 @@ ${warnings.map((warning) => html`<p class="small is-unknown">${mark('unknown')} 
 ${
   story === undefined
     ? undefined
-    : html`<p class="small quiet under">No order of these operations explains all their results. Each row is a process; time runs from left to right.</p>
+    : html`<p class="small quiet under">${story.lacksCore ? 'These are the last operations before it.' : 'No order of these operations explains all their results.'} Each row is a process; time runs from left to right.</p>
 ${violationFigure(story)}`
 }
 ${picture}

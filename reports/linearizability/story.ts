@@ -72,6 +72,8 @@ export interface Story {
   readonly minimal: boolean;
   /** How many operations contradict each other. If there are too many, only the last are shown. */
   readonly coreSize: number;
+  /** The checker didn't find out which operations contradict the impossible one. Those that are shown may have an order. */
+  readonly lacksCore?: true;
   readonly allowed?: readonly unknown[];
   readonly mayNotBeFirst?: true;
   /** No operation had put the value there that the impossible one found. */
@@ -131,6 +133,7 @@ export function tellStory(found: Contradiction, history: readonly Operation[], o
     // The story adds the impossible operation to a core that does without it.
     minimal: found.minimal && found.core.includes(found.impossible),
     coreSize: new Set([...sortInvocations(found.core, pairs), found.impossible]).size,
+    ...(found.core.length === 0 ? { lacksCore: true } : {}),
     ...defined({ allowed: found.allowed, mayNotBeFirst: found.mayNotBeFirst }),
     neverWritten: found.allowed !== undefined && isNeverWritten(found.impossible, history, pairs, options.initial),
     ...defined({

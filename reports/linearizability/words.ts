@@ -102,7 +102,8 @@ export function steps(story: Story): readonly Step[] {
       ...(latest.length === 0 ? [] : [`after ${stepNumbers(latest.map(number))} had ended`]),
       ...(open.length === 0 ? [] : [`while ${stepNumbers(open.map(number))} ${open.length === 1 ? 'was' : 'were'} still open`]),
     ].join(', ');
-    const sentence = shown.length === 1 ? 'is impossible on its own' : when === '' ? 'comes first' : `began ${when}`;
+    const alone = story.lacksCore ? 'fits no order of the operations before it' : 'is impossible on its own';
+    const sentence = shown.length === 1 ? alone : when === '' ? 'comes first' : `began ${when}`;
     return {
       call,
       text: `by process ${call.client ?? call.process} ${sentence}.${ending(call)}`,

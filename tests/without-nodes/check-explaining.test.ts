@@ -49,3 +49,10 @@ it('says why two orders count if whole operations all have the same time', async
   const { code, stdout } = await check('', whole(0, 'write', 1), whole(1, 'write', 2), whole(2, 'read', 1));
   expect([code, stdout]).toEqual([2, expect.stringContaining('all times are equal')]);
 });
+
+it('chooses the initial state that explains most by time, not by line', async () => {
+  const timed = (process: number, from: number, events: readonly object[]) =>
+    events.map((one, at) => ({ ...one, process, time: from + at }));
+  const { stderr } = await check('--initial any', timed(0, 10, call('read', null, 1)), timed(1, 0, call('read', null, 2)));
+  expect(stderr).toContain('begins with 2');
+});

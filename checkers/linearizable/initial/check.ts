@@ -8,6 +8,7 @@
 import { type Operation, shortValue } from '../../../harness/history/index.ts';
 import { canonical } from '../../models/index.ts';
 import { budgetOf } from '../budget.ts';
+import { nameCall } from '../evidence.ts';
 import { objectOf, prepare } from '../judge.ts';
 import { judgeMeanings } from '../meanings.ts';
 import { checkOneMeaningInParallel, type ParallelOptions } from '../parallel/index.ts';
@@ -15,7 +16,18 @@ import type { Partition, PartitionedHistory } from '../partitions.ts';
 import type { LinearizabilityResult } from '../result.ts';
 import { keyOf } from '../semantics.ts';
 import { searchTies } from '../ties/search.ts';
-import { count, exhaustion, explained, notAHistory, nothingExamined, nothingRead, unclearOrder, unknown, vacuous } from '../verdicts.ts';
+import {
+  count,
+  exhaustion,
+  explained,
+  notAHistory,
+  nothingExamined,
+  nothingRead,
+  notLinearizable,
+  unclearOrder,
+  unknown,
+  vacuous,
+} from '../verdicts.ts';
 import { initialCandidates } from './candidates.ts';
 import { couldBeWrong } from './could-be-wrong.ts';
 
@@ -66,7 +78,11 @@ async function checkOneMeaning<S>(operations: readonly Operation[], options: Fro
   const { model, limits } = options;
   const initialOf = (partition: Partition): unknown => apart.initialStates.get(objectOf(history, partition, model));
   const together = searchTies(history, model, initialOf, budgetOf({ ...limits, timeMs: deadline - performance.now() }));
-  return together.outcome === 'linearizable' ? apart : { ...unclearOrder(apart.examined), ...none };
+  if (together.outcome === 'linearizable') return apart;
+  if (together.outcome === 'exhausted') return { ...unknown(exhaustion(together.reason, undefined, limits), apart.examined), ...none };
+  // Other initial states might explain each object too, and not contradict each other.
+  if (options.initially.any === true) return { ...unclearOrder(apart.examined), ...none };
+  return { ...notLinearizable(undefined, nameCall(history, model, together.call), apart.examined), mayNotBeFirst: true, ...none };
 }
 
 /** Objects that begin in the same state. */
@@ -155,7 +171,8 @@ class InitialStateSearch<S> {
     for (const initial of candidates) {
       const result = await this.#judge(operations, initial, 'none');
       if (result.verdict === 'invalid') {
-        const completion = result.firstImpossible?.completion ?? -1;
+        // An index need not grow with time, for example if a file has the lines of each client together.
+        const completion = operations.findIndex(({ index }) => index === result.firstImpossible?.completion);
         if (furthest === undefined || completion > furthest.completion) furthest = { result, completion, initial };
       } else if (this.#isExplained(result)) {
         this.#found.set(key, initial);

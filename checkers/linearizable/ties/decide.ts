@@ -18,24 +18,30 @@ export function decideTies<S>(loose: PartitionedHistory, options: Linearizabilit
   const { model, initial, limits } = options;
   const judgeWith = (ties: Ties, operations = loose.operations): LinearizabilityResult =>
     judge(prepare(operations, options, ties) as PartitionedHistory, { ...options, evidence: 'none' }, budget);
+  // Each method prepares the whole history before it looks at the budget.
+  const isOver = (): boolean => budget.exceeded(() => 0) !== undefined;
+  const undecided = (limit: 'time' | 'memory'): LinearizabilityResult =>
+    withAdvice(unknown(exhaustion(limit, undefined, limits), count(loose)));
   // The events may have happened in the order of the file.
   const strict = judgeWith('recorded');
   if (strict.verdict === 'valid' || strict.reason?.kind === 'vacuous') return strict;
+  if (isOver()) return undecided('time');
   const overlapping = judge(loose, { ...options, evidence: 'none' }, budget);
   if (overlapping.verdict === 'invalid' || overlapping.reason !== undefined) return overlapping;
   const search = (within: Budget): LinearizabilityResult => {
+    if (isOver()) return undecided('time');
     const found = searchTies(loose, model, () => initial, within);
     if (found.outcome === 'linearizable') return overlapping;
-    if (found.outcome === 'exhausted') return withAdvice(unknown(exhaustion(found.reason, undefined, limits), count(loose)));
+    if (found.outcome === 'exhausted') return undecided(found.reason);
     return notLinearizable(found.partition && objectOf(loose, found.partition, model), nameCall(loose, model, found.call), count(loose));
   };
-  const likely = likelyOrder(loose, model);
+  const likely = likelyOrder(loose, model, budget);
   if (likely !== undefined && judgeWith('recorded', likely).verdict === 'valid') return overlapping;
   const quick = search(eitherBudget(budget, countedBudget((quickSteps + quickStepsPerCall * loose.placed) / stepsBetweenChecks)));
   if (quick.verdict !== 'unknown') return quick;
   // Most violations need the order of one client only.
   for (const client of clientsOf(loose.operations)) {
-    if (budget.exceeded(() => 0) !== undefined) break;
+    if (isOver()) break;
     const result = judgeWith({ client });
     if (result.verdict === 'invalid') return result;
   }

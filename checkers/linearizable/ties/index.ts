@@ -1,14 +1,15 @@
 /** Judges a history in which several clients did more than one operation at the same time, and explains a violation. */
-import type { Operation } from '../../../harness/history/index.ts';
+import type { Operation, Process } from '../../../harness/history/index.ts';
 import { type Budget, budgetOf, eitherBudget } from '../budget.ts';
-import { clientOf, FAIL, INFO, realTimeOrder } from '../calls.ts';
-import { nameCall } from '../evidence.ts';
+import { clientOf, INFO } from '../calls.ts';
+import { nameCall, withIndexes } from '../evidence.ts';
 import { blameMs, judge, prepare } from '../judge.ts';
 import type { PartitionedHistory } from '../partitions.ts';
-import type { LinearizabilityOptions, LinearizabilityResult } from '../result.ts';
+import type { LinearizabilityOptions, LinearizabilityResult, NamedCall, PartialLinearization } from '../result.ts';
 import { notLinearizable } from '../verdicts.ts';
+import { TiedBlame } from './blame.ts';
 import { decideTies } from './decide.ts';
-import { withOpenOnesApart } from './prefix.ts';
+import { operationsOn } from './prefix.ts';
 
 /** A caller that wants no evidence often has more histories to check. */
 const quietBlameMs = 1_000;
@@ -24,63 +25,52 @@ export function judgeTies<S>(history: PartitionedHistory, given: Linearizability
   const timeMs = isQuiet ? quietBlameMs : blameMs(performance.now() - startedAt);
   const within = eitherBudget(budgetOf({ ...options.limits, timeMs }), budget);
   const own = prepare(operationsOn(history, decided.key), options) as PartitionedHistory;
-  const call = firstImpossibleCall(own, options, decided.firstImpossible?.invocation, within);
+  const blame = new TiedBlame(own, options, within);
+  const call = blame.firstImpossible(decided.firstImpossible?.invocation);
   if (call === undefined) return suspected;
-  const found = notLinearizable(decided.key, nameCall(own, options.model, call), decided.examined);
+  const name = (one: number): NamedCall => nameCall(own, options.model, one);
+  const found = notLinearizable(decided.key, name(call), decided.examined);
   if (isQuiet) return found;
-  // The usual explanation can follow the order of one client. Its orders might break that of the others.
-  const client = clientOf(own.operations[own.calls.invocations[call] as number] as Operation);
-  const usual = judge(prepare(own.operations, options, { client }) as PartitionedHistory, options, within);
-  if (usual.firstImpossible?.invocation !== found.firstImpossible?.invocation) return found;
-  const { longestPartials: _, mayNotBeFirst: __, minimal, ...evidence } = usual;
-  return { ...evidence, ...found, ...(minimal === undefined ? {} : { minimal: { ...minimal, verified: false } }) };
+  const usual = usualEvidence(own, name(call), options, within);
+  const core = usual.minimal === undefined ? blame.core(call) : undefined;
+  if (core === undefined) return { ...found, ...usual };
+  return { ...found, ...usual, ...withIndexes(core.map(name), blame.sourcesOf(core).map(name), false) };
 }
 
-function operationsOn({ operations, calls, callOf }: PartitionedHistory, key: string | undefined): readonly Operation[] {
-  if (key === undefined) return operations;
-  return operations.filter((_, position) => calls.callAt[position] !== -1 && callOf(calls.callAt[position] as number).key === key);
-}
+type Evidence = Pick<LinearizabilityResult, 'longestPartials' | 'minimal' | 'minimalSubHistory' | 'abortedReads'>;
 
-/** The first call at whose completion the results so far contradict each other. `undefined`: the budget ended first. */
-function firstImpossibleCall<S>(
+/** The usual explanation can follow the order of one client only. Returns what is true of it for all clients. */
+function usualEvidence<S>(
   history: PartitionedHistory,
+  impossible: NamedCall,
   options: LinearizabilityOptions<S>,
-  suspectIndex: number | undefined,
   budget: Budget,
-): number | undefined {
-  const { operations, calls, placeOf } = history;
-  const completed = Array.from(realTimeOrder(operations).positions).flatMap((position) => {
-    const call = calls.callAt[position] as number;
-    return call !== -1 && placeOf[call] !== -1 && calls.outcomes[call] !== INFO && calls.completions[call] === position ? [call] : [];
-  });
-  const suspect = completed.findIndex((call) => operations[calls.invocations[call] as number]?.index === suspectIndex);
-  const guesses = [suspect - 1, suspect];
-  let [explained, certain] = [0, completed.length - 1];
-  while (explained < certain) {
-    const guess = guesses.shift() ?? (explained + certain) >> 1;
-    if (guess < explained || guess >= certain) continue;
-    const prefix = prepare(knownAt(history, completed[guess] as number), options);
-    if ('problem' in prefix || budget.exceeded(() => 0) !== undefined) return undefined;
-    const { verdict, reason } = decideTies(prefix, options, budget);
-    if (verdict === 'invalid') certain = guess;
-    else if (verdict === 'valid' || reason?.kind === 'vacuous') explained = guess + 1;
-    else return undefined;
-  }
-  return completed[certain];
+): Evidence {
+  if (budget.exceeded(() => 0) !== undefined) return {};
+  const usual = judge(prepare(history.operations, options, { client: impossible.process }) as PartitionedHistory, options, budget);
+  if (usual.firstImpossible?.invocation !== impossible.invocation) return {};
+  const { minimal, minimalSubHistory, abortedReads } = usual;
+  const longestPartials = usual.longestPartials?.filter((order) => keepsOrderOfClients(history, order)) ?? [];
+  return {
+    ...(abortedReads === undefined ? {} : { abortedReads }),
+    ...(longestPartials.length === 0 ? {} : { longestPartials }),
+    ...(minimal === undefined || minimalSubHistory === undefined
+      ? {}
+      : { minimalSubHistory, minimal: { ...minimal, verified: minimal.verified && history.isOrderExact } }),
+  };
 }
 
-/** The history up to the completion of `last`. Operations that fail later never took effect. */
-function knownAt({ operations, calls, callOf }: PartitionedHistory, last: number): readonly Operation[] {
-  const { positions } = realTimeOrder(operations);
-  const past = positions.slice(0, positions.indexOf(calls.completions[last] as number) + 1).sort();
-  const isPast = new Set(past);
-  const prefix = Array.from(past).flatMap((position): readonly Operation[] => {
-    const [operation, call] = [operations[position] as Operation, calls.callAt[position] as number];
-    if (call === -1 || isPast.has(calls.completions[call] as number)) return [operation];
-    if (calls.outcomes[call] === FAIL) return [];
-    // The missing completion may have named the key, or a part of the argument.
-    const { key, input } = callOf(call);
-    return [{ ...operation, value: input, ...(key === undefined ? {} : { key }) }];
-  });
-  return withOpenOnesApart(prefix);
+function keepsOrderOfClients({ operations, calls, placeOf }: PartitionedHistory, order: PartialLinearization): boolean {
+  const places = new Map(order.calls.map(({ invocation }, place) => [invocation, place]));
+  /** Client → the last place in the order of the calls that it has ended so far. */
+  const latest = new Map<Process, number>();
+  for (const [position, operation] of operations.entries()) {
+    const call = calls.callAt[position] as number;
+    if (call === -1 || placeOf[call] === -1) continue;
+    const place = places.get((operations[calls.invocations[call] as number] as Operation).index) ?? Number.POSITIVE_INFINITY;
+    const before = latest.get(clientOf(operation)) ?? -1;
+    if (operation.type === 'invoke' && place < before) return false;
+    if (operation.type !== 'invoke' && calls.outcomes[call] !== INFO) latest.set(clientOf(operation), Math.max(before, place));
+  }
+  return true;
 }

@@ -4,6 +4,7 @@
  */
 import { NEMESIS, type Operation, type Process } from '../../../harness/history/index.ts';
 import type { Model } from '../../models/index.ts';
+import type { Budget } from '../budget.ts';
 import { clientOf, INFO } from '../calls.ts';
 import type { PartitionedHistory } from '../partitions.ts';
 import { type Forbids, hintsFor, type Precedes } from './hints.ts';
@@ -11,8 +12,8 @@ import { type Forbids, hintsFor, type Precedes } from './hints.ts';
 /** The time for a tick grows with the square of its events. A longer one keeps the order of its lines. */
 const mostEventsOfTick = 1_000;
 
-/** The operations in the guessed order. Each client keeps its own. `undefined`: nothing is known about this model. */
-export function likelyOrder<S>(history: PartitionedHistory, model: Model<S>): readonly Operation[] | undefined {
+/** The operations in the guessed order. Each client keeps its own. `undefined`: the model has no hints, or the budget ended. */
+export function likelyOrder<S>(history: PartitionedHistory, model: Model<S>, budget: Budget): readonly Operation[] | undefined {
   const hints = hintsFor(model);
   if (hints === undefined) return undefined;
   const forbidsOf: Forbids[] = [];
@@ -26,6 +27,7 @@ export function likelyOrder<S>(history: PartitionedHistory, model: Model<S>): re
   for (const [position, { process, time }] of history.operations.entries()) {
     if (process === NEMESIS) continue;
     if (tick.length > 0 && history.operations[tick[0] as number]?.time !== time) {
+      if (budget.exceeded(() => 0) !== undefined) return undefined;
       order.addTick(tick);
       tick = [];
     }

@@ -1,19 +1,21 @@
 /** Decides a history in which several clients did more than one operation at the same time: first each object alone, then all together. */
 import { type Model, sameValue } from '../../models/index.ts';
+import { provesSomething } from '../answers.ts';
 import type { Budget } from '../budget.ts';
 import type { Partition, PartitionedHistory } from '../partitions.ts';
 import { type RegisterColumns, RegisterTable } from '../register-columns.ts';
 import { LimitReached } from './explorer.ts';
 import { jointConflict } from './joint-search.ts';
 import { ObjectSearch } from './object-search.ts';
+import { endedCalls } from './prefix.ts';
 
-/** `call`: no order gets past it. `partition`: the one that has no explanation. Absent: each has one, but they contradict each other. */
+/** `call`: no order gets past its completion. `partition`: the one that has no explanation. Absent: each has one, but they contradict each other. */
 export type TiedOutcome =
   | { readonly outcome: 'linearizable' }
   | { readonly outcome: 'not-linearizable'; readonly call: number; readonly partition?: Partition }
   | { readonly outcome: 'exhausted'; readonly reason: 'time' | 'memory' };
 
-export const stepsBetweenChecks = 512;
+export const stepsBetweenChecks = 64;
 
 export function searchTies<S>(
   history: PartitionedHistory,
@@ -29,6 +31,12 @@ export function searchTies<S>(
     const limit = budget.exceeded(() => bytes + finishedBytes + (objects.at(-1)?.bytes() ?? 0));
     if (limit !== undefined) throw new LimitReached(limit);
   };
+  /** A plain write can't be wrong, so the next result among these calls is named instead. */
+  const answerNear = (call: number, calls: Iterable<number>): number => {
+    const own = new Set(calls);
+    const ended = endedCalls(history, model).filter((one) => own.has(one));
+    return ended.slice(ended.indexOf(call)).find((one) => provesSomething(model, history.callOf(one))) ?? call;
+  };
   const table = model.asRegister && new RegisterTable(history, model.asRegister, model.init(undefined));
   try {
     for (let number = 0; number < history.partitionCount; number++) {
@@ -38,10 +46,13 @@ export function searchTies<S>(
       const object = new ObjectSearch(history, { partition, model, initial, columns }, onStep);
       finishedBytes += objects.at(-1)?.bytes() ?? 0;
       objects.push(object);
-      if (!object.canFinish(object.start)) return { outcome: 'not-linearizable', call: object.lastReached, partition };
+      if (!object.canFinish(object.start))
+        return { outcome: 'not-linearizable', call: answerNear(object.lastReached, partition.calls), partition };
     }
     const call = objects.length < 2 ? undefined : jointConflict(history, objects, onStep);
-    return call === undefined ? { outcome: 'linearizable' } : { outcome: 'not-linearizable', call };
+    return call === undefined
+      ? { outcome: 'linearizable' }
+      : { outcome: 'not-linearizable', call: answerNear(call, history.placeOf.keys()) };
   } catch (error) {
     if (error instanceof LimitReached) return { outcome: 'exhausted', reason: error.limit };
     throw error;

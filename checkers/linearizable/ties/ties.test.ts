@@ -2,11 +2,15 @@ import { describe, expect, it } from 'vitest';
 import type { Operation } from '../../../harness/history/index.ts';
 import { type Model, type ModelName, models } from '../../models/index.ts';
 import { allowedResults } from '../allowed-results.ts';
+import { provesSomething } from '../answers.ts';
+import { countedBudget, unlimited } from '../budget.ts';
 import { realTimeOrder } from '../calls.ts';
 import { checkLinearizable } from '../check.ts';
 import { checkFromInitialStates } from '../initial/index.ts';
 import { prepare } from '../judge.ts';
 import type { PartitionedHistory } from '../partitions.ts';
+import type { LinearizabilityOptions, LinearizabilityResult } from '../result.ts';
+import { judgedCall } from '../semantics.ts';
 import { crowdedHistory, type LiveObject } from '../testing/crowded-history.ts';
 import { collection, growingSet, log } from '../testing/crowded-workloads.ts';
 import { oracle } from '../testing/oracle.ts';
@@ -18,6 +22,7 @@ import { searchTies } from './search.ts';
 const limits = { timeMs: 60_000, memoryBytes: 1e9 };
 const histories = Number(process.env['ORACLE_HISTORIES'] ?? 400);
 const model = models['cas-register'];
+const semantics = { nilReads: 'value', failedCas: 'ignore' } as const;
 
 type Step = readonly [process: number, f: string, value: unknown, key?: string];
 
@@ -55,15 +60,23 @@ describe('if several clients do more than one operation at the same time', () =>
     const history = atOneTime([0, 'write', 1, 'x'], [0, 'read', null, 'y'], [1, 'write', 1, 'y'], [1, 'read', null, 'x']);
     const result = checkLinearizable(history, { model, limits });
     expect([result.verdict, result.key, result.firstImpossible?.invocation]).toEqual(['invalid', undefined, 6]);
+    expect(result.minimal?.core.map(({ invocation }) => invocation)).toEqual([0, 2, 4, 6]);
+  });
+
+  it('a read is blamed, and not the write whose line comes last', () => {
+    const history = atOneTime([0, 'read', 2], [0, 'read', 1], [1, 'write', 1], [1, 'write', 2]);
+    const { firstImpossible, minimalSubHistory } = checkLinearizable(history, { model, limits });
+    expect([firstImpossible?.invocation, minimalSubHistory]).toEqual([2, [0, 1, 2, 3, 4, 5, 6, 7]]);
   });
 
   it.each([
     ['valid', 1],
-    ['unknown', 7],
+    ['invalid', 7],
   ])('keys with their own initial states need one order too: %s', async (verdict, read) => {
     const history = atOneTime([0, 'write', 1, 'x'], [0, 'read', 8, 'y'], [0, 'read', 1, 'y'], [1, 'write', 1, 'y'], [1, 'read', read, 'x']);
     const result = await checkFromInitialStates(history, { model, limits, initially: { byKey: { x: 7, y: 8 } } });
     expect(result.verdict).toBe(verdict);
+    expect(result.firstImpossible?.description ?? '').not.toContain('write');
   });
 });
 
@@ -88,34 +101,55 @@ describe('with a coarse clock the checker agrees with the oracle', () => {
       if (realTimeOrder(history).exact) continue;
       const label = `seed ${seed}: ${JSON.stringify(history)}`;
       const isValid = oracle(history, judged, initial);
-      const { outcome } = searchTies(prepare(history, options) as PartitionedHistory, judged, () => initial, { exceeded: () => undefined });
+      const { outcome } = searchTies(prepare(history, options) as PartitionedHistory, judged, () => initial, unlimited);
       expect(outcome, label).toBe(isValid ? 'linearizable' : 'not-linearizable');
-      const { verdict, summary, firstImpossible, key, mayNotBeFirst } = checkLinearizable(history, options);
+      const result = checkLinearizable(history, options);
+      const { verdict, summary, mayNotBeFirst } = result;
       seen[verdict]++;
       if (verdict === 'unknown') expect(summary, label).toMatch(/^Nothing to judge/);
       else expect(verdict, label).toBe(isValid ? 'valid' : 'invalid');
       if (verdict !== 'invalid') continue;
       expect(mayNotBeFirst, label).toBeUndefined();
-      const own = history.filter((operation) => key === undefined || operation.key === key);
-      expect(oracle(knownUpTo(own, firstImpossible?.completion as number, 0), judged, initial), label).toBe(false);
-      expect(oracle(knownUpTo(own, firstImpossible?.completion as number, 1), judged, initial), label).toBe(true);
+      expectTrueExplanation(history, options, result, label);
     }
     expect(seen.valid).toBeGreaterThan(histories / 20);
     expect(seen.invalid).toBeGreaterThan(histories / 200);
   });
 });
 
-/** Later results are unknown, and the last `without` of those up to `completion`. Operations that begin at a later time are left out. */
-function knownUpTo(history: readonly Operation[], completion: number, without: number): Operation[] {
-  const order = Array.from(realTimeOrder(history).positions, (position) => history[position] as Operation);
-  const end = order.findIndex(({ index }) => index === completion);
-  const [begun, known] = [new Set(order.slice(0, end + 1)), new Set(order.slice(0, end + 1 - without))];
-  const dropped = new Set<Operation['process']>();
-  return history.flatMap((operation) => {
-    if (operation.type === 'invoke' && !begun.has(operation)) dropped.add(operation.process);
-    if (dropped.has(operation.process)) return [];
-    return [operation.type === 'ok' && !known.has(operation) ? { ...operation, type: 'info' as const } : operation];
-  });
+function expectTrueExplanation(
+  history: readonly Operation[],
+  options: LinearizabilityOptions<unknown>,
+  result: LinearizabilityResult,
+  label: string,
+) {
+  const { model: judged, initial } = options;
+  const own = history.filter((operation) => result.key === undefined || operation.key === result.key);
+  const invocationOf = (end: Operation) => own.findLast((one) => one.process === end.process && one.index < end.index) as Operation;
+  const isAnswer = (end: Operation) =>
+    provesSomething(judged, judgedCall(invocationOf(end), end, { model: judged, semantics, partitionBy: undefined }));
+  const blamed = own.find(({ index }) => index === result.firstImpossible?.completion) as Operation;
+  const isEarlier = (end: Operation) =>
+    end.time < blamed.time || (end.time === blamed.time && (end.index < blamed.index || !isAnswer(end)));
+  /** Other results are unknown, and operations that begin at a later time are left out. */
+  const knowing = (isKnown: (end: Operation) => boolean): Operation[] =>
+    own
+      .filter((one) => (one.type === 'invoke' ? one : invocationOf(one)).time <= blamed.time)
+      .map((one) => (one.type === 'ok' && !isKnown(one) ? { ...one, type: 'info' } : one));
+  expect(isAnswer(blamed), label).toBe(true);
+  expect(oracle(knowing(isEarlier), judged, initial), label).toBe(true);
+  const upToBlamed = knowing((end) => end === blamed || isEarlier(end));
+  expect(oracle(upToBlamed, judged, initial), label).toBe(false);
+  for (const value of blamed.f === 'cas' ? [] : (allowedResults(history, options, result) ?? [])) {
+    const changed = upToBlamed.map((one) => (one === blamed ? { ...one, value } : one));
+    expect([value === blamed.value, oracle(changed, judged, initial)], label).toEqual([false, true]);
+  }
+  for (const { calls } of result.longestPartials ?? [])
+    for (const [at, { process, invocation }] of calls.entries())
+      expect(
+        calls.slice(0, at).some((one) => one.process === process && one.invocation > invocation),
+        label,
+      ).toBe(false);
 }
 
 describe('a long run with a clock in milliseconds', () => {
@@ -166,9 +200,10 @@ describe('with a clock in milliseconds and 20 clients, the results tell the orde
     const history = coarse(crowdedHistory(workload, { seed: 1, clients: 20, operations: 3_000 }), tick);
     const options = { model: models[name] as Model<unknown>, limits };
     const inOrder = (operations: readonly Operation[]) => operations.map((operation, time) => ({ ...operation, time }));
-    const likely = likelyOrder(prepare(history, options) as PartitionedHistory, options.model) ?? [];
+    const likely = likelyOrder(prepare(history, options) as PartitionedHistory, options.model, unlimited) ?? [];
     expect(checkLinearizable(inOrder(history), { ...options, evidence: 'none' }).verdict).toBe('invalid');
     expect(checkLinearizable(inOrder(likely), options).verdict).toBe('valid');
     expect(checkLinearizable(history, options).verdict).toBe('valid');
+    expect(likelyOrder(prepare(history, options) as PartitionedHistory, options.model, countedBudget(3))).toBeUndefined();
   });
 });

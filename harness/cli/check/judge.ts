@@ -176,7 +176,7 @@ function unknownFunction(file: string, line: number | undefined, message: string
 
 function stillReading({ file, format, settings }: CheckRequest, readMs: number): CheckDone {
   const message = stillReadingWords(file, settings.timeMs);
-  return { ...undecided('time-limit', message), format: format ?? 'jsonl', isUnread: true, readMs };
+  return { ...undecided('time-limit', message), format: format ?? 'jsonl', readMs };
 }
 
 function undecided(kind: 'time-limit' | 'memory-limit', message: string): CheckDone {
@@ -191,6 +191,7 @@ function undecided(kind: 'time-limit' | 'memory-limit', message: string): CheckD
       examined: { operations: 0, ok: 0, fail: 0, info: 0, constraining: 0, partitions: 0, configurations: 0, mostHeld: 0 },
       reason: { kind, message },
     },
+    isUnread: true,
     readMs: 0,
     checkMs: 0,
   };

@@ -34,7 +34,7 @@ export interface CheckDone {
   readonly hint?: Hint;
   /** How many reads returned `null`. */
   readonly nilReads?: number;
-  /** The time ran out while the file was read, so its format and its operations are not known. */
+  /** The thread was stopped before it said what the history holds. */
   readonly isUnread?: true;
   readonly readMs: number;
   readonly checkMs: number;
