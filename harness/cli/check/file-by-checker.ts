@@ -3,6 +3,7 @@ import type { Checker } from '../../../checkers/index.ts';
 import { type HistoryFormat, HistoryFormatError, type HistoryReading, readHistory } from '../../history/formats/index.ts';
 import type { CheckResult, Operation } from '../../history/index.ts';
 import { readText } from '../../history/text-file.ts';
+import { judgeReadings, withKnownValues } from './all-readings.ts';
 import { differingOrdersWords } from './both-orders.ts';
 import { withTornLine } from './cut-off.ts';
 import type { CheckInput } from './input.ts';
@@ -32,14 +33,16 @@ export async function judgeFile(checker: Checker, request: FileRequest, stderr: 
   const judge = async (history: readonly Operation[]): Promise<CheckResult> =>
     checker.check({ history, workload: run?.workload ?? '', ...nothingElse }, afterReading(settings, performance.now() - startedAt));
 
-  const { operations, byTimes } = reading;
-  let result = await judge(settings.order === 'times' ? (byTimes?.operations ?? operations) : operations);
-  if (byTimes !== undefined && settings.order === undefined && result.verdict !== 'unknown') {
+  const judgeOrders = async (one: HistoryReading): Promise<CheckResult> => {
+    const { operations, byTimes } = one;
+    const first = await judge(settings.order === 'times' ? (byTimes?.operations ?? operations) : operations);
+    if (byTimes === undefined || settings.order !== undefined || first.verdict === 'unknown') return first;
     const timed = await judge(byTimes.operations);
-    if (timed.verdict === 'unknown') result = timed;
-    else if (timed.verdict !== result.verdict)
-      result = undecided(differingOrdersWords(reading, result.verdict, timed.verdict), result.examined);
-  }
+    if (timed.verdict === 'unknown') return timed;
+    return timed.verdict === first.verdict ? first : undecided(differingOrdersWords(one, first.verdict, timed.verdict), first.examined);
+  };
+  const { judged, doubt } = await judgeReadings(withKnownValues(reading, settings), judgeOrders);
+  let result = doubt === undefined ? judged : undecided(doubt, judged.examined);
   // What is missing could still show a violation.
   if (run?.isCutOff === true && result.verdict === 'valid')
     result = undecided('Undecided: the run was cut off. What it recorded shows no violation.', result.examined);

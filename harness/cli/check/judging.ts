@@ -10,6 +10,7 @@ import {
 import { defined } from '../../history/defined.ts';
 import { type EventList, type HistoryReading, splitIndependent } from '../../history/formats/index.ts';
 import { NEMESIS, type Operation } from '../../history/index.ts';
+import { judgeReadings, type ReadingVerdict, withKnownValues } from './all-readings.ts';
 import { judgeOrders } from './both-orders.ts';
 import { mayHaveDoubts, unlessInDoubt } from './doubts.ts';
 import { plainRemovals } from './empty-words.ts';
@@ -39,7 +40,39 @@ export interface Judging {
   readonly onViolation?: (judged: Judged) => void;
 }
 
-export function judgeHistory(judging: Judging, settings: CheckSettings, evidence: 'full' | 'none' = 'full'): Promise<Judged> {
+export async function judgeHistory(judging: Judging, settings: CheckSettings, evidence: 'full' | 'none' = 'full'): Promise<Judged> {
+  const reading = withKnownValues(judging.reading, settings);
+  if (reading.guesses === undefined) return judgeReading({ ...judging, reading }, settings, evidence);
+  const deadline = performance.now() + settings.timeMs;
+  const inTime = (): CheckSettings => ({ ...settings, timeMs: Math.max(1, Math.round(deadline - performance.now())) });
+  // A violation in one reading decides nothing. The verdicts come first, and the explanation gets the time that is left.
+  const { onViolation: _, ...silent } = judging;
+  const { judged, doubt } = await judgeReadings(reading, async (one) => {
+    const found = await judgeReading({ ...silent, reading: one }, inTime(), 'none');
+    return { found, ...verdictOf(found) };
+  });
+  const { events, result } = judged.found;
+  if (doubt !== undefined)
+    return {
+      events,
+      result: { verdict: 'unknown', summary: doubt, examined: result.examined, reason: { kind: 'vacuous', message: doubt } },
+    };
+  if (result.verdict !== 'invalid' || evidence === 'none') return judged.found;
+  judging.onViolation?.(judged.found);
+  const explained = await judgeReading(silent, inTime(), evidence);
+  return explained.result.verdict === 'invalid' ? explained : judged.found;
+}
+
+function verdictOf({ events: { operations, lines }, result: { verdict, reason, firstImpossible } }: Judged): ReadingVerdict {
+  return {
+    verdict,
+    isCutShort: reason?.kind === 'time-limit' || reason?.kind === 'memory-limit',
+    isMalformed: reason?.kind === 'invalid-history',
+    line: firstImpossible && lines[operations.findIndex(({ index }) => index === firstImpossible.completion)],
+  };
+}
+
+function judgeReading(judging: Judging, settings: CheckSettings, evidence: 'full' | 'none'): Promise<Judged> {
   const { reading, onBegin, onViolation } = judging;
   // If the verdict has to hold under two orders, a violation under one of them decides nothing.
   const decidesAlone = (reading.byTimes === undefined || settings.order !== undefined) && !mayHaveDoubts(reading, settings);

@@ -1,5 +1,6 @@
 /** Turns the operations that were read from a file into a history: in the order in which they happened, with a number for each client. */
 import { defined } from '../defined.ts';
+import type { Operation } from '../operation.ts';
 import { separateClients } from './clients.ts';
 import { drainLines, expandDrains, openDrainLine } from './drains.ts';
 import { type EventList, type OrderedHistory, orderEvents } from './order.ts';
@@ -8,16 +9,18 @@ import { refuseIndexRestart } from './runs.ts';
 import { toNanoseconds } from './times.ts';
 import { orderWhole } from './whole-operations.ts';
 
+/** `recordedOperations`: those of the builder, or a copy in which some have other outcomes. */
 export function arrange(
   builder: OperationBuilder,
   clientsOfWholes: 'known' | 'unknown' | undefined,
   indexesOfWholes: readonly unknown[] = [],
+  recordedOperations: readonly Operation[] = builder.operations,
 ): OrderedHistory {
   builder.end();
   const { lines, indexes, hasTimes, exactTimes, timeUnit, clientNames, sequence } = builder;
   const { operations, warnings: unitWarnings } = hasTimes
-    ? toNanoseconds({ operations: builder.operations, span: sequence, exact: exactTimes, unit: timeUnit })
-    : { operations: builder.operations, warnings: [] };
+    ? toNanoseconds({ operations: recordedOperations, span: sequence, exact: exactTimes, unit: timeUnit })
+    : { operations: recordedOperations, warnings: [] };
   const events = { operations, lines, indexes, hasTimes, isInOrder: sequence.isInOrder };
   refuseIndexRestart(events);
   const ordered: OrderedHistory =

@@ -5,6 +5,7 @@
  */
 
 export { detectFormat, type HistoryFormat } from './beginning.ts';
+export type { Guess } from './guesses.ts';
 export { looksIndependent, splitIndependent } from './independent.ts';
 export { parseExactly } from './jsonl.ts';
 export type { EventList, OrderSource } from './order.ts';

@@ -13,11 +13,16 @@ describe.each(Object.entries(forms))('a result in %s', (_, parse) => {
     ['not_found', 'ok null'],
     ['timeout', 'info null'],
     ['fail', 'fail null'],
-    ['the moon is down', 'info null'],
   ])('is the outcome of a read without a value if other reads have "ok" there: %s', (result, end) => {
     const reading = parse([read(null, result), write(1, 'ok'), read(1, 'ok')]);
     expect(endsOf(reading)).toEqual([end, 'ok 1', 'ok 1']);
     expect(reading.warnings).toEqual([expect.stringContaining(`the result "${result}" was taken as the outcome`)]);
+  });
+
+  it('keeps the face value of a read whose outcome is a guess', () => {
+    const reading = parse([read(null, 'the moon is down'), write(1, 'ok'), read(1, 'ok')]);
+    expect(endsOf(reading)[0]).toBe('info null');
+    expect(endsOf({ ...reading, ...reading.guesses?.atFaceValue })[0]).toBe('ok null');
   });
 
   it.each<[string, string, object[]]>([

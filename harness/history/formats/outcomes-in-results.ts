@@ -1,13 +1,14 @@
 /**
  * Finds outcomes in the field for results, such as `"result": "timeout"`. A register may also hold that text. So the other entries decide: what
- * they wrote, and how they use the field.
+ * they wrote, and how they use the field. Where they leave a doubt, the outcome is only a guess.
  */
 import { isAbsent, truthOf } from './outcomes.ts';
 import { HistoryFormatError, show } from './raw-operation.ts';
 import { isObject, type Remarked, type Remarks } from './remarks.ts';
-import { isBadNews, type ResultWord, readsAsError, wordIn } from './result-words.ts';
+import { isBadNews, isOutcomeWord, isTrouble, type ResultWord, readsAsError, wordIn } from './result-words.ts';
 import { observing, respell } from './spelling.ts';
 import { textOf } from './text-of.ts';
+import { isConditional, passOver, unusedBy } from './unused-flags.ts';
 
 /** How a file uses its field for results. */
 interface Usage {
@@ -17,6 +18,10 @@ interface Usage {
   readonly readsHaveValues: boolean;
   /** The other functions that have "ok" in this field. */
   readonly sayOk: ReadonlySet<string>;
+  /** A function that changes the state → its words for success in this field, also others than "ok". */
+  readonly confirmations: ReadonlyMap<string, ReadonlySet<string>>;
+  /** True for a function whose responses have `"ok": false` without meaning it. */
+  readonly ignoresOk: (f: string) => boolean;
   readonly storesTexts: boolean;
   /** A written text reads like an error. Then a result that is made of such texts does too. */
   readonly storesErrors: boolean;
@@ -29,7 +34,7 @@ export function settleResults(remarks: Remarks, completions: readonly Remarked[]
   for (const completion of open) {
     const { f, output } = completion;
     if (remarks.current(completion).type !== 'ok') continue;
-    if (isObject(output)) settleResponse(remarks, completion, output);
+    if (isObject(output)) settleResponse(remarks, completion, output, usage);
     else if (observing.has(f)) settleRead(remarks, completion, String(output), usage);
     else settleChange(remarks, completion, String(output), usage);
   }
@@ -42,31 +47,52 @@ function usageOf({ written: { parts } }: Remarks, completions: readonly Remarked
   const isValue = (output: unknown): boolean =>
     typeof output !== 'string' || (parts.has(output) && (!readsSayOk || wordIn(output) === undefined));
   const sayOk = new Set<string>();
-  for (const { f, output } of completions) if (!observing.has(f) && !sayOk.has(f) && !parts.has(output) && isOk(output)) sayOk.add(f);
+  const confirmations = new Map<string, Set<string>>();
+  for (const { f, output } of completions) {
+    if (observing.has(f) || typeof output !== 'string' || parts.has(output) || confirmations.get(f)?.has(output)) continue;
+    const word = wordIn(output);
+    if (word === 'ok') sayOk.add(f);
+    if (word === 'ok' || word === 'confirmation') confirmations.set(f, (confirmations.get(f) ?? new Set<string>()).add(output));
+  }
   const texts = [...parts].filter((part) => typeof part === 'string');
   return {
     readsSayOk,
     readsHaveValues: reads.some(({ value, output }) => isAbsent(value) && isValue(output)),
     sayOk,
+    confirmations,
+    ignoresOk: unusedBy(completions, okIn),
     storesTexts: texts.length > 0,
     storesErrors: texts.some(readsAsError),
   };
 }
 
+/** A read that only says `{"ok": false}` means it, so that shows nothing about unused fields. */
+function okIn({ f, output }: Remarked): boolean | undefined {
+  return isObject(output) && (!observing.has(f) || Object.keys(output).length > 1) ? truthOf(respell(output).succeeded) : undefined;
+}
+
+const signOf = (result: unknown): string => `the result ${show(result)}`;
+
+const readOfNothing = { atFaceValue: { type: 'ok', value: null } } as const;
+
 function settleRead(remarks: Remarks, completion: Remarked, text: string, usage: Usage): void {
   const { f, value, line } = completion;
   if (!isAbsent(value)) {
     const word = value === text ? undefined : wordIn(text);
-    if (isBadNews(word)) remarks.correct(completion, word === 'fail' ? 'fail' : 'info');
+    if (isOutcomeWord(word)) remarks.correct(completion, word);
+    else if (isTrouble(word)) remarks.guess(completion, signOf(text), word === 'no key' ? { type: 'ok', value: null } : { type: 'info' });
     return;
   }
   const word = outcomeOfRead(completion, text, remarks.written.parts.has(text), usage);
-  if (word === undefined) {
-    if (value === '') remarks.correct(completion, 'ok', text);
-    return;
-  }
+  if (value === '') remarks.correct(completion, 'ok', text);
+  if (word === undefined) return;
   const foundNothing = !isBadNews(word);
-  remarks.correct(completion, foundNothing ? 'ok' : word === 'fail' ? 'fail' : 'info');
+  const mayBeValue = usage.storesTexts && !usage.readsSayOk;
+  if (foundNothing) remarks.correct(completion, 'ok');
+  else if (isOutcomeWord(word) && !mayBeValue) remarks.correct(completion, word);
+  // If the text is neither an error nor a value, it is this system's way to say that nothing was there.
+  else remarks.guess(completion, signOf(text), { type: word === 'fail' ? 'fail' : 'info' }, mayBeValue ? {} : readOfNothing);
+  if (!foundNothing && (mayBeValue || !isOutcomeWord(word))) return;
   remarks.note(`read ${foundNothing}`, () => {
     const meaning = foundNothing ? 'found nothing' : 'says nothing about the state';
     return `On line ${line}, the result ${show(text)} was taken as the outcome of the ${f}, not as its value. Such a ${f} ${meaning}.`;
@@ -86,32 +112,55 @@ function outcomeOfRead({ f, line }: Remarked, text: string, isWritten: boolean, 
   }
   // Where the text isn't written, it may still be the initial value. That is likely only if the object holds texts.
   if (isBadNews(word)) return !storesTexts || (readsAsError(text) && !storesErrors) ? word : undefined;
-  if (word === 'nothing') return /not.?found|such/i.test(text) ? word : undefined;
+  if (word === 'no key') return word;
   // Among values, "OK" is a violation: the client may have got the response to another request.
   return word === 'ok' && !readsHaveValues && (!storesTexts || (sayOk.size > 0 && /^ok$/i.test(text))) ? word : undefined;
 }
 
-function settleChange(remarks: Remarks, completion: Remarked, text: string, { sayOk, storesErrors }: Usage): void {
-  const { f, line, saysOk } = completion;
+function settleChange(remarks: Remarks, completion: Remarked, text: string, usage: Usage): void {
+  const { f, saysOk } = completion;
+  const { sayOk, storesTexts, storesErrors } = usage;
   const word = wordIn(text);
+  if (f === 'cas' && word === 'fail') {
+    settleFailedCas(remarks, completion, text, usage);
+    return;
+  }
   // A write may answer with its argument, or with the previous value.
   const mayBeValue = remarks.written.parts.has(text) || (word === 'error' && storesErrors);
   if (mayBeValue && (word === undefined || !sayOk.has(f))) return;
-  if (word === 'refusal' || (word === 'fail' && saysOk) || (word === 'nothing' && f === 'cas')) remarks.deny(completion);
-  else if (word === 'fail' || (word === 'info' && !saysOk)) remarks.correct(completion, word);
-  else if (isBadNews(word) || (word === undefined && sayOk.has(f) && !/^(?:false|[\d.-]+)$/.test(text))) {
-    remarks.correct(completion, 'info');
-    remarks.note(
-      'error',
-      () => `On line ${line}, the result ${show(text)} was taken as an error. Such an operation may have taken effect or not.`,
-    );
-  }
+  if (word === 'refusal' || (word === 'fail' && saysOk) || (f === 'cas' && (word === 'nothing' || word === 'no key')))
+    remarks.deny(completion);
+  else if (isOutcomeWord(word) && (sayOk.size > 0 || !(storesTexts || saysOk))) remarks.correct(completion, word);
+  else if (isTrouble(word)) remarks.guess(completion, signOf(text), { type: word === 'fail' ? 'fail' : 'info' });
+  else settleOtherWord(remarks, completion, text, usage);
+}
+
+/** If "failed" is not the outcome, it is the value that the cas found. The cas had no effect then either, unless it expected or wrote that. */
+function settleFailedCas(remarks: Remarks, completion: Remarked, text: string, { sayOk }: Usage): void {
+  const { value, saysOk } = completion;
+  const mayBeOwn = Array.isArray(value) ? value.flat().includes(text) : remarks.written.parts.has(text);
+  if (mayBeOwn && sayOk.size === 0) remarks.guess(completion, signOf(text), { type: 'fail' });
+  else if (saysOk) remarks.deny(completion);
+  else remarks.correct(completion, 'fail');
+}
+
+/** For a text of a change that names no trouble. It may still be an error or a refusal, if the file has other words for success. */
+function settleOtherWord(remarks: Remarks, completion: Remarked, text: string, { confirmations }: Usage): void {
+  const { f } = completion;
+  const word = wordIn(text);
+  const guess = (type: 'fail' | 'info'): void => remarks.guess(completion, signOf(text), { type });
+  // A lock that answers "acquired" may answer "locked" when another client has it.
+  if (word === 'confirmation' && isConditional(f) && (confirmations.get(f)?.size ?? 0) > 1) guess('info');
+  if (word !== undefined || /^(?:false|[\d.-]+)$/.test(text)) return;
+  // A text with digits is more likely a version or a token.
+  if (isConditional(f) && !/\d/.test(text)) guess(confirmations.size > 0 ? 'fail' : 'info');
+  else if (confirmations.has(f)) guess('info');
 }
 
 const NOT_FOUND = 404;
 
 /** For a response such as `{"ok": false}` or `{"status": 503}`. */
-function settleResponse(remarks: Remarks, completion: Remarked, response: Readonly<Record<string, unknown>>): void {
+function settleResponse(remarks: Remarks, completion: Remarked, response: Readonly<Record<string, unknown>>, usage: Usage): void {
   const { f, value } = completion;
   const isRead = observing.has(f);
   const { succeeded, value: found } = respell(response);
@@ -119,13 +168,17 @@ function settleResponse(remarks: Remarks, completion: Remarked, response: Readon
   const { hasObjects } = remarks.written;
   const status = hasObjects ? undefined : (response['status'] ?? response['outcome']);
   const word = typeof status === 'string' ? wordIn(status) : undefined;
-  if (isRead && status === NOT_FOUND) remarks.correct(completion, 'ok', null);
+  if (isRead && (status === NOT_FOUND || (word === 'no key' && isAbsent(value) && found === undefined)))
+    remarks.correct(completion, 'ok', null);
   else if (word === 'refusal' || word === 'fail') remarks.deny(completion);
-  else if (isBadNews(word) || (typeof status === 'number' && status >= 300 && status < 600)) remarks.correct(completion, 'info');
+  else if (word === 'info' || (typeof status === 'number' && status >= 300 && status < 600)) remarks.correct(completion, 'info');
+  else if (isBadNews(word) || (word === 'no key' && !isRead)) remarks.guess(completion, signOf(response), { type: 'info' });
   else if (truthOf(succeeded) !== false) return;
-  // Beside a value, `"ok": false` may be only Go's value for an unused field.
+  // Beside a value, `"ok": false` may be only Go's value for an unused field. Alone, it may say that the key was missing.
   else if (isRead) {
-    if (!hasObjects && isAbsent(value) && found === undefined && Object.keys(response).length === 1) remarks.deny(completion);
-  } else if (remarks.current(completion).value !== response && textOf(value ?? null) !== textOf(response) && !(hasObjects && f === 'cas'))
+    if (!hasObjects && isAbsent(value) && found === undefined && Object.keys(response).length === 1)
+      remarks.guess(completion, signOf(response), { type: 'info' }, readOfNothing);
+  } else if (usage.ignoresOk(f)) passOver(remarks, completion, signOf(response));
+  else if (remarks.current(completion).value !== response && textOf(value ?? null) !== textOf(response) && !(hasObjects && f === 'cas'))
     remarks.deny(completion, { ok: false });
 }

@@ -1,7 +1,7 @@
 /** How an operation ended, and with which result, if its entry says so in several fields. */
 import type { OperationType } from '../operation.ts';
 import { HistoryFormatError, type RawOperation, type Remark, show } from './raw-operation.ts';
-import { isBadNews, wordIn } from './result-words.ts';
+import { isTrouble, wordIn } from './result-words.ts';
 import { meaningOf, observing, RETURNED, respell, typeOf } from './spelling.ts';
 import { textOf } from './text-of.ts';
 
@@ -115,7 +115,7 @@ function resultOf({ f, value, output }: RawOperation, line: number): unknown {
   // Go writes 0 or an empty text for an argument that a read doesn't have.
   if ((value === 0 && typeof output === 'number') || value === '' || readsFrom({ value, output })) return output;
   if (isResponse || typeof output === 'boolean' || textOf(value) === textOf(output)) return value;
-  if (typeof output === 'string' && isBadNews(wordIn(output))) return value;
+  if (typeof output === 'string' && isTrouble(wordIn(output))) return value;
   throw new HistoryFormatError(
     line,
     `expected one result of the ${String(f)}, got the value ${show(value)} and the result ${show(output)}. Rename the field that is not the result`,

@@ -9,9 +9,10 @@ import { EdnForms } from './edn-forms.ts';
 import { isSpread, isTornEdn, isTornJson, isValueCutOff, neverEnds, withoutZeros } from './ending.ts';
 import { EntryParser } from './entries.ts';
 import type { Form } from './form.ts';
+import { type Guesses, guessesOf } from './guesses.ts';
 import { refuseTooDeep } from './limits.ts';
 import { LineSplitter } from './lines.ts';
-import type { EventList, OrderSource } from './order.ts';
+import type { EventList, OrderedHistory, OrderSource } from './order.ts';
 import { settleResults } from './outcomes-in-results.ts';
 import { PlainEntries } from './plain-entries.ts';
 import { type LocatedOperation, OperationBuilder } from './raw-operation.ts';
@@ -28,6 +29,8 @@ export interface HistoryReading {
   readonly order?: OrderSource;
   /** The same operations by their times, if these contradict `order` and neither is known to be wrong. A verdict has to hold under both. */
   readonly byTimes?: EventList;
+  /** Present if the reader guessed the outcomes of some operations. It has the other readings of the file. */
+  readonly guesses?: Guesses<OtherReading>;
   /** The line of a drain that may have taken values which nobody named: also those that were there at the start. */
   readonly openDrainLine?: number;
   /** The lines of the drains that ended as `ok`. The operations have dequeues in their place. */
@@ -39,6 +42,8 @@ export interface HistoryReading {
   /** Facts that affect the verdict: an incomplete last line that was omitted, or times that were not used. */
   readonly warnings: readonly string[];
 }
+
+type OtherReading = Pick<HistoryReading, 'operations' | 'lines' | 'byTimes' | 'openDrainLine' | 'drainLines'>;
 
 /**
  * Reads a history from a file, chunk by chunk, so the whole text is never in memory. By default it detects the format from the beginning of
@@ -110,12 +115,16 @@ class HistoryReader {
     entries.end();
     settleResults(this.#remarks, settleUnknownFields(this.#remarks));
     settleBareFailures(this.#remarks);
-    const { warnings, byTimes, ...recorded } = arrange(this.#builder, entries.clientsOfWholes, entries.indexesOfWholes);
+    const arranged = (operations: readonly Operation[]): OrderedHistory =>
+      arrange(this.#builder, entries.clientsOfWholes, entries.indexesOfWholes, operations);
+    const { warnings, byTimes, ...recorded } = arranged(this.#builder.operations);
+    const { otherEndings } = this.#remarks;
     return {
       format,
       ...recorded,
       ...(this.#tornLine !== undefined && entries.clientsOfWholes !== undefined ? { lacksOperation: true } : {}),
       ...(byTimes === undefined ? {} : { byTimes }),
+      ...(otherEndings.length === 0 ? {} : { guesses: guessesOf(otherEndings, this.#builder.operations, arranged) }),
       ...(this.#tornLine === undefined ? {} : { tornLine: this.#tornLine }),
       warnings: [...this.#warnings, ...this.#remarks.notes, ...warnings],
     };

@@ -3,6 +3,7 @@
  * unknown name may be the result. The entry first counts as `ok`, and is corrected after the last one was read.
  */
 import type { Operation, OperationType } from '../operation.ts';
+import type { Ending, OtherEndings } from './guesses.ts';
 import type { Remark } from './raw-operation.ts';
 import { observing } from './spelling.ts';
 
@@ -16,6 +17,7 @@ export class Remarks {
   /** Those that count as `ok` so far. */
   readonly completions: Remarked[] = [];
   readonly bareFailures: Remarked[] = [];
+  readonly #otherEndings = new Map<number, OtherEndings>();
   readonly #notes = new Map<string, string>();
   readonly #operations: Operation[];
   #written: Written | undefined;
@@ -40,6 +42,10 @@ export class Remarks {
     return [...this.#notes.values()];
   }
 
+  get otherEndings(): readonly OtherEndings[] {
+    return [...this.#otherEndings.values()];
+  }
+
   /** Only the first note on a topic is kept, because thousands of lines may be alike. */
   note(topic: string, text: () => string): void {
     if (!this.#notes.has(topic)) this.#notes.set(topic, text());
@@ -49,8 +55,28 @@ export class Remarks {
     return this.#operations[position] as Operation;
   }
 
+  /** For an outcome about which the file leaves no doubt. It replaces an earlier guess. */
   correct(completion: Remarked, type: OperationType, value: unknown = completion.value ?? null): void {
     this.#operations[completion.position] = { ...this.current(completion), type, value };
+    this.#otherEndings.delete(completion.position);
+  }
+
+  /** Like `correct`, but keeps the other meanings. `sign`: what the guess rests on. By default, the face value is the entry as it was read. */
+  guess(
+    completion: Remarked,
+    sign: string,
+    { type, value }: { readonly type: OperationType; readonly value?: unknown },
+    { atFaceValue, cautious = 'info' }: { readonly atFaceValue?: Ending; readonly cautious?: OperationType } = {},
+  ): void {
+    const { position, line, f } = completion;
+    const recorded = atFaceValue ?? { type: 'ok', value: this.current(completion).value };
+    this.correct(completion, type, value);
+    this.#otherEndings.set(position, {
+      guess: { line, f, sign, ...(observing.has(f) ? { found: recorded.value } : {}) },
+      position,
+      atFaceValue: recorded,
+      cautious: { type: cautious, value: completion.value ?? null },
+    });
   }
 
   /** The operation returned, and says that it had no effect. The checker knows what `false` may mean for each function. */

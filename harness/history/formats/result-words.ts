@@ -3,9 +3,10 @@ import { typeOf } from './spelling.ts';
 
 /**
  * `ok`, `fail` and `info` are the words for these outcomes. `error`: a message, which doesn't exclude an effect. `refusal`: the system answered
- * no. `nothing`: no value was there. `confirmation`: another word for success.
+ * no. `no key`: the key doesn't exist. `nothing`: no value was there, in a word that may also be a value.
+ * `confirmation`: another word for success.
  */
-export type ResultWord = 'ok' | 'fail' | 'info' | 'error' | 'refusal' | 'nothing' | 'confirmation';
+export type ResultWord = 'ok' | 'fail' | 'info' | 'error' | 'refusal' | 'no key' | 'nothing' | 'confirmation';
 
 const anyOf = (words: string): RegExp => new RegExp(`^(?:${words.replaceAll(' ', '|')})$`);
 
@@ -14,7 +15,12 @@ const confirmations =
   'written set swapped queued enqueued pushed acquired granted locked released unlocked reserved';
 const confirmation = anyOf(`${confirmations} found hit yes true`);
 const refusal = anyOf(`not(?:${confirmations.replaceAll(' ', '|')}) refused denied (?:cas|value)?mismatch nomatch preconditionfailed`);
-const nothing = anyOf('(?:key)?notfound nosuchkey nokey missing miss absent empty nothing nil null none');
+const nothing = anyOf('missing miss absent empty nothing nil null none');
+/** The whole text must say this: "host not found" is an error. */
+const entry = '(?:key|value|entry|item|record|row)';
+const noKey = new RegExp(
+  `^(?:err|error)?(?:${entry}?(?:notfound|(?:does)?notexists?|doesntexist)|no(?:such)?${entry}|enoent)(?:error|exception)?$`,
+);
 
 const errorWords = new RegExp(
   String.raw`\b(?:err|error|exception|fail|failure|time ?out|timed out|deadline|unavailable|unreachable|refused|reset by|broken pipe|eof|` +
@@ -41,9 +47,16 @@ export function wordIn(text: string): ResultWord | undefined {
   const letters = start.toLowerCase().replace(/[^a-z0-9]/g, '');
   if (confirmation.test(letters)) return 'confirmation';
   if (refusal.test(letters)) return 'refusal';
+  if (noKey.test(letters)) return 'no key';
   if (nothing.test(letters)) return 'nothing';
   return readsAsError(start) ? 'error' : undefined;
 }
+
+/** True for the words that name an outcome. All others only suggest one. */
+export const isOutcomeWord = (word: ResultWord | undefined): word is 'fail' | 'info' => word === 'fail' || word === 'info';
+
+/** Also true for a missing key, which is an answer for a read, but may be an error for a change. */
+export const isTrouble = (word: ResultWord | undefined): boolean => word === 'no key' || isBadNews(word);
 
 export const isBadNews = (word: ResultWord | undefined): boolean =>
   word === 'fail' || word === 'info' || word === 'error' || word === 'refusal';

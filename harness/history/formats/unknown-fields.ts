@@ -6,8 +6,9 @@ import { wordsOf } from './other-fields.ts';
 import { isAbsent, truthOf } from './outcomes.ts';
 import { HistoryFormatError, show } from './raw-operation.ts';
 import { isObject, type Remarked, type Remarks } from './remarks.ts';
-import { isBadNews, wordIn } from './result-words.ts';
+import { isBadNews, isTrouble, wordIn } from './result-words.ts';
 import { observing } from './spelling.ts';
+import { isOfOtherFunction, passOver, unusedBy } from './unused-flags.ts';
 
 /** These names aren't always the result: `ret` may be a return code, and `res` a resource. */
 const resultNames = /^(?:ret|retval|out|res|resp|response|reply|answer|got|observed|(?:return|returned|read|result|output) ?val(?:ue)?)$/;
@@ -43,11 +44,23 @@ export function settleUnknownFields(remarks: Remarks): readonly Remarked[] {
     return known.get(name) as Role;
   };
   const ofReads = fieldOfReads(remarks, roleOf);
+  const isUnused = unusedTest(remarks);
   return remarks.completions.map((given) => {
     const completion = withResult(remarks, given, ofReads, roleOf);
-    for (const [name, value] of given.others ?? []) settleFlag(remarks, completion, name, value, roleOf(name));
+    for (const [name, value] of given.others ?? []) settleFlag(remarks, completion, name, value, roleOf(name), isUnused);
     return completion;
   });
+}
+
+type IsUnused = (name: string, f: string) => boolean;
+
+function unusedTest({ completions }: Remarks): IsUnused {
+  const tests = new Map<string, (f: string) => boolean>();
+  return (name, f) => {
+    const test = tests.get(name) ?? unusedBy(completions, ({ others }) => truthOf(others?.find(([one]) => one === name)?.[1]));
+    tests.set(name, test);
+    return test(f);
+  };
 }
 
 /** The field that holds the results of reads, if no read has one in a usual field. */
@@ -114,7 +127,7 @@ function withResult(remarks: Remarks, completion: Remarked, ofReads: string | un
   }
   if (!isAbsent(output)) return completion;
   if (typeof result === 'string')
-    return isBadNews(wordIn(result)) || wordIn(result) === 'ok' ? { ...completion, output: result } : completion;
+    return isTrouble(wordIn(result)) || wordIn(result) === 'ok' ? { ...completion, output: result } : completion;
   if (isRead) return completion;
   if (isObject(result)) return { ...completion, output: result };
   // Other results of a change add nothing that must be judged, except for a compare-and-set, which may return what it found.
@@ -123,17 +136,24 @@ function withResult(remarks: Remarks, completion: Remarked, ofReads: string | un
   return completion;
 }
 
-function settleFlag(remarks: Remarks, completion: Remarked, name: string, value: unknown, role: Role): void {
-  const { f, line } = completion;
+function settleFlag(remarks: Remarks, completion: Remarked, name: string, value: unknown, role: Role, isUnused: IsUnused): void {
+  const { f, line, saysOk } = completion;
   if (remarks.current(completion).type !== 'ok') return;
-  const isRead = observing.has(f);
   const truth = truthOf(value);
-  const isDenied = truth === false && !isRead && (role === 'effect' || (role === 'swap' && f === 'cas'));
-  const isOpen = role === 'failure' ? truth === true : role === 'confirmed' && truth === false && !isRead;
-  if (isDenied) remarks.deny(completion);
-  else if (isOpen) {
-    remarks.correct(completion, 'info');
-    remarks.note('flag', () => `On line ${line}, ${show(name)} is ${show(value)}. Such an operation has no known outcome.`);
+  const sign = (): string => `${show(name)}: ${show(value)}`;
+  if (role === 'failure' && truth === true) {
+    // Beside the type `ok`, the flag may be about something else, such as an earlier attempt.
+    if (saysOk) remarks.guess(completion, sign(), { type: 'info' });
+    else {
+      remarks.correct(completion, 'info');
+      remarks.note('flag', () => `On line ${line}, ${show(name)} is ${show(value)}. Such an operation has no known outcome.`);
+    }
+  } else if (truth === false && !observing.has(f) && (role === 'effect' || role === 'confirmed' || (role === 'swap' && f === 'cas'))) {
+    // Another flag may have denied the operation already.
+    if (isOfOtherFunction(name, f) || (remarks.current(completion).value === false && completion.value !== false)) return;
+    if (isUnused(name, f)) passOver(remarks, completion, sign());
+    else if (role === 'confirmed') remarks.guess(completion, sign(), { type: 'info' });
+    else remarks.deny(completion);
   } else if (mayBeOutcome(completion, name, value, role)) noteUnused(remarks, completion, name, value);
 }
 
