@@ -48,6 +48,18 @@ describe.each(Object.entries(forms))('in %s', (_, parse) => {
     ['a cas may repeat its new value', 'unknown', [write('new'), cas(['new', 'failed'], 'failed'), read('failed')]],
     ['a flag may deny a write', 'unknown', [write(1), { ...write(2), committed: false }, read(1)]],
     ['the only write may have been refused', 'unknown', [write(1, { ok: false }), read(null, { ok: false, value: null })]],
+    ['a flag may be a count', 'unknown', [write(1), { ...write(2), failed: 1 }, read(1)]],
+    ['a status may be part of a document', 'unknown', [write({ id: 1 }), write({ id: 2 }, { status: 503 }), read({ id: 1 })]],
+    [
+      'a field of reads has no written value',
+      'unknown',
+      [
+        { ...read(null), resp: 404 },
+        { ...write(1), resp: 200 },
+      ],
+    ],
+    ['a constant field has a written value', 'unknown', [read(null), write(0), write(1)].map((one) => ({ ...one, ret: 0 }))],
+    ['a constant field has the initial value', 'unknown', [read(null), write(1)].map((one) => ({ ...one, ret: 0 })), { initial: 0 }],
   ])('a guess does not decide if %s', hasVerdict);
 
   it.each<Case>([

@@ -43,7 +43,9 @@ function unlessMalformed(error: unknown): undefined {
 
 /** Names the last guess before the impossible result, because that one most likely caused it. */
 function doubtWords(guesses: readonly Guess[], impossibleLine = 0): string {
-  const { line, f, sign, found } = guesses.findLast((guess) => guess.line <= impossibleLine) ?? (guesses[0] as Guess);
+  const { line, f, sign, found, isAboutResult } = guesses.findLast((guess) => guess.line <= impossibleLine) ?? (guesses[0] as Guess);
+  if (isAboutResult)
+    return `Undecided: ${sign} on line ${line} may or may not be the result of the ${f}. If it is, rename it to "result". If not, remove it.`;
   const others = guesses.length - 1;
   return (
     `Undecided: ${sign} on line ${line} may or may not mean that the ${f} succeeded` +

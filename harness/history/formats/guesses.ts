@@ -13,13 +13,15 @@ export interface Guess {
   readonly f: string;
   /** What the guess rests on, such as `the result "busy"`. */
   readonly sign: string;
+  /** The question is not whether the operation succeeded, but whether that field is its result. */
+  readonly isAboutResult?: true;
   /** The value that a read found if the guess is wrong. */
   readonly found?: unknown;
 }
 
 export interface Guesses<Reading> {
   readonly completions: readonly Guess[];
-  /** The history in which these operations succeeded. A verdict has to hold for it too. */
+  /** The history in which these guesses are wrong. A verdict has to hold for it too. */
   readonly atFaceValue?: Reading;
   /** The history in which these operations claim least. Some guesses may be right and others wrong, so a violation has to show in it too. */
   readonly cautious?: Reading;

@@ -159,6 +159,8 @@ function settleOtherWord(remarks: Remarks, completion: Remarked, text: string, {
 
 const NOT_FOUND = 404;
 
+const isHttpError = (status: unknown): boolean => typeof status === 'number' && status >= 300 && status < 600;
+
 /** For a response such as `{"ok": false}` or `{"status": 503}`. */
 function settleResponse(remarks: Remarks, completion: Remarked, response: Readonly<Record<string, unknown>>, usage: Usage): void {
   const { f, value } = completion;
@@ -166,13 +168,15 @@ function settleResponse(remarks: Remarks, completion: Remarked, response: Readon
   const { succeeded, value: found } = respell(response);
   // A stored document may have such fields, too.
   const { hasObjects } = remarks.written;
-  const status = hasObjects ? undefined : (response['status'] ?? response['outcome']);
+  const stated = response['status'] ?? response['outcome'];
+  const status = hasObjects ? undefined : stated;
   const word = typeof status === 'string' ? wordIn(status) : undefined;
   if (isRead && (status === NOT_FOUND || (word === 'no key' && isAbsent(value) && found === undefined)))
     remarks.correct(completion, 'ok', null);
   else if (word === 'refusal' || word === 'fail') remarks.deny(completion);
-  else if (word === 'info' || (typeof status === 'number' && status >= 300 && status < 600)) remarks.correct(completion, 'info');
-  else if (isBadNews(word) || (word === 'no key' && !isRead)) remarks.guess(completion, signOf(response), { type: 'info' });
+  else if (word === 'info' || isHttpError(status)) remarks.correct(completion, 'info');
+  else if (isBadNews(word) || (!isRead && (word === 'no key' || isHttpError(stated))))
+    remarks.guess(completion, signOf(response), { type: 'info' });
   else if (truthOf(succeeded) !== false) return;
   // Beside a value, `"ok": false` may be only Go's value for an unused field. Alone, it may say that the key was missing.
   else if (isRead) {

@@ -3,7 +3,7 @@
  * unknown name may be the result. The entry first counts as `ok`, and is corrected after the last one was read.
  */
 import type { Operation, OperationType } from '../operation.ts';
-import type { Ending, OtherEndings } from './guesses.ts';
+import type { Ending, Guess, OtherEndings } from './guesses.ts';
 import type { Remark } from './raw-operation.ts';
 import { observing } from './spelling.ts';
 
@@ -11,6 +11,11 @@ export interface Remarked extends Remark {
   readonly position: number;
   readonly line: number;
   readonly f: string;
+}
+
+interface OtherMeanings extends Pick<Guess, 'isAboutResult'> {
+  readonly atFaceValue?: Ending;
+  readonly cautious?: OperationType;
 }
 
 export class Remarks {
@@ -66,13 +71,13 @@ export class Remarks {
     completion: Remarked,
     sign: string,
     { type, value }: { readonly type: OperationType; readonly value?: unknown },
-    { atFaceValue, cautious = 'info' }: { readonly atFaceValue?: Ending; readonly cautious?: OperationType } = {},
+    { atFaceValue, cautious = 'info', ...about }: OtherMeanings = {},
   ): void {
     const { position, line, f } = completion;
     const recorded = atFaceValue ?? { type: 'ok', value: this.current(completion).value };
     this.correct(completion, type, value);
     this.#otherEndings.set(position, {
-      guess: { line, f, sign, ...(observing.has(f) ? { found: recorded.value } : {}) },
+      guess: { line, f, sign, ...about, ...(observing.has(f) ? { found: recorded.value } : {}) },
       position,
       atFaceValue: recorded,
       cautious: { type: cautious, value: completion.value ?? null },

@@ -63,8 +63,14 @@ function unusedTest({ completions }: Remarks): IsUnused {
   };
 }
 
+interface FieldOfReads {
+  readonly name: string;
+  /** `clear`: it holds a written value. `unlikely`: it looks like a return code. */
+  readonly isResult: 'clear' | 'likely' | 'unlikely';
+}
+
 /** The field that holds the results of reads, if no read has one in a usual field. */
-function fieldOfReads(remarks: Remarks, roleOf: RoleOf): string | undefined {
+function fieldOfReads(remarks: Remarks, roleOf: RoleOf): FieldOfReads | undefined {
   const isResult = (value: unknown): boolean =>
     !isAbsent(value) && (typeof value !== 'string' || wordIn(value) === undefined || remarks.written.parts.has(value));
   if (remarks.operations.some(({ type, f, value }) => type === 'ok' && observing.has(f) && isResult(value))) return undefined;
@@ -72,11 +78,17 @@ function fieldOfReads(remarks: Remarks, roleOf: RoleOf): string | undefined {
     .filter(({ f }) => observing.has(f))
     .flatMap(({ f, line, others = [] }) => others.map(([name, value]) => ({ f, line, name, value })));
   const named = fields.find(({ name }) => roleOf(name) === 'result');
-  if (named !== undefined && !isConstant(remarks, named.name, named.value)) {
-    remarks.note('results', () => `The field ${show(named.name)} was taken as the result of each ${named.f}.`);
-    return named.name;
+  if (named !== undefined) {
+    const { name, f, value } = named;
+    const isCode = isConstant(remarks, name, value);
+    if (isCode && !isWritten(remarks, value)) {
+      remarks.note('results', () => `The field ${show(name)} is the same in all operations, so it was not taken as the result of a ${f}.`);
+      return { name, isResult: 'unlikely' };
+    }
+    remarks.note('results', () => `The field ${show(name)} was taken as the result of each ${f}.`);
+    return { name, isResult: !isCode && fields.some((one) => one.name === name && isWritten(remarks, one.value)) ? 'clear' : 'likely' };
   }
-  const unknown = fields.filter(({ name, value }) => (roleOf(name) === 'unknown' || name === named?.name) && isResult(value));
+  const unknown = fields.filter(({ name, value }) => roleOf(name) === 'unknown' && isResult(value));
   const [first] = unknown;
   if (first === undefined) return undefined;
   const holdsResult = resultTest(remarks);
@@ -99,32 +111,45 @@ function fieldOfReads(remarks: Remarks, roleOf: RoleOf): string | undefined {
 
 const mostNamed = 5;
 
-/** True for a field such as a return code: reads and changes all have the same value in it, and no operation wrote that. */
-function isConstant({ completions, written }: Remarks, name: string, value: unknown): boolean {
+/** True for a field such as a return code: reads and changes all have the same value in it. */
+function isConstant({ completions }: Remarks, name: string, value: unknown): boolean {
   const isSame = ({ others = [] }: Remarked): boolean => others.some(([one, its]) => one === name && its === value);
-  return !written.parts.has(value) && completions.every(isSame) && completions.some(({ f }) => !observing.has(f));
+  return completions.every(isSame) && completions.some(({ f }) => !observing.has(f));
 }
 
 /** A field of a read is likely its result if it has a written value, and isn't just a field that all operations have. */
-function resultTest({ completions, written: { parts } }: Remarks): (name: string, value: unknown) => boolean {
+function resultTest(remarks: Remarks): (name: string, value: unknown) => boolean {
+  const { completions, written } = remarks;
   const ofChanges = new Set<string>();
   for (const { f, value: argument, others = [] } of completions)
     for (const [name, value] of others) if (!observing.has(f) && value !== argument) ofChanges.add(`${typeof value} ${name}`);
-  const isWritten = (value: unknown): boolean =>
-    typeof value === 'object' && value !== null ? Object.values(value).some(isWritten) : parts.has(value);
   // If no write has a value either, they are all in such a field.
-  return (name, value) => (ofChanges.has(`${typeof value} ${name}`) ? parts.size === 0 : isWritten(value));
+  return (name, value) => (ofChanges.has(`${typeof value} ${name}`) ? written.parts.size === 0 : isWritten(remarks, value));
 }
 
-function withResult(remarks: Remarks, completion: Remarked, ofReads: string | undefined, roleOf: RoleOf): Remarked {
+const isWritten = (remarks: Remarks, value: unknown): boolean =>
+  typeof value === 'object' && value !== null
+    ? Object.values(value).some((part) => isWritten(remarks, part))
+    : remarks.written.parts.has(value);
+
+/** Unless the field clearly is the result, the read may as well have found nothing. */
+function takeResult(remarks: Remarks, completion: Remarked, { name, isResult }: FieldOfReads, result: unknown): Remarked {
+  if (isResult === 'clear') remarks.correct(completion, 'ok', result);
+  else {
+    const [value, other] = isResult === 'likely' ? [result, null] : [null, result];
+    const meanings = { atFaceValue: { type: 'ok', value: other }, cautious: 'ok', isAboutResult: true } as const;
+    remarks.guess(completion, `the field ${show(name)}`, { type: 'ok', value }, meanings);
+    if (isResult === 'unlikely') return completion;
+  }
+  return isAbsent(completion.output) ? { ...completion, output: result } : { ...completion, value: result };
+}
+
+function withResult(remarks: Remarks, completion: Remarked, ofReads: FieldOfReads | undefined, roleOf: RoleOf): Remarked {
   const { f, value, output, others = [] } = completion;
   const isRead = observing.has(f);
-  const [name, result] = others.find(([one]) => (isRead && ofReads !== undefined ? one === ofReads : roleOf(one) === 'result')) ?? [];
+  const [name, result] = others.find(([one]) => (isRead && ofReads !== undefined ? one === ofReads.name : roleOf(one) === 'result')) ?? [];
   if (name === undefined) return completion;
-  if (isRead && name === ofReads) {
-    remarks.correct(completion, 'ok', result);
-    return isAbsent(output) ? { ...completion, output: result } : { ...completion, value: result };
-  }
+  if (isRead && name === ofReads?.name) return takeResult(remarks, completion, ofReads, result);
   if (!isAbsent(output)) return completion;
   if (typeof result === 'string')
     return isTrouble(wordIn(result)) || wordIn(result) === 'ok' ? { ...completion, output: result } : completion;
@@ -142,8 +167,8 @@ function settleFlag(remarks: Remarks, completion: Remarked, name: string, value:
   const truth = truthOf(value);
   const sign = (): string => `${show(name)}: ${show(value)}`;
   if (role === 'failure' && truth === true) {
-    // Beside the type `ok`, the flag may be about something else, such as an earlier attempt.
-    if (saysOk) remarks.guess(completion, sign(), { type: 'info' });
+    // Beside the type `ok`, the flag may be about something else, such as an earlier attempt. And a 1 may be a count.
+    if (saysOk || String(value) === '1') remarks.guess(completion, sign(), { type: 'info' });
     else {
       remarks.correct(completion, 'info');
       remarks.note('flag', () => `On line ${line}, ${show(name)} is ${show(value)}. Such an operation has no known outcome.`);
