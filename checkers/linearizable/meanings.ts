@@ -47,7 +47,8 @@ function* judgeValues<S, O extends LinearizabilityOptions<S>>(
   const deadline = performance.now() + options.limits.timeMs;
   const within = (given: O): O => ({ ...given, limits: { ...given.limits, timeMs: Math.max(1, deadline - performance.now()) } });
   const guessed = yield* judgeAnswers(open.guessed, within(quiet(options)));
-  if (guessed.verdict !== 'invalid') return guessed;
+  const literal = guessed.verdict === 'valid' && open.mayBeNull ? yield* judgeAnswers(operations, within(quiet(options))) : guessed;
+  if (guessed.verdict !== 'invalid') return literal.verdict === 'invalid' ? unrecorded(open, guessed) : literal;
   const loose = open.loose && (yield* judgeAnswers(open.loose, within(quiet(options))));
   if (loose?.verdict === 'unknown') return loose;
   if (loose?.verdict !== 'invalid') return unrecorded(open, guessed);

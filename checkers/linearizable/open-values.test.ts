@@ -36,8 +36,8 @@ describe('a write whose value would have been known only at its end, but whose o
     expect(check('register', ...before, ...done([2, 'read', null, [2, 5]])).verdict).toBe('invalid');
   });
 
-  it('may be the only write', () => {
-    expect(check('register', ...lost([1, 'write', [null, 3]]), ...done([2, 'read', null, [1, 3]])).verdict).toBe('valid');
+  it('leaves the verdict open if no other write shows whether null is a value', () => {
+    expect(check('register', ...lost([1, 'write', [null, 3]]), ...done([2, 'read', null, [1, 3]])).verdict).toBe('unknown');
     expect(check('register', ...lost([1, 'write', [null, 3]]), ...done([2, 'read', null, [1, 4]])).verdict).toBe('invalid');
     expect(check('register', ...lost([1, 'write', null]), ...done([2, 'read', null, null])).verdict).toBe('valid');
   });

@@ -18,6 +18,8 @@ export interface OpenValues {
   readonly loose?: readonly Operation[];
   /** The first of these writes. */
   readonly first: Operation;
+  /** No other write shows whether this recorder leaves values open, or really writes null. */
+  readonly mayBeNull: boolean;
 }
 
 interface OpenWrite {
@@ -39,11 +41,16 @@ const mostCombinations = 10_000;
 /** Returns nothing if the recorder knew every value from the beginning, as almost all do. */
 export function openValues<S>(operations: readonly Operation[], model: Model<S>): OpenValues | undefined {
   if (!operations.some(isOpenWrite)) return undefined;
-  const { writes, seen, written } = survey(operations, model);
+  const { writes, seen, written, mayBeNull } = survey(operations, model);
   const [first] = writes;
   if (first === undefined) return undefined;
   const loose = writes.every(({ invocation }) => putsInPlace(invocation, model)) ? loosen(operations, writes, seen, model) : undefined;
-  return { guessed: guess(operations, writes, seen, written), first: first.invocation, ...(loose === undefined ? {} : { loose }) };
+  return {
+    guessed: guess(operations, writes, seen, written),
+    first: first.invocation,
+    mayBeNull,
+    ...(loose === undefined ? {} : { loose }),
+  };
 }
 
 /** A value that was added to a number or a text can't be read by itself. */
@@ -59,9 +66,12 @@ export function isOpenWrite({ type, f, value }: Operation): boolean {
   return f === 'txn' ? isOpenTransaction(value) : writing.has(f) && isOpen(value);
 }
 
-/** Did any completion name a value that its invocation left open? */
-export const namesValuesLater = <S>(operations: readonly Operation[], model: Model<S>): boolean =>
-  operations.some(isOpenWrite) && survey(operations, model).areNamedLater;
+/** Did any completion name a value that its invocation left open, or could it have? */
+export function namesValuesLater<S>(operations: readonly Operation[], model: Model<S>): boolean {
+  if (!operations.some(isOpenWrite)) return false;
+  const { areNamedLater, mayBeNull } = survey(operations, model);
+  return areNamedLater || mayBeNull;
+}
 
 /** The argument with which this write would have left the value behind. `undefined`: it can't, or the value doesn't tell the argument. */
 function argumentFor({ f, value: open }: Operation, value: unknown): unknown {
@@ -76,6 +86,7 @@ interface Survey {
   /** Keys and values that are known to have been written. */
   readonly written: ReadonlySet<string>;
   readonly areNamedLater: boolean;
+  readonly mayBeNull: boolean;
 }
 
 function survey<S>(operations: readonly Operation[], model: Model<S>): Survey {
@@ -118,8 +129,8 @@ function survey<S>(operations: readonly Operation[], model: Model<S>): Survey {
     } else if (reading.has(f)) for (const one of valuesIn(value, model)) seen.push({ key, value: one, position });
     else if (f === 'cas' && Array.isArray(invocation.value)) seen.push({ key, value: invocation.value[0], position });
   }
-  areNamedLater ||= !areKnownAtOnce && writes.size > 0;
-  return { writes: areNamedLater ? [...writes] : [], seen, written, areNamedLater };
+  const mayBeNull = !areKnownAtOnce && writes.size > 0;
+  return { writes: areNamedLater || mayBeNull ? [...writes] : [], seen, written, areNamedLater, mayBeNull };
 }
 
 const nameOf = (key: string | undefined, value: unknown): string => `${key ?? ''}\n${canonical(value)}`;

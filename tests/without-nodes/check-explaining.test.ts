@@ -56,3 +56,12 @@ it('chooses the initial state that explains most by time, not by line', async ()
   const { stderr } = await check('--initial any', timed(0, 10, call('read', null, 1)), timed(1, 0, call('read', null, 2)));
   expect(stderr).toContain('begins with 2');
 });
+
+it.each([
+  [0, [{ value: null, result: 'miss' }], []],
+  [1, [], [{ value: null, result: 'miss' }]],
+])('takes words beside the values of reads for remarks: exit code %i', async (code, before, after) => {
+  const read = (end: object) => call('read', null, null).map((event, at) => (at === 0 ? event : { ...event, ...end }));
+  const entries = [...before.map(read), call('write', 1, 1), read({ value: 1, result: 'hit' }), ...after.map(read)];
+  expect(await check('', ...entries)).toMatchObject({ code });
+});

@@ -152,6 +152,41 @@ function expectTrueExplanation(
       ).toBe(false);
 }
 
+it('finds one order for two keys exactly if there is one', () => {
+  const seen = { valid: 0, onlyTogether: 0 };
+  for (let seed = 1; seed <= 15 * histories; seed++) {
+    const random = randomFrom(seed);
+    const steps = [0, 0, 0, 0, 1, 1, 1, 1].map((process, at): Step => {
+      const f = at % 4 === 0 || random.below(2) === 0 ? 'write' : 'read';
+      return [process, f, 1 + random.below(2), random.pick(['x', 'y'])];
+    });
+    const history = atOneTime(...steps);
+    const found = searchTies(prepare(history, { model, limits }) as PartitionedHistory, model, () => 1, unlimited);
+    expect(found.outcome === 'linearizable', `seed ${seed}`).toBe(oracle(history, model, 1));
+    if (found.outcome === 'linearizable') seen.valid++;
+    else if (found.outcome === 'not-linearizable' && found.partition === undefined) seen.onlyTogether++;
+  }
+  expect(Math.min(seen.valid, seen.onlyTogether)).toBeGreaterThan(histories / 50);
+});
+
+it('finds that a client contradicts itself, also if the search for all clients would take too long', () => {
+  const crowded = coarse(
+    crowdedHistory(
+      collection('enqueue', 'dequeue', (values) => values.shift()),
+      { seed: 1, clients: 20, operations: 500 },
+    ),
+    100,
+  );
+  const own = atOneTime([99, 'dequeue', 'mine'], [99, 'enqueue', 'mine']).map((one) => ({
+    ...one,
+    time: 5,
+    value: one.f === 'dequeue' && one.type === 'invoke' ? null : one.value,
+  }));
+  const history = [...crowded, ...own].sort((a, b) => a.time - b.time).map((operation, index) => ({ ...operation, index }));
+  const result = checkLinearizable(history, { model: models['unordered-queue'], limits, evidence: 'none' });
+  expect(result).toMatchObject({ verdict: 'invalid', firstImpossible: { process: 99 } });
+});
+
 describe('a long run with a clock in milliseconds', () => {
   function run(keys: number, values: number): Operation[] {
     let written = 0;

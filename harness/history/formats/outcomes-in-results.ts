@@ -12,7 +12,7 @@ import { isConditional, passOver, unusedBy } from './unused-flags.ts';
 
 /** How a file uses its field for results. */
 interface Usage {
-  /** A read has its value in another field, and "ok" in this one. */
+  /** A read has its value in another field, and "ok" in this one, or another word that nobody wrote, such as "hit". */
   readonly readsSayOk: boolean;
   /** A read has its value in this field. */
   readonly readsHaveValues: boolean;
@@ -43,7 +43,9 @@ export function settleResults(remarks: Remarks, completions: readonly Remarked[]
 function usageOf({ written: { parts } }: Remarks, completions: readonly Remarked[]): Usage {
   const isOk = (output: unknown): boolean => typeof output === 'string' && wordIn(output) === 'ok';
   const reads = completions.filter(({ f, output }) => observing.has(f) && !isAbsent(output));
-  const readsSayOk = reads.some(({ value, output }) => !isAbsent(value) && isOk(output));
+  const isRemark = ({ value, output }: Remarked): boolean =>
+    typeof output === 'string' && /^[a-z_ -]+$/i.test(output) && output !== value && !parts.has(output) && !isTrouble(wordIn(output));
+  const readsSayOk = reads.some((read) => !isAbsent(read.value) && (isOk(read.output) || isRemark(read)));
   const isValue = (output: unknown): boolean =>
     typeof output !== 'string' || (parts.has(output) && (!readsSayOk || wordIn(output) === undefined));
   const sayOk = new Set<string>();
