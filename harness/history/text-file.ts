@@ -1,6 +1,8 @@
 /** Reads text files in UTF-8 or UTF-16, also compressed ones. PowerShell writes UTF-16 when output is redirected to a file. */
-import { createReadStream, constants as fileFlags, fstatSync, openSync, statSync } from 'node:fs';
+
+import { closeSync, createReadStream, constants as fileFlags, fstatSync, openSync, readSync, statSync } from 'node:fs';
 import { pipeline, Readable } from 'node:stream';
+import { setImmediate } from 'node:timers/promises';
 import { constants, createGunzip } from 'node:zlib';
 import { type Decoder, decoderFor } from './decode.ts';
 
@@ -47,9 +49,26 @@ async function bytesOf(path: string, highWaterMark: number): Promise<AsyncIterab
     const fd = isStandardInput ? 0 : openSync(path, fileFlags.O_RDONLY | fileFlags.O_NONBLOCK);
     return new Socket({ fd, readable: true, writable: false });
   }
-  if (!isStandardInput) return createReadStream(path, { highWaterMark });
+  if (!isStandardInput) return stats?.isFile() === true ? partsOf(path, highWaterMark) : createReadStream(path, { highWaterMark });
   const { isatty, ReadStream } = await import('node:tty');
   return isatty(0) ? new ReadStream(0) : createReadStream('', { highWaterMark, fd: 0, autoClose: false });
+}
+
+/** For a short file, a stream takes longer than the rest of reading. */
+async function* partsOf(path: string, partBytes: number): AsyncGenerator<Buffer> {
+  const file = openSync(path, 'r');
+  try {
+    for (;;) {
+      const part = Buffer.allocUnsafe(partBytes);
+      const length = readSync(file, part);
+      if (length === 0) return;
+      yield part.subarray(0, length);
+      // Lets timers and signals through.
+      if (length === partBytes) await setImmediate();
+    }
+  } finally {
+    closeSync(file);
+  }
 }
 
 /** The bytes of a file, unpacked if it is a gzip file. A compressed file that breaks off is an error, unless `end` allows that. */
@@ -58,8 +77,13 @@ export async function* uncompressed(file: AsyncIterable<Buffer>, end: 'complete'
   const first = await chunks.next();
   if (first.done) return;
   const all = (async function* (): AsyncGenerator<Buffer> {
-    yield first.value;
-    yield* { [Symbol.asyncIterator]: () => chunks };
+    try {
+      yield first.value;
+      yield* { [Symbol.asyncIterator]: () => chunks };
+    } finally {
+      // A reader that refuses the first part must not leave the file open.
+      await chunks.return?.();
+    }
   })();
   if (first.value[0] !== 0x1f || first.value[1] !== 0x8b) yield* all;
   // An error of either stream ends both, and is thrown to the reader.

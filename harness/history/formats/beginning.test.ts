@@ -1,5 +1,6 @@
+import { readdirSync } from 'node:fs';
 import { expect, it } from 'vitest';
-import { parseHistory } from './read.ts';
+import { parseHistory, readHistoryFile } from './read.ts';
 
 const json = '{"process":0,"type":"invoke","f":"read"}\n';
 const edn = '{:process 0, :type :invoke, :f :read}\n';
@@ -36,4 +37,11 @@ it('a log may begin with a map that is no operation, also long before the first 
 it('EDN stays EDN if its first operation begins with a map that names an error', () => {
   const first = '{:value {:level "ERROR"}, :process 0, :type :invoke :f :write}\n';
   expect(parseHistory(first)).toMatchObject({ format: 'edn', lines: [1] });
+});
+
+it.runIf(process.platform === 'linux')('a file that is refused at its beginning is closed again', async () => {
+  const openFiles = (): number => readdirSync('/proc/self/fd').length;
+  const before = openFiles();
+  for (let attempt = 0; attempt < 50; attempt++) await expect(readHistoryFile(process.execPath)).rejects.toThrow();
+  expect(openFiles()).toBeLessThan(before + 25);
 });
