@@ -81,7 +81,7 @@ function byReads<S>(history: PartitionedHistory, { calls }: Partition, { order, 
     if (action?.kind !== 'insert') continue;
     inserts.set(call, canonical(action.value));
     const size = action.at === undefined ? sizes.get(canonical(action.value)) : action.at + 1;
-    // A value that no read has may stand in a part of a log that nobody read.
+    // A value that no read has may stand in a part of a log that no read covers.
     if (size !== undefined || !hasPartialReads) ranks.set(call, (size ?? Number.POSITIVE_INFINITY) - 0.5);
   }
   /** The least and the greatest rank that the call can have. */

@@ -31,7 +31,7 @@ export class LostValues {
     }
   }
 
-  /** The register no longer holds `value`. True if a call still has to find it, and nobody is left to write it again in time. */
+  /** The register no longer holds `value`. True if a call still has to find it, and no call can write it again in time. */
   isMissed(value: number, { position, pending, used }: Frontier): boolean {
     const { completedAt, calls } = this.#partition;
     const waiting = pending.map(this.#localOf);

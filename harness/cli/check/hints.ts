@@ -156,7 +156,7 @@ async function withKnownInitial(settings: CheckSettings, chosen: Chosen, judge: 
   return again.outcome === 'valid' || again.outcome === trial.outcome ? { alternatives: exact, trial: again } : chosen;
 }
 
-/** Nobody copies a longer value from a terminal. */
+/** A longer value would hide the advice. */
 const isTooLong = (flag: string): boolean => flag.length > 1_000;
 
 /** Quotes a text for a shell, if it needs quotes. */

@@ -12,7 +12,7 @@ import { isConditional, passOver, unusedBy } from './unused-flags.ts';
 
 /** How a file uses its field for results. */
 interface Usage {
-  /** A read has its value in another field, and "ok" in this one, or another word that nobody wrote, such as "hit". */
+  /** A read has its value in another field, and "ok" in this one, or another word that no operation wrote, such as "hit". */
   readonly readsSayOk: boolean;
   /** A read has its value in this field. */
   readonly readsHaveValues: boolean;
