@@ -39,7 +39,8 @@ function smallestOfElements<S>(cut: Cut<S>, within: Budget): Minimal | undefined
   return { ...smallest, verified: isWholeMinimal };
 }
 
-function isMinimal<S>(cut: Cut<S>, core: readonly number[], questions: QuestionBudget): boolean {
+/** Does the core have an explanation without any one of its calls? */
+export function isMinimal<S>(cut: Cut<S>, core: readonly number[], questions: QuestionBudget): boolean {
   return core.every((omitted) => {
     const rest = core.filter((local) => local !== omitted);
     if (rest.length === 0) return true;

@@ -55,7 +55,10 @@ export interface MinimalSubHistory {
    * impossible operation is here if it is not in the core.
    */
   readonly context: readonly NamedCall[];
-  /** The checker left out each operation of the core once and found an explanation for the rest. False when its limits ran out first. */
+  /**
+   * The checker left out each operation of the core once and found an explanation for the rest. False when its limits ran out first, and
+   * sometimes if several clients did more than one operation at the same time.
+   */
   readonly verified: boolean;
   /** @deprecated Always empty. `longestPartials` names states that were possible. */
   readonly before: readonly string[];

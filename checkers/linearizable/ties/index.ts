@@ -9,6 +9,7 @@ import type { LinearizabilityOptions, LinearizabilityResult, NamedCall, PartialL
 import { notLinearizable } from '../verdicts.ts';
 import { TiedBlame } from './blame.ts';
 import { decideTies } from './decide.ts';
+import { needsEachCall } from './minimality.ts';
 import { operationsOn } from './prefix.ts';
 
 /** A caller that wants no evidence often has more histories to check. */
@@ -33,8 +34,10 @@ export function judgeTies<S>(history: PartitionedHistory, given: Linearizability
   if (isQuiet) return found;
   const usual = usualEvidence(own, name(call), options, within);
   const core = usual.minimal === undefined ? blame.core(call) : undefined;
-  if (core === undefined) return { ...found, ...usual };
-  return { ...found, ...usual, ...withIndexes(core.map(name), blame.sourcesOf(core).map(name), false) };
+  const evidence = core === undefined ? usual : { ...usual, ...withIndexes(core.map(name), blame.sourcesOf(core).map(name), false) };
+  const { minimal } = evidence;
+  if (minimal === undefined || minimal.verified) return { ...found, ...evidence };
+  return { ...found, ...evidence, minimal: { ...minimal, verified: needsEachCall(own.operations, minimal.core, options, within) } };
 }
 
 type Evidence = Pick<LinearizabilityResult, 'longestPartials' | 'minimal' | 'minimalSubHistory' | 'abortedReads'>;
