@@ -12,9 +12,9 @@ const firstEntries: Readonly<Record<HistoryFormat, string>> = {
 /** The full parser reads an entry with this space. `PlainEntries` doesn't take it. */
 const withSpace = (entry: string, format: HistoryFormat): string => (format === 'edn' ? entry.replace('{', '{ ') : `${entry} `);
 
-function read(entry: string, format: HistoryFormat): HistoryReading | string {
+function read(entry: string, format: HistoryFormat, before = firstEntries[format]): HistoryReading | string {
   try {
-    return parseHistory(`\n${firstEntries[format]}\n${entry}\n${entry}\n`, format);
+    return parseHistory(`\n${before}\n${entry}\n${entry}\n`, format);
   } catch (error) {
     return (error as Error).message.replace(/, got .*/, '');
   }
@@ -42,6 +42,31 @@ describe('an entry that is read without the full parser', () => {
             ? `{:process 1, :type :invoke, :f :write, :value 3, :${field} ${value}}`
             : `{"process":1,"type":"invoke","f":"write","value":3,"${field}":${value}}`;
         expect(read(entry, format), entry).toStrictEqual(read(withSpace(entry, format), format));
+      }
+    }
+  });
+
+  it.each(['', ' '])('means the same if it has the fields of the entries before it, with %j after commas', (space) => {
+    const usual = {
+      f: '"write"',
+      value: '3',
+      key: '"k"',
+      index: '1',
+      time: '2',
+      type: '"invoke"',
+      node: '"n1"',
+      process: '4',
+      intended: '5',
+    };
+    const written = (entry: object): string =>
+      `{${Object.entries(entry)
+        .map(([name, value]) => `"${name}":${space}${value}`)
+        .join(`,${space}`)}}`;
+    const before = `${written(usual)}\n${written(usual)}`;
+    for (const field of Object.keys(usual)) {
+      for (const value of [...values, '"ok"', '"nemesis"']) {
+        const entry = written({ ...usual, [field]: value });
+        expect(read(entry, 'jsonl', before), entry).toStrictEqual(read(withSpace(entry, 'jsonl'), 'jsonl', before));
       }
     }
   });

@@ -4,6 +4,7 @@
  */
 import type { HistoryFormat } from './beginning.ts';
 import type { EntryParser } from './entries.ts';
+import { JsonLayout } from './json-layout.ts';
 import { readPlainEdn } from './plain-edn.ts';
 import { PlainFields } from './plain-fields.ts';
 import { readPlainJson } from './plain-json.ts';
@@ -19,9 +20,12 @@ export class PlainEntries {
   readonly #builder: OperationBuilder;
   readonly #text = new PlainText();
   readonly #fields = new PlainFields();
+  readonly #isJson: boolean;
+  #layout: JsonLayout | undefined;
 
   constructor(format: HistoryFormat, entries: EntryParser, builder: OperationBuilder) {
     this.#readEntry = readers[format];
+    this.#isJson = format === 'jsonl';
     this.#entries = entries;
     this.#builder = builder;
   }
@@ -29,9 +33,16 @@ export class PlainEntries {
   /** Returns the position after the entry that begins at `from`. `undefined`: it isn't plain. `end`: the position of a later line end. */
   read(text: string, from: number, end: number): number | undefined {
     if (!this.#entries.areEvents) return undefined;
-    this.#text.open(text, from, end);
     this.#fields.clear();
-    return this.#readEntry(this.#text, this.#fields) && this.#fields.areUsual() ? this.#text.at : undefined;
+    const after = this.#layout?.read(text, from, this.#fields) ?? this.#readByCharacter(text, from, end);
+    return after !== undefined && this.#fields.areUsual() ? after : undefined;
+  }
+
+  #readByCharacter(text: string, from: number, end: number): number | undefined {
+    this.#text.open(text, from, end);
+    if (!this.#readEntry(this.#text, this.#fields)) return undefined;
+    if (this.#isJson) this.#layout ??= new JsonLayout(text.slice(from, this.#text.at));
+    return this.#text.at;
   }
 
   /** Adds the entry that was read last to the history. */

@@ -1,5 +1,5 @@
 /** Reads an entry of JSON whose fields have their usual names and simple values. */
-import { CLOSE_BRACE, CLOSE_BRACKET, COMMA, isDigit, MINUS, OPEN_BRACE, OPEN_BRACKET, QUOTE } from './characters.ts';
+import { CLOSE_BRACE, CLOSE_BRACKET, COLON, COMMA, isDigit, MINUS, OPEN_BRACE, OPEN_BRACKET, QUOTE } from './characters.ts';
 import type { PlainFields } from './plain-fields.ts';
 import type { PlainText } from './plain-text.ts';
 
@@ -8,11 +8,11 @@ const deepest = 20;
 /** False: the entry isn't plain. */
 export function readPlainJson(text: PlainText, fields: PlainFields): boolean {
   if (!text.take(OPEN_BRACE)) return false;
-  let place = 0;
   do {
     text.skipSpaces();
-    const name = text.fieldName(place++);
-    if (name === undefined) return false;
+    if (text.next !== QUOTE) return false;
+    const name = text.quoted();
+    if (!text.take(COLON)) return false;
     text.skipSpaces();
     const value = readValue(text, 0);
     if (value === undefined || !fields.set(name, value)) return false;

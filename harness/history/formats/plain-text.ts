@@ -4,7 +4,7 @@
  *
  * Anything else isn't plain. Then the position moves to the last line end, where nothing matches any more, so a caller needs no checks in between.
  */
-import { BACKSLASH, COLON, isDigit, MINUS, POINT, QUOTE, SPACE, ZERO } from './characters.ts';
+import { BACKSLASH, isDigit, MINUS, POINT, QUOTE, SPACE, ZERO } from './characters.ts';
 
 /** Longer numbers may need more digits than a double has. */
 const maxDigits = 15;
@@ -20,7 +20,6 @@ export class PlainText {
   #end = 0;
   /** Hash → a word with this hash. The same few words come in all entries, so each is in memory only once. */
   readonly #words: (string | undefined)[] = new Array<string | undefined>(knownWords).fill(undefined);
-  readonly #fieldNames: { readonly name: string; readonly written: string }[] = [];
 
   /** `end`: the position of a line end. Nothing after it is read. */
   open(text: string, from: number, end: number): void {
@@ -97,22 +96,6 @@ export class PlainText {
     }
     this.at = at + 1;
     return this.#word(from, at, hash);
-  }
-
-  /**
-   * The name of a field of JSON with its colon. `place`: how many fields come before it. The first entry usually had the same one there, and the
-   * engine compares texts quickly before it has optimised this code.
-   */
-  fieldName(place: number): string | undefined {
-    const known = this.#fieldNames[place];
-    if (known !== undefined && this.#text.startsWith(known.written, this.at)) {
-      this.at += known.written.length;
-      return known.name;
-    }
-    const name = this.next === QUOTE ? this.quoted() : undefined;
-    if (name === undefined || !this.take(COLON)) return this.giveUp();
-    if (known === undefined) this.#fieldNames[place] = { name, written: `"${name}":` };
-    return name;
   }
 
   /** A name such as `write` or `compare-and-set`. */
