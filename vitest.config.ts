@@ -24,8 +24,17 @@ const long = {
 };
 
 /**
+ * Runs with a few nodes and little load, which mostly wait. Only one of these files may use containers, because such tests look for containers
+ * that any run has left.
+ */
+const light = [
+  'tests/{any-program,docker-attach,grpc,own-client,own-networks,redis-requests,ssh-known-hosts,users-text,workloads}.test.ts',
+  'tests/postgresql*.test.ts',
+];
+
+/**
  * `unit` and the projects in `long` need no build. `without-nodes` runs the built command, but starts no nodes, so it can run at the same time.
- * `whole-run` starts real nodes, one file at a time.
+ * `whole-run` starts real nodes, one file at a time, and `light-run` two at a time.
  */
 export default defineConfig({
   test: {
@@ -59,12 +68,17 @@ export default defineConfig({
         test: {
           name: 'whole-run',
           include: ['tests/*.test.ts'],
+          exclude: [...never, ...light],
           globalSetup: built,
           fileParallelism: false,
           // After the others: a run must not compete with them for the processor.
           sequence: { groupOrder: 1 },
           testTimeout: 300_000,
         },
+      },
+      {
+        extends: true,
+        test: { name: 'light-run', include: light, globalSetup: built, maxWorkers: 2, sequence: { groupOrder: 2 }, testTimeout: 300_000 },
       },
     ],
   },
