@@ -11,6 +11,8 @@ export {
   modelsFromAnyState,
   OnlineLinearizability,
   otherValues,
+  pairCalls,
+  timesApart,
 } from './linearizable/index.ts';
 export type { Call, Model, ModelName } from './models/index.ts';
 export { modelNamed, models } from './models/index.ts';

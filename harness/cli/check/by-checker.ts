@@ -3,16 +3,18 @@ import path from 'node:path';
 import type { Checker } from '../../../checkers/index.ts';
 import { escapeLine, formatCount, painter, verdictMark, verdictTone } from '../../../reports/index.ts';
 import { exitCodeForVerdict, suggest, UsageError } from '../../config/index.ts';
-import type { CheckResult } from '../../history/index.ts';
+import { defined } from '../../history/defined.ts';
+import { type CheckResult, shortText } from '../../history/index.ts';
 import { standardInput } from '../../history/text-file.ts';
 import { withDefinitions } from '../../run/own-definitions.ts';
 import { readRun } from '../../run/stored/saved-run.ts';
 import type { Arguments, RegistryContext } from '../command.ts';
 import { registryFor } from '../config-of.ts';
-import { judgeFile } from './file-by-checker.ts';
+import { type FileResult, judgeFile } from './file-by-checker.ts';
 import { findHistory } from './input.ts';
 import { readCheckOptions } from './options.ts';
 import type { CheckSettings } from './settings.ts';
+import { readWords } from './words.ts';
 
 /** Resolves with the exit code. `name`: that of the checker. */
 export async function checkByChecker(name: string, args: Arguments, context: RegistryContext): Promise<number> {
@@ -23,22 +25,36 @@ export async function checkByChecker(name: string, args: Arguments, context: Reg
       expected: 'only one of the two: a model judges linearizability, a checker asks its own question',
     });
   }
+  refuseFlagsOfModels(args);
   const { json, quiet, ...options } = readCheckOptions(args);
   const { io, workingDirectory, known } = context;
   const given = String(args['history']);
   const file = given === standardInput ? given : path.resolve(workingDirectory, given);
   const input = await findHistory(file, known.linearizableWorkloads);
-  const result =
+  const { read, ...result }: FileResult =
     input.run !== undefined && input.run.isCutOff !== true
       ? await judgeRun(name, file, options.settings, context)
       : await judgeFile(checkerNamed(name, (await registryFor(args, context)).checkers), { ...options, ...input, given }, io.stderr);
   const exitCode = exitCodeForVerdict(result.verdict, { allowUnknown: false });
   io.stdout(
     json
-      ? `${JSON.stringify({ schemaVersion: 1, checker: name, file: given, exitCode, ...result })}\n`
-      : describe(result, io.colour, quiet),
+      ? `${JSON.stringify({ schemaVersion: 1, checker: name, file: given, ...read, exitCode, ...result })}\n`
+      : describe({ ...result, ...defined({ read }) }, io.colour, quiet),
   );
   return exitCode;
+}
+
+const flagsOfModels = ['initial', 'initial-by-key', 'nil-reads', 'failed-cas', 'write-answers', 'isolation', 'html'];
+
+/** A checker would ignore them, and its verdict would not be the one that the user asked for. */
+function refuseFlagsOfModels(args: Arguments): void {
+  const flag = args['partition'] === 'none' ? 'partition none' : flagsOfModels.find((name) => args[name] !== undefined);
+  if (flag === undefined) return;
+  throw new UsageError({
+    code: 'conflicting-settings',
+    happened: `--${flag} has no meaning with --checker`,
+    expected: `--model in place of --checker, or no --${flag}`,
+  });
 }
 
 function checkerNamed(name: string, checkers: readonly Checker[]): Checker {
@@ -61,11 +77,18 @@ async function judgeRun(name: string, directory: string, settings: CheckSettings
   return checkerNamed(name, checkers).check(report.evidence, settings);
 }
 
-function describe({ verdict, question, summary, examined, evidence }: CheckResult, colour: boolean, quiet: boolean): string {
+function describe({ verdict, question, summary, examined, evidence, read }: FileResult, colour: boolean, quiet: boolean): string {
   const paint = painter(colour);
-  const verdictLine = `${paint(verdictTone[verdict], `${verdictMark[verdict]} ${verdict.toUpperCase()}`)}  ${escapeLine(summary)}`;
+  const verdictLine = `${paint(verdictTone[verdict], `${verdictMark[verdict]} ${verdict.toUpperCase()}`)}  ${sentence(summary)}`;
   if (quiet) return `${verdictLine}\n`;
   const counts = Object.entries(examined).map(([what, count]) => `${formatCount(count)} ${what}`);
-  const violations = evidence.map((found) => `  • ${escapeLine(found.summary)}`);
-  return `${[verdictLine, '', `  ${question}`, paint('quiet', `  examined ${counts.join(', ') || 'nothing'}`), ...violations].join('\n')}\n`;
+  const violations = evidence.map((found) => `  • ${sentence(found.summary)}`);
+  const facts = [...(read === undefined ? [] : [readWords(read)]), `examined ${counts.join(', ') || 'nothing'}`];
+  return `${[verdictLine, '', `  ${question}`, paint('quiet', `  ${facts.join(' · ')}`), ...violations].join('\n')}\n`;
+}
+
+/** A checker may quote a value whole. The words after it must stay visible. */
+function sentence(text: string): string {
+  const short = text.replace(/\S+/g, (word) => shortText(word));
+  return escapeLine(short.length <= 1_000 ? short : `${shortText(short.slice(0, -200), 300)} ${short.slice(-200)}`);
 }

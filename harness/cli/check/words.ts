@@ -31,9 +31,9 @@ export function describeReport({ file, settings, done }: CheckReport, colour: bo
 
 /** Returns the settings of the check, the number of operations, and the time it took. */
 export function facts(settings: CheckSettings, done: CheckDone): readonly string[] {
-  const { format, order, result, readMs, checkMs } = done;
+  const { result, readMs, checkMs } = done;
   return [
-    `${format}${order === undefined ? '' : `, in the order of its ${order}`}`,
+    readWords(done),
     modelWords(settings, done),
     examinedWords(result),
     `read in ${formatDuration(readMs)}, checked in ${formatDuration(checkMs)}`,
@@ -44,4 +44,9 @@ export function examinedWords({ examined }: LinearizabilityResult): string {
   const { operations, ok, fail, info, partitions } = examined;
   const keys = partitions > 1 ? ` on ${formatCount(partitions)} keys` : '';
   return `${plural(operations, 'operation')}${keys} (${formatCount(ok)} ok, ${formatCount(fail)} fail, ${formatCount(info)} info)`;
+}
+
+/** Which format and which order the reader took. */
+export function readWords({ format, order }: Pick<CheckDone, 'format' | 'order'>): string {
+  return `${format}${order === undefined ? '' : `, in the order of its ${order}`}`;
 }

@@ -15,6 +15,7 @@ export function arrange(
   clientsOfWholes: 'known' | 'unknown' | undefined,
   indexesOfWholes: readonly unknown[] = [],
   recordedOperations: readonly Operation[] = builder.operations,
+  drains: 'expanded' | 'kept' = 'expanded',
 ): OrderedHistory {
   builder.end();
   const { lines, indexes, hasTimes, exactTimes, timeUnit, clientNames, sequence } = builder;
@@ -26,7 +27,7 @@ export function arrange(
   const ordered: OrderedHistory =
     clientsOfWholes === undefined ? orderEvents(events) : orderWhole(events, clientsOfWholes === 'known', indexesOfWholes);
   const { abandonedAt, ...recorded } = separated(ordered);
-  const expanded = (events: EventList): EventList => (sequence.hasDrains ? expandDrains(events) : events);
+  const expanded = (events: EventList): EventList => (sequence.hasDrains && drains === 'expanded' ? expandDrains(events) : events);
   const line = abandonedAt === undefined ? undefined : ordered.lines[abandonedAt];
   return {
     ...ordered,

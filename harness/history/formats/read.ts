@@ -53,11 +53,11 @@ export async function readHistoryFile(path: string, format?: HistoryFormat): Pro
   return readHistory(readText(path), format);
 }
 
-/** Like `readHistoryFile`, but from any source of text. */
-export async function readHistory(chunks: AsyncIterable<string>, format?: HistoryFormat): Promise<HistoryReading> {
+/** Like `readHistoryFile`, but from any source of text. Models need each drain as dequeues; checkers of runs know it as it is. */
+export async function readHistory(chunks: AsyncIterable<string>, format?: HistoryFormat, drains?: 'kept'): Promise<HistoryReading> {
   const reader = new HistoryReader(format);
   for await (const chunk of chunks) reader.push(chunk);
-  return reader.end();
+  return reader.end(drains);
 }
 
 /** Like `readHistoryFile`, but from a text in memory. */
@@ -102,7 +102,7 @@ class HistoryReader {
     for (const form of (this.#splitter as LineSplitter | EdnForms).push(text)) this.#take(form);
   }
 
-  end(): HistoryReading {
+  end(drains?: 'kept'): HistoryReading {
     if (this.#format === undefined) {
       if (this.#undetected.trim() === '') return { format: this.#wanted ?? 'jsonl', operations: [], lines: [], warnings: [] };
       this.#detectAt = detectLastAt;
@@ -116,7 +116,7 @@ class HistoryReader {
     settleResults(this.#remarks, settleUnknownFields(this.#remarks));
     settleBareFailures(this.#remarks);
     const arranged = (operations: readonly Operation[]): OrderedHistory =>
-      arrange(this.#builder, entries.clientsOfWholes, entries.indexesOfWholes, operations);
+      arrange(this.#builder, entries.clientsOfWholes, entries.indexesOfWholes, operations, drains);
     const { warnings, byTimes, ...recorded } = arranged(this.#builder.operations);
     const { otherEndings } = this.#remarks;
     return {

@@ -1,0 +1,35 @@
+import { expect, it } from 'vitest';
+import type { Operation } from '../../../harness/history/index.ts';
+import { pairCalls } from '../../evidence/index.ts';
+import { models } from '../../models/index.ts';
+import { randomFrom, randomHistory } from '../testing/random-history.ts';
+import { vocabularies } from '../testing/vocabularies.ts';
+import { timesApart } from './apart.ts';
+
+/** All pairs of calls of which the first ended before the second began. */
+function precedences(history: readonly Operation[], isBefore: (end: Operation, begin: Operation) => boolean): string[] {
+  const calls = pairCalls(history);
+  return calls.flatMap(({ completion: end }) =>
+    end === undefined || end.type === 'info'
+      ? []
+      : calls.filter(({ invocation }) => isBefore(end, invocation)).map(({ invocation }) => `${end.index}<${invocation.index}`),
+  );
+}
+
+const byTime = (end: Operation, begin: Operation) => end.time < begin.time;
+const really = (end: Operation, begin: Operation) => byTime(end, begin) || (end.process === begin.process && end.index < begin.index);
+
+it('the times show exactly what is certain: earlier times, and the order of each client', () => {
+  let withSeveral = 0;
+  for (let seed = 1; seed <= 500; seed++) {
+    const random = randomFrom(seed);
+    const history = randomHistory(models.counter, vocabularies.counter, random, { calls: 8, processes: 3 });
+    const { certain, recorded } = timesApart(history);
+    const shown = new Set([...certain].flatMap((one) => precedences(one, byTime)));
+    expect(shown, `seed ${seed}`).toEqual(new Set(precedences(history, really)));
+    if (recorded === undefined) continue;
+    withSeveral++;
+    expect(precedences(recorded(), byTime), `seed ${seed}`).toEqual(expect.arrayContaining([...shown]));
+  }
+  expect(withSeveral).toBeGreaterThan(10);
+});
