@@ -5,7 +5,8 @@
 import type { Remarks } from './remarks.ts';
 
 export function settleBareFailures(remarks: Remarks): void {
-  const { bareFailures, completions } = remarks;
+  const { failures, completions } = remarks;
+  const bareFailures = failures.filter(({ isBareFailure }) => isBareFailure);
   const failed = bareFailures.filter(({ f }) => f === 'cas');
   const [first] = failed;
   if (first === undefined) return;

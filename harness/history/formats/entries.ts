@@ -7,7 +7,7 @@ import type { Form } from './form.ts';
 import { parseJsonLine } from './jsonl.ts';
 import { refuseTooDeep } from './limits.ts';
 import { LogLines } from './log-lines.ts';
-import { remarkOn, withOutcome } from './outcomes.ts';
+import { codeOf, remarkOn, withOutcome } from './outcomes.ts';
 import { HistoryFormatError, type LocatedOperation, type RawOperation } from './raw-operation.ts';
 import { type LineEnding, TableRows } from './table.ts';
 import { isWhole, splitWhole } from './whole-operations.ts';
@@ -27,6 +27,8 @@ export class EntryParser {
   #clientsOfWholes: 'known' | 'unknown' | undefined;
   /** The `index` of each whole operation. Its two events get their own. */
   readonly indexesOfWholes: unknown[] = [];
+  /** The largest status that is a number. It tells which kind of statuses the file has. */
+  largestCode = 0;
 
   constructor(format: HistoryFormat, isTable: boolean, argumentOf: ArgumentOf) {
     this.#argumentOf = argumentOf;
@@ -87,6 +89,7 @@ export class EntryParser {
   #eventsOf(raw: RawOperation, line: number): readonly LocatedOperation[] {
     if (raw.process === NEMESIS) return this.#areWhole === true ? [] : [{ raw, line }];
     this.#areWhole ??= isWhole(raw);
+    this.largestCode = Math.max(this.largestCode, codeOf(raw) ?? 0);
     if (!this.#areWhole)
       return [
         located(

@@ -15,6 +15,8 @@ export interface Guess {
   readonly sign: string;
   /** The question is not whether the operation succeeded, but whether that field is its result. */
   readonly isAboutResult?: true;
+  /** The question is whether a read failed, or found nothing. */
+  readonly isAboutMissingKey?: true;
   /** The value that a read found if the guess is wrong. */
   readonly found?: unknown;
 }

@@ -14,8 +14,14 @@ export const wordsOf = (name: string): string =>
 const circumstances = new RegExp(
   String.raw`\b(?:id|uuid|trace|span|latency|duration|elapsed|took|rtt|time|timestamp|ts|ns|us|ms|node|host|server|replica|leader|shard|` +
     'partition|region|zone|port|pid|attempts?|retry|retries|retried|seq|sequence|version|revision|rev|term|epoch|size|bytes|cached|' +
-    'level|logger|tags?|test|run|final|consistency|seconds|millis|micros|nanos|(?:retry|attempt) count)$',
+    'level|logger|tags?|test|run|final|consistency|seconds|millis|micros|nanos|(?:retry|attempt) count|via|' +
+    '(?:served|handled|answered|processed) (?:by|from|on))$',
 );
+
+const rowCounts = /\b(?:rows|records|hits|matches|affected|(?:row|record|matched|modified) ?count)\b/;
+
+/** True for a field such as `"rows_affected": 0`. */
+export const isNoRows = (name: string, value: unknown): boolean => value === 0 && rowCounts.test(wordsOf(name));
 
 type Kind = 'none' | 'unknown' | 'outcome';
 
@@ -33,7 +39,8 @@ function kindOf(name: string): Kind {
 
 function findKind(name: string): Kind {
   const field = meaningOf(name)?.field;
-  if (field === 'output' || field === 'succeeded' || field === 'gaveUp') return 'outcome';
+  if (field === 'output' || field === 'succeeded') return 'outcome';
+  if (field === 'gaveUp') return 'unknown';
   const words = wordsOf(name);
   // The reader doesn't use a status beside the type `ok`.
   if (field !== undefined) return words === 'status' || words === 'outcome' ? 'unknown' : 'none';
@@ -57,7 +64,8 @@ export function withOthers(
     const kind = kindOf(name);
     if (kind === 'none' || (kind === 'outcome' && isRespelled)) continue;
     const value = given(name);
-    if (value === null || value === '') continue;
+    // A number in a field `timeout` is a setting.
+    if (value === null || value === '' || (typeof value === 'number' && /^timeout$/i.test(name))) continue;
     others ??= [];
     others.push([name, value]);
   }

@@ -2,13 +2,16 @@
  * Finds outcomes in the field for results, such as `"result": "timeout"`. A register may also hold that text. So the other entries decide: what
  * they wrote, and how they use the field. Where they leave a doubt, the outcome is only a guess.
  */
+
+import { isNoRows } from './other-fields.ts';
 import { isAbsent, truthOf } from './outcomes.ts';
+import { returnsOwners } from './owner-names.ts';
 import { HistoryFormatError, show } from './raw-operation.ts';
 import { isObject, type Remarked, type Remarks } from './remarks.ts';
 import { isBadNews, isOutcomeWord, isTrouble, type ResultWord, readsAsError, wordIn } from './result-words.ts';
 import { observing, respell } from './spelling.ts';
 import { textOf } from './text-of.ts';
-import { isConditional, passOver, unusedBy } from './unused-flags.ts';
+import { isAcquire, isConditional, passOver, unusedBy } from './unused-flags.ts';
 
 /** How a file uses its field for results. */
 interface Usage {
@@ -22,6 +25,10 @@ interface Usage {
   readonly confirmations: ReadonlyMap<string, ReadonlySet<string>>;
   /** True for a function whose responses have `"ok": false` without meaning it. */
   readonly ignoresOk: (f: string) => boolean;
+  /** The results that stand beside the value of a read. They name no failure. A 0 doesn't count, because Go writes it for a failed read. */
+  readonly besideValues: ReadonlySet<unknown>;
+  /** The texts that acquires return are the names of their owners. */
+  readonly namesOwners: boolean;
   readonly storesTexts: boolean;
   /** A written text reads like an error. Then a result that is made of such texts does too. */
   readonly storesErrors: boolean;
@@ -40,7 +47,8 @@ export function settleResults(remarks: Remarks, completions: readonly Remarked[]
   }
 }
 
-function usageOf({ written: { parts } }: Remarks, completions: readonly Remarked[]): Usage {
+function usageOf(remarks: Remarks, completions: readonly Remarked[]): Usage {
+  const { parts } = remarks.written;
   const isOk = (output: unknown): boolean => typeof output === 'string' && wordIn(output) === 'ok';
   const reads = completions.filter(({ f, output }) => observing.has(f) && !isAbsent(output));
   const isRemark = ({ value, output }: Remarked): boolean =>
@@ -63,6 +71,8 @@ function usageOf({ written: { parts } }: Remarks, completions: readonly Remarked
     sayOk,
     confirmations,
     ignoresOk: unusedBy(completions, okIn),
+    besideValues: new Set(reads.filter(({ value }) => value).map(({ output }) => output)),
+    namesOwners: confirmations.size === 0 && returnsOwners(remarks, completions),
     storesTexts: texts.length > 0,
     storesErrors: texts.some(readsAsError),
   };
@@ -114,7 +124,7 @@ function outcomeOfRead({ f, line }: Remarked, text: string, isWritten: boolean, 
   }
   // Where the text isn't written, it may still be the initial value. That is likely only if the object holds texts.
   if (isBadNews(word)) return !storesTexts || (readsAsError(text) && !storesErrors) ? word : undefined;
-  if (word === 'no key') return word;
+  if (word === 'no key' || word === 'no rows') return word;
   // Among values, "OK" is a violation: the client may have got the response to another request.
   return word === 'ok' && !readsHaveValues && (!storesTexts || (sayOk.size > 0 && /^ok$/i.test(text))) ? word : undefined;
 }
@@ -133,7 +143,8 @@ function settleChange(remarks: Remarks, completion: Remarked, text: string, usag
   if (word === 'refusal' || (word === 'fail' && saysOk) || (f === 'cas' && (word === 'nothing' || word === 'no key')))
     remarks.deny(completion);
   else if (isOutcomeWord(word) && (sayOk.size > 0 || !(storesTexts || saysOk))) remarks.correct(completion, word);
-  else if (isTrouble(word)) remarks.guess(completion, signOf(text), { type: word === 'fail' ? 'fail' : 'info' });
+  else if (isTrouble(word) || word === 'no rows')
+    remarks.guess(completion, signOf(text), { type: word === 'fail' || word === 'no rows' ? 'fail' : 'info' });
   else settleOtherWord(remarks, completion, text, usage);
 }
 
@@ -147,13 +158,13 @@ function settleFailedCas(remarks: Remarks, completion: Remarked, text: string, {
 }
 
 /** For a text of a change that names no trouble. It may still be an error or a refusal, if the file has other words for success. */
-function settleOtherWord(remarks: Remarks, completion: Remarked, text: string, { confirmations }: Usage): void {
+function settleOtherWord(remarks: Remarks, completion: Remarked, text: string, { confirmations, besideValues, namesOwners }: Usage): void {
   const { f } = completion;
   const word = wordIn(text);
   const guess = (type: 'fail' | 'info'): void => remarks.guess(completion, signOf(text), { type });
   // A lock that answers "acquired" may answer "locked" when another client has it.
   if (word === 'confirmation' && isConditional(f) && (confirmations.get(f)?.size ?? 0) > 1) guess('info');
-  if (word !== undefined || /^(?:false|[\d.-]+)$/.test(text)) return;
+  if (word !== undefined || /^(?:false|[\d.-]+)$/.test(text) || besideValues.has(text) || (namesOwners && isAcquire(f))) return;
   // A text with digits is more likely a version or a token.
   if (isConditional(f) && !/\d/.test(text)) guess(confirmations.size > 0 ? 'fail' : 'info');
   else if (confirmations.has(f)) guess('info');
@@ -179,12 +190,14 @@ function settleResponse(remarks: Remarks, completion: Remarked, response: Readon
   else if (word === 'info' || isHttpError(status)) remarks.correct(completion, 'info');
   else if (isBadNews(word) || (!isRead && (word === 'no key' || isHttpError(stated))))
     remarks.guess(completion, signOf(response), { type: 'info' });
+  else if (f === 'cas' && Object.entries(response).some(([name, count]) => isNoRows(name, count)))
+    remarks.guess(completion, signOf(response), { type: 'fail' });
   else if (truthOf(succeeded) !== false) return;
   // Beside a value, `"ok": false` may be only Go's value for an unused field. Alone, it may say that the key was missing.
   else if (isRead) {
     if (!hasObjects && isAbsent(value) && found === undefined && Object.keys(response).length === 1)
       remarks.guess(completion, signOf(response), { type: 'info' }, readOfNothing);
-  } else if (usage.ignoresOk(f)) passOver(remarks, completion, signOf(response));
+  } else if (usage.ignoresOk(f) && !isConditional(f)) passOver(remarks, completion, signOf(response));
   else if (remarks.current(completion).value !== response && textOf(value ?? null) !== textOf(response) && !(hasObjects && f === 'cas'))
     remarks.deny(completion, { ok: false });
 }

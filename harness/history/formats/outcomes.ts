@@ -1,6 +1,7 @@
 /** How an operation ended, and with which result, if its entry says so in several fields. */
 import type { OperationType } from '../operation.ts';
 import { HistoryFormatError, type RawOperation, type Remark, show } from './raw-operation.ts';
+import { isObject, partsOf } from './remarks.ts';
 import { isTrouble, wordIn } from './result-words.ts';
 import { meaningOf, observing, RETURNED, respell, typeOf } from './spelling.ts';
 import { textOf } from './text-of.ts';
@@ -28,18 +29,34 @@ export function completionOf(entry: RawOperation, line: number): { readonly type
 
 /** `event` was made from `entry`. `undefined`: the other entries can't change its meaning. */
 export function remarkOn(entry: RawOperation, event: RawOperation): Remark | undefined {
-  const { type, status, succeeded, value, output, others, error, gaveUp } = entry;
+  const { type, status, succeeded, value, output, others } = entry;
   const { f } = event;
-  if (event.type !== 'ok') {
-    if (event.type === 'invoke' || truthOf(succeeded) !== false) return undefined;
-    const isExplained = [type, status].some((word) => isOutcome(word, f)) || isError(error) || gaveUp !== undefined || !isAbsent(output);
-    return isExplained ? undefined : { value, output, others, saysOk: false, isBareFailure: true };
-  }
+  if (event.type !== 'ok') return event.type === 'invoke' ? undefined : remarkOnFailure(entry, f);
   if (observing.has(f) && [type, status].includes(NOT_FOUND)) return undefined;
   const isOpen = !isAbsent(output) && (observing.has(f) || typeof output === 'string' || typeof output === 'object' || output === false);
-  if (!isOpen && others === undefined) return undefined;
+  const code = codeOf(entry);
+  if (!isOpen && others === undefined && code !== 0) return undefined;
   const saysOk = truthOf(succeeded) === true || [type, status].some((word) => isOutcome(word, f));
-  return { value, output, others, saysOk };
+  return { value, output, others, saysOk, code };
+}
+
+function remarkOnFailure(entry: RawOperation, f: unknown): Remark | undefined {
+  const { type, status, succeeded, value, output, others, error, gaveUp, isTypeVague } = entry;
+  if (gaveUp !== undefined || ((type === 'fail' || type === 'info') && !isTypeVague)) return undefined;
+  const stated = [type, status].filter((word) => isOutcome(word, f));
+  const words = [...stated, output].filter((word) => typeof word === 'string' && outcomeIn(word) === undefined);
+  const reason = [error, responseIn(f, output).error, ...words].find(isError);
+  const remark = { value, output, others, saysOk: false, code: codeOf(entry), reason };
+  const isBare = truthOf(succeeded) === false && stated.length === 0 && reason === undefined;
+  const hasNoResult = isAbsent(output) || (observing.has(f) && typeof output !== 'string');
+  if (isBare && hasNoResult && responseIn(f, output).gaveUp === undefined) return { ...remark, isBareFailure: true };
+  return observing.has(f) || remark.code !== undefined ? remark : undefined;
+}
+
+/** The status of an entry, if that is a number. */
+export function codeOf({ type, status }: RawOperation): number | undefined {
+  if (typeof type === 'number') return type;
+  return typeof status === 'number' ? status : undefined;
 }
 
 const isOutcome = (word: unknown, f: unknown): boolean => !isAbsent(word) && word !== f && word !== RETURNED;
@@ -47,10 +64,11 @@ const isOutcome = (word: unknown, f: unknown): boolean => !isAbsent(word) && wor
 const NOT_FOUND = 404;
 
 function outcomeOf({ f, type, status, succeeded, gaveUp, error, value, output }: RawOperation, line: number): OperationType {
-  const stated = [type, status].flatMap((word) => (isOutcome(word, f) ? [statedBy(word, line)] : []));
+  const stated = [type, status].flatMap((word) => (isOutcome(word, f) ? [statedBy(word, error, line)] : []));
   const unsuccessful = stated.find((outcome) => outcome !== 'ok');
   if (unsuccessful !== undefined) return unsuccessful;
-  if (gaveUp !== undefined || hasNoAnswer(f, output)) return 'info';
+  // A flag that contradicts the type is only a guess. `settleUnknownFields` makes it.
+  if ((gaveUp !== undefined && type !== 'ok') || hasNoAnswer(f, output)) return 'info';
   const didSucceed = truthOf(succeeded);
   if (didSucceed === false && isError(error)) return 'info';
   if (didSucceed === true || stated.length > 0) return 'ok';
@@ -61,22 +79,28 @@ function outcomeOf({ f, type, status, succeeded, gaveUp, error, value, output }:
   return (observing.has(f) && isAbsent(value) ? undefined : outcomeIn(output)) ?? 'info';
 }
 
-/** Porcupine and others keep the outcome in the output: `{"unknown": true}`. An `"ok": false` in it may be only Go's value for an unused field. */
+/** An `"ok": false` in a response may be only Go's value for an unused field. */
 function hasNoAnswer(f: unknown, output: unknown): boolean {
-  if (typeof output !== 'object' || output === null || Array.isArray(output)) return false;
-  // A stored document may have a field `error`, too.
-  if (observing.has(f) && Object.keys(output).some((name) => meaningOf(name) === undefined && !/^(?:exists|found)$/i.test(name)))
-    return false;
-  const { gaveUp, error } = respell(output);
+  const { gaveUp, error } = responseIn(f, output);
   return gaveUp !== undefined || isError(error);
 }
 
-function statedBy(word: unknown, line: number): OperationType {
-  if (typeof word === 'number') return word >= 200 && word < 300 ? 'ok' : 'info';
-  const outcome = /^done$/i.test(String(word)) ? 'ok' : typeOf(String(word));
-  if (outcome === undefined || outcome === 'invoke')
-    throw new HistoryFormatError(line, `expected the outcome of the operation to be ok, fail or info, got ${show(word)}`);
-  return outcome;
+/** Porcupine and others keep the outcome in the output: `{"unknown": true}`. */
+function responseIn(f: unknown, output: unknown): RawOperation {
+  if (typeof output !== 'object' || output === null || Array.isArray(output)) return {};
+  // A stored document may have a field `error`, too.
+  const isDocument =
+    observing.has(f) && Object.keys(output).some((name) => meaningOf(name) === undefined && !/^(?:exists|found)$/i.test(name));
+  return isDocument ? {} : respell(output);
+}
+
+function statedBy(word: unknown, error: unknown, line: number): OperationType {
+  // The other statuses of the file may still show that 0 is no success. `settleCodes` decides that.
+  if (typeof word === 'number') return (word === 0 && !isError(error)) || (word >= 200 && word < 300) ? 'ok' : 'info';
+  const meaning = /^done$/i.test(String(word)) ? 'ok' : wordIn(String(word));
+  if (meaning === 'ok' || meaning === 'fail' || meaning === 'info') return meaning;
+  if (meaning === 'no key' || meaning === 'error') return 'info';
+  throw new HistoryFormatError(line, `expected the outcome of the operation to be ok, fail or info, got ${show(word)}`);
 }
 
 function outcomeIn(output: unknown): OperationType | undefined {
@@ -94,9 +118,13 @@ export function truthOf(given: unknown): boolean | undefined {
 const isNull = (given: unknown): boolean => given === undefined || given === null;
 export const isAbsent = (given: unknown): boolean => isNull(given) || given === '';
 
-/** Go prints an absent error as `<nil>`, and Python as `None`. */
-const isError = (error: unknown): boolean =>
-  !isAbsent(error) && error !== false && error !== 0 && !(typeof error === 'string' && /^(?:<?nil>?|null|none)$/i.test(error));
+/** Go prints an absent error as `<nil>`, Python as `None`, and gRPC as `OK`. But `{}` is an error: Go and JavaScript write theirs so in JSON. */
+const noError = /^(?:<?nil>?|null|none|undefined|false|0|-|:?(?:err_?)?ok|success|no[ _-]?error)$/i;
+
+function isError(error: unknown): boolean {
+  if (Array.isArray(error)) return error.length > 0;
+  return !isAbsent(error) && (typeof error === 'object' || !noError.test(String(error)));
+}
 
 /** Functions whose value may be more than their argument. `true` beside it says nothing more. */
 const withTellingValue: ReadonlySet<unknown> = new Set(['write', 'put', 'enqueue', 'push', 'append', 'acquire', 'lock']);
@@ -115,7 +143,8 @@ function resultOf({ f, value, output }: RawOperation, line: number): unknown {
   // Go writes 0 or an empty text for an argument that a read doesn't have.
   if ((value === 0 && typeof output === 'number') || value === '' || readsFrom({ value, output })) return output;
   if (isResponse || typeof output === 'boolean' || textOf(value) === textOf(output)) return value;
-  if (typeof output === 'string' && isTrouble(wordIn(output))) return value;
+  if (typeof output === 'string' && (isTrouble(wordIn(output)) || wordIn(output) === 'ok')) return value;
+  if (Array.isArray(output) && output.some(isObject) && partsOf(output).includes(value)) return value;
   throw new HistoryFormatError(
     line,
     `expected one result of the ${String(f)}, got the value ${show(value)} and the result ${show(output)}. Rename the field that is not the result`,

@@ -37,6 +37,8 @@ export interface RawOperation {
   readonly return?: unknown;
   /** The word or the HTTP status that says how the operation ended, if `type` says something else: the function, or only that it returned. */
   readonly status?: unknown;
+  /** The type comes from a word such as `error`. Unlike `fail` and `info`, recorders also use that for a missing key. */
+  readonly isTypeVague?: true;
   /** `true` or `false`, from a field such as `ok`. */
   readonly succeeded?: unknown;
   /** Present if a field such as `unknown` or `timed_out` is true. */
@@ -60,6 +62,10 @@ export interface Remark {
   readonly saysOk: boolean;
   /** A field such as `ok` is false, and no other field says how the operation ended. */
   readonly isBareFailure?: true;
+  /** The status of the operation, if that is a number. */
+  readonly code?: number | undefined;
+  /** The error of an operation that did not succeed. */
+  readonly reason?: unknown;
 }
 
 export interface LocatedOperation {

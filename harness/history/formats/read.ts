@@ -5,13 +5,16 @@ import { arrange } from './arrange.ts';
 import { settleBareFailures } from './bare-failures.ts';
 import { detectFormat, findBeginning, type HistoryFormat } from './beginning.ts';
 import { refuseBinary } from './binary.ts';
+import { settleCodes } from './codes.ts';
 import { EdnForms } from './edn-forms.ts';
+import { settleEmptyReads } from './empty-reads.ts';
 import { isSpread, isTornEdn, isTornJson, isValueCutOff, neverEnds, withoutZeros } from './ending.ts';
 import { EntryParser } from './entries.ts';
 import type { Form } from './form.ts';
 import { type Guesses, guessesOf } from './guesses.ts';
 import { refuseTooDeep } from './limits.ts';
 import { LineSplitter } from './lines.ts';
+import { settleMissingKeys } from './missing-keys.ts';
 import type { EventList, OrderedHistory, OrderSource } from './order.ts';
 import { settleResults } from './outcomes-in-results.ts';
 import { PlainEntries } from './plain-entries.ts';
@@ -113,7 +116,9 @@ class HistoryReader {
     else this.#endLines(this.#splitter as LineSplitter);
     const entries = this.#entries as EntryParser;
     entries.end();
-    settleResults(this.#remarks, settleUnknownFields(this.#remarks));
+    settleResults(this.#remarks, settleEmptyReads(this.#remarks, settleUnknownFields(this.#remarks)));
+    settleMissingKeys(this.#remarks);
+    settleCodes(this.#remarks, entries.largestCode);
     settleBareFailures(this.#remarks);
     const arranged = (operations: readonly Operation[]): OrderedHistory =>
       arrange(this.#builder, entries.clientsOfWholes, entries.indexesOfWholes, operations, drains);

@@ -13,7 +13,7 @@ export interface Remarked extends Remark {
   readonly f: string;
 }
 
-interface OtherMeanings extends Pick<Guess, 'isAboutResult'> {
+interface OtherMeanings extends Pick<Guess, 'isAboutResult' | 'isAboutMissingKey'> {
   readonly atFaceValue?: Ending;
   readonly cautious?: OperationType;
 }
@@ -21,7 +21,8 @@ interface OtherMeanings extends Pick<Guess, 'isAboutResult'> {
 export class Remarks {
   /** Those that count as `ok` so far. */
   readonly completions: Remarked[] = [];
-  readonly bareFailures: Remarked[] = [];
+  /** Those that did not succeed so far, and that don't have the type `fail` or `info` in the file. */
+  readonly failures: Remarked[] = [];
   readonly #otherEndings = new Map<number, OtherEndings>();
   readonly #notes = new Map<string, string>();
   readonly #operations: Operation[];
@@ -33,10 +34,12 @@ export class Remarks {
   }
 
   /** For the operation that was added last. */
-  add({ value, output, others, saysOk, isBareFailure }: Remark, line: number): void {
+  add(remark: Remark, line: number): void {
     const position = this.#operations.length - 1;
-    const list = isBareFailure ? this.bareFailures : this.completions;
-    list.push({ value, output, others, saysOk, position, line, f: (this.#operations[position] as Operation).f });
+    const { type, f } = this.#operations[position] as Operation;
+    const { value, output, others, saysOk, code } = remark;
+    if (type === 'ok') this.completions.push({ value, output, others, saysOk, code, position, line, f });
+    else this.failures.push({ ...remark, position, line, f });
   }
 
   get operations(): readonly Operation[] {
@@ -122,6 +125,12 @@ function writtenIn(operations: readonly Operation[], completions: readonly Remar
     if (typeof process === 'number' && !observing.has(f) && (type === 'invoke' || type === 'ok')) add(stated);
   }
   return { parts, hasObjects };
+}
+
+/** The numbers, texts and truth values in a value. */
+export function partsOf(value: unknown): readonly unknown[] {
+  if (value === null || value === undefined) return [];
+  return typeof value === 'object' ? Object.values(value).flatMap(partsOf) : [value];
 }
 
 export const isObject = (value: unknown): value is Readonly<Record<string, unknown>> =>

@@ -4,9 +4,9 @@ import { typeOf } from './spelling.ts';
 /**
  * `ok`, `fail` and `info` are the words for these outcomes. `error`: a message, which doesn't exclude an effect. `refusal`: the system answered
  * no. `no key`: the key doesn't exist. `nothing`: no value was there, in a word that may also be a value.
- * `confirmation`: another word for success.
+ * `no rows`: a statement found or changed none. `confirmation`: another word for success.
  */
-export type ResultWord = 'ok' | 'fail' | 'info' | 'error' | 'refusal' | 'no key' | 'nothing' | 'confirmation';
+export type ResultWord = 'ok' | 'fail' | 'info' | 'error' | 'refusal' | 'no key' | 'nothing' | 'no rows' | 'confirmation';
 
 const anyOf = (words: string): RegExp => new RegExp(`^(?:${words.replaceAll(' ', '|')})$`);
 
@@ -27,6 +27,12 @@ const errorWords = new RegExp(
     String.raw`connection|disconnected|no (?:leader|quorum|response|route)|not (?:the )?leader|econn\w+|etimedout|epipe)\b`,
 );
 
+/** Such as `HTTP/1.1 200` or `404 Not Found`. A number alone may be a value. */
+const statusLine = /^(?:HTTP(?:\/[\d.]+)? (\d{3})\b|([2-5]\d\d) (?=[A-Z]))/;
+
+/** A database says so that a statement changed nothing. */
+const noRows = /^(?:(?:update|delete|merge|insert 0) 0$|(?:query ok, )?0 rows?\b)/i;
+
 /** A message says what it is in its first words. */
 const longestRead = 200;
 
@@ -42,14 +48,23 @@ export const readsAsError = (text: string): boolean =>
 /** `undefined`: the text says nothing about an outcome. */
 export function wordIn(text: string): ResultWord | undefined {
   const start = text.slice(0, longestRead);
+  const [prefix, ofHttp, code = ofHttp] = statusLine.exec(start) ?? [];
   const type = typeOf(start);
   if (type !== undefined) return type === 'invoke' ? undefined : type;
+  if (prefix !== undefined) return wordOfStatus(Number(code), start.slice(prefix.length), ofHttp !== undefined);
+  if (noRows.test(start)) return 'no rows';
   const letters = start.toLowerCase().replace(/[^a-z0-9]/g, '');
   if (confirmation.test(letters)) return 'confirmation';
   if (refusal.test(letters)) return 'refusal';
   if (noKey.test(letters)) return 'no key';
   if (nothing.test(letters)) return 'nothing';
   return readsAsError(start) ? 'error' : undefined;
+}
+
+function wordOfStatus(code: number, reason: string, isHttp: boolean): ResultWord | undefined {
+  if (code === 404) return isHttp || /^not found/i.test(reason) ? 'no key' : 'error';
+  if (code >= 300) return 'error';
+  return isHttp || /^(?:created|accepted|no content)$/i.test(reason) ? 'ok' : undefined;
 }
 
 /** True for the words that name an outcome. All others only suggest one. */

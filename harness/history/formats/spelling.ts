@@ -125,6 +125,7 @@ export function respell(entry: object): RawOperation {
   if (typeof process === 'string') raw['process'] = /^\d+$/.test(process) ? Number(process) : withoutColon(process);
   if (typeof type === 'string')
     raw['type'] = returning.has(lettersOf(type)) && raw['process'] !== NEMESIS ? RETURNED : (typeOf(type) ?? type);
+  if (typeof type === 'string' && /^:?(?:error|failed|failure)$/i.test(type)) raw['isTypeVague'] = true;
   // A status beside `ok` or `invoke` may be anything, such as the state of an order. Other types leave the outcome open.
   raw['status'] = types.has(raw['type']) ? undefined : statusOf(entry, type);
   if (typeof f === 'string') raw['f'] = functionOf(f.trim());

@@ -61,8 +61,8 @@ describe.each(Object.entries(forms))('an unknown field in %s', (_, parse) => {
     expect(endsOf(parse([entry]))).toEqual([end]);
   });
 
-  it('is refused if no read has a result, and the field has a written value', () => {
-    expect(() => parse([write, { ...read, seen: 1 }])).toThrow(/Line \d: .*Rename "seen"/);
+  it.each([{ seen: [1] }, { seen: 1, lane: 1 }])('is refused if no read has a result, and %j may hold it in several ways', (fields) => {
+    expect(() => parse([write, { ...read, ...fields }])).toThrow(/Line \d: .*Rename "seen"/);
   });
 
   it('is refused if it holds the values of all operations', () => {
@@ -85,7 +85,7 @@ describe.each(Object.entries(forms))('an unknown field in %s', (_, parse) => {
     ],
     ['took_effect', [{ ...cas, took_effect: false }]],
     ['reason', [{ ...write, reason: 'connection refused' }]],
-    ['http_code', [{ ...write, http_code: 503 }]],
+    ['area_code', [{ ...write, area_code: 503 }]],
     ['found', [{ ...read, value: 0, found: false }]],
   ])('is named in a note if it may matter: %s', (name, entries) => {
     expect(parse(entries).warnings).toEqual([expect.stringContaining(`field "${name}"`)]);

@@ -3,7 +3,7 @@ import type { Remarked, Remarks } from './remarks.ts';
 import { observing } from './spelling.ts';
 
 const isRelease = (f: string): boolean => /release|unlock/i.test(f);
-const isAcquire = (f: string): boolean => /acquire|lock/i.test(f) && !isRelease(f);
+export const isAcquire = (f: string): boolean => /acquire|lock/i.test(f) && !isRelease(f);
 
 /** For these functions, "no" is a usual answer. */
 export const isConditional = (f: string): boolean => f === 'cas' || isAcquire(f);
@@ -25,7 +25,7 @@ export function unusedBy(completions: readonly Remarked[], flagOf: (completion: 
     else if (flag === false && observing.has(completion.f)) isFalseInReads = true;
   }
   const isAlwaysWritten = isFalseInReads && ![...users].some((f) => observing.has(f));
-  return (f) => isAlwaysWritten && !users.has(f) && !isConditional(f);
+  return (f) => isAlwaysWritten && !users.has(f);
 }
 
 /** The operation counts as done. But in a short history all operations of a function may really have been refused. */

@@ -1,0 +1,29 @@
+/**
+ * Decides what a status below 100 means. For gRPC and for a process, 0 is success. An HTTP client writes 0 if it got no response. And where a file
+ * has only 0 and 1, either may be success.
+ */
+import type { Remarked, Remarks } from './remarks.ts';
+
+const lowestOfHttp = 100;
+
+export const isReturnCode = (code: number | undefined): boolean => code !== undefined && code < lowestOfHttp;
+
+/** `largest`: the largest status in the file. */
+export function settleCodes(remarks: Remarks, largest: number): void {
+  const isOk = (completion: Remarked): boolean => remarks.current(completion).type === 'ok';
+  const zeros = remarks.completions.filter((one) => one.code === 0 && isOk(one));
+  const others = remarks.failures.filter((one) => isReturnCode(one.code) && !isOk(one));
+  const note = ({ code, line }: Remarked): void =>
+    remarks.note('code', () => `On line ${line}, the status is ${code}. Such an operation has no known outcome.`);
+  if (!isReturnCode(largest)) {
+    for (const zero of zeros) {
+      remarks.correct(zero, 'info');
+      note(zero);
+    }
+  } else if (largest === 1 && others.every(({ code, reason }) => code === 1 && reason === undefined) && others.length > 0) {
+    for (const zero of zeros) remarks.guess(zero, 'the status 0', remarks.current(zero), { atFaceValue: { type: 'info', value: null } });
+    for (const one of others) remarks.guess(one, 'the status 1', { type: 'info' });
+    return;
+  }
+  if (others[0] !== undefined) note(others[0]);
+}
