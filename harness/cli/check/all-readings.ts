@@ -20,7 +20,8 @@ export async function judgeReadings<J extends ReadingVerdict>(
 ): Promise<{ readonly judged: J; readonly doubt?: string }> {
   const judged = await judge(reading);
   const { guesses } = reading;
-  if (guesses === undefined || judged.verdict === 'unknown') return { judged };
+  // Without its guessed operations, a history may have nothing to judge. So `unknown` may depend on a guess, too.
+  if (guesses === undefined || judged.isCutShort === true || judged.isMalformed === true) return { judged };
   for (const other of [guesses.atFaceValue, judged.verdict === 'invalid' ? guesses.cautious : undefined]) {
     const again = other && (await judge(readAs(reading, other)).catch(unlessMalformed));
     if (again === undefined || again.isMalformed === true || again.verdict === judged.verdict) continue;
@@ -43,9 +44,15 @@ function unlessMalformed(error: unknown): undefined {
 
 /** Names the last guess before the impossible result, because that one most likely caused it. */
 function doubtWords(guesses: readonly Guess[], impossibleLine = 0): string {
-  const { line, f, sign, found, isAboutResult } = guesses.findLast((guess) => guess.line <= impossibleLine) ?? (guesses[0] as Guess);
+  const { line, f, sign, found, isAboutResult, isAboutMissingKey } =
+    guesses.findLast((guess) => guess.line <= impossibleLine) ?? (guesses[0] as Guess);
   if (isAboutResult)
     return `Undecided: ${sign} on line ${line} may or may not be the result of the ${f}. If it is, rename it to "result". If not, remove it.`;
+  if (isAboutMissingKey)
+    return (
+      `Undecided: ${sign} on line ${line} may mean that the ${f} failed, or that it found nothing. The verdict depends on that. ` +
+      'If it failed, record the type fail or info. If it found nothing, record the type ok and the value null, and remove that field.'
+    );
   const others = guesses.length - 1;
   return (
     `Undecided: ${sign} on line ${line} may or may not mean that the ${f} succeeded` +
