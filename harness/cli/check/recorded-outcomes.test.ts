@@ -39,6 +39,11 @@ describe.each(['whole operations', 'events of the type return'] as const)('witho
     expect(await verdictOf(parse([write(1), read(1), read(null, fields)]))).toBe(verdict);
   });
 
+  it.each(['REJECTED_BY_QUOTA', 'throttled', 'READONLY replica'])('a write that returns %j may have had no effect', async (result) => {
+    expect(await verdictOf(parse([write(1), write(2, { result }), read(1)]))).toBe('unknown');
+    expect(await verdictOf(parse([write(1), write(2, { result }), read(3)]))).toBe('invalid');
+  });
+
   it('"ok": false is a failure if another read succeeds without a value', async () => {
     expect(await verdictOf(parse([read(null, { ok: true }), write(1), read(1), read(null, { ok: false })]))).toBe('valid');
   });

@@ -8,7 +8,7 @@ import { isAbsent, truthOf } from './outcomes.ts';
 import { returnsOwners } from './owner-names.ts';
 import { HistoryFormatError, show } from './raw-operation.ts';
 import { isObject, type Remarked, type Remarks } from './remarks.ts';
-import { isBadNews, isOutcomeWord, isTrouble, type ResultWord, readsAsError, wordIn } from './result-words.ts';
+import { isBadNews, isOutcomeWord, isTrouble, mayRefuse, type ResultWord, readsAsError, wordIn } from './result-words.ts';
 import { observing, respell } from './spelling.ts';
 import { textOf } from './text-of.ts';
 import { isAcquire, isConditional, passOver, unusedBy } from './unused-flags.ts';
@@ -164,10 +164,12 @@ function settleOtherWord(remarks: Remarks, completion: Remarked, text: string, {
   const guess = (type: 'fail' | 'info'): void => remarks.guess(completion, signOf(text), { type });
   // A lock that answers "acquired" may answer "locked" when another client has it.
   if (word === 'confirmation' && isConditional(f) && (confirmations.get(f)?.size ?? 0) > 1) guess('info');
-  if (word !== undefined || /^(?:false|[\d.-]+)$/.test(text) || besideValues.has(text) || (namesOwners && isAcquire(f))) return;
+  if (word !== undefined || /^(?:false|[\d.-]+)$/.test(text) || besideValues.has(text)) return;
+  const mayBeNo = mayRefuse(text);
+  if (namesOwners && isAcquire(f) && !mayBeNo) return;
   // A text with digits is more likely a version or a token.
   if (isConditional(f) && !/\d/.test(text)) guess(confirmations.size > 0 ? 'fail' : 'info');
-  else if (confirmations.has(f)) guess('info');
+  else if (confirmations.has(f) || mayBeNo) guess('info');
 }
 
 const NOT_FOUND = 404;

@@ -45,6 +45,11 @@ export const readsAsError = (text: string): boolean =>
       .toLowerCase(),
   );
 
+const refusing = /reject|abort|cancel|denied|declin|forbid|unauthori|throttl|conflict|invalid|exceed|busy|full|read.?only|dropped|retry/i;
+
+/** For the result of a change. As a value, such a word is too usual to mean anything. */
+export const mayRefuse = (text: string): boolean => refusing.test(text.slice(0, longestRead));
+
 /** `undefined`: the text says nothing about an outcome. */
 export function wordIn(text: string): ResultWord | undefined {
   const start = text.slice(0, longestRead);
