@@ -15,6 +15,7 @@ import { judgeOrders } from './both-orders.ts';
 import { mayHaveDoubts, unlessInDoubt } from './doubts.ts';
 import { plainRemovals } from './empty-words.ts';
 import { namedOwners } from './lock-owners.ts';
+import { emptyWhereMissing } from './missing-objects.ts';
 import { modelFor } from './model-for.ts';
 import { plainFunctions } from './plain-functions.ts';
 import { type PlainReads, plainReads, unwrappedReads } from './read-values.ts';
@@ -23,7 +24,7 @@ import { plainVersions } from './versions.ts';
 
 export interface Judged {
   /** The operations that were judged, and how they differ from the recorded ones. */
-  readonly events: EventList & { readonly notes?: readonly string[] };
+  readonly events: EventList & { readonly notes?: readonly string[]; readonly nilReads?: number };
   readonly result: LinearizabilityResult;
   /** Key → the state in which it began, if the settings leave that open or name it by key. */
   readonly initialStates?: ReadonlyMap<string | undefined, unknown>;
@@ -120,10 +121,11 @@ function eventsFor({ reading, partition, isRun, key }: Judging, settings: CheckS
   const split: EventList = partition === 'tuple' ? splitIndependent({ ...reading, ...list }) : list;
   if (isRun) return selected(split, isKnownTo(model));
   const named = plainFunctions(split.operations, model.functions);
-  const { operations, notes } = plainOperations(named, model.name, settings.initial);
+  const plain = plainOperations(named, model.name, settings.initial);
+  const { operations, ...changes } = settings.nilReads === 'value' ? emptyWhereMissing(plain, model.name) : plain;
   const written = settings.writeAnswers === 'value' ? (otherValues(operations, model)[0]?.operations ?? operations) : operations;
   const events = { operations: written, lines: split.lines };
-  return { ...(key === undefined ? events : selected(events, isOnKey(key))), notes };
+  return { ...(key === undefined ? events : selected(events, isOnKey(key))), ...changes };
 }
 
 function plainOperations(operations: readonly Operation[], model: string, initial: unknown): PlainReads {
@@ -184,7 +186,7 @@ export function isOnKey(wanted: string): (operation: Operation) => boolean {
 
 /** Counts the reads that returned `null`. Their meaning depends on `--nil-reads`. */
 export function countNilReads({ events }: Judged): number {
-  let count = 0;
+  let count = events.nilReads ?? 0;
   for (const { type, f, value } of events.operations) if (type === 'ok' && readsNil(f, value)) count++;
   return count;
 }

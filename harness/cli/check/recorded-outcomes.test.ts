@@ -29,6 +29,11 @@ describe.each(['whole operations', 'events of the type return'] as const)('witho
     [{ error: 'table t: not found' }, 'unknown'],
     [{ status: 500, error: 'not found' }, 'unknown'],
     [{ status: 5 }, 'unknown'],
+    [{ error: { code: 'NOT_FOUND', message: 'Table not found: kv' } }, 'unknown'],
+    [{ error: { code: 'ENOENT', syscall: 'open', path: '/run/kv.sock' } }, 'unknown'],
+    [{ status: 14 }, 'valid'],
+    [{ error: 'rpc error: transport is closing, err: <nil>' }, 'valid'],
+    [{ error: 'redis: nil' }, 'unknown'],
     [{ error: 'host not found' }, 'valid'],
     [{ error: 'leader not found' }, 'valid'],
     [{ ok: false, error: 'timeout' }, 'valid'],
@@ -42,6 +47,40 @@ describe.each(['whole operations', 'events of the type return'] as const)('witho
   it.each(['REJECTED_BY_QUOTA', 'throttled', 'READONLY replica'])('a write that returns %j may have had no effect', async (result) => {
     expect(await verdictOf(parse([write(1), write(2, { result }), read(1)]))).toBe('unknown');
     expect(await verdictOf(parse([write(1), write(2, { result }), read(3)]))).toBe('invalid');
+  });
+
+  it.each<[CheckSettings['model'], string, unknown]>([
+    ['counter', 'add', 1],
+    ['set', 'add', [1]],
+    ['append-log', 'append', [1]],
+  ])('a %s that is missing is empty', async (model, f, state) => {
+    const [missing, change] = [read(null, { error: 'key not found' }), { f, value: 1 }];
+    expect(await verdictOf(parse([missing, change, read(state)]), model)).toBe('valid');
+    expect(await verdictOf(parse([change, read(state), missing]), model)).toBe('invalid');
+  });
+
+  it('1 may be success also beside other statuses', async () => {
+    const others = [read(null, { status: 0 }), write(3, { status: -1 })];
+    expect(await verdictOf(parse([write(1, { status: 1 }), write(2, { status: 1 }), read(1, { status: 1 }), ...others]))).toBe('unknown');
+    expect(
+      await verdictOf(parse([write(1, { status: 0 }), write(2, { status: 1 }), write(3, { status: 14 }), read(1, { status: 0 })])),
+    ).toBe('valid');
+  });
+
+  it.each(['cas_fail', 'not_found'])('the status %s of a change is refused, because it may exclude an effect', (status) => {
+    expect(() => parse([write(1), cas([1, 2], { status }), read(2)])).toThrow(/expected the outcome/);
+  });
+
+  it.each<[object, object, string]>([
+    [{ status: 200 }, { status: 503 }, 'valid'],
+    [{ status: 200 }, { status: 0 }, 'unknown'],
+    [{ code: 0 }, { code: 14 }, 'unknown'],
+  ])('where reads have the response %j, an empty one with %j is %s', async (usual, other, verdict) => {
+    expect(await verdictOf(parse([write(1), read(1, { result: usual }), read(null, { result: other })]))).toBe(verdict);
+  });
+
+  it('"ok": false is a failure if a write has it too', async () => {
+    expect(await verdictOf(parse([write(1), read(1), read(null, { ok: false }), write(2, { ok: false })]))).toBe('valid');
   });
 
   it('"ok": false is a failure if another read succeeds without a value', async () => {
@@ -107,7 +146,7 @@ describe.each(Object.entries(forms))('in %s', (_, parse) => {
 
   it.each<[unknown, unknown]>([
     [false, true],
-    [{ code: 503 }, { code: 200 }],
+    [{ code: 429 }, { code: 200 }],
     [[{ v: 1, age: 9 }], [{ v: 1, age: 8 }]],
   ])('a read with only %j is unclear if others have %j beside a value', async (ofEmpty, ofFull) => {
     expect(await verdictOf(parse([write(1), read(1, { result: ofFull }), read(null, { result: ofEmpty })]))).toBe('unknown');

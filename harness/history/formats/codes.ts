@@ -1,8 +1,9 @@
 /**
  * Decides what a status below 100 means. For gRPC and for a process, 0 is success. An HTTP client writes 0 if it got no response. And where a file
- * has only 0 and 1, either may be success.
+ * has a 1 without an error, that may be success too.
  */
 import type { Remarked, Remarks } from './remarks.ts';
+import { observing } from './spelling.ts';
 
 const lowestOfHttp = 100;
 
@@ -13,6 +14,10 @@ export function settleCodes(remarks: Remarks, largest: number): void {
   const isOk = (completion: Remarked): boolean => remarks.current(completion).type === 'ok';
   const zeros = remarks.completions.filter((one) => one.code === 0 && isOk(one));
   const others = remarks.failures.filter((one) => isReturnCode(one.code) && !isOk(one));
+  const ones = others.filter(({ code }) => code === 1);
+  const hasValue = ({ f, value, output }: Remarked): boolean => observing.has(f) && Boolean(value ?? output);
+  // Among many codes, 1 is just one of the errors if only reads with 0 return something.
+  const isOneAnError = ones.length < others.length && zeros.some(hasValue) && !ones.some(hasValue);
   const note = ({ code, line }: Remarked): void =>
     remarks.note('code', () => `On line ${line}, the status is ${code}. Such an operation has no known outcome.`);
   if (!isReturnCode(largest)) {
@@ -20,9 +25,9 @@ export function settleCodes(remarks: Remarks, largest: number): void {
       remarks.correct(zero, 'info');
       note(zero);
     }
-  } else if (largest === 1 && others.every(({ code, reason }) => code === 1 && reason === undefined) && others.length > 0) {
+  } else if (ones.length > 0 && ones.every(({ reason }) => reason === undefined) && !isOneAnError) {
     for (const zero of zeros) remarks.guess(zero, 'the status 0', remarks.current(zero), { atFaceValue: { type: 'info', value: null } });
-    for (const one of others) remarks.guess(one, 'the status 1', { type: 'info' });
+    for (const one of ones) remarks.guess(one, 'the status 1', { type: 'info' });
     return;
   }
   if (others[0] !== undefined) note(others[0]);

@@ -9,6 +9,9 @@ import { isBadNews, isTrouble, wordIn } from './result-words.ts';
 import { observing, respell } from './spelling.ts';
 import { textOf } from './text-of.ts';
 
+const NO_CONTENT = 204;
+const NOT_FOUND = 404;
+
 /** Returns the completions whose results are still open. */
 export function settleEmptyReads(remarks: Remarks, completions: readonly Remarked[]): readonly Remarked[] {
   const reads = completions.filter((one) => observing.has(one.f) && !isAbsent(one.output) && remarks.current(one).type === 'ok');
@@ -19,6 +22,7 @@ export function settleEmptyReads(remarks: Remarks, completions: readonly Remarke
   // These responses can't hold the value, because they stand beside another one.
   const usual = new Set(full.filter((read) => !repeatsValue(read)).map(({ output }) => textOf(output)));
   const kinds = new Set(full.map(({ output }) => typeof output));
+  const usualCodes = new Set([NOT_FOUND, ...full.flatMap(({ output }) => codesIn(output))]);
   const mayBeResponse = (output: unknown): boolean =>
     kinds.has(typeof output) || ((typeof output === 'object' || typeof output === 'boolean') && valueIn(remarks, output) === undefined);
   const settled = new Set<Remarked>();
@@ -27,7 +31,7 @@ export function settleEmptyReads(remarks: Remarks, completions: readonly Remarke
     if (!isAbsent(value) || !mayBeResponse(output) || isForResultWords(remarks, output, usual)) continue;
     const isUsual = usual.has(textOf(output));
     if (isUsual) remarks.correct(read, 'ok');
-    else settleOtherResponse(remarks, read, example);
+    else settleOtherResponse(remarks, read, example, usualCodes);
     // `settleResults` knows more about a response that names an outcome.
     if (!isObject(output) || isUsual || !namesOutcome(output)) settled.add(read);
   }
@@ -60,13 +64,15 @@ const isForResultWords = ({ written }: Remarks, output: unknown, usual: Readonly
 const namesOutcome = (response: Readonly<Record<string, unknown>>): boolean => (response['status'] ?? response['outcome']) !== undefined;
 
 /** For a response that no read with a value has. `example`: the value of another read. */
-function settleOtherResponse(remarks: Remarks, read: Remarked, example: unknown): void {
+function settleOtherResponse(remarks: Remarks, read: Remarked, example: unknown, usualCodes: ReadonlySet<number>): void {
   const { output } = read;
   const sign = `the result ${show(output)}`;
   const stated = isObject(output) ? respell(output).value : undefined;
   const looksLikeValue = typeof example === 'object' && Array.isArray(example) === Array.isArray(output) && partsOf(output).length > 0;
   const found = isAbsent(stated) ? (looksLikeValue && typeof output === 'object' ? output : valueIn(remarks, output)) : stated;
-  if (mayBeFailure(output))
+  const hasOtherCode = usualCodes.size > 1 && codesIn(output).some((code) => !usualCodes.has(code) && code !== NO_CONTENT);
+  if (codesIn(output).some((code) => code >= 500 && code < 600)) remarks.correct(read, 'info');
+  else if (mayBeFailure(output) || hasOtherCode)
     remarks.guess(read, sign, { type: 'info' }, { atFaceValue: { type: 'ok', value: null }, isAboutMissingKey: true });
   else if (found === undefined) remarks.correct(read, 'ok');
   else remarks.guess(read, sign, { type: 'ok' }, { atFaceValue: { type: 'ok', value: found } });
@@ -77,10 +83,14 @@ const valueIn = ({ written }: Remarks, output: unknown): unknown =>
   partsOf(output).find((part) => written.parts.has(part) && (part !== 0 || !isObject(output)));
 
 function mayBeFailure(output: unknown): boolean {
-  if (typeof output === 'number') return output < 0 || (output >= 400 && output !== 404);
+  if (typeof output === 'number') return output < 0 || (output >= 400 && output !== NOT_FOUND);
   if (typeof output === 'string') return !/\b0\b/.test(output);
   if (!isObject(output)) return output === false;
-  const codes = Object.entries(output).flatMap(([name, code]) => (/code|status/i.test(name) && typeof code === 'number' ? [code] : []));
   const hasError = partsOf(output).some((part) => typeof part === 'string' && isBadNews(wordIn(part)));
-  return hasError || truthOf(respell(output).succeeded) === false || codes.some(mayBeFailure);
+  return hasError || truthOf(respell(output).succeeded) === false || codesIn(output).some(mayBeFailure);
+}
+
+function codesIn(output: unknown): readonly number[] {
+  if (!isObject(output)) return [];
+  return Object.entries(output).flatMap(([name, code]) => (/code|status/i.test(name) && typeof code === 'number' ? [code] : []));
 }

@@ -79,7 +79,10 @@ export class JsonLayout {
   #once(text: string): string {
     const known = this.#words.get(text);
     if (known !== undefined) return known;
-    if (this.#words.size < maxWords) this.#words.set(text, text);
-    return text;
+    if (this.#words.size >= maxWords) return text;
+    // The engine compares a short text from its own parser by address, and a match character by character.
+    const shared = JSON.parse(`"${text}"`) as string;
+    this.#words.set(shared, shared);
+    return shared;
   }
 }

@@ -10,9 +10,12 @@ import { wordIn } from './result-words.ts';
 import { observing } from './spelling.ts';
 
 const absence =
-  /\b(?:not ?found|no such|(?:not|n t) exists?|nonexistent|missing|no (?:rows?|documents?|results?|node)|404|(?:nil|empty)$)\b/;
+  /\b(?:not ?found|no such|(?:not|n t) exists?|nonexistent|missing|no (?:rows?|documents?|results?|node)|404)\b|^(?:\S+ ){0,3}(?:nil|empty)$/;
 /** If one of these is missing, the request did not reach the data. */
 const infrastructure = /\b(?:host|hostname|leader|primary|server|peer|replica|route|address|service|endpoint|connection|session|quorum)\b/;
+
+/** The statuses of gRPC for a deadline that passed, and for a service that is unavailable. */
+const unanswered: ReadonlySet<unknown> = new Set([4, 14]);
 
 const longestRead = 200;
 
@@ -21,10 +24,12 @@ export function settleMissingKeys(remarks: Remarks): void {
   if (reads.length === 0) return;
   // If a read succeeded without a value, the file doesn't use `"ok": false` for that.
   const hasEmptyReads = remarks.operations.some(({ type, f, value }) => type === 'ok' && observing.has(f) && value === null);
+  // The same holds if a plain write says it.
+  const isFlagOfRequests = remarks.failures.some(({ f, isBareFailure }) => isBareFailure && (f === 'write' || f === 'put'));
   for (const read of reads) {
     const { value, code, reason, isBareFailure } = read;
     if (reason !== undefined) settleError(remarks, read);
-    else if (value || hasEmptyReads) continue;
+    else if (value || hasEmptyReads || (isBareFailure && isFlagOfRequests) || unanswered.has(code)) continue;
     else if (isBareFailure) guess(remarks, read, '"ok": false');
     else if (isReturnCode(code)) guess(remarks, read, `the status ${code}`);
   }
@@ -39,7 +44,8 @@ function settleError(remarks: Remarks, read: Remarked): void {
   const words = wordsOf(texts.join(' '));
   if (infrastructure.test(words)) return;
   // A stored document may have the same text in a field `error`, and a server that is broken may say anything.
-  const isDoubtful = code >= 500 || texts.some((text) => remarks.written.parts.has(text));
+  // A message or a path beside the code may tell of something else that is missing.
+  const isDoubtful = code >= 500 || texts.some((text) => remarks.written.parts.has(text) || (/[ /]/.test(text) && !saysNoKey(text)));
   if (texts.some(saysNoKey) && !isDoubtful) {
     remarks.correct(read, 'ok', null);
     remarks.note('missing key', () => `On line ${line}, the error ${show(reason)} was taken to mean that the ${f} found nothing.`);

@@ -64,7 +64,7 @@ const isOutcome = (word: unknown, f: unknown): boolean => !isAbsent(word) && wor
 const NOT_FOUND = 404;
 
 function outcomeOf({ f, type, status, succeeded, gaveUp, error, value, output }: RawOperation, line: number): OperationType {
-  const stated = [type, status].flatMap((word) => (isOutcome(word, f) ? [statedBy(word, error, line)] : []));
+  const stated = [type, status].flatMap((word) => (isOutcome(word, f) ? [statedBy(word, f, error, line)] : []));
   const unsuccessful = stated.find((outcome) => outcome !== 'ok');
   if (unsuccessful !== undefined) return unsuccessful;
   // A flag that contradicts the type is only a guess. `settleUnknownFields` makes it.
@@ -94,12 +94,14 @@ function responseIn(f: unknown, output: unknown): RawOperation {
   return isDocument ? {} : respell(output);
 }
 
-function statedBy(word: unknown, error: unknown, line: number): OperationType {
+function statedBy(word: unknown, f: unknown, error: unknown, line: number): OperationType {
   // The other statuses of the file may still show that 0 is no success. `settleCodes` decides that.
   if (typeof word === 'number') return (word === 0 && !isError(error)) || (word >= 200 && word < 300) ? 'ok' : 'info';
   const meaning = /^done$/i.test(String(word)) ? 'ok' : wordIn(String(word));
   if (meaning === 'ok' || meaning === 'fail' || meaning === 'info') return meaning;
-  if (meaning === 'no key' || meaning === 'error') return 'info';
+  // For a change, `not_found` or `cas_fail` may exclude an effect. As `info`, it would hide a violation.
+  const mayBeRefusal = !observing.has(f) && (meaning === 'no key' || /fail/i.test(String(word)));
+  if ((meaning === 'no key' || meaning === 'error') && !mayBeRefusal) return 'info';
   throw new HistoryFormatError(line, `expected the outcome of the operation to be ok, fail or info, got ${show(word)}`);
 }
 

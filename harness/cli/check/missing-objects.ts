@@ -1,0 +1,18 @@
+/** Understands a read of `null` from a counter, a set or a log. Stores create these with the first change, and report them as missing before. */
+import type { Operation } from '../../history/index.ts';
+import type { PlainReads } from './read-values.ts';
+
+const emptyOf: Readonly<Record<string, unknown>> = { counter: 0, set: [], 'append-log': [] };
+
+/** `nilReads`: how many reads it changed. */
+export function emptyWhereMissing(plain: PlainReads, model: string): PlainReads & { readonly nilReads?: number } {
+  const value = emptyOf[model];
+  const isMissing = (one: Operation): boolean => one.type === 'ok' && one.f === 'read' && one.value === null;
+  const nilReads = value === undefined ? 0 : plain.operations.filter(isMissing).length;
+  if (nilReads === 0) return plain;
+  return {
+    operations: plain.operations.map((one) => (isMissing(one) ? { ...one, value } : one)),
+    notes: [...plain.notes, `A read that found nothing counts as a read of ${JSON.stringify(value)}.`],
+    nilReads,
+  };
+}
