@@ -5,12 +5,11 @@
 import { isAbsent, truthOf } from './outcomes.ts';
 import { show } from './raw-operation.ts';
 import { isObject, partsOf, type Remarked, type Remarks } from './remarks.ts';
-import { isBadNews, isTrouble, wordIn } from './result-words.ts';
+import { isBadNews, isTrouble, NOT_FOUND, wordIn } from './result-words.ts';
 import { observing, respell } from './spelling.ts';
 import { textOf } from './text-of.ts';
 
 const NO_CONTENT = 204;
-const NOT_FOUND = 404;
 
 /** Returns the completions whose results are still open. */
 export function settleEmptyReads(remarks: Remarks, completions: readonly Remarked[]): readonly Remarked[] {

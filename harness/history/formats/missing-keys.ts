@@ -6,7 +6,7 @@ import { isReturnCode } from './codes.ts';
 import { wordsOf } from './other-fields.ts';
 import { show } from './raw-operation.ts';
 import { partsOf, type Remarked, type Remarks } from './remarks.ts';
-import { wordIn } from './result-words.ts';
+import { longestRead, wordIn } from './result-words.ts';
 import { observing } from './spelling.ts';
 
 const absence =
@@ -16,8 +16,6 @@ const infrastructure = /\b(?:host|hostname|leader|primary|server|peer|replica|ro
 
 /** The statuses of gRPC for a deadline that passed, and for a service that is unavailable. */
 const unanswered: ReadonlySet<unknown> = new Set([4, 14]);
-
-const longestRead = 200;
 
 export function settleMissingKeys(remarks: Remarks): void {
   const reads = remarks.failures.filter(({ f }) => observing.has(f));

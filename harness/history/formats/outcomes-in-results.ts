@@ -8,7 +8,7 @@ import { isAbsent, truthOf } from './outcomes.ts';
 import { returnsOwners } from './owner-names.ts';
 import { HistoryFormatError, show } from './raw-operation.ts';
 import { isObject, type Remarked, type Remarks } from './remarks.ts';
-import { isBadNews, isOutcomeWord, isTrouble, mayRefuse, type ResultWord, readsAsError, wordIn } from './result-words.ts';
+import { isBadNews, isOutcomeWord, isTrouble, mayRefuse, NOT_FOUND, type ResultWord, readsAsError, wordIn } from './result-words.ts';
 import { observing, respell } from './spelling.ts';
 import { textOf } from './text-of.ts';
 import { isAcquire, isConditional, passOver, unusedBy } from './unused-flags.ts';
@@ -171,8 +171,6 @@ function settleOtherWord(remarks: Remarks, completion: Remarked, text: string, {
   if (isConditional(f) && !/\d/.test(text)) guess(confirmations.size > 0 ? 'fail' : 'info');
   else if (confirmations.has(f) || mayBeNo) guess('info');
 }
-
-const NOT_FOUND = 404;
 
 const isHttpError = (status: unknown): boolean => typeof status === 'number' && status >= 300 && status < 600;
 

@@ -2,7 +2,7 @@
 import type { OperationType } from '../operation.ts';
 import { HistoryFormatError, type RawOperation, type Remark, show } from './raw-operation.ts';
 import { isObject, partsOf } from './remarks.ts';
-import { isTrouble, wordIn } from './result-words.ts';
+import { isTrouble, NOT_FOUND, wordIn } from './result-words.ts';
 import { meaningOf, observing, RETURNED, respell, typeOf } from './spelling.ts';
 import { textOf } from './text-of.ts';
 
@@ -60,8 +60,6 @@ export function codeOf({ type, status }: RawOperation): number | undefined {
 }
 
 const isOutcome = (word: unknown, f: unknown): boolean => !isAbsent(word) && word !== f && word !== RETURNED;
-
-const NOT_FOUND = 404;
 
 function outcomeOf({ f, type, status, succeeded, gaveUp, error, value, output }: RawOperation, line: number): OperationType {
   const stated = [type, status].flatMap((word) => (isOutcome(word, f) ? [statedBy(word, f, error, line)] : []));

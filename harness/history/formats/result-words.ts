@@ -34,7 +34,9 @@ const statusLine = /^(?:HTTP(?:\/[\d.]+)? (\d{3})\b|([2-5]\d\d) (?=[A-Z]))/;
 const noRows = /^(?:(?:update|delete|merge|insert 0) 0$|(?:query ok, )?0 rows?\b)/i;
 
 /** A message says what it is in its first words. */
-const longestRead = 200;
+export const longestRead = 200;
+
+export const NOT_FOUND = 404;
 
 /** True for a text that is hardly the value of anything. "pending" or "failed" may well be the state of an order. */
 export const readsAsError = (text: string): boolean =>
@@ -67,7 +69,7 @@ export function wordIn(text: string): ResultWord | undefined {
 }
 
 function wordOfStatus(code: number, reason: string, isHttp: boolean): ResultWord | undefined {
-  if (code === 404) return isHttp || /^not found/i.test(reason) ? 'no key' : 'error';
+  if (code === NOT_FOUND) return isHttp || /^not found/i.test(reason) ? 'no key' : 'error';
   if (code >= 300) return 'error';
   return isHttp || /^(?:created|accepted|no content)$/i.test(reason) ? 'ok' : undefined;
 }
