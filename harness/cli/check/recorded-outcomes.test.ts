@@ -179,9 +179,9 @@ describe.each(Object.entries(forms))('in %s', (_, parse) => {
 });
 
 describe.each([true, false])('beside the type ok (with times: %s)', (hasTimes) => {
-  const parse = (entries: readonly { readonly f: string; readonly value?: unknown }[]): HistoryReading => {
+  const parse = (entries: readonly { readonly f: string; readonly value?: unknown; readonly process?: string }[]): HistoryReading => {
     const events = entries.flatMap((entry, process) => [
-      { process, type: 'invoke', f: entry.f, value: entry.f === 'read' ? null : entry.value },
+      { process: entry.process ?? process, type: 'invoke', f: entry.f, value: entry.f === 'read' ? null : entry.value },
       { process, type: 'ok', ...entry },
     ]);
     return parseHistory(events.map((event, time) => `${JSON.stringify(hasTimes ? { ...event, time } : event)}\n`).join(''));
@@ -198,13 +198,28 @@ describe.each([true, false])('beside the type ok (with times: %s)', (hasTimes) =
 
   const acquires = (...results: readonly string[]) => parse(results.map((result) => ({ f: 'acquire', result })));
 
-  it('two acquires that return the names of their owners both succeeded', async () => {
-    expect(await verdictOf(acquires('alice', 'bob'), 'mutex')).toBe('invalid');
+  it('acquires that return more names than a lock has outcomes all succeeded', async () => {
+    expect(await verdictOf(acquires('alice', 'bob', 'carol', 'dave'), 'mutex')).toBe('invalid');
+  });
+
+  it.each([
+    ['bob', 'invalid'],
+    ['alice', 'unknown'],
+    ['nah', 'unknown'],
+  ])('if the client alice gets the result alice, and the client bob gets %s, the verdict is %s', async (result, verdict) => {
+    const entries = [
+      { f: 'acquire', process: 'alice', result: 'alice' },
+      { f: 'acquire', process: 'bob', result },
+    ];
+    expect(await verdictOf(parse(entries), 'mutex')).toBe(verdict);
   });
 
   it.each([
     ['alice', 'alice'],
     ['mine', 'busy'],
+    ['yep', 'nah'],
+    ['ja', 'nein', 'vielleicht'],
+    ['alice', 'bob', 'carol', 'busy'],
   ])('acquires that return %s and %s are guesses, and the verdict names one', async (...results) => {
     expect(await judge(acquires(...results), 'mutex')).toMatchObject({
       verdict: 'unknown',

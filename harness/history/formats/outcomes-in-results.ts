@@ -5,7 +5,7 @@
 
 import { isNoRows } from './other-fields.ts';
 import { isAbsent, truthOf } from './outcomes.ts';
-import { returnsOwners } from './owner-names.ts';
+import { type ClientName, returnsOwners } from './owner-names.ts';
 import { HistoryFormatError, show } from './raw-operation.ts';
 import { isObject, type Remarked, type Remarks } from './remarks.ts';
 import { isBadNews, isOutcomeWord, isTrouble, mayRefuse, NOT_FOUND, type ResultWord, readsAsError, wordIn } from './result-words.ts';
@@ -34,10 +34,10 @@ interface Usage {
   readonly storesErrors: boolean;
 }
 
-export function settleResults(remarks: Remarks, completions: readonly Remarked[]): void {
+export function settleResults(remarks: Remarks, completions: readonly Remarked[], nameOf: ClientName): void {
   const open = completions.filter(({ output }) => (typeof output === 'string' && output !== '') || isObject(output));
   if (open.length === 0) return;
-  const usage = usageOf(remarks, completions);
+  const usage = usageOf(remarks, completions, nameOf);
   for (const completion of open) {
     const { f, output } = completion;
     if (remarks.current(completion).type !== 'ok') continue;
@@ -47,7 +47,7 @@ export function settleResults(remarks: Remarks, completions: readonly Remarked[]
   }
 }
 
-function usageOf(remarks: Remarks, completions: readonly Remarked[]): Usage {
+function usageOf(remarks: Remarks, completions: readonly Remarked[], nameOf: ClientName): Usage {
   const { parts } = remarks.written;
   const isOk = (output: unknown): boolean => typeof output === 'string' && wordIn(output) === 'ok';
   const reads = completions.filter(({ f, output }) => observing.has(f) && !isAbsent(output));
@@ -72,7 +72,7 @@ function usageOf(remarks: Remarks, completions: readonly Remarked[]): Usage {
     confirmations,
     ignoresOk: unusedBy(completions, okIn),
     besideValues: new Set(reads.filter(({ value }) => value).map(({ output }) => output)),
-    namesOwners: confirmations.size === 0 && returnsOwners(remarks, completions),
+    namesOwners: confirmations.size === 0 && returnsOwners(remarks, completions, nameOf),
     storesTexts: texts.length > 0,
     storesErrors: texts.some(readsAsError),
   };

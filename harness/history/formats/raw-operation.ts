@@ -160,6 +160,12 @@ export class OperationBuilder {
     return [...this.#names.keys()];
   }
 
+  /** Returns a function that gives the name of a client. It works until the named clients get their numbers. */
+  namer(): (process: Process) => string | undefined {
+    const { clientNames } = this;
+    return (process) => (process === NEMESIS ? undefined : clientNames[-1 - process]);
+  }
+
   /** Gives the named clients numbers that no other client has. */
   #numberClients(): void {
     if (this.#names.size === 0) return;

@@ -116,7 +116,8 @@ class HistoryReader {
     else this.#endLines(this.#splitter as LineSplitter);
     const entries = this.#entries as EntryParser;
     entries.end();
-    settleResults(this.#remarks, settleEmptyReads(this.#remarks, settleUnknownFields(this.#remarks)));
+    const open = settleEmptyReads(this.#remarks, settleUnknownFields(this.#remarks));
+    settleResults(this.#remarks, open, this.#builder.namer());
     settleMissingKeys(this.#remarks);
     settleCodes(this.#remarks, entries.largestCode);
     settleBareFailures(this.#remarks);
