@@ -95,6 +95,8 @@ function timed<T>(act: () => T): { readonly result: T; readonly clockMs: number;
 /** Processor time of this thread in milliseconds. Only Linux reports it; other systems get the elapsed time. */
 function processorTimeMs(): number {
   try {
+    // Linux updates the figure only every few milliseconds, or when a thread asks for the time of its process.
+    process.cpuUsage();
     return Number(readFileSync('/proc/thread-self/schedstat', 'utf8').split(' ')[0]) / 1e6;
   } catch {
     return performance.now();
