@@ -12,8 +12,8 @@ export const writing: ReadonlySet<string> = new Set(['write', 'put', 'append', '
 export function readAnswer(call: Call): Call {
   const { f, input, output } = call;
   if (f === 'cas') return readCas(call);
-  if (f === 'read' || output === null || output === undefined || !writing.has(f)) return call;
-  if (isOpen(input)) {
+  if (f === 'read' || output === null || output === undefined) return call;
+  if (isOpen(input) && writing.has(f)) {
     const filled = fillIn(input, output);
     return filled === undefined ? call : { ...call, input: filled, output: null };
   }

@@ -81,9 +81,7 @@ function partitionColumns<S>(columns: EventColumns, model: Model<S>): Partitione
     callCounts[number] = (callCounts[number] as number) + 1;
     eventCounts[number] = (eventCounts[number] as number) + (outcome === INFO ? 1 : 2);
   }
-  const positions = new Int32Array(columns.length);
-  for (let position = 0; position < positions.length; position++) positions[position] = position;
-  const { placeOf, calls: placed, partition } = distribute({ positions, exact: true }, calls, partitionOf, callCounts, eventCounts);
+  const { placeOf, calls: placed, partition } = distribute(undefined, calls, partitionOf, callCounts, eventCounts);
   return {
     // Only an explanation of a violation needs them.
     get operations() {

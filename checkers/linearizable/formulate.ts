@@ -49,9 +49,14 @@ export class DistinctCalls {
   }
 }
 
-function nameOf(call: Call): string {
-  const output = typeof call.output === 'symbol' ? (call.output === UNKNOWN_OUTPUT ? '?' : '!') : canonical(call.output);
-  return `${call.f}\n${call.key === undefined ? '' : JSON.stringify(call.key)}\n${canonical(call.input)}\n${output}`;
+function nameOf({ f, key, input, output }: Call): string {
+  return `${f}\n${key === undefined ? '' : JSON.stringify(key)}\n${canonical(input)}\n${nameOfOutput(output)}`;
+}
+
+function nameOfOutput(output: unknown): string {
+  if (typeof output === 'symbol') return output === UNKNOWN_OUTPUT ? '?' : '!';
+  // The output ends the name, so a long text needs no escapes.
+  return typeof output === 'string' ? `"${output}` : canonical(output);
 }
 
 /** The faster problem for a register. It omits irrelevant calls. */

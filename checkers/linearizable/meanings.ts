@@ -72,7 +72,8 @@ export function hasOneMeaning<S>(invocation: Operation, completion: Operation | 
 
 /** In most histories each write names its value at once, and its answer is empty or repeats it. One pass shows that, instead of two. */
 function onlyRepeatsArguments(operations: readonly Operation[]): boolean {
-  const inputs: unknown[] = [];
+  // An empty list would change its kind with the first values, and the engine would compile the loop again.
+  const inputs = new Array<unknown>(64).fill(null);
   for (let position = 0; position < operations.length; position++) {
     const operation = operations[position] as Operation;
     const { process, type, f, value } = operation;

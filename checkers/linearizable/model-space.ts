@@ -37,8 +37,10 @@ export function modelSpace<S>(model: Model<S>, calls: readonly Call[]): ModelSpa
     next(state, action) {
       const known = steps.get(state, action);
       if (known !== UNSEEN) return known;
-      const next = model.step(states[state] as S, calls[action] as Call);
-      const number = next === REJECTED ? -1 : intern(next);
+      const before = states[state] as S;
+      const next = model.step(before, calls[action] as Call);
+      // A read returns its state, and the name of a long text is slow to make.
+      const number = next === REJECTED ? -1 : typeof next === 'string' && next === before ? state : intern(next);
       if (nature(action) === READ && number !== -1 && number !== state) {
         throw new Error(`The model ${model.name} calls ${model.describeCall(calls[action] as Call)} a read, but it changed the state.`);
       }

@@ -63,7 +63,7 @@ function putsInPlace<S>({ f, key, value }: Operation, { name, asRegister, collec
 export function isOpenWrite({ type, f, value }: Operation): boolean {
   if (type !== 'invoke') return false;
   if (f === 'cas') return isOpenCas(value);
-  return f === 'txn' ? isOpenTransaction(value) : writing.has(f) && isOpen(value);
+  return f === 'txn' ? isOpenTransaction(value) : f !== 'read' && isOpen(value) && writing.has(f);
 }
 
 /** Did any completion name a value that its invocation left open, or could it have? */

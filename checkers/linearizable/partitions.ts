@@ -5,7 +5,7 @@
 
 import type { Operation } from '../../harness/history/index.ts';
 import type { Call, Model } from '../models/index.ts';
-import { type Calls, FAIL, type HistoryProblem, INFO, OK, pairCalls, type RealTimeOrder, realTimeOrder, type Ties } from './calls.ts';
+import { type Calls, FAIL, type HistoryProblem, INFO, OK, pairCalls, realTimeOrder, type Ties } from './calls.ts';
 import { pooledInts } from './pooled.ts';
 import { NEVER } from './problem.ts';
 import { isObservedMismatch, judgedCall, keyOf, type Reading, type Semantics, subjectOf, unknownFunction } from './semantics.ts';
@@ -76,8 +76,8 @@ export function partitionHistory<S>(
   const problem = assign(operations, calls, reading, members);
   if (problem !== undefined) return problem;
   const { keys, partitionOf, callCounts, eventCounts, constraining } = members;
-  const order = realTimeOrder(operations, hasTies ? ties : 'recorded');
-  const distributed = distribute(order, calls, partitionOf, callCounts, eventCounts);
+  const order = hasTies && ties !== 'recorded' ? realTimeOrder(operations, ties) : undefined;
+  const distributed = distribute(order?.positions, calls, partitionOf, callCounts, eventCounts);
   const counted = (outcome: number): number => members.outcomes[outcome] as number;
   return {
     operations,
@@ -86,7 +86,7 @@ export function partitionHistory<S>(
     constraining,
     outcomes: { ok: counted(OK), fail: counted(FAIL), info: counted(INFO) },
     isFiner,
-    isOrderExact: order.exact,
+    isOrderExact: order?.exact ?? true,
     isObserved,
     callOf,
     placeOf: distributed.placeOf,
@@ -111,23 +111,30 @@ class Members {
   readonly outcomes = pooledInts(3);
   constraining = 0;
   readonly #numbers = new Map<string | undefined, number>();
+  /** `null`: there is none yet. */
+  #firstKey: string | undefined | null = null;
 
   constructor(calls: number) {
     this.partitionOf = pooledInts(calls).fill(-1);
   }
 
   add(call: number, key: string | undefined, outcome: number): void {
-    let number = this.#numbers.get(key);
-    if (number === undefined) {
-      number = this.keys.push(key) - 1;
-      this.#numbers.set(key, number);
-      this.callCounts.push(0);
-      this.eventCounts.push(0);
-    }
+    // Many histories have one object only. This spares them a lookup for each call.
+    const number = this.#firstKey === key ? 0 : this.#numberOf(key);
     this.partitionOf[call] = number;
     this.callCounts[number] = (this.callCounts[number] as number) + 1;
     this.eventCounts[number] = (this.eventCounts[number] as number) + (outcome === INFO ? 1 : 2);
     if (outcome !== INFO) this.constraining++;
+  }
+
+  #numberOf(key: string | undefined): number {
+    const known = this.#numbers.get(key);
+    if (known !== undefined) return known;
+    if (this.keys.length === 0) this.#firstKey = key;
+    this.#numbers.set(key, this.keys.length);
+    this.callCounts.push(0);
+    this.eventCounts.push(0);
+    return this.keys.push(key) - 1;
   }
 }
 
@@ -144,7 +151,7 @@ function assign<S>(
   for (let call = 0; call < calls.count; call++) {
     const position = calls.invocations[call] as number;
     const invocation = operations[position] as Operation;
-    if (!model.functions.includes(invocation.f)) return problemAt(operations, position, unknownFunction(model, invocation.f));
+    if (!isAmong(model.functions, invocation.f)) return problemAt(operations, position, unknownFunction(model, invocation.f));
     const outcome = calls.outcomes[call] as number;
     members.outcomes[outcome] = (members.outcomes[outcome] as number) + 1;
     const completion = completionOf(operations, calls, call);
@@ -161,9 +168,18 @@ function assign<S>(
   return undefined;
 }
 
-/** Puts the calls of all partitions into one array, and their events into another. A partition is a view of its part of these arrays. */
+/** For a few short names, `includes` takes several times as long as this loop. */
+function isAmong(names: readonly string[], name: string): boolean {
+  for (let at = 0; at < names.length; at++) if (names[at] === name) return true;
+  return false;
+}
+
+/**
+ * Puts the calls of all partitions into one array, and their events into another. A partition is a view of its part of these arrays.
+ * `positions`: the real-time order, or `undefined` if it is that of the history.
+ */
 export function distribute(
-  { positions }: RealTimeOrder,
+  positions: Int32Array | undefined,
   calls: Calls,
   partitionOf: Int32Array,
   callCounts: readonly number[],
@@ -178,8 +194,8 @@ export function distribute(
   const events = pooledInts(firstEvents.at(-1) as number);
   const completedAt = pooledInts(placed).fill(NEVER);
   const placeOf = pooledInts(calls.count).fill(-1);
-  for (let at = 0; at < positions.length; at++) {
-    const position = positions[at] as number;
+  for (let at = 0; at < calls.callAt.length; at++) {
+    const position = positions === undefined ? at : (positions[at] as number);
     const call = calls.callAt[position] as number;
     if (call === -1) continue;
     const number = partitionOf[call] as number;

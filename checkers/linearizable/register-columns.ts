@@ -75,6 +75,9 @@ export class RegisterTable {
     if (kinds.includes(NOT_A_REGISTER)) return undefined;
     const first = this.#first.subarray(offset, offset + count);
     const second = this.#second.subarray(offset, offset + count);
+    // The only partition has all values, so their numbers are already its own.
+    if (count === this.#kinds.length)
+      return { kinds, first, second, valueCount: this.#values.size, initial: this.#initial, valueAt: (number) => this.#values.at(number) };
     const values: number[] = [];
     this.#stamp++;
     const initial = this.#localNumber(this.#initial, values);
@@ -101,19 +104,17 @@ export class RegisterTable {
  */
 export function relevantCalls({ kinds, first, second, valueCount }: RegisterColumns, completedAt: Int32Array): Uint8Array {
   const relevant = pooledBytes(kinds.length).fill(1);
+  if (!completedAt.includes(NEVER)) return relevant;
   const observed = pooledBytes(valueCount);
   const expecting: number[] = [];
-  let unknowns = 0;
   for (let local = 0; local < kinds.length; local++) {
     const kind = kinds[local];
     // This call observed some value other than `first`. Any write can explain that, so every call is relevant.
     if (kind === REGISTER_DIFFERS) return relevant;
     if (completedAt[local] === NEVER) {
-      unknowns++;
       if (kind === REGISTER_CAS) expecting.push(local);
     } else if (kind !== REGISTER_WRITE) observed[first[local] as number] = 1;
   }
-  if (unknowns === 0) return relevant;
   for (let changed = true; changed; ) {
     changed = false;
     for (const local of expecting) {

@@ -91,7 +91,7 @@ export const keyValue: Model<Value> = {
     const stateFor = seenBy(calls);
     const step = (value: Value, call: Call): Value | typeof REJECTED => {
       const next = stepValue(value, call);
-      return next === REJECTED ? REJECTED : stateFor(next);
+      return next === REJECTED || next === value ? next : stateFor(next);
     };
     return { model: { ...keyValue, step }, stateFor };
   },
@@ -110,7 +110,7 @@ export const keyValueStore: Model<Store> = {
   functions,
   init: initialStore,
   initially: { form: 'an object of strings by key, for example {"x":"a"}', fits: isStore },
-  step: (store, call) => stepStore(store, call, (_, value) => value),
+  step: stepStore,
   canonical: (store) => JSON.stringify(inOrder(store).map(([key, value]) => (value === UNSEEN ? [key] : [key, value]))),
   describeState: (store) =>
     `{${inOrder(store)
@@ -139,34 +139,56 @@ function initialStore(initial: unknown): Store {
   return new Map(Object.entries(initial).map(([key, value]) => [key, value]));
 }
 
-function stepStore(store: Store, call: Call, valueFor: (key: string, value: Value) => Value): Store | typeof REJECTED {
+/** The new value of the call's key. `undefined`: it stays the same. */
+function changedValue(store: Store, call: Call, valueFor: (key: string, value: Value) => Value): Value | typeof REJECTED | undefined {
   const key = call.key ?? '';
   const before = store.get(key) ?? valueFor(key, '');
   const stepped = stepValue(before, call);
-  if (stepped === REJECTED) return REJECTED;
-  const after = valueFor(key, stepped);
-  if (after === before) return store;
-  return new Map(store).set(key, after);
+  if (stepped === before) return undefined;
+  const after = stepped === REJECTED ? REJECTED : valueFor(key, stepped);
+  return after === before ? undefined : after;
+}
+
+function stepStore(store: Store, call: Call): Store | typeof REJECTED {
+  const after = changedValue(store, call, (_, value) => value);
+  return after === undefined || after === REJECTED ? (after ?? store) : new Map(store).set(call.key ?? '', after);
+}
+
+/** A store that carries its canonical string, because the search needs that after every step. It has two characters for each key. */
+class NamedStore extends Map<string, Value> {
+  name = '';
 }
 
 function specializeStore(calls: readonly Call[]): Specialization<Store> {
-  const keys = [...new Set(calls.map((call) => call.key ?? ''))];
-  const seen = new Map(keys.map((key) => [key, seenBy(calls.filter((call) => (call.key ?? '') === key))]));
-  const valueFor = (key: string, value: Value): Value => seen.get(key)?.(value) ?? value;
-  // Short numbers instead of the values themselves: the search needs the canonical string of a store at every step.
-  const numbers = new Map<Value, number>();
-  const numberOf = (value: Value): number => {
-    const known = numbers.get(value);
-    if (known !== undefined) return known;
-    numbers.set(value, numbers.size);
-    return numbers.size - 1;
+  const callsByKey = new Map<string, Call[]>();
+  for (const call of calls) {
+    const onKey = callsByKey.get(call.key ?? '');
+    if (onKey === undefined) callsByKey.set(call.key ?? '', [call]);
+    else onKey.push(call);
+  }
+  const keys = new Map([...callsByKey].map(([key, onKey], place) => [key, { at: 2 * place, merged: seenBy(onKey) }]));
+  const valueFor = (key: string, value: Value): Value => keys.get(key)?.merged(value) ?? value;
+  const codes = new Map<Value, string>();
+  const codeOf = (value: Value): string => {
+    const code = codes.get(value) ?? String.fromCharCode(codes.size & 0xffff, codes.size >>> 16);
+    codes.set(value, code);
+    return code;
   };
-  const model: Model<Store> = {
-    ...keyValueStore,
-    step: (store, call) => stepStore(store, call, valueFor),
-    canonical: (store) => keys.map((key) => numberOf(store.get(key) ?? valueFor(key, ''))).join(),
+  const nameOf = (store: Store): string => [...keys.keys()].map((key) => codeOf(store.get(key) ?? valueFor(key, ''))).join('');
+  const canonicalOf = (store: Store): string => (store instanceof NamedStore ? store.name : nameOf(store));
+  const step = (store: Store, call: Call): Store | typeof REJECTED => {
+    const key = call.key ?? '';
+    const after = changedValue(store, call, valueFor);
+    if (after === undefined || after === REJECTED) return after ?? store;
+    const next = new NamedStore();
+    for (const other of store.keys()) next.set(other, store.get(other) as Value);
+    const name = canonicalOf(store);
+    const at = keys.get(key)?.at;
+    next.name = at === undefined ? name : name.slice(0, at) + codeOf(after) + name.slice(at + 2);
+    return next.set(key, after);
   };
-  return { model, stateFor: (store) => new Map([...store].map(([key, value]) => [key, valueFor(key, value)])) };
+  const stateFor = (store: Store): Store => new Map([...store].map(([key, value]) => [key, valueFor(key, value)]));
+  return { model: { ...keyValueStore, step, canonical: canonicalOf }, stateFor };
 }
 
 function inOrder(store: Store): [string, Value][] {
