@@ -73,7 +73,18 @@ describe('an entry that is read without the full parser', () => {
 
   it.each(['invoke', 'ok', 'fail', 'info', 'other'])('means the same, whichever value is logged for %s', (type) => {
     for (const beginning of beginnings) {
-      for (const value of [...values, '[3 0] :timed-out', 'nil "no answer"', ':timed-out']) {
+      for (const value of [
+        ...values,
+        '[3 0] :timed-out',
+        'nil "no answer"',
+        ':timed-out',
+        ':not-found',
+        ':a/b',
+        ':1',
+        ':',
+        '::a',
+        ':a b',
+      ]) {
         const entry = `${beginning}\t:${type}\t:write\t${value}`;
         expect(read(entry, 'jepsen-log'), entry).toStrictEqual(read(withSpace(entry, 'jepsen-log'), 'jepsen-log'));
       }

@@ -14,10 +14,17 @@ export function readPlainLog(text: PlainText, fields: PlainFields): boolean {
   fields.type = text.name();
   if (!skipBlanks(text) || !text.take(COLON)) return false;
   fields.f = text.name();
-  // A keyword in place of the value may be an error.
-  if (!skipBlanks(text) || text.next === COLON) return false;
+  if (!skipBlanks(text)) return false;
+  if (text.take(COLON)) return readError(text, fields);
   fields.value = readPlainForm(text);
   return fields.value !== undefined;
+}
+
+/** A keyword in place of the value is an error, if the operation may have failed. */
+function readError(text: PlainText, fields: PlainFields): boolean {
+  fields.value = null;
+  fields.error = text.name();
+  return fields.error !== undefined && (fields.type === 'info' || fields.type === 'fail');
 }
 
 /**
