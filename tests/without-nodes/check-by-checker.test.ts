@@ -117,6 +117,10 @@ it.each<[string, string, number, ...Call[]]>([
   ['a value that is no pair is refused', 'set --partition tuple', 64, [0, 'add', 1, 1, 1, 2]],
   ['false has two meanings', 'set', 2, [0, 'add', 1, 1, 1, 2], [0, 'add', 2, false, 3, 4], [1, 'read', null, [1], 5, 6]],
   ['a loss counts under both', 'set', 1, [0, 'add', 1, 1, 1, 2], [0, 'add', 2, false, 3, 4], [1, 'read', null, [], 5, 6]],
+  ['a missing set has lost all', 'set', 1, [0, 'add', 1, 1, 1, 2], [1, 'read', null, [1], 3, 4], [1, 'read', null, null, 5, 6]],
+  ['a missing counter is 0', 'counter', 1, [0, 'add', 1, 1, 1, 2], [1, 'read', null, 1, 3, 4], [1, 'read', null, null, 5, 6]],
+  ['null may say nothing', 'set --nil-reads any', 0, [0, 'add', 1, 1, 1, 2], [1, 'read', null, [1], 3, 4], [1, 'read', null, null, 5, 6]],
+  ['a counter is no set', 'set', 2, [0, 'add', 1, 1, 1, 2], [1, 'read', null, 1, 3, 4], [1, 'read', null, null, 5, 6]],
   ['a long value is shortened', 'set', 1, [0, 'add', long, long, 1, 2], [1, 'read', null, [], 5, 6]],
   ['a flag of models is refused', 'counter --initial 10', 64, [0, 'add', 1, 1, 1, 2], [0, 'read', null, 11, 3, 4]],
 ])('reads a file as a model does: %s', async (_, flags, code, ...calls) => {

@@ -12,6 +12,7 @@ import type { Arguments, RegistryContext } from '../command.ts';
 import { registryFor } from '../config-of.ts';
 import { type FileResult, judgeFile } from './file-by-checker.ts';
 import { findHistory } from './input.ts';
+import { mayBeMissing } from './missing-objects.ts';
 import { readCheckOptions } from './options.ts';
 import type { CheckSettings } from './settings.ts';
 import { readWords } from './words.ts';
@@ -48,7 +49,8 @@ const flagsOfModels = ['initial', 'initial-by-key', 'nil-reads', 'failed-cas', '
 
 /** A checker would ignore them, and its verdict would not be the one that the user asked for. */
 function refuseFlagsOfModels(args: Arguments): void {
-  const flag = args['partition'] === 'none' ? 'partition none' : flagsOfModels.find((name) => args[name] !== undefined);
+  const isIgnored = (name: string): boolean => args[name] !== undefined && !(name === 'nil-reads' && mayBeMissing(String(args['checker'])));
+  const flag = args['partition'] === 'none' ? 'partition none' : flagsOfModels.find(isIgnored);
   if (flag === undefined) return;
   throw new UsageError({
     code: 'conflicting-settings',

@@ -3,16 +3,22 @@ import { type Checker, pairCalls, timesApart } from '../../../checkers/index.ts'
 import { type EventList, HistoryFormatError, looksIndependent, splitIndependent } from '../../history/formats/index.ts';
 import type { CheckResult, Operation } from '../../history/index.ts';
 import { plainRemovals } from './empty-words.ts';
-import type { Partitioning } from './settings.ts';
+import { emptyWhereMissing, readsOnlyFrom } from './missing-objects.ts';
+import type { PlainReads } from './read-values.ts';
+import type { CheckSettings } from './settings.ts';
 
 export type Judge = (history: readonly Operation[]) => Promise<CheckResult>;
 
-/** Takes keys out of `[key value]`, and replaces words such as `"empty"`. Throws a `HistoryFormatError` if the events are no history. */
-export function plainHistory(events: EventList, partition: Partitioning | undefined): ReturnType<typeof plainRemovals> {
+/**
+ * Takes keys out of `[key value]`, and replaces words such as `"empty"` and reads that found nothing. Throws a `HistoryFormatError` if the events
+ * are no history.
+ */
+export function plainHistory({ name }: Checker, events: EventList, { partition, nilReads }: CheckSettings): PlainReads {
   const paired = pairCalls(events.operations);
   if ('problem' in paired) throw new HistoryFormatError(events.lines[paired.problem.position] ?? 0, paired.problem.message);
   const hasPairs = partition === undefined ? looksIndependent(events.operations) : partition === 'tuple';
-  return plainRemovals((hasPairs ? splitIndependent(events) : events).operations, undefined);
+  const plain = plainRemovals((hasPairs ? splitIndependent(events) : events).operations, undefined);
+  return nilReads === 'value' && readsOnlyFrom(name, plain.operations) ? emptyWhereMissing(plain, name) : plain;
 }
 
 /** These checkers don't ask which process did an operation. */

@@ -47,7 +47,7 @@ export async function judgeFile(checker: Checker, request: FileRequest, stderr: 
   const judge = (events: EventList): Promise<CheckResult> => {
     // The harness records nothing that needs explaining.
     if (run !== undefined) return check(events.operations);
-    const plain = plainHistory(events, settings.partition);
+    const plain = plainHistory(checker, events, settings);
     for (const note of plain.notes) notes.add(note);
     return judgeRefusals(plain.operations, checkTies);
   };
