@@ -34,6 +34,12 @@ describe.each(['whole operations', 'events of the type return'] as const)('witho
     [{ status: 14 }, 'valid'],
     [{ error: 'rpc error: transport is closing, err: <nil>' }, 'valid'],
     [{ error: 'redis: nil' }, 'unknown'],
+    [{ error: 'failed to get key x: redis: nil' }, 'unknown'],
+    [{ error: 'Error from server (NotFound): configmaps "x" not found' }, 'unknown'],
+    [{ error: 'server n1: key not found' }, 'unknown'],
+    [{ error: 'key "session:1" not found' }, 'unknown'],
+    [{ error: 'memcache: cache miss' }, 'unknown'],
+    [{ error: 'dial tcp: lookup n1: no such host' }, 'valid'],
     [{ error: 'host not found' }, 'valid'],
     [{ error: 'leader not found' }, 'valid'],
     [{ ok: false, error: 'timeout' }, 'valid'],
@@ -44,10 +50,13 @@ describe.each(['whole operations', 'events of the type return'] as const)('witho
     expect(await verdictOf(parse([write(1), read(1), read(null, fields)]))).toBe(verdict);
   });
 
-  it.each(['REJECTED_BY_QUOTA', 'throttled', 'READONLY replica'])('a write that returns %j may have had no effect', async (result) => {
-    expect(await verdictOf(parse([write(1), write(2, { result }), read(1)]))).toBe('unknown');
-    expect(await verdictOf(parse([write(1), write(2, { result }), read(3)]))).toBe('invalid');
-  });
+  it.each(['REJECTED_BY_QUOTA', 'throttled', 'READONLY replica', 'limit of 10 reached', 'try later'])(
+    'a write that returns %j may have had no effect',
+    async (result) => {
+      expect(await verdictOf(parse([write(1), write(2, { result }), read(1)]))).toBe('unknown');
+      expect(await verdictOf(parse([write(1), write(2, { result }), read(3)]))).toBe('invalid');
+    },
+  );
 
   it.each<[CheckSettings['model'], string, unknown]>([
     ['counter', 'add', 1],
@@ -67,6 +76,19 @@ describe.each(['whole operations', 'events of the type return'] as const)('witho
     ).toBe('valid');
   });
 
+  it('1 may be success also if the reads return texts', async () => {
+    const [written, found] = [write('a', { status: 1 }), read(null, { result: 'a', status: 1 })];
+    expect(await verdictOf(parse([written, found, write('b', { status: 0 }), read(null, { status: 0 }), found]))).toBe('unknown');
+    expect(await verdictOf(parse([read(null, { status: 0 }), written, write('b', { status: 1 }), found]))).toBe('unknown');
+  });
+
+  it.each([
+    { error: 'leader changed', details: [] },
+    { code: 14, message: 'leader changed' },
+  ])('where reads wrap their value, the response %j is no value', async (result) => {
+    expect(await verdictOf(parse([write(7), read(null, { result: { value: 7 } }), read(null, { result })]))).toBe('unknown');
+  });
+
   it.each(['cas_fail', 'not_found'])('the status %s of a change is refused, because it may exclude an effect', (status) => {
     expect(() => parse([write(1), cas([1, 2], { status }), read(2)])).toThrow(/expected the outcome/);
   });
@@ -75,6 +97,10 @@ describe.each(['whole operations', 'events of the type return'] as const)('witho
     [{ status: 200 }, { status: 503 }, 'valid'],
     [{ status: 200 }, { status: 0 }, 'unknown'],
     [{ code: 0 }, { code: 14 }, 'unknown'],
+    [{ status: '200' }, { status: '503' }, 'valid'],
+    [{ count: 5 }, { errorCode: 301 }, 'unknown'],
+    [{ count: 5 }, { error: 'leader changed', count: 0 }, 'unknown'],
+    [{ count: 5 }, { code: 0, count: 0 }, 'invalid'],
   ])('where reads have the response %j, an empty one with %j is %s', async (usual, other, verdict) => {
     expect(await verdictOf(parse([write(1), read(1, { result: usual }), read(null, { result: other })]))).toBe(verdict);
   });
@@ -210,6 +236,18 @@ describe.each([true, false])('beside the type ok (with times: %s)', (hasTimes) =
     const entries = [
       { f: 'acquire', process: 'alice', result: 'alice' },
       { f: 'acquire', process: 'bob', result },
+    ];
+    expect(await verdictOf(parse(entries), 'mutex')).toBe(verdict);
+  });
+
+  it.each([
+    ['c1', 'unknown'],
+    ['held by 1', 'unknown'],
+    ['token-2', 'invalid'],
+  ])('if c1 has the lock, and the acquire of c2 returns %j, the verdict is %s', async (result, verdict) => {
+    const entries = [
+      { f: 'acquire', process: 'c1', result: 'token-1' },
+      { f: 'acquire', process: 'c2', result },
     ];
     expect(await verdictOf(parse(entries), 'mutex')).toBe(verdict);
   });

@@ -3,6 +3,7 @@
  * has a 1 without an error, that may be success too.
  */
 import type { Remarked, Remarks } from './remarks.ts';
+import { wordIn } from './result-words.ts';
 import { observing } from './spelling.ts';
 
 const lowestOfHttp = 100;
@@ -18,6 +19,9 @@ export function settleCodes(remarks: Remarks, largest: number): void {
   const hasValue = ({ f, value, output }: Remarked): boolean => observing.has(f) && Boolean(value ?? output);
   // Among many codes, 1 is just one of the errors if only reads with 0 return something.
   const isOneAnError = ones.length < others.length && zeros.some(hasValue) && !ones.some(hasValue);
+  // A text in the result is a reason only if it is neither a value nor a word for success.
+  const namesNoError = ({ reason, output }: Remarked): boolean =>
+    reason === undefined || (reason === output && (remarks.written.parts.has(output) || wordIn(String(output)) === 'confirmation'));
   const note = ({ code, line }: Remarked): void =>
     remarks.note('code', () => `On line ${line}, the status is ${code}. Such an operation has no known outcome.`);
   if (!isReturnCode(largest)) {
@@ -25,7 +29,7 @@ export function settleCodes(remarks: Remarks, largest: number): void {
       remarks.correct(zero, 'info');
       note(zero);
     }
-  } else if (ones.length > 0 && ones.every(({ reason }) => reason === undefined) && !isOneAnError) {
+  } else if (ones.length > 0 && ones.every(namesNoError) && !isOneAnError) {
     for (const zero of zeros) remarks.guess(zero, 'the status 0', remarks.current(zero), { atFaceValue: { type: 'info', value: null } });
     for (const one of ones) remarks.guess(one, 'the status 1', { type: 'info' });
     return;

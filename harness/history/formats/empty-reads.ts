@@ -2,6 +2,7 @@
  * Finds reads without a value whose result is only the raw response, such as `{"status": 200}` or `[]`. Other reads show that: they have their value
  * in `value`, and such a result beside it.
  */
+import { codesIn, isSuccessCode, reportsError } from './error-bodies.ts';
 import { isAbsent, truthOf } from './outcomes.ts';
 import { show } from './raw-operation.ts';
 import { isObject, partsOf, type Remarked, type Remarks } from './remarks.ts';
@@ -69,7 +70,9 @@ function settleOtherResponse(remarks: Remarks, read: Remarked, example: unknown,
   const stated = isObject(output) ? respell(output).value : undefined;
   const looksLikeValue = typeof example === 'object' && Array.isArray(example) === Array.isArray(output) && partsOf(output).length > 0;
   const found = isAbsent(stated) ? (looksLikeValue && typeof output === 'object' ? output : valueIn(remarks, output)) : stated;
-  const hasOtherCode = usualCodes.size > 1 && codesIn(output).some((code) => !usualCodes.has(code) && code !== NO_CONTENT);
+  // Often only the responses with an error have a code.
+  const isUsualCode = (code: number): boolean => usualCodes.has(code) || (usualCodes.size > 1 ? code === NO_CONTENT : isSuccessCode(code));
+  const hasOtherCode = !codesIn(output).every(isUsualCode);
   if (codesIn(output).some((code) => code >= 500 && code < 600)) remarks.correct(read, 'info');
   else if (mayBeFailure(output) || hasOtherCode)
     remarks.guess(read, sign, { type: 'info' }, { atFaceValue: { type: 'ok', value: null }, isAboutMissingKey: true });
@@ -86,10 +89,10 @@ function mayBeFailure(output: unknown): boolean {
   if (typeof output === 'string') return !/\b0\b/.test(output);
   if (!isObject(output)) return output === false;
   const hasError = partsOf(output).some((part) => typeof part === 'string' && isBadNews(wordIn(part)));
-  return hasError || truthOf(respell(output).succeeded) === false || codesIn(output).some(mayBeFailure);
-}
-
-function codesIn(output: unknown): readonly number[] {
-  if (!isObject(output)) return [];
-  return Object.entries(output).flatMap(([name, code]) => (/code|status/i.test(name) && typeof code === 'number' ? [code] : []));
+  return (
+    hasError ||
+    (reportsError(output) && !codesIn(output).includes(NOT_FOUND)) ||
+    truthOf(respell(output).succeeded) === false ||
+    codesIn(output).some(mayBeFailure)
+  );
 }

@@ -10,7 +10,7 @@ import { longestRead, wordIn } from './result-words.ts';
 import { observing } from './spelling.ts';
 
 const absence =
-  /\b(?:not ?found|no such|(?:not|n t) exists?|nonexistent|missing|no (?:rows?|documents?|results?|node)|404)\b|^(?:\S+ ){0,3}(?:nil|empty)$/;
+  /\b(?:not ?found|no such|(?:not|n t) exists?|nonexistent|missing|cache miss|no (?:rows?|documents?|results?|node)|404)\b|^(?:\S+ ){0,3}(?:nil|empty)$/;
 /** If one of these is missing, the request did not reach the data. */
 const infrastructure = /\b(?:host|hostname|leader|primary|server|peer|replica|route|address|service|endpoint|connection|session|quorum)\b/;
 
@@ -39,15 +39,19 @@ export function settleMissingKeys(remarks: Remarks): void {
 function settleError(remarks: Remarks, read: Remarked): void {
   const { f, line, reason, code = 0 } = read;
   const texts = partsOf(reason).map((part) => String(part).slice(0, longestRead));
-  const words = wordsOf(texts.join(' '));
-  if (infrastructure.test(words)) return;
+  // Each caller puts its own words before an error, and a name in quotes may be any word. Go prints `<nil>` for no further cause.
+  const clauses = texts.flatMap((text) => text.replace(/"[^"]*"|<nil>/g, '').split(': ')).map(wordsOf);
+  const namesInfrastructure = infrastructure.test(clauses.join(' '));
+  const missing = clauses.filter((words) => absence.test(words) || saysNoKey(words));
+  if (namesInfrastructure && missing.every((words) => infrastructure.test(words))) return;
   // A stored document may have the same text in a field `error`, and a server that is broken may say anything.
   // A message or a path beside the code may tell of something else that is missing.
-  const isDoubtful = code >= 500 || texts.some((text) => remarks.written.parts.has(text) || (/[ /]/.test(text) && !saysNoKey(text)));
+  const isDoubtful =
+    code >= 500 || namesInfrastructure || texts.some((text) => remarks.written.parts.has(text) || (/[ /]/.test(text) && !saysNoKey(text)));
   if (texts.some(saysNoKey) && !isDoubtful) {
     remarks.correct(read, 'ok', null);
     remarks.note('missing key', () => `On line ${line}, the error ${show(reason)} was taken to mean that the ${f} found nothing.`);
-  } else if (texts.some(saysNoKey) || absence.test(words)) guess(remarks, read, `the error ${show(reason)}`);
+  } else if (texts.some(saysNoKey) || missing.length > 0) guess(remarks, read, `the error ${show(reason)}`);
 }
 
 /** A library may put its name first: "etcdserver: key not found". But "table t: not found" is about something else. */

@@ -3,9 +3,10 @@
  * they wrote, and how they use the field. Where they leave a doubt, the outcome is only a guess.
  */
 
+import { isErrorBody } from './error-bodies.ts';
 import { isNoRows } from './other-fields.ts';
 import { isAbsent, truthOf } from './outcomes.ts';
-import { type ClientName, returnsOwners } from './owner-names.ts';
+import { type NamedClients, namesOtherHolder, returnsOwners } from './owner-names.ts';
 import { HistoryFormatError, show } from './raw-operation.ts';
 import { isObject, type Remarked, type Remarks } from './remarks.ts';
 import { isBadNews, isOutcomeWord, isTrouble, mayRefuse, NOT_FOUND, type ResultWord, readsAsError, wordIn } from './result-words.ts';
@@ -29,15 +30,18 @@ interface Usage {
   readonly besideValues: ReadonlySet<unknown>;
   /** The texts that acquires return are the names of their owners. */
   readonly namesOwners: boolean;
+  readonly clients: NamedClients;
+  /** The functions that return no value of the object, and that also succeed without a result. */
+  readonly succeedSilently: ReadonlySet<string>;
   readonly storesTexts: boolean;
   /** A written text reads like an error. Then a result that is made of such texts does too. */
   readonly storesErrors: boolean;
 }
 
-export function settleResults(remarks: Remarks, completions: readonly Remarked[], nameOf: ClientName): void {
+export function settleResults(remarks: Remarks, completions: readonly Remarked[], clients: NamedClients): void {
   const open = completions.filter(({ output }) => (typeof output === 'string' && output !== '') || isObject(output));
   if (open.length === 0) return;
-  const usage = usageOf(remarks, completions, nameOf);
+  const usage = usageOf(remarks, completions, clients);
   for (const completion of open) {
     const { f, output } = completion;
     if (remarks.current(completion).type !== 'ok') continue;
@@ -47,7 +51,7 @@ export function settleResults(remarks: Remarks, completions: readonly Remarked[]
   }
 }
 
-function usageOf(remarks: Remarks, completions: readonly Remarked[], nameOf: ClientName): Usage {
+function usageOf(remarks: Remarks, completions: readonly Remarked[], clients: NamedClients): Usage {
   const { parts } = remarks.written;
   const isOk = (output: unknown): boolean => typeof output === 'string' && wordIn(output) === 'ok';
   const reads = completions.filter(({ f, output }) => observing.has(f) && !isAbsent(output));
@@ -72,10 +76,21 @@ function usageOf(remarks: Remarks, completions: readonly Remarked[], nameOf: Cli
     confirmations,
     ignoresOk: unusedBy(completions, okIn),
     besideValues: new Set(reads.filter(({ value }) => value).map(({ output }) => output)),
-    namesOwners: confirmations.size === 0 && returnsOwners(remarks, completions, nameOf),
+    namesOwners: confirmations.size === 0 && returnsOwners(remarks, completions, clients),
+    clients,
+    succeedSilently: silentFunctions(remarks, completions),
     storesTexts: texts.length > 0,
     storesErrors: texts.some(readsAsError),
   };
+}
+
+const plainChanges: ReadonlySet<string> = new Set(['write', 'put', 'set', 'append', 'add', 'inc', 'dec', 'enqueue', 'push']);
+
+function silentFunctions({ operations }: Remarks, completions: readonly Remarked[]): ReadonlySet<string> {
+  const withResult = new Set(completions.filter(({ output }) => !isAbsent(output)).map(({ position }) => position));
+  const silent = new Set<string>();
+  for (const [at, { type, f }] of operations.entries()) if (type === 'ok' && plainChanges.has(f) && !withResult.has(at)) silent.add(f);
+  return silent;
 }
 
 /** A read that only says `{"ok": false}` means it, so that shows nothing about unused fields. */
@@ -158,7 +173,8 @@ function settleFailedCas(remarks: Remarks, completion: Remarked, text: string, {
 }
 
 /** For a text of a change that names no trouble. It may still be an error or a refusal, if the file has other words for success. */
-function settleOtherWord(remarks: Remarks, completion: Remarked, text: string, { confirmations, besideValues, namesOwners }: Usage): void {
+function settleOtherWord(remarks: Remarks, completion: Remarked, text: string, usage: Usage): void {
+  const { confirmations, besideValues, namesOwners, clients, succeedSilently } = usage;
   const { f } = completion;
   const word = wordIn(text);
   const guess = (type: 'fail' | 'info'): void => remarks.guess(completion, signOf(text), { type });
@@ -168,8 +184,10 @@ function settleOtherWord(remarks: Remarks, completion: Remarked, text: string, {
   const mayBeNo = mayRefuse(text);
   if (namesOwners && isAcquire(f) && !mayBeNo) return;
   // A text with digits is more likely a version or a token.
-  if (isConditional(f) && !/\d/.test(text)) guess(confirmations.size > 0 ? 'fail' : 'info');
-  else if (confirmations.has(f) || mayBeNo) guess('info');
+  const isWord = !/\d/.test(text);
+  const isHeld = isAcquire(f) && namesOtherHolder(text, remarks.current(completion).process, clients);
+  if (isConditional(f) && (isWord || isHeld)) guess(confirmations.size > 0 ? 'fail' : 'info');
+  else if (confirmations.has(f) || mayBeNo || (isWord && succeedSilently.has(f))) guess('info');
 }
 
 const isHttpError = (status: unknown): boolean => typeof status === 'number' && status >= 300 && status < 600;
@@ -190,6 +208,8 @@ function settleResponse(remarks: Remarks, completion: Remarked, response: Readon
   else if (word === 'info' || isHttpError(status)) remarks.correct(completion, 'info');
   else if (isBadNews(word) || (!isRead && (word === 'no key' || isHttpError(stated))))
     remarks.guess(completion, signOf(response), { type: 'info' });
+  else if (isRead && !hasObjects && isAbsent(value) && found === undefined && isErrorBody(response))
+    remarks.guess(completion, signOf(response), { type: 'info' }, { ...readOfNothing, isAboutMissingKey: true });
   else if (f === 'cas' && Object.entries(response).some(([name, count]) => isNoRows(name, count)))
     remarks.guess(completion, signOf(response), { type: 'fail' });
   else if (truthOf(succeeded) !== false) return;

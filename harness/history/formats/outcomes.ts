@@ -121,7 +121,7 @@ export const isAbsent = (given: unknown): boolean => isNull(given) || given === 
 /** Go prints an absent error as `<nil>`, Python as `None`, and gRPC as `OK`. But `{}` is an error: Go and JavaScript write theirs so in JSON. */
 const noError = /^(?:<?nil>?|null|none|undefined|false|0|-|:?(?:err_?)?ok|success|no[ _-]?error)$/i;
 
-function isError(error: unknown): boolean {
+export function isError(error: unknown): boolean {
   if (Array.isArray(error)) return error.length > 0;
   return !isAbsent(error) && (typeof error === 'object' || !noError.test(String(error)));
 }

@@ -160,10 +160,9 @@ export class OperationBuilder {
     return [...this.#names.keys()];
   }
 
-  /** Returns a function that gives the name of a client. It works until the named clients get their numbers. */
-  namer(): (process: Process) => string | undefined {
-    const { clientNames } = this;
-    return (process) => (process === NEMESIS ? undefined : clientNames[-1 - process]);
+  /** Name → the process of that client. It holds until the named clients get their numbers. */
+  get namedClients(): ReadonlyMap<string, Process> {
+    return this.#names;
   }
 
   /** Gives the named clients numbers that no other client has. */

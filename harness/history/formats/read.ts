@@ -117,7 +117,7 @@ class HistoryReader {
     const entries = this.#entries as EntryParser;
     entries.end();
     const open = settleEmptyReads(this.#remarks, settleUnknownFields(this.#remarks));
-    settleResults(this.#remarks, open, this.#builder.namer());
+    settleResults(this.#remarks, open, this.#builder.namedClients);
     settleMissingKeys(this.#remarks);
     settleCodes(this.#remarks, entries.largestCode);
     settleBareFailures(this.#remarks);

@@ -47,7 +47,8 @@ export const readsAsError = (text: string): boolean =>
       .toLowerCase(),
   );
 
-const refusing = /reject|abort|cancel|denied|declin|forbid|unauthori|throttl|conflict|invalid|exceed|busy|full|read.?only|dropped|retry/i;
+const refusing =
+  /reject|abort|cancel|denied|declin|forbid|unauthori|throttl|conflict|invalid|exceed|busy|full|read.?only|dropped|retry|limit|too.many|overload|roll(?:ed)?.?back|quota/i;
 
 /** For the result of a change. As a value, such a word is too usual to mean anything. */
 export const mayRefuse = (text: string): boolean => refusing.test(text.slice(0, longestRead));
