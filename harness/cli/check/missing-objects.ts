@@ -1,4 +1,5 @@
 /** Understands a read of `null` from a counter, a set or a log. Stores create these with the first change, and report them as missing before. */
+import { isPlainFailure } from '../../history/formats/index.ts';
 import type { Operation } from '../../history/index.ts';
 import type { PlainReads } from './read-values.ts';
 
@@ -12,8 +13,11 @@ export function emptyWhereMissing(plain: PlainReads, model: string): PlainReads 
   const isMissing = (one: Operation): boolean => one.type === 'ok' && one.f === 'read' && one.value === null;
   const nilReads = mayBeMissing(model) ? plain.operations.filter(isMissing).length : 0;
   if (nilReads === 0) return plain;
+  // Some recorders write the type `ok` whenever a call returns, also with an error.
+  const understood = (one: Operation): Operation =>
+    one.error !== undefined && isPlainFailure(`${one.error.message}: ${one.error.code}`) ? { ...one, type: 'fail' } : { ...one, value };
   return {
-    operations: plain.operations.map((one) => (isMissing(one) ? { ...one, value } : one)),
+    operations: plain.operations.map((one) => (isMissing(one) ? understood(one) : one)),
     notes: [...plain.notes, `A read that found nothing counts as a read of ${JSON.stringify(value)}.`],
     nilReads,
   };

@@ -38,6 +38,10 @@ describe.each(['whole operations', 'events of the type return'] as const)('witho
     [{ error: 'Error from server (NotFound): configmaps "x" not found' }, 'unknown'],
     [{ error: 'server n1: key not found' }, 'unknown'],
     [{ error: 'key "session:1" not found' }, 'unknown'],
+    [{ error: '{"errorCode":100,"message":"Key not found","index":7}' }, 'unknown'],
+    [{ error: 'connection to server on socket "/tmp/s" failed: No such file or directory' }, 'valid'],
+    [{ error: 'not leader, leader hint: nil' }, 'valid'],
+    [{ message: 'connection refused' }, 'unknown'],
     [{ error: 'memcache: cache miss' }, 'unknown'],
     [{ error: 'dial tcp: lookup n1: no such host' }, 'valid'],
     [{ error: 'host not found' }, 'valid'],
@@ -66,6 +70,8 @@ describe.each(['whole operations', 'events of the type return'] as const)('witho
     const [missing, change] = [read(null, { error: 'key not found' }), { f, value: 1 }];
     expect(await verdictOf(parse([missing, change, read(state)]), model)).toBe('valid');
     expect(await verdictOf(parse([change, read(state), missing]), model)).toBe('invalid');
+    expect(await verdictOf(parse([change, read(state), read(null, { type: 'ok', error: 'timeout' })]), model)).toBe('valid');
+    expect(await verdictOf(parse([change, read(state), read(null, { type: 'ok', error: 'error: not found' })]), model)).toBe('invalid');
   });
 
   it('1 may be success also beside other statuses', async () => {
@@ -74,6 +80,17 @@ describe.each(['whole operations', 'events of the type return'] as const)('witho
     expect(
       await verdictOf(parse([write(1, { status: 0 }), write(2, { status: 1 }), write(3, { status: 14 }), read(1, { status: 0 })])),
     ).toBe('valid');
+  });
+
+  it('a number in an unknown field may be the sum that a counter returned', async () => {
+    const add = { f: 'add', value: 5 };
+    expect(await verdictOf(parse([add, add, read(null, { count: 10 })]), 'counter')).toBe('unknown');
+  });
+
+  it('an append may return the text that it found', async () => {
+    const append = (value: string, result: string) => ({ f: 'append', value, result });
+    const entries = [append('a', ''), append('b', 'a'), append('c', 'ab'), { f: 'get', value: 'ab' }];
+    expect(await verdictOf(parse(entries), 'key-value')).toBe('invalid');
   });
 
   it('1 may be success also if the reads return texts', async () => {
@@ -100,6 +117,7 @@ describe.each(['whole operations', 'events of the type return'] as const)('witho
     [{ status: '200' }, { status: '503' }, 'valid'],
     [{ count: 5 }, { errorCode: 301 }, 'unknown'],
     [{ count: 5 }, { error: 'leader changed', count: 0 }, 'unknown'],
+    [{ count: 5 }, { code: 5, message: 'key not found' }, 'invalid'],
     [{ count: 5 }, { code: 0, count: 0 }, 'invalid'],
   ])('where reads have the response %j, an empty one with %j is %s', async (usual, other, verdict) => {
     expect(await verdictOf(parse([write(1), read(1, { result: usual }), read(null, { result: other })]))).toBe(verdict);

@@ -2,7 +2,7 @@
  * Finds reads without a value whose result is only the raw response, such as `{"status": 200}` or `[]`. Other reads show that: they have their value
  * in `value`, and such a result beside it.
  */
-import { codesIn, isSuccessCode, reportsError } from './error-bodies.ts';
+import { codesIn, isSuccessCode, reportsError, reportsMissingKey } from './error-bodies.ts';
 import { isAbsent, truthOf } from './outcomes.ts';
 import { show } from './raw-operation.ts';
 import { isObject, partsOf, type Remarked, type Remarks } from './remarks.ts';
@@ -71,7 +71,8 @@ function settleOtherResponse(remarks: Remarks, read: Remarked, example: unknown,
   const looksLikeValue = typeof example === 'object' && Array.isArray(example) === Array.isArray(output) && partsOf(output).length > 0;
   const found = isAbsent(stated) ? (looksLikeValue && typeof output === 'object' ? output : valueIn(remarks, output)) : stated;
   // Often only the responses with an error have a code.
-  const isUsualCode = (code: number): boolean => usualCodes.has(code) || (usualCodes.size > 1 ? code === NO_CONTENT : isSuccessCode(code));
+  const isUsualCode = (code: number): boolean =>
+    usualCodes.has(code) || (usualCodes.size > 1 ? code === NO_CONTENT : isSuccessCode(code) || reportsMissingKey(output));
   const hasOtherCode = !codesIn(output).every(isUsualCode);
   if (codesIn(output).some((code) => code >= 500 && code < 600)) remarks.correct(read, 'info');
   else if (mayBeFailure(output) || hasOtherCode)
@@ -91,7 +92,7 @@ function mayBeFailure(output: unknown): boolean {
   const hasError = partsOf(output).some((part) => typeof part === 'string' && isBadNews(wordIn(part)));
   return (
     hasError ||
-    (reportsError(output) && !codesIn(output).includes(NOT_FOUND)) ||
+    (reportsError(output) && !reportsMissingKey(output)) ||
     truthOf(respell(output).succeeded) === false ||
     codesIn(output).some(mayBeFailure)
   );

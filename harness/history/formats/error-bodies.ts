@@ -1,6 +1,7 @@
 /** Recognises the response of a server that did not do what it was asked, such as `{"code": 14, "message": "leader changed"}`. */
 import { isError } from './outcomes.ts';
-import { isObject } from './remarks.ts';
+import { isObject, partsOf } from './remarks.ts';
+import { NOT_FOUND, wordIn } from './result-words.ts';
 import { respell } from './spelling.ts';
 
 /** The statuses in a response. Some servers write them as texts. */
@@ -18,6 +19,9 @@ export function reportsError(response: Readonly<Record<string, unknown>>): boole
   if (typeof error !== 'number' && isError(error)) return true;
   return typeof response['message'] === 'string' && !codesIn(response).every(isSuccessCode);
 }
+
+export const reportsMissingKey = (response: unknown): boolean =>
+  codesIn(response).includes(NOT_FOUND) || partsOf(response).some((part) => typeof part === 'string' && wordIn(part) === 'no key');
 
 const partOfError = /err|code|status|message|detail|cause|reason|index|time|path|^ok$|success/i;
 

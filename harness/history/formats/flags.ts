@@ -58,7 +58,11 @@ function settleFlag(remarks: Remarks, completion: Remarked, name: string, value:
     settleDenial(remarks, completion, name, sign(), usage);
   } else if (role === 'status' && typeof value === 'number') settleStatus(remarks, completion, name, value, usage);
   else if (f === 'cas' && isNoRows(name, value)) remarks.guess(completion, sign(), { type: 'fail' });
-  else if (mayBeOutcome(completion, name, value, role)) noteUnused(remarks, completion, name, value);
+  else if (!mayBeOutcome(completion, name, value, role)) return;
+  // An error text may be the reason why a read has no value.
+  else if (observing.has(f) && remarks.current(completion).value === null)
+    remarks.guess(completion, sign(), { type: 'info' }, { isAboutMissingKey: true });
+  else noteUnused(remarks, completion, name, value);
 }
 
 /** For a flag of a change that is false. */

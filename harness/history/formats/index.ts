@@ -8,6 +8,7 @@ export { detectFormat, type HistoryFormat } from './beginning.ts';
 export type { Guess } from './guesses.ts';
 export { looksIndependent, splitIndependent } from './independent.ts';
 export { parseExactly } from './jsonl.ts';
+export { isPlainFailure } from './missing-keys.ts';
 export type { EventList, OrderSource } from './order.ts';
 export { HistoryFormatError } from './raw-operation.ts';
 export { type HistoryReading, parseHistory, readHistory, readHistoryFile } from './read.ts';

@@ -6,7 +6,7 @@ import { isReturnCode } from './codes.ts';
 import { wordsOf } from './other-fields.ts';
 import { show } from './raw-operation.ts';
 import { partsOf, type Remarked, type Remarks } from './remarks.ts';
-import { longestRead, wordIn } from './result-words.ts';
+import { isBadNews, longestRead, wordIn } from './result-words.ts';
 import { observing } from './spelling.ts';
 
 const absence =
@@ -39,11 +39,10 @@ export function settleMissingKeys(remarks: Remarks): void {
 function settleError(remarks: Remarks, read: Remarked): void {
   const { f, line, reason, code = 0 } = read;
   const texts = partsOf(reason).map((part) => String(part).slice(0, longestRead));
-  // Each caller puts its own words before an error, and a name in quotes may be any word. Go prints `<nil>` for no further cause.
-  const clauses = texts.flatMap((text) => text.replace(/"[^"]*"|<nil>/g, '').split(': ')).map(wordsOf);
-  const namesInfrastructure = infrastructure.test(clauses.join(' '));
-  const missing = clauses.filter((words) => absence.test(words) || saysNoKey(words));
-  if (namesInfrastructure && missing.every((words) => infrastructure.test(words))) return;
+  const message = texts.join(' ');
+  // A name in quotes may be any word.
+  const namesInfrastructure = infrastructure.test(wordsOf(message.replace(/"[^" ]*"|from server/g, '')));
+  if (namesInfrastructure && !texts.some((text) => /key/i.test(text) && saysNoKey(text))) return;
   // A stored document may have the same text in a field `error`, and a server that is broken may say anything.
   // A message or a path beside the code may tell of something else that is missing.
   const isDoubtful =
@@ -51,8 +50,15 @@ function settleError(remarks: Remarks, read: Remarked): void {
   if (texts.some(saysNoKey) && !isDoubtful) {
     remarks.correct(read, 'ok', null);
     remarks.note('missing key', () => `On line ${line}, the error ${show(reason)} was taken to mean that the ${f} found nothing.`);
-  } else if (texts.some(saysNoKey) || missing.length > 0) guess(remarks, read, `the error ${show(reason)}`);
+  } else if (texts.some(saysNoKey) || mayBeMissing(message)) guess(remarks, read, `the error ${show(reason)}`);
 }
+
+/** True for an error such as "timeout", which can't mean that a key is missing. */
+export const isPlainFailure = (error: string): boolean =>
+  isBadNews(wordIn(error)) && !saysNoKey(error) && !mayBeMissing(error.slice(0, longestRead));
+
+/** Each caller puts its own words before the error "redis: nil". */
+const mayBeMissing = (message: string): boolean => absence.test(wordsOf(message)) || message.endsWith(': nil');
 
 /** A library may put its name first: "etcdserver: key not found". But "table t: not found" is about something else. */
 function saysNoKey(text: string): boolean {

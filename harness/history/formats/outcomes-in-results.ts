@@ -84,7 +84,8 @@ function usageOf(remarks: Remarks, completions: readonly Remarked[], clients: Na
   };
 }
 
-const plainChanges: ReadonlySet<string> = new Set(['write', 'put', 'set', 'append', 'add', 'inc', 'dec', 'enqueue', 'push']);
+/** An append is not among them. It may return the text that it found, which no single operation wrote. */
+const plainChanges: ReadonlySet<string> = new Set(['write', 'put', 'set', 'add', 'inc', 'dec', 'enqueue', 'push']);
 
 function silentFunctions({ operations }: Remarks, completions: readonly Remarked[]): ReadonlySet<string> {
   const withResult = new Set(completions.filter(({ output }) => !isAbsent(output)).map(({ position }) => position));

@@ -93,7 +93,10 @@ function resultTest(remarks: Remarks): (name: string, value: unknown) => boolean
   for (const { f, value: argument, others = [] } of completions)
     for (const [name, value] of others) if (!observing.has(f) && value !== argument) ofChanges.add(`${typeof value} ${name}`);
   // If no write has a value either, they are all in such a field.
-  return (name, value) => (ofChanges.has(`${typeof value} ${name}`) ? written.parts.size === 0 : isWritten(remarks, value));
+  // No operation writes the sum that a counter returns.
+  const hasSums = remarks.operations.some(({ f, value }) => f === 'inc' || f === 'dec' || (f === 'add' && typeof value === 'number'));
+  const mayBeState = (value: unknown): boolean => isWritten(remarks, value) || (hasSums && typeof value === 'number');
+  return (name, value) => (ofChanges.has(`${typeof value} ${name}`) ? written.parts.size === 0 : mayBeState(value));
 }
 
 const isWritten = (remarks: Remarks, value: unknown): boolean => partsOf(value).some((part) => remarks.written.parts.has(part));
