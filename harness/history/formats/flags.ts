@@ -1,4 +1,5 @@
 /** Finds outcomes in flags and codes that the reader doesn't use, such as `"swapped": false` or `"status_code": 503`. */
+import { isSuccessCode } from './error-bodies.ts';
 import type { Role, RoleOf } from './field-roles.ts';
 import { isNoRows } from './other-fields.ts';
 import { isAbsent, truthOf } from './outcomes.ts';
@@ -26,7 +27,7 @@ export function flagSettler(remarks: Remarks, roleOf: RoleOf): (completion: Rema
   };
 }
 
-const isSuccess = (code: unknown): boolean => typeof code === 'number' && (code === 0 || (code >= 200 && code < 300));
+const isSuccess = (code: unknown): boolean => typeof code === 'number' && isSuccessCode(code);
 
 type IsUnused = (name: string, f: string) => boolean;
 

@@ -50,15 +50,15 @@ function settleError(remarks: Remarks, read: Remarked): void {
   if (texts.some(saysNoKey) && !isDoubtful) {
     remarks.correct(read, 'ok', null);
     remarks.note('missing key', () => `On line ${line}, the error ${show(reason)} was taken to mean that the ${f} found nothing.`);
-  } else if (texts.some(saysNoKey) || mayBeMissing(message)) guess(remarks, read, `the error ${show(reason)}`);
+  } else if (texts.some(saysNoKey) || tellsOfAbsence(message)) guess(remarks, read, `the error ${show(reason)}`);
 }
 
 /** True for an error such as "timeout", which can't mean that a key is missing. */
 export const isPlainFailure = (error: string): boolean =>
-  isBadNews(wordIn(error)) && !saysNoKey(error) && !mayBeMissing(error.slice(0, longestRead));
+  isBadNews(wordIn(error)) && !saysNoKey(error) && !tellsOfAbsence(error.slice(0, longestRead));
 
 /** Each caller puts its own words before the error "redis: nil". */
-const mayBeMissing = (message: string): boolean => absence.test(wordsOf(message)) || message.endsWith(': nil');
+const tellsOfAbsence = (message: string): boolean => absence.test(wordsOf(message)) || message.endsWith(': nil');
 
 /** A library may put its name first: "etcdserver: key not found". But "table t: not found" is about something else. */
 function saysNoKey(text: string): boolean {
