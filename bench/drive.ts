@@ -15,6 +15,7 @@ import { createRandom } from '../harness/generator/index.ts';
 import { createRecorder, type Operation } from '../harness/history/index.ts';
 import { openJsonLines } from '../harness/history/jsonl.ts';
 import { createProxyPlane } from '../harness/links/index.ts';
+import { createClient } from '../harness/protocols/http1/client/index.ts';
 import { http1 } from '../harness/protocols/http1/index.ts';
 import { uniqueRegisters } from '../harness/workloads/registers.ts';
 
@@ -70,7 +71,7 @@ async function drive(port: number, round: number): Promise<Figures> {
   const before = process.cpuUsage();
   const stats = await runClients({
     ...uniqueRegisters.load({ seed: round, keySuffix: `${round}`, timeMs, rate: duePerSecond, concurrency }),
-    client: http1.createClient({
+    client: createClient({
       endpoints: [{ node: 'store', url }],
       operations: uniqueRegisters.functions,
       requests,

@@ -36,6 +36,7 @@ import { fencingPart } from './evidence/fencing.ts';
 import { requestKinds } from './evidence/index.ts';
 import { ordersPart } from './evidence/orders.ts';
 import { everyChecker } from './exports/every-checker.ts';
+import { createClient } from './protocols/http1/client/index.ts';
 import { usualRequests } from './protocols/http1/client/usual-requests.ts';
 import { http1 } from './protocols/http1/index.ts';
 import { http2 } from './protocols/http2/index.ts';
@@ -144,6 +145,7 @@ export const registry: Registry = {
   targetFields: { ...fencingFields, ...ordersFields, ...retriesFields },
   conventions,
   protocol: http1,
+  createClient,
   protocols: [http1, http2, postgres, redis, tcp],
   workloads: [
     orders,

@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { describeHost, parseHost } from './hosts.ts';
+import { describeHost } from '../../core/contracts/ssh.ts';
+import { parseHost } from './hosts.ts';
 import { problemOf, resolveForTest } from './test-support.ts';
 
 const resolved = (flags: Readonly<Record<string, unknown>>, files: Readonly<Record<string, string>> = {}) =>

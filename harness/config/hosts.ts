@@ -1,39 +1,9 @@
 /** Reads the hosts for the driver ssh: `user@host:port`, separated by commas, or one per line in a file. */
-import { z } from 'zod';
+import { portSchema, type SshConfig, type SshHost } from '../../core/contracts/ssh.ts';
 import { defined } from '../history/defined.ts';
 import { defaults } from './defaults.ts';
 import type { SettingKey, SettingValues } from './settings.ts';
 import { UsageError } from './usage-error.ts';
-
-const port = z.int().min(1).max(65_535);
-
-export const sshHostSchema = z
-  .strictObject({
-    host: z.string().min(1),
-    /** Absent: the user who runs the harness. */
-    user: z.string().min(1).exactOptional(),
-    port,
-  })
-  .readonly();
-
-export const sshSchema = z
-  .strictObject({
-    hosts: z.array(sshHostSchema).min(1).readonly(),
-    /** File with the private key. Absent: the keys of the SSH agent and the default keys in `~/.ssh`. */
-    key: z.string().min(1).exactOptional(),
-    /** File with the keys of known hosts. Absent: the files that ssh itself reads. */
-    knownHosts: z.string().min(1).exactOptional(),
-    /** Accepts any host key without checking it. */
-    trustAnyHost: z.boolean(),
-    /** How requests between nodes travel: through the SSH connection, or directly between the machines. */
-    network: z.enum(['tunnel', 'direct']),
-    /** The Node.js executable on the hosts. */
-    node: z.string().min(1),
-  })
-  .readonly();
-
-export type SshHost = z.infer<typeof sshHostSchema>;
-export type SshConfig = z.infer<typeof sshSchema>;
 
 /** Reads `a`, `ada@a`, `a:2222` or `[::1]:2222`. Returns `undefined` for any other text. */
 export function parseHost(text: string): { readonly host: string; readonly user?: string; readonly port?: number } | undefined {
@@ -42,14 +12,8 @@ export function parseHost(text: string): { readonly host: string; readonly user?
   const [, user, bracketed, name, bare, digits] = match;
   const host = bracketed ?? name ?? bare ?? '';
   if (host.startsWith('-')) return undefined;
-  if (digits !== undefined && !port.safeParse(Number(digits)).success) return undefined;
+  if (digits !== undefined && !portSchema.safeParse(Number(digits)).success) return undefined;
   return { host, ...defined({ user }), ...(digits === undefined ? {} : { port: Number(digits) }) };
-}
-
-/** Writes a host in the form that `parseHost` reads. */
-export function describeHost({ user, host, port: sshPort }: SshHost): string {
-  const address = host.includes(':') ? `[${host}]` : host;
-  return `${user === undefined ? '' : `${user}@`}${address}${sshPort === defaults.sshPort ? '' : `:${sshPort}`}`;
 }
 
 /** Returns `undefined` unless the driver is ssh. Throws a `UsageError` if a setting is wrong or `readText` can't read the file of hosts. */

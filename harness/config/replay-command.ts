@@ -1,8 +1,9 @@
 /** Writes the command that repeats a run: the same load, faults and seed. Its operations may still interleave differently. */
+
+import { describeHost } from '../../core/contracts/ssh.ts';
 import type { NemesisEntry } from './catalogue.ts';
 import { defaults, majorityOf } from './defaults.ts';
 import { formatDuration } from './duration.ts';
-import { describeHost } from './hosts.ts';
 import type { NemesisChoice, ResolvedConfig } from './resolved.ts';
 import { flagOf } from './setting-names.ts';
 import type { SettingKey } from './settings.ts';

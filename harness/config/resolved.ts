@@ -1,8 +1,8 @@
 /** The complete configuration of a run, with a value for every setting. `run.json` stores it, and a replay reads it from there. */
 import { z } from 'zod';
+import { sshSchema } from '../../core/contracts/ssh.ts';
 import { defaults } from './defaults.ts';
 import { longestDurationMs } from './duration.ts';
-import { sshSchema } from './hosts.ts';
 
 const name = z.string().min(1);
 const durationMs = z.int().min(1).max(longestDurationMs);

@@ -1,8 +1,18 @@
 /** Describes a driver: its name, how to create it, and how to clean up after a killed run. */
-import type { ResolvedConfig } from '../config/index.ts';
+import type { SshConfig } from '../../core/contracts/ssh.ts';
 import type { Journal } from './journal.ts';
 import type { Obstacle } from './networks/enter.ts';
 import type { AttachedDriver, MachinePart, RunDriver } from './types.ts';
+
+/** The part of a run's configuration that drivers read. `harness/config/resolved.ts` explains each setting. */
+export interface DriverSettings {
+  readonly basePort?: number;
+  readonly attach?: string;
+  readonly dockerBase?: string;
+  readonly nodeMemoryMb: number;
+  readonly nodeCpus: number;
+  readonly ssh?: SshConfig;
+}
 
 export interface DriverOptions {
   readonly runDirectory: string;
@@ -17,7 +27,7 @@ export interface DriverKind {
   readonly name: string;
   /** One sentence, for `harness list drivers`. */
   readonly description: string;
-  create(config: ResolvedConfig, options: DriverOptions): RunDriver | AttachedDriver;
+  create(settings: DriverSettings, options: DriverOptions): RunDriver | AttachedDriver;
   /** Absent: nodes never have networks of their own. */
   readonly ownNetworks?: {
     /** Why nodes can't have them here; `undefined` when they can. */

@@ -7,5 +7,5 @@
  */
 export type { HeaderNames } from './headers.ts';
 export { createProxyPlane, type OpenEdge, type ProxyPlane, type ProxyPlaneOptions } from './plane.ts';
-export type { ClientProtocol, Link, LinkProtocol } from './protocol.ts';
+export type { Link, LinkProtocol } from './protocol.ts';
 export type { Address, Classify, EdgeName, FaultAction, FaultPlane, FaultRule, InjectedResponse, RequestView } from './types.ts';

@@ -3,7 +3,6 @@
  * `harness/registry.ts`.
  */
 import type { Socket } from 'node:net';
-import type { ClientOptions, WorkloadClient } from '../client/index.ts';
 import type { TrafficRecord } from '../evidence/index.ts';
 import type { Flow } from './bytes/flow.ts';
 import type { HeaderNames } from './headers.ts';
@@ -63,9 +62,4 @@ export interface LinkProtocol {
   readonly hasCommands?: true;
   /** Takes over a caller's connection. */
   accept(caller: Socket, link: Link): CallerConnection;
-}
-
-/** A protocol that also performs the operations of clients. */
-export interface ClientProtocol extends LinkProtocol {
-  createClient(options: ClientOptions): WorkloadClient;
 }

@@ -2,16 +2,19 @@
 import type { Checker } from '../../checkers/index.ts';
 import type { Nemesis } from '../../nemesis/index.ts';
 import type { ReporterEntry, Rules } from '../../reports/index.ts';
+import type { ClientOptions, WorkloadClient } from '../client/index.ts';
 import type { DriverKind } from '../drivers/index.ts';
 import type { EvidencePart } from '../evidence/index.ts';
-import type { ClientProtocol, LinkProtocol } from '../links/index.ts';
+import type { LinkProtocol } from '../links/index.ts';
 import type { Known } from '../targets/index.ts';
 
 export interface Registry extends Known {
   readonly nemeses: readonly Nemesis[];
   readonly checkers: readonly Checker[];
-  /** The protocol of clients, and of links whose target names no other. */
-  readonly protocol: ClientProtocol;
+  /** The protocol of links whose target names no other. */
+  readonly protocol: LinkProtocol;
+  /** Performs the operations of a target that describes them as requests. */
+  readonly createClient: (options: ClientOptions) => WorkloadClient;
   /** What links can speak. */
   readonly protocols: readonly LinkProtocol[];
   readonly drivers: readonly DriverKind[];

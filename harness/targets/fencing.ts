@@ -1,7 +1,7 @@
 /** Members of a target whose leader writes with fencing tokens. */
 import { z } from 'zod';
+import type { Addresses } from '../../core/contracts/addresses.ts';
 import type { FenceRefusal } from '../evidence/fencing.ts';
-import type { Addresses } from './target.ts';
 
 export interface FencingTarget {
   /** Fencing scope of the leader's writes. */

@@ -1,4 +1,6 @@
 /** The systems that a run can test: those that come with the package, and those that users describe in a file. */
+
+export type { Addresses } from '../../core/contracts/addresses.ts';
 export { completeTarget } from './complete-target.ts';
 export type { TargetConventions } from './conventions.ts';
 export { findTarget } from './find-target.ts';
@@ -6,4 +8,4 @@ export type { Known } from './known.ts';
 export { optionValuesOf } from './option-values.ts';
 export { type Port, type Ports, portNumbers, portsByName } from './ports.ts';
 export { requestsFor } from './requests-for.ts';
-export type { Addresses, DeploymentOptions, Membership, OtherNodes, Placement, StartCommand, Target, TargetNode } from './target.ts';
+export type { DeploymentOptions, Membership, OtherNodes, Placement, StartCommand, Target, TargetNode } from './target.ts';

@@ -4,6 +4,7 @@
  * needs a missing one is refused.
  */
 
+import type { Addresses } from '../../core/contracts/addresses.ts';
 import type { NodeFaultSwitch } from '../../nemesis/index.ts';
 import type { ClientMembers } from '../client/index.ts';
 import type { PipelineSetting } from '../config/index.ts';
@@ -60,9 +61,6 @@ export interface DeploymentOptions {
   /** The target's own options that differ from their defaults. */
   readonly targetOptions?: Readonly<Record<string, string | number | boolean>>;
 }
-
-/** Names and direct URLs of the running nodes. Only for probes: requests to these URLs are not recorded as evidence. */
-export type Addresses = ReadonlyMap<string, string>;
 
 /** The nodes that a change doesn't concern. They are asked for it. */
 export interface OtherNodes {

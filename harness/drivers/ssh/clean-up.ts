@@ -2,7 +2,7 @@
 import path from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { z } from 'zod';
-import { describeHost, sshHostSchema } from '../../config/index.ts';
+import { describeHost, sshHostSchema } from '../../../core/contracts/ssh.ts';
 import type { RecoveredElsewhere } from '../driver-kind.ts';
 import { recoverySchema } from './agent/protocol.ts';
 import { quoted, runProgram } from './command.ts';

@@ -4,7 +4,7 @@ import { homedir, userInfo } from 'node:os';
 import path from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import ssh2, { type Client, type ServerHostKeyAlgorithm } from 'ssh2';
-import { describeHost, type SshConfig, type SshHost } from '../../config/index.ts';
+import { describeHost, type SshConfig, type SshHost } from '../../../core/contracts/ssh.ts';
 import { InfrastructureError } from '../../infrastructure-error.ts';
 import { type Credentials, expandHome, readCredentials } from './credentials.ts';
 import { fingerprintOf, hostKeyStatus, type KnownHost, knownKeyTypes, parseKnownHosts, typeOf } from './known-hosts.ts';

@@ -3,7 +3,7 @@ import { readFileSync } from 'node:fs';
 import { homedir } from 'node:os';
 import path from 'node:path';
 import ssh2, { type AnyAuthMethod } from 'ssh2';
-import type { SshConfig } from '../../config/index.ts';
+import type { SshConfig } from '../../../core/contracts/ssh.ts';
 import { InfrastructureError } from '../../infrastructure-error.ts';
 import { messageOf } from '../../message-of.ts';
 

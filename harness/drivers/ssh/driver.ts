@@ -1,7 +1,7 @@
 /** Runs nodes on hosts that are reached over SSH. On each host, an agent of the harness carries out the verbs for the host's nodes. */
 import { networkInterfaces } from 'node:os';
 import path from 'node:path';
-import { describeHost, type SshConfig, type SshHost } from '../../config/index.ts';
+import { describeHost, type SshConfig, type SshHost } from '../../../core/contracts/ssh.ts';
 import { defined } from '../../history/defined.ts';
 import { httpUrl } from '../../http-url.ts';
 import { InfrastructureError } from '../../infrastructure-error.ts';

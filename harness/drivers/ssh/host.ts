@@ -1,7 +1,7 @@
 /** Opens a host for a run: logs in, copies the files, starts the agent that runs the nodes, and opens tunnels in both directions. */
 import { mkdir, open } from 'node:fs/promises';
 import path from 'node:path';
-import { describeHost, type SshConfig, type SshHost } from '../../config/index.ts';
+import { describeHost, type SshConfig, type SshHost } from '../../../core/contracts/ssh.ts';
 import { InfrastructureError } from '../../infrastructure-error.ts';
 import type { NodeExit } from '../types.ts';
 import { logPartSchema, statusSchema } from './agent/protocol.ts';

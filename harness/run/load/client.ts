@@ -18,7 +18,7 @@ export async function openClient(run: Run, deployment: Deployment, purpose: stri
   const random = createRandom(config.seed, `workload/${workload.name}/${purpose}`);
   const endpoints = deployment.clientUrls;
   if (target.file === undefined || callsFor(target, workload) === undefined)
-    return registry.protocol.createClient({
+    return registry.createClient({
       endpoints,
       operations: workload.functions,
       requests: requestsFor(target, workload.name),

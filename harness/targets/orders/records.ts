@@ -1,9 +1,9 @@
 /** Turns the records of a shop, as its own tables have them, into the final state that the checkers of orders read. */
 import { isDeepStrictEqual } from 'node:util';
 import { z } from 'zod';
+import type { Addresses } from '../../../core/contracts/addresses.ts';
 import { type LedgerOrder, type LedgerPayment, type OrderLedger, type OrderStatus, ordersWaitingFor } from '../../evidence/orders.ts';
 import { messageOf } from '../../message-of.ts';
-import type { Addresses } from '../target.ts';
 
 /** Reads records from the nodes, for example from a database or an API. */
 export type Rows = (addresses: Addresses, signal: AbortSignal) => Promise<readonly object[]>;
