@@ -3,10 +3,13 @@
 
 const folders = require('./tsconfig.json').include.filter((entry) => !entry.includes('*'));
 const ours = `^(${folders.join('|')})/`;
-const aTest = '(\\.test\\.ts$|/(test-)?support/|/test-support\\.ts$|^tests/)';
+const aTest = '(\\.test\\.ts$|/test-support/|^tests/)';
+
+/** All of core/ but the contracts, through which faults act on a live system. */
+const data = '^core/(?!contracts/)';
 
 /** A folder or file that is named after a domain or a protocol. */
-const domain = '(?:^|/)(orders|fencing|retries|protocols/[a-z0-9]+)(?:/|\\.ts$)';
+const domain = '(?:^|/)(orders|fencing|retries|(?<=protocols/|^harness/client/)(?:http1|http2|postgres|redis|tcp))(?:/|\\.ts$)';
 /** They put the rings together: the list of everything, and what the package exports. */
 const joints = ['^harness/registry\\.ts$', '^harness/exports/'];
 
@@ -21,12 +24,9 @@ const onlyFrom = (name, comment, from, allowed, exceptions = []) => ({
 
 module.exports = {
   forbidden: [
-    onlyFrom('history-imports-nothing-of-ours', 'harness/history is the shared vocabulary of every folder.', '^harness/history/', [
-      '^harness/history/',
-    ]),
-    onlyFrom('evidence-is-plain-data', 'harness/evidence is shared by checkers, reports and faults.', '^harness/evidence/', [
-      '^harness/(history|evidence)/',
-    ]),
+    onlyFrom('core-imports-nothing-of-ours', 'core/ is the ground that every other folder stands on.', '^core/', ['^core/']),
+    onlyFrom('proxy-imports-only-core', 'The proxies work under any driver, and know nothing of a run.', '^proxy/', ['^(proxy|core)/']),
+    onlyFrom('drivers-import-only-core', 'A driver runs nodes, and knows nothing of a run.', '^drivers/', ['^(drivers|core)/']),
     onlyFrom('pipeline-imports-only-itself', 'The pipeline under test knows nothing of the harness.', '^target-pipeline/', [
       '^target-pipeline/',
     ]),
@@ -38,14 +38,10 @@ module.exports = {
       from: { path: ours, pathNot: ['^target-pipeline/', aTest] },
       to: { path: '^target-pipeline/' },
     },
-    onlyFrom('checkers-see-only-evidence', 'A checker is a function of recorded evidence.', '^checkers/', [
-      '^checkers/',
-      '^harness/(history|evidence)/',
-      '^reports/types\\.ts$',
-    ]),
+    onlyFrom('checkers-see-only-evidence', 'A checker is a function of recorded evidence.', '^checkers/', ['^checkers/', data]),
     onlyFrom('reports-see-only-evidence', 'A report shows a verdict that is already made.', '^reports/', [
       '^reports/',
-      '^harness/(history|evidence)/',
+      data,
       '^checkers/checker\\.ts$',
       // A graph must cross its threshold where the checker saw an alarm.
       '^checkers/signals/readings\\.ts$',
@@ -57,13 +53,7 @@ module.exports = {
       from: { path: '^checkers/', pathNot: [aTest] },
       to: { dependencyTypes: ['core'], path: '^(node:)?(fs|net|http|https|http2|dgram|dns|child_process|tls)(/|$)' },
     },
-    onlyFrom('nemeses-see-only-interfaces', 'A fault works on any driver and any proxy.', '^nemesis/', [
-      '^nemesis/',
-      '^harness/(history|evidence)/',
-      '^harness/drivers/types\\.ts$',
-      '^harness/links/(types|headers)\\.ts$',
-      '^harness/targets/(fencing|retries)\\.ts$',
-    ]),
+    onlyFrom('nemeses-see-only-interfaces', 'A fault works on any driver and any proxy.', '^nemesis/', ['^nemesis/', '^core/']),
     {
       name: 'services-use-the-runtime-port',
       comment:
@@ -87,11 +77,11 @@ module.exports = {
       to: { path: '^harness/registry\\.ts$' },
     },
     {
-      name: 'core-knows-no-domain',
+      name: 'general-code-knows-no-domain',
       comment:
-        'The core runs anything. What is true only of orders, of leaders with tokens, of retries or of one protocol comes to it as a value.',
+        'The harness runs anything. What is true only of orders, of leaders with tokens, of retries or of one protocol comes to it as a value.',
       severity: 'error',
-      from: { path: '^(harness|nemesis|checkers|reports)/', pathNot: [domain, ...joints, aTest] },
+      from: { path: '^(core|checkers|drivers|harness|nemesis|proxy|reports)/', pathNot: [domain, ...joints, aTest] },
       to: { path: [domain, '^examples/'] },
     },
     {
@@ -104,7 +94,7 @@ module.exports = {
     onlyFrom('examples-use-what-is-exported', 'An example describes its system as a user would.', '^examples/', [
       '^examples/',
       '^harness/exports/',
-      '^harness/deadline\\.ts$',
+      '^core/util/deadline\\.ts$',
       '^dist/',
     ]),
     {
@@ -125,7 +115,7 @@ module.exports = {
       name: 'what-ships-uses-what-ships',
       comment: 'Development dependencies are not there when somebody installs the package. The scripts of the HTML report are bundled.',
       severity: 'error',
-      from: { path: '^(checkers|harness|nemesis|reports|target-pipeline)/', pathNot: [aTest, '^reports/client/'] },
+      from: { path: '^(core|checkers|drivers|harness|nemesis|proxy|reports|target-pipeline)/', pathNot: [aTest, '^reports/client/'] },
       to: { dependencyTypes: ['npm-dev', 'npm-no-pkg', 'npm-unknown'], dependencyTypesNot: ['type-only'] },
     },
   ],

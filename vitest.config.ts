@@ -2,7 +2,7 @@ import { defineConfig } from 'vitest/config';
 
 const never = ['node_modules/**', 'dist/**', 'runs/**'];
 
-const built = ['tests/support/build-once.ts'];
+const built = ['tests/test-support/build-once.ts'];
 
 /** Projects of tests that stand beside the code they test, need no build, and take longer than unit tests. */
 const long = {
@@ -54,7 +54,7 @@ export default defineConfig({
           // All files share processes, because starting one for each of several hundred files would take longer than the tests. So each test must
           // undo its changes to global state.
           isolate: false,
-          setupFiles: ['tests/support/seed-properties.ts'],
+          setupFiles: ['tests/test-support/seed-properties.ts'],
           sequence: { groupOrder: 0 },
         },
       },

@@ -11,7 +11,7 @@ import { existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { homedir, tmpdir } from 'node:os';
 import path from 'node:path';
 import { createInterface } from 'node:readline';
-import { freePorts } from '../harness/drivers/index.ts';
+import { freePorts } from '../drivers/index.ts';
 
 const rounds = 7;
 const seconds = 1;

@@ -9,8 +9,8 @@ import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { parseArgs } from 'node:util';
-import type { TrafficRecord } from '../harness/evidence/index.ts';
-import type { Operation } from '../harness/history/index.ts';
+import type { TrafficRecord } from '../core/evidence/index.ts';
+import type { Operation } from '../core/history/index.ts';
 
 const loadSeconds = 20;
 /** The beginning of the load is not counted: the nodes still compile their code, and write each SKU for the first time. */

@@ -9,8 +9,8 @@ import { once } from 'node:events';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { Pool } from 'undici';
-import { createProxyPlane } from '../harness/links/index.ts';
-import { http1 } from '../harness/protocols/http1/index.ts';
+import { createProxyPlane } from '../proxy/index.ts';
+import { http1 } from '../proxy/protocols/http1/index.ts';
 
 const requests = 5_000;
 const rounds = 5;

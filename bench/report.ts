@@ -9,9 +9,9 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { createHtmlReporter } from '../reports/html/index.ts';
-import { findBrowser, launchBrowser } from '../reports/support/browser.ts';
-import { fixtureInput } from '../reports/support/fixture.ts';
-import { collectingOutput } from '../reports/support/small.ts';
+import { findBrowser, launchBrowser } from '../reports/test-support/browser.ts';
+import { fixtureInput } from '../reports/test-support/fixture.ts';
+import { collectingOutput } from '../reports/test-support/small.ts';
 
 const frames = 240;
 const toFigure = "document.getElementById('lanes').scrollIntoView()";

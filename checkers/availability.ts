@@ -4,8 +4,8 @@
  * `isServed` says which operations were served. This checker only reports: no figure makes a run valid or invalid.
  */
 
-import type { RunEvidence } from '../harness/evidence/index.ts';
-import { type CheckResult, type Evidence, isServed } from '../harness/history/index.ts';
+import type { RunEvidence } from '../core/evidence/index.ts';
+import { type CheckResult, type Evidence, isServed } from '../core/history/index.ts';
 import type { Checker } from './checker.ts';
 import { type Call, pairCalls } from './evidence/index.ts';
 import { intendedAt } from './latency.ts';

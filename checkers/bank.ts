@@ -4,8 +4,8 @@
  * Isolation Levels", 1995).
  */
 
-import type { RunEvidence } from '../harness/evidence/index.ts';
-import type { CheckResult } from '../harness/history/index.ts';
+import type { RunEvidence } from '../core/evidence/index.ts';
+import type { CheckResult } from '../core/history/index.ts';
 import type { Checker } from './checker.ts';
 import {
   type Call,

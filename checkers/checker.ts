@@ -1,5 +1,5 @@
-import type { RunEvidence, TrafficRecord } from '../harness/evidence/index.ts';
-import type { CheckResult } from '../harness/history/index.ts';
+import type { RunEvidence, TrafficRecord } from '../core/evidence/index.ts';
+import type { CheckResult } from '../core/history/index.ts';
 
 /** Bounds on a checker's own effort. Past them the verdict is `unknown`, never a guess. */
 export interface CheckLimits {

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { mergeVerdicts, type Verdict } from '../harness/history/index.ts';
+import { mergeVerdicts, type Verdict } from '../core/history/index.ts';
 import { registry } from '../harness/registry.ts';
 import type { Checker } from './checker.ts';
 import { composeVerdict } from './compose.ts';

@@ -6,8 +6,8 @@
  * always counts, and so does an error of the checker.
  */
 
-import type { RunEvidence } from '../harness/evidence/index.ts';
-import { type CheckResult, mergeVerdicts, type RunVerdict, type Verdict } from '../harness/history/index.ts';
+import type { RunEvidence } from '../core/evidence/index.ts';
+import { type CheckResult, mergeVerdicts, type RunVerdict, type Verdict } from '../core/history/index.ts';
 import type { Checker, CheckLimits } from './checker.ts';
 
 interface Judged {

@@ -6,8 +6,8 @@
  * that may be. The highest is the same sum with all positive ones that may be. Operations at equal times are concurrent.
  */
 
-import type { RunEvidence } from '../harness/evidence/index.ts';
-import type { CheckResult, Operation } from '../harness/history/index.ts';
+import type { RunEvidence } from '../core/evidence/index.ts';
+import type { CheckResult, Operation } from '../core/history/index.ts';
 import type { Checker } from './checker.ts';
 import {
   type Call,

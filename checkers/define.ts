@@ -1,6 +1,6 @@
 /** A checker as people write it: it returns what it looked at and what was wrong, and the verdict follows from both. */
-import type { RunEvidence } from '../harness/evidence/index.ts';
-import type { CheckResult } from '../harness/history/index.ts';
+import type { RunEvidence } from '../core/evidence/index.ts';
+import type { CheckResult } from '../core/history/index.ts';
 import type { Checker, CheckLimits } from './checker.ts';
 import { type Call, collectFindings, invalidResult, operationIndexes, pairCalls, resultMaker } from './evidence/index.ts';
 

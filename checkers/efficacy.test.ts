@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import type { FaultRecord } from '../harness/evidence/index.ts';
+import type { FaultRecord } from '../core/evidence/index.ts';
 import { checkEfficacy, efficacy } from './efficacy.ts';
 import { evidenceOf } from './test-support/evidence.ts';
 

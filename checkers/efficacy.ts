@@ -3,8 +3,8 @@
  * makes the run `unknown`. It is no evidence against the target either, so the result is never `invalid`.
  */
 
-import type { FaultRecord, RunEvidence } from '../harness/evidence/index.ts';
-import type { CheckResult, Evidence } from '../harness/history/index.ts';
+import type { FaultRecord, RunEvidence } from '../core/evidence/index.ts';
+import type { CheckResult, Evidence } from '../core/history/index.ts';
 import type { Checker } from './checker.ts';
 
 const question = 'Was every fault applied where it was meant to be, proven to have had its effect, and healed?';

@@ -5,8 +5,8 @@
  * This checker only reports: no figure makes a run valid or invalid.
  */
 
-import type { RunEvidence, RunWindow } from '../harness/evidence/index.ts';
-import type { CheckResult, Evidence } from '../harness/history/index.ts';
+import type { RunEvidence, RunWindow } from '../core/evidence/index.ts';
+import type { CheckResult, Evidence } from '../core/history/index.ts';
 import type { Checker } from './checker.ts';
 import { type Call, createDurationCounter, type DurationCounter, pairCalls } from './evidence/index.ts';
 

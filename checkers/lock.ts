@@ -4,8 +4,8 @@
  * `acquire` returns a token, or `null` if the lock has none; `use` changes what the lock protects; `release` gives it back. A client certainly holds the lock
  * from the response to its `acquire` until it begins to release it. A lock that expires may be given to the next one in that time. Then only tokens protect.
  */
-import type { RunEvidence } from '../harness/evidence/index.ts';
-import type { CheckResult } from '../harness/history/index.ts';
+import type { RunEvidence } from '../core/evidence/index.ts';
+import type { CheckResult } from '../core/history/index.ts';
 import type { Checker } from './checker.ts';
 import {
   type Call,

@@ -6,9 +6,9 @@
  * was known, and either returned a later one or nothing at all.
  */
 
-import type { RunEvidence } from '../harness/evidence/index.ts';
-import { maxOf, minOf } from '../harness/history/extremes.ts';
-import type { CheckResult } from '../harness/history/index.ts';
+import type { RunEvidence } from '../core/evidence/index.ts';
+import type { CheckResult } from '../core/history/index.ts';
+import { maxOf, minOf } from '../core/util/extremes.ts';
 import type { Checker } from './checker.ts';
 import {
   type Call,

@@ -7,8 +7,8 @@
  * This checker ignores the order in which values come out. The `linearizable` checker judges it.
  */
 
-import type { RunEvidence } from '../harness/evidence/index.ts';
-import type { CheckResult } from '../harness/history/index.ts';
+import type { RunEvidence } from '../core/evidence/index.ts';
+import type { CheckResult } from '../core/history/index.ts';
 import type { Checker } from './checker.ts';
 import {
   type Call,

@@ -1,7 +1,7 @@
 /** Stats: how the operations of each function ended. A run in which no operation succeeded shows nothing about the target. */
 
-import type { RunEvidence } from '../harness/evidence/index.ts';
-import type { CheckResult, Evidence } from '../harness/history/index.ts';
+import type { RunEvidence } from '../core/evidence/index.ts';
+import type { CheckResult, Evidence } from '../core/history/index.ts';
 import type { Checker } from './checker.ts';
 import { type Call, groupBy, pairCalls } from './evidence/index.ts';
 

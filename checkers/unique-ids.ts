@@ -1,7 +1,7 @@
 /** Unique ids: no id is given out twice. This holds for the ids that `generate` returns, and for other ids that a domain gives out. */
 
-import type { RunEvidence } from '../harness/evidence/index.ts';
-import type { CheckResult, Operation } from '../harness/history/index.ts';
+import type { RunEvidence } from '../core/evidence/index.ts';
+import type { CheckResult, Operation } from '../core/history/index.ts';
 import type { Checker } from './checker.ts';
 import { type Call, collectFindings, type Findings, invalidResult, ofKey, operationIndexes, pairCalls } from './evidence/index.ts';
 import { canonical } from './models/canonical.ts';

@@ -1,4 +1,4 @@
-import { messageOf } from './message-of.ts';
+import { messageOf } from '../core/util/message-of.ts';
 
 /** The command that installs the package whose absence caused this error; `undefined` for any other error. */
 export function missingPackage(error: unknown): string | undefined {

@@ -1,4 +1,4 @@
-import { messageOf } from './message-of.ts';
+import { messageOf } from '../core/util/message-of.ts';
 
 /** Why a file could not be loaded, in one line. A mistake in its syntax has its place on a line of its own. */
 export function whyUnloaded(error: unknown): string {

@@ -1,5 +1,5 @@
 /** Remembers links on which a fault can't be aimed at requests, so that a proof that fails can say why. */
-import type { FaultRule } from '../harness/links/types.ts';
+import type { FaultRule } from '../core/contracts/links.ts';
 import { type LinkSelector, linkNameOf } from './select-links.ts';
 
 const namedLinksMax = 3;

@@ -1,16 +1,16 @@
 /** Faults that change requests: what each does to them, what it proves, and which requests it leaves alone. */
 import { describe, expect, test } from 'vitest';
-import { defined } from '../harness/history/defined.ts';
-import type { FaultRule } from '../harness/links/types.ts';
-import { delay } from '../harness/protocols/http1/link/test-support.ts';
+import type { FaultRule } from '../core/contracts/links.ts';
+import { defined } from '../core/util/defined.ts';
+import { delay } from '../proxy/protocols/http1/link/test-support/index.ts';
 import { duplicate } from './faults/duplicate.ts';
 import { errorBurst } from './faults/error-burst.ts';
 import { latency } from './faults/latency.ts';
 import { lostResponse } from './faults/lost-response.ts';
 import { slow } from './faults/slow.ts';
 import { mutateJson } from './mutate-json.ts';
-import type { FakeCall } from './support/simulated-links.ts';
-import { allHold, createWorld, type World } from './test-support.ts';
+import { allHold, createWorld, type World } from './test-support/index.ts';
+import type { FakeCall } from './test-support/simulated-links.ts';
 
 const effect = { from: 'order-1', to: 'payment-1', kind: 'effect', body: '{"amountCents":5}' } as const;
 

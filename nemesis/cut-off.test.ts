@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { nemesisFrom } from './define.ts';
-import { allHold, createWorld } from './test-support.ts';
+import { allHold, createWorld } from './test-support/index.ts';
 
 const about = { name: 'failover', description: 'Cuts a replica off.', provenBy: 'the cut' };
 

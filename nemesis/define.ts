@@ -1,6 +1,6 @@
 /** A nemesis as people write it: it says what it hit, proves its effect, and registers how to heal it before or right after it does harm. */
-import type { FaultRecord } from '../harness/evidence/index.ts';
-import { defined } from '../harness/history/defined.ts';
+import type { FaultRecord } from '../core/evidence/index.ts';
+import { defined } from '../core/util/defined.ts';
 import { cutOff } from './cut-off.ts';
 import { startRecording } from './fault-recorder.ts';
 import type { Nemesis, NemesisContext, PlannedFault, TargetProbe } from './nemesis.ts';

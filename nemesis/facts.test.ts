@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
-import { generalFaults } from '../harness/evidence/facts.ts';
-import { pauseLeader } from '../harness/evidence/fencing.ts';
-import { retryStorm } from '../harness/evidence/retries.ts';
+import { generalFaults } from '../core/evidence/facts.ts';
+import { pauseLeader } from '../core/evidence/fencing.ts';
+import { retryStorm } from '../core/evidence/retries.ts';
 import { registry } from '../harness/registry.ts';
 
 /** These nemeses have no faults of their own. */

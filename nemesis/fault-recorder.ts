@@ -1,6 +1,6 @@
 /** Records one fault while a nemesis injects it: the nodes or links it hit, and the proofs of its effect. */
-import type { FaultKind, FaultRecord } from '../harness/evidence/index.ts';
-import { defined } from '../harness/history/defined.ts';
+import type { FaultKind, FaultRecord } from '../core/evidence/index.ts';
+import { defined } from '../core/util/defined.ts';
 import type { NemesisContext, PlannedFault } from './nemesis.ts';
 
 export interface FaultRecorder {

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { holdRequests } from './hold.ts';
-import { createWorld } from './test-support.ts';
+import { createWorld } from './test-support/index.ts';
 
 const write = { from: 'order-1', to: 'replica-1', kind: 'replica-write' } as const;
 

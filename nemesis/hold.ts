@@ -1,6 +1,7 @@
 /** Holds requests at the proxies and records how each of them ended. */
-import type { TrafficRecord } from '../harness/evidence/index.ts';
-import type { FaultPlane, RequestView } from '../harness/links/types.ts';
+
+import type { FaultPlane, RequestView } from '../core/contracts/links.ts';
+import type { TrafficRecord } from '../core/evidence/index.ts';
 
 export interface HeldRequest {
   readonly edge: string;

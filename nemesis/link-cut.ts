@@ -1,7 +1,8 @@
 /** Cuts links at the proxies: nothing passes, on open connections neither, and what waited arrives late. The alternative is `packet-cut.ts`. */
-import * as facts from '../harness/evidence/facts.ts';
-import type { FaultRecord } from '../harness/evidence/index.ts';
-import type { Direction } from '../harness/links/types.ts';
+
+import type { Direction } from '../core/contracts/links.ts';
+import * as facts from '../core/evidence/facts.ts';
+import type { FaultRecord } from '../core/evidence/index.ts';
 import type { Partition } from './cuts.ts';
 import { startRecording } from './fault-recorder.ts';
 import type { NemesisContext, PlannedFault } from './nemesis.ts';

@@ -2,11 +2,11 @@
 import { once } from 'node:events';
 import { connect } from 'node:net';
 import { expect, onTestFinished, test } from 'vitest';
-import { deferred, openPlane, serveTcp } from '../harness/protocols/http1/link/test-support.ts';
-import { tcp } from '../harness/protocols/tcp/index.ts';
+import { deferred, openPlane, serveTcp } from '../proxy/protocols/http1/link/test-support/index.ts';
+import { tcp } from '../proxy/protocols/tcp/index.ts';
 import { lostConnection } from './faults/lost-connection.ts';
 import type { PlannedFault } from './nemesis.ts';
-import { allHold, createWorld } from './test-support.ts';
+import { allHold, createWorld } from './test-support/index.ts';
 
 /** Injects the fault on the link `order-1->replica-1`, which lasts until `heal` is called. */
 async function inject(options: PlannedFault['options'], ports: ReadonlyMap<string, readonly number[]> = new Map()) {

@@ -2,7 +2,7 @@
 import { expect, test } from 'vitest';
 import { membership } from './faults/membership.ts';
 import type { ChangingMembers } from './nemesis.ts';
-import { allHold, createWorld, type World } from './test-support.ts';
+import { allHold, createWorld, type World } from './test-support/index.ts';
 
 const replicas = ['replica-1', 'replica-2', 'replica-3'];
 

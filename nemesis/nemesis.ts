@@ -1,6 +1,6 @@
-import type { Driver, MachinePart } from '../harness/drivers/types.ts';
-import type { FaultRecord, RunEvidence } from '../harness/evidence/index.ts';
-import type { FaultPlane } from '../harness/links/types.ts';
+import type { Driver, MachinePart } from '../core/contracts/driver.ts';
+import type { FaultPlane } from '../core/contracts/links.ts';
+import type { FaultRecord, RunEvidence } from '../core/evidence/index.ts';
 import type { NodeFaultSwitch } from './node-fault-switch.ts';
 
 /** What a nemesis can find out about the target, and ask of it. */
@@ -15,7 +15,7 @@ export interface TargetProbe {
   /** All nodes, by name. */
   readonly nodes: readonly string[];
   nodesOfRole(role: string): readonly string[];
-  /** The target definition. Nemeses for one domain read the members of that domain, see `harness/targets/fencing.ts`. */
+  /** The target definition. Nemeses for one domain read the members of that domain, see `core/contracts/fencing.ts`. */
   readonly definition: object;
   /** Addresses of the nodes themselves, by node. Requests to them bypass the proxies. */
   readonly addresses: ReadonlyMap<string, string>;

@@ -4,7 +4,7 @@ import { clockSkew } from './faults/clock-skew.ts';
 import { diskFull } from './faults/disk-full.ts';
 import { diskSlow } from './faults/disk-slow.ts';
 import { loseUnsyncedWrites } from './faults/lose-unsynced-writes.ts';
-import { allHold, createWorld, type World, type WorldOptions } from './test-support.ts';
+import { allHold, createWorld, type World, type WorldOptions } from './test-support/index.ts';
 
 const failedClaims = (record: { readonly proofs: readonly { readonly claim: string; readonly holds: boolean }[] }): readonly string[] =>
   record.proofs.filter(({ holds }) => !holds).map(({ claim }) => claim);

@@ -1,5 +1,5 @@
 /** Takes nodes down and restarts them with the same disk. They are restarted even if something fails in between. */
-import type { FaultKind, FaultRecord } from '../harness/evidence/index.ts';
+import type { FaultKind, FaultRecord } from '../core/evidence/index.ts';
 import { type FaultRecorder, startRecording } from './fault-recorder.ts';
 import type { NemesisContext, PlannedFault } from './nemesis.ts';
 import { readOptions } from './options.ts';

@@ -2,7 +2,7 @@ import { describe, expect, test } from 'vitest';
 import { kill } from './faults/kill.ts';
 import { pause } from './faults/pause.ts';
 import { restart } from './faults/restart.ts';
-import { allHold, createWorld } from './test-support.ts';
+import { allHold, createWorld } from './test-support/index.ts';
 
 describe.each([
   { nemesis: kill, verb: 'kill', word: 'killed' },

@@ -1,7 +1,7 @@
 /** Cuts links with packet filters inside the nodes, if the driver can set them. The alternative is to cut at the proxies. */
-import type { EdgeCut, NodeNetwork } from '../harness/drivers/types.ts';
-import * as facts from '../harness/evidence/facts.ts';
-import type { FaultRecord } from '../harness/evidence/index.ts';
+import type { EdgeCut, NodeNetwork } from '../core/contracts/driver.ts';
+import * as facts from '../core/evidence/facts.ts';
+import type { FaultRecord } from '../core/evidence/index.ts';
 import type { Partition } from './cuts.ts';
 import { startRecording } from './fault-recorder.ts';
 import type { NemesisContext, PlannedFault } from './nemesis.ts';

@@ -1,9 +1,9 @@
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import { delay } from '../harness/protocols/http1/link/test-support.ts';
+import { delay } from '../proxy/protocols/http1/link/test-support/index.ts';
 import { bridge, type Cut, halves, isolate, ring } from './cuts.ts';
 import { partition } from './faults/partition.ts';
-import { allHold, createWorld, type World } from './test-support.ts';
+import { allHold, createWorld, type World } from './test-support/index.ts';
 
 const replicas = ['replica-1', 'replica-2', 'replica-3', 'replica-4', 'replica-5'];
 const otherNodes = ['order-1', 'order-2', 'order-3', 'payment-1', 'payment-2'];

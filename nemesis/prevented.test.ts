@@ -2,9 +2,9 @@
 import { describe, expect, test } from 'vitest';
 import { checkEfficacy } from '../checkers/efficacy.ts';
 import { evidenceOf } from '../checkers/test-support/evidence.ts';
-import type { FaultRecord } from '../harness/evidence/index.ts';
+import type { FaultRecord } from '../core/evidence/index.ts';
 import { registry } from '../harness/registry.ts';
-import { createWorld } from './test-support.ts';
+import { createWorld } from './test-support/index.ts';
 
 const { nemeses } = registry;
 

@@ -3,8 +3,8 @@
  * as the target classifies it, or the command of a protocol that has commands. `key` is a prefix of the key of the object that the request is about.
  */
 
-import { requestKinds } from '../harness/evidence/index.ts';
-import type { EdgeName, RequestView } from '../harness/links/types.ts';
+import type { EdgeName, RequestView } from '../core/contracts/links.ts';
+import { requestKinds } from '../core/evidence/index.ts';
 import type { PlannedFault, TargetProbe } from './nemesis.ts';
 
 export type SelectableRequest = Pick<RequestView, 'edge' | 'kind' | 'key'>;

@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { chooseNodes, draw, targetOptions } from './targets.ts';
-import { createWorld, type WorldOptions } from './test-support.ts';
+import { createWorld, type WorldOptions } from './test-support/index.ts';
 
 function choose(targets: string, role = '', options: WorldOptions = {}): Promise<readonly string[]> {
   const world = createWorld(options);

@@ -1,6 +1,6 @@
 /** Collects the writes that replicas received after the watch began, with their responses. */
-import type { TrafficRecord } from '../harness/evidence/index.ts';
-import { requestKinds } from '../harness/evidence/index.ts';
+import type { TrafficRecord } from '../core/evidence/index.ts';
+import { requestKinds } from '../core/evidence/index.ts';
 import type { NemesisContext } from './nemesis.ts';
 
 /** Kinds of requests that a replica may acknowledge only once the data is on its disk. */

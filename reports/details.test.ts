@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { detailedReport } from './details.ts';
-import { historyOf, hostile, operation, smallInput, smallResult } from './support/small.ts';
+import { historyOf, hostile, operation, smallInput, smallResult } from './test-support/small.ts';
 
 const invalid = smallResult({
   verdict: 'invalid',

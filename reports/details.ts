@@ -3,8 +3,8 @@
  * run. The short end of the run follows it.
  */
 
-import type { RunEvidence } from '../harness/evidence/index.ts';
-import type { CheckResult, Evidence, Operation } from '../harness/history/index.ts';
+import type { RunEvidence } from '../core/evidence/index.ts';
+import type { CheckResult, Evidence, Operation } from '../core/history/index.ts';
 import { checkersByVerdict, evidenceByKind, resolveOperations, resolveTraffic } from './evidence.ts';
 import { type Paint, painter, verdictMark, verdictTone } from './text/colour.ts';
 import { escapeLine } from './text/escape.ts';

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { checkersByVerdict, resolveOperations } from './evidence.ts';
-import { historyOf, operation, smallEvidence, smallInput, smallResult } from './support/small.ts';
+import { historyOf, operation, smallEvidence, smallInput, smallResult } from './test-support/small.ts';
 
 describe('evidence', () => {
   it('finds operations by their position, even in a history with missing lines', () => {

@@ -3,8 +3,8 @@
  * and count the others, which stay in the run's files.
  */
 
-import type { RunEvidence, TrafficRecord } from '../harness/evidence/index.ts';
-import type { CheckResult, Evidence, Operation, RunVerdict, Verdict } from '../harness/history/index.ts';
+import type { RunEvidence, TrafficRecord } from '../core/evidence/index.ts';
+import type { CheckResult, Evidence, Operation, RunVerdict, Verdict } from '../core/history/index.ts';
 
 export interface Resolved<T> {
   readonly records: readonly T[];

@@ -5,7 +5,7 @@ import { describe, expect, it, onTestFinished } from 'vitest';
 import { loadRules } from '../harness/registry.ts';
 import { createGithubReporter } from './github.ts';
 import { createMarkdownReporter, markdownReport as markdownOf } from './markdown.ts';
-import { collectingOutput, hostile, smallInput, smallResult } from './support/small.ts';
+import { collectingOutput, hostile, smallInput, smallResult } from './test-support/small.ts';
 import type { ReportInput } from './types.ts';
 
 const rules = await loadRules();

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { jsonReporter } from './json.ts';
-import { collectingOutput, hostile, smallInput, smallResult } from './support/small.ts';
+import { collectingOutput, hostile, smallInput, smallResult } from './test-support/small.ts';
 
 describe('the json reporter', () => {
   it('prints one object on one line: the verdict, every checker by name, the seed and the run directory', async () => {

@@ -1,6 +1,6 @@
 /** `json`: prints one JSON object for programs. `schemaVersion` changes when the meaning of a field changes. */
 
-import { defined } from '../harness/history/defined.ts';
+import { defined } from '../core/util/defined.ts';
 import type { Reporter, ReportInput } from './types.ts';
 
 export const jsonReporter: Reporter = {

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { junitXml } from './junit.ts';
-import { hostile, smallInput, smallResult } from './support/small.ts';
+import { hostile, smallInput, smallResult } from './test-support/small.ts';
 
 describe('junit.xml', () => {
   it('has a test case for each checker: invalid ones are failures, unknown ones are errors', () => {

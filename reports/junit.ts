@@ -4,7 +4,7 @@
  */
 import { writeFile } from 'node:fs/promises';
 import path from 'node:path';
-import type { CheckResult } from '../harness/history/index.ts';
+import type { CheckResult } from '../core/history/index.ts';
 import { evidenceByKind } from './evidence.ts';
 import { escapeUnseen } from './text/escape.ts';
 import { clip, formatValue } from './text/format.ts';

@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import { loadRules } from '../harness/registry.ts';
 import { listReport } from './list.ts';
-import { fixtureInput } from './support/fixture.ts';
-import { historyOf, hostile, operation, smallInput, smallResult } from './support/small.ts';
+import { fixtureInput } from './test-support/fixture.ts';
+import { historyOf, hostile, operation, smallInput, smallResult } from './test-support/small.ts';
 import type { ReportInput } from './types.ts';
 
 const rules = await loadRules();

@@ -3,7 +3,7 @@
  * details are in the report, and printed before this with `--verbose`.
  */
 import path from 'node:path';
-import { groupBy } from '../harness/history/group-by.ts';
+import { groupBy } from '../core/util/group-by.ts';
 import { detailedReport } from './details.ts';
 import { faultName, isActive, type Rules, type RunStory, tellRun, type ViolationGroup } from './story/index.ts';
 import { type Paint, painter, verdictMark, verdictTone } from './text/colour.ts';

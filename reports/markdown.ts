@@ -4,7 +4,7 @@
  */
 import { writeFile } from 'node:fs/promises';
 import path from 'node:path';
-import type { CheckResult } from '../harness/history/index.ts';
+import type { CheckResult } from '../core/history/index.ts';
 import { checkersByVerdict, evidenceByKind } from './evidence.ts';
 import { type Rules, tellRun } from './story/index.ts';
 import { verdictMark } from './text/colour.ts';

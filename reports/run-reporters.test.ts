@@ -4,7 +4,7 @@ import path from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { registry } from '../harness/registry.ts';
 import { runReporters } from './index.ts';
-import { collectingOutput, smallInput, smallResult } from './support/small.ts';
+import { collectingOutput, smallInput, smallResult } from './test-support/small.ts';
 
 const { reporters } = registry;
 

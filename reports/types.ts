@@ -2,8 +2,8 @@
  * The interface of reporters. A reporter describes a finished run to people or programs. The verdict is final by then: a reporter can't
  * change it.
  */
-import type { RunEvidence } from '../harness/evidence/index.ts';
-import type { RunVerdict } from '../harness/history/index.ts';
+import type { RunEvidence } from '../core/evidence/index.ts';
+import type { RunVerdict } from '../core/history/index.ts';
 
 /** How many operations ended with each outcome. */
 export interface OutcomeCounts {

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { registry } from '../harness/registry.ts';
-import { collectingOutput, historyOf, operation, smallInput, smallResult } from './support/small.ts';
+import { collectingOutput, historyOf, operation, smallInput, smallResult } from './test-support/small.ts';
 import type { ReportInput } from './types.ts';
 
 const commands = '::error::forged\n  ::set-env name=A::b\n##[error]forged ##vso[task.complete]forged';

@@ -24,7 +24,7 @@ const plainRequire = {
 
 const bundles = [
   { entry: 'target-pipeline/main.ts', file: 'dist/target-pipeline/bundle.cjs' },
-  { entry: 'harness/drivers/ssh/agent/main.ts', file: 'dist/harness/drivers/ssh/agent.cjs' },
+  { entry: 'drivers/ssh/agent/main.ts', file: 'dist/drivers/ssh/agent.cjs' },
 ];
 
 export async function bundleForHosts(root) {

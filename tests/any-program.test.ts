@@ -3,11 +3,11 @@ import { execFileSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import path from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
-import { controlFor, obstacleToSlowDisks } from '../harness/drivers/hardware/disk-speed.ts';
-import { eventually } from '../harness/drivers/test-support.ts';
-import { canMountFiles, hasOwnNetworksAnd } from './support/own-networks.ts';
-import { findPostgresql } from './support/postgresql.ts';
-import { type FinishedRun, runHarness, startHarness, temporaryDirectory } from './support/whole-run.ts';
+import { controlFor, obstacleToSlowDisks } from '../drivers/hardware/disk-speed.ts';
+import { eventually } from '../drivers/test-support/index.ts';
+import { canMountFiles, hasOwnNetworksAnd } from './test-support/own-networks.ts';
+import { findPostgresql } from './test-support/postgresql.ts';
+import { type FinishedRun, runHarness, startHarness, temporaryDirectory } from './test-support/whole-run.ts';
 
 const examples = path.resolve(import.meta.dirname, '../examples');
 const directory = temporaryDirectory();
@@ -99,7 +99,7 @@ it.runIf(hasOwnNetworksAnd('etcd'))('etcd is valid while packets between its nod
 it.runIf(hasOwnNetworksAnd('etcd'))('etcd is valid while its nodes are upgraded one after the other', async () => {
   const finished = await runHarness(
     directory.path,
-    `test --target ${import.meta.dirname}/support/upgraded-etcd.ts --workload registers --time 30 --rate 40 --seed 3 --json --nemesis upgrade`,
+    `test --target ${import.meta.dirname}/test-support/upgraded-etcd.ts --workload registers --time 30 --rate 40 --seed 3 --json --nemesis upgrade`,
   );
   expect(outcomeOf(finished), finished.stderr).toEqual({ verdict: 'valid', linearizable: 'valid', efficacy: 'valid' });
   for (const node of ['etcd-1', 'etcd-2', 'etcd-3']) {

@@ -1,8 +1,8 @@
 /** A database that clients call in its own protocol, with `client: redis({ … })`. For PostgreSQL, CI runs `examples/run-all`. */
 import path from 'node:path';
 import { afterAll, expect, it } from 'vitest';
-import { hasOwnNetworksAnd } from './support/own-networks.ts';
-import { type FinishedRun, runHarness, temporaryDirectory } from './support/whole-run.ts';
+import { hasOwnNetworksAnd } from './test-support/own-networks.ts';
+import { type FinishedRun, runHarness, temporaryDirectory } from './test-support/whole-run.ts';
 
 const examples = path.resolve(import.meta.dirname, '../examples');
 const directory = temporaryDirectory();

@@ -3,12 +3,12 @@ import { spawnSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import path from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { createAttachedDriver } from '../harness/drivers/docker/attach/attached-driver.ts';
-import { type AttachedDriver, type NetworkCut, openJournal } from '../harness/drivers/index.ts';
-import { docker, hasEngine, labelledThings } from './support/engine.ts';
-import { untilTrue } from './support/pipeline-nodes.ts';
-import { type RunningPipeline, startContainers, startPipeline } from './support/running-pipeline.ts';
-import { killWithGuardian, type RunningHarness, runHarness, startHarness, temporaryDirectory } from './support/whole-run.ts';
+import { createAttachedDriver } from '../drivers/docker/attach/attached-driver.ts';
+import { type AttachedDriver, type NetworkCut, openJournal } from '../drivers/index.ts';
+import { docker, hasEngine, labelledThings } from './test-support/engine.ts';
+import { untilTrue } from './test-support/pipeline-nodes.ts';
+import { type RunningPipeline, startContainers, startPipeline } from './test-support/running-pipeline.ts';
+import { killWithGuardian, type RunningHarness, runHarness, startHarness, temporaryDirectory } from './test-support/whole-run.ts';
 
 describe.runIf(hasEngine())('a pipeline that runs in containers without the harness', () => {
   const directory = temporaryDirectory();

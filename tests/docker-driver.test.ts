@@ -7,11 +7,11 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
-import { createDockerDriver } from '../harness/drivers/docker/docker-driver.ts';
-import { connectEngine } from '../harness/drivers/docker/engine.ts';
-import { NodeContainers } from '../harness/drivers/docker/node-containers.ts';
-import { type NodeExit, type NodeSpec, openJournal, type RunDriver } from '../harness/drivers/index.ts';
-import { docker, hasEngine, labelledThings } from './support/engine.ts';
+import { createDockerDriver } from '../drivers/docker/docker-driver.ts';
+import { connectEngine } from '../drivers/docker/engine.ts';
+import { NodeContainers } from '../drivers/docker/node-containers.ts';
+import { type NodeExit, type NodeSpec, openJournal, type RunDriver } from '../drivers/index.ts';
+import { docker, hasEngine, labelledThings } from './test-support/engine.ts';
 
 const caller = `
   const { get } = require('node:http');

@@ -1,12 +1,12 @@
 /** Databases in containers: each has an address, a host name and its usual port, and what it sends passes through the harness. */
 import path from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { databaseImage } from './support/database-image.ts';
-import { docker, hasEngine, labelledThings } from './support/engine.ts';
-import { hasOwnNetworksAnd } from './support/own-networks.ts';
-import { untilTrue } from './support/pipeline-nodes.ts';
-import { findPostgresql } from './support/postgresql.ts';
-import { runHarness, startHarness, temporaryDirectory } from './support/whole-run.ts';
+import { databaseImage } from './test-support/database-image.ts';
+import { docker, hasEngine, labelledThings } from './test-support/engine.ts';
+import { hasOwnNetworksAnd } from './test-support/own-networks.ts';
+import { untilTrue } from './test-support/pipeline-nodes.ts';
+import { findPostgresql } from './test-support/postgresql.ts';
+import { runHarness, startHarness, temporaryDirectory } from './test-support/whole-run.ts';
 
 const examples = path.resolve(import.meta.dirname, '../examples');
 

@@ -2,9 +2,9 @@
 import { execFileSync } from 'node:child_process';
 import path from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { docker, hasEngine, labelledThings } from './support/engine.ts';
-import { imageWith, type RunningPipeline, startContainers } from './support/running-pipeline.ts';
-import { readTrafficOf, runHarness, temporaryDirectory } from './support/whole-run.ts';
+import { docker, hasEngine, labelledThings } from './test-support/engine.ts';
+import { imageWith, type RunningPipeline, startContainers } from './test-support/running-pipeline.ts';
+import { readTrafficOf, runHarness, temporaryDirectory } from './test-support/whole-run.ts';
 
 const file = (name: string): string => path.resolve(import.meta.dirname, name);
 const isRoot = (): boolean => process.getuid?.() === 0;
@@ -15,7 +15,7 @@ describe.runIf(hasEngine())("somebody's own store", () => {
   let image: string;
   let running: RunningPipeline | undefined;
   beforeAll(async () => {
-    image = await imageWith(file('support/store.cjs'));
+    image = await imageWith(file('test-support/store.cjs'));
   });
   afterAll(() => {
     running?.remove();
@@ -23,7 +23,7 @@ describe.runIf(hasEngine())("somebody's own store", () => {
   });
 
   it('is deployed in containers from an image that has what it needs, with a proxy on every edge', async () => {
-    const target = file('support/store-target.ts');
+    const target = file('test-support/store-target.ts');
     const run = await runHarness(directory.path, `test --driver docker --docker-base ${image} --target ${target} --time 3 ${load}`);
     const { verdict, summary, runDirectory } = run.report();
     expect([run.code, verdict, summary], run.stderr).toEqual([0, 'valid', expect.stringContaining('linearizable')]);
@@ -52,7 +52,7 @@ describe.runIf(hasEngine())("somebody's own store", () => {
       const { project, containerOf, look } = running;
       const before = look();
       const faults = 'latency:from=store-2:to=store-1,kill:targets=store-3';
-      const target = file('support/store-with-ports-target.ts');
+      const target = file('test-support/store-with-ports-target.ts');
       const line = `test --driver docker --attach ${project} --target ${target} --nemesis ${faults} --time 8 ${load}`;
       const run = await runHarness(directory.path, line);
       const { verdict, checkers, runDirectory } = run.report();

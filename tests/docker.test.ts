@@ -3,9 +3,16 @@ import { execFileSync } from 'node:child_process';
 import { existsSync, readFileSync } from 'node:fs';
 import path from 'node:path';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
-import { docker, hasEngine, labelledThings } from './support/engine.ts';
-import { untilTrue } from './support/pipeline-nodes.ts';
-import { type FinishedRun, killWithGuardian, readTrafficOf, runHarness, startHarness, temporaryDirectory } from './support/whole-run.ts';
+import { docker, hasEngine, labelledThings } from './test-support/engine.ts';
+import { untilTrue } from './test-support/pipeline-nodes.ts';
+import {
+  type FinishedRun,
+  killWithGuardian,
+  readTrafficOf,
+  runHarness,
+  startHarness,
+  temporaryDirectory,
+} from './test-support/whole-run.ts';
 
 const directory = temporaryDirectory();
 afterAll(() => directory.remove());

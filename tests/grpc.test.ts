@@ -2,15 +2,15 @@
 import { once } from 'node:events';
 import { status } from '@grpc/grpc-js';
 import { beforeEach, describe, expect, it, onTestFinished } from 'vitest';
-import type { TrafficRecord } from '../harness/evidence/index.ts';
-import { createProxyPlane, type FaultAction, type ProxyPlane } from '../harness/links/index.ts';
-import { http2 } from '../harness/protocols/http2/index.ts';
+import type { TrafficRecord } from '../core/evidence/index.ts';
+import { createProxyPlane, type FaultAction, type ProxyPlane } from '../proxy/index.ts';
+import { http2 } from '../proxy/protocols/http2/index.ts';
 import {
   connectPayments,
   type PaymentsClient,
   type PaymentsService,
   servePayments,
-} from '../harness/protocols/http2/test-support/payments.ts';
+} from '../proxy/protocols/http2/test-support/payments.ts';
 
 const forEver = new Promise<void>(() => undefined);
 

@@ -2,14 +2,14 @@
 import { readFileSync, realpathSync } from 'node:fs';
 import path from 'node:path';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
-import { systemProcessTable } from '../harness/drivers/process-table.ts';
-import { untilTrue } from './support/pipeline-nodes.ts';
-import { beginningOf, type RunningHarness, runHarness, startHarness, temporaryDirectory } from './support/whole-run.ts';
+import { systemProcessTable } from '../drivers/process-table.ts';
+import { untilTrue } from './test-support/pipeline-nodes.ts';
+import { beginningOf, type RunningHarness, runHarness, startHarness, temporaryDirectory } from './test-support/whole-run.ts';
 
 const directory = temporaryDirectory();
 afterAll(() => directory.remove());
 
-const target = path.resolve(import.meta.dirname, 'support/store-on-hosts-target.ts');
+const target = path.resolve(import.meta.dirname, 'test-support/store-on-hosts-target.ts');
 const test = `test --target ${target} --workload registers --nemesis none --rate 5`;
 const latestRun = () => realpathSync(path.join(directory.path, 'runs/latest'));
 

@@ -5,9 +5,9 @@ import { existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import type { RunVerdict } from '../harness/history/index.ts';
-import { hasOwnNetworksAnd } from './support/own-networks.ts';
-import { beginningOf } from './support/whole-run.ts';
+import type { RunVerdict } from '../core/history/index.ts';
+import { hasOwnNetworksAnd } from './test-support/own-networks.ts';
+import { beginningOf } from './test-support/whole-run.ts';
 
 const main = path.resolve(import.meta.dirname, '../dist/harness/cli/main.js');
 

@@ -4,7 +4,7 @@ import { readFileSync } from 'node:fs';
 import { createServer } from 'node:net';
 import path from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
-import { killWithGuardian, nodesLeft, runHarness, startHarness, temporaryDirectory } from './support/whole-run.ts';
+import { killWithGuardian, nodesLeft, runHarness, startHarness, temporaryDirectory } from './test-support/whole-run.ts';
 
 const directory = temporaryDirectory();
 afterAll(() => directory.remove());

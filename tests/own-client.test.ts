@@ -2,7 +2,7 @@
 import { readFileSync } from 'node:fs';
 import path from 'node:path';
 import { afterAll, expect, it } from 'vitest';
-import { runHarness, temporaryDirectory } from './support/whole-run.ts';
+import { runHarness, temporaryDirectory } from './test-support/whole-run.ts';
 
 const directory = temporaryDirectory();
 afterAll(() => directory.remove());
@@ -14,7 +14,7 @@ interface Line {
 }
 
 it('has an unknown outcome where it throws, hangs, blocks its thread, fills the memory or ends the thread, and goes on', async () => {
-  const target = path.join(import.meta.dirname, 'support/misbehaving-target.ts');
+  const target = path.join(import.meta.dirname, 'test-support/misbehaving-target.ts');
   const run = await runHarness(directory.path, `test --target ${target} --workload acts --time 20 --seed 1 --target-option given=2 --json`);
   const report = run.report();
   expect({ code: run.code, summary: report.summary }, run.stderr).toEqual({

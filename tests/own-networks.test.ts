@@ -1,9 +1,9 @@
 /** Real systems whose nodes have networks of their own. What their peers say passes through proxies, and packet rules cut it off. */
 import path from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
-import { hasOwnNetworksAnd } from './support/own-networks.ts';
-import { findPostgresql } from './support/postgresql.ts';
-import { type FinishedRun, readTrafficOf, runHarness, temporaryDirectory } from './support/whole-run.ts';
+import { hasOwnNetworksAnd } from './test-support/own-networks.ts';
+import { findPostgresql } from './test-support/postgresql.ts';
+import { type FinishedRun, readTrafficOf, runHarness, temporaryDirectory } from './test-support/whole-run.ts';
 
 const examples = path.resolve(import.meta.dirname, '../examples');
 const directory = temporaryDirectory();

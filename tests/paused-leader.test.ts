@@ -2,10 +2,10 @@
 import { readFileSync } from 'node:fs';
 import path from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import type { SignalSample } from '../harness/evidence/index.ts';
-import { readJsonLines } from '../harness/history/index.ts';
-import { alertsFiring, promtoolIsHere, seriesOf } from './support/promtool.ts';
-import { type FinishedRun, nodesLeft, readTrafficOf, runHarness, temporaryDirectory } from './support/whole-run.ts';
+import type { SignalSample } from '../core/evidence/index.ts';
+import { readJsonLines } from '../core/history/index.ts';
+import { alertsFiring, promtoolIsHere, seriesOf } from './test-support/promtool.ts';
+import { type FinishedRun, nodesLeft, readTrafficOf, runHarness, temporaryDirectory } from './test-support/whole-run.ts';
 
 const directory = temporaryDirectory();
 afterAll(() => directory.remove());

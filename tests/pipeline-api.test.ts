@@ -1,7 +1,7 @@
 /** The reference pipeline as customers and operators meet it: real processes, real sockets, real disks. */
 import { connect } from 'node:net';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { type RealPipeline, startNodeProcess, startRealPipeline, untilTrue } from './support/pipeline-nodes.ts';
+import { type RealPipeline, startNodeProcess, startRealPipeline, untilTrue } from './test-support/pipeline-nodes.ts';
 
 const leaseMs = 5_000;
 

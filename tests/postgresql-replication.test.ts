@@ -3,10 +3,10 @@ import { execFile } from 'node:child_process';
 import path from 'node:path';
 import { promisify } from 'node:util';
 import { expect, it, onTestFinished } from 'vitest';
-import { eventually } from '../harness/drivers/test-support.ts';
-import { createProxyPlane } from '../harness/links/index.ts';
-import { http1 } from '../harness/protocols/http1/index.ts';
-import { ask, asPostgres, createDatabase, findPostgresql, freePort, postgresDirectory, serveDatabase } from './support/postgresql.ts';
+import { eventually } from '../drivers/test-support/index.ts';
+import { createProxyPlane } from '../proxy/index.ts';
+import { http1 } from '../proxy/protocols/http1/index.ts';
+import { ask, asPostgres, createDatabase, findPostgresql, freePort, postgresDirectory, serveDatabase } from './test-support/postgresql.ts';
 
 const run = promisify(execFile);
 const programs = findPostgresql();

@@ -3,12 +3,12 @@ import path from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { Client } from 'pg';
 import { expect, it, onTestFinished } from 'vitest';
-import type { FaultRecord, TrafficRecord } from '../harness/evidence/index.ts';
-import { createProxyPlane, type ProxyPlane } from '../harness/links/index.ts';
-import { postgres } from '../harness/protocols/postgres/index.ts';
+import type { FaultRecord, TrafficRecord } from '../core/evidence/index.ts';
 import { lostResponse } from '../nemesis/faults/lost-response.ts';
 import type { NemesisContext, TargetProbe } from '../nemesis/nemesis.ts';
-import { ask, createDatabase, findPostgresql, freePort, postgresDirectory, serveDatabase } from './support/postgresql.ts';
+import { createProxyPlane, type ProxyPlane } from '../proxy/index.ts';
+import { postgres } from '../proxy/protocols/postgres/index.ts';
+import { ask, createDatabase, findPostgresql, freePort, postgresDirectory, serveDatabase } from './test-support/postgresql.ts';
 
 async function openDatabase() {
   const port = await freePort();

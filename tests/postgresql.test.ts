@@ -7,9 +7,9 @@ import { rmSync } from 'node:fs';
 import { setTimeout as delay } from 'node:timers/promises';
 import { promisify } from 'node:util';
 import { expect, it, onTestFinished } from 'vitest';
-import { systemProcessTable } from '../harness/drivers/process-table.ts';
-import { eventually, openRun } from '../harness/drivers/test-support.ts';
-import { findPostgresql, freePort } from './support/postgresql.ts';
+import { systemProcessTable } from '../drivers/process-table.ts';
+import { eventually, openRun } from '../drivers/test-support/index.ts';
+import { findPostgresql, freePort } from './test-support/postgresql.ts';
 
 const programs = findPostgresql();
 

@@ -1,12 +1,12 @@
 /** Clients and Redis servers, with a proxy between them that knows what each request does. */
 import { createClient } from 'redis';
 import { expect, it, onTestFinished } from 'vitest';
-import { eventually } from '../harness/drivers/test-support.ts';
-import type { TrafficRecord } from '../harness/evidence/index.ts';
-import { createProxyPlane, type OpenEdge } from '../harness/links/index.ts';
-import { redis } from '../harness/protocols/redis/index.ts';
-import { freePort } from './support/postgresql.ts';
-import { askRedis, hasRedis, serveRedis } from './support/redis.ts';
+import type { TrafficRecord } from '../core/evidence/index.ts';
+import { eventually } from '../drivers/test-support/index.ts';
+import { createProxyPlane, type OpenEdge } from '../proxy/index.ts';
+import { redis } from '../proxy/protocols/redis/index.ts';
+import { freePort } from './test-support/postgresql.ts';
+import { askRedis, hasRedis, serveRedis } from './test-support/redis.ts';
 
 async function openStore() {
   const port = await freePort();

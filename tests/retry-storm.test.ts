@@ -2,8 +2,8 @@
 import { readFileSync } from 'node:fs';
 import path from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import type { Evidence } from '../harness/history/index.ts';
-import { type FinishedRun, nodesLeft, runHarness, temporaryDirectory } from './support/whole-run.ts';
+import type { Evidence } from '../core/history/index.ts';
+import { type FinishedRun, nodesLeft, runHarness, temporaryDirectory } from './test-support/whole-run.ts';
 
 const directory = temporaryDirectory();
 afterAll(() => directory.remove());

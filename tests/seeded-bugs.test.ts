@@ -1,10 +1,10 @@
 /** Seeded bugs in whole runs: each is caught by the checker it names, and the reference under the same faults is not accused. */
 import path from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
-import { oracle } from '../checkers/linearizable/testing/oracle.ts';
+import { oracle } from '../checkers/linearizable/test-support/oracle.ts';
 import { casRegister } from '../checkers/models/register.ts';
 import { bugs } from '../target-pipeline/bugs/index.ts';
-import { nodesLeft, readHistoryOf, runHarness, temporaryDirectory } from './support/whole-run.ts';
+import { nodesLeft, readHistoryOf, runHarness, temporaryDirectory } from './test-support/whole-run.ts';
 
 const directory = temporaryDirectory();
 afterAll(() => directory.remove());

@@ -2,9 +2,9 @@
 import { existsSync, readdirSync } from 'node:fs';
 import path from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
-import { startLoopbackSshd } from './support/loopback-sshd.ts';
-import { whyNoSshHosts } from './support/ssh-hosts.ts';
-import { runHarness, temporaryDirectory } from './support/whole-run.ts';
+import { startLoopbackSshd } from './test-support/loopback-sshd.ts';
+import { whyNoSshHosts } from './test-support/ssh-hosts.ts';
+import { runHarness, temporaryDirectory } from './test-support/whole-run.ts';
 
 const why = whyNoSshHosts() ?? (existsSync('/proc/net/if_inet6') ? undefined : 'this machine has no IPv6');
 if (why !== undefined) process.stderr.write(`skipped, hosts with IPv6: ${why}\n`);
@@ -14,7 +14,7 @@ it.skipIf(why !== undefined)('a host with an IPv6 address can run nodes that are
   onTestFinished(() => directory.remove());
   const sshd = await startLoopbackSshd(directory.path, '::1');
   onTestFinished(() => sshd.stop());
-  const target = path.resolve(import.meta.dirname, 'support/store-on-hosts-target.ts');
+  const target = path.resolve(import.meta.dirname, 'test-support/store-on-hosts-target.ts');
   const load = '--workload registers --rate 20 --time 3 --seed 1 --json';
   const run = await runHarness(directory.path, `test ${sshd.flags} --ssh-network direct --target ${target} ${load}`);
   expect(run.code, run.stderr).toBe(0);

@@ -3,10 +3,10 @@ import { execFileSync, spawnSync } from 'node:child_process';
 import { readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { connect, readAccess } from '../harness/drivers/ssh/connection.ts';
-import { type LoopbackSshd, newKey, startLoopbackSshd } from './support/loopback-sshd.ts';
-import { whyNoSshHosts } from './support/ssh-hosts.ts';
-import { temporaryDirectory } from './support/whole-run.ts';
+import { connect, readAccess } from '../drivers/ssh/connection.ts';
+import { type LoopbackSshd, newKey, startLoopbackSshd } from './test-support/loopback-sshd.ts';
+import { whyNoSshHosts } from './test-support/ssh-hosts.ts';
+import { temporaryDirectory } from './test-support/whole-run.ts';
 
 const why = whyNoSshHosts();
 if (why !== undefined && process.env['CI_REQUIRE_ALL'] === '1') throw new Error(`known_hosts is not tested: ${why}`);

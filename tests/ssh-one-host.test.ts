@@ -3,8 +3,8 @@ import { execFileSync } from 'node:child_process';
 import { readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { oursOn, runsOn, type SshHosts, startSshHosts, whyNoSshHosts } from './support/ssh-hosts.ts';
-import { runHarness, temporaryDirectory } from './support/whole-run.ts';
+import { oursOn, runsOn, type SshHosts, startSshHosts, whyNoSshHosts } from './test-support/ssh-hosts.ts';
+import { runHarness, temporaryDirectory } from './test-support/whole-run.ts';
 
 const why = whyNoSshHosts();
 if (why !== undefined && process.env['CI_REQUIRE_ALL'] === '1') throw new Error(`a single host reached over SSH is not tested: ${why}`);

@@ -3,10 +3,17 @@ import { spawn } from 'node:child_process';
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { untilTrue } from './support/pipeline-nodes.ts';
-import { hasPython } from './support/python.ts';
-import { oursOn, processesOn, runsOn, type SshHosts, startSshHosts, whyNoSshHosts } from './support/ssh-hosts.ts';
-import { type FinishedRun, killWithGuardian, readTrafficOf, runHarness, startHarness, temporaryDirectory } from './support/whole-run.ts';
+import { untilTrue } from './test-support/pipeline-nodes.ts';
+import { hasPython } from './test-support/python.ts';
+import { oursOn, processesOn, runsOn, type SshHosts, startSshHosts, whyNoSshHosts } from './test-support/ssh-hosts.ts';
+import {
+  type FinishedRun,
+  killWithGuardian,
+  readTrafficOf,
+  runHarness,
+  startHarness,
+  temporaryDirectory,
+} from './test-support/whole-run.ts';
 
 const why = whyNoSshHosts();
 if (why !== undefined && process.env['CI_REQUIRE_ALL'] === '1') throw new Error(`hosts reached over SSH are not tested: ${why}`);

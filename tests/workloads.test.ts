@@ -1,9 +1,9 @@
 /** Every workload for any store: found right where the store keeps its promise, and wrong by its own checker where it doesn't. */
 import path from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
-import { runHarness, temporaryDirectory } from './support/whole-run.ts';
+import { runHarness, temporaryDirectory } from './test-support/whole-run.ts';
 
-const target = path.join(import.meta.dirname, 'support/promises-target.ts');
+const target = path.join(import.meta.dirname, 'test-support/promises-target.ts');
 /** The workload, and the checker that judges it. */
 const judges = {
   registers: 'linearizable',

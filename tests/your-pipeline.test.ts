@@ -2,8 +2,8 @@
 import { copyFileSync } from 'node:fs';
 import path from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
-import { hasPython } from './support/python.ts';
-import { readTrafficOf, runHarness, temporaryDirectory } from './support/whole-run.ts';
+import { hasPython } from './test-support/python.ts';
+import { readTrafficOf, runHarness, temporaryDirectory } from './test-support/whole-run.ts';
 
 const example = path.resolve(import.meta.dirname, '../examples/lagging-store');
 const load = '--workload registers --time 5 --rate 100 --seed 1';

@@ -8,7 +8,7 @@ import { createWriteStream } from 'node:fs';
 import { finished } from 'node:stream/promises';
 import { uniformInt } from 'pure-rand/distribution/uniformInt';
 import { xoroshiro128plus } from 'pure-rand/generator/xoroshiro128plus';
-import type { Operation, OperationType } from '../../harness/history/index.ts';
+import type { Operation, OperationType } from '../../core/history/index.ts';
 
 export type Workload = 'cas-register' | 'unique-register' | 'fifo-queue' | 'stack';
 

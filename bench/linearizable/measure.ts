@@ -5,7 +5,7 @@
 import { readFileSync } from 'node:fs';
 import { checkLinearizable } from '../../checkers/linearizable/index.ts';
 import { modelNamed } from '../../checkers/models/index.ts';
-import { readHistoryFile } from '../../harness/history/formats/index.ts';
+import { readHistoryFile } from '../../core/formats/index.ts';
 
 export interface Measurement {
   /** The verdict, or for several files how many have each verdict. */

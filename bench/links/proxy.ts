@@ -1,7 +1,7 @@
 /** A proxy in a process of its own: `proxy.js <protocol> <port of the callee>`. Prints its port. */
-import { createProxyPlane } from '../../harness/links/index.ts';
-import { redis } from '../../harness/protocols/redis/index.ts';
-import { tcp } from '../../harness/protocols/tcp/index.ts';
+import { createProxyPlane } from '../../proxy/index.ts';
+import { redis } from '../../proxy/protocols/redis/index.ts';
+import { tcp } from '../../proxy/protocols/tcp/index.ts';
 
 const [name, port] = process.argv.slice(2);
 const protocol = [redis, tcp].find((candidate) => candidate.name === name);

@@ -1,4 +1,4 @@
-import type { Operation } from '../../harness/history/index.ts';
+import type { Operation } from '../../core/history/index.ts';
 import { type Call, pairCalls } from './calls.ts';
 
 /** Groups the calls of these functions by key. In a history without keys, all calls are in one group with the key `''`. */

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { NEMESIS, type Operation } from '../../harness/history/index.ts';
+import { NEMESIS, type Operation } from '../../core/history/index.ts';
 import { pairCalls } from './calls.ts';
 
 const operation = (index: number, process: Operation['process'], type: Operation['type'], time = index): Operation => ({

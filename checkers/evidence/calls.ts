@@ -1,4 +1,4 @@
-import { NEMESIS, type Operation } from '../../harness/history/index.ts';
+import { NEMESIS, type Operation } from '../../core/history/index.ts';
 
 /** An invocation and its completion. If there is no completion, the outcome is as unknown as after `info`. */
 export interface Call {

@@ -1,5 +1,5 @@
-import { clockSkew } from '../../harness/evidence/facts.ts';
-import { type FaultRecord, isFault } from '../../harness/evidence/index.ts';
+import { clockSkew } from '../../core/evidence/facts.ts';
+import { type FaultRecord, isFault } from '../../core/evidence/index.ts';
 
 /** How much the rates of two monotonic clocks may differ. Leases allow for this much, and nothing else is affected. */
 const driftAllowed = 0.01;

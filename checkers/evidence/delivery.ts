@@ -1,4 +1,4 @@
-import type { RunEvidence } from '../../harness/evidence/index.ts';
+import type { RunEvidence } from '../../core/evidence/index.ts';
 
 /** Does the target only promise that everything arrives at least once? Then it may arrive twice. */
 export function mayArriveTwice({ target }: RunEvidence): boolean {

@@ -1,7 +1,7 @@
 /** Requests with an effect in another service (`kind: 'effect'`), as the edge proxies saw them. */
-import type { TrafficRecord } from '../../harness/evidence/index.ts';
-import { copyLabel, saysDone } from '../../harness/evidence/index.ts';
-import { isDefinite } from '../../harness/history/index.ts';
+import type { TrafficRecord } from '../../core/evidence/index.ts';
+import { copyLabel, saysDone } from '../../core/evidence/index.ts';
+import { isDefinite } from '../../core/history/index.ts';
 
 /** What the request asks for, the same for each attempt; `undefined` when nothing names it. */
 export function operationOf({ step, idempotencyKey }: TrafficRecord): string | undefined {

@@ -1,5 +1,5 @@
-import { defined } from '../../harness/history/defined.ts';
-import type { CheckResult, Evidence, RuleViolations } from '../../harness/history/index.ts';
+import type { CheckResult, Evidence, RuleViolations } from '../../core/history/index.ts';
+import { defined } from '../../core/util/defined.ts';
 import { type Call, operationIndexes } from './calls.ts';
 
 /** A person reads a handful of examples of one thing; the counts say how many there were. */

@@ -1,4 +1,4 @@
-import { maxOf } from '../../harness/history/extremes.ts';
+import { maxOf } from '../../core/util/extremes.ts';
 
 /** By how much sums of fractions may differ for the order they were added in. Whole numbers add up exactly, however large. */
 export function roundingSlack(...sums: readonly number[]): number {

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import type { FenceRefusal } from '../../harness/evidence/fencing.ts';
+import type { FenceRefusal } from '../../core/evidence/fencing.ts';
 import { type CallSketch, clausesOf } from '../test-support/evidence.ts';
 import { acceptedNow, changeCalls, evidenceFrom, faultWith, golden, isStale, staleAt } from '../test-support/leader-change.ts';
 import { checkFencing } from './index.ts';

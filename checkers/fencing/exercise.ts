@@ -2,7 +2,7 @@
  * Did a leader change really test fencing? It did if the successor's write was acknowledged first, and then a write of the deposed leader
  * reached every replica. Each replica must have stored the higher token by then, and must have refused the write because of it.
  */
-import type { Evidence } from '../../harness/history/index.ts';
+import type { Evidence } from '../../core/history/index.ts';
 import type { FinalReads } from './final-reads.ts';
 import type { LeaderChange } from './leader-change.ts';
 import type { FenceLog } from './log-lines.ts';

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { defined } from '../../harness/history/defined.ts';
+import { defined } from '../../core/util/defined.ts';
 import { type CallSketch, clausesOf, finalReadsFrom } from '../test-support/evidence.ts';
 import { cell, changeCalls, evidenceFrom, golden, isStale, key, replicas, toEveryReplica } from '../test-support/leader-change.ts';
 import { checkFencing } from './index.ts';

@@ -10,9 +10,9 @@
  * violation only if neither case can explain it.
  */
 import { isDeepStrictEqual } from 'node:util';
-import type { FencingLedger } from '../../harness/evidence/fencing.ts';
-import { compareVersions, type ReplicaCell } from '../../harness/evidence/fencing.ts';
-import type { TrafficRecord } from '../../harness/evidence/index.ts';
+import type { FencingLedger } from '../../core/evidence/fencing.ts';
+import { compareVersions, type ReplicaCell } from '../../core/evidence/fencing.ts';
+import type { TrafficRecord } from '../../core/evidence/index.ts';
 import { type Findings, groupBy } from '../evidence/index.ts';
 import type { Clause } from './clauses.ts';
 import { type ReplicaTraffic, refused, type StaleArrival } from './replica-traffic.ts';

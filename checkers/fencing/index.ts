@@ -6,11 +6,11 @@
  * locking" (2016), describes the failure: the storage has to refuse the write, because the lock can't.
  */
 
-import { fencingPart, pauseLeader } from '../../harness/evidence/fencing.ts';
-import type { RunEvidence } from '../../harness/evidence/index.ts';
-import { partOf } from '../../harness/evidence/index.ts';
-import { defined } from '../../harness/history/defined.ts';
-import type { CheckResult, Evidence } from '../../harness/history/index.ts';
+import { fencingPart, pauseLeader } from '../../core/evidence/fencing.ts';
+import type { RunEvidence } from '../../core/evidence/index.ts';
+import { partOf } from '../../core/evidence/index.ts';
+import type { CheckResult, Evidence } from '../../core/history/index.ts';
+import { defined } from '../../core/util/defined.ts';
 import type { Checker } from '../checker.ts';
 import { collectFindings, invalidResult } from '../evidence/index.ts';
 import { checkAcceptedWrites, checkForgottenTokens, describe, sentence } from './acceptance.ts';

@@ -1,7 +1,7 @@
 /** A leader that a fault replaced on purpose, and its successor. */
-import { pauseLeader } from '../../harness/evidence/fencing.ts';
-import { type FaultRecord, factsOf, type RunEvidence } from '../../harness/evidence/index.ts';
-import { defined } from '../../harness/history/defined.ts';
+import { pauseLeader } from '../../core/evidence/fencing.ts';
+import { type FaultRecord, factsOf, type RunEvidence } from '../../core/evidence/index.ts';
+import { defined } from '../../core/util/defined.ts';
 
 export interface LeaderChange {
   readonly faultId: string;

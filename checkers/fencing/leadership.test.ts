@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import type { FaultRecord, SignalSample } from '../../harness/evidence/index.ts';
+import type { FaultRecord, SignalSample } from '../../core/evidence/index.ts';
 import { checkLeadership } from './leadership.ts';
 
 const second = 1e9;

@@ -2,8 +2,8 @@
  * Leadership: did a leader change only when a fault made it? A lease that is never renewed changes the leader again and again, and the target still
  * keeps every promise: some clients only wait longer. A machine that is too slow for the leases does the same, so the result is never `invalid`.
  */
-import type { FaultRecord, RunEvidence, SignalSample } from '../../harness/evidence/index.ts';
-import type { CheckResult } from '../../harness/history/index.ts';
+import type { FaultRecord, RunEvidence, SignalSample } from '../../core/evidence/index.ts';
+import type { CheckResult } from '../../core/history/index.ts';
 import type { Checker } from '../checker.ts';
 import { groupBy, resultMaker } from '../evidence/index.ts';
 

@@ -1,5 +1,5 @@
 /** Reads the log lines about elections and fencing tokens. */
-import type { LogRecord } from '../../harness/evidence/index.ts';
+import type { LogRecord } from '../../core/evidence/index.ts';
 import { numberField, stringField } from '../evidence/index.ts';
 
 export interface Election {

@@ -5,7 +5,7 @@
  * A prepare request shows only when a token arrived at a replica and when the replica acknowledged it. So the earliest of each are enough, and
  * those under a token that may have been too low.
  */
-import { requestKinds, type TrafficRecord } from '../../harness/evidence/index.ts';
+import { requestKinds, type TrafficRecord } from '../../core/evidence/index.ts';
 import { accepted, fencedCall } from './replica-traffic.ts';
 
 /** When a token arrived at one replica for the first time, and when the replica acknowledged it for the first time. */

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import type { FaultRecord, SignalSample } from '../../harness/evidence/index.ts';
+import type { FaultRecord, SignalSample } from '../../core/evidence/index.ts';
 import { clausesOf, evidenceOf } from '../test-support/evidence.ts';
 import { checkFencing } from './index.ts';
 

@@ -5,7 +5,7 @@
  * is broken if the successor *answered* that it leads before the old leader was even *asked*, and the old leader still answered that it
  * leads. Two leases then ran at once, even if nothing was written under them. Equal times are concurrent.
  */
-import type { FaultRecord, SignalSample } from '../../harness/evidence/index.ts';
+import type { FaultRecord, SignalSample } from '../../core/evidence/index.ts';
 import { type Findings, groupBy, mayHaveChangedClockRate } from '../evidence/index.ts';
 import type { Clause } from './clauses.ts';
 

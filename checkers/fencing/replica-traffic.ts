@@ -6,9 +6,9 @@
  * response at time t proves that the token was stored by t. A replica decides about a write once it has the whole request. So a write that
  * the proxy forwarded after t met the stored token. Equal times are concurrent.
  */
-import { type FenceRefusal, referenceRefusal } from '../../harness/evidence/fencing.ts';
-import type { TrafficRecord } from '../../harness/evidence/index.ts';
-import { requestKinds } from '../../harness/evidence/index.ts';
+import { type FenceRefusal, referenceRefusal } from '../../core/evidence/fencing.ts';
+import type { TrafficRecord } from '../../core/evidence/index.ts';
+import { requestKinds } from '../../core/evidence/index.ts';
 
 /** Requests that make a replica store the token they carry. */
 const storingKinds: ReadonlySet<string> = new Set([requestKinds.replicaWrite, requestKinds.replicaPrepare, requestKinds.replicaFence]);

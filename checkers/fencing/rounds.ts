@@ -3,10 +3,10 @@
  * is acknowledged once a write quorum of replicas accepted it. Until then it is open, and reads may legally show it or not.
  */
 
-import { fencingPart } from '../../harness/evidence/fencing.ts';
-import type { RunEvidence, TrafficRecord } from '../../harness/evidence/index.ts';
-import { partOf } from '../../harness/evidence/index.ts';
-import { defined } from '../../harness/history/defined.ts';
+import { fencingPart } from '../../core/evidence/fencing.ts';
+import type { RunEvidence, TrafficRecord } from '../../core/evidence/index.ts';
+import { partOf } from '../../core/evidence/index.ts';
+import { defined } from '../../core/util/defined.ts';
 import { accepted, refused } from './replica-traffic.ts';
 
 export interface Round {

@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { compareVersions, type ReplicaCell } from '../../harness/evidence/fencing.ts';
+import { compareVersions, type ReplicaCell } from '../../core/evidence/fencing.ts';
 import { clausesOf, evidenceOf, ledgerOf, trafficOf } from '../test-support/evidence.ts';
 import { simulate } from '../test-support/simulated-replicas.ts';
 import { simulation } from '../test-support/simulations.ts';

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { EntryReader } from '../../harness/history/formats/transactions/entries.ts';
-import type { TransactionTable } from '../../harness/history/formats/transactions/index.ts';
+import { EntryReader } from '../../core/formats/transactions/entries.ts';
+import type { TransactionTable } from '../../core/history/transactions/table.ts';
 import { checkIsolation } from './check.ts';
 import type { Level } from './levels.ts';
 

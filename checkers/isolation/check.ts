@@ -1,5 +1,5 @@
 /** Judges a history of transactions: which isolation levels hold, and what breaks the others. */
-import { FAIL, INFO, OK, type TransactionTable, WRITE } from '../../harness/history/formats/transactions/index.ts';
+import { FAIL, INFO, OK, type TransactionTable, WRITE } from '../../core/history/transactions/table.ts';
 import type { CheckLimits } from '../checker.ts';
 import type { Collected } from './collected.ts';
 import { explainAll, type Teller } from './explain.ts';

@@ -1,8 +1,8 @@
 /** The checker that judges the transactions of a run. */
 import { z } from 'zod';
-import type { RunEvidence } from '../../harness/evidence/index.ts';
-import { isTransaction, OperationTransactions } from '../../harness/history/formats/transactions/index.ts';
-import type { CheckResult, Evidence } from '../../harness/history/index.ts';
+import type { RunEvidence } from '../../core/evidence/index.ts';
+import { isTransaction, OperationTransactions } from '../../core/formats/transactions/index.ts';
+import type { CheckResult, Evidence } from '../../core/history/index.ts';
 import type { Checker, CheckLimits } from '../checker.ts';
 import { checkIsolation } from './check.ts';
 import { implies, type Level, levels, promises } from './levels.ts';

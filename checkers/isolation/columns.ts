@@ -1,6 +1,6 @@
 /** Helpers for columns of numbers. */
 
-import { grown } from '../../harness/history/formats/transactions/index.ts';
+import { grown } from '../../core/history/transactions/staged.ts';
 
 export class IntList {
   length = 0;

@@ -1,7 +1,7 @@
 import { existsSync, readFileSync } from 'node:fs';
 import path from 'node:path';
 import { describe, expect, it } from 'vitest';
-import { readTransactions } from '../../harness/history/formats/transactions/index.ts';
+import { readTransactions } from '../../core/formats/transactions/index.ts';
 import { checkIsolation } from './check.ts';
 import type { Level } from './levels.ts';
 

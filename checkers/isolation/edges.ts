@@ -1,5 +1,5 @@
 /** Which transaction must come before which, and why. Edges are numbers in columns, since a long history has millions of them. */
-import { grown } from '../../harness/history/formats/transactions/index.ts';
+import { grown } from '../../core/history/transactions/staged.ts';
 
 /** Both wrote a key, one after the other. */
 export const WRITE_WRITE = 1;

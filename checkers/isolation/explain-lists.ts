@@ -1,5 +1,5 @@
 /** Says why one transaction on lists must come before another one, in words for readers who know SQL. */
-import { type TransactionTable, WRITE } from '../../harness/history/formats/transactions/index.ts';
+import { type TransactionTable, WRITE } from '../../core/history/transactions/table.ts';
 import { IMPLIED, READ_WRITE, WRITE_READ, WRITE_WRITE } from './edges.ts';
 import { appendBefore, appendFrom, readLength } from './list-edges.ts';
 import { type ListHistory, NOT_SHOWN } from './lists.ts';

@@ -1,5 +1,5 @@
 /** Says why one transaction on registers must come before another one. */
-import { WRITE } from '../../harness/history/formats/transactions/index.ts';
+import { WRITE } from '../../core/history/transactions/table.ts';
 import { IMPLIED, READ_WRITE, WRITE_READ, WRITE_WRITE } from './edges.ts';
 import { INITIAL, type RegisterHistory } from './registers.ts';
 

@@ -1,6 +1,7 @@
 /** Explains anomalies: the transactions, why each must come before the next, and what that means. */
-import { minOf } from '../../harness/history/extremes.ts';
-import { NIL, type TransactionTable, UNRECORDED, UNSEEN, WRITE } from '../../harness/history/formats/transactions/index.ts';
+
+import { NIL, type TransactionTable, UNRECORDED, UNSEEN, WRITE } from '../../core/history/transactions/table.ts';
+import { minOf } from '../../core/util/extremes.ts';
 import { type AnomalyName, meaningOf, titleOf } from './anomalies.ts';
 import type { Collected, FoundConflict, FoundCycle } from './collected.ts';
 import { CLIENT, FROM_HUB, IMPLIED, INNER, READ_WRITE, TIME, WRITE_READ, WRITE_WRITE } from './edges.ts';

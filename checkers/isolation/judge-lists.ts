@@ -1,5 +1,5 @@
 /** Decides the levels for transactions on lists. */
-import { type TransactionTable, WRITE } from '../../harness/history/formats/transactions/index.ts';
+import { type TransactionTable, WRITE } from '../../core/history/transactions/table.ts';
 import { type Components, componentsOf } from '../cycles/index.ts';
 import { Collected } from './collected.ts';
 import { CLIENT, Edges, FROM_HUB, IMPLIED, READ_WRITE, TIME, WRITE_READ, WRITE_WRITE } from './edges.ts';

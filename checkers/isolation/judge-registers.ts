@@ -2,7 +2,7 @@
  * Decides the levels for transactions on registers. Reads don't show the order of writes, so the strong levels need a search for one; where
  * it takes too long, they stay open. Read committed, read atomic and causal are decided exactly.
  */
-import { type TransactionTable, WRITE } from '../../harness/history/formats/transactions/index.ts';
+import { type TransactionTable, WRITE } from '../../core/history/transactions/table.ts';
 import { componentsOf } from '../cycles/index.ts';
 import { Collected } from './collected.ts';
 import { CLIENT, Edges, WRITE_READ } from './edges.ts';

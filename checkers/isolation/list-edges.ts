@@ -1,5 +1,5 @@
 /** The edges between transactions on lists, and what is wrong with single reads. */
-import { type TransactionTable, WRITE } from '../../harness/history/formats/transactions/index.ts';
+import { type TransactionTable, WRITE } from '../../core/history/transactions/table.ts';
 import { type Groups, grouped, IntList } from './columns.ts';
 import { type Edges, FROM_HUB, IMPLIED, READ_WRITE, WRITE_READ, WRITE_WRITE } from './edges.ts';
 import { type ListHistory, NOT_SHOWN } from './lists.ts';

@@ -1,5 +1,5 @@
 /** Finds out which transactions on lists committed, and the order of the writes to each key. */
-import { FAIL, INFO, OK, type TransactionTable, WRITE } from '../../harness/history/formats/transactions/index.ts';
+import { FAIL, INFO, OK, type TransactionTable, WRITE } from '../../core/history/transactions/table.ts';
 import { IntList } from './columns.ts';
 import type { Phenomena } from './phenomena.ts';
 import { Writers } from './writers.ts';

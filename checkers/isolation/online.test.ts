@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import type { Operation } from '../../harness/history/index.ts';
+import type { Operation } from '../../core/history/index.ts';
 import { evidenceOf, noLimits } from '../test-support/evidence.ts';
 import { isolation, OnlineIsolation } from './index.ts';
 

@@ -1,6 +1,6 @@
 /** Judges the transactions of a run while it is being recorded. */
-import { OperationTransactions } from '../../harness/history/formats/transactions/index.ts';
-import type { Operation } from '../../harness/history/index.ts';
+import { OperationTransactions } from '../../core/formats/transactions/index.ts';
+import type { Operation } from '../../core/history/index.ts';
 import type { CheckLimits } from '../checker.ts';
 import { checkIsolation } from './check.ts';
 import type { Level } from './levels.ts';

@@ -3,11 +3,11 @@
  * share.
  */
 import { describe, expect, it } from 'vitest';
-import { randomFrom } from '../linearizable/testing/random-history.ts';
+import { randomFrom } from '../linearizable/test-support/random-history.ts';
 import { checkIsolation } from './check.ts';
 import { levels } from './levels.ts';
-import { oracle } from './testing/oracle.ts';
-import { smallHistory, tableOf } from './testing/small-history.ts';
+import { oracle } from './test-support/oracle.ts';
+import { smallHistory, tableOf } from './test-support/small-history.ts';
 
 const histories = Number(process.env['ISOLATION_HISTORIES'] ?? 1_500);
 const limits = { timeMs: 60_000, memoryBytes: 1e9 };

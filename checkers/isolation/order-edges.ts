@@ -1,5 +1,5 @@
 /** Edges that don't depend on what transactions read and wrote: the order of each client, and real time. */
-import { NEVER, OK, type TransactionTable, UNRECORDED } from '../../harness/history/formats/transactions/index.ts';
+import { NEVER, OK, type TransactionTable, UNRECORDED } from '../../core/history/transactions/table.ts';
 import { CLIENT, type Edges, TIME } from './edges.ts';
 
 /**

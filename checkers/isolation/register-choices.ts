@@ -1,5 +1,5 @@
 /** The orders in which transactions may have written each register, and what follows from each. */
-import { NEVER, type TransactionTable } from '../../harness/history/formats/transactions/index.ts';
+import { NEVER, type TransactionTable } from '../../core/history/transactions/table.ts';
 import { type Groups, grouped, IntList } from './columns.ts';
 import { Edges, FROM_HUB, READ_WRITE, WRITE_READ } from './edges.ts';
 import { addClientOrder, addRealTime, previousOfClient } from './order-edges.ts';

@@ -1,5 +1,5 @@
 /** Finds out which transactions on registers committed, and from whom each read comes. */
-import { FAIL, INFO, NIL, OK, type TransactionTable, UNSEEN, WRITE } from '../../harness/history/formats/transactions/index.ts';
+import { FAIL, INFO, NIL, OK, type TransactionTable, UNSEEN, WRITE } from '../../core/history/transactions/table.ts';
 import { type Groups, grouped, IntList } from './columns.ts';
 import { passOverOperations } from './lists.ts';
 import type { Phenomena } from './phenomena.ts';

@@ -1,6 +1,7 @@
 /** What the check found. Everything in it is plain data. */
-import type { TransactionModel } from '../../harness/history/formats/transactions/index.ts';
-import type { Verdict } from '../../harness/history/index.ts';
+
+import type { Verdict } from '../../core/history/index.ts';
+import type { TransactionModel } from '../../core/history/transactions/table.ts';
 import type { AnomalyName } from './anomalies.ts';
 import type { Findings, Level } from './levels.ts';
 

@@ -1,5 +1,5 @@
 /** Reads and writes of transactions, for the levels in which a client's own order counts: AWDIT's read committed, read atomic, causal. */
-import { OK, type TransactionTable } from '../../harness/history/formats/transactions/index.ts';
+import { OK, type TransactionTable } from '../../core/history/transactions/table.ts';
 import { type Groups, grouped, IntList } from './columns.ts';
 import type { Edges } from './edges.ts';
 

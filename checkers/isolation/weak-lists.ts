@@ -1,5 +1,5 @@
 /** The reads and writes of lists that matter for the levels in which a client's own order counts. */
-import { WRITE } from '../../harness/history/formats/transactions/index.ts';
+import { WRITE } from '../../core/history/transactions/table.ts';
 import { CLIENT, Edges, WRITE_READ, WRITE_WRITE } from './edges.ts';
 import { appendBefore, appendFrom, readLength } from './list-edges.ts';
 import { type ListHistory, NOT_SHOWN } from './lists.ts';

@@ -1,6 +1,6 @@
 /** Finds the operation that wrote a value of a key. */
-import type { TransactionTable } from '../../harness/history/formats/transactions/index.ts';
-import { WRITE } from '../../harness/history/formats/transactions/index.ts';
+import type { TransactionTable } from '../../core/history/transactions/table.ts';
+import { WRITE } from '../../core/history/transactions/table.ts';
 
 export class Writers {
   readonly #table: TransactionTable;

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { history } from '../../reports/support/history.ts';
+import { history } from '../../reports/test-support/history.ts';
 import { type Model, models } from '../models/index.ts';
 import { allowedResults } from './allowed-results.ts';
 import { checkLinearizable, type LinearizabilityOptions } from './index.ts';

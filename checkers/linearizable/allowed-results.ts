@@ -4,7 +4,7 @@
  *
  *     allowedResults(history, options, checkLinearizable(history, options)) → [0]
  */
-import { NEMESIS, type Operation } from '../../harness/history/index.ts';
+import { NEMESIS, type Operation } from '../../core/history/index.ts';
 import { type Call, canonical, MISMATCH, type Model, UNKNOWN_OUTPUT } from '../models/index.ts';
 import { clientOf, realTimeOrder } from './calls.ts';
 import { checkLinearizable } from './check.ts';

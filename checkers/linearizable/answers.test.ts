@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { type ModelName, models } from '../models/index.ts';
 import { checkLinearizable } from './index.ts';
-import { sequential } from './testing/write-history.ts';
+import { sequential } from './test-support/write-history.ts';
 
 const limits = { timeMs: 60_000, memoryBytes: 1e9 };
 type Step = readonly [f: string, input: unknown, output?: unknown];

@@ -8,9 +8,9 @@ import { nameCallCompletingAt } from './evidence.ts';
 import { checkLinearizable } from './index.ts';
 import { prepare } from './judge.ts';
 import type { PartitionedHistory } from './partitions.ts';
-import { crowdedHistory, type LiveObject } from './testing/crowded-history.ts';
-import { collection, otherValues, registers, withValues } from './testing/crowded-workloads.ts';
-import { history as historyOf, type Line, sequential } from './testing/write-history.ts';
+import { crowdedHistory, type LiveObject } from './test-support/crowded-history.ts';
+import { collection, otherValues, registers, withValues } from './test-support/crowded-workloads.ts';
+import { history as historyOf, type Line, sequential } from './test-support/write-history.ts';
 
 const limits = { timeMs: 120_000, memoryBytes: 1e9 };
 

@@ -3,7 +3,7 @@
  * An inconsistent history gives an input error with its position, never a violation: a broken recording says nothing about the system.
  */
 
-import { NEMESIS, type Operation, type Process, shortText, shortValue } from '../../harness/history/index.ts';
+import { NEMESIS, type Operation, type Process, shortText, shortValue } from '../../core/history/index.ts';
 import { pooledBytes, pooledInts } from './pooled.ts';
 
 export const OK = 0;

@@ -6,8 +6,8 @@ import { decider } from './decide.ts';
 import { modelProblem } from './formulate.ts';
 import { prepare } from './judge.ts';
 import { cellCalls, Timetable } from './monitors/index.ts';
-import { crowdedHistory } from './testing/crowded-history.ts';
-import { otherValues, registersWithFewValues } from './testing/crowded-workloads.ts';
+import { crowdedHistory } from './test-support/crowded-history.ts';
+import { otherValues, registersWithFewValues } from './test-support/crowded-workloads.ts';
 
 const histories = Number(process.env['ORACLE_HISTORIES'] ?? 600);
 

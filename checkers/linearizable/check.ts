@@ -3,7 +3,7 @@
  *
  *     checkLinearizable(history, { model: models['cas-register'], limits: { timeMs: 10_000, memoryBytes: 1e9 } })
  */
-import type { Operation } from '../../harness/history/index.ts';
+import type { Operation } from '../../core/history/index.ts';
 import { budgetOf } from './budget.ts';
 import { judge, prepare } from './judge.ts';
 import { judgeMeanings } from './meanings.ts';

@@ -1,8 +1,8 @@
 import { expect, it } from 'vitest';
-import type { RunEvidence } from '../../harness/evidence/index.ts';
-import type { Operation } from '../../harness/history/index.ts';
+import type { RunEvidence } from '../../core/evidence/index.ts';
+import type { Operation } from '../../core/history/index.ts';
 import { linearizableChecker } from './index.ts';
-import { history, type Line } from './testing/write-history.ts';
+import { history, type Line } from './test-support/write-history.ts';
 
 const limits = { timeMs: 10_000, memoryBytes: 1e9 };
 

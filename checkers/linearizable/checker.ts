@@ -1,6 +1,6 @@
 /** The checker that judges every register key of a run as a linearizable cas-register. */
-import type { RunEvidence } from '../../harness/evidence/index.ts';
-import type { CheckResult, Evidence, Operation } from '../../harness/history/index.ts';
+import type { RunEvidence } from '../../core/evidence/index.ts';
+import type { CheckResult, Evidence, Operation } from '../../core/history/index.ts';
 import type { Checker, CheckLimits } from '../checker.ts';
 import { casRegister } from '../models/register.ts';
 import { allowedResults } from './allowed-results.ts';

@@ -1,15 +1,15 @@
 import { describe, expect, it } from 'vitest';
-import type { Operation } from '../../harness/history/index.ts';
+import type { Operation } from '../../core/history/index.ts';
 import { type Model, type ModelName, models } from '../models/index.ts';
 import { allowedResults } from './allowed-results.ts';
 import { checkLinearizable } from './index.ts';
 import { checkFromInitialStates } from './initial/index.ts';
 import { OnlineLinearizability } from './online.ts';
 import type { LinearizabilityOptions, LinearizabilityResult } from './result.ts';
-import { oracle } from './testing/oracle.ts';
-import { randomFrom, randomHistory } from './testing/random-history.ts';
-import { vocabularies } from './testing/vocabularies.ts';
-import { concurrent, sequential } from './testing/write-history.ts';
+import { oracle } from './test-support/oracle.ts';
+import { randomFrom, randomHistory } from './test-support/random-history.ts';
+import { vocabularies } from './test-support/vocabularies.ts';
+import { concurrent, sequential } from './test-support/write-history.ts';
 
 const limits = { timeMs: 60_000, memoryBytes: 1e9 };
 const histories = Number(process.env['ORACLE_HISTORIES'] ?? 2_000) / 10;

@@ -1,7 +1,7 @@
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import path from 'node:path';
 import { describe, expect, it } from 'vitest';
-import { type HistoryReading, readHistoryFile } from '../../harness/history/formats/index.ts';
+import { type HistoryReading, readHistoryFile } from '../../core/formats/index.ts';
 import { type Model, modelNamed, models } from '../models/index.ts';
 import { checkLinearizable } from './index.ts';
 import type { LinearizabilityOptions } from './result.ts';

@@ -2,8 +2,8 @@
 import { describe, expect, it } from 'vitest';
 import { type Model, type ModelName, models } from '../models/index.ts';
 import { checkLinearizable } from './index.ts';
-import { crowdedHistory, type LiveObject } from './testing/crowded-history.ts';
-import { changingSet, collection, growingSet, log, registers } from './testing/crowded-workloads.ts';
+import { crowdedHistory, type LiveObject } from './test-support/crowded-history.ts';
+import { changingSet, collection, growingSet, log, registers } from './test-support/crowded-workloads.ts';
 
 const limits = { timeMs: 60_000, memoryBytes: 1e9 };
 

@@ -9,9 +9,9 @@ import { prepare } from './judge.ts';
 import { type CellCalls, cellCalls, elementCalls, Timetable } from './monitors/index.ts';
 import { narrowedProblem } from './narrowed-problem.ts';
 import type { Partition, PartitionedHistory } from './partitions.ts';
-import { oracle } from './testing/oracle.ts';
-import { randomFrom, randomHistory, type Vocabulary } from './testing/random-history.ts';
-import { vocabularies } from './testing/vocabularies.ts';
+import { oracle } from './test-support/oracle.ts';
+import { randomFrom, randomHistory, type Vocabulary } from './test-support/random-history.ts';
+import { vocabularies } from './test-support/vocabularies.ts';
 
 const histories = Number(process.env['ORACLE_HISTORIES'] ?? 300);
 const limits = { timeMs: 60_000, memoryBytes: 1e9 };

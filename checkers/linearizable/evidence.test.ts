@@ -1,12 +1,12 @@
 import { describe, expect, it } from 'vitest';
-import type { Operation } from '../../harness/history/index.ts';
+import type { Operation } from '../../core/history/index.ts';
 import { type Model, type ModelName, models, REJECTED, UNKNOWN_OUTPUT } from '../models/index.ts';
 import { checkLinearizable } from './index.ts';
 import type { NamedCall } from './result.ts';
-import { oracle } from './testing/oracle.ts';
-import { randomFrom, randomHistory } from './testing/random-history.ts';
-import { vocabularies } from './testing/vocabularies.ts';
-import { history, type Line, sequential } from './testing/write-history.ts';
+import { oracle } from './test-support/oracle.ts';
+import { randomFrom, randomHistory } from './test-support/random-history.ts';
+import { vocabularies } from './test-support/vocabularies.ts';
+import { history, type Line, sequential } from './test-support/write-history.ts';
 
 const limits = { timeMs: 60_000, memoryBytes: 1e9 };
 const register = models['cas-register'];

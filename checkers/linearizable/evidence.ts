@@ -1,5 +1,5 @@
 /** Finds evidence that shows a reader why a history has no explanation. */
-import type { Operation } from '../../harness/history/index.ts';
+import type { Operation } from '../../core/history/index.ts';
 import { type Call, canonical, type Model, UNKNOWN_OUTPUT } from '../models/index.ts';
 import { type Budget, budgetOf, eitherBudget } from './budget.ts';
 import { clientOf, FAIL, OK } from './calls.ts';

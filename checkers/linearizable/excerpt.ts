@@ -3,7 +3,7 @@
  * point of its interval or not at all? Such freedom can only make more histories explainable. So if the part has no explanation, the whole
  * history has none.
  */
-import { minOf } from '../../harness/history/extremes.ts';
+import { minOf } from '../../core/util/extremes.ts';
 import { type Call, Interner, MISMATCH, type Model, UNKNOWN_OUTPUT } from '../models/index.ts';
 import type { Budget } from './budget.ts';
 import { problemOfCalls } from './formulate.ts';

@@ -2,7 +2,7 @@
  * Looks for an explanation of a history in columns. That takes much less time and memory than a check of its operations. If there is none, the
  * operations have to be checked, which also finds the reason.
  */
-import { ABSENT, type EventColumns, readingOf } from '../../harness/history/columns/index.ts';
+import { ABSENT, type EventColumns, readingOf } from '../../core/formats/fast/columns/index.ts';
 import { type Call, type Model, UNKNOWN_OUTPUT } from '../models/index.ts';
 import { readAnswer } from './answers.ts';
 import { budgetOf } from './budget.ts';

@@ -1,13 +1,13 @@
 /** Checks by brute force that what an explanation says is true, on random histories of each model. */
 import { describe, expect, it } from 'vitest';
-import type { Operation } from '../../harness/history/index.ts';
+import type { Operation } from '../../core/history/index.ts';
 import { canonical, type Model, type ModelName, models, REJECTED, UNKNOWN_OUTPUT } from '../models/index.ts';
 import { realTimeOrder } from './calls.ts';
 import { allowedResults, checkLinearizable } from './index.ts';
 import type { AbortedRead, NamedCall, PartialLinearization } from './result.ts';
-import { oracle } from './testing/oracle.ts';
-import { randomFrom, randomHistory } from './testing/random-history.ts';
-import { vocabularies } from './testing/vocabularies.ts';
+import { oracle } from './test-support/oracle.ts';
+import { randomFrom, randomHistory } from './test-support/random-history.ts';
+import { vocabularies } from './test-support/vocabularies.ts';
 
 const limits = { timeMs: 60_000, memoryBytes: 1e9 };
 const histories = Number(process.env['ORACLE_HISTORIES'] ?? 2_000) / 4;

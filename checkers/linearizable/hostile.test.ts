@@ -1,9 +1,9 @@
 /** Histories that are hard for a checker. Each must get its verdict soon: an inefficient search would far exceed the time limits. */
 import { describe, expect, it } from 'vitest';
-import type { Operation } from '../../harness/history/index.ts';
+import type { Operation } from '../../core/history/index.ts';
 import { type Model, models } from '../models/index.ts';
 import { checkLinearizable } from './index.ts';
-import { history, type Line } from './testing/write-history.ts';
+import { history, type Line } from './test-support/write-history.ts';
 
 const limits = { timeMs: 120_000, memoryBytes: 1e9 };
 const casRegister = models['cas-register'];

@@ -1,5 +1,5 @@
 /** Judges the partitions of a history under one order of its events, and explains the first violation. */
-import type { Operation } from '../../harness/history/index.ts';
+import type { Operation } from '../../core/history/index.ts';
 import type { Model } from '../models/index.ts';
 import { provesSomething } from './answers.ts';
 import { type Blamed, blamedCompletion, firstBlamed, suspectedCompletion } from './blame.ts';

@@ -1,8 +1,8 @@
 import { expect, it } from 'vitest';
-import type { Operation } from '../../harness/history/index.ts';
+import type { Operation } from '../../core/history/index.ts';
 import { type Model, type ModelName, models } from '../models/index.ts';
 import { checkLinearizable } from './index.ts';
-import { sequential } from './testing/write-history.ts';
+import { sequential } from './test-support/write-history.ts';
 
 const long = 'x'.repeat(10_000);
 const other = 'y'.repeat(10_000);

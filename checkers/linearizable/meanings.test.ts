@@ -3,7 +3,7 @@ import { type Model, type ModelName, models } from '../models/index.ts';
 import { checkLinearizable, checkLinearizableInParallel } from './index.ts';
 import { checkFromInitialStates } from './initial/index.ts';
 import type { LinearizabilityOptions } from './result.ts';
-import { history, type Line, sequential } from './testing/write-history.ts';
+import { history, type Line, sequential } from './test-support/write-history.ts';
 
 const limits = { timeMs: 60_000, memoryBytes: 1e9 };
 type Step = readonly [f: string, input: unknown, output?: unknown];

@@ -2,7 +2,7 @@
  * Judges a history under both meanings of its answers, if some of them have two (see `otherValues`). Either may be the true one. So the verdict
  * counts only if it is the same for both. It also judges what writes may have written whose value nobody recorded (see `openValues`).
  */
-import { NEMESIS, type Operation, shortValue } from '../../harness/history/index.ts';
+import { NEMESIS, type Operation, shortValue } from '../../core/history/index.ts';
 import { repeatsWrites } from '../models/micro-operations.ts';
 import { isDenial, observing, writing } from './answers.ts';
 import { clientOf } from './calls.ts';

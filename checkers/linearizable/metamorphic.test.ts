@@ -1,10 +1,10 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import type { Operation } from '../../harness/history/index.ts';
+import type { Operation } from '../../core/history/index.ts';
 import { type Model, type ModelName, models } from '../models/index.ts';
 import { checkLinearizable } from './index.ts';
-import { randomFrom, randomHistory } from './testing/random-history.ts';
-import { vocabularies } from './testing/vocabularies.ts';
+import { randomFrom, randomHistory } from './test-support/random-history.ts';
+import { vocabularies } from './test-support/vocabularies.ts';
 
 const limits = { timeMs: 60_000, memoryBytes: 1e9 };
 const register = models['cas-register'] as Model<unknown>;

@@ -1,10 +1,10 @@
 import { describe, expect, it } from 'vitest';
-import type { Operation } from '../../harness/history/index.ts';
+import type { Operation } from '../../core/history/index.ts';
 import { type Model, type ModelName, models } from '../models/index.ts';
 import { checkLinearizable, type LinearizabilityOptions, type LinearizabilityResult, OnlineLinearizability } from './index.ts';
-import { randomFrom, randomHistory, type Vocabulary } from './testing/random-history.ts';
-import { vocabularies } from './testing/vocabularies.ts';
-import { history, type Line } from './testing/write-history.ts';
+import { randomFrom, randomHistory, type Vocabulary } from './test-support/random-history.ts';
+import { vocabularies } from './test-support/vocabularies.ts';
+import { history, type Line } from './test-support/write-history.ts';
 
 const limits = { timeMs: 60_000, memoryBytes: 1e9 };
 const model = models['cas-register'];

@@ -6,7 +6,7 @@
  * processes events before the *horizon*: the invocation of the oldest operation that is still open. Clients have a timeout, which limits
  * how long a violation can stay unnoticed.
  */
-import { NEMESIS, type Operation, type Process } from '../../harness/history/index.ts';
+import { NEMESIS, type Operation, type Process } from '../../core/history/index.ts';
 import type { CheckLimits } from '../checker.ts';
 import { provesSomething } from './answers.ts';
 import { type Budget, budgetOf } from './budget.ts';

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { type Model, type ModelName, models } from '../models/index.ts';
 import { checkLinearizable } from './index.ts';
-import { history, type Line } from './testing/write-history.ts';
+import { history, type Line } from './test-support/write-history.ts';
 
 const limits = { timeMs: 60_000, memoryBytes: 1e9 };
 const check = (model: ModelName, ...lines: readonly Line[]) =>

@@ -2,7 +2,7 @@
  * Finds writes whose value the recorder never learned. Some recorders know a value, or its version, only when the operation has ended. Without
  * an outcome they never learn it. So such a write can explain a value that no other operation wrote.
  */
-import { NEMESIS, type Operation, type Process } from '../../harness/history/index.ts';
+import { NEMESIS, type Operation, type Process } from '../../core/history/index.ts';
 import { isOpen } from '../models/fill-in.ts';
 import { canonical, type Model, sameValue } from '../models/index.ts';
 import { completedTransaction, isOpenTransaction } from '../models/micro-operations.ts';

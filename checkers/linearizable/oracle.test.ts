@@ -1,15 +1,15 @@
 import { describe, expect, it } from 'vitest';
-import type { Operation } from '../../harness/history/index.ts';
+import type { Operation } from '../../core/history/index.ts';
 import { type Model, type ModelName, models } from '../models/index.ts';
 import { unlimited } from './budget.ts';
 import { decider } from './decide.ts';
 import { checkLinearizable } from './index.ts';
 import { prepare } from './judge.ts';
 import { cellCalls, Timetable } from './monitors/index.ts';
-import { oracle } from './testing/oracle.ts';
-import { plainSearch } from './testing/plain-search.ts';
-import { randomFrom, randomHistory, type Vocabulary } from './testing/random-history.ts';
-import { vocabularies } from './testing/vocabularies.ts';
+import { oracle } from './test-support/oracle.ts';
+import { plainSearch } from './test-support/plain-search.ts';
+import { randomFrom, randomHistory, type Vocabulary } from './test-support/random-history.ts';
+import { vocabularies } from './test-support/vocabularies.ts';
 
 /** All lists of up to three of these values. */
 const lists = (values: readonly unknown[]): unknown[][] =>

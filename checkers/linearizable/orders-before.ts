@@ -2,7 +2,7 @@
  * Finds orders that explain every operation before an impossible one. They show a reader what the state can have been, and how it came about.
  * Each order begins at the start of the history, so that it can be followed from the initial state.
  */
-import { shortText } from '../../harness/history/index.ts';
+import { shortText } from '../../core/history/index.ts';
 import { REJECTED } from '../models/index.ts';
 import { type Budget, budgetOf, countedBudget, eitherBudget } from './budget.ts';
 import { QUESTION_STEPS } from './contradiction.ts';

@@ -3,7 +3,7 @@
  * only confirms the write (with a version, a number of rows, or the previous value), or it is the value that was really written. Likewise, any
  * operation that was answered with `false` may not have happened.
  */
-import { NEMESIS, type Operation } from '../../harness/history/index.ts';
+import { NEMESIS, type Operation } from '../../core/history/index.ts';
 import { fillIn, isAcknowledgement, isOpen } from '../models/fill-in.ts';
 import { canonical, type Model, sameValue } from '../models/index.ts';
 import { withAnsweredWrites } from '../models/micro-operations.ts';

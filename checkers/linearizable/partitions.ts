@@ -3,7 +3,7 @@
  * nothing are left out.
  */
 
-import type { Operation } from '../../harness/history/index.ts';
+import type { Operation } from '../../core/history/index.ts';
 import type { Call, Model } from '../models/index.ts';
 import { type Calls, FAIL, type HistoryProblem, INFO, OK, pairCalls, realTimeOrder, type Ties } from './calls.ts';
 import { pooledInts } from './pooled.ts';

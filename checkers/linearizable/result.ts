@@ -1,5 +1,5 @@
 /** The options and the result of the linearizability check. Results refer to operations by their `index` in the history. */
-import type { Verdict } from '../../harness/history/index.ts';
+import type { Verdict } from '../../core/history/index.ts';
 import type { CheckLimits } from '../checker.ts';
 import type { Model } from '../models/index.ts';
 import type { Semantics } from './semantics.ts';

@@ -2,7 +2,7 @@
  * Finds counters whose sums are not exact. Here 0.1 + 0.2 is 0.30000000000000004, and in a store with decimal numbers it is 0.3. So a read that
  * differs from the sum proves no violation.
  */
-import type { Operation } from '../../harness/history/index.ts';
+import type { Operation } from '../../core/history/index.ts';
 import type { LinearizabilityOptions } from './result.ts';
 
 interface Options<S> extends Pick<LinearizabilityOptions<S>, 'model' | 'initial'> {

@@ -1,10 +1,10 @@
 import { describe, expect, it } from 'vitest';
-import type { Operation } from '../../harness/history/index.ts';
+import type { Operation } from '../../core/history/index.ts';
 import { type Model, type ModelName, models } from '../models/index.ts';
 import { checkLinearizable } from './index.ts';
 import type { LinearizabilityOptions } from './result.ts';
-import { searchedStack } from './testing/searched-stack.ts';
-import { history, type Line, sequential } from './testing/write-history.ts';
+import { searchedStack } from './test-support/searched-stack.ts';
+import { history, type Line, sequential } from './test-support/write-history.ts';
 
 const limits = { timeMs: 10_000, memoryBytes: 1e9 };
 

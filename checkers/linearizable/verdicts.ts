@@ -1,5 +1,5 @@
 /** Puts each kind of verdict into words. */
-import { shortValue } from '../../harness/history/index.ts';
+import { shortValue } from '../../core/history/index.ts';
 import type { CheckLimits } from '../checker.ts';
 import type { HistoryProblem } from './calls.ts';
 import type { PartitionedHistory } from './partitions.ts';

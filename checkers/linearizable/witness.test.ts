@@ -3,7 +3,7 @@
  * `invalid`, the test itself inserts the violation into a correct history.
  */
 import { describe, expect, it } from 'vitest';
-import type { Operation } from '../../harness/history/index.ts';
+import type { Operation } from '../../core/history/index.ts';
 import { type Model, type ModelName, models } from '../models/index.ts';
 import { unlimited } from './budget.ts';
 import { modelProblem } from './formulate.ts';
@@ -12,8 +12,8 @@ import { prepare } from './judge.ts';
 import { invocationPositions, type Partition, type PartitionedHistory } from './partitions.ts';
 import { NEVER } from './problem.ts';
 import { search } from './search.ts';
-import { randomFrom, randomHistory } from './testing/random-history.ts';
-import { vocabularies } from './testing/vocabularies.ts';
+import { randomFrom, randomHistory } from './test-support/random-history.ts';
+import { vocabularies } from './test-support/vocabularies.ts';
 import { linearization } from './trace.ts';
 
 const limits = { timeMs: 60_000, memoryBytes: 1e9 };

@@ -3,8 +3,8 @@
  * quotes its lines. The absence of such lines doesn't show that the target is correct, so this checker alone never makes a run valid.
  */
 
-import type { Complaint, RunEvidence } from '../../harness/evidence/index.ts';
-import type { CheckResult } from '../../harness/history/index.ts';
+import type { Complaint, RunEvidence } from '../../core/evidence/index.ts';
+import type { CheckResult } from '../../core/history/index.ts';
 import type { Checker } from '../checker.ts';
 import { collectFindings } from '../evidence/index.ts';
 import { defaultLogPatterns } from './patterns.ts';

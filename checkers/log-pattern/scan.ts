@@ -5,7 +5,7 @@
  *     for await (const line of lines) scan.line(line);
  *     const output = scan.end();
  */
-import type { Complaint, NodeOutput } from '../../harness/evidence/index.ts';
+import type { Complaint, NodeOutput } from '../../core/evidence/index.ts';
 import { defaultLogPatterns, type LogPattern } from './patterns.ts';
 
 /** Only so many matches of one kind are kept, because no reader needs more. All of them are counted. */

@@ -2,7 +2,7 @@
  * A log. `append` returns the offset of the new value, or nothing if the log does not report offsets. `read` returns the values from the
  * offset in its input (default 0) to the end.
  */
-import { shortValue } from '../../harness/history/index.ts';
+import { shortValue } from '../../core/history/index.ts';
 import { canonical } from './canonical.ts';
 import { type Call, describe, type GrowingAction, initialForms, type Model, REJECTED, UNKNOWN_OUTPUT } from './model.ts';
 

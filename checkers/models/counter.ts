@@ -1,5 +1,5 @@
 /** A counter. `add` and `inc` add their input, `dec` subtracts it, `read` returns the count. Without an input, `inc` and `dec` count by one. */
-import { shortValue } from '../../harness/history/index.ts';
+import { shortValue } from '../../core/history/index.ts';
 import { type Call, describe, initialForms, type Model, REJECTED, UNKNOWN_OUTPUT } from './model.ts';
 
 /** How much the call adds. */

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
-import type { Operation } from '../../harness/history/index.ts';
+import type { Operation } from '../../core/history/index.ts';
 import { checkLinearizable } from '../linearizable/index.ts';
-import { concurrent, history, sequential } from '../linearizable/testing/write-history.ts';
+import { concurrent, history, sequential } from '../linearizable/test-support/write-history.ts';
 import { type Model, type ModelName, models } from './index.ts';
 
 interface Golden {

@@ -4,7 +4,7 @@
  * `keyValue` judges each key alone. That gives the same verdict (linearizability is local) and is much faster. `keyValueStore` keeps all
  * keys in one state, for histories that must be judged without partitions.
  */
-import { shortValue } from '../../harness/history/index.ts';
+import { shortValue } from '../../core/history/index.ts';
 import { canonical } from './canonical.ts';
 import {
   type Call,

@@ -4,7 +4,7 @@
  *     step(state, { f: 'write', input: 3, output: null }) → the next state, or REJECTED: this result cannot come from this state
  */
 
-import { shortText, shortValue } from '../../harness/history/index.ts';
+import { shortText, shortValue } from '../../core/history/index.ts';
 
 /** Returned by `step`: the operation can't have this output in this state. */
 export const REJECTED: unique symbol = Symbol('rejected');

@@ -2,7 +2,7 @@
  * Several registers in one object. `read` and `write` take `{ name: value }`. `txn` takes a list of micro-operations
  * `['read' | 'write', name, value]` that take effect together. The initial state is `{ name: value }`; a register that it omits is `null`.
  */
-import { shortValue } from '../../harness/history/index.ts';
+import { shortValue } from '../../core/history/index.ts';
 import { canonical, sameValue } from './canonical.ts';
 import { completedTransaction, isTransaction, isWrite, type MicroOperation, nameOf, repeatsWrites } from './micro-operations.ts';
 import { type Call, type CellActions, describe, type Model, REJECTED, UNKNOWN_OUTPUT } from './model.ts';

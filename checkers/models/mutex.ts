@@ -2,7 +2,7 @@
  * Locks. A plain `mutex` does not know its holder: acquisitions and releases must alternate. Only the holder of an `owner-mutex` can
  * release it. A `fenced-mutex` returns a fencing token with each acquisition, always greater than the token before.
  */
-import { shortValue } from '../../harness/history/index.ts';
+import { shortValue } from '../../core/history/index.ts';
 import { canonical } from './canonical.ts';
 import { describe, initialForms, type Model, REJECTED, UNKNOWN_OUTPUT } from './model.ts';
 

@@ -2,7 +2,7 @@
  * Single registers: `read`, `write`, and `cas` (compare and set) with input `[expected, new]`.
  * If operations have a key, each key is a separate register.
  */
-import { shortText, shortValue } from '../../harness/history/index.ts';
+import { shortText, shortValue } from '../../core/history/index.ts';
 import { canonical, sameValue } from './canonical.ts';
 import { type Call, describe, type Model, type Nature, REJECTED, type RegisterAction, UNKNOWN_OUTPUT } from './model.ts';
 

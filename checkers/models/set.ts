@@ -1,5 +1,5 @@
 /** A set: `add`, `remove`, `contains` (true or false) and `read` (a list of all elements). */
-import { shortValue } from '../../harness/history/index.ts';
+import { shortValue } from '../../core/history/index.ts';
 import { canonical } from './canonical.ts';
 import { type Call, describe, type GrowingAction, initialForms, type Model, REJECTED, UNKNOWN_OUTPUT } from './model.ts';
 

@@ -4,7 +4,7 @@
  * The model rejects a second reservation of the same order, the end of a reservation that does not exist, and a reservation of more than
  * is available. The initial state is the available quantity.
  */
-import { shortValue } from '../../harness/history/index.ts';
+import { shortValue } from '../../core/history/index.ts';
 import { canonical, sameValue } from './canonical.ts';
 import { describe, initialForms, type Model, REJECTED, UNKNOWN_OUTPUT } from './model.ts';
 

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import type { TrafficRecord } from '../../harness/evidence/index.ts';
-import { defined } from '../../harness/history/defined.ts';
+import type { TrafficRecord } from '../../core/evidence/index.ts';
+import { defined } from '../../core/util/defined.ts';
 import { effectsOf } from '../test-support/effects.ts';
 import { clausesOf, evidenceOf, historyOf } from '../test-support/evidence.ts';
 import { confirmed, goldenCalls, goldenLedger, order, orderRun, reading, stock, withoutLedger } from '../test-support/orders.ts';

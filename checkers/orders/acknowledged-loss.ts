@@ -4,11 +4,11 @@
  * This checker looks for what is *missing*. The saga checker judges whether the records that exist add up.
  */
 
-import type { RunEvidence } from '../../harness/evidence/index.ts';
-import { partOf } from '../../harness/evidence/index.ts';
-import type { LedgerOrder } from '../../harness/evidence/orders.ts';
-import { ordersPart, withdrawal } from '../../harness/evidence/orders.ts';
-import type { CheckResult } from '../../harness/history/index.ts';
+import type { RunEvidence } from '../../core/evidence/index.ts';
+import { partOf } from '../../core/evidence/index.ts';
+import type { LedgerOrder } from '../../core/evidence/orders.ts';
+import { ordersPart, withdrawal } from '../../core/evidence/orders.ts';
+import type { CheckResult } from '../../core/history/index.ts';
 import type { Checker } from '../checker.ts';
 import {
   collectFindings,

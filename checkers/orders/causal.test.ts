@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import type { OrderLedger } from '../../harness/evidence/orders.ts';
+import type { OrderLedger } from '../../core/evidence/orders.ts';
 import { clausesOf, evidenceOf, ledgerOf, logOf } from '../test-support/evidence.ts';
 import { barePayments, goldenLedger, order, orderRun, payment, stamp, withoutLedger } from '../test-support/orders.ts';
 import { causal, checkCausal } from './causal.ts';

@@ -5,11 +5,11 @@
  * higher (Kulkarni and others, "Logical Physical Clocks", OPODIS 2014). The saga checker judges the stamps of an order's own states.
  */
 
-import type { RunEvidence } from '../../harness/evidence/index.ts';
-import { partOf } from '../../harness/evidence/index.ts';
-import type { LedgerOrder, OrderLedger, OrderStatus } from '../../harness/evidence/orders.ts';
-import { ordersPart } from '../../harness/evidence/orders.ts';
-import type { CheckResult } from '../../harness/history/index.ts';
+import type { RunEvidence } from '../../core/evidence/index.ts';
+import { partOf } from '../../core/evidence/index.ts';
+import type { LedgerOrder, OrderLedger, OrderStatus } from '../../core/evidence/orders.ts';
+import { ordersPart } from '../../core/evidence/orders.ts';
+import type { CheckResult } from '../../core/history/index.ts';
 import type { Checker } from '../checker.ts';
 import { collectFindings, type Findings, groupBy, invalidResult, resultMaker } from '../evidence/index.ts';
 import { concernsOrders, reachable } from './evidence/index.ts';

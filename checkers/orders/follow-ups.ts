@@ -3,9 +3,9 @@
  *
  * The checker counts effects, not messages: an outbox sends twice by design, and the receiver must notice that.
  */
-import { partOf, type RunEvidence } from '../../harness/evidence/index.ts';
-import { type LedgerFollowUp, type OrderLedger, type OrderStatus, ordersPart, ordersWaitingFor } from '../../harness/evidence/orders.ts';
-import type { CheckResult } from '../../harness/history/index.ts';
+import { partOf, type RunEvidence } from '../../core/evidence/index.ts';
+import { type LedgerFollowUp, type OrderLedger, type OrderStatus, ordersPart, ordersWaitingFor } from '../../core/evidence/orders.ts';
+import type { CheckResult } from '../../core/history/index.ts';
 import type { Checker } from '../checker.ts';
 import { collectFindings, type Findings, groupBy, invalidResult, resultMaker } from '../evidence/index.ts';
 import { firstCallsByOrder, type OrderCall, orderCalls, reachable } from './evidence/index.ts';

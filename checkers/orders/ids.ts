@@ -1,7 +1,7 @@
 /**
  * Ids of orders: two customers must not get the same order id. One customer who repeats a request with the same key must get the same id.
  */
-import type { Operation } from '../../harness/history/index.ts';
+import type { Operation } from '../../core/history/index.ts';
 import { type Findings, operationIndexes } from '../evidence/index.ts';
 import type { GivenIds } from '../unique-ids.ts';
 import { orderCalls } from './evidence/index.ts';

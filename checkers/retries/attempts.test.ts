@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { hasRole } from '../../harness/evidence/nodes-by-name.ts';
+import { hasRole } from '../../core/evidence/nodes-by-name.ts';
 import { goldenNodes } from '../test-support/evidence.ts';
 import { stormFacts, stormRun } from '../test-support/storm.ts';
 import { attemptsOn } from './attempts.ts';

@@ -1,7 +1,7 @@
 /** The requests on the link under test, as attempts of operations. */
-import type { FaultRecord, RunEvidence, TrafficRecord } from '../../harness/evidence/index.ts';
-import { nodesOfRole, requestKinds } from '../../harness/evidence/index.ts';
-import type { RetryStormFacts } from '../../harness/evidence/retries.ts';
+import type { FaultRecord, RunEvidence, TrafficRecord } from '../../core/evidence/index.ts';
+import { nodesOfRole, requestKinds } from '../../core/evidence/index.ts';
+import type { RetryStormFacts } from '../../core/evidence/retries.ts';
 import { isCopy, isFinalAnswer, operationOf } from '../evidence/index.ts';
 
 export interface Attempt {

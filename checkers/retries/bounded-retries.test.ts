@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { defined } from '../../harness/history/defined.ts';
+import { defined } from '../../core/util/defined.ts';
 import { composeVerdict } from '../compose.ts';
 import { clausesOf, noLimits } from '../test-support/evidence.ts';
 import { millisecond, second, spread, stallFrom, stallTo, storm, stormFault, stormRun, stormTraffic } from '../test-support/storm.ts';

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import type { FaultRecord, TrafficRecord } from '../../harness/evidence/index.ts';
+import type { FaultRecord, TrafficRecord } from '../../core/evidence/index.ts';
 import { createRandom, type Random } from '../../harness/generator/index.ts';
 import { effectsOf } from '../test-support/effects.ts';
 import { clausesOf } from '../test-support/evidence.ts';

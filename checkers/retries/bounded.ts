@@ -7,7 +7,7 @@
  *   say. This finds layers that each stay within their own limit but multiply each other's retries;
  * - D4: after the stall, after any fault that outlasted it, and after the grace, the requests in every window stay below the capacity.
  */
-import type { TrafficRecord } from '../../harness/evidence/index.ts';
+import type { TrafficRecord } from '../../core/evidence/index.ts';
 import { type Findings, groupBy } from '../evidence/index.ts';
 import type { Attempt } from './attempts.ts';
 import type { Clause } from './clauses.ts';

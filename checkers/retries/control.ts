@@ -1,10 +1,10 @@
 /** Measures the same storm on a target with its retry budget switched off. The difference shows what the budget achieves. */
 
-import type { RunEvidence } from '../../harness/evidence/index.ts';
-import { type FaultRecord, isFault } from '../../harness/evidence/index.ts';
-import type { RetryStormFacts } from '../../harness/evidence/retries.ts';
-import { retryStorm } from '../../harness/evidence/retries.ts';
-import { defined } from '../../harness/history/defined.ts';
+import type { RunEvidence } from '../../core/evidence/index.ts';
+import { type FaultRecord, isFault } from '../../core/evidence/index.ts';
+import type { RetryStormFacts } from '../../core/evidence/retries.ts';
+import { retryStorm } from '../../core/evidence/retries.ts';
+import { defined } from '../../core/util/defined.ts';
 import { field, numberField } from '../evidence/index.ts';
 import { checkBoundedRetries } from './index.ts';
 

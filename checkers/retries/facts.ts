@@ -1,6 +1,6 @@
 /** The storms of a run, with the figures that their faults recorded. */
-import type { FaultRecord } from '../../harness/evidence/index.ts';
-import { type RetryStormFacts, retryStorm } from '../../harness/evidence/retries.ts';
+import type { FaultRecord } from '../../core/evidence/index.ts';
+import { type RetryStormFacts, retryStorm } from '../../core/evidence/retries.ts';
 
 export interface Storm {
   readonly faultId: string;

@@ -6,12 +6,12 @@
  * `bounded.ts`, `recovery.ts` and `jitter.ts` define the rules D1 to D7.
  */
 
-import type { RunEvidence } from '../../harness/evidence/index.ts';
-import { nodesOfRole, requestKinds } from '../../harness/evidence/index.ts';
-import { retryStorm } from '../../harness/evidence/retries.ts';
-import { defined } from '../../harness/history/defined.ts';
-import { maxOf } from '../../harness/history/extremes.ts';
-import type { CheckResult, Evidence, Verdict } from '../../harness/history/index.ts';
+import type { RunEvidence } from '../../core/evidence/index.ts';
+import { nodesOfRole, requestKinds } from '../../core/evidence/index.ts';
+import { retryStorm } from '../../core/evidence/retries.ts';
+import type { CheckResult, Evidence, Verdict } from '../../core/history/index.ts';
+import { defined } from '../../core/util/defined.ts';
+import { maxOf } from '../../core/util/extremes.ts';
 import { doubtOfBaseline } from '../baseline.ts';
 import type { Checker } from '../checker.ts';
 import { collectFindings, type Findings, invalidResult, mayHaveChangedClockRate } from '../evidence/index.ts';

@@ -9,7 +9,7 @@
  * A caller that stood still sends everything at once when it continues, whatever its waits were. So a wave counts only if its caller was
  * seen to send other requests while it waited.
  */
-import type { TrafficRecord } from '../../harness/evidence/index.ts';
+import type { TrafficRecord } from '../../core/evidence/index.ts';
 import type { Findings } from '../evidence/index.ts';
 import type { Attempt } from './attempts.ts';
 import type { Clause } from './clauses.ts';

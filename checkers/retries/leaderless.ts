@@ -3,7 +3,7 @@
  * machine that is too busy for its leases, this can last long.
  */
 
-import type { SignalSample } from '../../harness/evidence/index.ts';
+import type { SignalSample } from '../../core/evidence/index.ts';
 
 export interface Span {
   readonly fromMs: number;

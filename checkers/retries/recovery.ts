@@ -8,10 +8,10 @@
  * which can only find less: a window counts as too low only if chance in its own count and in the baseline's can't explain it.
  */
 
-import type { FaultRecord, RunEvidence, RunWindow } from '../../harness/evidence/index.ts';
-import { nodesOfRole } from '../../harness/evidence/index.ts';
-import { maxOf, minOf } from '../../harness/history/extremes.ts';
-import { NEMESIS } from '../../harness/history/index.ts';
+import type { FaultRecord, RunEvidence, RunWindow } from '../../core/evidence/index.ts';
+import { nodesOfRole } from '../../core/evidence/index.ts';
+import { NEMESIS } from '../../core/history/index.ts';
+import { maxOf, minOf } from '../../core/util/extremes.ts';
 import type { Findings } from '../evidence/index.ts';
 import { type Attempt, onTimeSuccesses } from './attempts.ts';
 import type { Clause } from './clauses.ts';

@@ -3,8 +3,8 @@
  * fewer requests do not mean less demand then. They are themselves a sign that the service is kept down.
  */
 
-import type { RunEvidence } from '../../harness/evidence/index.ts';
-import { NEMESIS } from '../../harness/history/index.ts';
+import type { RunEvidence } from '../../core/evidence/index.ts';
+import { NEMESIS } from '../../core/history/index.ts';
 import type { Span } from './leaderless.ts';
 
 /** Share of the highest number of open operations that counts as all. When one ends, its customer needs a moment to begin the next. */

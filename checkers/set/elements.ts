@@ -6,7 +6,7 @@
  * linear in the number of values read.
  */
 
-import { defined } from '../../harness/history/defined.ts';
+import { defined } from '../../core/util/defined.ts';
 import { type Call, mayHaveHappened } from '../evidence/index.ts';
 import { canonical } from '../models/canonical.ts';
 

@@ -6,8 +6,8 @@
  * checker reports how late elements were, but sets no limit: the reader judges that. (Jepsen's set-full asks the same questions.)
  */
 
-import type { RunEvidence } from '../../harness/evidence/index.ts';
-import type { CheckResult, Evidence, Operation } from '../../harness/history/index.ts';
+import type { RunEvidence } from '../../core/evidence/index.ts';
+import type { CheckResult, Evidence, Operation } from '../../core/history/index.ts';
 import type { Checker } from '../checker.ts';
 import {
   type Call,

@@ -4,8 +4,8 @@
  * once.
  */
 
-import type { FaultRecord, RunWindow } from '../../harness/evidence/index.ts';
-import { maxOf } from '../../harness/history/extremes.ts';
+import type { FaultRecord, RunWindow } from '../../core/evidence/index.ts';
+import { maxOf } from '../../core/util/extremes.ts';
 import type { Reading, Signal } from './readings.ts';
 
 const deviations = 4;

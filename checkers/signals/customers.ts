@@ -3,8 +3,8 @@
  * kind in the clean windows. A slow operation is noticed at the moment it exceeds that time.
  */
 
-import type { RunWindow } from '../../harness/evidence/index.ts';
-import type { Operation } from '../../harness/history/index.ts';
+import type { RunWindow } from '../../core/evidence/index.ts';
+import type { Operation } from '../../core/history/index.ts';
 import { wasServed } from '../availability.ts';
 import { type Call, pairCalls } from '../evidence/index.ts';
 import { intendedAt } from '../latency.ts';

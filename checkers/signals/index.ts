@@ -5,9 +5,9 @@
  * an operator would have silenced it.
  */
 
-import type { FaultRecord, RunEvidence } from '../../harness/evidence/index.ts';
-import { minOf } from '../../harness/history/extremes.ts';
-import type { CheckResult, Evidence } from '../../harness/history/index.ts';
+import type { FaultRecord, RunEvidence } from '../../core/evidence/index.ts';
+import type { CheckResult, Evidence } from '../../core/history/index.ts';
+import { minOf } from '../../core/util/extremes.ts';
 import { doubtOfBaseline } from '../baseline.ts';
 import type { Checker } from '../checker.ts';
 import { type Alarm, alarmsIn, type Baseline, cleanAlarms, cleanWindows, normalOf, thresholdOf } from './alarm.ts';

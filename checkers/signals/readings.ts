@@ -2,7 +2,7 @@
  * Turns samples into readings, as on a dashboard: one line for each signal, one reading for each round of scrapes. A gauge gives its worst
  * value of all nodes, a counter its increase over all nodes, and a histogram the 99th percentile since the last round.
  */
-import type { SignalSample } from '../../harness/evidence/index.ts';
+import type { SignalSample } from '../../core/evidence/index.ts';
 import { groupBy } from '../evidence/index.ts';
 
 export interface Reading {

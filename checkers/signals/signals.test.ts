@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import type { FaultRecord, RunWindow, SignalSample } from '../../harness/evidence/index.ts';
+import type { FaultRecord, RunWindow, SignalSample } from '../../core/evidence/index.ts';
 import { composeVerdict } from '../compose.ts';
 import { type CallRecord, evidenceOf, historyOf, noLimits } from '../test-support/evidence.ts';
 import { checkSignals, signals } from './index.ts';

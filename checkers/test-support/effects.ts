@@ -1,7 +1,7 @@
 /** Builders for requests between services: the effects of a saga, as a proxy records them. */
 
+import type { TrafficRecord } from '../../core/evidence/index.ts';
 import { stepOf } from '../../examples/reference/step.ts';
-import type { TrafficRecord } from '../../harness/evidence/index.ts';
 
 export interface EffectSketch extends Partial<TrafficRecord> {
   readonly orderId: string;

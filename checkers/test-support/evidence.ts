@@ -1,9 +1,9 @@
 /** Builders for golden evidence. A test gives the parts that matter to it, and the builders fill in the rest. */
 
-import type { LogRecord, RunEvidence, TrafficRecord } from '../../harness/evidence/index.ts';
+import type { LogRecord, RunEvidence, TrafficRecord } from '../../core/evidence/index.ts';
+import type { Operation } from '../../core/history/index.ts';
+import { defined } from '../../core/util/defined.ts';
 import type { Ledger } from '../../harness/exports/ledger.ts';
-import { defined } from '../../harness/history/defined.ts';
-import type { Operation } from '../../harness/history/index.ts';
 import type { CheckLimits } from '../checker.ts';
 
 export const noLimits: CheckLimits = { timeMs: Number.POSITIVE_INFINITY, memoryBytes: Number.POSITIVE_INFINITY };

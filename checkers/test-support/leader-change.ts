@@ -4,8 +4,8 @@
  * replica refuses it.
  */
 
-import type { ReplicaCell } from '../../harness/evidence/fencing.ts';
-import type { FaultRecord, LogRecord } from '../../harness/evidence/index.ts';
+import type { ReplicaCell } from '../../core/evidence/fencing.ts';
+import type { FaultRecord, LogRecord } from '../../core/evidence/index.ts';
 import type { GoldenEvidence } from './evidence.ts';
 import { type CallSketch, evidenceOf, ledgerOf, logOf, trafficOf } from './evidence.ts';
 

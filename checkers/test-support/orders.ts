@@ -3,7 +3,7 @@
  * because the stock was too low.
  */
 
-import type { LedgerOrder, LedgerPayment, LedgerStock, OrderStatus } from '../../harness/evidence/orders.ts';
+import type { LedgerOrder, LedgerPayment, LedgerStock, OrderStatus } from '../../core/evidence/orders.ts';
 import type { Ledger } from '../../harness/exports/ledger.ts';
 import type { GoldenEvidence } from './evidence.ts';
 import { type CallRecord, evidenceOf, historyOf, ledgerOf } from './evidence.ts';

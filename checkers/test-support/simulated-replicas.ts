@@ -2,9 +2,9 @@
  * Simulates correct replicas on a virtual clock. The network may delay or lose requests, and replicas may restart, but the evidence always shows
  * correct behaviour. A checker that reports a violation is wrong.
  */
-import { compareVersions, type ReplicaCell } from '../../harness/evidence/fencing.ts';
-import type { LogRecord, RunEvidence, TrafficRecord } from '../../harness/evidence/index.ts';
-import { defined } from '../../harness/history/defined.ts';
+import { compareVersions, type ReplicaCell } from '../../core/evidence/fencing.ts';
+import type { LogRecord, RunEvidence, TrafficRecord } from '../../core/evidence/index.ts';
+import { defined } from '../../core/util/defined.ts';
 import { evidenceOf, ledgerOf, logOf } from './evidence.ts';
 
 /** What happens to a call at one replica. The delays add up: until it is forwarded, until the replica decides, and until it responds. */

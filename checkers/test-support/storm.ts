@@ -2,8 +2,8 @@
  * A golden retry storm on the link from order to payment. There are fifty captures a second and a stall of two seconds without responses. Retries
  * stay within their budget, and goodput recovers at once.
  */
-import type { FaultRecord, TrafficRecord } from '../../harness/evidence/index.ts';
-import type { RetryStormFacts } from '../../harness/evidence/retries.ts';
+import type { FaultRecord, TrafficRecord } from '../../core/evidence/index.ts';
+import type { RetryStormFacts } from '../../core/evidence/retries.ts';
 import { effectsOf, unanswered } from './effects.ts';
 import type { GoldenEvidence } from './evidence.ts';
 import { evidenceOf, historyOf } from './evidence.ts';

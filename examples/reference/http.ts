@@ -1,6 +1,6 @@
 /** HTTP requests for probes and final reads. */
 import { request } from 'undici';
-import { withDeadline } from '../../harness/deadline.ts';
+import { withDeadline } from '../../core/util/deadline.ts';
 
 const probeTimeoutMs = 2000;
 

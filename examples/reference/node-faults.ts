@@ -1,6 +1,6 @@
 /** Breaks the clocks and disks of the reference pipeline's nodes, through their endpoint `/faults`. Requests need the fault key. */
 import { request } from 'undici';
-import { withDeadline } from '../../harness/deadline.ts';
+import { withDeadline } from '../../core/util/deadline.ts';
 import type { Addresses, TargetDefinition } from '../../harness/exports/target.ts';
 
 type NodeFaultSwitch = ReturnType<NonNullable<TargetDefinition['nodeFaults']>>;

@@ -2,7 +2,7 @@
 import path from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { request } from 'undici';
-import { withDeadline } from '../../harness/deadline.ts';
+import { withDeadline } from '../../core/util/deadline.ts';
 import { pipelineSettings } from '../../harness/exports/config.ts';
 import {
   type Addresses,

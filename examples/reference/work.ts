@@ -1,7 +1,7 @@
 /** Work for a payment node that moves no money: a charge above the allowed maximum, for an order that doesn't exist. */
 import { randomUUID } from 'node:crypto';
 import { request } from 'undici';
-import { withDeadline } from '../../harness/deadline.ts';
+import { withDeadline } from '../../core/util/deadline.ts';
 
 /** The default of the pipeline's `DECLINE_ABOVE_CENTS`. */
 export const declinesAboveCents = 2 ** 30;

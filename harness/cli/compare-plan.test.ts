@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { problemOf } from '../config/test-support.ts';
+import { problemOf } from '../config/test-support/index.ts';
 import { parseVariation, planComparison } from './compare-plan.ts';
 
 let directory = '';

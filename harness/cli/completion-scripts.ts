@@ -1,6 +1,6 @@
 /** The scripts that make a shell complete the words of a command line. yargs has them. */
 import yargs from 'yargs';
-import { defined } from '../history/defined.ts';
+import { defined } from '../../core/util/defined.ts';
 import type { Known } from './command.ts';
 
 export function completionScripts(): Known['completionScripts'] {

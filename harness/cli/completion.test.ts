@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { testCatalogue } from '../config/test-support.ts';
+import { testCatalogue } from '../config/test-support/index.ts';
 import { listCommand } from './commands/list.ts';
 import { testCommand } from './commands/test.ts';
 import { complete } from './completion.ts';

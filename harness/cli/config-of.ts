@@ -2,6 +2,8 @@
 import { randomInt } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import path from 'node:path';
+import { decodeText } from '../../core/history/text-file.ts';
+import { defined } from '../../core/util/defined.ts';
 import {
   type ConfigSources,
   definitionFilesIn,
@@ -14,8 +16,6 @@ import {
   type TargetEntry,
   targetFileIn,
 } from '../config/index.ts';
-import { defined } from '../history/defined.ts';
-import { decodeText } from '../history/text-file.ts';
 import type { Registry } from '../run/index.ts';
 import { withDefinitions } from '../run/own-definitions.ts';
 import { readSchedule, scheduleSettings } from '../run/stored/schedule-file.ts';

@@ -1,6 +1,7 @@
 /** Turns the error that ended a command into a message and an exit code. */
+
+import { InfrastructureError } from '../../core/util/infrastructure-error.ts';
 import { describeUsageError, exitCodes, UsageError } from '../config/index.ts';
-import { InfrastructureError } from '../infrastructure-error.ts';
 import { machineTrouble } from './machine-trouble.ts';
 
 export interface Failure {

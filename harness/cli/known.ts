@@ -2,7 +2,7 @@
  * What the command says about itself. To put this together, everything must be loaded. So the build does that once, and puts the result in the
  * place of this file.
  */
-import { defined } from '../history/defined.ts';
+import { defined } from '../../core/util/defined.ts';
 import type { Flag, Known } from './command.ts';
 
 let known: Promise<Known> | undefined;

@@ -1,6 +1,7 @@
 /** Shows a person what a run is doing: its phase, its operations as they complete, its faults. */
-import { defined } from '../history/defined.ts';
-import { NEMESIS, type Operation } from '../history/index.ts';
+
+import { NEMESIS, type Operation } from '../../core/history/index.ts';
+import { defined } from '../../core/util/defined.ts';
 import type { ObserverSettings, RunIo, RunObserver } from '../run/io.ts';
 import { createProgress } from './progress.ts';
 

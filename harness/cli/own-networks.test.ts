@@ -1,7 +1,7 @@
 /** Which runs get networks of their own, and which are refused. Real ones are in `tests/own-networks.test.ts`. */
 import { expect, it, vi } from 'vitest';
+import type { Obstacle } from '../../drivers/index.ts';
 import { resolvedConfigSchema } from '../config/index.ts';
-import type { Obstacle } from '../drivers/index.ts';
 import { registry } from '../registry.ts';
 import type { CommandContext } from './command.ts';
 import { runInOwnNetworks } from './own-networks.ts';

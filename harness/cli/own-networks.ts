@@ -1,7 +1,8 @@
 /** Runs a command again where the nodes of its target can have networks of their own, if they are to have them. */
+
+import { InfrastructureError } from '../../core/util/infrastructure-error.ts';
+import { entranceFor, isInside } from '../../drivers/networks/enter.ts';
 import { type ResolvedConfig, UsageError } from '../config/index.ts';
-import { entranceFor, isInside } from '../drivers/networks/enter.ts';
-import { InfrastructureError } from '../infrastructure-error.ts';
 import { withDefinitions } from '../run/own-definitions.ts';
 import { entryNamed } from '../run/registry.ts';
 import { findTarget } from '../targets/index.ts';

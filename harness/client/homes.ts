@@ -4,8 +4,8 @@
  * such failures show.
  */
 
+import type { Process } from '../../core/history/index.ts';
 import type { Random } from '../generator/index.ts';
-import type { Process } from '../history/index.ts';
 import type { Endpoint, Outcome } from './types.ts';
 
 export interface Homes {

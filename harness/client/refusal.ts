@@ -1,4 +1,4 @@
-import type { ErrorCode } from '../history/index.ts';
+import type { ErrorCode } from '../../core/history/index.ts';
 
 /** Thrown by the code that reads a response if the response says that the target refused the operation. */
 export class Refusal extends Error {

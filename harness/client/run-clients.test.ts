@@ -1,4 +1,5 @@
 import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
+import { createRecorder, type Operation } from '../../core/history/index.ts';
 import {
   any,
   clients,
@@ -17,7 +18,6 @@ import {
   stagger,
   timeLimit,
 } from '../generator/index.ts';
-import { createRecorder, type Operation } from '../history/index.ts';
 import { type RunClientsOptions, runClients } from './run-clients.ts';
 import { abortGraceMs } from './settle.ts';
 import type { ClientStats } from './stats.ts';

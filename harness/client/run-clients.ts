@@ -6,9 +6,10 @@
  *   3. waits for a completion, or until the next operation is due.
  * Completions are recorded first. Otherwise an operation could seem to begin before another one that had already ended.
  */
+
+import { NEMESIS, type OperationEntry, type Process, type Recorder } from '../../core/history/index.ts';
+import type { Draft } from '../../core/util/draft.ts';
 import { type Generator, type GeneratorNote, Interpreter, type Invocation } from '../generator/index.ts';
-import type { Draft } from '../history/draft.ts';
-import { NEMESIS, type OperationEntry, type Process, type Recorder } from '../history/index.ts';
 import { Calls } from './settle.ts';
 import { type ClientStats, createStats, type StatsCounter } from './stats.ts';
 import type { Outcome, WorkloadClient } from './types.ts';

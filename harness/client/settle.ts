@@ -1,7 +1,7 @@
 /**
  * Performs operations and decides their outcomes, even if the client throws or never settles. An outcome never claims more than is known.
  */
-import { isDefinite } from '../history/index.ts';
+import { isDefinite } from '../../core/history/index.ts';
 import { Deadlines } from './deadlines.ts';
 import type { Attempt, ClientOperation, Outcome, WorkloadClient } from './types.ts';
 

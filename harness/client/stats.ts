@@ -1,5 +1,5 @@
 /** Counts operations by outcome. Latencies are not counted here: the history has them, measured from the intended start. */
-import type { CompletionType } from '../history/index.ts';
+import type { CompletionType } from '../../core/history/index.ts';
 
 export interface FunctionStats {
   readonly invoked: number;

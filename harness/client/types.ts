@@ -1,8 +1,8 @@
 /** Types of a workload's client, which performs each logical operation by requests to the target. */
 
 import type { Socket } from 'node:net';
+import type { OperationError, Process } from '../../core/history/index.ts';
 import type { Random } from '../generator/index.ts';
-import type { OperationError, Process } from '../history/index.ts';
 
 /** One logical operation, as a client sees it. */
 export interface ClientOperation {

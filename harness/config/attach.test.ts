@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { problemOf, resolveForTest } from './test-support.ts';
+import { problemOf, resolveForTest } from './test-support/index.ts';
 
 const resolve = (flags: Readonly<Record<string, string>>) => resolveForTest({ flags: { attach: 'pipeline', driver: 'docker', ...flags } });
 

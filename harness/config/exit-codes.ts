@@ -1,5 +1,5 @@
 /** The exit codes of the command, in one table: `--help` prints it, tests check it, and the documentation quotes it. */
-import type { Verdict } from '../history/index.ts';
+import type { Verdict } from '../../core/history/index.ts';
 
 export interface ExitCode {
   readonly code: number;

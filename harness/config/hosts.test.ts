@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { describeHost } from '../../core/contracts/ssh.ts';
 import { parseHost } from './hosts.ts';
-import { problemOf, resolveForTest } from './test-support.ts';
+import { problemOf, resolveForTest } from './test-support/index.ts';
 
 const resolved = (flags: Readonly<Record<string, unknown>>, files: Readonly<Record<string, string>> = {}) =>
   resolveForTest({

@@ -1,6 +1,6 @@
 /** Reads the hosts for the driver ssh: `user@host:port`, separated by commas, or one per line in a file. */
 import { portSchema, type SshConfig, type SshHost } from '../../core/contracts/ssh.ts';
-import { defined } from '../history/defined.ts';
+import { defined } from '../../core/util/defined.ts';
 import { defaults } from './defaults.ts';
 import type { SettingKey, SettingValues } from './settings.ts';
 import { UsageError } from './usage-error.ts';

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { problemOf, resolveForTest, testCatalogue } from './test-support.ts';
+import { problemOf, resolveForTest, testCatalogue } from './test-support/index.ts';
 
 const nemesesOf = (nemesis: unknown) => resolveForTest({ flags: { nemesis } }).nemeses;
 const defaults = { holdMs: 8_000, times: 1, timesMs: 5, strict: false, role: 'leader' };

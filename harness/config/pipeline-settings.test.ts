@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { problemOf, resolveForTest } from './test-support.ts';
+import { problemOf, resolveForTest } from './test-support/index.ts';
 
 const targetFile = { name: '/shop/target.ts', description: 'A shop.' };
 const flags = { target: './target.ts' };

@@ -2,7 +2,7 @@ import { execFileSync } from 'node:child_process';
 import { describe, expect, it } from 'vitest';
 import { replayCommand } from './replay-command.ts';
 import type { ResolvedConfig } from './resolved.ts';
-import { resolveForTest, testCatalogue } from './test-support.ts';
+import { resolveForTest, testCatalogue } from './test-support/index.ts';
 
 const commandOf = (config: ResolvedConfig) => replayCommand(config, testCatalogue.nemeses);
 

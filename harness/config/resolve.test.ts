@@ -5,7 +5,7 @@ import { exitCodes } from './exit-codes.ts';
 import { resolvedConfigSchema } from './resolved.ts';
 import { environmentNameOf, flagOf } from './setting-names.ts';
 import { settingKeys, settings } from './settings.ts';
-import { problemOf, resolveForTest, testCatalogue, testSeed } from './test-support.ts';
+import { problemOf, resolveForTest, testCatalogue, testSeed } from './test-support/index.ts';
 import { describeUsageError, UsageError } from './usage-error.ts';
 
 const file = (config: Readonly<Record<string, unknown>>) => ({ path: 'harness.config.ts', config });

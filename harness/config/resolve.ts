@@ -3,7 +3,7 @@
  * draws no random numbers itself: the caller passes in the functions that do.
  */
 
-import { defined } from '../history/defined.ts';
+import { defined } from '../../core/util/defined.ts';
 import { parseThreshold } from '../thresholds/index.ts';
 import { resolveAttach } from './attach.ts';
 import type { Catalogue, CatalogueEntry, TargetEntry } from './catalogue.ts';

@@ -1,6 +1,6 @@
 /** Reads settings from flags, the environment and the configuration file. Flags win over the environment, the environment over the file. */
 
-import { defined } from '../history/defined.ts';
+import { defined } from '../../core/util/defined.ts';
 import { environmentNameOf, flagOf, settingVariablesIn } from './setting-names.ts';
 import { type SettingKey, type SettingValues, settingKeys, settings } from './settings.ts';
 import { suggest } from './suggest.ts';

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { isTargetFile, targetFileIn } from './target-file.ts';
-import { problemOf, resolveForTest } from './test-support.ts';
+import { problemOf, resolveForTest } from './test-support/index.ts';
 
 describe('a target', () => {
   it.each([

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { replayCommand } from './replay-command.ts';
-import { problemOf, resolveForTest, testCatalogue } from './test-support.ts';
+import { problemOf, resolveForTest, testCatalogue } from './test-support/index.ts';
 
 const catalogue = {
   ...testCatalogue,

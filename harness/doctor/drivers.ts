@@ -1,15 +1,15 @@
 /** Checks each driver: whether it can run nodes from this machine, and if not, why and what to do. */
 import type { Client } from 'ssh2';
+import { defined } from '../../core/util/defined.ts';
+import { InfrastructureError } from '../../core/util/infrastructure-error.ts';
+import { messageOf } from '../../core/util/message-of.ts';
+import { connectEngine } from '../../drivers/docker/engine.ts';
+import { obstacleToOwnNetworksOfContainers } from '../../drivers/docker/own-networks.ts';
+import type { Obstacle } from '../../drivers/index.ts';
+import { nodeScript, runProgram } from '../../drivers/ssh/command.ts';
+import { type Access, connect, readAccess } from '../../drivers/ssh/connection.ts';
+import { openTunnels } from '../../drivers/ssh/tunnels.ts';
 import { describeHost, type SshConfig, type SshHost } from '../config/index.ts';
-import { connectEngine } from '../drivers/docker/engine.ts';
-import { obstacleToOwnNetworksOfContainers } from '../drivers/docker/own-networks.ts';
-import type { Obstacle } from '../drivers/index.ts';
-import { nodeScript, runProgram } from '../drivers/ssh/command.ts';
-import { type Access, connect, readAccess } from '../drivers/ssh/connection.ts';
-import { openTunnels } from '../drivers/ssh/tunnels.ts';
-import { defined } from '../history/defined.ts';
-import { InfrastructureError } from '../infrastructure-error.ts';
-import { messageOf } from '../message-of.ts';
 import type { Finding } from './finding.ts';
 import { examineNode } from './machine.ts';
 

@@ -2,7 +2,7 @@
 import { execFile } from 'node:child_process';
 import { existsSync, readdirSync } from 'node:fs';
 import { promisify } from 'node:util';
-import { obstacleToOwnNetworks } from '../drivers/networks/enter.ts';
+import { obstacleToOwnNetworks } from '../../drivers/networks/enter.ts';
 import type { Finding } from './finding.ts';
 
 const run = promisify(execFile);

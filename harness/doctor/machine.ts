@@ -4,8 +4,8 @@ import { mkdtemp, open, rm, statfs } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
-import { freePorts } from '../drivers/index.ts';
-import { messageOf } from '../message-of.ts';
+import { messageOf } from '../../core/util/message-of.ts';
+import { freePorts } from '../../drivers/index.ts';
 import type { Finding } from './finding.ts';
 
 const oldestNode = { major: 20, minor: 19 };

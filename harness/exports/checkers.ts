@@ -1,7 +1,7 @@
 /** `seamproof/checkers`: checks histories from your own program. Released names must not change. */
 import type { CheckLimits, Checker as CoreChecker } from '../../checkers/checker.ts';
 import { composeVerdict as compose } from '../../checkers/compose.ts';
-import type { CheckResult, RunVerdict } from '../history/index.ts';
+import type { CheckResult, RunVerdict } from '../../core/history/index.ts';
 import { everyChecker } from './every-checker.ts';
 import { completeEvidence, type RunEvidence } from './evidence.ts';
 

@@ -1,8 +1,8 @@
 /** The type of a run's evidence in the first release: one object with the members of all domains, and without the roles of nodes. */
-import type { FenceRefusal } from '../evidence/fencing.ts';
-import type { RunEvidence as CoreEvidence } from '../evidence/index.ts';
-import { nodesByName } from '../evidence/nodes-by-name.ts';
-import { defined } from '../history/defined.ts';
+import type { FenceRefusal } from '../../core/evidence/fencing.ts';
+import type { RunEvidence as CoreEvidence } from '../../core/evidence/index.ts';
+import { nodesByName } from '../../core/evidence/nodes-by-name.ts';
+import { defined } from '../../core/util/defined.ts';
 import type { Ledger } from './ledger.ts';
 
 /** All data that a checker can use. */

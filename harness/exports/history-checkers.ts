@@ -7,7 +7,7 @@ import { log } from '../../checkers/log.ts';
 import { queue } from '../../checkers/queue.ts';
 import { set } from '../../checkers/set/index.ts';
 import { uniqueIds } from '../../checkers/unique-ids.ts';
-import type { CheckResult, Operation } from '../history/index.ts';
+import type { CheckResult, Operation } from '../../core/history/index.ts';
 
 const checkers = { bank, set, counter, queue, log, lock, 'unique-ids': uniqueIds([]) } satisfies Record<string, CoreChecker>;
 

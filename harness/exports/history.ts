@@ -1,7 +1,7 @@
 /** `seamproof/history`: reads and writes histories and the other records of a run. Released names must not change. */
 
-export type { FenceRefusal, ReplicaCell } from '../evidence/fencing.ts';
-export { compareVersions, referenceRefusal } from '../evidence/fencing.ts';
+export type { FenceRefusal, ReplicaCell } from '../../core/evidence/fencing.ts';
+export { compareVersions, referenceRefusal } from '../../core/evidence/fencing.ts';
 export type {
   Complaint,
   FaultRecord,
@@ -11,18 +11,26 @@ export type {
   RunWindow,
   SignalSample,
   TrafficRecord,
-} from '../evidence/index.ts';
-export { hasRole } from '../evidence/nodes-by-name.ts';
-export type { LedgerOrder, LedgerPayment, LedgerStock, OrderStatus } from '../evidence/orders.ts';
-export type { RetryPromise, RetryStormFacts } from '../evidence/retries.ts';
+} from '../../core/evidence/index.ts';
+export { hasRole } from '../../core/evidence/nodes-by-name.ts';
+export type { LedgerOrder, LedgerPayment, LedgerStock, OrderStatus } from '../../core/evidence/orders.ts';
+export type { RetryPromise, RetryStormFacts } from '../../core/evidence/retries.ts';
+export {
+  detectFormat,
+  type HistoryFormat,
+  HistoryFormatError,
+  type HistoryReading,
+  looksIndependent,
+  parseHistory,
+  readHistoryFile,
+  splitIndependent,
+} from '../../core/formats/index.ts';
 export type {
   CheckResult,
   CompletionType,
   ErrorCode,
   ErrorDefinition,
   Evidence,
-  HistoryFormat,
-  HistoryReading,
   JsonLines,
   JsonLinesFile,
   Operation,
@@ -35,24 +43,18 @@ export type {
   RecorderOptions,
   RunVerdict,
   Verdict,
-} from '../history/index.ts';
+} from '../../core/history/index.ts';
 export {
   createRecorder,
-  detectFormat,
   errorRegistry,
-  HistoryFormatError,
   isDefinite,
-  looksIndependent,
   mergeVerdicts,
   NEMESIS,
   openJsonLines,
-  parseHistory,
   parseOperation,
   problemTypePrefix,
   readHistory,
-  readHistoryFile,
   readJsonLines,
-  splitIndependent,
-} from '../history/index.ts';
+} from '../../core/history/index.ts';
 export type { RunEvidence } from './evidence.ts';
 export type { Ledger } from './ledger.ts';

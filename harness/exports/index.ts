@@ -5,17 +5,17 @@
 import { z } from 'zod';
 import { type CheckerDefinition, checkerFrom } from '../../checkers/define.ts';
 import type { Checker } from '../../checkers/index.ts';
+import type { FencingTarget } from '../../core/contracts/fencing.ts';
+import type { RetriesTarget } from '../../core/contracts/retries.ts';
 import { type NemesisDefinition, nemesisFrom } from '../../nemesis/define.ts';
 import type { Nemesis } from '../../nemesis/index.ts';
+import type { Request, Requests } from '../client/http1/index.ts';
 import type { ClientPlace, OwnClient } from '../client/index.ts';
 import { functionSchema, nameSchema, requireShape, sentenceSchema } from '../definition-problem.ts';
 import { marked } from '../definitions.ts';
-import type { Request, Requests } from '../protocols/http1/client/index.ts';
 import type { TargetDefinition as CoreDefinition } from '../targets/definition.ts';
-import type { FencingTarget } from '../targets/fencing.ts';
 import type { OrdersTarget } from '../targets/orders/index.ts';
 import { type ShopDescription as ShopWith, shop as shopWith } from '../targets/orders/shop.ts';
-import type { RetriesTarget } from '../targets/retries.ts';
 import { type WorkloadDefinition, workloadFrom } from '../workloads/define.ts';
 import type { Workload } from '../workloads/index.ts';
 import { refuseWrongWorkload } from '../workloads/problem-in.ts';
@@ -33,11 +33,11 @@ export type {
   PerformOperation,
   WorkloadCalls,
 } from '../client/index.ts';
+export { type Isolation, type Postgres, type PostgresOptions, postgres } from '../client/postgres/index.ts';
+export { postgresRows } from '../client/postgres/rows.ts';
+export { type Redis, type RedisOptions, redis } from '../client/redis/index.ts';
 export { refused } from '../client/refusal.ts';
 export { defineConfig } from '../config/define-config.ts';
-export { type Isolation, type Postgres, type PostgresOptions, postgres } from '../protocols/postgres/client/index.ts';
-export { postgresRows } from '../protocols/postgres/client/rows.ts';
-export { type Redis, type RedisOptions, redis } from '../protocols/redis/client/index.ts';
 export { type ComposeOptions, compose } from '../targets/compose/index.ts';
 export type { Rows } from '../targets/orders/records.ts';
 export type { LastOutcome, NextContext, OperationRules, WorkloadDefinition } from '../workloads/define.ts';

@@ -5,18 +5,18 @@
  */
 
 import type { Addresses } from '../../core/contracts/addresses.ts';
-import type { Requests } from '../protocols/http1/client/index.ts';
+import type { FencingTarget } from '../../core/contracts/fencing.ts';
+import type { RetriesTarget } from '../../core/contracts/retries.ts';
+import type { Requests } from '../client/http1/index.ts';
 import type { TargetDefinition as CoreDefinition, StartOptions } from '../targets/definition.ts';
-import type { FencingTarget } from '../targets/fencing.ts';
 import type { OrdersTarget } from '../targets/orders/index.ts';
-import type { RetriesTarget } from '../targets/retries.ts';
 import type { DeploymentOptions, NodePlacement, StartCommand, TargetNode } from '../targets/target.ts';
 import type { Ledger } from './ledger.ts';
 
 export type { Addresses } from '../../core/contracts/addresses.ts';
-export type { LogRecord, TrafficRecord } from '../evidence/index.ts';
-export type { ErrorCode } from '../history/index.ts';
-export type { Request, Requests } from '../protocols/http1/client/index.ts';
+export type { LogRecord, TrafficRecord } from '../../core/evidence/index.ts';
+export type { ErrorCode } from '../../core/history/index.ts';
+export type { Request, Requests } from '../client/http1/index.ts';
 export type { StartOptions } from '../targets/definition.ts';
 export type { Port, Ports } from '../targets/ports.ts';
 export type {

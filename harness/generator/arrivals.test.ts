@@ -4,7 +4,7 @@ import { once } from './leaves.ts';
 import { limit, timeLimit } from './limits.ts';
 import { createRandom } from './random.ts';
 import { repeat } from './sequence.ts';
-import { invocations, run } from './test-support.ts';
+import { invocations, run } from './test-support/index.ts';
 import { nsPerMs } from './types.ts';
 
 const reads = repeat(once({ f: 'read' }));

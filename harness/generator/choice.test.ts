@@ -6,7 +6,7 @@ import { log, once, sleep } from './leaves.ts';
 import { limit } from './limits.ts';
 import { createRandom } from './random.ts';
 import { concat, repeat } from './sequence.ts';
-import { functions, invocations, run } from './test-support.ts';
+import { functions, invocations, run } from './test-support/index.ts';
 
 const reads = repeat(once({ f: 'read' }));
 const writes = repeat(once({ f: 'write' }));

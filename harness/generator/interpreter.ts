@@ -2,7 +2,7 @@
  * Runs a generator and keeps track of free and busy processes. The client runner uses it with real time and a real target, the simulator
  * with a virtual clock. Because both share this code, a simulated schedule behaves like a real one.
  */
-import { NEMESIS, type Operation, type Process } from '../history/index.ts';
+import { NEMESIS, type Operation, type Process } from '../../core/history/index.ts';
 import { timeLimit } from './limits.ts';
 import { type Generator, type GeneratorContext, type GeneratorNote, type Invocation, nothing } from './types.ts';
 

@@ -4,8 +4,8 @@
  *     concat(once({ f: 'write', value: 1 }), sleep(100), log('now reading'), repeat(once({ f: 'read' })))
  */
 
-import { defined } from '../history/defined.ts';
-import type { Operation } from '../history/index.ts';
+import type { Operation } from '../../core/history/index.ts';
+import { defined } from '../../core/util/defined.ts';
 import type { Random } from './random.ts';
 import {
   done,

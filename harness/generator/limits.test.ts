@@ -4,7 +4,7 @@ import { generate, once } from './leaves.ts';
 import { filter, limit, map, timeLimit } from './limits.ts';
 import { createRandom } from './random.ts';
 import { concat, repeat } from './sequence.ts';
-import { functions, invocations, run } from './test-support.ts';
+import { functions, invocations, run } from './test-support/index.ts';
 
 const reads = repeat(once({ f: 'read' }));
 const numbers = generate(createRandom(1, 'numbers'), (random) => ({ f: 'write', value: random.int(0, 99) }));

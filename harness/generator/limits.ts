@@ -4,7 +4,7 @@
  *     timeLimit(30_000, limit(100, writes))
  */
 
-import { defined } from '../history/defined.ts';
+import { defined } from '../../core/util/defined.ts';
 import { done, type Generator, type GeneratorContext, type GeneratorResult, type Invocation, nothing, nsPerMs, wrapNext } from './types.ts';
 
 /** At most `count` operations. Notes don't count. */

@@ -3,7 +3,7 @@
  *
  *     perKey({ keys: ['r-1', 'r-2'], processesPerKey: 3, generator: () => limit(100, mix(random, [reads, writes])) })
  */
-import type { Process } from '../history/index.ts';
+import type { Process } from '../../core/history/index.ts';
 import { soonest } from './choice.ts';
 import { clientPositions } from './routing.ts';
 import { type Generator, type GeneratorResult, nothing, restrict, workerOf } from './types.ts';

@@ -1,12 +1,12 @@
 import { describe, expect, test } from 'vitest';
-import { NEMESIS, type Process } from '../history/index.ts';
+import { NEMESIS, type Process } from '../../core/history/index.ts';
 import { any } from './choice.ts';
 import { once, unfold } from './leaves.ts';
 import { limit } from './limits.ts';
 import { perKey } from './per-key.ts';
 import { clients, eachProcess, nemesis, reserve } from './routing.ts';
 import { concat, cycle, phases, repeat, untilOk } from './sequence.ts';
-import { invocations, run } from './test-support.ts';
+import { invocations, run } from './test-support/index.ts';
 import type { Generator, GeneratorContext } from './types.ts';
 
 const reads = repeat(once({ f: 'read' }));

@@ -3,7 +3,7 @@
  *
  *     any(clients(reserve([[2, writers]], readers)), nemesis(faults))
  */
-import { NEMESIS, type Process } from '../history/index.ts';
+import { NEMESIS, type Process } from '../../core/history/index.ts';
 import { soonest } from './choice.ts';
 import { type Generator, type GeneratorContext, restrict, workerOf, wrapNext } from './types.ts';
 

@@ -4,7 +4,7 @@ import { log, once, sleep } from './leaves.ts';
 import { limit } from './limits.ts';
 import { clients } from './routing.ts';
 import { andThen, concat, cycle, flipFlop, phases, repeat, synchronize, untilOk } from './sequence.ts';
-import { functions, invocations, run } from './test-support.ts';
+import { functions, invocations, run } from './test-support/index.ts';
 import { nothing } from './types.ts';
 
 const read = once({ f: 'read' });

@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import { createRecorder } from '../history/index.ts';
+import { createRecorder } from '../../core/history/index.ts';
 import { stagger } from './arrivals.ts';
 import { mix } from './choice.ts';
 import { Interpreter } from './interpreter.ts';

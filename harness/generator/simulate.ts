@@ -3,8 +3,8 @@
  * generators, and to preview the operations of a workload.
  */
 
-import { defined } from '../history/defined.ts';
-import type { CompletionType, Operation, OperationError } from '../history/index.ts';
+import type { CompletionType, Operation, OperationError } from '../../core/history/index.ts';
+import { defined } from '../../core/util/defined.ts';
 import { Interpreter, type Step } from './interpreter.ts';
 import { type Generator, type GeneratorNote, type Invocation, nsPerMs } from './types.ts';
 

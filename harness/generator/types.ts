@@ -5,7 +5,7 @@
  * use after an event. The caller (the client runner or the simulator) always keeps the latest generator. Because generators never change, a
  * combinator may call `op` of a child generator and ignore the result.
  */
-import { NEMESIS, type Operation, type Process } from '../history/index.ts';
+import { NEMESIS, type Operation, type Process } from '../../core/history/index.ts';
 
 /** Nanoseconds in a millisecond; options are in milliseconds, the clock is in nanoseconds. */
 export const nsPerMs = 1_000_000;

@@ -4,7 +4,7 @@
  */
 import { mkdirSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
-import { defined } from '../history/defined.ts';
+import { defined } from '../../core/util/defined.ts';
 import { exercise } from './exercise.ts';
 import { gather } from './gather/index.ts';
 import type { RunObserver } from './io.ts';

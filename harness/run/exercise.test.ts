@@ -4,12 +4,12 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { gunzipSync } from 'node:zlib';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
+import type { RunWindow } from '../../core/evidence/index.ts';
+import type { Operation } from '../../core/history/index.ts';
 import type { Nemesis } from '../../nemesis/index.ts';
+import type { Requests } from '../client/http1/index.ts';
 import { type ClientOperation, type ClientStats, noStats } from '../client/index.ts';
-import { resolveForTest } from '../config/test-support.ts';
-import type { RunWindow } from '../evidence/index.ts';
-import type { Operation } from '../history/index.ts';
-import type { Requests } from '../protocols/http1/client/index.ts';
+import { resolveForTest } from '../config/test-support/index.ts';
 import { registry } from '../registry.ts';
 import type { Target } from '../targets/index.ts';
 import { limitedTo, type Workload } from '../workloads/index.ts';
@@ -18,7 +18,7 @@ import { exercise } from './exercise.ts';
 import { planFor } from './prepare/schedule.ts';
 import type { Remark } from './remarks.ts';
 import { openRun, type Run, type RunPlace, runLimits } from './run.ts';
-import { crashes, losesData, readsNothing, scriptTarget, serves, silent, slow, startsOnlyOnce } from './test-support.ts';
+import { crashes, losesData, readsNothing, scriptTarget, serves, silent, slow, startsOnlyOnce } from './test-support/index.ts';
 import { startRunClock } from './time.ts';
 
 const none: Nemesis = {

@@ -1,5 +1,5 @@
 /** The part of a run in which the target is deployed. Even after an error, this heals all faults and stops everything that it started. */
-import { messageOf } from '../message-of.ts';
+import { messageOf } from '../../core/util/message-of.ts';
 import { deploy } from './deploy/index.ts';
 import { load } from './load/index.ts';
 import { remarkOnLoad } from './load/remarks.ts';

@@ -1,8 +1,8 @@
 /** Makes sure that a run is recovered when the harness is killed, as if the user had called `harness recover` for its directory. */
 import path from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { type Guardian, startGuardian } from '../drivers/index.ts';
-import { messageOf } from '../message-of.ts';
+import { messageOf } from '../../core/util/message-of.ts';
+import { type Guardian, startGuardian } from '../../drivers/index.ts';
 import type { RunObserver } from './io.ts';
 
 /** The built command, also if this code runs from source: every version of Node.js can start that one. */

@@ -1,5 +1,5 @@
 /** How a run communicates with the command that started it. Results go to `stdout`, progress and logs to `stderr`. */
-import type { Operation } from '../history/index.ts';
+import type { Operation } from '../../core/history/index.ts';
 
 /** Shows the user what the run is doing. */
 export interface RunObserver {

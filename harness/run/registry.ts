@@ -1,11 +1,11 @@
 /** Everything that a configuration can name, such as nemeses and checkers. `harness/registry.ts` is the list that a run gets. */
 import type { Checker } from '../../checkers/index.ts';
+import type { EvidencePart } from '../../core/evidence/index.ts';
+import type { DriverKind } from '../../drivers/index.ts';
 import type { Nemesis } from '../../nemesis/index.ts';
+import type { LinkProtocol } from '../../proxy/index.ts';
 import type { ReporterEntry, Rules } from '../../reports/index.ts';
 import type { ClientOptions, WorkloadClient } from '../client/index.ts';
-import type { DriverKind } from '../drivers/index.ts';
-import type { EvidencePart } from '../evidence/index.ts';
-import type { LinkProtocol } from '../links/index.ts';
 import type { Known } from '../targets/index.ts';
 
 export interface Registry extends Known {

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { composeVerdict } from '../../checkers/index.ts';
-import type { RunEvidence } from '../evidence/index.ts';
-import type { CheckResult } from '../history/index.ts';
+import type { RunEvidence } from '../../core/evidence/index.ts';
+import type { CheckResult } from '../../core/history/index.ts';
 import { courseChecker, createRemarks, type Remark } from './remarks.ts';
 
 const evidence: RunEvidence = {

@@ -3,8 +3,8 @@
  * reads failed. Some remarks prevent the verdict `valid`, through the checker `course`. No remark makes a verdict `valid` or `invalid`.
  */
 import type { Checker } from '../../checkers/index.ts';
-import { defined } from '../history/defined.ts';
-import type { Evidence } from '../history/index.ts';
+import type { Evidence } from '../../core/history/index.ts';
+import { defined } from '../../core/util/defined.ts';
 
 export interface Remark {
   /** One sentence, without a full stop. */

@@ -1,13 +1,13 @@
 /** The object that all phases of a run share: its configuration, its files and connections, and the results of each phase. */
 import { randomUUID } from 'node:crypto';
 import path from 'node:path';
+import type { EvidenceNode, FaultRecord, RunControl, RunWindow } from '../../core/evidence/index.ts';
+import { createRecorder, type JsonLinesFile, openJsonLines, type Recorder } from '../../core/history/index.ts';
+import { defined } from '../../core/util/defined.ts';
+import { messageOf } from '../../core/util/message-of.ts';
+import { type AttachedDriver, type Guardian, openJournal, type RunDriver } from '../../drivers/index.ts';
+import { createProxyPlane, type ProxyPlane } from '../../proxy/index.ts';
 import type { ClientStats } from '../client/index.ts';
-import { type AttachedDriver, type Guardian, openJournal, type RunDriver } from '../drivers/index.ts';
-import type { EvidenceNode, FaultRecord, RunControl, RunWindow } from '../evidence/index.ts';
-import { defined } from '../history/defined.ts';
-import { createRecorder, type JsonLinesFile, openJsonLines, type Recorder } from '../history/index.ts';
-import { createProxyPlane, type ProxyPlane } from '../links/index.ts';
-import { messageOf } from '../message-of.ts';
 import type { DeploymentOptions } from '../targets/index.ts';
 import { type EvidenceWatch, watchEvidence } from './evidence-watch.ts';
 import { guard } from './guard.ts';

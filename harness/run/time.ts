@@ -1,6 +1,6 @@
 /** The time of a run: its clock, the windows that checkers compare, and the periods in which the harness itself was stalled. */
 import { setTimeout as timer } from 'node:timers/promises';
-import type { RunWindow } from '../evidence/index.ts';
+import type { RunWindow } from '../../core/evidence/index.ts';
 
 export interface RunClock {
   readonly startedAtIso: string;

@@ -2,7 +2,7 @@ import { once } from 'node:events';
 import { createServer, type RequestListener, type Server } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { afterEach, describe, expect, it } from 'vitest';
-import type { SignalSample } from '../evidence/index.ts';
+import type { SignalSample } from '../../core/evidence/index.ts';
 import { startScraping } from './scraper.ts';
 
 const servers: Server[] = [];

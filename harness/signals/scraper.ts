@@ -3,8 +3,8 @@
  * Such a gap is evidence, too: a paused node can't report anything.
  */
 import { request } from 'undici';
-import { withDeadline } from '../deadline.ts';
-import type { SignalSample } from '../evidence/index.ts';
+import type { SignalSample } from '../../core/evidence/index.ts';
+import { withDeadline } from '../../core/util/deadline.ts';
 import { parsePrometheusText } from './prometheus-text.ts';
 import { exposedNames, scrapeSucceeded } from './seam-signals.ts';
 

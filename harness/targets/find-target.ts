@@ -1,8 +1,8 @@
 /** Finds the target of a configuration: a built-in target by its name, or a user's target by the path of its file. */
 import { existsSync } from 'node:fs';
+import { messageOf } from '../../core/util/message-of.ts';
 import { isTargetFile, UsageError } from '../config/index.ts';
 import { loadDefaultExport } from '../load-module.ts';
-import { messageOf } from '../message-of.ts';
 import { missingPackage } from '../missing-package.ts';
 import { whyUnloaded } from '../why-unloaded.ts';
 import { completeTarget } from './complete-target.ts';

@@ -1,5 +1,5 @@
 import type { z } from 'zod';
-import type { LinkProtocol } from '../links/index.ts';
+import type { LinkProtocol } from '../../proxy/index.ts';
 import type { Workload } from '../workloads/index.ts';
 import type { TargetConventions } from './conventions.ts';
 import type { Target } from './target.ts';

@@ -1,6 +1,6 @@
 /** The ports that the nodes of a target serve. */
 import { z } from 'zod';
-import type { NodePorts } from '../drivers/index.ts';
+import type { NodePorts } from '../../drivers/index.ts';
 
 export interface Port {
   readonly port: number;

@@ -5,11 +5,11 @@
  */
 
 import type { Addresses } from '../../core/contracts/addresses.ts';
+import type { LogRecord, TrafficRecord } from '../../core/evidence/index.ts';
 import type { NodeFaultSwitch } from '../../nemesis/index.ts';
+import type { Classify, HeaderNames } from '../../proxy/index.ts';
 import type { ClientMembers } from '../client/index.ts';
 import type { PipelineSetting } from '../config/index.ts';
-import type { LogRecord, TrafficRecord } from '../evidence/index.ts';
-import type { Classify, HeaderNames } from '../links/index.ts';
 import type { Ports } from './ports.ts';
 
 export interface TargetNode {

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
-import type { RunEvidence, SignalSample } from '../evidence/index.ts';
-import { defined } from '../history/defined.ts';
-import type { Operation } from '../history/index.ts';
+import type { RunEvidence, SignalSample } from '../../core/evidence/index.ts';
+import type { Operation } from '../../core/history/index.ts';
+import { defined } from '../../core/util/defined.ts';
 import { judgeThresholds } from './index.ts';
 
 const judge = (text: string, evidence: Partial<Pick<RunEvidence, 'signals' | 'history' | 'windows'>>) =>

@@ -1,6 +1,6 @@
 /** Compares thresholds with the metrics of a run, over its whole load. A threshold counts as crossed if its metric was not measured. */
-import type { RunEvidence, RunWindow, SignalSample } from '../evidence/index.ts';
-import { NEMESIS } from '../history/index.ts';
+import type { RunEvidence, RunWindow, SignalSample } from '../../core/evidence/index.ts';
+import { NEMESIS } from '../../core/history/index.ts';
 import { scrapeSucceeded } from '../signals/seam-signals.ts';
 import { type Figure, operators, parseThreshold } from './threshold.ts';
 

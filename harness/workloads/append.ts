@@ -2,9 +2,10 @@
  * Transactions of a few reads and writes each, on keys that many of them use. The checker `isolation` finds out whether the database keeps them apart.
  * `append` writes lists, which show the order of all writes. `wr` writes single values, as ordinary tables have them.
  */
+
+import type { Operation } from '../../core/history/index.ts';
 import { refused } from '../client/index.ts';
 import { createRandom, type Seed, unfold } from '../generator/index.ts';
-import type { Operation } from '../history/index.ts';
 import type { LastOperation } from './next-operation.ts';
 import { drawTransaction, startTransactions, type TransactionShape } from './transactions.ts';
 import { untilDone } from './until-done.ts';

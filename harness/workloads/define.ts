@@ -10,9 +10,10 @@
  *       last: [{ f: 'seats' }],
  *     });
  */
+
+import type { Operation, Process } from '../../core/history/index.ts';
 import type { ClientOperation } from '../client/index.ts';
 import { concat, createRandom, type Generator, type OperationTemplate, type Random, unfold } from '../generator/index.ts';
-import type { Operation, Process } from '../history/index.ts';
 import type { LastOperation, NextOperation } from './next-operation.ts';
 import { untilDone } from './until-done.ts';
 import { type Workload, type WorkloadFunction, withLoad } from './workload.ts';

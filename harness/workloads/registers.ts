@@ -5,9 +5,10 @@
  * about one time in five. With unique writes, no value is written twice to a key. Then the checker can judge far longer histories, and each
  * compare-and-set expects the value that was last seen.
  */
+
+import type { Operation } from '../../core/history/index.ts';
 import { Refusal } from '../client/index.ts';
 import { createRandom, type OperationTemplate, type Random, type Seed, unfold } from '../generator/index.ts';
-import type { Operation } from '../history/index.ts';
 import { type Workload, type WorkloadFunctions, withLoad } from './workload.ts';
 
 export interface RegistersOptions {

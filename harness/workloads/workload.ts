@@ -2,9 +2,10 @@
  * A workload defines operations, their rate, their meaning, and the checkers that can judge them. The target defines how operations become
  * requests. Each workload has its own file, and one line in `harness/registry.ts`.
  */
+
+import type { Operation } from '../../core/history/index.ts';
 import type { OperationMeaning, RunClientsOptions } from '../client/index.ts';
 import { clients, createRandom, delay, filter, type Generator, type Seed, stagger, timeLimit } from '../generator/index.ts';
-import type { Operation } from '../history/index.ts';
 
 /** `poisson` and `paced` are open loops: operations begin on schedule, even when earlier ones have not completed. */
 export type ArrivalKind = 'poisson' | 'paced' | 'closed';

@@ -1,15 +1,15 @@
 import { describe, expect, test } from 'vitest';
+import { createRecorder, type Operation } from '../../core/history/index.ts';
 import { requests } from '../../examples/reference/requests.ts';
-import { type FakePipeline, startFakePipeline } from '../../examples/reference/test-support.ts';
+import { type FakePipeline, startFakePipeline } from '../../examples/reference/test-support/index.ts';
 import { runClients } from '../client/index.ts';
 import { limit, type SimulatedCompletion, type Simulation, simulate } from '../generator/index.ts';
-import { createRecorder, type Operation } from '../history/index.ts';
 import { registry } from '../registry.ts';
 import type { PlaceOrderValue } from './orders/order-calls.ts';
 import { orders } from './orders/orders.ts';
 import { hotSkus, stock } from './orders/stock.ts';
 import { createRegisters } from './registers.ts';
-import { clientOf } from './test-support.ts';
+import { clientOf } from './test-support/index.ts';
 import type { Workload } from './workload.ts';
 
 const { workloads } = registry;

@@ -4,8 +4,8 @@
  * must rely on monotonic clocks, and assume of them only that their rates are nearly the same.
  */
 
-import * as facts from '../../harness/evidence/facts.ts';
-import type { FaultRecord } from '../../harness/evidence/index.ts';
+import * as facts from '../../core/evidence/facts.ts';
+import type { FaultRecord } from '../../core/evidence/index.ts';
 import { type ClockReading, drift, readClock } from '../clock-reading.ts';
 import { type FaultRecorder, startRecording } from '../fault-recorder.ts';
 import type { Nemesis, NemesisContext, PlannedFault } from '../nemesis.ts';

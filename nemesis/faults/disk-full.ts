@@ -1,7 +1,7 @@
 /** Fills the disks of replicas: appends fail with ENOSPC, after some of their bytes were written. */
 
-import * as facts from '../../harness/evidence/facts.ts';
-import type { FaultRecord } from '../../harness/evidence/index.ts';
+import * as facts from '../../core/evidence/facts.ts';
+import type { FaultRecord } from '../../core/evidence/index.ts';
 import { startRecording } from '../fault-recorder.ts';
 import type { Nemesis, NemesisContext, PlannedFault } from '../nemesis.ts';
 import { requireDisks, requireMachine, statesOf, whileBroken } from '../node-faults.ts';

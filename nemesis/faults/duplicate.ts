@@ -3,9 +3,9 @@
  * `mutate` the second delivery has another body under the same idempotency key, which the receiver must refuse.
  */
 
-import * as facts from '../../harness/evidence/facts.ts';
-import type { FaultRecord, TrafficRecord } from '../../harness/evidence/index.ts';
-import { copyLabel } from '../../harness/evidence/index.ts';
+import * as facts from '../../core/evidence/facts.ts';
+import type { FaultRecord, TrafficRecord } from '../../core/evidence/index.ts';
+import { copyLabel } from '../../core/evidence/index.ts';
 import { takeAim } from '../aim.ts';
 import { startRecording } from '../fault-recorder.ts';
 import { mutateJson } from '../mutate-json.ts';

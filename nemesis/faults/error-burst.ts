@@ -1,8 +1,8 @@
 /** Makes links fail for a while: the proxy responds to requests with an error, or resets their connections, and does not forward them. */
 
-import * as facts from '../../harness/evidence/facts.ts';
-import type { FaultRecord } from '../../harness/evidence/index.ts';
-import type { FaultAction } from '../../harness/links/types.ts';
+import type { FaultAction } from '../../core/contracts/links.ts';
+import * as facts from '../../core/evidence/facts.ts';
+import type { FaultRecord } from '../../core/evidence/index.ts';
 import { takeAim } from '../aim.ts';
 import { startRecording } from '../fault-recorder.ts';
 import type { Nemesis, NemesisContext, PlannedFault } from '../nemesis.ts';

@@ -1,7 +1,7 @@
 /** Delays requests, responses or both on some links. */
 
-import * as facts from '../../harness/evidence/facts.ts';
-import type { FaultRecord, TrafficRecord } from '../../harness/evidence/index.ts';
+import * as facts from '../../core/evidence/facts.ts';
+import type { FaultRecord, TrafficRecord } from '../../core/evidence/index.ts';
 import { chooseLinks, chosenLinkOptions } from '../choose-links.ts';
 import { startRecording } from '../fault-recorder.ts';
 import type { Nemesis, NemesisContext, PlannedFault } from '../nemesis.ts';

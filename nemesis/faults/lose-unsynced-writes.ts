@@ -5,8 +5,8 @@
  * (Pillai et al., "All File Systems Are Not Created Equal", OSDI 2014; Alagappan et al., "Correlated Crash Vulnerabilities", OSDI 2016.)
  */
 
-import * as facts from '../../harness/evidence/facts.ts';
-import type { FaultRecord } from '../../harness/evidence/index.ts';
+import * as facts from '../../core/evidence/facts.ts';
+import type { FaultRecord } from '../../core/evidence/index.ts';
 import { startRecording } from '../fault-recorder.ts';
 import type { Nemesis, NemesisContext, PlannedFault } from '../nemesis.ts';
 import { requireDisks, requireMachine, requireSwitch, statesOf, whileBroken } from '../node-faults.ts';

@@ -2,8 +2,8 @@
  * Breaks connections, whatever is spoken there: at once, in the middle of a message, or in one direction only. Callers then see half a response, a
  * connection that ends while they wait, or a callee that has stopped talking but still listens.
  */
-import * as facts from '../../harness/evidence/facts.ts';
-import type { FaultRecord } from '../../harness/evidence/index.ts';
+import * as facts from '../../core/evidence/facts.ts';
+import type { FaultRecord } from '../../core/evidence/index.ts';
 import { chooseLinks, chosenLinkOptions } from '../choose-links.ts';
 import { startRecording } from '../fault-recorder.ts';
 import type { Nemesis, NemesisContext, PlannedFault } from '../nemesis.ts';

@@ -7,9 +7,9 @@
  * retries, because none can be told from a new request.
  */
 
-import * as facts from '../../harness/evidence/facts.ts';
-import { type FaultRecord, requestKinds, saysDone, type TrafficRecord } from '../../harness/evidence/index.ts';
-import type { FaultAction, RequestView } from '../../harness/links/types.ts';
+import type { FaultAction, RequestView } from '../../core/contracts/links.ts';
+import * as facts from '../../core/evidence/facts.ts';
+import { type FaultRecord, requestKinds, saysDone, type TrafficRecord } from '../../core/evidence/index.ts';
 import { takeAim } from '../aim.ts';
 import { startRecording } from '../fault-recorder.ts';
 import type { Nemesis, NemesisContext, PlannedFault } from '../nemesis.ts';

@@ -2,8 +2,8 @@
  * Lets nodes leave the system for good, and join it again as new ones, as operators do when they replace a machine. The system must hand over what these
  * nodes held, and must not count their old votes.
  */
-import * as facts from '../../harness/evidence/facts.ts';
-import type { FaultRecord } from '../../harness/evidence/index.ts';
+import * as facts from '../../core/evidence/facts.ts';
+import type { FaultRecord } from '../../core/evidence/index.ts';
 import { startRecording } from '../fault-recorder.ts';
 import type { Nemesis, NemesisContext, PlannedFault } from '../nemesis.ts';
 import { millisecondsOf, readOptions } from '../options.ts';

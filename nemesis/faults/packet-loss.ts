@@ -1,6 +1,6 @@
 /** Loses a share of the packets between nodes, as a bad cable or a full switch does. Connections stay open, but become slow. */
-import * as facts from '../../harness/evidence/facts.ts';
-import type { FaultRecord } from '../../harness/evidence/index.ts';
+import * as facts from '../../core/evidence/facts.ts';
+import type { FaultRecord } from '../../core/evidence/index.ts';
 import { startRecording } from '../fault-recorder.ts';
 import type { Nemesis, NemesisContext, PlannedFault } from '../nemesis.ts';
 import { millisecondsOf, readOptions } from '../options.ts';

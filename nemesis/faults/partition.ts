@@ -3,10 +3,10 @@
  * late. With `mode=refuse`, the proxies reset each new request instead.
  */
 
-import type { NodeNetwork } from '../../harness/drivers/types.ts';
-import * as facts from '../../harness/evidence/facts.ts';
-import type { FaultRecord, TrafficRecord } from '../../harness/evidence/index.ts';
-import type { FaultAction } from '../../harness/links/types.ts';
+import type { NodeNetwork } from '../../core/contracts/driver.ts';
+import type { FaultAction } from '../../core/contracts/links.ts';
+import * as facts from '../../core/evidence/facts.ts';
+import type { FaultRecord, TrafficRecord } from '../../core/evidence/index.ts';
 import { between, bridge, type Cluster, halves, isolate, type Partition, ring } from '../cuts.ts';
 import { startRecording } from '../fault-recorder.ts';
 import { cutLinks } from '../link-cut.ts';

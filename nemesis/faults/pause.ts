@@ -3,8 +3,8 @@
  * connections.
  */
 
-import * as facts from '../../harness/evidence/facts.ts';
-import type { FaultRecord } from '../../harness/evidence/index.ts';
+import * as facts from '../../core/evidence/facts.ts';
+import type { FaultRecord } from '../../core/evidence/index.ts';
 import { startRecording } from '../fault-recorder.ts';
 import type { Nemesis, NemesisContext, PlannedFault } from '../nemesis.ts';
 import { millisecondsOf, readOptions } from '../options.ts';

@@ -1,4 +1,4 @@
-import * as facts from '../../harness/evidence/facts.ts';
+import * as facts from '../../core/evidence/facts.ts';
 import type { Nemesis } from '../nemesis.ts';
 import { millisecondsOf } from '../options.ts';
 import { outageOptions, takeDown } from '../outage.ts';

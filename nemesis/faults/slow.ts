@@ -3,8 +3,8 @@
  * that, and wait in a queue. So a large message is slow, and so is a burst of small ones. (For a fixed delay use `latency`.)
  */
 
-import * as facts from '../../harness/evidence/facts.ts';
-import type { FaultRecord, TrafficRecord } from '../../harness/evidence/index.ts';
+import * as facts from '../../core/evidence/facts.ts';
+import type { FaultRecord, TrafficRecord } from '../../core/evidence/index.ts';
 import { chooseLinks, chosenLinkOptions } from '../choose-links.ts';
 import { startRecording } from '../fault-recorder.ts';
 import type { Nemesis, NemesisContext, PlannedFault } from '../nemesis.ts';

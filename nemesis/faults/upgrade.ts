@@ -2,8 +2,8 @@
  * Replaces the version that nodes run, one node after the other, as a rolling upgrade does. Meanwhile old and new nodes must work together. The nodes keep
  * their data, and stay at the new version.
  */
-import * as facts from '../../harness/evidence/facts.ts';
-import type { FaultRecord } from '../../harness/evidence/index.ts';
+import * as facts from '../../core/evidence/facts.ts';
+import type { FaultRecord } from '../../core/evidence/index.ts';
 import { startRecording } from '../fault-recorder.ts';
 import type { Nemesis, NemesisContext, PlannedFault } from '../nemesis.ts';
 import { readOptions } from '../options.ts';

@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { allHold, createWorld, type World, type WorldOptions } from '../test-support.ts';
+import { allHold, createWorld, type World, type WorldOptions } from '../test-support/index.ts';
 import { pauseLeader } from './pause-leader.ts';
 
 /**

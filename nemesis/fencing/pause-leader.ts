@@ -7,11 +7,11 @@
  * its way still arrives. (Kleppmann, "How to do distributed locking", 2016: the client that paused between acquiring and writing.)
  */
 
-import { pauseLeader as kind } from '../../harness/evidence/fencing.ts';
-import type { FactsOf, FaultRecord, TrafficRecord } from '../../harness/evidence/index.ts';
-import { requestKinds } from '../../harness/evidence/index.ts';
-import type { RequestView } from '../../harness/links/types.ts';
-import { fencingOf } from '../../harness/targets/fencing.ts';
+import { fencingOf } from '../../core/contracts/fencing.ts';
+import type { RequestView } from '../../core/contracts/links.ts';
+import { pauseLeader as kind } from '../../core/evidence/fencing.ts';
+import type { FactsOf, FaultRecord, TrafficRecord } from '../../core/evidence/index.ts';
+import { requestKinds } from '../../core/evidence/index.ts';
 import { startRecording } from '../fault-recorder.ts';
 import { type Hold, holdRequests } from '../hold.ts';
 import type { Nemesis, NemesisContext, PlannedFault, TargetProbe } from '../nemesis.ts';

@@ -1,9 +1,9 @@
 /** The retry storm: what it does to requests, what it proves, and the facts that it records for the checker. */
 import { describe, expect, test } from 'vitest';
-import type { RetryPromise } from '../../harness/evidence/retries.ts';
-import { delay } from '../../harness/protocols/http1/link/test-support.ts';
-import type { FakeCall } from '../support/simulated-links.ts';
-import { allHold, createWorld, type World } from '../test-support.ts';
+import type { RetryPromise } from '../../core/evidence/retries.ts';
+import { delay } from '../../proxy/protocols/http1/link/test-support/index.ts';
+import { allHold, createWorld, type World } from '../test-support/index.ts';
+import type { FakeCall } from '../test-support/simulated-links.ts';
 import { retryStorm } from './retry-storm.ts';
 
 const retries: RetryPromise = {

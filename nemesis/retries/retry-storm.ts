@@ -11,12 +11,13 @@
  * Requests to the stalled role hang. From time to time the proxies cut all hanging requests at the same moment, as a load balancer does
  * that gives up on its backends. Callers without jitter then retry all at once.
  */
-import type { FactsOf, FaultRecord } from '../../harness/evidence/index.ts';
-import { requestKinds } from '../../harness/evidence/index.ts';
-import { retryStorm as kind, type RetryStormFacts } from '../../harness/evidence/retries.ts';
-import { defined } from '../../harness/history/defined.ts';
-import type { FaultAction, RequestView } from '../../harness/links/types.ts';
-import { retriesOf } from '../../harness/targets/retries.ts';
+
+import type { FaultAction, RequestView } from '../../core/contracts/links.ts';
+import { retriesOf } from '../../core/contracts/retries.ts';
+import type { FactsOf, FaultRecord } from '../../core/evidence/index.ts';
+import { requestKinds } from '../../core/evidence/index.ts';
+import { retryStorm as kind, type RetryStormFacts } from '../../core/evidence/retries.ts';
+import { defined } from '../../core/util/defined.ts';
 import { startRecording } from '../fault-recorder.ts';
 import type { Nemesis, NemesisContext, PlannedFault } from '../nemesis.ts';
 import { millisecondsOf, readOptions } from '../options.ts';

@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { historyOf, operation, smallEvidence } from '../support/small.ts';
+import { historyOf, operation, smallEvidence } from '../test-support/small.ts';
 import { axisBetween, binOf, second, timeAxis } from './axis.ts';
 import { nearestRank } from './latency.ts';
 import { clientOperations } from './operations.ts';

@@ -2,7 +2,7 @@
  * The time axis that all charts of a report share. It covers the load and the faults, and is divided into equal bins of a round number of seconds. A
  * long run gets longer bins, not more: each bin has to be drawn and embedded in the page.
  */
-import type { RunEvidence } from '../../harness/evidence/index.ts';
+import type { RunEvidence } from '../../core/evidence/index.ts';
 
 export const second = 1e9;
 

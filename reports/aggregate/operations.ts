@@ -2,7 +2,7 @@
  * Client operations as columns, one entry for each invocation with its completion. A run can have a million of them: a few typed arrays
  * need far less memory than a million objects.
  */
-import { type CompletionType, isServed, type Operation } from '../../harness/history/index.ts';
+import { type CompletionType, isServed, type Operation } from '../../core/history/index.ts';
 
 export const outcomes = ['ok', 'fail', 'info'] as const satisfies readonly CompletionType[];
 

@@ -2,7 +2,7 @@
  * What clients saw in each window of the run (clean before, faults, clean after) and during each kind of fault. The table has the same data as
  * the charts, for readers who can't see the charts or want exact figures.
  */
-import type { RunEvidence, RunWindow } from '../../harness/evidence/index.ts';
+import type { RunEvidence, RunWindow } from '../../core/evidence/index.ts';
 import { second } from './axis.ts';
 import { nearestRank, sortedLatencies } from './latency.ts';
 import type { ClientOperations } from './operations.ts';

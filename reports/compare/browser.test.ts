@@ -3,10 +3,10 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { describe, expect, it, onTestFinished } from 'vitest';
-import { barriersIn } from '../support/accessible.ts';
-import { findBrowser, launchBrowser } from '../support/browser.ts';
-import { fixtureInput } from '../support/fixture.ts';
-import { hostile } from '../support/small.ts';
+import { barriersIn } from '../test-support/accessible.ts';
+import { findBrowser, launchBrowser } from '../test-support/browser.ts';
+import { fixtureInput } from '../test-support/fixture.ts';
+import { hostile } from '../test-support/small.ts';
 import { compareRun, comparisonHtml } from './index.ts';
 
 describe('a comparison', () => {

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { operation, smallInput, smallResult } from '../support/small.ts';
+import { operation, smallInput, smallResult } from '../test-support/small.ts';
 import { headlineOf } from './headline.ts';
 import { compareRun, comparisonText } from './index.ts';
 

@@ -2,7 +2,7 @@
  * One run of a comparison: its figures by name, and what clients saw over time. Time counts from the start of the load, so that the runs
  * can be drawn over each other.
  */
-import type { CheckResult } from '../../harness/history/index.ts';
+import type { CheckResult } from '../../core/history/index.ts';
 import { axisBetween, binOf, binStarts, round, second } from '../aggregate/axis.ts';
 import { nearestRank, sortedLatencies } from '../aggregate/latency.ts';
 import { type ClientOperations, clientOperations } from '../aggregate/operations.ts';

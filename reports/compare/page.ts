@@ -1,5 +1,5 @@
 /** The HTML page of a comparison: what differs most, latency and goodput of all runs in the same graphs, and a table of their figures. */
-import { maxOf, minOf } from '../../harness/history/extremes.ts';
+import { maxOf, minOf } from '../../core/util/extremes.ts';
 import type { ReportClient } from '../html/client.ts';
 import { documentOf } from '../html/document.ts';
 import { type Frame, timeRow } from '../html/lanes/frame.ts';

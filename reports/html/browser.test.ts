@@ -5,10 +5,10 @@ import { pathToFileURL } from 'node:url';
 import type { Browser, BrowserContextOptions, Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { loadProofs, loadRules } from '../../harness/registry.ts';
-import { barriersIn } from '../support/accessible.ts';
-import { findBrowser, launchBrowser } from '../support/browser.ts';
-import { fixtureInput } from '../support/fixture.ts';
-import { collectingOutput, hostile } from '../support/small.ts';
+import { barriersIn } from '../test-support/accessible.ts';
+import { findBrowser, launchBrowser } from '../test-support/browser.ts';
+import { fixtureInput } from '../test-support/fixture.ts';
+import { collectingOutput, hostile } from '../test-support/small.ts';
 import type { ReportInput } from '../types.ts';
 import { createHtmlReporter } from './index.ts';
 

@@ -3,9 +3,9 @@
  * shows is the last lane.
  */
 
-import type { TrafficRecord } from '../../harness/evidence/index.ts';
-import { maxOf, minOf } from '../../harness/history/extremes.ts';
-import type { Operation } from '../../harness/history/index.ts';
+import type { TrafficRecord } from '../../core/evidence/index.ts';
+import type { Operation } from '../../core/history/index.ts';
+import { maxOf, minOf } from '../../core/util/extremes.ts';
 import { second } from '../aggregate/axis.ts';
 import { resolveOperations, resolveTraffic } from '../evidence.ts';
 import type { ViolationGroup } from '../story/index.ts';

@@ -1,7 +1,7 @@
 /** Evidence as HTML: its summary, then log lines, operations, requests and data. Log lines are shown exactly as the node wrote them. */
 
-import type { RunEvidence, TrafficRecord } from '../../harness/evidence/index.ts';
-import type { Evidence, Operation } from '../../harness/history/index.ts';
+import type { RunEvidence, TrafficRecord } from '../../core/evidence/index.ts';
+import type { Evidence, Operation } from '../../core/history/index.ts';
 import { resolveOperations, resolveTraffic } from '../evidence.ts';
 import { clip, formatCount, formatInstant, formatLatency, formatMember, formatValue } from '../text/format.ts';
 import { html, type Markup } from './markup.ts';

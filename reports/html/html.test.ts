@@ -1,8 +1,8 @@
 import { createHash } from 'node:crypto';
 import { describe, expect, it } from 'vitest';
 import { loadProofs, loadRules } from '../../harness/registry.ts';
-import { fixtureInput } from '../support/fixture.ts';
-import { historyOf, hostile, operation, smallInput, smallResult } from '../support/small.ts';
+import { fixtureInput } from '../test-support/fixture.ts';
+import { historyOf, hostile, operation, smallInput, smallResult } from '../test-support/small.ts';
 import type { ReportInput } from '../types.ts';
 import { escapeHtml, html, scriptJson } from './markup.ts';
 import { reportPage as pageOf } from './page.ts';

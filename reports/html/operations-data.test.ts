@@ -1,7 +1,7 @@
 import { gunzipSync } from 'node:zlib';
 import { expect, it } from 'vitest';
 import { loadRules } from '../../harness/registry.ts';
-import { historyOf, operation, smallInput, smallResult } from '../support/small.ts';
+import { historyOf, operation, smallInput, smallResult } from '../test-support/small.ts';
 import { reportModel } from './model.ts';
 import { maxOperations, packOperations } from './operations-data.ts';
 

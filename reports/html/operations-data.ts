@@ -4,8 +4,8 @@
  */
 
 import { gzipSync } from 'node:zlib';
-import { minOf } from '../../harness/history/extremes.ts';
-import { isServed, NEMESIS, type Operation, shortText } from '../../harness/history/index.ts';
+import { isServed, NEMESIS, type Operation, shortText } from '../../core/history/index.ts';
+import { minOf } from '../../core/util/extremes.ts';
 import { second } from '../aggregate/axis.ts';
 import { shortenIds } from '../text/format.ts';
 import type { ReportModel } from './model.ts';

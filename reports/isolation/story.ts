@@ -1,6 +1,6 @@
 /** An isolation anomaly, told by its transactions. The checker `isolation` leaves one in its evidence. */
 import { z } from 'zod';
-import type { CheckResult } from '../../harness/history/index.ts';
+import type { CheckResult } from '../../core/history/index.ts';
 
 const transaction = z.object({
   name: z.string(),

@@ -4,10 +4,10 @@ import path from 'node:path';
 import { pathToFileURL } from 'node:url';
 import type { Browser, BrowserContextOptions, Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { defined } from '../../harness/history/defined.ts';
+import { defined } from '../../core/util/defined.ts';
 import { loadReportClient } from '../html/client.ts';
-import { findBrowser, launchBrowser } from '../support/browser.ts';
-import { history } from '../support/history.ts';
+import { findBrowser, launchBrowser } from '../test-support/browser.ts';
+import { history } from '../test-support/history.ts';
 import { checkPage } from './page.ts';
 import { tellStory } from './story.ts';
 

@@ -7,7 +7,7 @@
  * If an optional part is missing, the picture is drawn without it.
  */
 import { z } from 'zod';
-import type { CheckResult } from '../../harness/history/index.ts';
+import type { CheckResult } from '../../core/history/index.ts';
 import type { Contradiction } from './story.ts';
 
 const indexes = z.array(z.number().int().nonnegative());

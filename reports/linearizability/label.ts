@@ -1,5 +1,5 @@
 /** Short labels for operations: `write(2)`, `read → 4`, `cas(1 → 3) → failed`. */
-import { type Operation, shortValue } from '../../harness/history/index.ts';
+import { type Operation, shortValue } from '../../core/history/index.ts';
 
 export type Outcome = 'ok' | 'fail' | 'info';
 

@@ -3,7 +3,7 @@
  * two of them is only as large as labels and linearization points need, plus a little after a long wait. All x positions follow from rules
  * of the form "a is at least n pixels to the right of b". `Positions` finds the leftmost positions that obey all of them.
  */
-import { maxOf } from '../../harness/history/extremes.ts';
+import { maxOf } from '../../core/util/extremes.ts';
 import type { Story, StoryCall } from './story.ts';
 import { type TurnOf, turnsIn } from './turns.ts';
 import { shortReason } from './words.ts';

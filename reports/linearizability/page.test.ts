@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
-import { defined } from '../../harness/history/defined.ts';
-import type { CheckResult } from '../../harness/history/index.ts';
-import { history } from '../support/history.ts';
+import type { CheckResult } from '../../core/history/index.ts';
+import { defined } from '../../core/util/defined.ts';
+import { history } from '../test-support/history.ts';
 import { contradictionIn } from './from-evidence.ts';
 import { checkPage } from './page.ts';
 import { tellStory } from './story.ts';

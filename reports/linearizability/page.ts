@@ -1,6 +1,6 @@
 /** The page that `harness check --html` writes: one file without scripts that loads nothing else. */
 
-import type { Verdict } from '../../harness/history/index.ts';
+import type { Verdict } from '../../core/history/index.ts';
 import { documentOf } from '../html/document.ts';
 import { mark } from '../html/lanes/signs.ts';
 import { html, type Markup } from '../html/markup.ts';

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import type { Operation } from '../../harness/history/index.ts';
-import { history } from '../support/history.ts';
+import type { Operation } from '../../core/history/index.ts';
+import { history } from '../test-support/history.ts';
 import { type Contradiction, type Story, tellStory } from './story.ts';
 import { notes, reason, shortReason, steps } from './words.ts';
 

@@ -3,8 +3,8 @@
  * orders that explain everything before the impossible one. The result is plain data.
  */
 
-import { defined } from '../../harness/history/defined.ts';
-import { NEMESIS, type Operation, shortText } from '../../harness/history/index.ts';
+import { NEMESIS, type Operation, shortText } from '../../core/history/index.ts';
+import { defined } from '../../core/util/defined.ts';
 import { callLabel, onlyObserves, outcomeOf } from './label.ts';
 import { type ListCall, wrongElement } from './wrong-element.ts';
 

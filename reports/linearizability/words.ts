@@ -1,5 +1,5 @@
 /** Explains a violation in sentences, for the terminal and for HTML pages. Each sentence is true even if it is read alone. */
-import { maxOf, minOf } from '../../harness/history/extremes.ts';
+import { maxOf, minOf } from '../../core/util/extremes.ts';
 import { distinctTexts, valueText } from './label.ts';
 import type { Story, StoryCall } from './story.ts';
 

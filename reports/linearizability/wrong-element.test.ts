@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { history } from '../support/history.ts';
+import { history } from '../test-support/history.ts';
 import { tellStory } from './story.ts';
 import { reason } from './words.ts';
 

@@ -2,7 +2,7 @@
  * Finds what is wrong with a list that a set or a log returned: an element that nobody added, one that is missing, or two in the wrong order.
  * Each is impossible whatever all other operations did.
  */
-import { type Operation, shortText } from '../../harness/history/index.ts';
+import { type Operation, shortText } from '../../core/history/index.ts';
 import { callLabel, valueText } from './label.ts';
 
 /** An operation on the same object. */

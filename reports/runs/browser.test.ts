@@ -5,9 +5,9 @@ import type { Browser, BrowserContextOptions, Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { type RunsServer, serveRuns } from '../../harness/cli/serve/server.ts';
 import { loadRules, registry } from '../../harness/registry.ts';
-import { barriersIn } from '../support/accessible.ts';
-import { findBrowser, launchBrowser } from '../support/browser.ts';
-import { hostile, smallInput, smallResult } from '../support/small.ts';
+import { barriersIn } from '../test-support/accessible.ts';
+import { findBrowser, launchBrowser } from '../test-support/browser.ts';
+import { hostile, smallInput, smallResult } from '../test-support/small.ts';
 import { runEntry } from './entry.ts';
 
 const executable = findBrowser();

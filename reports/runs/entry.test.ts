@@ -4,8 +4,8 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
 import { loadRules, registry } from '../../harness/registry.ts';
-import { fixtureInput } from '../support/fixture.ts';
-import { collectingOutput, smallInput, smallResult } from '../support/small.ts';
+import { fixtureInput } from '../test-support/fixture.ts';
+import { collectingOutput, smallInput, smallResult } from '../test-support/small.ts';
 import { runEntry, runEntrySchema } from './entry.ts';
 
 const rules = await loadRules();

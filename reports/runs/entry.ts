@@ -2,7 +2,7 @@
  * A run in one line: `summary.json` in its directory, for lists of runs, and a line of `trend.jsonl`, which CI keeps to see a trend.
  */
 import { z } from 'zod';
-import { defined } from '../../harness/history/defined.ts';
+import { defined } from '../../core/util/defined.ts';
 import { nearestRank, sortedLatencies } from '../aggregate/latency.ts';
 import { clientOperations } from '../aggregate/operations.ts';
 import { type Rules, tellRun } from '../story/index.ts';

@@ -1,7 +1,7 @@
 /** Headlines for leaders and fencing tokens. */
-import { pauseLeader } from '../../harness/evidence/fencing.ts';
-import { type FactsOf, factsOf, type RunEvidence } from '../../harness/evidence/index.ts';
-import type { Evidence } from '../../harness/history/index.ts';
+import { pauseLeader } from '../../core/evidence/fencing.ts';
+import { type FactsOf, factsOf, type RunEvidence } from '../../core/evidence/index.ts';
+import type { Evidence } from '../../core/history/index.ts';
 import { resolveTraffic } from '../evidence.ts';
 import { formatDuration, listOf } from '../text/format.ts';
 import type { Rule, Rules } from './rules.ts';

@@ -1,8 +1,8 @@
 /** When something happened, and which fault was active then. */
 
-import type { FaultRecord, RunEvidence } from '../../harness/evidence/index.ts';
-import { maxOf } from '../../harness/history/extremes.ts';
-import type { Evidence, Operation, RuleViolations } from '../../harness/history/index.ts';
+import type { FaultRecord, RunEvidence } from '../../core/evidence/index.ts';
+import type { Evidence, Operation, RuleViolations } from '../../core/history/index.ts';
+import { maxOf } from '../../core/util/extremes.ts';
 import { resolveOperations, resolveTraffic } from '../evidence.ts';
 import { formatDuration } from '../text/format.ts';
 

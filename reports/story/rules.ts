@@ -2,8 +2,8 @@
  * What reports say about a violated rule: a headline, and whether the damage lasts. A checker's evidence has the whole sentence. A headline is
  * shorter, and names who did what. Each domain has its own rules, in the file of its name.
  */
-import type { RunEvidence } from '../../harness/evidence/index.ts';
-import type { Evidence } from '../../harness/history/index.ts';
+import type { RunEvidence } from '../../core/evidence/index.ts';
+import type { Evidence } from '../../core/history/index.ts';
 import { shortenIds } from '../text/format.ts';
 
 export interface Rule {

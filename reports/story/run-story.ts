@@ -1,6 +1,6 @@
 /** What a run showed, in the few sentences that every report begins with: the verdict, its reason, and what stays unknown. */
-import type { FaultRecord } from '../../harness/evidence/index.ts';
-import type { CheckResult } from '../../harness/history/index.ts';
+import type { FaultRecord } from '../../core/evidence/index.ts';
+import type { CheckResult } from '../../core/history/index.ts';
 import { clientOperations } from '../aggregate/operations.ts';
 import { firstSentence, formatDuration, formatShare, plural, shortenIds } from '../text/format.ts';
 import type { ReportInput } from '../types.ts';

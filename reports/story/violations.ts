@@ -1,6 +1,6 @@
 /** Groups the violations of a run by the rule that they broke, the worst first. One with a known moment comes before one without, because it points at a fault. */
-import type { RunEvidence } from '../../harness/evidence/index.ts';
-import type { CheckResult, Evidence, RuleViolations } from '../../harness/history/index.ts';
+import type { RunEvidence } from '../../core/evidence/index.ts';
+import type { CheckResult, Evidence, RuleViolations } from '../../core/history/index.ts';
 import { contradictionIn } from '../linearizability/from-evidence.ts';
 import { type Story, tellStory } from '../linearizability/story.ts';
 import { impossibleCall, reason } from '../linearizability/words.ts';

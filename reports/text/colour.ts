@@ -1,7 +1,7 @@
 /**
  * Colours for the terminal. Colour never carries a meaning alone: a mark or a word always says the same.
  */
-import type { Verdict } from '../../harness/history/index.ts';
+import type { Verdict } from '../../core/history/index.ts';
 import { letThrough } from './escape.ts';
 
 export type Tone = 'good' | 'bad' | 'doubt' | 'quiet' | 'strong';

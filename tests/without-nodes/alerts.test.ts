@@ -2,7 +2,7 @@
 import { readFileSync } from 'node:fs';
 import path from 'node:path';
 import { describe, expect, it } from 'vitest';
-import { alertNames, alertsFiring, checkRules, promtoolIsHere, rulesPath, type Series } from '../support/promtool.ts';
+import { alertNames, alertsFiring, checkRules, promtoolIsHere, rulesPath, type Series } from '../test-support/promtool.ts';
 
 if (!promtoolIsHere && process.env['CI_REQUIRE_ALL'] !== '1')
   console.warn('alerts: SKIPPED, since there is no promtool here; on Debian it comes with `apt-get install prometheus`');

@@ -2,7 +2,7 @@
 import { closeSync, existsSync, openSync, readFileSync } from 'node:fs';
 import path from 'node:path';
 import { describe, expect, it } from 'vitest';
-import { startHarness } from '../support/whole-run.ts';
+import { startHarness } from '../test-support/whole-run.ts';
 
 const cases = path.resolve(process.env['SEAMPROOF_CASES'] ?? path.resolve(import.meta.dirname, '../../../shared/cases'), 'check');
 const index = path.join(cases, 'INDEX.tsv');

@@ -25,22 +25,24 @@ function check(): { readonly status: number | null; readonly said: string } {
 }
 
 const forbidden = [
-  ['history-imports-nothing-of-ours', 'harness/history/index.ts', 'harness/config/index.ts'],
-  ['pipeline-imports-only-itself', 'target-pipeline/main.ts', 'harness/history/operation.ts'],
+  ['core-imports-nothing-of-ours', 'core/history/index.ts', 'harness/config/index.ts'],
+  ['pipeline-imports-only-itself', 'target-pipeline/main.ts', 'core/history/operation.ts'],
   ['nothing-imports-the-pipeline', 'harness/run/index.ts', 'target-pipeline/main.ts'],
   ['checkers-see-only-evidence', 'checkers/saga.ts', 'harness/run/index.ts'],
   ['reports-see-only-evidence', 'reports/html.ts', 'nemesis/index.ts'],
-  ['nemeses-see-only-interfaces', 'nemesis/pause.ts', 'harness/drivers/local.ts'],
-  ['core-knows-no-domain', 'checkers/set/index.ts', 'checkers/orders/ids.ts'],
-  ['domains-stand-apart', 'nemesis/retries/storm.ts', 'harness/evidence/fencing.ts'],
+  ['nemeses-see-only-interfaces', 'nemesis/pause.ts', 'drivers/local.ts'],
+  ['general-code-knows-no-domain', 'checkers/set/index.ts', 'checkers/orders/ids.ts'],
+  ['domains-stand-apart', 'nemesis/retries/storm.ts', 'core/evidence/fencing.ts'],
   ['examples-use-what-is-exported', 'examples/shop.ts', 'harness/targets/target.ts'],
-  ['only-the-top-composes', 'harness/links/plane.ts', 'harness/cli/progress.ts'],
+  ['only-the-top-composes', 'harness/client/pool.ts', 'harness/cli/progress.ts'],
+  ['proxy-imports-only-core', 'proxy/plane.ts', 'drivers/local.ts'],
+  ['drivers-import-only-core', 'drivers/docker.ts', 'harness/config/index.ts'],
 ] as const;
 
 describe('import boundaries', () => {
   it('pass what keeps to them', () => {
-    write('harness/history/index.ts', 'export const one = 1;\n');
-    write('checkers/index.ts', "export { one } from '../harness/history/index.ts';\n");
+    write('core/history/index.ts', 'export const one = 1;\n');
+    write('checkers/index.ts', "export { one } from '../core/history/index.ts';\n");
     expect(check()).toEqual({ status: 0, said: expect.stringContaining('2 files, 1 imports') });
   });
 
@@ -64,7 +66,7 @@ describe('import boundaries', () => {
   it('refuse input and output where there must be none, imports that lead nowhere, and cycles', () => {
     write('checkers/saga.ts', "import 'node:fs';\n");
     write('target-pipeline/store/replica.ts', "import 'node:fs/promises';\n");
-    write('harness/links/plane.ts', "import './missing.ts';\n");
+    write('proxy/plane.ts', "import './missing.ts';\n");
     write('reports/a.ts', "import { b } from './b.ts';\nexport const a = (): unknown => b;\n");
     write('reports/b.ts', "import { a } from './a.ts';\nexport const b = (): unknown => a;\n");
     const { status, said } = check();

@@ -5,7 +5,7 @@ import { writeFile } from 'node:fs/promises';
 import path from 'node:path';
 import { gzipSync } from 'node:zlib';
 import { afterEach, beforeEach, expect, it, onTestFinished } from 'vitest';
-import { runHarness, startHarness, temporaryDirectory } from '../support/whole-run.ts';
+import { runHarness, startHarness, temporaryDirectory } from '../test-support/whole-run.ts';
 
 let directory: ReturnType<typeof temporaryDirectory>;
 beforeEach(() => {

@@ -3,7 +3,7 @@ import { execFileSync } from 'node:child_process';
 import { appendFileSync, copyFileSync, existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { type FinishedRun, runHarness, startHarness, temporaryDirectory } from '../support/whole-run.ts';
+import { type FinishedRun, runHarness, startHarness, temporaryDirectory } from '../test-support/whole-run.ts';
 
 const root = path.resolve(import.meta.dirname, '../..');
 const corpora = process.env['SEAMPROOF_CORPORA'] ?? path.resolve(root, '../shared/corpora');

@@ -2,9 +2,9 @@
 import { existsSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import path from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { commandsIn } from '../support/commands-in-docs.ts';
-import { isPlaceholder, listCommandsAndFlags, rehearse, writeExampleFiles } from '../support/rehearsal.ts';
-import { runHarness, temporaryDirectory } from '../support/whole-run.ts';
+import { commandsIn } from '../test-support/commands-in-docs.ts';
+import { isPlaceholder, listCommandsAndFlags, rehearse, writeExampleFiles } from '../test-support/rehearsal.ts';
+import { runHarness, temporaryDirectory } from '../test-support/whole-run.ts';
 
 const root = path.resolve(import.meta.dirname, '../..');
 const pages = [

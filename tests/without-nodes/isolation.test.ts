@@ -3,7 +3,7 @@ import { appendFileSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import path from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { afterAll, describe, expect, it } from 'vitest';
-import { type FinishedRun, runHarness, temporaryDirectory } from '../support/whole-run.ts';
+import { type FinishedRun, runHarness, temporaryDirectory } from '../test-support/whole-run.ts';
 
 const directory = temporaryDirectory();
 afterAll(() => directory.remove());

@@ -2,7 +2,7 @@
 import { writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { type FinishedRun, runHarness, temporaryDirectory } from '../support/whole-run.ts';
+import { type FinishedRun, runHarness, temporaryDirectory } from '../test-support/whole-run.ts';
 
 const harmful = '::error::forged\u001b[2J\u001b[32m\r\u009b\u202e\u200b##[error]##vso[a]\n::error::forged\n✓ VALID';
 /** Has no spaces, because `runHarness` splits its line at them. */

@@ -2,7 +2,7 @@
  * Lists the initial states to try for an object whose state before the first operation is unknown. The list is complete: if any initial
  * state explains the history of the object, one of the list does too.
  */
-import { minOf } from '../../../harness/history/extremes.ts';
+import { minOf } from '../../../core/util/extremes.ts';
 import { amountOf, type Call, canonical, type Model, type ModelName, UNKNOWN_OUTPUT } from '../../models/index.ts';
 import { invocationPositions, type Partition, type PartitionedHistory } from '../partitions.ts';
 import { NEVER } from '../problem.ts';

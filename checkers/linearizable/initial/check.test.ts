@@ -1,11 +1,11 @@
 import { describe, expect, it } from 'vitest';
-import type { Operation } from '../../../harness/history/index.ts';
+import type { Operation } from '../../../core/history/index.ts';
 import { type Model, type ModelName, models } from '../../models/index.ts';
 import { checkLinearizable } from '../index.ts';
-import { oracle } from '../testing/oracle.ts';
-import { randomFrom, randomHistory } from '../testing/random-history.ts';
-import { vocabularies } from '../testing/vocabularies.ts';
-import { history, type Line } from '../testing/write-history.ts';
+import { oracle } from '../test-support/oracle.ts';
+import { randomFrom, randomHistory } from '../test-support/random-history.ts';
+import { vocabularies } from '../test-support/vocabularies.ts';
+import { history, type Line } from '../test-support/write-history.ts';
 import { checkFromInitialStates, type InitialStates, modelsFromAnyState } from './index.ts';
 
 const limits = { timeMs: 60_000, memoryBytes: 1e9 };

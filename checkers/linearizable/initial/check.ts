@@ -5,7 +5,7 @@
  *
  * Objects with the same initial state are judged together. If several initial states are possible for an object, each is tried.
  */
-import { type Operation, shortValue } from '../../../harness/history/index.ts';
+import { type Operation, shortValue } from '../../../core/history/index.ts';
 import { canonical } from '../../models/index.ts';
 import { budgetOf } from '../budget.ts';
 import { nameCall } from '../evidence.ts';

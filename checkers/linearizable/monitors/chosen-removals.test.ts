@@ -3,8 +3,8 @@ import { type Model, models } from '../../models/index.ts';
 import { unlimited } from '../budget.ts';
 import { checkLinearizable } from '../check.ts';
 import { prepare } from '../judge.ts';
-import { crowdedHistory } from '../testing/crowded-history.ts';
-import { collection } from '../testing/crowded-workloads.ts';
+import { crowdedHistory } from '../test-support/crowded-history.ts';
+import { collection } from '../test-support/crowded-workloads.ts';
 import { canChooseRemovals, collectionMonitors, collectionSpans } from './index.ts';
 
 const histories = Number(process.env['ORACLE_HISTORIES'] ?? 300);

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { models } from '../../models/index.ts';
 import { prepare } from '../judge.ts';
-import { randomFrom, randomHistory, type Vocabulary } from '../testing/random-history.ts';
+import { randomFrom, randomHistory, type Vocabulary } from '../test-support/random-history.ts';
 import { wrongTotal } from './index.ts';
 
 const limits = { timeMs: 60_000, memoryBytes: 1e9 };

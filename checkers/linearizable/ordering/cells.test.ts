@@ -1,17 +1,17 @@
 /** Compares the solver with methods that share no code with it. The checker asks it only about hard histories, so other tests rarely reach it. */
 import { describe, expect, it } from 'vitest';
-import type { Operation } from '../../../harness/history/index.ts';
+import type { Operation } from '../../../core/history/index.ts';
 import { type Model, models } from '../../models/index.ts';
 import { budgetOf, unlimited } from '../budget.ts';
 import { checkLinearizable } from '../check.ts';
 import { modelProblem } from '../formulate.ts';
 import { prepare } from '../judge.ts';
 import { cellCalls, elementCalls } from '../monitors/index.ts';
-import { crowdedHistory } from '../testing/crowded-history.ts';
-import { changingSet, otherValues, registersWithFewValues } from '../testing/crowded-workloads.ts';
-import { oracle } from '../testing/oracle.ts';
-import { randomFrom, randomHistory, type Vocabulary } from '../testing/random-history.ts';
-import { vocabularies } from '../testing/vocabularies.ts';
+import { crowdedHistory } from '../test-support/crowded-history.ts';
+import { changingSet, otherValues, registersWithFewValues } from '../test-support/crowded-workloads.ts';
+import { oracle } from '../test-support/oracle.ts';
+import { randomFrom, randomHistory, type Vocabulary } from '../test-support/random-history.ts';
+import { vocabularies } from '../test-support/vocabularies.ts';
 import { orderCells } from './cells.ts';
 import { BYTES_PER_CLAUSE } from './solver.ts';
 

@@ -6,7 +6,7 @@
  */
 import { availableParallelism } from 'node:os';
 import { Worker } from 'node:worker_threads';
-import type { Operation } from '../../../harness/history/index.ts';
+import type { Operation } from '../../../core/history/index.ts';
 import { type Model, modelNamed } from '../../models/index.ts';
 import { realTimeOrder } from '../calls.ts';
 import { checkOneMeaning } from '../check.ts';

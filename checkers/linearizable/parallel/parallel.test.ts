@@ -1,13 +1,13 @@
 /** Message channels replace the threads here. They clone and transfer messages as real threads do. Tests of whole runs use real threads. */
 import { MessageChannel } from 'node:worker_threads';
 import { describe, expect, it } from 'vitest';
-import { NEMESIS, type Operation } from '../../../harness/history/index.ts';
+import { NEMESIS, type Operation } from '../../../core/history/index.ts';
 import { modelNamed, models } from '../../models/index.ts';
 import { sharedBudget } from '../budget.ts';
 import { pairCalls } from '../calls.ts';
 import { checkLinearizable } from '../check.ts';
 import type { LinearizabilityOptions, LinearizabilityResult } from '../result.ts';
-import { history, type Line } from '../testing/write-history.ts';
+import { history, type Line } from '../test-support/write-history.ts';
 import type { FromWorker, ToWorker } from './protocol.ts';
 import { serveShard } from './serve.ts';
 import { operationsOf, shardByKey } from './shards.ts';

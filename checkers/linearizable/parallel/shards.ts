@@ -2,7 +2,7 @@
  * Splits a history by key into shards, one for each thread. A shard consists of columns (typed arrays), which can be transferred to another
  * thread without a copy. It omits fields that the check does not use: the node, the intended start time and the text of an error.
  */
-import type { Operation, OperationType } from '../../../harness/history/index.ts';
+import type { Operation, OperationType } from '../../../core/history/index.ts';
 import type { Calls } from '../calls.ts';
 
 /** The client operations on some of the keys, in the order of the history. */

@@ -3,9 +3,9 @@ import { describe, expect, it } from 'vitest';
 import { type Model, type ModelName, models } from '../../models/index.ts';
 import { countedBudget } from '../budget.ts';
 import { checkLinearizable } from '../index.ts';
-import { crowdedHistory, type LiveObject } from '../testing/crowded-history.ts';
-import { collection, log, withValues } from '../testing/crowded-workloads.ts';
-import { preparedStack, stackCallsOf } from '../testing/random-stacks.ts';
+import { crowdedHistory, type LiveObject } from '../test-support/crowded-history.ts';
+import { collection, log, withValues } from '../test-support/crowded-workloads.ts';
+import { preparedStack, stackCallsOf } from '../test-support/random-stacks.ts';
 import { miscount } from './bag-counts.ts';
 import { stackConflict } from './stack-conflict.ts';
 

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { randomFrom } from '../testing/random-history.ts';
+import { randomFrom } from '../test-support/random-history.ts';
 import { Matching } from './matching.ts';
 
 /** Every way to give each seeker a partner of its own. */

@@ -1,6 +1,6 @@
 /** Each kind of sweep by itself, beside the search over all states. The histories are too long for brute force. */
 import { expect, it } from 'vitest';
-import type { Operation } from '../../../harness/history/index.ts';
+import type { Operation } from '../../../core/history/index.ts';
 import { type Model, models } from '../../models/index.ts';
 import { unlimited } from '../budget.ts';
 import { modelProblem } from '../formulate.ts';
@@ -8,10 +8,10 @@ import { prepare } from '../judge.ts';
 import type { PartitionedHistory } from '../partitions.ts';
 import { NEVER } from '../problem.ts';
 import { search } from '../search.ts';
-import { crowdedHistory } from '../testing/crowded-history.ts';
-import { collection, withValues } from '../testing/crowded-workloads.ts';
-import { oracle } from '../testing/oracle.ts';
-import { randomFrom, randomHistory } from '../testing/random-history.ts';
+import { crowdedHistory } from '../test-support/crowded-history.ts';
+import { collection, withValues } from '../test-support/crowded-workloads.ts';
+import { oracle } from '../test-support/oracle.ts';
+import { randomFrom, randomHistory } from '../test-support/random-history.ts';
 import { type CollectionCalls, callsBefore, collectionCalls } from './collection-calls.ts';
 import { QueueFronts } from './queue-fronts.ts';
 import { QueueSweep, type SweepLimits } from './queue-sweep.ts';

@@ -1,9 +1,9 @@
 /** The search for the stacks that a history can leave, beside the search that keeps each of them apart. */
 import { expect, it } from 'vitest';
 import { unlimited } from '../budget.ts';
-import { crowdedHistory } from '../testing/crowded-history.ts';
-import { collection, withValues as withFewValues } from '../testing/crowded-workloads.ts';
-import { preparedStack, randomStacks, stackCallsOf } from '../testing/random-stacks.ts';
+import { crowdedHistory } from '../test-support/crowded-history.ts';
+import { collection, withValues as withFewValues } from '../test-support/crowded-workloads.ts';
+import { preparedStack, randomStacks, stackCallsOf } from '../test-support/random-stacks.ts';
 import { withValues } from './collection-calls.ts';
 import { StackForward } from './stack-forward.ts';
 

@@ -1,9 +1,9 @@
 /** The limits of stays, beside the search over all states. */
 import { expect, it } from 'vitest';
 import { countedBudget, unlimited } from '../budget.ts';
-import { crowdedHistory } from '../testing/crowded-history.ts';
-import { collection, withValues } from '../testing/crowded-workloads.ts';
-import { preparedStack, randomStacks, stackCallsOf } from '../testing/random-stacks.ts';
+import { crowdedHistory } from '../test-support/crowded-history.ts';
+import { collection, withValues } from '../test-support/crowded-workloads.ts';
+import { preparedStack, randomStacks, stackCallsOf } from '../test-support/random-stacks.ts';
 import { bagExplained } from './bag.ts';
 import { staysExplained } from './stack-stays.ts';
 

@@ -1,10 +1,10 @@
 /** Random histories in which clients insert the same values again and again. */
 import { describe, expect, it } from 'vitest';
-import type { Operation } from '../../../harness/history/index.ts';
+import type { Operation } from '../../../core/history/index.ts';
 import { type Model, models } from '../../models/index.ts';
 import { checkLinearizable } from '../index.ts';
-import { oracle } from '../testing/oracle.ts';
-import { randomFrom, randomHistory, type Vocabulary } from '../testing/random-history.ts';
+import { oracle } from '../test-support/oracle.ts';
+import { randomFrom, randomHistory, type Vocabulary } from '../test-support/random-history.ts';
 
 const limits = { timeMs: 60_000, memoryBytes: 1e9 };
 const histories = Number(process.env['ORACLE_HISTORIES'] ?? 2_000);

@@ -1,9 +1,9 @@
 import { expect, it } from 'vitest';
-import type { Operation } from '../../../harness/history/index.ts';
+import type { Operation } from '../../../core/history/index.ts';
 import { pairCalls } from '../../evidence/index.ts';
 import { models } from '../../models/index.ts';
-import { randomFrom, randomHistory } from '../testing/random-history.ts';
-import { vocabularies } from '../testing/vocabularies.ts';
+import { randomFrom, randomHistory } from '../test-support/random-history.ts';
+import { vocabularies } from '../test-support/vocabularies.ts';
 import { timesApart } from './apart.ts';
 
 /** All pairs of calls of which the first ended before the second began. */

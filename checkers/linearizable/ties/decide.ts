@@ -2,7 +2,7 @@
  * Decides a history for which no order of events is exact (see `RealTimeOrder`). The usual methods are much faster than the search for such
  * histories, so they come first, with orders that are stricter or looser than the true one.
  */
-import type { Operation, Process } from '../../../harness/history/index.ts';
+import type { Operation, Process } from '../../../core/history/index.ts';
 import { type Budget, countedBudget, eitherBudget } from '../budget.ts';
 import { clientOf, type Ties } from '../calls.ts';
 import { nameCall } from '../evidence.ts';

@@ -1,5 +1,5 @@
 /** Judges a history in which several clients did more than one operation at the same time, and explains a violation. */
-import type { Operation, Process } from '../../../harness/history/index.ts';
+import type { Operation, Process } from '../../../core/history/index.ts';
 import { type Budget, budgetOf, eitherBudget } from '../budget.ts';
 import { clientOf, INFO } from '../calls.ts';
 import { nameCall, withIndexes } from '../evidence.ts';

@@ -1,5 +1,5 @@
 /** Proves that a contradiction among operations with equal times needs each of its operations. */
-import { NEMESIS, type Operation, type Process } from '../../../harness/history/index.ts';
+import { NEMESIS, type Operation, type Process } from '../../../core/history/index.ts';
 import type { Budget } from '../budget.ts';
 import { clientOf } from '../calls.ts';
 import { QuestionBudget } from '../contradiction.ts';

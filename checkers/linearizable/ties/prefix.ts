@@ -1,5 +1,5 @@
 /** Cuts a history in which a client's operations may share their time, and forgets results in it. */
-import type { Operation } from '../../../harness/history/index.ts';
+import type { Operation } from '../../../core/history/index.ts';
 import type { Model } from '../../models/index.ts';
 import { provesSomething } from '../answers.ts';
 import { clientOf, FAIL, INFO } from '../calls.ts';

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import type { Operation } from '../../../harness/history/index.ts';
+import type { Operation } from '../../../core/history/index.ts';
 import { type Model, type ModelName, models } from '../../models/index.ts';
 import { allowedResults } from '../allowed-results.ts';
 import { provesSomething } from '../answers.ts';
@@ -11,11 +11,11 @@ import { prepare } from '../judge.ts';
 import type { PartitionedHistory } from '../partitions.ts';
 import type { LinearizabilityOptions, LinearizabilityResult } from '../result.ts';
 import { judgedCall } from '../semantics.ts';
-import { crowdedHistory, type LiveObject } from '../testing/crowded-history.ts';
-import { collection, growingSet, log } from '../testing/crowded-workloads.ts';
-import { oracle } from '../testing/oracle.ts';
-import { randomFrom, randomHistory } from '../testing/random-history.ts';
-import { vocabularies } from '../testing/vocabularies.ts';
+import { crowdedHistory, type LiveObject } from '../test-support/crowded-history.ts';
+import { collection, growingSet, log } from '../test-support/crowded-workloads.ts';
+import { oracle } from '../test-support/oracle.ts';
+import { randomFrom, randomHistory } from '../test-support/random-history.ts';
+import { vocabularies } from '../test-support/vocabularies.ts';
 import { likelyOrder } from './likely-order.ts';
 import { searchTies } from './search.ts';
 

@@ -1,5 +1,5 @@
 /** What customers asked for, and where an answer or a record says something else. */
-import type { LedgerOrder } from '../../../harness/evidence/orders.ts';
+import type { LedgerOrder } from '../../../core/evidence/orders.ts';
 import { groupBy, numberField, stringField } from '../../evidence/index.ts';
 import { itemsOf, type OrderCall, quantitiesBySku } from '../evidence/index.ts';
 

@@ -4,9 +4,9 @@
  * The other order checkers judge whether the records of the shop agree with each other. They can do so and still be wrong for the customer:
  * another amount, another order, a refusal without a reason.
  */
-import { partOf, type RunEvidence } from '../../../harness/evidence/index.ts';
-import { type OrderPromises, ordersPart } from '../../../harness/evidence/orders.ts';
-import type { CheckResult } from '../../../harness/history/index.ts';
+import { partOf, type RunEvidence } from '../../../core/evidence/index.ts';
+import { type OrderPromises, ordersPart } from '../../../core/evidence/orders.ts';
+import type { CheckResult } from '../../../core/history/index.ts';
 import type { Checker } from '../../checker.ts';
 import {
   collectFindings,

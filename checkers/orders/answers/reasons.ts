@@ -6,7 +6,7 @@
  * customer first asked for it until an answer said that it was rejected or cancelled. If even then enough was left, the shop
  * had no reason to refuse.
  */
-import type { LedgerOrder, OrderLedger, OrderPromises } from '../../../harness/evidence/orders.ts';
+import type { LedgerOrder, OrderLedger, OrderPromises } from '../../../core/evidence/orders.ts';
 import { type Findings, operationIndexes, stringField } from '../../evidence/index.ts';
 import { type OrderCall, quantitiesBySku, showsItems, stockMayBeEventual } from '../evidence/index.ts';
 import type { Placements } from './bodies.ts';

@@ -1,6 +1,6 @@
 /** Rules about a customer who repeats a request: the same key gives the same order, and the same body is never refused as another one. */
 import { isDeepStrictEqual } from 'node:util';
-import type { LedgerOrder } from '../../../harness/evidence/orders.ts';
+import type { LedgerOrder } from '../../../core/evidence/orders.ts';
 import { type Findings, groupBy, operationIndexes } from '../../evidence/index.ts';
 import type { OrderCall } from '../evidence/index.ts';
 import type { Clause } from './clauses.ts';

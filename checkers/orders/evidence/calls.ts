@@ -1,11 +1,11 @@
 /** The operations of customers in the order workload, and their results: `place-order`, `cancel-order`, `read-order`, `read-stock`. */
 
-import type { RunEvidence } from '../../../harness/evidence/index.ts';
-import { partOf } from '../../../harness/evidence/index.ts';
-import type { OrderLedger, OrderStatus } from '../../../harness/evidence/orders.ts';
-import { ordersPart } from '../../../harness/evidence/orders.ts';
-import { defined } from '../../../harness/history/defined.ts';
-import type { Operation } from '../../../harness/history/index.ts';
+import type { RunEvidence } from '../../../core/evidence/index.ts';
+import { partOf } from '../../../core/evidence/index.ts';
+import type { OrderLedger, OrderStatus } from '../../../core/evidence/orders.ts';
+import { ordersPart } from '../../../core/evidence/orders.ts';
+import type { Operation } from '../../../core/history/index.ts';
+import { defined } from '../../../core/util/defined.ts';
 import { type Call, pairCalls } from '../../evidence/calls.ts';
 import { field, numberField, stringField } from '../../evidence/fields.ts';
 

@@ -1,6 +1,6 @@
 /** Requests by which an order's saga changes another service, each with its order and its step. */
-import type { TrafficRecord } from '../../../harness/evidence/index.ts';
-import { requestKinds } from '../../../harness/evidence/index.ts';
+import type { TrafficRecord } from '../../../core/evidence/index.ts';
+import { requestKinds } from '../../../core/evidence/index.ts';
 
 export interface EffectCall {
   readonly record: TrafficRecord;

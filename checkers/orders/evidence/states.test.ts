@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import type { OrderStatus } from '../../../harness/evidence/orders.ts';
+import type { OrderStatus } from '../../../core/evidence/orders.ts';
 import { mayMove, reachable, terminalStatuses } from './states.ts';
 
 const statuses: readonly OrderStatus[] = ['PENDING', 'RESERVED', 'CONFIRMED', 'CANCELLING', 'REJECTING', 'CANCELLED', 'REJECTED'];

@@ -1,5 +1,5 @@
 /** The states of an order form a directed graph without cycles. */
-import type { OrderStatus } from '../../../harness/evidence/orders.ts';
+import type { OrderStatus } from '../../../core/evidence/orders.ts';
 
 /** `PENDING → REJECTED` can skip `REJECTING`: nothing was reserved yet, so there is nothing to undo. */
 const successors: Readonly<Record<OrderStatus, readonly OrderStatus[]>> = {

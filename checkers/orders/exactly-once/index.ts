@@ -5,11 +5,11 @@
  * Only a key that was delivered twice can show that, so a run without one is `unknown`.
  */
 
-import { lostResponse } from '../../../harness/evidence/facts.ts';
-import type { RunEvidence } from '../../../harness/evidence/index.ts';
-import { factsOf, partOf, requestKinds } from '../../../harness/evidence/index.ts';
-import { ordersPart } from '../../../harness/evidence/orders.ts';
-import type { CheckResult } from '../../../harness/history/index.ts';
+import { lostResponse } from '../../../core/evidence/facts.ts';
+import type { RunEvidence } from '../../../core/evidence/index.ts';
+import { factsOf, partOf, requestKinds } from '../../../core/evidence/index.ts';
+import { ordersPart } from '../../../core/evidence/orders.ts';
+import type { CheckResult } from '../../../core/history/index.ts';
 import type { Checker } from '../../checker.ts';
 import { collectFindings, copiedKeys, groupBy, invalidResult, isCopy, operationOf } from '../../evidence/index.ts';
 import { type EffectCall, effectCalls, orderCalls, stockMayBeEventual } from '../evidence/index.ts';

@@ -1,5 +1,5 @@
 /** The proof of exactly-once: one key was delivered twice, left one record, and got responses that agree. */
-import type { Evidence } from '../../../harness/history/index.ts';
+import type { Evidence } from '../../../core/history/index.ts';
 import { isFinalAnswer, wasDelivered } from '../../evidence/index.ts';
 import { type EffectCall, stepName } from '../evidence/index.ts';
 import type { RecordIndex } from './record-index.ts';

@@ -1,5 +1,5 @@
 /** Finds the ledger's payments and reservations by the step that made them, and payments also by idempotency key. */
-import type { LedgerPayment, LedgerStock, OrderLedger } from '../../../harness/evidence/orders.ts';
+import type { LedgerPayment, LedgerStock, OrderLedger } from '../../../core/evidence/orders.ts';
 import { stepName } from '../evidence/index.ts';
 
 export type PaymentRecord = LedgerPayment['records'][number];

@@ -6,8 +6,8 @@
  * - a failed placement keeps no money.
  */
 
-import type { TrafficRecord } from '../../../harness/evidence/index.ts';
-import type { LedgerOrder, OrderLedger } from '../../../harness/evidence/orders.ts';
+import type { TrafficRecord } from '../../../core/evidence/index.ts';
+import type { LedgerOrder, OrderLedger } from '../../../core/evidence/orders.ts';
 import { type Findings, groupBy, mayHaveRun, operationIndexes } from '../../evidence/index.ts';
 import { type EffectCall, firstCallsByOrder, type OrderCall, stepName, terminalStatuses } from '../evidence/index.ts';
 import type { Clause } from './clauses.ts';

@@ -6,8 +6,8 @@
  *   while.
  */
 
-import type { TrafficRecord } from '../../../harness/evidence/index.ts';
-import type { LedgerOrder, OrderLedger, OrderStatus } from '../../../harness/evidence/orders.ts';
+import type { TrafficRecord } from '../../../core/evidence/index.ts';
+import type { LedgerOrder, OrderLedger, OrderStatus } from '../../../core/evidence/orders.ts';
 import { copiedKeys, type Findings, groupBy, numberField, operationIndexes } from '../../evidence/index.ts';
 import { mayHaveCancelled, type OrderCall, reachable, stockMayBeEventual } from '../evidence/index.ts';
 import type { Clause } from './clauses.ts';

@@ -2,7 +2,7 @@
  * Rule: every effect has a cause, and comes after it. Payments, reservations and events exist only for recorded orders. Money is captured
  * only after the order was recorded, and never after its payment was voided. (`money.ts` checks that a refund comes after its capture.)
  */
-import type { LedgerOrder, OrderLedger } from '../../../harness/evidence/orders.ts';
+import type { LedgerOrder, OrderLedger } from '../../../core/evidence/orders.ts';
 import type { Findings } from '../../evidence/index.ts';
 import type { Clause } from './clauses.ts';
 

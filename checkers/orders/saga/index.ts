@@ -6,11 +6,11 @@
  * run. A placement with outcome `info` may or may not have made an order. If the final state has one, the same rules apply to it.
  */
 
-import type { RunEvidence } from '../../../harness/evidence/index.ts';
-import { partOf } from '../../../harness/evidence/index.ts';
-import type { OrderLedger } from '../../../harness/evidence/orders.ts';
-import { ordersPart } from '../../../harness/evidence/orders.ts';
-import type { CheckResult } from '../../../harness/history/index.ts';
+import type { RunEvidence } from '../../../core/evidence/index.ts';
+import { partOf } from '../../../core/evidence/index.ts';
+import type { OrderLedger } from '../../../core/evidence/orders.ts';
+import { ordersPart } from '../../../core/evidence/orders.ts';
+import type { CheckResult } from '../../../core/history/index.ts';
 import type { Checker } from '../../checker.ts';
 import { collectFindings, invalidResult, isCopy, resultMaker } from '../../evidence/index.ts';
 import { concernsOrders, orderCalls } from '../evidence/index.ts';

@@ -4,7 +4,7 @@
  * - a confirmed order has exactly one capture, of its full amount, and no refund; a cancelled or rejected order keeps no money;
  * - at every moment, 0 ≤ refunded ≤ captured.
  */
-import type { LedgerOrder, LedgerPayment, OrderLedger } from '../../../harness/evidence/orders.ts';
+import type { LedgerOrder, LedgerPayment, OrderLedger } from '../../../core/evidence/orders.ts';
 import type { Findings } from '../../evidence/index.ts';
 import type { Clause } from './clauses.ts';
 import type { Progress } from './progress.ts';

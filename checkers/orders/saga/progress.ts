@@ -4,8 +4,8 @@
  * the run was interrupted, if the pipeline is slow but still makes progress, or if its leader changed recently (which happens on a machine
  * that is too busy for the leases).
  */
-import type { RunEvidence } from '../../../harness/evidence/index.ts';
-import type { OrderLedger } from '../../../harness/evidence/orders.ts';
+import type { RunEvidence } from '../../../core/evidence/index.ts';
+import type { OrderLedger } from '../../../core/evidence/orders.ts';
 import { terminalStatuses } from '../evidence/index.ts';
 
 /** How long a healed pipeline may take to finish its work. */

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import type { OrderStatus } from '../../../harness/evidence/orders.ts';
+import type { OrderStatus } from '../../../core/evidence/orders.ts';
 import { clausesOf } from '../../test-support/evidence.ts';
 import { goldenCalls, goldenLedger, order, orderRun, withOrder } from '../../test-support/orders.ts';
 import { checkSaga } from './index.ts';

@@ -6,7 +6,7 @@
  *
  * Eventual stock may be oversold for a while. The pipeline must take the oversold units back before it is quiet.
  */
-import type { LedgerOrder, LedgerStock, OrderLedger } from '../../../harness/evidence/orders.ts';
+import type { LedgerOrder, LedgerStock, OrderLedger } from '../../../core/evidence/orders.ts';
 import { type Findings, groupBy } from '../../evidence/index.ts';
 import { quantitiesBySku } from '../evidence/index.ts';
 import type { Clause } from './clauses.ts';

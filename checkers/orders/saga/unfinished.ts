@@ -1,7 +1,7 @@
 /** Rule: every acknowledged order ends. Stuck orders that were not acknowledged are reported as context. */
 
-import type { LedgerOrder, OrderLedger } from '../../../harness/evidence/orders.ts';
-import type { Evidence } from '../../../harness/history/index.ts';
+import type { LedgerOrder, OrderLedger } from '../../../core/evidence/orders.ts';
+import type { Evidence } from '../../../core/history/index.ts';
 import { type Findings, operationIndexes } from '../../evidence/index.ts';
 import { type OrderCall, terminalStatuses } from '../evidence/index.ts';
 import type { Clause } from './clauses.ts';

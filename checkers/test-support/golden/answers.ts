@@ -1,7 +1,7 @@
 /** The golden orders, with a shop that promises something. `a` was confirmed, `b` cancelled and `c` rejected. */
 
-import type { RunEvidence } from '../../../harness/evidence/index.ts';
-import type { OrderPromises } from '../../../harness/evidence/orders.ts';
+import type { RunEvidence } from '../../../core/evidence/index.ts';
+import type { OrderPromises } from '../../../core/evidence/orders.ts';
 import type { CallRecord } from '../evidence.ts';
 import {
   confirmed,

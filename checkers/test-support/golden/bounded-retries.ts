@@ -1,8 +1,8 @@
 /** Variants of the golden storm: fifty captures a second, two seconds without a response, retries within their budget. */
 
-import type { RunEvidence, TrafficRecord } from '../../../harness/evidence/index.ts';
-import type { RetryStormFacts } from '../../../harness/evidence/retries.ts';
-import { defined } from '../../../harness/history/defined.ts';
+import type { RunEvidence, TrafficRecord } from '../../../core/evidence/index.ts';
+import type { RetryStormFacts } from '../../../core/evidence/retries.ts';
+import { defined } from '../../../core/util/defined.ts';
 import type { Clause } from '../../retries/clauses.ts';
 import { longestRecoveryMs } from '../../retries/facts.ts';
 import { withoutOperations } from '../evidence.ts';

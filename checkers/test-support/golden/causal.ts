@@ -1,6 +1,6 @@
 /** The golden orders with an event for each that was confirmed or cancelled. */
 
-import type { OrderLedger } from '../../../harness/evidence/orders.ts';
+import type { OrderLedger } from '../../../core/evidence/orders.ts';
 import { logOf } from '../evidence.ts';
 import { orderRun, payment, stamp, withoutLedger, withPayments } from '../orders.ts';
 import type { Golden } from './golden.ts';

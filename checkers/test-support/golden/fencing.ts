@@ -1,5 +1,5 @@
 /** Variants of the golden leader change, in which every replica refuses a held write of the deposed leader. */
-import type { SignalSample } from '../../../harness/evidence/index.ts';
+import type { SignalSample } from '../../../core/evidence/index.ts';
 import type { Clause } from '../../fencing/clauses.ts';
 import { type CallSketch, finalReadsFrom, logOf } from '../evidence.ts';
 import { cell, changeCalls, evidenceFrom, golden, isStale, key, times, toEveryReplica } from '../leader-change.ts';

@@ -1,5 +1,5 @@
 /** The golden orders with invoices: `a` is confirmed, `b` was cancelled afterwards, `c` is rejected. */
-import type { OrderStatus } from '../../../harness/evidence/orders.ts';
+import type { OrderStatus } from '../../../core/evidence/orders.ts';
 import { cutShort, orderRun, withoutLedger } from '../orders.ts';
 import type { Golden } from './golden.ts';
 

@@ -2,7 +2,7 @@
  * Golden evidence for one checker. For each rule there is evidence that breaks this rule and no other, and legal evidence that comes close to
  * breaking it. There is also evidence that shows nothing.
  */
-import type { RunEvidence } from '../../../harness/evidence/index.ts';
+import type { RunEvidence } from '../../../core/evidence/index.ts';
 
 export interface Golden<Clause extends string = string> {
   readonly clauses: Readonly<Record<Clause, GoldenClause<Clause>>>;

@@ -1,4 +1,4 @@
-import type { Operation } from '../../../harness/history/index.ts';
+import type { Operation } from '../../../core/history/index.ts';
 import { evidenceOf } from '../evidence.ts';
 import type { Golden } from './golden.ts';
 

@@ -1,6 +1,6 @@
 /** Objects that are judged only by the responses that clients got: sets, counters, queues, ids, accounts. */
 
-import { defined } from '../../../harness/history/defined.ts';
+import { defined } from '../../../core/util/defined.ts';
 import { type CallRecord, evidenceOf, historyOf } from '../evidence.ts';
 import { placing } from '../orders.ts';
 import type { Golden } from './golden.ts';

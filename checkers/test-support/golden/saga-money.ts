@@ -1,5 +1,5 @@
 /** Payments of the golden orders: 100 cents were captured for `a`, and 200 cents were captured and refunded for `b`. */
-import type { LedgerPayment } from '../../../harness/evidence/orders.ts';
+import type { LedgerPayment } from '../../../core/evidence/orders.ts';
 import { confirmed, cutShort, goldenLedger, order, orderRun, payment, withOrder, withPayments } from '../orders.ts';
 import type { GoldenClause } from './golden.ts';
 

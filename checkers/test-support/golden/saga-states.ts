@@ -1,5 +1,5 @@
 /** States of the golden orders, and the states that customers read: `a` ended as CONFIRMED, `b` as CANCELLED, `c` as REJECTED. */
-import type { LedgerOrder } from '../../../harness/evidence/orders.ts';
+import type { LedgerOrder } from '../../../core/evidence/orders.ts';
 import type { CallRecord } from '../evidence.ts';
 import { goldenCalls, goldenLedger, order, orderRun, placing, reading, stamp, withOrder } from '../orders.ts';
 import type { GoldenClause } from './golden.ts';

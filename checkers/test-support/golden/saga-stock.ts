@@ -1,5 +1,5 @@
 /** Stock of the golden orders: of ten mugs, two were sold to `a`, and three were reserved for `b` and released again. */
-import type { LedgerStock } from '../../../harness/evidence/orders.ts';
+import type { LedgerStock } from '../../../core/evidence/orders.ts';
 import { confirmed, cutShort, goldenCalls, order, orderRun, payment, readingStock, rejected, sku, stock, withOrder } from '../orders.ts';
 import type { GoldenClause } from './golden.ts';
 

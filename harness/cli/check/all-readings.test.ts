@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { forms } from '../../history/formats/test-support/recorded.ts';
+import { forms } from '../../../core/formats/test-support/recorded.ts';
 import { judgeHistory } from './judging.ts';
 import type { CheckSettings } from './settings.ts';
 

@@ -1,6 +1,6 @@
 /** Judges a history under each of its readings, if the reader had to guess what some results or flags mean. */
-import { type Guess, HistoryFormatError, type HistoryReading } from '../../history/formats/index.ts';
-import type { Verdict } from '../../history/index.ts';
+import { type Guess, HistoryFormatError, type HistoryReading } from '../../../core/formats/index.ts';
+import type { Verdict } from '../../../core/history/index.ts';
 import type { CheckSettings } from './settings.ts';
 
 export interface ReadingVerdict {

@@ -1,7 +1,7 @@
 /** Judges a history whose lines and times contradict each other under both orders, because either may be the true one. */
 import type { LinearizabilityResult } from '../../../checkers/index.ts';
-import type { EventList, HistoryReading } from '../../history/formats/index.ts';
-import type { Verdict } from '../../history/index.ts';
+import type { EventList, HistoryReading } from '../../../core/formats/index.ts';
+import type { Verdict } from '../../../core/history/index.ts';
 import type { GivenOrder } from './settings.ts';
 
 interface JudgedOrder {

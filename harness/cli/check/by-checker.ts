@@ -1,11 +1,11 @@
 /** `harness check --checker`: judges a history, or all evidence of a finished run, with one checker of runs. */
 import path from 'node:path';
 import type { Checker } from '../../../checkers/index.ts';
+import { type CheckResult, shortText } from '../../../core/history/index.ts';
+import { standardInput } from '../../../core/history/text-file.ts';
+import { defined } from '../../../core/util/defined.ts';
 import { escapeLine, formatCount, painter, verdictMark, verdictTone } from '../../../reports/index.ts';
 import { exitCodeForVerdict, suggest, UsageError } from '../../config/index.ts';
-import { defined } from '../../history/defined.ts';
-import { type CheckResult, shortText } from '../../history/index.ts';
-import { standardInput } from '../../history/text-file.ts';
 import { withDefinitions } from '../../run/own-definitions.ts';
 import { readRun } from '../../run/stored/saved-run.ts';
 import type { Arguments, RegistryContext } from '../command.ts';

@@ -1,7 +1,7 @@
 /** Checkers of runs expect what the harness records. These steps give a file the meaning that it has under a model. */
 import { type Checker, pairCalls, timesApart } from '../../../checkers/index.ts';
-import { type EventList, HistoryFormatError, looksIndependent, splitIndependent } from '../../history/formats/index.ts';
-import type { CheckResult, Operation } from '../../history/index.ts';
+import { type EventList, HistoryFormatError, looksIndependent, splitIndependent } from '../../../core/formats/index.ts';
+import type { CheckResult, Operation } from '../../../core/history/index.ts';
 import { plainRemovals } from './empty-words.ts';
 import { emptyWhereMissing, readsOnlyFrom } from './missing-objects.ts';
 import type { PlainReads } from './read-values.ts';

@@ -1,11 +1,11 @@
 /** Reads a history into operations, judges them, and explains a violation. */
 import { allowedResults, type LinearizabilityOptions } from '../../../checkers/index.ts';
+import { type EventColumns, readingOf } from '../../../core/formats/fast/columns/index.ts';
+import { type HistoryReading, looksIndependent, readHistory } from '../../../core/formats/index.ts';
+import type { Operation } from '../../../core/history/index.ts';
+import { readText } from '../../../core/history/text-file.ts';
+import { defined } from '../../../core/util/defined.ts';
 import { type Story, tellStory } from '../../../reports/index.ts';
-import { type EventColumns, readingOf } from '../../history/columns/index.ts';
-import { defined } from '../../history/defined.ts';
-import { type HistoryReading, looksIndependent, readHistory } from '../../history/formats/index.ts';
-import type { Operation } from '../../history/index.ts';
-import { readText } from '../../history/text-file.ts';
 import { withTornLine } from './cut-off.ts';
 import { findHint } from './hints.ts';
 import { countNilReads, type Judged, type Judging, judgeHistory, optionsFor } from './judging.ts';

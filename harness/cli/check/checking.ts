@@ -1,6 +1,6 @@
-import { type EventColumns, readColumns } from '../../history/columns/index.ts';
-import { HistoryFormatError } from '../../history/formats/index.ts';
-import { standardInput } from '../../history/text-file.ts';
+import { type EventColumns, readColumns } from '../../../core/formats/fast/columns/index.ts';
+import { HistoryFormatError } from '../../../core/formats/index.ts';
+import { standardInput } from '../../../core/history/text-file.ts';
 import { judgeColumns } from './plain-columns.ts';
 import { type CheckRequest, reportEveryCharacters, type Send } from './protocol.ts';
 import { afterReading } from './time-left.ts';

@@ -1,6 +1,6 @@
 /** Files that combine two awkward things, each of which the check handles by itself. */
 import { describe, expect, it } from 'vitest';
-import { looksIndependent, parseHistory } from '../../history/formats/index.ts';
+import { looksIndependent, parseHistory } from '../../../core/formats/index.ts';
 import { judgeHistory } from './judging.ts';
 import type { CheckSettings } from './settings.ts';
 import { violationNotes } from './violation-notes.ts';

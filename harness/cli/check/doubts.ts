@@ -1,7 +1,7 @@
 /** Finds reasons in a file why a violation in its operations may be none. */
 import type { LinearizabilityResult } from '../../../checkers/index.ts';
-import type { HistoryReading } from '../../history/formats/index.ts';
-import type { Operation } from '../../history/index.ts';
+import type { HistoryReading } from '../../../core/formats/index.ts';
+import type { Operation } from '../../../core/history/index.ts';
 import type { CheckSettings } from './settings.ts';
 
 export const mayHaveDoubts = (reading: HistoryReading, settings: CheckSettings): boolean =>

@@ -1,5 +1,5 @@
 /** Understands removals that say in words that nothing was there, such as `dequeue → "empty"`. Models expect `null`. */
-import type { Operation } from '../../history/index.ts';
+import type { Operation } from '../../../core/history/index.ts';
 import type { PlainReads } from './read-values.ts';
 
 const removals: ReadonlySet<string> = new Set(['dequeue', 'pop']);

@@ -1,9 +1,9 @@
 /** Judges a history file with a checker of runs. The rules for order, missing lines and time are those of the check with a model. */
 import type { Checker } from '../../../checkers/index.ts';
-import { defined } from '../../history/defined.ts';
-import { type EventList, type HistoryFormat, HistoryFormatError, type HistoryReading, readHistory } from '../../history/formats/index.ts';
-import type { CheckResult } from '../../history/index.ts';
-import { readText } from '../../history/text-file.ts';
+import { type EventList, type HistoryFormat, HistoryFormatError, type HistoryReading, readHistory } from '../../../core/formats/index.ts';
+import type { CheckResult } from '../../../core/history/index.ts';
+import { readText } from '../../../core/history/text-file.ts';
+import { defined } from '../../../core/util/defined.ts';
 import { judgeReadings } from './all-readings.ts';
 import { differingOrdersWords } from './both-orders.ts';
 import { type Judge, judgeRefusals, judgeTies, plainHistory } from './checker-meanings.ts';

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { parseHistory } from '../../history/formats/index.ts';
+import { parseHistory } from '../../../core/formats/index.ts';
 import { findHint } from './hints.ts';
 import { type Judging, judgeHistory } from './judging.ts';
 import { readCheckOptions } from './options.ts';

@@ -3,8 +3,8 @@
  * users often begin with 0. A hint is never a guess: the history was judged again with these settings.
  */
 import { type LinearizabilityResult, modelsFromAnyState } from '../../../checkers/index.ts';
-import { defined } from '../../history/defined.ts';
-import { shortText } from '../../history/short-value.ts';
+import { shortText } from '../../../core/history/short-value.ts';
+import { defined } from '../../../core/util/defined.ts';
 import { countNilReads, type Judged, type Judging, judgeHistory } from './judging.ts';
 import { statesLeftOver } from './left-over.ts';
 import { modelFor } from './model-for.ts';

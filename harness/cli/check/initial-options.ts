@@ -1,7 +1,7 @@
 /** Reads `--initial` and `--initial-by-key`, and checks that the states fit the model. */
 import { modelsFromAnyState } from '../../../checkers/index.ts';
+import { parseExactly } from '../../../core/formats/index.ts';
 import { UsageError } from '../../config/index.ts';
-import { parseExactly } from '../../history/formats/index.ts';
 import { type ModelSettings, modelFor } from './model-for.ts';
 import type { CheckSettings } from './settings.ts';
 

@@ -3,9 +3,9 @@ import { existsSync, readdirSync, statSync } from 'node:fs';
 import { readFile } from 'node:fs/promises';
 import path from 'node:path';
 import type { ModelName } from '../../../checkers/index.ts';
+import { standardInput } from '../../../core/history/text-file.ts';
+import { defined } from '../../../core/util/defined.ts';
 import { UsageError } from '../../config/index.ts';
-import { defined } from '../../history/defined.ts';
-import { standardInput } from '../../history/text-file.ts';
 import { runFiles } from '../../run/stored/files.ts';
 import { modelNames } from './options.ts';
 

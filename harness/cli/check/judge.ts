@@ -2,8 +2,8 @@
 import { statSync } from 'node:fs';
 import { Worker } from 'node:worker_threads';
 import { modelNamed } from '../../../checkers/index.ts';
+import { standardInput } from '../../../core/history/text-file.ts';
 import { UsageError } from '../../config/index.ts';
-import { standardInput } from '../../history/text-file.ts';
 import { checkHistory } from './checking.ts';
 import { modelNames } from './options.ts';
 import { type CheckProgress, startProgress } from './progress.ts';

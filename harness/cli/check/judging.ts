@@ -7,9 +7,9 @@ import {
   type Model,
   otherValues,
 } from '../../../checkers/index.ts';
-import { defined } from '../../history/defined.ts';
-import { type EventList, type HistoryReading, splitIndependent } from '../../history/formats/index.ts';
-import { NEMESIS, type Operation } from '../../history/index.ts';
+import { type EventList, type HistoryReading, splitIndependent } from '../../../core/formats/index.ts';
+import { NEMESIS, type Operation } from '../../../core/history/index.ts';
+import { defined } from '../../../core/util/defined.ts';
 import { judgeReadings, type ReadingVerdict, withKnownValues } from './all-readings.ts';
 import { judgeOrders } from './both-orders.ts';
 import { mayHaveDoubts, unlessInDoubt } from './doubts.ts';

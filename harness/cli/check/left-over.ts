@@ -3,8 +3,8 @@
  * operation had put them there. The caller has to judge the history again to find out whether the guess explains it.
  */
 import type { Model } from '../../../checkers/index.ts';
-import { groupBy } from '../../history/group-by.ts';
-import type { Operation } from '../../history/index.ts';
+import type { Operation } from '../../../core/history/index.ts';
+import { groupBy } from '../../../core/util/group-by.ts';
 
 /** A longer list would not help a reader. */
 const mostValues = 100;

@@ -1,5 +1,5 @@
 /** Names the callers of a lock in a history that doesn't: each client is one. */
-import type { Operation } from '../../history/index.ts';
+import type { Operation } from '../../../core/history/index.ts';
 import type { PlainReads } from './read-values.ts';
 
 export function namedOwners(operations: readonly Operation[]): PlainReads {

@@ -1,6 +1,6 @@
 /** Understands a read of `null` from a counter, a set or a log. Stores create these with the first change, and report them as missing before. */
-import { isPlainFailure } from '../../history/formats/index.ts';
-import type { Operation } from '../../history/index.ts';
+import { isPlainFailure } from '../../../core/formats/index.ts';
+import type { Operation } from '../../../core/history/index.ts';
 import type { PlainReads } from './read-values.ts';
 
 const emptyOf: Readonly<Record<string, unknown>> = { counter: 0, set: [], 'append-log': [] };

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { checkFromInitialStates, models } from '../../../checkers/index.ts';
-import { parseHistory } from '../../history/formats/index.ts';
+import { parseHistory } from '../../../core/formats/index.ts';
 import { findHint } from './hints.ts';
 import { type Judging, judgeHistory } from './judging.ts';
 import { nearViolation } from './near-violation.ts';

@@ -1,7 +1,7 @@
 /** Cuts the operations around a violation out of a long history, so that a question about them takes little time. */
 import { isDeepStrictEqual } from 'node:util';
-import type { EventList } from '../../history/formats/index.ts';
-import { NEMESIS, type Operation } from '../../history/index.ts';
+import type { EventList } from '../../../core/formats/index.ts';
+import { NEMESIS, type Operation } from '../../../core/history/index.ts';
 import { isOnKey, type Judged } from './judging.ts';
 
 /** How many events of the violated object to keep on each side, at least. */

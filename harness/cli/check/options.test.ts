@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
+import { parseHistory } from '../../../core/formats/index.ts';
 import { UsageError } from '../../config/index.ts';
-import { parseHistory } from '../../history/formats/index.ts';
 import { readCheckOptions } from './options.ts';
 
 describe('the flags of harness check', () => {

@@ -1,8 +1,8 @@
 /** Reads and validates the flags of `harness check`, before any file is read. */
 import { type ModelName, modelNamed, models } from '../../../checkers/index.ts';
+import type { HistoryFormat } from '../../../core/formats/index.ts';
+import { defined } from '../../../core/util/defined.ts';
 import { parseDurationMs, suggest, UsageError } from '../../config/index.ts';
-import { defined } from '../../history/defined.ts';
-import type { HistoryFormat } from '../../history/formats/index.ts';
 import type { Arguments, Flag } from '../command.ts';
 import { initialByKeyOf, initialOf } from './initial-options.ts';
 import { type CheckSettings, orders, partitionings } from './settings.ts';

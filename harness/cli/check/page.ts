@@ -1,7 +1,7 @@
 /** Writes the page of `harness check --html`. */
 import path from 'node:path';
+import { defined } from '../../../core/util/defined.ts';
 import { checkPage, loadReportClient } from '../../../reports/index.ts';
-import { defined } from '../../history/defined.ts';
 import { savePage } from './save-page.ts';
 import { type CheckReport, examinedWords, facts } from './words.ts';
 

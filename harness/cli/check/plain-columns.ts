@@ -3,7 +3,7 @@
  * understands other names and forms, and explains a violation.
  */
 import { explainColumns, type LinearizabilityResult } from '../../../checkers/index.ts';
-import { type EventColumns, INVOKE, NULL, OK, OTHER, plainOrder } from '../../history/columns/index.ts';
+import { type EventColumns, INVOKE, NULL, OK, OTHER, plainOrder } from '../../../core/formats/fast/columns/index.ts';
 import { modelFor } from './model-for.ts';
 import type { CheckDone } from './protocol.ts';
 import type { CheckSettings } from './settings.ts';

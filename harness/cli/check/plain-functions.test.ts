@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { type ModelName, models } from '../../../checkers/index.ts';
-import { parseHistory } from '../../history/formats/index.ts';
+import { parseHistory } from '../../../core/formats/index.ts';
 import { judgeHistory } from './judging.ts';
 import { readCheckOptions } from './options.ts';
 import { plainFunctions } from './plain-functions.ts';

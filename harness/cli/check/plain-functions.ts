@@ -1,5 +1,5 @@
 /** Finds the functions of the model in a history whose recorder gave them other names, such as `compare-and-set`, `register/write` or `GET`. */
-import type { Operation } from '../../history/index.ts';
+import type { Operation } from '../../../core/history/index.ts';
 
 /** Words for the same function. Which of them is meant depends on the model. */
 const sameFunction: readonly (readonly string[])[] = [

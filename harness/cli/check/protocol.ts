@@ -3,8 +3,8 @@
  * thread, the main thread can show its progress, interrupt it, and go on if the check runs out of memory.
  */
 import type { LinearizabilityResult } from '../../../checkers/index.ts';
+import type { HistoryFormat, OrderSource } from '../../../core/formats/index.ts';
 import type { Story } from '../../../reports/index.ts';
-import type { HistoryFormat, OrderSource } from '../../history/formats/index.ts';
 import type { Hint } from './hints.ts';
 import type { CheckSettings, Partitioning } from './settings.ts';
 

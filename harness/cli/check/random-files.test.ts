@@ -4,11 +4,11 @@
  */
 import { describe, expect, it } from 'vitest';
 import { type Model, type ModelName, models } from '../../../checkers/index.ts';
-import { oracle } from '../../../checkers/linearizable/testing/oracle.ts';
-import { type Random, randomFrom, randomHistory } from '../../../checkers/linearizable/testing/random-history.ts';
-import { vocabularies } from '../../../checkers/linearizable/testing/vocabularies.ts';
-import { parseHistory } from '../../history/formats/index.ts';
-import type { Operation } from '../../history/index.ts';
+import { oracle } from '../../../checkers/linearizable/test-support/oracle.ts';
+import { type Random, randomFrom, randomHistory } from '../../../checkers/linearizable/test-support/random-history.ts';
+import { vocabularies } from '../../../checkers/linearizable/test-support/vocabularies.ts';
+import { parseHistory } from '../../../core/formats/index.ts';
+import type { Operation } from '../../../core/history/index.ts';
 import { judgeHistory } from './judging.ts';
 
 const histories = Number(process.env['ORACLE_HISTORIES'] ?? 2_000) / 10;

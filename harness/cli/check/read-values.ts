@@ -2,7 +2,7 @@
  * Finds the value in what a recorder wrote down for a read. Some recorders keep the whole response, such as `{"value":3}` or the rows `[3]`, and
  * some have a word such as "nil" for no value. This can only help: a value that no operation wrote would be a violation.
  */
-import { type Operation, shortValue } from '../../history/index.ts';
+import { type Operation, shortValue } from '../../../core/history/index.ts';
 
 export interface PlainReads {
   readonly operations: readonly Operation[];

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { type HistoryReading, parseHistory } from '../../history/formats/index.ts';
-import { forms } from '../../history/formats/test-support/recorded.ts';
+import { type HistoryReading, parseHistory } from '../../../core/formats/index.ts';
+import { forms } from '../../../core/formats/test-support/recorded.ts';
 import { judgeHistory } from './judging.ts';
 import type { CheckSettings } from './settings.ts';
 

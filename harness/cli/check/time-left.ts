@@ -1,6 +1,6 @@
 /** Shares the time limit between reading and judging. */
 import type { LinearizabilityResult } from '../../../checkers/index.ts';
-import { standardInput } from '../../history/text-file.ts';
+import { standardInput } from '../../../core/history/text-file.ts';
 import type { CheckSettings } from './settings.ts';
 
 /** Reading for this long is free. So a limit of a few milliseconds stops the search, and not the reading of a small file. */

@@ -2,7 +2,7 @@
  * Understands registers whose values have versions. Jepsen's tests of etcd record a value as `[version value]`, and a compare-and-set as
  * `[version [expected new]]`. The version is only known when the operation has ended.
  */
-import type { Operation } from '../../history/index.ts';
+import type { Operation } from '../../../core/history/index.ts';
 import type { PlainReads } from './read-values.ts';
 
 export function plainVersions(operations: readonly Operation[]): PlainReads {

@@ -1,6 +1,6 @@
 /** Notes for a violation whose explanation would mislead without them. */
-import type { HistoryReading } from '../../history/formats/index.ts';
-import { NEMESIS, type Operation, shortText } from '../../history/index.ts';
+import type { HistoryReading } from '../../../core/formats/index.ts';
+import { NEMESIS, type Operation, shortText } from '../../../core/history/index.ts';
 import type { Judged } from './judging.ts';
 import type { CheckSettings, Partitioning } from './settings.ts';
 

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { sequential } from '../../../checkers/linearizable/testing/write-history.ts';
+import { sequential } from '../../../checkers/linearizable/test-support/write-history.ts';
 import { painter, tellStory } from '../../../reports/index.ts';
 import { violation } from './violation.ts';
 

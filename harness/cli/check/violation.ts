@@ -1,4 +1,6 @@
 /** Explains a violation: the impossible operation, the contradiction step by step, and orders that explain everything before. */
+
+import { shortValue } from '../../../core/history/index.ts';
 import {
   doubts,
   impossibleCall,
@@ -11,7 +13,6 @@ import {
   type StoryCall,
   steps,
 } from '../../../reports/index.ts';
-import { shortValue } from '../../history/index.ts';
 
 type Paint = ReturnType<typeof painter>;
 

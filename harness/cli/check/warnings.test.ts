@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { parseHistory } from '../../history/formats/index.ts';
+import { parseHistory } from '../../../core/formats/index.ts';
 import { judgeHistory } from './judging.ts';
 import { readCheckOptions } from './options.ts';
 import { warningsFor } from './warnings.ts';

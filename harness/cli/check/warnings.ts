@@ -1,5 +1,5 @@
 /** Facts that a reader needs to judge the result of a check. */
-import { shortValue } from '../../history/index.ts';
+import { shortValue } from '../../../core/history/index.ts';
 import type { Judged } from './judging.ts';
 import { modelFor } from './model-for.ts';
 import type { CheckSettings, Partitioning } from './settings.ts';

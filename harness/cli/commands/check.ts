@@ -1,9 +1,9 @@
 /** `harness check` judges a recorded history from its file alone, also those of other tools: see docs/checking-histories.md. */
 import path from 'node:path';
+import { standardInput } from '../../../core/history/text-file.ts';
+import { defined } from '../../../core/util/defined.ts';
 import { escapeLine, runReporters } from '../../../reports/index.ts';
 import { exitCodeForVerdict } from '../../config/index.ts';
-import { defined } from '../../history/defined.ts';
-import { standardInput } from '../../history/text-file.ts';
 import { withoutEnd } from '../check/cut-off.ts';
 import { findHistory, refuseWithoutModel } from '../check/input.ts';
 import { jsonReport } from '../check/json.ts';

@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { callsFor } from '../../client/index.ts';
-import { testCatalogue } from '../../config/test-support.ts';
+import { testCatalogue } from '../../config/test-support/index.ts';
 import { registry } from '../../registry.ts';
 import { findTarget } from '../../targets/index.ts';
 import { missingIn } from '../../workloads/index.ts';

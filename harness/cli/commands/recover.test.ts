@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import type { Recovery } from '../../drivers/index.ts';
+import type { Recovery } from '../../../drivers/index.ts';
 import { describeRecoveries } from './recover.ts';
 
 const recovery = (recovered: Partial<Recovery>): Recovery => ({

@@ -4,8 +4,8 @@
  */
 import { existsSync } from 'node:fs';
 import path from 'node:path';
+import type { RecoveredProcess, Recovery } from '../../../drivers/index.ts';
 import { defaults, environmentNameOf, exitCodes, UsageError } from '../../config/index.ts';
-import type { RecoveredProcess, Recovery } from '../../drivers/index.ts';
 import type { Command } from '../command.ts';
 
 export const recoverCommand: Command = {
@@ -20,7 +20,7 @@ export const recoverCommand: Command = {
     if (!existsSync(directory) && args['runs-directory'] !== undefined) {
       throw new UsageError({ code: 'run-not-found', happened: `there is no ${directory}`, expected: 'a directory with runs' });
     }
-    const { recoverAll } = await import('../../drivers/index.ts');
+    const { recoverAll } = await import('../../../drivers/index.ts');
     const recoveries = existsSync(directory) ? await recoverAll(directory, { kinds: registry.drivers }) : [];
     io.stdout(describeRecoveries(recoveries, workingDirectory));
     return recoveries.some(({ outcome, left, elsewhere }) => outcome === 'unreadable' || left.length + elsewhere.left.length > 0)

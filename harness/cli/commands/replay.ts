@@ -1,6 +1,6 @@
 /** `harness replay` repeats the load and the faults of a finished run, at the same times. */
 import path from 'node:path';
-import type { RunVerdict } from '../../history/index.ts';
+import type { RunVerdict } from '../../../core/history/index.ts';
 import { readRunSetup } from '../../run/stored/saved-run.ts';
 import type { Command, Flag } from '../command.ts';
 import { configOf, settingFlags } from '../config-of.ts';

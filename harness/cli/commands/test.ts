@@ -1,7 +1,7 @@
 /** `harness test` starts the target, sends it load, injects faults and judges the result. Its flags are in `harness/config/settings.ts`. */
 import path from 'node:path';
+import { isInside } from '../../../drivers/networks/enter.ts';
 import { exitCodes, type ResolvedConfig } from '../../config/index.ts';
-import { isInside } from '../../drivers/networks/enter.ts';
 import type { Command, CommandContext } from '../command.ts';
 import { configOf, settingFlags } from '../config-of.ts';
 import { describeSchedule } from '../describe-schedule.ts';

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { resolveForTest } from '../../config/test-support.ts';
+import { resolveForTest } from '../../config/test-support/index.ts';
 import { registry } from '../../registry.ts';
 import { prepare } from '../../run/index.ts';
 import { planScore } from '../../run/several/score/index.ts';

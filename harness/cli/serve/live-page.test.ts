@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
 import { runEntry } from '../../../reports/runs/index.ts';
-import { smallInput, smallResult } from '../../../reports/support/small.ts';
+import { smallInput, smallResult } from '../../../reports/test-support/small.ts';
 import { loadRules, registry } from '../../registry.ts';
 import { withLivePage } from './live-page.ts';
 

@@ -1,8 +1,8 @@
 /** How a run under way is doing, from the files that it writes: how much of the load has passed, its rate, and the faults that are active. */
 import { open, readFile } from 'node:fs/promises';
 import path from 'node:path';
+import { NEMESIS, parseOperation } from '../../../core/history/index.ts';
 import { formatCount, formatDuration, formatRate } from '../../../reports/index.ts';
-import { NEMESIS, parseOperation } from '../../history/index.ts';
 import { runFiles } from '../../run/stored/files.ts';
 
 export interface LiveState {

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { runEntry } from '../../../reports/runs/index.ts';
-import { hostile, smallInput, smallResult } from '../../../reports/support/small.ts';
+import { hostile, smallInput, smallResult } from '../../../reports/test-support/small.ts';
 import { loadRules, registry } from '../../registry.ts';
 import { createListing } from './listing.ts';
 import { type RunsServer, serveRuns } from './server.ts';

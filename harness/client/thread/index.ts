@@ -5,9 +5,9 @@
 import { appendFileSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { Worker } from 'node:worker_threads';
+import { isDefinite, type OperationError } from '../../../core/history/index.ts';
+import { messageOf } from '../../../core/util/message-of.ts';
 import type { Random } from '../../generator/index.ts';
-import { isDefinite, type OperationError } from '../../history/index.ts';
-import { messageOf } from '../../message-of.ts';
 import type { NodePlace } from '../definition.ts';
 import { createHomes } from '../homes.ts';
 import { Refusal } from '../refusal.ts';

@@ -1,5 +1,5 @@
 /** What the harness and the thread of a user's client tell each other. */
-import type { ErrorCode } from '../../history/index.ts';
+import type { ErrorCode } from '../../../core/history/index.ts';
 import type { CallContext, NodePlace } from '../definition.ts';
 import type { ClientOperation, Endpoint } from '../types.ts';
 

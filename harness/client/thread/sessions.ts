@@ -1,5 +1,5 @@
 /** Gives each logical client a session of its own, and throws away those that may be broken. */
-import type { Process } from '../../history/index.ts';
+import type { Process } from '../../../core/history/index.ts';
 import type { CallContext, ClientPlace, NodePlace, OwnClient } from '../definition.ts';
 import { hostAndPortOf } from '../places.ts';
 import type { Endpoint } from '../types.ts';

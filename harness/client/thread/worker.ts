@@ -3,8 +3,8 @@
  * it, fill its memory, throw in a callback) leaves the clock and the evidence of the harness alone.
  */
 import { parentPort, workerData } from 'node:worker_threads';
+import { messageOf } from '../../../core/util/message-of.ts';
 import { loadDefaultExport } from '../../load-module.ts';
-import { messageOf } from '../../message-of.ts';
 import { type CallContext, type ClientMembers, callsFor, type InitialState, type OwnClient, type WorkloadCalls } from '../definition.ts';
 import { importLibrary } from '../libraries.ts';
 import { Refusal } from '../refusal.ts';

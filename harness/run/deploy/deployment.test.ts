@@ -5,13 +5,13 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { setTimeout as timer } from 'node:timers/promises';
 import { describe, expect, it, onTestFinished } from 'vitest';
-import { openJournal } from '../../drivers/index.ts';
-import { createLocalDriver } from '../../drivers/local-driver.ts';
-import { defined } from '../../history/defined.ts';
-import { createProxyPlane } from '../../links/index.ts';
-import { http1 } from '../../protocols/http1/index.ts';
+import { defined } from '../../../core/util/defined.ts';
+import { openJournal } from '../../../drivers/index.ts';
+import { createLocalDriver } from '../../../drivers/local-driver.ts';
+import { createProxyPlane } from '../../../proxy/index.ts';
+import { http1 } from '../../../proxy/protocols/http1/index.ts';
 import type { Target } from '../../targets/index.ts';
-import { scriptTarget, serves, testDeployment } from '../test-support.ts';
+import { scriptTarget, serves, testDeployment } from '../test-support/index.ts';
 import { deploy } from './deployment.ts';
 
 interface Options {

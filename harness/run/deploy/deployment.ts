@@ -1,12 +1,12 @@
 /** Connects the harness's clients to the nodes of a target. The driver starts the nodes, or finds them when they already run. */
 import path from 'node:path';
+import { withDeadline } from '../../../core/util/deadline.ts';
+import { httpUrl } from '../../../core/util/http-url.ts';
+import { InfrastructureError } from '../../../core/util/infrastructure-error.ts';
+import { messageOf } from '../../../core/util/message-of.ts';
+import type { AttachedDriver, NodeAddress, Preparation, RunDriver } from '../../../drivers/index.ts';
 import type { ChangingMembers } from '../../../nemesis/index.ts';
-import { withDeadline } from '../../deadline.ts';
-import type { AttachedDriver, NodeAddress, Preparation, RunDriver } from '../../drivers/index.ts';
-import { httpUrl } from '../../http-url.ts';
-import { InfrastructureError } from '../../infrastructure-error.ts';
-import type { LinkProtocol, ProxyPlane } from '../../links/index.ts';
-import { messageOf } from '../../message-of.ts';
+import type { LinkProtocol, ProxyPlane } from '../../../proxy/index.ts';
 import { type DeploymentOptions, portNumbers, portsByName, type Target, type TargetNode } from '../../targets/index.ts';
 import { changeMembers } from './membership.ts';
 import { lastLogLines } from './node-ends.ts';

@@ -3,9 +3,9 @@
  * run does not begin when there is any.
  */
 import { type Checker, composeVerdict } from '../../../checkers/index.ts';
-import { withDeadline } from '../../deadline.ts';
-import type { RunEvidence } from '../../evidence/index.ts';
-import { InfrastructureError } from '../../infrastructure-error.ts';
+import type { RunEvidence } from '../../../core/evidence/index.ts';
+import { withDeadline } from '../../../core/util/deadline.ts';
+import { InfrastructureError } from '../../../core/util/infrastructure-error.ts';
 import type { Run } from '../run.ts';
 import { awaitQuiet } from '../settle/quiesce.ts';
 import type { Deployment } from './deployment.ts';

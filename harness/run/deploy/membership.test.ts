@@ -4,12 +4,12 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { setTimeout as timer } from 'node:timers/promises';
 import { expect, onTestFinished, test } from 'vitest';
-import { openJournal } from '../../drivers/index.ts';
-import { createLocalDriver } from '../../drivers/local-driver.ts';
-import { createProxyPlane } from '../../links/index.ts';
-import { http1 } from '../../protocols/http1/index.ts';
+import { openJournal } from '../../../drivers/index.ts';
+import { createLocalDriver } from '../../../drivers/local-driver.ts';
+import { createProxyPlane } from '../../../proxy/index.ts';
+import { http1 } from '../../../proxy/protocols/http1/index.ts';
 import type { Membership, Target } from '../../targets/index.ts';
-import { scriptTarget, serves, testDeployment } from '../test-support.ts';
+import { scriptTarget, serves, testDeployment } from '../test-support/index.ts';
 import { deploy } from './deployment.ts';
 
 const { signal } = new AbortController();

@@ -1,7 +1,8 @@
 /** Lets nodes leave the system and join it again, as its target says. While a node is away, the rest of the run doesn't count on it. */
+
+import { withDeadline } from '../../../core/util/deadline.ts';
+import { messageOf } from '../../../core/util/message-of.ts';
 import type { ChangingMembers } from '../../../nemesis/index.ts';
-import { withDeadline } from '../../deadline.ts';
-import { messageOf } from '../../message-of.ts';
 import type { Membership, OtherNodes, Target, TargetNode } from '../../targets/index.ts';
 import type { PreparedNodes } from './start-nodes.ts';
 

@@ -1,9 +1,9 @@
 /** Leads what nodes send each other through proxies, and tells each node how it reaches the others. */
 
-import type { AttachedDriver, NodeAddress, NodePlace, OwnWay, RunDriver } from '../../drivers/index.ts';
-import { defined } from '../../history/defined.ts';
-import { httpUrl } from '../../http-url.ts';
-import type { LinkProtocol, ProxyPlane } from '../../links/index.ts';
+import { defined } from '../../../core/util/defined.ts';
+import { httpUrl } from '../../../core/util/http-url.ts';
+import type { AttachedDriver, NodeAddress, NodePlace, OwnWay, RunDriver } from '../../../drivers/index.ts';
+import type { LinkProtocol, ProxyPlane } from '../../../proxy/index.ts';
 import { type Port, portsByName, type Target, type TargetNode } from '../../targets/index.ts';
 
 export interface Peers {

@@ -1,7 +1,7 @@
 /** A mistake in the queries of a target would otherwise show only after the load. */
-import { withDeadline } from '../../deadline.ts';
-import { InfrastructureError } from '../../infrastructure-error.ts';
-import { messageOf } from '../../message-of.ts';
+import { withDeadline } from '../../../core/util/deadline.ts';
+import { InfrastructureError } from '../../../core/util/infrastructure-error.ts';
+import { messageOf } from '../../../core/util/message-of.ts';
 import type { Run } from '../run.ts';
 import type { Deployment } from './deployment.ts';
 

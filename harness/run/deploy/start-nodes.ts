@@ -1,10 +1,10 @@
 /** Starts the nodes of a target. What they send each other passes through proxies. */
 import { statSync } from 'node:fs';
 import path from 'node:path';
-import type { NodeAddress, NodePlace, NodeSpec, RunDriver } from '../../drivers/index.ts';
-import { defined } from '../../history/defined.ts';
-import { InfrastructureError } from '../../infrastructure-error.ts';
-import type { LinkProtocol, ProxyPlane } from '../../links/index.ts';
+import { defined } from '../../../core/util/defined.ts';
+import { InfrastructureError } from '../../../core/util/infrastructure-error.ts';
+import type { NodeAddress, NodePlace, NodeSpec, RunDriver } from '../../../drivers/index.ts';
+import type { LinkProtocol, ProxyPlane } from '../../../proxy/index.ts';
 import { type DeploymentOptions, portNumbers, type StartCommand, type Target, type TargetNode } from '../../targets/index.ts';
 import { type Peers, peersByCaller, peersByName } from './peers.ts';
 

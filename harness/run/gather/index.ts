@@ -1,6 +1,6 @@
 /** Collects the evidence for the checkers, from the results of the phases and from the files of the run. */
-import type { RunEvidence } from '../../evidence/index.ts';
-import { defined } from '../../history/defined.ts';
+import type { RunEvidence } from '../../../core/evidence/index.ts';
+import { defined } from '../../../core/util/defined.ts';
 import type { Run } from '../run.ts';
 import { readNodeLogs } from './node-logs.ts';
 import { readSignals } from './signals.ts';

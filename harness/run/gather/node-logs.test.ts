@@ -2,7 +2,7 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { afterEach, beforeEach, expect, it } from 'vitest';
-import type { LogRecord } from '../../evidence/index.ts';
+import type { LogRecord } from '../../../core/evidence/index.ts';
 import { longestLine, readNodeLogs } from './node-logs.ts';
 
 let directory = '';

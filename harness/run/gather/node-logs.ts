@@ -3,7 +3,7 @@ import { createReadStream, existsSync } from 'node:fs';
 import { readdir } from 'node:fs/promises';
 import path from 'node:path';
 import { scanOutput } from '../../../checkers/log-pattern/index.ts';
-import { assertionReader, type LogRecord, type RunEvidence } from '../../evidence/index.ts';
+import { assertionReader, type LogRecord, type RunEvidence } from '../../../core/evidence/index.ts';
 import type { Target } from '../../targets/index.ts';
 import { runFiles } from '../stored/files.ts';
 

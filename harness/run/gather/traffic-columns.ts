@@ -2,7 +2,7 @@
  * Keeps requests in columns. As objects, those of an hour need half a gigabyte of the heap. Here each of them is a small object that reads its
  * members from the columns, and equal texts are kept once.
  */
-import type { TrafficRecord } from '../../evidence/index.ts';
+import type { TrafficRecord } from '../../../core/evidence/index.ts';
 
 /** Other values than numbers are texts and short lists, of which few are different. */
 const columns: Readonly<Record<keyof TrafficRecord, 'number' | 'value'>> = {

@@ -1,6 +1,6 @@
 /** Reads the traffic of a run from its file. */
-import type { TrafficRecord } from '../../evidence/index.ts';
-import { readJsonLines } from '../../history/index.ts';
+import type { TrafficRecord } from '../../../core/evidence/index.ts';
+import { readJsonLines } from '../../../core/history/index.ts';
 import type { Registry } from '../registry.ts';
 import { trafficColumns } from './traffic-columns.ts';
 

@@ -1,5 +1,5 @@
 /** Makes sure that every fault ends. After a time limit the fault is told to heal; if it doesn't, the run stops waiting for it. */
-import type { FaultRecord } from '../../evidence/index.ts';
+import type { FaultRecord } from '../../../core/evidence/index.ts';
 
 export interface FaultLimits {
   /** How long the fault may take before it is told to heal. */

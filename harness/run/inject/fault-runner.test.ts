@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
+import type { FaultRecord } from '../../../core/evidence/index.ts';
+import { createRecorder } from '../../../core/history/index.ts';
 import type { Nemesis, NemesisContext, PlannedFault } from '../../../nemesis/index.ts';
-import type { FaultRecord } from '../../evidence/index.ts';
-import { createRecorder } from '../../history/index.ts';
 import { type FaultRunnerOptions, runFaults } from './fault-runner.ts';
 
 const planned = (nemesis: string, number = 1): PlannedFault => ({ id: `${nemesis}-${number}`, nemesis, atMs: 0, options: {} });

@@ -1,7 +1,8 @@
 /** Injects the faults of a schedule at their times, heals them even after an error, and records both in the history. */
+
+import type { FaultRecord } from '../../../core/evidence/index.ts';
+import { NEMESIS, type Recorder } from '../../../core/history/index.ts';
 import type { Nemesis, NemesisContext, PlannedFault } from '../../../nemesis/index.ts';
-import type { FaultRecord } from '../../evidence/index.ts';
-import { NEMESIS, type Recorder } from '../../history/index.ts';
 import { entryNamed } from '../registry.ts';
 import { type FaultLimits, injectWithin } from './fault-deadline.ts';
 

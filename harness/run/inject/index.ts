@@ -1,8 +1,9 @@
 /** Runs at the same time as the load: warm-up, a clean window, the planned faults, and another clean window. */
+
+import type { FaultRecord } from '../../../core/evidence/index.ts';
+import { defined } from '../../../core/util/defined.ts';
 import type { Calibration, NemesisContext, PlannedFault } from '../../../nemesis/index.ts';
-import type { FaultRecord } from '../../evidence/index.ts';
 import { createRandom } from '../../generator/index.ts';
-import { defined } from '../../history/defined.ts';
 import type { Deployment } from '../deploy/index.ts';
 import { entryNamed } from '../registry.ts';
 import type { Run } from '../run.ts';

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { createRecorder } from '../../history/index.ts';
+import { createRecorder } from '../../../core/history/index.ts';
 import { awaitRareChange } from './rare-change.ts';
 
 /** A virtual clock: each sleep lets clients begin what they planned until then. Returns how long the fault waited. */

@@ -2,7 +2,7 @@
  * Chooses the moment at which a fault begins. What goes wrong when a leader is lost often concerns a change that clients rarely make, such as a
  * cancellation. So each fault waits a little for such a change, and hits it on its way.
  */
-import { NEMESIS, type Operation } from '../../history/index.ts';
+import { NEMESIS, type Operation } from '../../../core/history/index.ts';
 
 const waitMaxMs = 1000;
 const pollMs = 5;

@@ -1,8 +1,8 @@
 /** Gives a nemesis access to the deployed target: its nodes, roles, leader and health. */
 import { request } from 'undici';
+import { withDeadline } from '../../../core/util/deadline.ts';
+import { defined } from '../../../core/util/defined.ts';
 import type { Calibration, TargetProbe } from '../../../nemesis/index.ts';
-import { withDeadline } from '../../deadline.ts';
-import { defined } from '../../history/defined.ts';
 import { type Ports, portsByName, type Target } from '../../targets/index.ts';
 import type { Deployment } from '../deploy/deployment.ts';
 

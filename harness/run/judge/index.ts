@@ -1,8 +1,8 @@
 /** Judges a run: the verdict of the checkers, the thresholds, and the exit code that follows from both. */
 import { type CheckLimits, composeVerdict, doubtOfBaseline } from '../../../checkers/index.ts';
+import type { RunEvidence } from '../../../core/evidence/index.ts';
+import type { RunVerdict } from '../../../core/history/index.ts';
 import { exitCodeForVerdict, exitCodes, worstExitCode } from '../../config/index.ts';
-import type { RunEvidence } from '../../evidence/index.ts';
-import type { RunVerdict } from '../../history/index.ts';
 import { type JudgedThreshold, judgeThresholds } from '../../thresholds/index.ts';
 import { courseChecker } from '../remarks.ts';
 import type { Run } from '../run.ts';

@@ -1,7 +1,7 @@
 /** Saves a finished run and writes its reports. */
 import path from 'node:path';
+import type { RunEvidence } from '../../../core/evidence/index.ts';
 import { type ReporterEntry, type ReportInput, runReporters } from '../../../reports/index.ts';
-import type { RunEvidence } from '../../evidence/index.ts';
 import type { RunIo } from '../io.ts';
 import type { Run } from '../run.ts';
 import { saveRun } from '../stored/saved-run.ts';

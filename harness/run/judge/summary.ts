@@ -1,9 +1,9 @@
 /** The summary of a run for its reports: settings, versions and figures. */
 import path from 'node:path';
+import { NEMESIS, type Operation } from '../../../core/history/index.ts';
+import { defined } from '../../../core/util/defined.ts';
 import type { OutcomeCounts, RunSummary } from '../../../reports/index.ts';
 import { isTargetFile, replayCommand, targetName } from '../../config/index.ts';
-import { defined } from '../../history/defined.ts';
-import { NEMESIS, type Operation } from '../../history/index.ts';
 import { packageVersion } from '../../package-version.ts';
 import type { Run } from '../run.ts';
 import type { Judgement } from './index.ts';

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { resolveForTest } from '../../config/test-support.ts';
+import { resolveForTest } from '../../config/test-support/index.ts';
 import type { Deployment } from '../deploy/deployment.ts';
 import type { Run } from '../run.ts';
 import { calibrateLoad } from './calibration.ts';

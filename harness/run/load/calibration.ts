@@ -2,10 +2,11 @@
  * Measures the capacity of the role that a fault will overload, on this machine, and calculates the load from it. For a few seconds before
  * the load, the harness saturates all nodes of the role at once, because they share the machine and their stores.
  */
+
+import { withDeadline } from '../../../core/util/deadline.ts';
+import { InfrastructureError } from '../../../core/util/infrastructure-error.ts';
+import { messageOf } from '../../../core/util/message-of.ts';
 import type { Calibration } from '../../../nemesis/index.ts';
-import { withDeadline } from '../../deadline.ts';
-import { InfrastructureError } from '../../infrastructure-error.ts';
-import { messageOf } from '../../message-of.ts';
 import type { Deployment } from '../deploy/index.ts';
 import { entryNamed } from '../registry.ts';
 import type { Run } from '../run.ts';

@@ -1,10 +1,10 @@
 /** Opens the client that performs the operations of the run: the target's own, in a thread, or else the one of the harness. */
 import path from 'node:path';
+import { withDeadline } from '../../../core/util/deadline.ts';
+import { InfrastructureError } from '../../../core/util/infrastructure-error.ts';
+import { messageOf } from '../../../core/util/message-of.ts';
 import { callsFor, placesOf, startThreadClient, type ThreadClient, type WorkloadClient } from '../../client/index.ts';
-import { withDeadline } from '../../deadline.ts';
 import { createRandom } from '../../generator/index.ts';
-import { InfrastructureError } from '../../infrastructure-error.ts';
-import { messageOf } from '../../message-of.ts';
 import { optionValuesOf, requestsFor } from '../../targets/index.ts';
 import type { Deployment } from '../deploy/index.ts';
 import type { Run } from '../run.ts';

@@ -8,8 +8,8 @@ import { parentPort, workerData } from 'node:worker_threads';
 import { type CheckLimits, models, OnlineLinearizability } from '../../../checkers/index.ts';
 import { type IsolationLevel, OnlineIsolation } from '../../../checkers/isolation/index.ts';
 import { isRegisterOperation } from '../../../checkers/linearizable/index.ts';
-import { isTransaction } from '../../history/formats/transactions/index.ts';
-import { parseOperation } from '../../history/index.ts';
+import { isTransaction } from '../../../core/formats/transactions/index.ts';
+import { parseOperation } from '../../../core/history/index.ts';
 
 /**
  * - `violation`: no order of the operations explains the history so far. This is the last message.

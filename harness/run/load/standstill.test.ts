@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { NEMESIS } from '../../history/index.ts';
+import { NEMESIS } from '../../../core/history/index.ts';
 import { longestStandstillNs } from './standstill.ts';
 
 const history = [

@@ -3,7 +3,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
-import { resolveForTest } from '../../config/test-support.ts';
+import { resolveForTest } from '../../config/test-support/index.ts';
 import { registry } from '../../registry.ts';
 import { prepare as prepareRun } from './index.ts';
 

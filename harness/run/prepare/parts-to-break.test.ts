@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
+import type { Obstacle } from '../../../drivers/index.ts';
 import { resolveConfig } from '../../config/index.ts';
-import { problemOf, testCatalogue } from '../../config/test-support.ts';
-import type { Obstacle } from '../../drivers/index.ts';
+import { problemOf, testCatalogue } from '../../config/test-support/index.ts';
 import { registry } from '../../registry.ts';
 import { completeTarget } from '../../targets/complete-target.ts';
 import { partsToBreak } from './parts-to-break.ts';

@@ -2,10 +2,11 @@
  * Faults of clocks and disks happen inside the nodes if the target has a switch for them (`nodeFaults`). Otherwise the driver breaks the machines of its
  * nodes. Where neither is possible, the run is refused before anything is deployed.
  */
+
+import { defined } from '../../../core/util/defined.ts';
+import type { MachinePart, Obstacle } from '../../../drivers/index.ts';
 import type { PlannedFault } from '../../../nemesis/index.ts';
 import { type ResolvedConfig, UsageError } from '../../config/index.ts';
-import type { MachinePart, Obstacle } from '../../drivers/index.ts';
-import { defined } from '../../history/defined.ts';
 import type { Target } from '../../targets/index.ts';
 import { entryNamed, type Registry } from '../registry.ts';
 

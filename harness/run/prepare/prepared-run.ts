@@ -1,6 +1,6 @@
+import type { MachinePart } from '../../../drivers/index.ts';
 import type { SchedulePlan } from '../../../nemesis/index.ts';
 import type { ResolvedConfig } from '../../config/index.ts';
-import type { MachinePart } from '../../drivers/index.ts';
 import type { Target } from '../../targets/index.ts';
 import type { Workload } from '../../workloads/index.ts';
 import type { Registry } from '../registry.ts';

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { resolveConfig } from '../../config/index.ts';
-import { problemOf, testCatalogue } from '../../config/test-support.ts';
+import { problemOf, testCatalogue } from '../../config/test-support/index.ts';
 import { registry } from '../../registry.ts';
 import { completeTarget } from '../../targets/complete-target.ts';
 import type { Target } from '../../targets/index.ts';

@@ -1,4 +1,6 @@
 /** Reads or plans the faults of a run, and refuses faults that are impossible, before anything is deployed. */
+
+import { defined } from '../../../core/util/defined.ts';
 import {
   clients,
   defaultsOf,
@@ -10,7 +12,6 @@ import {
 } from '../../../nemesis/index.ts';
 import { formatDuration, type ResolvedConfig, UsageError } from '../../config/index.ts';
 import { createRandom } from '../../generator/index.ts';
-import { defined } from '../../history/defined.ts';
 import { portsByName, type Target } from '../../targets/index.ts';
 import { entryNamed, type Registry } from '../registry.ts';
 import { readSchedule } from '../stored/schedule-file.ts';

@@ -2,8 +2,9 @@
  * After the load: starts all nodes that are down, waits until the target is quiet, and reads its final state. After an interruption it does
  * the same but waits less. A step that fails adds a remark, and the run continues to its verdict.
  */
-import { withDeadline } from '../../deadline.ts';
-import { partOf } from '../../evidence/index.ts';
+
+import { partOf } from '../../../core/evidence/index.ts';
+import { withDeadline } from '../../../core/util/deadline.ts';
 import type { Deployment } from '../deploy/index.ts';
 import { readTraffic } from '../gather/traffic.ts';
 import type { Run } from '../run.ts';

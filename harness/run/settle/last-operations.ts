@@ -2,9 +2,10 @@
  * The last operations of a workload, such as a read of everything, once the target is quiet. Clients perform them, so they are part of the history.
  * Afterwards the target can take back what its `setup` did.
  */
+
+import { messageOf } from '../../../core/util/message-of.ts';
 import { noStats, runClients, sumOfStats } from '../../client/index.ts';
 import { timeLimit } from '../../generator/index.ts';
-import { messageOf } from '../../message-of.ts';
 import type { Deployment } from '../deploy/index.ts';
 import { openClient, runOnce } from '../load/client.ts';
 import type { Run } from '../run.ts';

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import type { NodeState } from '../../drivers/index.ts';
+import type { NodeState } from '../../../drivers/index.ts';
 import { createRemarks } from '../remarks.ts';
 import { startAllNodes } from './start-all-nodes.ts';
 

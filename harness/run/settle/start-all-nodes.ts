@@ -2,8 +2,9 @@
  * Starts every node that is down after the load. Faults are healed by then, but a node may have ended by itself, or a fault may have failed
  * to heal. With nodes missing, the later behaviour of the target would prove nothing.
  */
-import type { Driver } from '../../drivers/index.ts';
-import { messageOf } from '../../message-of.ts';
+
+import { messageOf } from '../../../core/util/message-of.ts';
+import type { Driver } from '../../../drivers/index.ts';
 import type { Remarks } from '../remarks.ts';
 
 export interface StartAllNodesOptions {

@@ -1,6 +1,7 @@
 /** Runs the same schedule several times. Failures that depend on the order of events occur only in some runs; this measures how often. */
+
+import { defined } from '../../../core/util/defined.ts';
 import { exitCodes, worstExitCode } from '../../config/index.ts';
-import { defined } from '../../history/defined.ts';
 import type { Trial, TrialWithReport } from './trial.ts';
 
 export interface RepeatOptions {

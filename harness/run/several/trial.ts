@@ -1,9 +1,10 @@
 /** One run among several, reduced to the few results by which runs are counted and compared. */
+
+import type { Verdict } from '../../../core/history/index.ts';
+import { InfrastructureError } from '../../../core/util/infrastructure-error.ts';
 import type { SchedulePlan } from '../../../nemesis/index.ts';
 import type { ReportInput } from '../../../reports/index.ts';
 import { exitCodes, type ResolvedConfig } from '../../config/index.ts';
-import type { Verdict } from '../../history/index.ts';
-import { InfrastructureError } from '../../infrastructure-error.ts';
 import type { RunIo } from '../io.ts';
 import type { Registry } from '../registry.ts';
 import { runTest } from '../run-test.ts';

@@ -1,6 +1,6 @@
 import { existsSync } from 'node:fs';
 import path from 'node:path';
-import { controlDirectoryName } from '../../drivers/index.ts';
+import { controlDirectoryName } from '../../../drivers/index.ts';
 
 /** Names of the files in a run's directory. */
 export const runFiles = {

@@ -2,9 +2,9 @@
 import { readFile } from 'node:fs/promises';
 import path from 'node:path';
 import { z } from 'zod';
+import type { FaultRecord } from '../../../core/evidence/index.ts';
+import type { RunVerdict } from '../../../core/history/index.ts';
 import type { ReportInput, RunSummary } from '../../../reports/index.ts';
-import type { FaultRecord } from '../../evidence/index.ts';
-import type { RunVerdict } from '../../history/index.ts';
 import { runFiles } from './files.ts';
 
 const counts = z.looseObject({ ok: z.number(), fail: z.number(), info: z.number() });

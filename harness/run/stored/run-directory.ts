@@ -1,7 +1,7 @@
 /** The directory of a run: `runs/<name>/<timestamp>/`. The link `runs/latest` leads to the newest run. */
 import { mkdirSync, renameSync, rmSync, symlinkSync } from 'node:fs';
 import path from 'node:path';
-import { InfrastructureError } from '../../infrastructure-error.ts';
+import { InfrastructureError } from '../../../core/util/infrastructure-error.ts';
 
 export function createRunDirectory(runsDirectory: string, name: string, startedAtIso: string): string {
   const stamp = startedAtIso.replaceAll(/[:.]/g, '-');

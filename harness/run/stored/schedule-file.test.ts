@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { resolveForTest } from '../../config/test-support.ts';
+import { resolveForTest } from '../../config/test-support/index.ts';
 import { registry } from '../../registry.ts';
 import { planFor } from '../prepare/schedule.ts';
 import { readSchedule, scheduleSettings, writeSchedule } from './schedule-file.ts';

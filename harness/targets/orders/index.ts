@@ -1,6 +1,6 @@
 /** What a shop promises its customers. The workload `orders` uses it to choose orders, and checkers hold the shop to it. */
 import { z } from 'zod';
-import type { OrderPromises } from '../../evidence/orders.ts';
+import type { OrderPromises } from '../../../core/evidence/orders.ts';
 
 export interface OrdersTarget {
   /** Absent: customers only do what every shop can answer, and less can be checked. */

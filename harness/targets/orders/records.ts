@@ -2,8 +2,14 @@
 import { isDeepStrictEqual } from 'node:util';
 import { z } from 'zod';
 import type { Addresses } from '../../../core/contracts/addresses.ts';
-import { type LedgerOrder, type LedgerPayment, type OrderLedger, type OrderStatus, ordersWaitingFor } from '../../evidence/orders.ts';
-import { messageOf } from '../../message-of.ts';
+import {
+  type LedgerOrder,
+  type LedgerPayment,
+  type OrderLedger,
+  type OrderStatus,
+  ordersWaitingFor,
+} from '../../../core/evidence/orders.ts';
+import { messageOf } from '../../../core/util/message-of.ts';
 
 /** Reads records from the nodes, for example from a database or an API. */
 export type Rows = (addresses: Addresses, signal: AbortSignal) => Promise<readonly object[]>;

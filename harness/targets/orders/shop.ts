@@ -1,11 +1,11 @@
 /** A shop in its own words: its API, its names for states, its tables. The workload `orders` and its checkers need nothing else. */
 import { z } from 'zod';
 import type { Addresses } from '../../../core/contracts/addresses.ts';
+import type { Classify } from '../../../core/contracts/links.ts';
+import { requestKinds } from '../../../core/evidence/index.ts';
+import { type OrderLedger, type OrderPromises, orderStatuses } from '../../../core/evidence/orders.ts';
 import type { ClientOperation } from '../../client/index.ts';
 import { functionSchema, requireShape } from '../../definition-problem.ts';
-import { requestKinds } from '../../evidence/index.ts';
-import { type OrderLedger, type OrderPromises, orderStatuses } from '../../evidence/orders.ts';
-import type { Classify } from '../../links/types.ts';
 import { orderIn, readLedger, type ShopRecords, type States } from './records.ts';
 
 export interface NewOrder {

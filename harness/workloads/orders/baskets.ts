@@ -1,5 +1,5 @@
 /** What customers order, and for how much. */
-import type { OrderPromises } from '../../evidence/orders.ts';
+import type { OrderPromises } from '../../../core/evidence/orders.ts';
 import type { Random } from '../../generator/index.ts';
 import type { PlaceOrderValue } from './order-calls.ts';
 

@@ -4,9 +4,9 @@
  *
  * The seed alone decides what new orders contain, and in which order they come. What customers repeat, read and cancel depends on responses.
  */
-import type { OrderPromises } from '../../evidence/orders.ts';
+import type { OrderPromises } from '../../../core/evidence/orders.ts';
+import type { Operation } from '../../../core/history/index.ts';
 import { createRandom, type OperationTemplate, type Random, type Seed } from '../../generator/index.ts';
-import type { Operation } from '../../history/index.ts';
 import { type Basket, drawBasket, withOneChange } from './baskets.ts';
 import { type CancelOrderValue, type PlaceOrderValue, placedOrder } from './order-calls.ts';
 

@@ -1,6 +1,6 @@
 /** The operations of customers in several workloads, and the form of their responses. */
 import { z } from 'zod';
-import { type OrderStatus, orderStatuses } from '../../evidence/orders.ts';
+import { type OrderStatus, orderStatuses } from '../../../core/evidence/orders.ts';
 import type { WorkloadFunction } from '../workload.ts';
 
 const orderStatus = z.enum(orderStatuses);

@@ -2,7 +2,7 @@
  * The load and the latency of each operation. Both count an operation where it was meant to begin, like the table of windows, and as served by the
  * rule of the checkers. So they agree.
  */
-import { maxOf } from '../../../harness/history/extremes.ts';
+import { maxOf } from '../../../core/util/extremes.ts';
 import { binOf, binStarts, second, type TimeAxis } from '../../aggregate/axis.ts';
 import type { ClientOperations } from '../../aggregate/operations.ts';
 import { formatCount, formatLatency, formatShare } from '../../text/format.ts';

@@ -1,5 +1,5 @@
 /** Requests with side effects, as the proxies saw them: first attempts and retries. Without retries there is nothing to compare. */
-import { maxOf } from '../../../harness/history/extremes.ts';
+import { maxOf } from '../../../core/util/extremes.ts';
 import { binOf, binStarts, type TimeAxis } from '../../aggregate/axis.ts';
 import { formatCount, plural } from '../../text/format.ts';
 import type { ReportInput } from '../../types.ts';

@@ -5,7 +5,7 @@
 
 import { z } from 'zod';
 import { readSignals, type Signal } from '../../../checkers/signals/readings.ts';
-import { maxOf, minOf } from '../../../harness/history/extremes.ts';
+import { maxOf, minOf } from '../../../core/util/extremes.ts';
 import { second } from '../../aggregate/axis.ts';
 import { formatLatency } from '../../text/format.ts';
 import type { ReportInput } from '../../types.ts';

@@ -1,5 +1,5 @@
 /** The signs of the page. Each goes with one colour and one meaning, so that nobody needs to see the colour. */
-import type { Verdict } from '../../../harness/history/index.ts';
+import type { Verdict } from '../../../core/history/index.ts';
 import { html, type Markup } from '../markup.ts';
 import { type Frame, place } from './frame.ts';
 

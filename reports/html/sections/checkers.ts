@@ -1,6 +1,6 @@
 /** All checkers, the worst first: question, answer, what was examined, and the evidence. */
-import type { RunEvidence } from '../../../harness/evidence/index.ts';
-import type { CheckResult } from '../../../harness/history/index.ts';
+import type { RunEvidence } from '../../../core/evidence/index.ts';
+import type { CheckResult } from '../../../core/history/index.ts';
 import { checkersByVerdict, evidenceByKind } from '../../evidence.ts';
 import { formatCount, formatCounts, plural } from '../../text/format.ts';
 import { evidenceBlock } from '../evidence.ts';

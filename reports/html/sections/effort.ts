@@ -1,5 +1,5 @@
 /** How hard was the target tried? The faults with their proofs, and the operations. */
-import type { FaultRecord } from '../../../harness/evidence/index.ts';
+import type { FaultRecord } from '../../../core/evidence/index.ts';
 import { faultName } from '../../story/index.ts';
 import { formatCount, formatDuration, formatRate, plural } from '../../text/format.ts';
 import { html, type Markup } from '../markup.ts';

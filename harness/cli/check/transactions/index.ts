@@ -1,9 +1,9 @@
 /** `harness check` for histories of transactions: which isolation levels hold? */
 import path from 'node:path';
 import { Worker } from 'node:worker_threads';
+import { standardInput } from '../../../../core/history/text-file.ts';
 import { checkPage, isolationPart, loadReportClient } from '../../../../reports/index.ts';
 import { exitCodeForVerdict } from '../../../config/index.ts';
-import { standardInput } from '../../../history/text-file.ts';
 import type { Arguments, LightContext } from '../../command.ts';
 import { findHistory } from '../input.ts';
 import { malformed, unreadable } from '../judge.ts';

@@ -1,8 +1,8 @@
 /** The flags of `harness check` for histories of transactions. */
 import { type Level as IsolationLevel, levels as isolationLevels } from '../../../../checkers/isolation/levels.ts';
+import type { TransactionModel } from '../../../../core/history/transactions/table.ts';
+import { defined } from '../../../../core/util/defined.ts';
 import { parseDurationMs, suggest, UsageError } from '../../../config/index.ts';
-import { defined } from '../../../history/defined.ts';
-import type { TransactionModel } from '../../../history/formats/transactions/table.ts';
 import type { Arguments, Flag } from '../../command.ts';
 
 export const transactionModels = ['list-append', 'rw-register'] as const satisfies readonly TransactionModel[];

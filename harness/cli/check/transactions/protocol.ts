@@ -1,6 +1,6 @@
 /** The messages between the main thread and the one that judges transactions. */
 import type { IsolationLevel, IsolationResult } from '../../../../checkers/isolation/index.ts';
-import type { TransactionFormat, TransactionModel } from '../../../history/formats/transactions/index.ts';
+import type { TransactionFormat, TransactionModel } from '../../../../core/formats/transactions/index.ts';
 
 export interface TransactionsRequest {
   readonly file: string;

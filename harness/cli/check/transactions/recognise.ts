@@ -1,7 +1,7 @@
 /** Does `harness check` have to judge transactions? Loads nothing that the check of other histories doesn't need. */
 import path from 'node:path';
-import { holdsTransactions } from '../../../history/formats/transactions/recognise.ts';
-import { standardInput } from '../../../history/text-file.ts';
+import { holdsTransactions } from '../../../../core/formats/transactions/recognise.ts';
+import { standardInput } from '../../../../core/history/text-file.ts';
 import type { Arguments, LightContext } from '../../command.ts';
 import { findHistory } from '../input.ts';
 import { readCheckOptions } from '../options.ts';

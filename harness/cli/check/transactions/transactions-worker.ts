@@ -1,9 +1,9 @@
 /** The thread that reads and judges a history of transactions. */
 import { parentPort, workerData } from 'node:worker_threads';
 import { checkIsolation } from '../../../../checkers/isolation/check.ts';
-import { defined } from '../../../history/defined.ts';
-import { HistoryFormatError } from '../../../history/formats/raw-operation.ts';
-import { readTransactions } from '../../../history/formats/transactions/index.ts';
+import { HistoryFormatError } from '../../../../core/formats/raw-operation.ts';
+import { readTransactions } from '../../../../core/formats/transactions/index.ts';
+import { defined } from '../../../../core/util/defined.ts';
 import { withTornLine } from '../cut-off.ts';
 import { afterReading } from '../time-left.ts';
 import type { TransactionsMessage, TransactionsRequest } from './protocol.ts';

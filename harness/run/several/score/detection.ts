@@ -1,6 +1,7 @@
 /** Calculates the earliest time at which a violation could be noticed: when all events that show it had happened. */
+
+import type { CheckResult, Evidence } from '../../../../core/history/index.ts';
 import type { ReportInput } from '../../../../reports/index.ts';
-import type { CheckResult, Evidence } from '../../../history/index.ts';
 
 /**
  * For each checker that found a violation: milliseconds from the start of the load until its first violation could be noticed. `null` when

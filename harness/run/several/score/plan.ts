@@ -1,6 +1,7 @@
 /** Chooses the runs of a score: each seeded bug with the fault that reveals it, and the pipeline without a bug under all faults. */
+
+import { defined } from '../../../../core/util/defined.ts';
 import type { BugEntry, Catalogue } from '../../../config/index.ts';
-import { defined } from '../../../history/defined.ts';
 
 export interface ScoreRun {
   /** Absent for the reference pipeline without a bug. */

@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
+import type { RunEvidence } from '../../../../core/evidence/index.ts';
+import type { CheckResult, Evidence, Verdict } from '../../../../core/history/index.ts';
 import { bugs } from '../../../../target-pipeline/bugs/index.ts';
 import { type BugEntry, flagOf, settingKeys } from '../../../config/index.ts';
-import type { RunEvidence } from '../../../evidence/index.ts';
-import type { CheckResult, Evidence, Verdict } from '../../../history/index.ts';
 import type { TrialWithReport } from '../trial.ts';
 import { detectionTimes } from './detection.ts';
 import { planScore } from './plan.ts';

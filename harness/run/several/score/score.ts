@@ -2,9 +2,10 @@
  * The score shows how well the checkers work: how many seeded bugs they find, and how often they find a violation in a pipeline without
  * bugs. A bug counts as killed only when the checker that is named for it found a violation. Another checker may have found one by luck.
  */
+
+import type { Verdict } from '../../../../core/history/index.ts';
+import { defined } from '../../../../core/util/defined.ts';
 import { exitCodes, worstExitCode } from '../../../config/index.ts';
-import { defined } from '../../../history/defined.ts';
-import type { Verdict } from '../../../history/index.ts';
 import type { TrialWithReport } from '../trial.ts';
 import { detectionTimes } from './detection.ts';
 import type { ScoreRun } from './plan.ts';

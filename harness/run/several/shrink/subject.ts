@@ -1,6 +1,7 @@
 /** Reads the failed run that is to be shrunk, and makes the configurations of smaller runs. */
+
+import { defined } from '../../../../core/util/defined.ts';
 import { type ResolvedConfig, suggest, UsageError } from '../../../config/index.ts';
-import { defined } from '../../../history/defined.ts';
 import { entryNamed, type Registry } from '../../registry.ts';
 import { readRun, readRunSetup } from '../../stored/saved-run.ts';
 import { scheduleSettings } from '../../stored/schedule-file.ts';

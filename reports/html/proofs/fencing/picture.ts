@@ -3,9 +3,9 @@
  * and each replica, and the replica that accepted the write last.
  */
 
-import { fencingPart, pauseLeader } from '../../../../harness/evidence/fencing.ts';
-import { type FaultRecord, factsOf, partOf, type RunEvidence, type TrafficRecord } from '../../../../harness/evidence/index.ts';
-import { maxOf, minOf } from '../../../../harness/history/extremes.ts';
+import { fencingPart, pauseLeader } from '../../../../core/evidence/fencing.ts';
+import { type FaultRecord, factsOf, partOf, type RunEvidence, type TrafficRecord } from '../../../../core/evidence/index.ts';
+import { maxOf, minOf } from '../../../../core/util/extremes.ts';
 import { successorSince } from '../../../story/fencing.ts';
 import { formatDuration } from '../../../text/format.ts';
 import { type Frame, percent, timeText } from '../../lanes/frame.ts';

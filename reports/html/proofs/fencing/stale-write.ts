@@ -3,11 +3,11 @@
  * requests that the proxies recorded and the final state. It only collects them: the fencing checker decides whether the replicas acted
  * correctly.
  */
-import type { ReplicaCell } from '../../../../harness/evidence/fencing.ts';
-import { fencingPart, pauseLeader } from '../../../../harness/evidence/fencing.ts';
-import type { FaultRecord, LogRecord, RunEvidence, TrafficRecord } from '../../../../harness/evidence/index.ts';
-import { type FactsOf, factsOf, partOf } from '../../../../harness/evidence/index.ts';
-import { groupBy } from '../../../../harness/history/group-by.ts';
+import type { ReplicaCell } from '../../../../core/evidence/fencing.ts';
+import { fencingPart, pauseLeader } from '../../../../core/evidence/fencing.ts';
+import type { FaultRecord, LogRecord, RunEvidence, TrafficRecord } from '../../../../core/evidence/index.ts';
+import { type FactsOf, factsOf, partOf } from '../../../../core/evidence/index.ts';
+import { groupBy } from '../../../../core/util/group-by.ts';
 
 /** The facts of a pause during which another node became the leader. */
 export type PauseFacts = FactsOf<typeof pauseLeader> & { readonly newLeader: string; readonly newToken: number };

@@ -3,11 +3,11 @@
  * says about them. It only collects the records: the exactly-once checker decides whether they are correct.
  */
 
-import type { RunEvidence, TrafficRecord } from '../../../../harness/evidence/index.ts';
-import { partOf } from '../../../../harness/evidence/index.ts';
-import type { OrderLedger } from '../../../../harness/evidence/orders.ts';
-import { ordersPart } from '../../../../harness/evidence/orders.ts';
-import type { CheckResult, Evidence } from '../../../../harness/history/index.ts';
+import type { RunEvidence, TrafficRecord } from '../../../../core/evidence/index.ts';
+import { partOf } from '../../../../core/evidence/index.ts';
+import type { OrderLedger } from '../../../../core/evidence/orders.ts';
+import { ordersPart } from '../../../../core/evidence/orders.ts';
+import type { CheckResult, Evidence } from '../../../../core/history/index.ts';
 import { resolveTraffic } from '../../../evidence.ts';
 
 const verbs = ['refund', 'capture', 'reserve', 'release'] as const;

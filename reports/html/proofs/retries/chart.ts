@@ -2,7 +2,7 @@
  * The graphs of a retry storm: the load and the callee's capacity, the retries and their budget, the amplification, and the same storm without a
  * budget.
  */
-import { maxOf } from '../../../../harness/history/extremes.ts';
+import { maxOf } from '../../../../core/util/extremes.ts';
 import { formatCount, formatRate } from '../../../text/format.ts';
 import { type Frame, timeRow } from '../../lanes/frame.ts';
 import { drawLane, type Lane } from '../../lanes/lane.ts';

@@ -1,7 +1,7 @@
 /** How the report shows a retry storm: its figures over time, and its charts with and without a control. */
 import { describe, expect, it } from 'vitest';
 import { loadProofs, loadRules } from '../../../../harness/registry.ts';
-import { stallFrom, stallTo, stormFacts, stormInput } from '../../../support/storm.ts';
+import { stallFrom, stallTo, stormFacts, stormInput } from '../../../test-support/storm.ts';
 import type { ReportInput } from '../../../types.ts';
 import { reportPage as pageOf } from '../../page.ts';
 import { stormsOverTime } from './storm.ts';

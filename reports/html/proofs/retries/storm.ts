@@ -4,10 +4,10 @@
  * control's times are shifted so that both stalls begin together.
  */
 
-import type { FaultRecord, RunEvidence } from '../../../../harness/evidence/index.ts';
-import { type FactsOf, isFault, nodesOfRole } from '../../../../harness/evidence/index.ts';
-import { retryStorm } from '../../../../harness/evidence/retries.ts';
-import { maxOf } from '../../../../harness/history/extremes.ts';
+import type { FaultRecord, RunEvidence } from '../../../../core/evidence/index.ts';
+import { type FactsOf, isFault, nodesOfRole } from '../../../../core/evidence/index.ts';
+import { retryStorm } from '../../../../core/evidence/retries.ts';
+import { maxOf } from '../../../../core/util/extremes.ts';
 import { axisBetween, binOf, binStarts, round, second, type TimeAxis } from '../../../aggregate/axis.ts';
 import type { Table } from '../../../aggregate/table.ts';
 

@@ -1,0 +1,41 @@
+/** Tells what orders the events of a history, if that is plain: the lines, the indexes and the times of clients all have the same order. */
+
+import { type EventColumns, OTHER } from '../../../history/columns/event-columns.ts';
+import { NEMESIS } from '../../../history/operation.ts';
+import type { OrderSource } from '../../order.ts';
+import type { RawOperation } from '../../raw-operation.ts';
+import { areNanoseconds } from '../../times.ts';
+
+/** `undefined`: `readingOf` has to find the order. It also finds mistakes, and gives warnings. */
+export function plainOrder({ length, types, indexes, times, others }: EventColumns): OrderSource | undefined {
+  for (const { raw } of others.values()) if (!isPlainNemesis(raw)) return undefined;
+  const fieldOf = (column: Float64Array, name: 'index' | 'time', at: number): number =>
+    types[at] === OTHER ? ((others.get(at)?.raw[name] as number | undefined) ?? Number.NaN) : (column[at] as number);
+  const hasIndexes = !Number.isNaN(fieldOf(indexes, 'index', 0));
+  const hasTimes = !Number.isNaN(fieldOf(times, 'time', 0));
+  let previousIndex = Number.NEGATIVE_INFINITY;
+  let [first, last] = [Number.NaN, Number.NEGATIVE_INFINITY];
+  let clientEvents = 0;
+  for (let at = 0; at < length; at++) {
+    const index = fieldOf(indexes, 'index', at);
+    const time = fieldOf(times, 'time', at);
+    if (Number.isNaN(index) === hasIndexes || Number.isNaN(time) === hasTimes || index <= previousIndex) return undefined;
+    previousIndex = index;
+    if (types[at] === OTHER) continue;
+    if (time <= last) return undefined;
+    last = time;
+    if (clientEvents++ === 0) first = time;
+  }
+  if (clientEvents < 2 || (hasTimes && !areNanoseconds({ first, last, hasFractions: false }))) return undefined;
+  return hasIndexes ? 'index' : hasTimes ? 'times' : 'lines';
+}
+
+/** The nemesis may use another clock, so only the order of its lines matters. */
+function isPlainNemesis({ process, index, time, timeUnit }: RawOperation): boolean {
+  return (
+    process === NEMESIS &&
+    timeUnit === undefined &&
+    (index === undefined || Number.isSafeInteger(index)) &&
+    (time === undefined || Number.isSafeInteger(time))
+  );
+}

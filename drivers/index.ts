@@ -1,0 +1,36 @@
+/**
+ * Runs the nodes of a target, and cleans up after a run whose harness was killed.
+ *
+ *     const journal = openJournal(runDirectory);
+ *     const driver = createLocalDriver({ runDirectory, journal });
+ *     const [port] = await freePorts(1);
+ *     await driver.start({ name: 'replica-1', role: 'replica', argv: ['node', 'replica.js'], env: { PORT: String(port) }, port });
+ */
+
+export type {
+  AttachedDriver,
+  Detours,
+  Driver,
+  EdgeCut,
+  MachinePart,
+  NetworkCut,
+  NodeAddress,
+  NodeExit,
+  NodeNetwork,
+  NodePlace,
+  NodePorts,
+  NodeSpec,
+  NodeState,
+  NodeStatus,
+  OwnWay,
+  Preparation,
+  RunDriver,
+} from '../core/contracts/driver.ts';
+export { freePorts } from '../core/util/ports.ts';
+export type { DriverKind, DriverOptions } from './driver-kind.ts';
+export { type Guardian, startGuardian } from './guardian.ts';
+export { type Journal, type JournalEntry, openJournal } from './journal.ts';
+export type { LocalDriverOptions } from './local-driver.ts';
+export type { Obstacle } from './networks/enter.ts';
+export { type RecoveredProcess, type Recovery, recoverAll } from './recover.ts';
+export { controlDirectoryName } from './run-entries.ts';

@@ -1,0 +1,358 @@
+/**
+ * Runs nodes as processes of this machine. Each node has its own process group, and faults are signals to that group.
+ */
+
+import { chownSync, mkdirSync, readdirSync, rmSync } from 'node:fs';
+import path from 'node:path';
+import type {
+  NodeDisks,
+  NodeExit,
+  NodeNetwork,
+  NodePlace,
+  NodeSpec,
+  NodeState,
+  NodeStatus,
+  OwnAddresses,
+  PowerLoss,
+  Preparation,
+  RunDriver,
+} from '../core/contracts/driver.ts';
+import { defined } from '../core/util/defined.ts';
+import { InfrastructureError } from '../core/util/infrastructure-error.ts';
+import type { OwnClocks, OwnDisks } from './hardware/index.ts';
+import type { Homes } from './homes.ts';
+import type { Journal } from './journal.ts';
+import { refuseMissingProgram } from './missing-program.ts';
+import { type NodeProcess, startNodeProcess } from './node-process.ts';
+import { ordinaryUser, type User } from './ordinary-user.ts';
+import { kill, type ProcessGroup, signalUntil, terminate } from './process-group.ts';
+import { type ProcessTable, systemProcessTable } from './process-table.ts';
+import { sharedHome } from './shared-home.ts';
+import { findCaller } from './socket-owner.ts';
+import { killStrays } from './strays.ts';
+
+export interface LocalDriverOptions {
+  /** Each node's log is `logs/<node>.log` in this directory. */
+  readonly runDirectory: string;
+  readonly journal: Journal;
+  /** The first of consecutive ports for the nodes. When absent, the driver looks for free ports. */
+  readonly basePort?: number;
+  /** The address that nodes listen on. The default is 127.0.0.1, which other machines can't reach. */
+  readonly host?: string;
+  /** Where nodes live. Default: they share the network of this machine. */
+  readonly homes?: Homes;
+  /** Disks of the nodes' own. Absent: they use this machine's. */
+  readonly disks?: OwnDisks;
+  /** Clocks of the nodes' own. Absent: they use this machine's. */
+  readonly clocks?: OwnClocks;
+  /** Time between SIGTERM and SIGKILL. */
+  readonly graceMs?: number;
+}
+
+interface Node {
+  spec: NodeSpec;
+  /** The latest process of the node. Absent before the first start. */
+  process?: NodeProcess;
+  /** How that process ended. Absent while it runs. */
+  exit?: string;
+  /** True when the driver was asked to end the process. */
+  ending: boolean;
+  /** Resolves once the processes were killed that the node left when it ended by itself. */
+  remainderEnded?: Promise<void>;
+  /** Verbs on one node run one after the other. Verbs on different nodes don't wait for each other. */
+  queue: Promise<unknown>;
+}
+
+const defaultGraceMs = 5_000;
+/** How long the process table may take to show the effect of SIGSTOP or SIGCONT. */
+const signalShowsMs = 2_000;
+
+export function createLocalDriver(options: LocalDriverOptions): RunDriver {
+  return new LocalProcesses(options);
+}
+
+class LocalProcesses implements RunDriver {
+  readonly name = 'local';
+  readonly givesAddresses = true;
+  readonly #runDirectory: string;
+  readonly #journal: Journal;
+  readonly #homes: Homes;
+  readonly #disks: OwnDisks | undefined;
+  readonly clocks: OwnClocks | undefined;
+  readonly #graceMs: number;
+  readonly #table: ProcessTable = systemProcessTable();
+  readonly #nodes = new Map<string, Node>();
+  readonly #listeners = new Set<(node: string, exit: NodeExit) => void>();
+  /** Present if nodes run as another user than the harness. */
+  #user: User | undefined;
+  #disposed = false;
+
+  constructor({ runDirectory, journal, basePort, host, homes, disks, clocks, graceMs }: LocalDriverOptions) {
+    this.#runDirectory = runDirectory;
+    this.#journal = journal;
+    this.#homes = homes ?? sharedHome(defined({ host, basePort }));
+    this.#disks = disks;
+    this.clocks = clocks;
+    this.#graceMs = graceMs ?? defaultGraceMs;
+  }
+
+  get network(): NodeNetwork | undefined {
+    return this.#homes.network;
+  }
+
+  get addresses(): OwnAddresses | undefined {
+    const { addresses } = this.#homes;
+    return addresses === undefined
+      ? undefined
+      : { ...addresses, callerAt: (connection) => findCaller(connection, this.#table, this.#leaders()) };
+  }
+
+  get disks(): NodeDisks | undefined {
+    const disks = this.#disks;
+    return disks === undefined
+      ? undefined
+      : { losePower: (name) => this.#losePower(name, disks), fill: disks.fill, slowDown: disks.slowDown };
+  }
+
+  async prepare({ nodes, asOrdinaryUser }: Preparation): Promise<ReadonlyMap<string, NodePlace>> {
+    this.#user = asOrdinaryUser === true ? ordinaryUser() : undefined;
+    const homes = await this.#homes.open(nodes);
+    const places = new Map(
+      [...homes].map(([name, { host, ports }]) => {
+        const [port = 0] = Object.values(ports);
+        const dataDirectory = this.#dataDirectoryOf(name);
+        mkdirSync(dataDirectory, { recursive: true });
+        if (this.#user !== undefined) chownSync(dataDirectory, this.#user.uid, this.#user.gid);
+        const place: NodePlace = {
+          host,
+          port,
+          ports,
+          dataDirectory,
+          nodeExecutable: process.execPath,
+          pathOf: (file) => file,
+          reachedAt: { host, port },
+        };
+        return [name, place];
+      }),
+    );
+    const disks = this.#disks;
+    if (disks !== undefined)
+      await Promise.all([...places].map(([name, { dataDirectory }]) => disks.install(name, dataDirectory, this.#user)));
+    return places;
+  }
+
+  listenHost(): string {
+    return this.#homes.listenHost;
+  }
+
+  urlFrom(_node: string, listener: { readonly host: string; readonly port: number }): Promise<string> {
+    return Promise.resolve(`http://${listener.host}:${listener.port}`);
+  }
+
+  async start(spec: NodeSpec): Promise<void> {
+    const node: Node = this.#nodes.get(spec.name) ?? { spec, ending: false, queue: Promise.resolve() };
+    this.#nodes.set(spec.name, node);
+    await enqueue(node, async () => {
+      if (isRunning(node)) {
+        if (JSON.stringify(node.spec) === JSON.stringify(spec)) return;
+        throw new Error(`Cannot start ${spec.name}: it runs already, with another command. Stop it first.`);
+      }
+      node.spec = spec;
+      await this.#launch(node);
+    });
+  }
+
+  async run(spec: NodeSpec): Promise<void> {
+    refuseMissingProgram(spec);
+    const argv = this.#homes.commandIn(spec.name, spec.argv, this.#user);
+    const { group, exited } = await startNodeProcess({ ...spec, argv }, this.#runDirectory, this.#journal, this.#table);
+    const exit = await exited;
+    await kill(group);
+    // What prepares a node is no part of the test, so a power failure must not undo it.
+    await this.#disks?.sync(spec.name);
+    if (exit === '0') return;
+    throw new InfrastructureError(
+      'deploy',
+      `${spec.name} could not be prepared: \`${spec.argv.join(' ')}\` ended with ${exit}`,
+      `its output is in ${path.join(this.#runDirectory, 'logs', `${spec.name}.log`)}`,
+    );
+  }
+
+  async emptyDisk(name: string): Promise<void> {
+    const node = this.#find(name);
+    await enqueue(node, async () => {
+      if (isRunning(node)) throw new Error(`Cannot empty the disk of ${name} while it runs.`);
+      const directory = this.#dataDirectoryOf(name);
+      // The directory itself stays: it may be where a disk is mounted.
+      for (const entry of readdirSync(directory)) rmSync(path.join(directory, entry), { recursive: true, force: true });
+    });
+  }
+
+  async stop(name: string): Promise<void> {
+    const node = this.#find(name);
+    await enqueue(node, () => this.#end(node, (group) => terminate(group, this.#graceMs)));
+  }
+
+  async kill(name: string): Promise<void> {
+    const node = this.#find(name);
+    // Sent without waiting for the queue: a stop may still be in its grace period. The queued verbs then find that the process is gone.
+    let killed: Promise<void> | undefined;
+    if (isRunning(node)) {
+      node.ending = true;
+      // If it fails, `#end` tries again and says why.
+      killed = node.process?.group.signal('SIGKILL').catch(() => undefined);
+    }
+    await enqueue(node, async () => {
+      await killed;
+      await this.#end(node, kill);
+    });
+  }
+
+  async restart(name: string): Promise<void> {
+    const node = this.#find(name);
+    await enqueue(node, async () => {
+      await this.#end(node, (group) => terminate(group, this.#graceMs));
+      await this.#launch(node);
+    });
+  }
+
+  async pause(name: string): Promise<void> {
+    const node = this.#find(name);
+    await enqueue(node, () => suspend(node));
+  }
+
+  async resume(name: string): Promise<void> {
+    const node = this.#find(name);
+    await enqueue(node, async () => {
+      const group = node.process?.group;
+      if (group === undefined) return;
+      const isContinued = async (): Promise<boolean> => (await group.members()).every(({ state }) => state !== 'stopped');
+      const continued = await signalUntil(group, 'SIGCONT', isContinued, signalShowsMs);
+      if (!continued) throw new Error(`${name} got SIGCONT but is still stopped after ${signalShowsMs} ms.`);
+    });
+  }
+
+  async status(name: string): Promise<NodeStatus> {
+    const node = this.#nodes.get(name);
+    if (node?.process === undefined) return { state: 'absent' };
+    const { pid, group } = node.process;
+    const leader = node.exit === undefined ? await group.leader() : undefined;
+    // A process that is missing from the table has exited. Its exit code arrives a moment later.
+    const exit = leader === undefined ? await node.process.exited : undefined;
+    const state: NodeState = leader === undefined ? 'exited' : leader.state === 'stopped' ? 'paused' : 'running';
+    return { state, pid, ...defined({ exit }) };
+  }
+
+  onExit(listener: (node: string, exit: NodeExit) => void): () => void {
+    const added = (node: string, exit: NodeExit): void => listener(node, exit);
+    this.#listeners.add(added);
+    return () => void this.#listeners.delete(added);
+  }
+
+  /** Never calls the listener: as long as the harness runs, it can reach the processes of its own machine. */
+  onLost(): () => void {
+    return () => undefined;
+  }
+
+  async dispose(): Promise<readonly string[]> {
+    this.#disposed = true;
+    const left: string[] = [];
+    await Promise.all(
+      [...this.#nodes].map(async ([name, node]) => {
+        try {
+          await this.stop(name);
+        } catch (error) {
+          left.push(`${name} (pid ${node.process?.pid}): ${String(error)}`);
+        }
+      }),
+    );
+    const strays = await killStrays(this.#table, this.#journal.runId);
+    left.push(...strays.left.map((pid) => `process ${pid}, which a node started outside its process group`));
+    left.push(...((await this.#disks?.close()) ?? []));
+    await this.#homes.close();
+    if (left.length === 0) this.#journal.append({ entry: 'disposed' });
+    return left;
+  }
+
+  #dataDirectoryOf(name: string): string {
+    return path.resolve(this.#runDirectory, 'data', name);
+  }
+
+  /** The first process of each node. */
+  #leaders(): ReadonlyMap<number, string> {
+    return new Map([...this.#nodes].flatMap(([name, { process }]) => (process === undefined ? [] : [[process.pid, name] as const])));
+  }
+
+  async #losePower(name: string, disks: OwnDisks): Promise<PowerLoss> {
+    const node = this.#find(name);
+    let loss: PowerLoss | undefined;
+    await enqueue(node, async () => {
+      // After a real power failure, no program sees its disk fail. A paused one doesn't either.
+      await suspend(node);
+      await disks.cutPower(name);
+      await this.#end(node, kill);
+      loss = await disks.returnPower(name);
+    });
+    return loss ?? { keptSynced: false, lostUnsynced: false };
+  }
+
+  async #launch(node: Node): Promise<void> {
+    if (this.#disposed) throw new Error(`Cannot start ${node.spec.name}: the driver has been disposed.`);
+    // The search for those processes would also find the new ones.
+    await node.remainderEnded;
+    const { spec } = node;
+    refuseMissingProgram(spec);
+    const process = await startNodeProcess(
+      { ...spec, argv: this.#homes.commandIn(spec.name, this.clocks?.commandWith(spec.name, spec.argv) ?? spec.argv, this.#user) },
+      this.#runDirectory,
+      this.#journal,
+      this.#table,
+    );
+    node.process = process;
+    node.ending = false;
+    delete node.exit;
+    void process.exited.then((exit) => {
+      node.exit = exit;
+      const expected = node.ending;
+      // When a node dies by itself, processes that it started may live on. They would keep its port and its files in use.
+      if (!expected) node.remainderEnded = process.group.signal('SIGKILL').catch(() => undefined);
+      for (const listener of this.#listeners) listener(node.spec.name, { pid: process.pid, exit, expected });
+    });
+  }
+
+  /** Resolves once the whole process group is gone and the exit code is known. */
+  async #end(node: Node, endGroup: (group: ProcessGroup) => Promise<boolean>): Promise<void> {
+    const { process } = node;
+    if (process === undefined) return;
+    if (isRunning(node)) node.ending = true;
+    if (!(await endGroup(process.group))) throw new Error(`${node.spec.name} (process group ${process.pid}) is still there after SIGKILL.`);
+    await process.exited;
+  }
+
+  #find(name: string): Node {
+    const node = this.#nodes.get(name);
+    if (node === undefined)
+      throw new Error(`There is no node ${name}; this driver has started: ${[...this.#nodes.keys()].join(', ') || 'none'}.`);
+    return node;
+  }
+}
+
+async function suspend(node: Node): Promise<void> {
+  const { name } = node.spec;
+  const group = isRunning(node) ? node.process?.group : undefined;
+  if (group === undefined) throw new Error(`Cannot pause ${name}: it isn't running (exit: ${node.exit ?? 'never started'}).`);
+  const isStopped = async (): Promise<boolean> => (await group.members()).every(({ state }) => state === 'stopped');
+  const stopped = await signalUntil(group, 'SIGSTOP', isStopped, signalShowsMs);
+  if (!stopped || (await group.isGone())) throw new Error(`${name} got SIGSTOP but did not stop within ${signalShowsMs} ms.`);
+}
+
+function isRunning(node: Node): boolean {
+  return node.process !== undefined && node.exit === undefined;
+}
+
+/** Runs a verb after the earlier verbs on this node, whether those succeeded or not. */
+function enqueue(node: Node, verb: () => Promise<void>): Promise<void> {
+  const turn = node.queue.then(verb, verb);
+  node.queue = turn.catch(() => undefined);
+  return turn;
+}

@@ -1,0 +1,29 @@
+/** Runs nodes as processes of this machine. */
+
+import { defined } from '../core/util/defined.ts';
+import type { DriverKind } from './driver-kind.ts';
+import { obstacleToBreaking, ownClocks, ownDisks } from './hardware/index.ts';
+import { createLocalDriver } from './local-driver.ts';
+import { isInside, obstacleToOwnNetworks } from './networks/enter.ts';
+import { processKeepers } from './networks/keepers.ts';
+import { ownHomes } from './networks/own-homes.ts';
+
+export const local: DriverKind = {
+  name: 'local',
+  description: 'Processes of this machine.',
+  create: ({ basePort }, { runDirectory, journal, breaks }) =>
+    createLocalDriver(
+      isInside(process.env)
+        ? {
+            runDirectory,
+            journal,
+            homes: ownHomes({ runDirectory, keepers: processKeepers(journal.runId) }),
+            ...(breaks.has('disk') || breaks.has('disk-speed') ? { disks: ownDisks(runDirectory) } : {}),
+            ...(breaks.has('clock') ? { clocks: ownClocks(runDirectory) } : {}),
+          }
+        : { runDirectory, journal, ...defined({ basePort }) },
+    ),
+  ownNetworks: { obstacle: () => Promise.resolve(obstacleToOwnNetworks()), hasSubstitute: true },
+  obstacleTo: obstacleToBreaking,
+  renewsDisks: true,
+};

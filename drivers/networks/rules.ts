@@ -1,0 +1,30 @@
+/**
+ * The packet rules of a run's own networks. They lead each link to its proxy, keep the caller's address visible to the callee, and drop what a partition
+ * cuts. Connections remember how they were led, so that part is set once, before any node starts. Faults change the set `cut` alone.
+ */
+import type { OwnWay } from '../../core/contracts/driver.ts';
+import { harnessAddress, type Wire } from './names.ts';
+
+export const table = 'seamproof';
+
+export function steeringRules(ways: readonly OwnWay[], wires: ReadonlyMap<string, Wire>): string {
+  const addressOf = (node: string): string => wires.get(node)?.address ?? '';
+  const links = ways.map(
+    ({ from, to, port, proxyPort }) => `${addressOf(from)} . ${addressOf(to)} . ${port} : ${harnessAddress} . ${proxyPort}`,
+  );
+  const callers = [...wires.values()].map(({ calledFrom, address }) => `${calledFrom} : ${address}`);
+  return `
+table ip ${table} {
+  counter dropped { }
+  set cut { type ipv4_addr . ipv4_addr; }
+  map links { type ipv4_addr . ipv4_addr . inet_service : ipv4_addr . inet_service; ${elements(links)} }
+  map callers { type ipv4_addr : ipv4_addr; ${elements(callers)} }
+  chain early { type filter hook prerouting priority -150; ip saddr . ip daddr @cut counter name dropped drop; }
+  chain late { type filter hook postrouting priority 150; ip saddr . ip daddr @cut counter name dropped drop; }
+  chain to { type nat hook prerouting priority -100; dnat ip to ip saddr . ip daddr . tcp dport map @links; }
+  chain from { type nat hook postrouting priority 100; snat ip to ip saddr map @callers; }
+}
+`;
+}
+
+const elements = (items: readonly string[]): string => (items.length === 0 ? '' : `elements = { ${items.join(', ')} };`);

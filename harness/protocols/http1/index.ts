@@ -1,9 +1,0 @@
-import type { LinkProtocol } from '../../links/protocol.ts';
-import { accept } from './link/index.ts';
-
-export const http1: LinkProtocol = {
-  name: 'http1',
-  description: 'HTTP/1. What turns out to be something else passes as bytes.',
-  actions: ['hold', 'delay', 'slow', 'refuse', 'answer', 'lose-response', 'silence', 'repeat', 'repeat-changed'],
-  accept,
-};

@@ -1,7 +1,0 @@
-import { messageProtocol } from '../../links/messages/index.ts';
-import { readHttp2 } from './reader.ts';
-
-export const http2 = messageProtocol(
-  { name: 'http2', description: 'HTTP/2 without TLS, and gRPC, with every call as a request.' },
-  readHttp2,
-);

@@ -1,7 +1,0 @@
-import { messageProtocol } from '../../links/messages/index.ts';
-import { PostgresReader } from './reader.ts';
-
-export const postgres = messageProtocol(
-  { name: 'postgres', description: 'PostgreSQL, with every statement as a request, such as COMMIT.' },
-  () => new PostgresReader(),
-);

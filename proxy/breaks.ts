@@ -1,0 +1,50 @@
+/** Breaks connections for faults: those that are open, and new ones. */
+
+import type { ConnectionFault, EdgeName } from '../core/contracts/links.ts';
+import type { CallerConnection, Directions } from './protocol.ts';
+
+/** What a broken connection has among its `faults`. */
+const labels = { whole: 'reset', oneWay: 'half-closed' } as const;
+
+export interface Breakable {
+  readonly edge: EdgeName;
+  readonly port: number;
+  readonly directions: Directions;
+  /** What faults have done to it. */
+  readonly faults: Set<string>;
+  readonly connection: Pick<CallerConnection, 'reset' | 'end'>;
+}
+
+export class Breaks {
+  /** With the functions that lift the limits which connections have not reached yet. */
+  readonly #active = new Map<ConnectionFault, (() => void)[]>();
+
+  add(fault: ConnectionFault, open: Iterable<Breakable>): () => void {
+    const added = { ...fault };
+    this.#active.set(added, []);
+    for (const connection of open) this.#apply(added, connection, false);
+    return () => {
+      for (const lift of this.#active.get(added) ?? []) lift();
+      this.#active.delete(added);
+    };
+  }
+
+  /** For a connection that has just been accepted. */
+  opened(connection: Breakable): void {
+    for (const fault of this.#active.keys()) if (this.#apply(fault, connection, true)) return;
+  }
+
+  #apply(fault: ConnectionFault, { edge, port, directions, faults, connection }: Breakable, isNew: boolean): boolean {
+    const open = { edge, port, isNew };
+    if (Object.values(labels).some((label) => faults.has(label)) || !fault.chooses(open)) return false;
+    const strike = (): void => {
+      faults.add(labels[fault.oneWay ? 'oneWay' : 'whole']);
+      if (fault.oneWay) connection.end(fault.direction);
+      else connection.reset();
+      fault.broke(open);
+    };
+    if (fault.afterBytes === 0) strike();
+    else this.#active.get(fault)?.push(directions[fault.direction].limit(fault.afterBytes, strike));
+    return true;
+  }
+}

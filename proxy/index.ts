@@ -1,0 +1,20 @@
+/**
+ * The proxies between nodes. Every connection between two nodes passes through one. So the proxies can inject network faults, and they
+ * record every request independently of the nodes.
+ *
+ *     const plane = createProxyPlane({ protocol, now, onRecord: (record) => traffic.append(record) });
+ *     const { url } = await plane.openEdge({ from: 'order-1', to: 'replica-2' }, { host: '127.0.0.1', port: 7002 });
+ */
+export type { HeaderNames } from '../core/contracts/headers.ts';
+export type {
+  Address,
+  Classify,
+  EdgeName,
+  FaultAction,
+  FaultPlane,
+  FaultRule,
+  InjectedResponse,
+  RequestView,
+} from '../core/contracts/links.ts';
+export { createProxyPlane, type OpenEdge, type ProxyPlane, type ProxyPlaneOptions } from './plane.ts';
+export type { Link, LinkProtocol } from './protocol.ts';

@@ -1,0 +1,85 @@
+/** One request and its response while they pass, and the traffic record of them. */
+
+import type { Direction, FaultAction, RequestView } from '../../core/contracts/links.ts';
+import type { TrafficRecord } from '../../core/evidence/index.ts';
+import { orHealed, settled } from '../bytes/healing.ts';
+import type { UnnumberedRecord } from '../protocol.ts';
+import { trafficRecord } from '../request-view.ts';
+import type { Answer } from './reader.ts';
+
+export interface Exchange {
+  readonly request: RequestView;
+  /** What a fault does to it. */
+  action: FaultAction | undefined;
+  requestBytes: number;
+  responseBytes: number;
+  hasResponse: boolean;
+  /** When the last byte of the request was written to the callee, whether or not it has arrived. */
+  writtenAt: number | undefined;
+  forwardedAt: number | undefined;
+  respondedAt: number | undefined;
+  answer: Answer | undefined;
+}
+
+export function startExchange(request: RequestView, action: FaultAction | undefined): Exchange {
+  return {
+    request,
+    action,
+    requestBytes: 0,
+    responseBytes: 0,
+    hasResponse: false,
+    writtenAt: undefined,
+    forwardedAt: undefined,
+    respondedAt: undefined,
+    answer: undefined,
+  };
+}
+
+/** A fault keeps back this request, or its response, and so everything behind it. */
+export function isKeptBack({ action, hasResponse }: Exchange): boolean {
+  return action?.does === 'lose-response' ? hasResponse : action?.does === 'silence' || action?.does === 'refuse';
+}
+
+/** A fault promises to deliver this request though its caller has left, and it has been delivered in full. */
+export function outlivesCaller({ action, writtenAt }: Exchange): boolean {
+  return (action?.does === 'hold' || action?.does === 'lose-response') && writtenAt !== undefined;
+}
+
+export function recordOf(exchange: Exchange, outcome: TrafficRecord['outcome'], endedAt: number): UnnumberedRecord {
+  const { request, action, requestBytes, responseBytes, respondedAt, answer } = exchange;
+  // A complete response shows that the request has arrived, even before the operating system says that it was sent.
+  const forwardedAt = exchange.forwardedAt ?? (respondedAt === undefined ? undefined : exchange.writtenAt);
+  return trafficRecord(request, {
+    status: answer?.status,
+    problem: answer?.problem,
+    requestBytes,
+    responseBytes,
+    forwardedAt,
+    respondedAt,
+    endedAt,
+    // The callee may have got a request that was written just before a fault ended the connection.
+    outcome: outcome === 'dropped' && exchange.writtenAt !== undefined && forwardedAt === undefined ? 'callee-closed' : outcome,
+    faults: action === undefined ? [] : [action.label],
+  });
+}
+
+/** How long a part waits because of the fault; `undefined` if it doesn't. `wait` makes a delay of this many milliseconds. */
+export function delayOf(
+  action: FaultAction | undefined,
+  part: { readonly direction: Direction; readonly isFirst: boolean; readonly bytes: number },
+  wait: (milliseconds: number) => Promise<void>,
+): Promise<void> | undefined {
+  const { direction, isFirst, bytes } = part;
+  switch (action?.does) {
+    case 'slow':
+      return orHealed(wait(action.transferMs(direction, bytes)), action.until);
+    case 'hold':
+      return isFirst && direction === 'request' ? settled(action.until) : undefined;
+    case 'delay': {
+      const milliseconds = direction === 'request' ? action.requestMs : action.responseMs;
+      return isFirst && milliseconds > 0 ? orHealed(wait(milliseconds), action.until) : undefined;
+    }
+    default:
+      return undefined;
+  }
+}

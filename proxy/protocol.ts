@@ -1,0 +1,65 @@
+/**
+ * A protocol reads the connections of a link, so that faults can hit single requests. Each has a folder in `proxy/protocols/` and a line in
+ * `harness/registry.ts`.
+ */
+import type { Socket } from 'node:net';
+import type { HeaderNames } from '../core/contracts/headers.ts';
+import type { Address, ByteAction, Classify, Direction, EdgeName, FaultAction, RequestView } from '../core/contracts/links.ts';
+import type { TrafficRecord } from '../core/evidence/index.ts';
+import type { Flow } from './bytes/flow.ts';
+
+/** The links number records in the order in which requests end. */
+export type UnnumberedRecord = Omit<TrafficRecord, 'id'>;
+
+export interface LinkConnection {
+  /** Closes the connection at once. A request in progress is recorded with what is known of it. */
+  abort(): void;
+}
+
+/** The connection of a caller, and the one to the callee that belongs to it. Faults break it in these ways, whatever is spoken. */
+export interface CallerConnection extends LinkConnection {
+  /** Resets both sides. The callee may still carry out what it has received. */
+  reset(): void;
+  /** Ends one direction. Its receiver learns that, and what the sender sends there from now on is lost. The other direction goes on. */
+  end(direction: Direction): void;
+}
+
+/** What passes from the caller to the callee, and back. A protocol reads both sockets through them, so that faults reach every connection. */
+export interface Directions {
+  readonly request: Flow;
+  readonly response: Flow;
+}
+
+/** The link of a connection, as a protocol sees it. */
+export interface Link {
+  readonly edge: EdgeName;
+  readonly target: Address;
+  readonly directions: Directions;
+  readonly headerNames: HeaderNames;
+  readonly classify: Classify | undefined;
+  /** Nanoseconds since the run began. */
+  now(): number;
+  decide(request: RequestView): FaultAction | undefined;
+  /** `isUnderstood`: they belong to no request, as a handshake does. Otherwise a request could hide in them. */
+  decideBytes(direction: Direction, bytes: number, isUnderstood?: boolean): ByteAction | undefined;
+  record(record: UnnumberedRecord): void;
+  /** The callee refused a connection. Callers are refused too from now on, until it accepts one. */
+  refused(): void;
+  /** `false` once the links are being closed. Then no new connection may be opened. */
+  isOpen(): boolean;
+  /** Registers a connection, so that it is aborted when the links are closed. */
+  opened(connection: LinkConnection): void;
+  closed(connection: LinkConnection): void;
+}
+
+export interface LinkProtocol {
+  readonly name: string;
+  /** One sentence, for `harness list protocols`. */
+  readonly description: string;
+  /** What faults can do to its requests. Empty if it names no requests. */
+  readonly actions: readonly FaultAction['does'][];
+  /** Each request has a command, which is its kind if the target names no other. */
+  readonly hasCommands?: true;
+  /** Takes over a caller's connection. */
+  accept(caller: Socket, link: Link): CallerConnection;
+}

@@ -1,0 +1,91 @@
+/** Holds the state of one request and its response while they pass through the proxy, and makes the traffic record from it. */
+
+import type { FaultAction, InjectedResponse, RequestView } from '../../../../core/contracts/links.ts';
+import type { TrafficRecord } from '../../../../core/evidence/index.ts';
+import type { UnnumberedRecord } from '../../../protocol.ts';
+import { trafficRecord } from '../../../request-view.ts';
+import { withholdsResponse } from './actions/index.ts';
+import { type Arrival, awaitArrival } from './arrival.ts';
+import { Backlog } from './backlog.ts';
+import { BodyDigest } from './digest.ts';
+import { createBodyReader } from './framing/body.ts';
+import type { BodyFraming, BodyReader } from './framing/body-reader.ts';
+import { ResponseReader } from './framing/response.ts';
+import type { RequestCopy } from './request-copy.ts';
+
+export interface Call {
+  readonly request: RequestView;
+  /** What a fault does to the request; `undefined` if no fault applies. */
+  action: FaultAction | undefined;
+  readonly requestBody: BodyReader;
+  readonly requestDigest: BodyDigest;
+  readonly response: ResponseReader;
+  readonly requestArrival: Arrival;
+  /** Request bytes that wait until the fault releases them, or until the callee's connection is open. */
+  readonly outbound: Backlog;
+  /** Response bytes that wait until the fault releases them. */
+  readonly inbound: Backlog;
+  /** A copy of the request, kept if a fault may deliver it a second time. */
+  copy: RequestCopy | undefined;
+  /** The response that the proxy sends instead of the callee. Set once the fault's delay is over. */
+  injected: InjectedResponse | undefined;
+  requestReleased: boolean;
+  responseReleased: boolean;
+  /** Part of the request has been written to the callee, so the proxy can't move the request to another connection. */
+  begun: boolean;
+  /** The caller ended its side before it had the whole response. */
+  callerLeft: boolean;
+  requestBytes: number;
+  responseBytes: number;
+  forwardedAt: number | undefined;
+  respondedAt: number | undefined;
+}
+
+export function startCall(request: RequestView, framing: BodyFraming, action: FaultAction | undefined): Call {
+  return {
+    request,
+    action,
+    requestBody: createBodyReader(framing),
+    requestDigest: new BodyDigest(),
+    response: new ResponseReader(request.method),
+    requestArrival: awaitArrival(),
+    outbound: new Backlog(),
+    inbound: new Backlog(),
+    copy: undefined,
+    injected: undefined,
+    requestReleased: true,
+    responseReleased: true,
+    begun: false,
+    callerLeft: false,
+    requestBytes: 0,
+    responseBytes: 0,
+    forwardedAt: undefined,
+    respondedAt: undefined,
+  };
+}
+
+/** Has the whole response arrived, and has the proxy passed all of it to the caller? */
+export function isAnswered(call: Call): boolean {
+  return call.response.state === 'complete' && call.inbound.bytes === 0 && !withholdsResponse(call.action);
+}
+
+export function recordOf(call: Call, outcome: TrafficRecord['outcome'], endedAt: number): UnnumberedRecord {
+  const { request, response, forwardedAt, respondedAt } = call;
+  const requestDigest = call.requestBody.state === 'complete' ? call.requestDigest.hex() : undefined;
+  const responseDigest = response.digest();
+  const status = call.injected?.status ?? response.status;
+  const problem = response.problem();
+  return trafficRecord(request, {
+    requestDigest,
+    responseDigest,
+    status,
+    problem,
+    requestBytes: call.requestBytes,
+    responseBytes: call.responseBytes,
+    forwardedAt,
+    respondedAt,
+    endedAt,
+    outcome,
+    faults: call.action === undefined ? [] : [call.action.label],
+  });
+}

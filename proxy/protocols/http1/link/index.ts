@@ -1,0 +1,30 @@
+/** Follows the HTTP/1.x requests on a link. Bytes that are not clearly HTTP pass unread. */
+import type { Socket } from 'node:net';
+import type { CallerConnection, Link } from '../../../protocol.ts';
+import { inLowerCase, viewRequest } from '../../../request-view.ts';
+import { Connection } from './connection.ts';
+import { deliverAgain } from './second-delivery.ts';
+
+export function accept(caller: Socket, link: Link): CallerConnection {
+  const { edge, target, directions, now, decide, decideBytes, record, refused, closed } = link;
+  const headerNames = inLowerCase(link.headerNames);
+  const connection: Connection = new Connection(caller, {
+    target,
+    directions,
+    now,
+    view: (head, receivedAt) => viewRequest(edge, head, receivedAt, headerNames, link.classify),
+    decide,
+    decideBytes,
+    record,
+    refused,
+    deliverAgain: (call, copy) => {
+      if (!link.isOpen()) return;
+      const ofItsOwn = { request: directions.request.another(), response: directions.response.another() };
+      const delivery = deliverAgain(copy, call, { target, directions: ofItsOwn, now, record, closed });
+      if (delivery !== undefined) link.opened(delivery);
+    },
+    closed,
+  });
+  link.opened(connection);
+  return connection;
+}

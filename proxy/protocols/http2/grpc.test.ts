@@ -1,0 +1,58 @@
+/** Real gRPC calls through a proxy. */
+import { once } from 'node:events';
+import { status } from '@grpc/grpc-js';
+import { expect, test } from 'vitest';
+import { openPlane } from '../http1/link/test-support/index.ts';
+import { http2 } from './index.ts';
+import { connectPayments, servePayments } from './test-support/payments.ts';
+
+async function callThroughProxy() {
+  const plane = openPlane({ protocol: http2 });
+  const service = await servePayments();
+  return { plane, service, client: connectPayments(await plane.edgeTo(service.port)) };
+}
+
+test('a call is recorded with what its headers say of retries and leaders', async () => {
+  const { plane, client } = await callThroughProxy();
+  await client.pay({ order: 1 }, { 'idempotency-key': 'k1', 'x-attempt': '2', 'x-fencing-token': '7' });
+  const [record] = await plane.recorded(1);
+  expect(record).toMatchObject({ method: 'POST', kind: 'Pay', path: '/shop.Payments/Pay', status: 200, outcome: 'completed' });
+  expect(record).toMatchObject({ idempotencyKey: 'k1', attempt: 2, fencingToken: 7 });
+  expect(record).not.toHaveProperty('problem');
+});
+
+test('the status of a refused call is what HTTP would say, and its code is the problem', async () => {
+  const { plane, client } = await callThroughProxy();
+  const expected: readonly (readonly [keyof typeof status, number])[] = [
+    ['CANCELLED', 499],
+    ['UNKNOWN', 500],
+    ['INVALID_ARGUMENT', 400],
+    ['DEADLINE_EXCEEDED', 504],
+    ['NOT_FOUND', 404],
+    ['ALREADY_EXISTS', 409],
+    ['PERMISSION_DENIED', 403],
+    ['RESOURCE_EXHAUSTED', 429],
+    ['FAILED_PRECONDITION', 400],
+    ['ABORTED', 409],
+    ['OUT_OF_RANGE', 400],
+    ['UNIMPLEMENTED', 501],
+    ['INTERNAL', 500],
+    ['UNAVAILABLE', 503],
+    ['DATA_LOSS', 500],
+    ['UNAUTHENTICATED', 401],
+  ];
+  for (const [name] of expected)
+    await expect(client.pay({ order: 1, refuseWith: status[name] })).rejects.toMatchObject({ code: status[name] });
+  const records = await plane.recorded(expected.length);
+  expect(records.map((record) => [record.problem, record.status])).toEqual(expected.map(([name, http]) => [`grpc ${status[name]}`, http]));
+});
+
+test('a call that the client cancels is recorded as such', async () => {
+  const { plane, client } = await callThroughProxy();
+  const call = client.follow();
+  call.write({ order: 1 });
+  await once(call, 'data');
+  call.cancel();
+  await once(call, 'error');
+  expect(await plane.recorded(1)).toMatchObject([{ path: '/shop.Payments/Follow', outcome: 'caller-closed' }]);
+});

@@ -1,0 +1,22 @@
+/**
+ * Finds requests and responses on an HTTP/2 connection without TLS whose caller knows that the callee speaks HTTP/2. Anything else, also an upgrade
+ * from HTTP/1.1, is bytes.
+ */
+import type { MessageReader } from '../../messages/index.ts';
+import { FrameReader } from './frame-reader.ts';
+import { Streams } from './streams.ts';
+
+/** RFC 9113, 3.4 */
+const preface = Buffer.from('PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n');
+
+export function readHttp2(): MessageReader {
+  const streams = new Streams();
+  const caller = new FrameReader(streams.caller, preface);
+  const callee = new FrameReader(streams.callee, Buffer.alloc(0));
+  return {
+    fromCaller: (bytes) => caller.read(bytes),
+    fromCallee: (bytes) => callee.read(bytes),
+    rest: () => ({ fromCaller: caller.kept, fromCallee: callee.kept }),
+    allowMore: () => (caller.isBetweenFrames ? streams.allowMore() : Buffer.alloc(0)),
+  };
+}

@@ -1,0 +1,186 @@
+/** The messages of PostgreSQL, as clients send them, in pieces of every size. */
+import { describe, expect, test } from 'vitest';
+import type { Part } from '../../messages/index.ts';
+import { PostgresReader } from './reader.ts';
+
+const text = (value: string): Buffer => Buffer.from(`${value}\0`);
+const int = (value: number): Buffer => {
+  const bytes = Buffer.alloc(4);
+  bytes.writeUInt32BE(value);
+  return bytes;
+};
+const message = (type: string, ...body: readonly Buffer[]): Buffer => {
+  const all = Buffer.concat(body);
+  return Buffer.concat([Buffer.from(type), int(all.length + 4), all]);
+};
+const startup = Buffer.concat([int(9), int(196_608), Buffer.alloc(1)]);
+const query = (sql: string): Buffer => message('Q', text(sql));
+const parse = (name: string, sql: string): Buffer => message('P', text(name), text(sql), Buffer.alloc(2));
+const bind = (portal: string, statement: string, value = ''): Buffer => message('B', text(portal), text(statement), Buffer.from(value));
+const execute = (portal = ''): Buffer => message('E', text(portal), int(0));
+const describeStatement = (name = ''): Buffer => message('D', Buffer.from('S'), text(name));
+const sync = message('S');
+const flush = message('H');
+const ready = message('Z', Buffer.from('I'));
+const done = (tag: string): Buffer => message('C', text(tag));
+const error = (code: string): Buffer => message('E', text('SERROR'), text('VERROR'), text(`C${code}`), text('Mbad'), Buffer.alloc(1));
+
+/** Sends the steps in turn, each cut into pieces of this size, and returns what was found. */
+function follow(steps: readonly (readonly ['caller' | 'callee', ...Buffer[]])[], size = Number.POSITIVE_INFINITY): Found {
+  const reader = new PostgresReader();
+  const found: Found = { requests: [], endings: [], isOpaque: false };
+  for (const [side, ...messages] of steps) {
+    const bytes = Buffer.concat(messages);
+    const passed: Buffer[] = [];
+    for (let at = 0; at < bytes.length; at += size) {
+      const piece = bytes.subarray(at, at + size);
+      const parts = side === 'caller' ? reader.fromCaller(piece) : reader.fromCallee(piece);
+      for (const part of parts ?? [{ bytes: piece, isOpaque: true } satisfies Part]) {
+        passed.push(part.bytes);
+        if (part.request !== undefined) found.requests.push(`${part.id} ${part.request.method}: ${part.request.path}`);
+        if (part.answer !== undefined) found.endings.push(`${part.id} ${part.answer.status} ${part.answer.problem ?? ''}`.trim());
+        found.isOpaque ||= part.isOpaque === true;
+      }
+      if (found.isOpaque) return found;
+    }
+    expect(Buffer.concat(passed)).toEqual(bytes);
+  }
+  return found;
+}
+
+interface Found {
+  readonly requests: string[];
+  readonly endings: string[];
+  isOpaque: boolean;
+}
+
+const opening = [
+  ['caller', startup],
+  ['callee', message('R', int(0)), message('S', text('a'), text('b')), ready],
+] as const;
+
+describe.each([Number.POSITIVE_INFINITY, 1, 7])('in pieces of %d bytes', (size) => {
+  test('simple queries are requests, and their last message tells how they ended', () => {
+    const found = follow(
+      [
+        ...opening,
+        ['caller', query('select 1'), query('/* why */ insert into a values (1)')],
+        ['callee', message('T'), message('D', text('1')), done('SELECT 1'), ready, message('N', text('note')), error('23505'), ready],
+      ],
+      size,
+    );
+    expect(found.requests).toEqual(['1 SELECT: select 1', '2 INSERT: /* why */ insert into a values (1)']);
+    expect(found.endings).toEqual(['1 200', '2 500 23505']);
+  });
+
+  test('a prepared statement does not hide a COMMIT, and preparing it is none', () => {
+    const found = follow(
+      [
+        ...opening,
+        ['caller', parse('s1', 'commit'), describeStatement('s1'), sync],
+        ['callee', message('1'), message('n'), ready],
+        ['caller', bind('', 's1'), execute(), sync],
+        ['callee', message('2'), done('COMMIT'), ready],
+      ],
+      size,
+    );
+    expect(found.requests).toEqual(['1 PARSE: commit', '2 COMMIT: commit']);
+    expect(found.endings).toEqual(['1 200', '2 200']);
+  });
+
+  test('a caller may wait for a preparation without ending the request', () => {
+    const found = follow(
+      [
+        ...opening,
+        ['caller', parse('', 'insert into a values ($1)'), describeStatement(), flush],
+        ['callee', message('1'), message('t'), message('n')],
+        ['caller', bind('', '', 'x'.repeat(5000)), execute(), sync],
+        ['callee', message('2'), done('INSERT 0 1'), ready],
+      ],
+      size,
+    );
+    expect(found.requests).toEqual(['1 INSERT: insert into a values ($1)']);
+    expect(found.endings).toEqual(['1 200']);
+  });
+
+  test('a COMMIT that the server answers with ROLLBACK has failed', () => {
+    const found = follow([...opening, ['caller', query('COMMIT;')], ['callee', done('ROLLBACK'), ready]], size);
+    expect(found.endings).toEqual(['1 500 ROLLBACK']);
+  });
+
+  test('copied data belongs to its request, also with the second Sync that the extended protocol needs', () => {
+    const copy = 'copy a from stdin';
+    const found = follow(
+      [
+        ...opening,
+        ['caller', parse('', copy), bind('', ''), execute(), sync],
+        ['callee', message('1'), message('2'), message('G', Buffer.alloc(3))],
+        ['caller', message('d', text('one')), message('d', text('two')), message('c'), sync],
+        ['callee', done('COPY 2'), ready],
+        ['caller', query(copy)],
+        ['callee', message('G', Buffer.alloc(3))],
+        ['caller', message('d', text('one')), message('c')],
+        ['callee', done('COPY 1'), ready],
+        ['caller', query('commit')],
+        ['callee', done('COMMIT'), ready],
+      ],
+      size,
+    );
+    expect(found.requests).toEqual([`1 COPY: ${copy}`, `2 COPY: ${copy}`, '3 COMMIT: commit']);
+    expect(found.endings).toEqual(['1 200', '2 200', '3 200']);
+  });
+
+  test('replication is a stream of bytes', () => {
+    const found = follow(
+      [...opening, ['caller', query('START_REPLICATION 0/1')], ['callee', message('W', Buffer.alloc(3)), message('d', text('wal'))]],
+      size,
+    );
+    expect(found).toEqual({ requests: ['1 START_REPLICATION: START_REPLICATION 0/1'], endings: ['1 200'], isOpaque: true });
+  });
+
+  test('encryption hides requests only if the server agrees to it', () => {
+    const wish = Buffer.concat([int(8), int(80_877_103)]);
+    const refused = follow([['caller', wish], ['callee', Buffer.from('N')], ...opening, ['caller', query('end')]], size);
+    expect(refused).toMatchObject({ requests: ['1 COMMIT: end'], isOpaque: false });
+    const agreed = follow(
+      [
+        ['caller', wish],
+        ['callee', Buffer.from('S')],
+      ],
+      size,
+    );
+    expect(agreed.isOpaque).toBe(true);
+  });
+});
+
+test('several executions in one request have the name of the last', () => {
+  const found = follow([
+    ...opening,
+    ['caller', parse('', 'begin'), bind('', ''), execute(), parse('', 'insert into a values (1)'), bind('', ''), execute(), sync],
+    ['callee', done('BEGIN'), done('INSERT 0 1'), ready],
+    ['caller', query('begin; insert into a values (2); commit;')],
+  ]);
+  expect(found.requests).toEqual(['1 INSERT: insert into a values (1)', '2 COMMIT: begin; insert into a values (2); commit;']);
+});
+
+test('a cursor is known by its name until the transaction ends', () => {
+  const found = follow([
+    ...opening,
+    ['caller', parse('', 'select a'), bind('c1', ''), execute('c1'), sync],
+    ['callee', message('s'), message('Z', Buffer.from('T'))],
+    ['caller', execute('c1'), sync],
+    ['callee', done('SELECT 5'), ready],
+  ]);
+  expect(found.requests).toEqual(['1 SELECT: select a', '2 SELECT: select a']);
+});
+
+test.each([
+  ['HTTP', Buffer.from('GET / HTTP/1.1\r\n\r\n')],
+  ['TLS from the first byte', Buffer.from([0x16, 3, 1, 2, 0, 1, 0, 1, 0xfc, 3])],
+])('%s is not understood', (_, bytes) => {
+  expect(new PostgresReader().fromCaller(bytes)).toBeUndefined();
+});
+
+test('a request to cancel another one passes as bytes', () => {
+  expect(follow([['caller', int(16), int(80_877_102), int(7), int(8)]])).toEqual({ requests: [], endings: [], isOpaque: false });
+});

@@ -1,0 +1,29 @@
+/**
+ * Reads version 3 of the protocol between PostgreSQL and its clients. A request is a simple query, or everything up to a Sync. Its response ends with
+ * ReadyForQuery. The start of a connection, and a request to cancel another one, pass as bytes.
+ */
+import type { MessageReader, Part } from '../../messages/index.ts';
+import { Requests } from './requests.ts';
+import { Responses } from './responses.ts';
+import { Startup } from './startup.ts';
+
+export class PostgresReader implements MessageReader {
+  readonly #startup = new Startup();
+  readonly #requests = new Requests();
+  readonly #responses = new Responses(this.#requests);
+
+  fromCaller(bytes: Buffer): readonly Part[] | undefined {
+    if (this.#startup.isOver) return this.#requests.read(bytes);
+    const read = this.#startup.fromCaller(bytes);
+    if (read === undefined || read.rest.length === 0) return read?.parts;
+    return [...read.parts, ...this.#requests.read(read.rest)];
+  }
+
+  fromCallee(bytes: Buffer): readonly Part[] | undefined {
+    return this.#startup.awaitsConsent ? this.#startup.fromCallee(bytes) : this.#responses.read(bytes);
+  }
+
+  rest() {
+    return { fromCaller: this.#startup.isOver ? this.#requests.kept : this.#startup.kept, fromCallee: this.#responses.kept };
+  }
+}

@@ -1,0 +1,16 @@
+/** The protocol of Redis (RESP 2 and 3). Each command is a request, also in a pipeline or a transaction. */
+import { type MessageReader, messageProtocol } from '../../messages/index.ts';
+import { Commands } from './commands.ts';
+import { Replies } from './replies.ts';
+
+export function createReader(): MessageReader {
+  const commands = new Commands();
+  const replies = new Replies(commands);
+  return {
+    fromCaller: (bytes) => commands.read(bytes),
+    fromCallee: (bytes) => replies.read(bytes),
+    rest: () => ({ fromCaller: commands.kept, fromCallee: replies.kept }),
+  };
+}
+
+export const redis = messageProtocol({ name: 'redis', description: 'Redis, with every command as a request.' }, createReader);

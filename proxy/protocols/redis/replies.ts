@@ -1,0 +1,125 @@
+/** Finds where each response ends, however deep its arrays are. */
+import type { Answer, Part } from '../../messages/index.ts';
+import { startsStream } from './command.ts';
+import type { Commands } from './commands.ts';
+import { type Line, numberIn, readLine } from './line.ts';
+
+const nothing = Buffer.alloc(0);
+const lineEndBytes = 2;
+const lineFeed = 0x0a;
+const codeLengthMax = 100;
+
+/** Types whose line is all of them, those with a value of the given length behind it, and how many elements follow for each that is counted. */
+const simple = '+-:_#,(';
+const lengthy = '$!=';
+const elements: Readonly<Record<string, number>> = { '*': 1, '~': 1, '>': 1, '%': 2, '|': 2 };
+const push = '>';
+/** Stands before a value, and is none itself. */
+const attribute = '|';
+
+export class Replies {
+  readonly #commands: Commands;
+  kept: Buffer = nothing;
+  /** Elements of the response that is arriving, and bytes of its current element. */
+  #elementsLeft = 0;
+  #bytesLeft = 0;
+  /** The server sends this by itself. It answers nothing. */
+  #isPush = false;
+  #answer: Answer | undefined;
+  /** What has arrived of an error that has a length before it. Absent: this response is none. */
+  #problem: string | undefined;
+
+  constructor(commands: Commands) {
+    this.#commands = commands;
+  }
+
+  read(received: Buffer): readonly Part[] {
+    const bytes = this.kept.length === 0 ? received : Buffer.concat([this.kept, received]);
+    const parts: Part[] = [];
+    let from = 0;
+    let at = 0;
+    const cut = (isLast: boolean): void => {
+      const awaited = this.#isPush ? undefined : this.#commands.awaited[0];
+      const ending = isLast && awaited !== undefined ? { isLast, answer: this.#answer ?? { status: 200 } } : {};
+      if (at > from) parts.push({ bytes: bytes.subarray(from, at), ...(awaited === undefined ? {} : { id: awaited.id }), ...ending });
+      from = at;
+      if (isLast && awaited !== undefined) this.#commands.awaited.shift();
+    };
+    const opaque = (): readonly Part[] => {
+      this.kept = nothing;
+      return [...parts, { bytes: bytes.subarray(at), isOpaque: true }];
+    };
+    while (at < bytes.length) {
+      if (this.#bytesLeft > 0) {
+        const taken = Math.min(this.#bytesLeft, bytes.length - at);
+        if (this.#problem !== undefined && this.#problem.length < codeLengthMax) {
+          this.#problem += bytes.toString('latin1', at, at + Math.min(taken, codeLengthMax));
+          this.#answer = failure(this.#problem);
+        }
+        this.#bytesLeft -= taken;
+        at += taken;
+      } else {
+        if (this.#elementsLeft === 0 && bytes[at] === lineFeed) {
+          // A primary that prepares a copy for its replica sends these meanwhile.
+          at += 1;
+          parts.push({ bytes: bytes.subarray(from, at) });
+          from = at;
+          continue;
+        }
+        const line = readLine(bytes, at);
+        if (line === 'incomplete') break;
+        if (line === 'malformed' || !this.#begin(line)) {
+          cut(false);
+          return opaque();
+        }
+        at = line.end;
+      }
+      if (this.#elementsLeft > 0 || this.#bytesLeft > 0) continue;
+      const method = this.#isPush ? undefined : this.#commands.awaited[0]?.method;
+      const isStream = method !== undefined && startsStream(method) && this.#answer === undefined;
+      cut(true);
+      if (isStream) return opaque();
+    }
+    cut(false);
+    this.kept = at === bytes.length ? nothing : bytes.subarray(at);
+    return parts;
+  }
+
+  /** Returns `false` if the line begins no element. */
+  #begin(line: Line): boolean {
+    const type = line.text.charAt(0);
+    const isFirst = this.#elementsLeft === 0;
+    const awaited = this.#commands.awaited[0]?.method;
+    if (isFirst) {
+      this.#elementsLeft = 1;
+      this.#isPush = type === push && !(awaited !== undefined && startsStream(awaited));
+      this.#answer = undefined;
+      this.#problem = undefined;
+    }
+    if (simple.includes(type) && type !== '') {
+      this.#elementsLeft -= 1;
+      if (isFirst && type === '-') this.#answer = failure(line.text.slice(1));
+      else if (isFirst && type === '_') this.#answer = nilTo(awaited);
+      return true;
+    }
+    const count = numberIn(line);
+    if (count === undefined) return false;
+    if (lengthy.includes(type)) {
+      this.#elementsLeft -= 1;
+      if (count >= 0) this.#bytesLeft = count + lineEndBytes;
+      if (isFirst && type === '!') this.#problem = '';
+      return true;
+    }
+    const each = elements[type];
+    if (each === undefined) return false;
+    if (isFirst && count < 0) this.#answer = nilTo(awaited);
+    this.#elementsLeft += Math.max(count, 0) * each - (type === attribute ? 0 : 1);
+    return true;
+  }
+}
+
+/** The first word of an error is its code. */
+const failure = (text: string): Answer => ({ status: 500, problem: text.split(/[\s\r]/, 1)[0] ?? '' });
+
+/** A transaction whose watched keys were changed by another client did not happen. The server says so with a value that is nil. */
+const nilTo = (method: string | undefined): Answer | undefined => (method === 'EXEC' ? { status: 500, problem: 'nil' } : undefined);

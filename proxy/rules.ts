@@ -1,0 +1,48 @@
+/** The fault rules of a run. The first one that returns an action decides. */
+
+import type { ByteAction, Direction, EdgeName, FaultAction, FaultRule, RequestView } from '../core/contracts/links.ts';
+import type { LinkProtocol } from './protocol.ts';
+
+export class Rules {
+  readonly #rules = new Set<FaultRule>();
+
+  /** Returns a function that removes the rule. */
+  add(rule: FaultRule): () => void {
+    // A new object, so that a rule which is added twice can be removed twice.
+    const added: FaultRule = {
+      ...rule,
+      decide: (request) => rule.decide(request),
+      ...(rule.decideBytes === undefined ? {} : { decideBytes: (...bytes) => rule.decideBytes?.(...bytes) }),
+    };
+    this.#rules.add(added);
+    return () => void this.#rules.delete(added);
+  }
+
+  decide(request: RequestView, { name, actions }: LinkProtocol): FaultAction | undefined {
+    for (const rule of this.#rules) {
+      if (rule.does !== undefined && !actions.includes(rule.does)) {
+        rule.passedOver?.(request.edge, name);
+        continue;
+      }
+      const action = rule.decide(request);
+      if (action !== undefined) return action;
+    }
+    return undefined;
+  }
+
+  decideBytes(
+    edge: EdgeName,
+    { name, actions }: LinkProtocol,
+    direction: Direction,
+    bytes: number,
+    isUnderstood = false,
+  ): ByteAction | undefined {
+    for (const rule of this.#rules) {
+      if (rule.decideBytes === undefined && !isUnderstood)
+        rule.passedOver?.(edge, actions.length === 0 ? name : `something other than ${name}`);
+      const action = rule.decideBytes?.(edge, direction, bytes);
+      if (action !== undefined) return action;
+    }
+    return undefined;
+  }
+}

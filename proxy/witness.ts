@@ -1,0 +1,127 @@
+/** Hands the connections of one link to one port over to a protocol, and records them independently of what is spoken there. */
+import type { Socket } from 'node:net';
+import { setImmediate as nextTurn } from 'node:timers/promises';
+import type { Direction } from '../core/contracts/links.ts';
+import type { ConnectionRecord } from '../core/evidence/index.ts';
+import type { Breakable, Breaks } from './breaks.ts';
+import { Flow } from './bytes/flow.ts';
+import { LinkSocket } from './link-socket.ts';
+import type { CallerConnection, Directions, Link, LinkProtocol } from './protocol.ts';
+import type { Valve } from './valve.ts';
+
+export interface WitnessOptions {
+  readonly link: Omit<Link, 'directions'>;
+  readonly valves: Readonly<Record<Direction, Valve>>;
+  readonly protocol: LinkProtocol;
+  readonly breaks: Breaks;
+  onClosed(record: ConnectionRecord): void;
+}
+
+export class Witness {
+  readonly #options: WitnessOptions;
+  readonly #open = new Set<Breakable>();
+
+  constructor(options: WitnessOptions) {
+    this.#options = options;
+  }
+
+  /** The connections that are open. */
+  get open(): Iterable<Breakable> {
+    return this.#open;
+  }
+
+  accept(caller: Socket): void {
+    const { link, valves, protocol, breaks } = this.#options;
+    const directions = { request: new Flow(valves.request), response: new Flow(valves.response) };
+    const faults = new Set<string>();
+    let connection: CallerConnection | undefined;
+    let isLost = false;
+    const endedBefore: Direction[] = [];
+    const breakable: Breakable = {
+      edge: link.edge,
+      port: link.target.port,
+      directions,
+      faults,
+      connection: {
+        reset: () => {
+          isLost = true;
+          if (connection === undefined) caller.resetAndDestroy();
+          else connection.reset();
+        },
+        end: (direction) => {
+          if (connection === undefined) endedBefore.push(direction);
+          else connection.end(direction);
+        },
+      },
+    };
+    this.#record(caller, breakable, () => isLost);
+    breaks.opened(breakable);
+    if (isLost) return;
+    connection = protocol.accept(caller, this.#linkOf(directions, faults));
+    for (const direction of endedBefore) connection.end(direction);
+  }
+
+  #record(caller: Socket, breakable: Breakable, isReset: () => boolean): void {
+    const { link, protocol, onClosed } = this.#options;
+    const openedAt = link.now();
+    let failed = false;
+    this.#open.add(breakable);
+    caller.on('error', () => {
+      failed = true;
+    });
+    caller.on('close', () => {
+      this.#open.delete(breakable);
+      onClosed({
+        edge: `${link.edge.from}->${link.edge.to}`,
+        port: link.target.port,
+        protocol: protocol.name,
+        openedAt,
+        closedAt: link.now(),
+        requestBytes: caller.bytesRead,
+        responseBytes: LinkSocket.bytesWrittenTo(caller),
+        ended: failed || isReset() ? 'reset' : 'closed',
+        faults: [...breakable.faults],
+      });
+    });
+  }
+
+  /** The link as one of its connections sees it. It notices what faults do to the connection. */
+  #linkOf(directions: Directions, faults: Set<string>): Link {
+    const { link } = this.#options;
+    const { edge, target, headerNames, classify, now, record, refused, isOpen, opened, closed } = link;
+    // Spelled out, because `...` in front of other members takes V8 much longer.
+    return {
+      edge,
+      target,
+      headerNames,
+      classify,
+      now,
+      record,
+      refused,
+      isOpen,
+      opened,
+      closed,
+      directions,
+      decide: (request) => {
+        const action = link.decide(request);
+        if (action !== undefined) faults.add(action.label);
+        return action;
+      },
+      decideBytes: (direction, bytes, isUnderstood) => {
+        const action = link.decideBytes(direction, bytes, isUnderstood);
+        if (action !== undefined) faults.add(action.does === 'delay' ? 'delayed' : 'reset');
+        return action;
+      },
+    };
+  }
+
+  /** Resolves once every connection that is open now is on record. */
+  async allClosed(): Promise<void> {
+    while (this.#open.size > 0) await nextTurn();
+  }
+
+  /** A fault cuts the link. */
+  cut(): void {
+    for (const { faults } of this.#open) faults.add('cut');
+  }
+}

@@ -1,0 +1,133 @@
+/** Whole runs of the built command, each in a process and a directory of its own. */
+import { type ChildProcess, execFileSync, spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import path from 'node:path';
+import type { TrafficRecord } from '../../core/evidence/index.ts';
+import type { CheckResult, Operation, Verdict } from '../../core/history/index.ts';
+
+const root = path.resolve(import.meta.dirname, '../..');
+const main = path.join(root, 'dist/harness/cli/main.js');
+
+/** The fields that tests read from the object that `--json` prints. */
+export interface JsonReport {
+  readonly schemaVersion: number;
+  readonly verdict: Verdict;
+  readonly summary: string;
+  readonly exitCode: number;
+  readonly checkers: Readonly<Record<string, CheckResult>>;
+  readonly seed: number;
+  readonly runDirectory: string;
+  readonly stats: {
+    readonly ops: Readonly<Record<string, { readonly ok: number; readonly fail: number; readonly info: number }>>;
+    readonly opsPerSecond: number;
+  };
+}
+
+export interface FinishedRun {
+  readonly code: number | null;
+  readonly stdout: string;
+  readonly stderr: string;
+  /** Throws when stdout isn't exactly one JSON object. */
+  report(): JsonReport;
+}
+
+export interface RunningHarness {
+  readonly child: ChildProcess;
+  /** Resolves once stderr has shown this; rejects when the run ends first. */
+  seen(pattern: RegExp): Promise<void>;
+  readonly finished: Promise<FinishedRun>;
+}
+
+/** Creates a directory for runs. `remove` deletes it. */
+export function temporaryDirectory(): { readonly path: string; remove(): void } {
+  const directory = mkdtempSync(path.join(tmpdir(), 'seamproof-run-'));
+  return { path: directory, remove: () => rmSync(directory, { recursive: true, force: true }) };
+}
+
+/** `stdin`: a file descriptor to read from. `ownGroup`: the harness gets a process group of its own, as a shell gives to each job. */
+export function startHarness(
+  directory: string,
+  line: string,
+  environment: Readonly<Record<string, string>> = {},
+  stdin: 'ignore' | number = 'ignore',
+  ownGroup = false,
+): RunningHarness {
+  const inherited = Object.entries(process.env).filter(([name]) => !/^(SEAMPROOF_|NO_COLOR$|FORCE_COLOR$|CI$)/.test(name));
+  const child = spawn(process.execPath, [main, ...line.split(' ').filter(Boolean)], {
+    cwd: directory,
+    env: { ...Object.fromEntries(inherited), ...environment },
+    stdio: [stdin, 'pipe', 'pipe'],
+    detached: ownGroup,
+  });
+  const output = { stdout: '', stderr: '' };
+  const watchers = new Set<() => void>();
+  if (child.stdout === null || child.stderr === null) throw new Error('the output is piped');
+  child.stdout.setEncoding('utf8').on('data', (text: string) => {
+    output.stdout += text;
+  });
+  child.stderr.setEncoding('utf8').on('data', (text: string) => {
+    output.stderr += text;
+    for (const watch of watchers) watch();
+  });
+  const finished = once(child, 'close').then(
+    ([code]): FinishedRun => ({
+      code: code as number | null,
+      ...output,
+      report: () => {
+        // A run that never came to its verdict says why on the other output.
+        if (output.stdout === '') throw new Error(`the run ended with ${code} and without a report:\n${output.stderr}`);
+        return JSON.parse(output.stdout) as JsonReport;
+      },
+    }),
+  );
+  return {
+    child,
+    finished,
+    seen: (pattern) =>
+      new Promise((resolve, reject) => {
+        const look = (): void => {
+          if (pattern.test(output.stderr)) resolve();
+        };
+        watchers.add(look);
+        look();
+        void finished.then(({ code }) => reject(new Error(`the run ended with ${code} before it printed ${pattern}:\n${output.stderr}`)));
+      }),
+  };
+}
+
+/** The first entry of a run's journal. It names the processes of the harness and of its guardian. */
+export function beginningOf(runDirectory: string): {
+  readonly runId: string;
+  readonly guardian: { readonly pid: number };
+} {
+  const [first = ''] = readFileSync(path.join(runDirectory, 'journal.jsonl'), 'utf8').split('\n');
+  return JSON.parse(first);
+}
+
+/** Kills the guardian of the latest run, and then the harness, so that everything that the run started is left. */
+export async function killWithGuardian(directory: string, { child, finished }: RunningHarness): Promise<void> {
+  process.kill(beginningOf(path.join(directory, 'runs/latest')).guardian.pid, 'SIGKILL');
+  child.kill('SIGKILL');
+  await finished;
+}
+
+export function runHarness(directory: string, line: string, environment: Readonly<Record<string, string>> = {}): Promise<FinishedRun> {
+  return startHarness(directory, line, environment).finished;
+}
+
+/** Processes of nodes whose run lies below `directory`; empty when nothing was left behind. */
+export function nodesLeft(directory: string): readonly string[] {
+  const list = execFileSync('ps', ['-eww', '-o', 'pid=,state=,args=', 'e'], { encoding: 'utf8', maxBuffer: 64 * 1024 * 1024 });
+  return list.split('\n').filter((line) => line.includes(`DATA_DIR=${directory}`));
+}
+
+function readLines<Line>(file: string): readonly Line[] {
+  const text = readFileSync(file, 'utf8');
+  return text.split('\n').flatMap((line) => (line === '' ? [] : [JSON.parse(line) as Line]));
+}
+
+export const readTrafficOf = (runDirectory: string): readonly TrafficRecord[] => readLines(path.join(runDirectory, 'traffic.jsonl'));
+
+export const readHistoryOf = (runDirectory: string): readonly Operation[] => readLines(path.join(runDirectory, 'history.jsonl'));
