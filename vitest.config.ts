@@ -1,6 +1,6 @@
 import { defineConfig } from 'vitest/config';
 
-const never = ['node_modules/**', 'dist/**', 'runs/**'];
+const never = ['node_modules/**', 'dist/**', 'runs/**', ...(process.env['TEST_DEEP'] === '1' ? [] : ['**/*.deep.test.ts'])];
 
 const built = ['tests/test-support/build-once.ts'];
 

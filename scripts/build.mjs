@@ -1,5 +1,6 @@
 // Builds `dist/`: compiles TypeScript, and bundles the report's browser script, the reference pipeline, the agent for SSH hosts and the
 // command. It also makes the command executable, so that `npx harness` works in this directory.
+// It leaves out tests, and doesn't check types: `npm run typecheck` does that, for tests too.
 // Try it: node scripts/build.mjs
 import { spawnSync } from 'node:child_process';
 import { chmodSync, existsSync, lstatSync, mkdirSync, readlinkSync, rmSync, symlinkSync } from 'node:fs';
@@ -39,7 +40,7 @@ if (tsc === undefined) {
   process.exit(1);
 }
 
-const compiled = spawnSync(process.execPath, [tsc, '-p', path.join(root, 'tsconfig.json')], { stdio: 'inherit' });
+const compiled = spawnSync(process.execPath, [tsc, '-p', path.join(root, 'tsconfig.build.json')], { stdio: 'inherit' });
 if (compiled.status !== 0) process.exit(compiled.status ?? 1);
 
 const bundler = path.join(root, 'reports/client/bundle.mjs');

@@ -10,7 +10,6 @@ import { pathToFileURL } from 'node:url';
 import { isDeepStrictEqual } from 'node:util';
 import { build } from 'esbuild';
 import { withDirectImports } from './direct-imports.mjs';
-import { importsThatJoin, joined, joiningImports } from './join-chunks.mjs';
 
 const isEntry = (file) => /^harness[/]cli[/]main\.ts$|^harness[/]exports[/]\w+\.ts$|(?:^|[-/])worker\.ts$/.test(file);
 const chunks = 'chunks';
@@ -26,14 +25,12 @@ function inOwnPlace(text, file, root) {
   return text.replaceAll('import.meta.url', `import.meta.url.replace(/^(.*\\/dist\\/).*$/, ${JSON.stringify(`$1${compiled}`)})`);
 }
 
-/** `additions`: file → the modules that it imports in addition. */
-const sources = (root, additions = new Map()) => ({
+const sources = (root) => ({
   name: 'sources',
   setup(builder) {
     builder.onLoad({ filter: /\.ts$/ }, ({ path: file }) => {
       const text = readFileSync(file, 'utf8');
-      const added = joiningImports(root, additions.get(path.relative(root, file).split(path.sep).join('/')));
-      return { contents: inOwnPlace(withDirectImports(text, file), file, root) + added, loader: 'ts' };
+      return { contents: inOwnPlace(withDirectImports(text, file), file, root), loader: 'ts' };
     });
   },
 });
@@ -104,7 +101,7 @@ function refusePackages({ outputs }) {
 export async function bundleCommand(root) {
   const outdir = path.join(root, 'dist');
   const knownPlugin = knownValue(root, await valueOfKnown(root));
-  const split = {
+  const { metafile } = await build({
     ...options(root),
     entryPoints: entryPoints(root),
     outbase: root,
@@ -114,10 +111,8 @@ export async function bundleCommand(root) {
     // It puts the values of constants in their places. The bundle declares all with `var`, so Node.js would look each up whenever it is used.
     minifySyntax: true,
     metafile: true,
-  };
-  const first = await build({ ...split, write: false, plugins: [knownPlugin, sources(root)] });
-  const additions = importsThatJoin(first.metafile, ['harness/cli/command-line.ts', 'harness/cli/commands/check.ts']);
-  const { metafile } = await build({ ...split, plugins: [knownPlugin, joined(root, additions), sources(root, additions)] });
+    plugins: [knownPlugin, sources(root)],
+  });
   refusePackages(metafile);
   const written = new Set(Object.keys(metafile.outputs).map((file) => path.basename(file)));
   for (const name of readdirSync(path.join(outdir, chunks))) {

@@ -1,6 +1,5 @@
-/** Tests of properties draw the same cases in every run, so that a commit passes always or never. `PROPERTY_SEED=7` draws others. */
+/** Properties of `fast-check` draw their cases from the same seed as all other random tests. */
 import fc from 'fast-check';
+import { firstSeed } from './cases.ts';
 
-const given = process.env['PROPERTY_SEED'] ?? '1';
-if (!/^\d+$/.test(given)) throw new Error(`PROPERTY_SEED is ${JSON.stringify(given)}, but must be a whole number.`);
-fc.configureGlobal({ seed: Number(given) });
+fc.configureGlobal({ seed: firstSeed });
