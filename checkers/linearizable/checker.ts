@@ -3,7 +3,7 @@ import type { RunEvidence } from '../../core/evidence/index.ts';
 import type { CheckResult, Evidence, Operation } from '../../core/history/index.ts';
 import type { Checker, CheckLimits } from '../checker.ts';
 import { casRegister } from '../models/register.ts';
-import { allowedResults } from './allowed-results.ts';
+import { allowedResults } from './counterexample/allowed-results.ts';
 import { checkLinearizableInParallel } from './parallel/index.ts';
 import type { LinearizabilityResult, NamedCall } from './result.ts';
 

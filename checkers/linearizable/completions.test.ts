@@ -1,10 +1,10 @@
 import { describe, expect, it } from 'vitest';
 import type { Operation } from '../../core/history/index.ts';
 import { type Model, type ModelName, models } from '../models/index.ts';
-import { allowedResults } from './allowed-results.ts';
+import { allowedResults } from './counterexample/allowed-results.ts';
 import { checkLinearizable } from './index.ts';
 import { checkFromInitialStates } from './initial/index.ts';
-import { OnlineLinearizability } from './online.ts';
+import { OnlineLinearizability } from './online/online.ts';
 import type { LinearizabilityOptions, LinearizabilityResult } from './result.ts';
 import { oracle } from './test-support/oracle.ts';
 import { randomFrom, randomHistory } from './test-support/random-history.ts';

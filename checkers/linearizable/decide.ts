@@ -1,10 +1,9 @@
 /** Decides one partition by the fastest method that applies: a monitor if all written values are distinct, otherwise the search. */
 import type { CollectionOrder, Model } from '../models/index.ts';
 import { type Budget, countedBudget, eitherBudget } from './budget.ts';
-import { cellConflict } from './cell-conflict.ts';
-import { contradictsItself } from './contradiction.ts';
-import { cutAt } from './excerpt.ts';
-import { modelProblem, registerProblem } from './formulate.ts';
+import { contradictsItself } from './counterexample/contradiction.ts';
+import { cutAt } from './counterexample/excerpt.ts';
+import { cellConflict } from './deciders/cell-conflict.ts';
 import {
   type CellCalls,
   type CollectionSpans,
@@ -19,13 +18,14 @@ import {
   takeValues,
   withEveryUnknownRemoval,
   wrongTotal,
-} from './monitors/index.ts';
-import type { Partition, PartitionedHistory } from './partitions.ts';
-import type { Problem } from './problem.ts';
-import { RegisterTable, relevantCalls } from './register-columns.ts';
-import { firstImpossibleCompletion, hasUniqueWrites } from './register-monitor.ts';
-import { type CollectionCalls, collectionCalls, collectionConflict, miscount, stackConflict } from './repeated/index.ts';
-import { WideningSearch } from './widening.ts';
+} from './deciders/monitors/index.ts';
+import { firstImpossibleCompletion, hasUniqueWrites } from './deciders/register-monitor.ts';
+import { type CollectionCalls, collectionCalls, collectionConflict, miscount, stackConflict } from './deciders/repeated/index.ts';
+import { modelProblem, registerProblem } from './prepare/formulate.ts';
+import type { Partition, PartitionedHistory } from './prepare/partitions.ts';
+import { RegisterTable, relevantCalls } from './prepare/register-columns.ts';
+import type { Problem } from './search/problem.ts';
+import { WideningSearch } from './search/widening.ts';
 
 export interface Conflict {
   /** The position in the partition's events of a completion that can't be explained. */

@@ -1,13 +1,13 @@
 /** Judges the partitions of a history under one order of its events, and explains the first violation. */
 import type { Operation } from '../../core/history/index.ts';
 import type { Model } from '../models/index.ts';
-import { provesSomething } from './answers.ts';
-import { type Blamed, blamedCompletion, firstBlamed, suspectedCompletion } from './blame.ts';
 import { type Budget, budgetOf, eitherBudget } from './budget.ts';
-import { INFO, type Ties } from './calls.ts';
+import { type Blamed, blamedCompletion, firstBlamed, suspectedCompletion } from './counterexample/blame.ts';
+import { explain, nameCallCompletingAt } from './counterexample/evidence.ts';
 import { decider } from './decide.ts';
-import { explain, nameCallCompletingAt } from './evidence.ts';
-import { type Partition, type PartitionedHistory, partitionHistory } from './partitions.ts';
+import { provesSomething } from './prepare/answers.ts';
+import { INFO, type Ties } from './prepare/calls.ts';
+import { type Partition, type PartitionedHistory, partitionHistory } from './prepare/partitions.ts';
 import type { LinearizabilityOptions, LinearizabilityResult, UnknownReason } from './result.ts';
 import { count, exhaustion, explained, nothingRead, notLinearizable, unknown } from './verdicts.ts';
 

@@ -4,12 +4,12 @@
  */
 import { NEMESIS, type Operation, shortValue } from '../../core/history/index.ts';
 import { repeatsWrites } from '../models/micro-operations.ts';
-import { isDenial, observing, writing } from './answers.ts';
-import { clientOf } from './calls.ts';
-import { isOpenWrite, type OpenValues, openValues } from './open-values.ts';
-import { isEqual, type OtherMeaning, type OtherValues, otherValues, withoutRefusedLocks } from './other-values.ts';
+import { isDenial, observing, writing } from './prepare/answers.ts';
+import { clientOf } from './prepare/calls.ts';
+import { isOpenWrite, type OpenValues, openValues } from './prepare/open-values.ts';
+import { isEqual, type OtherMeaning, type OtherValues, otherValues, withoutRefusedLocks } from './prepare/other-values.ts';
+import { roundedAmount } from './prepare/rounded-sums.ts';
 import type { LinearizabilityOptions, LinearizabilityResult } from './result.ts';
-import { roundedAmount } from './rounded-sums.ts';
 
 /** A history to check in which each answer has one meaning. */
 export interface Question<O> {

@@ -3,11 +3,11 @@ import type { Operation } from '../../core/history/index.ts';
 import { type Model, type ModelName, models } from '../models/index.ts';
 import { unlimited } from './budget.ts';
 import { decider } from './decide.ts';
+import { cellCalls, Timetable } from './deciders/monitors/index.ts';
 import { checkLinearizable } from './index.ts';
 import { prepare } from './judge.ts';
-import { cellCalls, Timetable } from './monitors/index.ts';
+import { plainSearch } from './test-support/naive-search.ts';
 import { oracle } from './test-support/oracle.ts';
-import { plainSearch } from './test-support/plain-search.ts';
 import { randomFrom, randomHistory, type Vocabulary } from './test-support/random-history.ts';
 import { vocabularies } from './test-support/vocabularies.ts';
 

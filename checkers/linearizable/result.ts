@@ -2,7 +2,7 @@
 import type { Verdict } from '../../core/history/index.ts';
 import type { CheckLimits } from '../checker.ts';
 import type { Model } from '../models/index.ts';
-import type { Semantics } from './semantics.ts';
+import type { Semantics } from './prepare/semantics.ts';
 
 export interface LinearizabilityOptions<S> extends Partial<Semantics> {
   readonly model: Model<S>;

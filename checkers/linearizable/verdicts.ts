@@ -1,8 +1,8 @@
 /** Puts each kind of verdict into words. */
 import { shortValue } from '../../core/history/index.ts';
 import type { CheckLimits } from '../checker.ts';
-import type { HistoryProblem } from './calls.ts';
-import type { PartitionedHistory } from './partitions.ts';
+import type { HistoryProblem } from './prepare/calls.ts';
+import type { PartitionedHistory } from './prepare/partitions.ts';
 import type { LinearizabilityResult, NamedCall, UnknownReason } from './result.ts';
 
 export function notLinearizable(key: string | undefined, firstImpossible: NamedCall, examined: Examined): LinearizabilityResult {

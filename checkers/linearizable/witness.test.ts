@@ -6,15 +6,15 @@ import { describe, expect, it } from 'vitest';
 import type { Operation } from '../../core/history/index.ts';
 import { type Model, type ModelName, models } from '../models/index.ts';
 import { unlimited } from './budget.ts';
-import { modelProblem } from './formulate.ts';
 import { checkLinearizable } from './index.ts';
 import { prepare } from './judge.ts';
-import { invocationPositions, type Partition, type PartitionedHistory } from './partitions.ts';
-import { NEVER } from './problem.ts';
-import { search } from './search.ts';
+import { modelProblem } from './prepare/formulate.ts';
+import { invocationPositions, type Partition, type PartitionedHistory } from './prepare/partitions.ts';
+import { NEVER } from './search/problem.ts';
+import { search } from './search/search.ts';
+import { linearization } from './search/trace.ts';
 import { randomFrom, randomHistory } from './test-support/random-history.ts';
 import { vocabularies } from './test-support/vocabularies.ts';
-import { linearization } from './trace.ts';
 
 const limits = { timeMs: 60_000, memoryBytes: 1e9 };
 

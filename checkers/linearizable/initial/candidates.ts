@@ -4,8 +4,8 @@
  */
 import { minOf } from '../../../core/util/extremes.ts';
 import { amountOf, type Call, canonical, type Model, type ModelName, UNKNOWN_OUTPUT } from '../../models/index.ts';
-import { invocationPositions, type Partition, type PartitionedHistory } from '../partitions.ts';
-import { NEVER } from '../problem.ts';
+import { invocationPositions, type Partition, type PartitionedHistory } from '../prepare/partitions.ts';
+import { NEVER } from '../search/problem.ts';
 
 /** An operation on the object, with the positions of its invocation and its completion in real time. */
 interface TimedCall {

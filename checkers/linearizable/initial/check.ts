@@ -8,13 +8,13 @@
 import { type Operation, shortValue } from '../../../core/history/index.ts';
 import { canonical } from '../../models/index.ts';
 import { budgetOf } from '../budget.ts';
-import { nameCall } from '../evidence.ts';
+import { nameCall } from '../counterexample/evidence.ts';
 import { objectOf, prepare } from '../judge.ts';
 import { judgeMeanings } from '../meanings.ts';
 import { checkOneMeaningInParallel, type ParallelOptions } from '../parallel/index.ts';
-import type { Partition, PartitionedHistory } from '../partitions.ts';
+import type { Partition, PartitionedHistory } from '../prepare/partitions.ts';
+import { keyOf } from '../prepare/semantics.ts';
 import type { LinearizabilityResult } from '../result.ts';
-import { keyOf } from '../semantics.ts';
 import { searchTies } from '../ties/search.ts';
 import {
   count,

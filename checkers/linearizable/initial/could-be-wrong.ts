@@ -1,8 +1,8 @@
 /** Tells whether the answers of an object prove anything if its initial state is unknown. */
 import type { Model } from '../../models/index.ts';
-import { provesSomething } from '../answers.ts';
-import { invocationPositions, type Partition, type PartitionedHistory } from '../partitions.ts';
-import { NEVER } from '../problem.ts';
+import { provesSomething } from '../prepare/answers.ts';
+import { invocationPositions, type Partition, type PartitionedHistory } from '../prepare/partitions.ts';
+import { NEVER } from '../search/problem.ts';
 
 /**
  * Could an answer have been wrong? A single answer may only show the unknown initial state. It can be wrong only after a write that had

@@ -4,7 +4,7 @@
  */
 
 import type { SharedLimits } from '../budget.ts';
-import type { HistoryProblem } from '../calls.ts';
+import type { HistoryProblem } from '../prepare/calls.ts';
 import type { LinearizabilityOptions, LinearizabilityResult } from '../result.ts';
 import type { Examined } from '../verdicts.ts';
 import type { Shard } from './shards.ts';

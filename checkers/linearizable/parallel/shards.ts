@@ -3,7 +3,7 @@
  * thread without a copy. It omits fields that the check does not use: the node, the intended start time and the text of an error.
  */
 import type { Operation, OperationType } from '../../../core/history/index.ts';
-import type { Calls } from '../calls.ts';
+import type { Calls } from '../prepare/calls.ts';
 
 /** The client operations on some of the keys, in the order of the history. */
 export interface Shard {

@@ -1,6 +1,6 @@
 /** Judges each shard in its own thread, and combines the results into one. */
 import type { Operation } from '../../../core/history/index.ts';
-import { type HistoryProblem, pairCalls } from '../calls.ts';
+import { type HistoryProblem, pairCalls } from '../prepare/calls.ts';
 import type { LinearizabilityOptions, LinearizabilityResult, UnknownReason } from '../result.ts';
 import { type Examined, explained, notAHistory, nothingExamined, nothingRead, unknown, vacuous } from '../verdicts.ts';
 import type { FromWorker, ShardQuestion, ToWorker } from './protocol.ts';

@@ -1,11 +1,11 @@
 /** Small random histories of a stack with up to three values, each with the result of the search over all states. */
 import { type Model, models } from '../../models/index.ts';
 import { unlimited } from '../budget.ts';
-import { modelProblem } from '../formulate.ts';
+import { type CollectionCalls, collectionCalls } from '../deciders/repeated/collection-calls.ts';
 import { prepare } from '../judge.ts';
-import type { PartitionedHistory } from '../partitions.ts';
-import { type CollectionCalls, collectionCalls } from '../repeated/collection-calls.ts';
-import { search } from '../search.ts';
+import { modelProblem } from '../prepare/formulate.ts';
+import type { PartitionedHistory } from '../prepare/partitions.ts';
+import { search } from '../search/search.ts';
 import { type Random, randomFrom, randomHistory } from './random-history.ts';
 
 const stack = models.stack as Model<unknown>;

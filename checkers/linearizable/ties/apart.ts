@@ -1,6 +1,6 @@
 /** For checkers that only compare times: moves events with equal times a little apart, so that the times show the order of a client. */
 import { NEMESIS, type Operation, type Process } from '../../../core/history/index.ts';
-import { clientOf, realTimeOrder, type Ties } from '../calls.ts';
+import { clientOf, realTimeOrder, type Ties } from '../prepare/calls.ts';
 
 export interface TimesApart {
   /**

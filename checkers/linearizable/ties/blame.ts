@@ -2,7 +2,7 @@
 import { canonical } from '../../models/index.ts';
 import type { Budget } from '../budget.ts';
 import { prepare } from '../judge.ts';
-import type { PartitionedHistory } from '../partitions.ts';
+import type { PartitionedHistory } from '../prepare/partitions.ts';
 import type { LinearizabilityOptions } from '../result.ts';
 import { decideTies } from './decide.ts';
 import { endedCalls, withResultsOf } from './prefix.ts';

@@ -4,10 +4,10 @@
  */
 import type { Operation, Process } from '../../../core/history/index.ts';
 import { type Budget, countedBudget, eitherBudget } from '../budget.ts';
-import { clientOf, type Ties } from '../calls.ts';
-import { nameCall } from '../evidence.ts';
+import { nameCall } from '../counterexample/evidence.ts';
 import { judge, objectOf, prepare } from '../judge.ts';
-import type { PartitionedHistory } from '../partitions.ts';
+import { clientOf, type Ties } from '../prepare/calls.ts';
+import type { PartitionedHistory } from '../prepare/partitions.ts';
 import type { LinearizabilityOptions, LinearizabilityResult } from '../result.ts';
 import { count, exhaustion, notLinearizable, unknown } from '../verdicts.ts';
 import { likelyOrder } from './likely-order.ts';

@@ -1,10 +1,10 @@
 /**
  * Tells which calls can take effect next. A call waits for those that ended at an earlier time, and for the earlier ones of its own client.
- * The search over events (`../search.ts`) can't follow this order if several clients did more than one operation at the same time.
+ * The search over events (`../search/search.ts`) can't follow this order if several clients did more than one operation at the same time.
  */
 import type { Operation } from '../../../core/history/index.ts';
-import { clientOf, INFO } from '../calls.ts';
-import type { PartitionedHistory } from '../partitions.ts';
+import { clientOf, INFO } from '../prepare/calls.ts';
+import type { PartitionedHistory } from '../prepare/partitions.ts';
 
 /** Says which calls have taken effect. */
 export interface Frontier {

@@ -1,6 +1,6 @@
 /** Tells from two or three results that one call must not end before another begins. These are only hints: `likely-order.ts` follows them. */
 import { canonical, type Model } from '../../models/index.ts';
-import type { Partition, PartitionedHistory } from '../partitions.ts';
+import type { Partition, PartitionedHistory } from '../prepare/partitions.ts';
 
 /** Does the first call end before the second begins? */
 export type Precedes = (one: number, other: number) => boolean;

@@ -1,10 +1,10 @@
 /** Judges a history in which several clients did more than one operation at the same time, and explains a violation. */
 import type { Operation, Process } from '../../../core/history/index.ts';
 import { type Budget, budgetOf, eitherBudget } from '../budget.ts';
-import { clientOf, INFO } from '../calls.ts';
-import { nameCall, withIndexes } from '../evidence.ts';
+import { nameCall, withIndexes } from '../counterexample/evidence.ts';
 import { blameMs, judge, prepare } from '../judge.ts';
-import type { PartitionedHistory } from '../partitions.ts';
+import { clientOf, INFO } from '../prepare/calls.ts';
+import type { PartitionedHistory } from '../prepare/partitions.ts';
 import type { LinearizabilityOptions, LinearizabilityResult, NamedCall, PartialLinearization } from '../result.ts';
 import { notLinearizable } from '../verdicts.ts';
 import { TiedBlame } from './blame.ts';

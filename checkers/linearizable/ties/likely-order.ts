@@ -5,8 +5,8 @@
 import { NEMESIS, type Operation, type Process } from '../../../core/history/index.ts';
 import type { Model } from '../../models/index.ts';
 import type { Budget } from '../budget.ts';
-import { clientOf, INFO } from '../calls.ts';
-import type { PartitionedHistory } from '../partitions.ts';
+import { clientOf, INFO } from '../prepare/calls.ts';
+import type { PartitionedHistory } from '../prepare/partitions.ts';
 import { type Forbids, hintsFor, type Precedes } from './hints.ts';
 
 /** The time for a tick grows with the square of its events. A longer one keeps the order of its lines. */

@@ -1,7 +1,7 @@
 /** Recognises a step that overwrites a value of a register too early. Without this, the search would notice only after many other steps. */
-import { invocationPositions, type Partition } from '../partitions.ts';
-import { NEVER } from '../problem.ts';
-import { REGISTER_CAS, REGISTER_READ, REGISTER_WRITE, type RegisterColumns } from '../register-columns.ts';
+import { invocationPositions, type Partition } from '../prepare/partitions.ts';
+import { REGISTER_CAS, REGISTER_READ, REGISTER_WRITE, type RegisterColumns } from '../prepare/register-columns.ts';
+import { NEVER } from '../search/problem.ts';
 import type { Frontier } from './frontier.ts';
 
 export class LostValues {

@@ -1,12 +1,12 @@
 /** Proves that a contradiction among operations with equal times needs each of its operations. */
 import { NEMESIS, type Operation, type Process } from '../../../core/history/index.ts';
 import type { Budget } from '../budget.ts';
-import { clientOf } from '../calls.ts';
-import { QuestionBudget } from '../contradiction.ts';
-import { cutAt } from '../excerpt.ts';
+import { QuestionBudget } from '../counterexample/contradiction.ts';
+import { cutAt } from '../counterexample/excerpt.ts';
+import { isMinimal } from '../counterexample/minimal.ts';
 import { prepare } from '../judge.ts';
-import { isMinimal } from '../minimal.ts';
-import type { PartitionedHistory } from '../partitions.ts';
+import { clientOf } from '../prepare/calls.ts';
+import type { PartitionedHistory } from '../prepare/partitions.ts';
 import type { LinearizabilityOptions, NamedCall } from '../result.ts';
 
 /** The limit for the proof, in units of 512 search steps. */

@@ -5,10 +5,10 @@
  * - Of several such calls that do the same, one is enough.
  */
 import type { Model } from '../../models/index.ts';
-import { modelProblem, registerProblem } from '../formulate.ts';
-import type { Partition, PartitionedHistory } from '../partitions.ts';
-import { OVERWRITE, type Problem, READ } from '../problem.ts';
-import type { RegisterColumns } from '../register-columns.ts';
+import { modelProblem, registerProblem } from '../prepare/formulate.ts';
+import type { Partition, PartitionedHistory } from '../prepare/partitions.ts';
+import type { RegisterColumns } from '../prepare/register-columns.ts';
+import { OVERWRITE, type Problem, READ } from '../search/problem.ts';
 import { Explorer } from './explorer.ts';
 import { ClientOrder, type Frontier } from './frontier.ts';
 import { LostValues } from './lost-values.ts';

@@ -1,9 +1,9 @@
 /** Cuts a history in which a client's operations may share their time, and forgets results in it. */
 import type { Operation } from '../../../core/history/index.ts';
 import type { Model } from '../../models/index.ts';
-import { provesSomething } from '../answers.ts';
-import { clientOf, FAIL, INFO } from '../calls.ts';
-import type { PartitionedHistory } from '../partitions.ts';
+import { provesSomething } from '../prepare/answers.ts';
+import { clientOf, FAIL, INFO } from '../prepare/calls.ts';
+import type { PartitionedHistory } from '../prepare/partitions.ts';
 
 /**
  * The calls that have to take effect, in the order in which they ended. At equal times, those whose result can't be wrong come first. So the first

@@ -1,9 +1,9 @@
 /** Decides a history in which several clients did more than one operation at the same time: first each object alone, then all together. */
 import { type Model, sameValue } from '../../models/index.ts';
-import { provesSomething } from '../answers.ts';
 import type { Budget } from '../budget.ts';
-import type { Partition, PartitionedHistory } from '../partitions.ts';
-import { type RegisterColumns, RegisterTable } from '../register-columns.ts';
+import { provesSomething } from '../prepare/answers.ts';
+import type { Partition, PartitionedHistory } from '../prepare/partitions.ts';
+import { type RegisterColumns, RegisterTable } from '../prepare/register-columns.ts';
 import { LimitReached } from './explorer.ts';
 import { jointConflict } from './joint-search.ts';
 import { ObjectSearch } from './object-search.ts';

@@ -1,0 +1,38 @@
+import { expect, it } from 'vitest';
+import { type Model, models } from '../../models/index.ts';
+import { unlimited } from '../budget.ts';
+import { decider } from '../decide.ts';
+import { prepare } from '../judge.ts';
+import { modelProblem } from '../prepare/formulate.ts';
+import { crowdedHistory } from '../test-support/crowded-history.ts';
+import { otherValues, registersWithFewValues } from '../test-support/crowded-workloads.ts';
+import { cellConflict } from './cell-conflict.ts';
+import { cellCalls, Timetable } from './monitors/index.ts';
+
+const histories = Number(process.env['ORACLE_HISTORIES'] ?? 600);
+
+it('a conflict that the timetable misses is found, and never before the first completion that the search cannot explain', () => {
+  const model = models['multi-register'] as Model<unknown>;
+  const { cells, ...searched } = model;
+  let found = 0;
+  for (let seed = 1; seed <= histories; seed++) {
+    const operations = crowdedHistory(registersWithFewValues, { seed, clients: 6, operations: 40, oneLostIn: 30, fault: otherValues });
+    const history = prepare(operations, { model, limits: { timeMs: 60_000, memoryBytes: 1e9 } });
+    if ('problem' in history) throw new Error(`seed ${seed} gives no history`);
+    const partition = history.partition(0);
+    const calls = cellCalls(
+      history,
+      partition,
+      (call) => cells?.as(call),
+      () => null,
+    );
+    if (calls === undefined || !new Timetable(calls, partition.events.length).narrow()) continue;
+    const { conflict } = cellConflict(calls, partition, () => modelProblem(history, partition, model, undefined), unlimited);
+    const expected = decider(history, searched, undefined, unlimited)(partition);
+    if (expected.outcome === 'not-linearizable') {
+      found++;
+      expect(conflict, `seed ${seed}`).toBeGreaterThanOrEqual(expected.event);
+    } else expect(conflict, `seed ${seed}`).toBe(-1);
+  }
+  expect(found).toBeGreaterThan(histories / 100);
+});
