@@ -10,7 +10,7 @@ const long = {
   oracle: [
     'checkers/isolation/oracle.test.ts',
     'checkers/linearizable/{oracle,explanations}.test.ts',
-    'harness/cli/check/random-files.test.ts',
+    'harness/check/random-files.test.ts',
   ],
   /** Many nodes in one process, on virtual time, with faults in the network, the disks, the clocks and the processes. */
   simulated: [

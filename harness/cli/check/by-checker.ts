@@ -5,6 +5,8 @@ import { type CheckResult, shortText } from '../../../core/history/index.ts';
 import { standardInput } from '../../../core/history/text-file.ts';
 import { defined } from '../../../core/util/defined.ts';
 import { escapeLine, formatCount, painter, verdictMark, verdictTone } from '../../../reports/index.ts';
+import { mayBeMissing } from '../../check/missing-objects.ts';
+import type { CheckSettings } from '../../check/settings.ts';
 import { exitCodeForVerdict, suggest, UsageError } from '../../config/index.ts';
 import { withDefinitions } from '../../run/own-definitions.ts';
 import { readRun } from '../../run/stored/saved-run.ts';
@@ -12,9 +14,7 @@ import type { Arguments, RegistryContext } from '../command.ts';
 import { registryFor } from '../config-of.ts';
 import { type FileResult, judgeFile } from './file-by-checker.ts';
 import { findHistory } from './input.ts';
-import { mayBeMissing } from './missing-objects.ts';
 import { readCheckOptions } from './options.ts';
-import type { CheckSettings } from './settings.ts';
 import { readWords } from './words.ts';
 
 /** Resolves with the exit code. `name`: that of the checker. */

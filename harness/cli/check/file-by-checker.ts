@@ -4,14 +4,14 @@ import { type EventList, type HistoryFormat, HistoryFormatError, type HistoryRea
 import type { CheckResult } from '../../../core/history/index.ts';
 import { readText } from '../../../core/history/text-file.ts';
 import { defined } from '../../../core/util/defined.ts';
-import { judgeReadings } from './all-readings.ts';
-import { differingOrdersWords } from './both-orders.ts';
-import { type Judge, judgeRefusals, judgeTies, plainHistory } from './checker-meanings.ts';
-import { withTornLine } from './cut-off.ts';
+import { judgeReadings } from '../../check/all-readings.ts';
+import { differingOrdersWords } from '../../check/both-orders.ts';
+import { type Judge, judgeRefusals, judgeTies, plainHistory } from '../../check/checker-meanings.ts';
+import { withTornLine } from '../../check/cut-off.ts';
+import type { CheckSettings } from '../../check/settings.ts';
+import { afterReading, freeReadingMs, longestDelayMs, stillReadingWords } from '../../check/time-left.ts';
 import type { CheckInput } from './input.ts';
 import { malformed, unreadable } from './judge.ts';
-import type { CheckSettings } from './settings.ts';
-import { afterReading, freeReadingMs, longestDelayMs, stillReadingWords } from './time-left.ts';
 
 interface FileRequest extends CheckInput {
   /** The name of the file as the user wrote it. */

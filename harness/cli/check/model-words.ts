@@ -1,7 +1,7 @@
 /** Describes the model of a check and what it took for granted: the initial state, and what a read without a value means. */
-import { modelFor } from './model-for.ts';
-import type { CheckDone } from './protocol.ts';
-import type { CheckSettings } from './settings.ts';
+import { modelFor } from '../../check/model-for.ts';
+import type { CheckDone } from '../../check/protocol.ts';
+import type { CheckSettings } from '../../check/settings.ts';
 
 export function modelWords(settings: CheckSettings, { partition, nilReads = 0 }: Pick<CheckDone, 'partition' | 'nilReads'>): string {
   const { model, nilReads: meaning } = settings;

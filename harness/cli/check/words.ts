@@ -1,9 +1,9 @@
 /** Describes the result of a check: the verdict, what was judged, and why a history is impossible. */
 import type { LinearizabilityResult } from '../../../checkers/index.ts';
 import { formatCount, formatDuration, painter, plural, verdictMark, verdictTone } from '../../../reports/index.ts';
+import type { CheckDone } from '../../check/protocol.ts';
 import { modelWords } from './model-words.ts';
 import type { CheckSettings } from './options.ts';
-import type { CheckDone } from './protocol.ts';
 import { violation } from './violation.ts';
 
 export interface CheckReport {

@@ -4,8 +4,8 @@ import { checkIsolation } from '../../../../checkers/isolation/check.ts';
 import { HistoryFormatError } from '../../../../core/formats/raw-operation.ts';
 import { readTransactions } from '../../../../core/formats/transactions/index.ts';
 import { defined } from '../../../../core/util/defined.ts';
-import { withTornLine } from '../cut-off.ts';
-import { afterReading } from '../time-left.ts';
+import { withTornLine } from '../../../check/cut-off.ts';
+import { afterReading } from '../../../check/time-left.ts';
 import type { TransactionsMessage, TransactionsRequest } from './protocol.ts';
 
 const { file, model, promised, timeMs } = workerData as TransactionsRequest;

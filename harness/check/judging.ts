@@ -1,0 +1,197 @@
+/** Judges a history that was read from a file, under given settings. `harness check` does this again with other settings to find a hint. */
+import {
+  checkFromInitialStates,
+  checkLinearizableInParallel,
+  type LinearizabilityOptions,
+  type LinearizabilityResult,
+  type Model,
+  otherValues,
+} from '../../checkers/index.ts';
+import { type EventList, type HistoryReading, splitIndependent } from '../../core/formats/index.ts';
+import { NEMESIS, type Operation } from '../../core/history/index.ts';
+import { defined } from '../../core/util/defined.ts';
+import { judgeReadings, type ReadingVerdict, withKnownValues } from './all-readings.ts';
+import { judgeOrders } from './both-orders.ts';
+import { mayHaveDoubts, unlessInDoubt } from './doubts.ts';
+import { plainRemovals } from './empty-words.ts';
+import { namedOwners } from './lock-owners.ts';
+import { emptyWhereMissing } from './missing-objects.ts';
+import { modelFor } from './model-for.ts';
+import { plainFunctions } from './plain-functions.ts';
+import { type PlainReads, plainReads, unwrappedReads } from './read-values.ts';
+import type { CheckSettings, Partitioning } from './settings.ts';
+import { plainVersions } from './versions.ts';
+
+export interface Judged {
+  /** The operations that were judged, and how they differ from the recorded ones. */
+  readonly events: EventList & { readonly notes?: readonly string[]; readonly nilReads?: number };
+  readonly result: LinearizabilityResult;
+  /** Key → the state in which it began, if the settings leave that open or name it by key. */
+  readonly initialStates?: ReadonlyMap<string | undefined, unknown>;
+}
+
+export interface Judging {
+  readonly reading: HistoryReading;
+  readonly partition: Partitioning;
+  /** The history belongs to a run of the harness. Operations without a key, or that the model doesn't know, are left out. */
+  readonly isRun: boolean;
+  /** Judges only the operations on this key. */
+  readonly key?: string;
+  readonly onBegin?: (operations: number) => void;
+  readonly onViolation?: (judged: Judged) => void;
+}
+
+export async function judgeHistory(judging: Judging, settings: CheckSettings, evidence: 'full' | 'none' = 'full'): Promise<Judged> {
+  const reading = withKnownValues(judging.reading, settings);
+  if (reading.guesses === undefined) return judgeReading({ ...judging, reading }, settings, evidence);
+  const deadline = performance.now() + settings.timeMs;
+  const inTime = (): CheckSettings => ({ ...settings, timeMs: Math.max(1, Math.round(deadline - performance.now())) });
+  // A violation in one reading decides nothing. The verdicts come first, and the explanation gets the time that is left.
+  const { onViolation: _, ...silent } = judging;
+  const { judged, doubt } = await judgeReadings(reading, async (one) => {
+    const found = await judgeReading({ ...silent, reading: one }, inTime(), 'none');
+    return { found, ...verdictOf(found) };
+  });
+  const { events, result } = judged.found;
+  if (doubt !== undefined)
+    return {
+      events,
+      result: { verdict: 'unknown', summary: doubt, examined: result.examined, reason: { kind: 'vacuous', message: doubt } },
+    };
+  if (result.verdict !== 'invalid' || evidence === 'none') return judged.found;
+  judging.onViolation?.(judged.found);
+  const explained = await judgeReading(silent, inTime(), evidence);
+  return explained.result.verdict === 'invalid' ? explained : judged.found;
+}
+
+function verdictOf({ events: { operations, lines }, result: { verdict, reason, firstImpossible } }: Judged): ReadingVerdict {
+  return {
+    verdict,
+    isCutShort: reason?.kind === 'time-limit' || reason?.kind === 'memory-limit',
+    isMalformed: reason?.kind === 'invalid-history',
+    line: firstImpossible && lines[operations.findIndex(({ index }) => index === firstImpossible.completion)],
+  };
+}
+
+function judgeReading(judging: Judging, settings: CheckSettings, evidence: 'full' | 'none'): Promise<Judged> {
+  const { reading, onBegin, onViolation } = judging;
+  // If the verdict has to hold under two orders, a violation under one of them decides nothing.
+  const decidesAlone = (reading.byTimes === undefined || settings.order !== undefined) && !mayHaveDoubts(reading, settings);
+  return judgeOrders(reading, settings, async (list, timeMs) => {
+    const events = eventsFor(judging, settings, list);
+    onBegin?.(events.operations.length);
+    const options = optionsFor(settings, judging.isRun);
+    const { workers, anyInitial, initialByKey } = settings;
+    const check = {
+      ...options,
+      limits: { ...options.limits, timeMs },
+      evidence,
+      ...(decidesAlone && onViolation !== undefined
+        ? { onViolation: (result: LinearizabilityResult) => onViolation({ events, result }) }
+        : {}),
+      ...defined({ workers }),
+    };
+    if (anyInitial !== true && initialByKey === undefined) {
+      const result = await checkLinearizableInParallel(events.operations, check);
+      return { events, result: unlessInDoubt(result, events.operations, reading, settings) };
+    }
+    const initially = { any: anyInitial === true, ...defined({ byKey: initialByKey }) };
+    const { initialStates, ...result } = await checkFromInitialStates(events.operations, { ...check, initially });
+    return { events, result: unlessInDoubt(result, events.operations, reading, settings), initialStates };
+  });
+}
+
+export function optionsFor(
+  { initial, nilReads, failedCas, timeMs, memoryBytes, writeAnswers, ...modelSettings }: CheckSettings,
+  isRun: boolean,
+): LinearizabilityOptions<unknown> {
+  return {
+    model: modelFor(modelSettings),
+    ...defined({ initial }),
+    nilReads,
+    failedCas,
+    // In a run of the harness, an invocation has the whole argument. For `value`, `eventsFor` has already replaced the arguments.
+    ...(isRun || writeAnswers !== undefined ? { writeAnswers: 'ignore' } : {}),
+    limits: { timeMs, memoryBytes },
+  };
+}
+
+function eventsFor({ reading, partition, isRun, key }: Judging, settings: CheckSettings, list: EventList): Judged['events'] {
+  const model = modelFor(settings);
+  const split: EventList = partition === 'tuple' ? splitIndependent({ ...reading, ...list }) : list;
+  if (isRun) return selected(split, isKnownTo(model));
+  const named = plainFunctions(split.operations, model.functions);
+  const plain = plainOperations(named, model.name, settings.initial);
+  const { operations, ...changes } = settings.nilReads === 'value' ? emptyWhereMissing(plain, model.name) : plain;
+  const written = settings.writeAnswers === 'value' ? (otherValues(operations, model)[0]?.operations ?? operations) : operations;
+  const events = { operations: written, lines: split.lines };
+  return { ...(key === undefined ? events : selected(events, isOnKey(key))), ...changes };
+}
+
+function plainOperations(operations: readonly Operation[], model: string, initial: unknown): PlainReads {
+  switch (model) {
+    case 'register':
+    case 'cas-register':
+      return plainRegister(operations, initial);
+    case 'fifo-queue':
+    case 'unordered-queue':
+      return plainCollection(operations, 'dequeue', initial);
+    case 'stack':
+      return plainCollection(operations, 'pop', initial);
+    case 'key-value':
+    case 'key-value-store':
+      return unwrappedReads(operations, 'get');
+    case 'counter':
+      return unwrappedReads(operations, 'read');
+    case 'owner-mutex':
+      return namedOwners(operations);
+    default:
+      return { operations, notes: [] };
+  }
+}
+
+function plainRegister(operations: readonly Operation[], initial: unknown): PlainReads {
+  const unversioned = plainVersions(operations);
+  const { operations: plain, notes } = plainReads(unversioned.operations, initial);
+  return { operations: plain, notes: [...unversioned.notes, ...notes] };
+}
+
+function plainCollection(operations: readonly Operation[], removes: string, initial: unknown): PlainReads {
+  const unwrapped = unwrappedReads(operations, removes, Array.isArray(initial) ? initial : []);
+  const { operations: plain, notes } = plainRemovals(unwrapped.operations, initial);
+  return { operations: plain, notes: [...unwrapped.notes, ...notes] };
+}
+
+function selected({ operations, lines }: EventList, isWanted: (operation: Operation) => boolean): EventList {
+  const positions = [...operations.keys()].filter((position) => isWanted(operations[position] as Operation));
+  return {
+    operations: positions.map((position) => operations[position] as Operation),
+    lines: positions.map((position) => lines[position] as number),
+  };
+}
+
+const isKnownTo =
+  ({ functions }: Model<unknown>) =>
+  ({ process, key, f }: Operation): boolean =>
+    process !== NEMESIS && key !== undefined && functions.includes(f);
+
+/** A completion may have no key. Then it has that of its invocation. */
+export function isOnKey(wanted: string): (operation: Operation) => boolean {
+  const open = new Map<Operation['process'], string | undefined>();
+  return ({ process, type, key }) => {
+    if (type === 'invoke') open.set(process, key);
+    return (key ?? open.get(process)) === wanted;
+  };
+}
+
+/** Counts the reads that returned `null`. Their meaning depends on `--nil-reads`. */
+export function countNilReads({ events }: Judged): number {
+  let count = events.nilReads ?? 0;
+  for (const { type, f, value } of events.operations) if (type === 'ok' && readsNil(f, value)) count++;
+  return count;
+}
+
+function readsNil(f: string, value: unknown): boolean {
+  if (f !== 'txn') return value === null && (f === 'read' || f === 'get');
+  return Array.isArray(value) && value.some((one) => Array.isArray(one) && (one[0] === 'r' || one[0] === 'read') && one[2] === null);
+}

@@ -1,0 +1,31 @@
+/** The settings of a check, as its worker thread gets them. */
+import type { ModelName } from '../../checkers/index.ts';
+
+export const orders = ['recorded', 'times'] as const;
+/** What decides the order of the operations where times go backwards: the index or the lines (`recorded`), or the times. */
+export type GivenOrder = (typeof orders)[number];
+
+export const partitionings = ['key', 'tuple', 'none'] as const;
+export type Partitioning = (typeof partitionings)[number];
+
+/** The settings of a check, as plain data that can be sent to another thread. */
+export interface CheckSettings {
+  readonly model: ModelName;
+  readonly initial?: unknown;
+  /** The initial state is unknown, and may differ by key. */
+  readonly anyInitial?: true;
+  /** Key → its initial state. */
+  readonly initialByKey?: Readonly<Record<string, unknown>>;
+  readonly nilReads: 'any' | 'value';
+  readonly failedCas: 'ignore' | 'observe';
+  /** Absent: the verdict has to hold for both meanings. */
+  readonly writeAnswers?: 'ignore' | 'value';
+  /** Absent: by key. If the reads show that values are pairs of a key and a value, by the key in the pair. */
+  readonly partition?: Partitioning;
+  /** Absent: the file decides. If it has two orders, the verdict has to hold under both. */
+  readonly order?: GivenOrder;
+  readonly timeMs: number;
+  readonly memoryBytes: number;
+  /** Number of threads that share the keys. Absent: one per processor, but only if the check takes long. */
+  readonly workers?: number;
+}
