@@ -27,7 +27,7 @@ export async function runTest(config: ResolvedConfig, registry: Registry, io: Ru
   try {
     await exercise(run);
     if (config.control && !io.signal.aborted) await exerciseControl(run);
-    run.observer.phase('decide');
+    run.observer.phase('check');
     const evidence = await gather(run);
     const judgement = await judge(run, evidence);
     run.observer.phase('report');

@@ -27,7 +27,7 @@ export async function settle(run: Run, deployment: Deployment): Promise<void> {
 
 async function finalStateOf(run: Run, deployment: Deployment): Promise<object | undefined> {
   const { driver, remarks, observer, limits, signal } = run;
-  observer.phase('make whole');
+  observer.phase('heal');
   const allNodesUp = await startAllNodes({
     nodes: deployment.nodes.map(({ name }) => name),
     driver,
