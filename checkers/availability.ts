@@ -7,7 +7,7 @@
 import type { RunEvidence } from '../core/evidence/index.ts';
 import { type CheckResult, type Evidence, isServed } from '../core/history/index.ts';
 import type { Checker } from './checker.ts';
-import { type Call, pairCalls } from './evidence/index.ts';
+import { pairCalls, type RecordedCall } from './evidence/index.ts';
 import { intendedAt } from './latency.ts';
 
 const question = 'What share of operations was served, and for how long was none?';
@@ -20,7 +20,7 @@ export const availability: Checker = {
   check: checkAvailability,
 };
 
-export function wasServed({ completion }: Call): boolean {
+export function wasServed({ completion }: RecordedCall): boolean {
   return isServed(completion);
 }
 
@@ -62,7 +62,7 @@ export function checkAvailability({ history, windows }: RunEvidence): CheckResul
   };
 }
 
-function shareOf(calls: readonly Call[]): Share {
+function shareOf(calls: readonly RecordedCall[]): Share {
   let [ok, served] = [0, 0];
   for (const call of calls) {
     if (call.completion?.type === 'ok') ok += 1;
@@ -94,7 +94,7 @@ interface Outage {
  * An outage begins with the first operation that is due after a served one has ended, and lasts until the next one is served. A time without
  * operations is not an outage.
  */
-function longestOutage(calls: readonly Call[]): Outage | undefined {
+function longestOutage(calls: readonly RecordedCall[]): Outage | undefined {
   const last = calls.at(-1);
   if (last === undefined) return undefined;
   const intendedNs = calls.map(intendedAt);

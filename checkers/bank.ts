@@ -8,13 +8,13 @@ import type { RunEvidence } from '../core/evidence/index.ts';
 import type { CheckResult } from '../core/history/index.ts';
 import type { Checker } from './checker.ts';
 import {
-  type Call,
   callsByKey,
   collectFindings,
   type Findings,
   invalidResult,
   ofKey,
   operationIndexes,
+  type RecordedCall,
   resultMaker,
   roundingSlack,
 } from './evidence/index.ts';
@@ -35,7 +35,7 @@ export const bank: Checker = {
 };
 
 interface Balances {
-  readonly call: Call;
+  readonly call: RecordedCall;
   readonly balances: ReadonlyMap<string, number>;
   readonly total: number;
 }
@@ -72,7 +72,7 @@ export function checkBank({ history, initial }: RunEvidence): CheckResult {
   );
 }
 
-function balancesOf(call: Call): readonly Balances[] {
+function balancesOf(call: RecordedCall): readonly Balances[] {
   const { invocation, completion } = call;
   if (invocation.f !== 'read' || completion?.type !== 'ok') return [];
   const { value } = completion;

@@ -10,7 +10,7 @@ import type { RunEvidence } from '../core/evidence/index.ts';
 import { type CheckResult, mergeVerdicts, type RunVerdict, type Verdict } from '../core/history/index.ts';
 import type { Checker, CheckLimits } from './checker.ts';
 
-interface Judged {
+interface CheckerOutcome {
   readonly checker: Checker;
   readonly result: CheckResult;
   readonly counts: boolean;
@@ -24,7 +24,7 @@ export async function composeVerdict(
   const twice = checkers.find((checker, at) => checkers.findIndex(({ name }) => name === checker.name) !== at);
   if (twice !== undefined) throw new Error(`two checkers are called ${twice.name}; results are kept by name, so names must differ`);
 
-  const judged: Judged[] = [];
+  const judged: CheckerOutcome[] = [];
   for (const checker of checkers) judged.push(await judge(checker, evidence, limits));
   const counting = judged.filter(({ counts }) => counts);
   const notExercised = judged.filter(({ counts }) => !counts);
@@ -32,7 +32,7 @@ export async function composeVerdict(
   const merged = mergeVerdicts(counting.map(({ result }) => result.verdict));
   // A checker with the subject `run` can make the verdict unknown. But if only such checkers gave results, nothing is known about the target.
   const verdict: Verdict = merged === 'valid' && !isTargetJudged ? 'unknown' : merged;
-  const byName = (results: readonly Judged[]) => Object.fromEntries(results.map(({ checker, result }) => [checker.name, result]));
+  const byName = (results: readonly CheckerOutcome[]) => Object.fromEntries(results.map(({ checker, result }) => [checker.name, result]));
   return {
     schemaVersion: 1,
     verdict,
@@ -42,7 +42,7 @@ export async function composeVerdict(
   };
 }
 
-async function judge(checker: Checker, evidence: RunEvidence, limits: CheckLimits): Promise<Judged> {
+async function judge(checker: Checker, evidence: RunEvidence, limits: CheckLimits): Promise<CheckerOutcome> {
   try {
     const applies = checker.applies?.(evidence) ?? true;
     const result = await checker.check(evidence, limits);
@@ -62,7 +62,7 @@ async function judge(checker: Checker, evidence: RunEvidence, limits: CheckLimit
   }
 }
 
-function summarize(verdict: Verdict, counting: readonly Judged[]): string {
+function summarize(verdict: Verdict, counting: readonly CheckerOutcome[]): string {
   // Checkers with the subject `run` judge the run, not the target.
   const promises = counting.filter(({ checker }) => checker.subject !== 'run').map(({ checker }) => checker.name);
   const because = (wanted: Verdict): string =>

@@ -10,7 +10,6 @@ import type { RunEvidence } from '../core/evidence/index.ts';
 import type { CheckResult, Operation } from '../core/history/index.ts';
 import type { Checker } from './checker.ts';
 import {
-  type Call,
   callsByKey,
   collectFindings,
   type Findings,
@@ -18,6 +17,7 @@ import {
   mayHaveHappened,
   ofKey,
   operationIndexes,
+  type RecordedCall,
   roundingSlack,
 } from './evidence/index.ts';
 
@@ -73,14 +73,14 @@ export function checkCounter({ history }: RunEvidence): CheckResult {
   return { verdict: none ? 'unknown' : 'valid', question, summary, examined, evidence: [] };
 }
 
-function additionOf(call: Call): readonly Addition[] {
+function additionOf(call: RecordedCall): readonly Addition[] {
   const { invocation, completion } = call;
   const amount = amountOf(invocation.f, invocation.value);
   if (amount === undefined || !mayHaveHappened(call)) return [];
   return [{ amount, beganAt: invocation.time, ...(completion?.type === 'ok' ? { acknowledgedAt: completion.time } : {}) }];
 }
 
-function checkReads(key: string, reads: readonly Call[], additions: readonly Addition[], findings: Findings<Clause>): void {
+function checkReads(key: string, reads: readonly RecordedCall[], additions: readonly Addition[], findings: Findings<Clause>): void {
   const acknowledged = runningSum(
     additions.flatMap(({ amount, acknowledgedAt }) => (acknowledgedAt === undefined ? [] : [{ at: acknowledgedAt, amount }])),
   );

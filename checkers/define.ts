@@ -2,11 +2,11 @@
 import type { RunEvidence } from '../core/evidence/index.ts';
 import type { CheckResult } from '../core/history/index.ts';
 import type { Checker, CheckLimits } from './checker.ts';
-import { type Call, collectFindings, invalidResult, operationIndexes, pairCalls, resultMaker } from './evidence/index.ts';
+import { collectFindings, invalidResult, operationIndexes, pairCalls, type RecordedCall, resultMaker } from './evidence/index.ts';
 
 export interface CheckedEvidence extends RunEvidence {
   /** The operations of clients: each invocation with its completion. `undefined`: it never completed. */
-  readonly calls: readonly Call[];
+  readonly calls: readonly RecordedCall[];
 }
 
 export interface Violation {
@@ -15,7 +15,7 @@ export interface Violation {
   /** One sentence that says what was wrong. */
   readonly summary: string;
   /** The calls that show it. */
-  readonly calls?: readonly Call[];
+  readonly calls?: readonly RecordedCall[];
   /** Anything else that helps to understand it. */
   readonly data?: Readonly<Record<string, unknown>>;
 }

@@ -7,11 +7,11 @@ export {
   allowedResults,
   checkFromInitialStates,
   checkLinearizableInParallel,
-  explainColumns,
+  linearizeColumns,
   modelsFromAnyState,
   OnlineLinearizability,
   otherValues,
-  pairCalls,
+  pairPositions,
   timesApart,
 } from './linearizable/index.ts';
 export type { Call, Model, ModelName } from './models/index.ts';

@@ -8,7 +8,7 @@
 import type { RunEvidence, RunWindow } from '../core/evidence/index.ts';
 import type { CheckResult, Evidence } from '../core/history/index.ts';
 import type { Checker } from './checker.ts';
-import { type Call, createDurationCounter, type DurationCounter, pairCalls } from './evidence/index.ts';
+import { createDurationCounter, type DurationCounter, pairCalls, type RecordedCall } from './evidence/index.ts';
 
 const question = 'How long did operations take, from when they were meant to begin?';
 
@@ -24,7 +24,7 @@ export const latency: Checker = {
 const loadWindows: ReadonlySet<RunWindow['name']> = new Set(['warm-up', 'clean-before', 'faults', 'clean-after']);
 
 /** When the operation was meant to begin, nanoseconds. */
-export function intendedAt({ invocation }: Call): number {
+export function intendedAt({ invocation }: RecordedCall): number {
   return invocation.intended ?? invocation.time;
 }
 

@@ -8,13 +8,13 @@ import type { RunEvidence } from '../core/evidence/index.ts';
 import type { CheckResult } from '../core/history/index.ts';
 import type { Checker } from './checker.ts';
 import {
-  type Call,
   callsByKey,
   collectFindings,
   type Findings,
   invalidResult,
   ofKey,
   operationIndexes,
+  type RecordedCall,
   resultMaker,
 } from './evidence/index.ts';
 
@@ -33,7 +33,7 @@ export const lock: Checker = {
 
 /** The time in which a client believed that it held the lock, and acted on it. */
 interface Hold {
-  readonly acquired: Call;
+  readonly acquired: RecordedCall;
   readonly from: number;
   readonly until: number;
 }
@@ -65,12 +65,12 @@ export function checkLock({ history }: RunEvidence): CheckResult {
   return result('valid', `The lock was acquired ${examined.acquired} times, with ${overlapping}.`);
 }
 
-function isOk({ completion }: Call): boolean {
+function isOk({ completion }: RecordedCall): boolean {
   return completion?.type === 'ok';
 }
 
 /** Pairs each acquisition with the last thing that its client began to do as its holder. */
-function holdsIn(calls: readonly Call[]): readonly Hold[] {
+function holdsIn(calls: readonly RecordedCall[]): readonly Hold[] {
   const holds: Hold[] = [];
   const open = new Map<unknown, Hold>();
   const close = (process: unknown): void => {
@@ -114,14 +114,14 @@ function checkHolds(key: string, holds: readonly Hold[], hasTokens: boolean, fin
 }
 
 /** An acquisition that began after another had ended gets the larger token, and none is given twice. */
-function checkTokens(key: string, acquired: readonly Call[], findings: Findings<Clause>): void {
+function checkTokens(key: string, acquired: readonly RecordedCall[], findings: Findings<Clause>): void {
   inTimeOrder(acquired, tokenGiven, (earlier, later) => {
     findings.violation('token-not-newer', {
       summary: `The lock${ofKey(key)} gave token ${tokenGiven(later)} after token ${tokenGiven(earlier)}.`,
       operations: operationIndexes(earlier, later),
     });
   });
-  const byToken = new Map<number, Call>();
+  const byToken = new Map<number, RecordedCall>();
   for (const call of acquired) {
     const token = tokenGiven(call);
     const other = byToken.get(token);
@@ -135,8 +135,8 @@ function checkTokens(key: string, acquired: readonly Call[], findings: Findings<
   }
 }
 
-function checkUses(key: string, used: readonly Call[], findings: Findings<Clause>): void {
-  const tokenUsed = ({ invocation }: Call): number => Number(invocation.value);
+function checkUses(key: string, used: readonly RecordedCall[], findings: Findings<Clause>): void {
+  const tokenUsed = ({ invocation }: RecordedCall): number => Number(invocation.value);
   inTimeOrder(
     used,
     tokenUsed,
@@ -150,20 +150,20 @@ function checkUses(key: string, used: readonly Call[], findings: Findings<Clause
   );
 }
 
-function tokenGiven({ completion }: Call): number {
+function tokenGiven({ completion }: RecordedCall): number {
   return Number(completion?.value);
 }
 
 /** Calls `onFault` for each call whose token is not larger than that of a call that had ended before it began. */
 function inTimeOrder(
-  calls: readonly Call[],
-  tokenOf: (call: Call) => number,
-  onFault: (earlier: Call, later: Call) => void,
+  calls: readonly RecordedCall[],
+  tokenOf: (call: RecordedCall) => number,
+  onFault: (earlier: RecordedCall, later: RecordedCall) => void,
   mayRepeat = false,
 ): void {
   const byEnd = [...calls].sort((a, b) => (a.completion?.time ?? 0) - (b.completion?.time ?? 0));
   let ended = 0;
-  let newest: Call | undefined;
+  let newest: RecordedCall | undefined;
   for (const call of [...calls].sort((a, b) => a.invocation.time - b.invocation.time)) {
     for (let next = byEnd[ended]; next !== undefined && (next.completion?.time ?? 0) < call.invocation.time; next = byEnd[ended]) {
       if (newest === undefined || tokenOf(next) > tokenOf(newest)) newest = next;

@@ -11,7 +11,6 @@ import type { CheckResult } from '../core/history/index.ts';
 import { maxOf, minOf } from '../core/util/extremes.ts';
 import type { Checker } from './checker.ts';
 import {
-  type Call,
   callsByKey,
   collectFindings,
   type Findings,
@@ -21,6 +20,7 @@ import {
   mayHaveHappened,
   ofKey,
   operationIndexes,
+  type RecordedCall,
   resultMaker,
 } from './evidence/index.ts';
 import { canonical } from './models/canonical.ts';
@@ -39,7 +39,7 @@ export const log: Checker = {
 };
 
 interface Poll {
-  readonly call: Call;
+  readonly call: RecordedCall;
   readonly from: number;
   readonly entries: readonly (readonly [offset: number, value: unknown])[];
   readonly offsets: ReadonlySet<number>;
@@ -53,7 +53,7 @@ interface Entry {
   /** When its append was acknowledged, or the first poll that shows it ended. */
   knownAt: number;
   /** The call that made it known first. */
-  shownBy: Call;
+  shownBy: RecordedCall;
 }
 
 interface Examined {
@@ -90,7 +90,7 @@ interface Promises {
 
 function checkOne(
   key: string,
-  calls: readonly Call[],
+  calls: readonly RecordedCall[],
   { mayRepeat, emptyCountsFrom }: Promises,
   findings: Findings<Clause>,
   examined: Examined,
@@ -100,7 +100,7 @@ function checkOne(
   const polls = calls.flatMap(pollOf).filter(({ entries, call }) => entries.length > 0 || call.invocation.time >= emptyCountsFrom);
   examined.appended += acknowledged.length;
   examined.polls += polls.length;
-  const report = (clause: Clause, summary: string, ...shown: readonly Call[]): void => {
+  const report = (clause: Clause, summary: string, ...shown: readonly RecordedCall[]): void => {
     const [first] = shown;
     const isGone = (clause === 'lost' || clause === 'offset-reused') && first?.invocation.f === 'append';
     const found = { summary, operations: operationIndexes(...shown), ...(key === '' ? {} : { data: { key } }) };
@@ -120,9 +120,9 @@ function checkOne(
   checkPresence(key, acknowledged, entries, polls, examined, report);
 }
 
-type Report = (clause: Clause, summary: string, ...shown: readonly Call[]) => void;
+type Report = (clause: Clause, summary: string, ...shown: readonly RecordedCall[]) => void;
 
-function pollOf(call: Call): readonly Poll[] {
+function pollOf(call: RecordedCall): readonly Poll[] {
   const { invocation, completion } = call;
   if (invocation.f !== 'poll' || completion?.type !== 'ok' || !Array.isArray(completion.value)) return [];
   const entries = completion.value as Poll['entries'];
@@ -132,13 +132,13 @@ function pollOf(call: Call): readonly Poll[] {
 
 /** Every offset that was acknowledged or shown. `onOther` hears of a second value at the same offset, once for each offset. */
 function entriesOf(
-  acknowledged: readonly Call[],
+  acknowledged: readonly RecordedCall[],
   polls: readonly Poll[],
-  onOther: (entry: Entry, other: string, call: Call) => void,
+  onOther: (entry: Entry, other: string, call: RecordedCall) => void,
 ): ReadonlyMap<number, Entry> {
   const entries = new Map<number, Entry>();
   const reused = new Set<number>();
-  const seen = (offset: number, value: unknown, call: Call): void => {
+  const seen = (offset: number, value: unknown, call: RecordedCall): void => {
     const name = canonical(value);
     const at = call.completion?.time ?? 0;
     const known = entries.get(offset);
@@ -157,8 +157,14 @@ function entriesOf(
 }
 
 /** Each value is at no more offsets than it was appended, and at none if it never was. */
-function checkValues(key: string, appends: readonly Call[], entries: ReadonlyMap<number, Entry>, mayRepeat: boolean, report: Report): void {
-  const attempts = new Map<string, Call[]>();
+function checkValues(
+  key: string,
+  appends: readonly RecordedCall[],
+  entries: ReadonlyMap<number, Entry>,
+  mayRepeat: boolean,
+  report: Report,
+): void {
+  const attempts = new Map<string, RecordedCall[]>();
   for (const call of appends) {
     if (!mayHaveHappened(call)) continue;
     const name = canonical(call.invocation.value);
@@ -196,17 +202,17 @@ function times(count: number): string {
 }
 
 /** A poll returns growing offsets. An append that began after another had ended gets the larger offset. */
-function checkOrder(key: string, acknowledged: readonly Call[], polls: readonly Poll[], report: Report): void {
+function checkOrder(key: string, acknowledged: readonly RecordedCall[], polls: readonly Poll[], report: Report): void {
   for (const { call, entries } of polls) {
     const at = entries.findIndex(([offset], index) => index > 0 && offset <= (entries[index - 1]?.[0] ?? -1));
     if (at > 0) report('reordered', `A poll${ofKey(key)} returned offset ${entries[at]?.[0]} after ${entries[at - 1]?.[0]}.`, call);
   }
   const placed = acknowledged.filter(({ completion }) => typeof completion?.value === 'number');
-  const offsetOf = ({ completion }: Call): number => Number(completion?.value);
+  const offsetOf = ({ completion }: RecordedCall): number => Number(completion?.value);
   const byEnd = [...placed].sort((a, b) => (a.completion?.time ?? 0) - (b.completion?.time ?? 0));
   const byStart = [...placed].sort((a, b) => a.invocation.time - b.invocation.time);
   let ended = 0;
-  let largest: Call | undefined;
+  let largest: RecordedCall | undefined;
   for (const call of byStart) {
     for (let next = byEnd[ended]; next !== undefined && (next.completion?.time ?? 0) < call.invocation.time; next = byEnd[ended]) {
       if (largest === undefined || offsetOf(next) > offsetOf(largest)) largest = next;
@@ -226,7 +232,7 @@ function checkOrder(key: string, acknowledged: readonly Call[], polls: readonly 
 /** An entry that was known must be in every later poll that passed its offset. */
 function checkPresence(
   key: string,
-  acknowledged: readonly Call[],
+  acknowledged: readonly RecordedCall[],
   entries: ReadonlyMap<number, Entry>,
   polls: readonly Poll[],
   examined: Examined,
@@ -284,7 +290,7 @@ function firstFrom(sorted: readonly Entry[], offset: number): number {
  */
 function checkUnplaced(
   key: string,
-  acknowledged: readonly Call[],
+  acknowledged: readonly RecordedCall[],
   sorted: readonly Entry[],
   polls: readonly Poll[],
   examined: Examined,

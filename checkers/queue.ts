@@ -11,7 +11,6 @@ import type { RunEvidence } from '../core/evidence/index.ts';
 import type { CheckResult } from '../core/history/index.ts';
 import type { Checker } from './checker.ts';
 import {
-  type Call,
   callsByKey,
   collectFindings,
   type Findings,
@@ -20,6 +19,7 @@ import {
   mayHaveHappened,
   ofKey,
   operationIndexes,
+  type RecordedCall,
 } from './evidence/index.ts';
 import { canonical } from './models/canonical.ts';
 
@@ -38,8 +38,8 @@ export const queue: Checker = {
 
 /** All enqueues and dequeues of one value. */
 interface ValueCalls {
-  readonly enqueues: Call[];
-  readonly dequeues: Call[];
+  readonly enqueues: RecordedCall[];
+  readonly dequeues: RecordedCall[];
 }
 
 interface Examined {
@@ -77,7 +77,7 @@ export function checkQueue(evidence: RunEvidence): CheckResult {
 
 function checkOne(
   key: string,
-  calls: readonly Call[],
+  calls: readonly RecordedCall[],
   mayRepeat: boolean,
   findings: Findings<Clause>,
   examined: Examined,
@@ -120,7 +120,7 @@ function checkOne(
 }
 
 /** The values that an acknowledged dequeue or drain returned: none if the queue was empty. */
-function takenBy({ invocation, completion }: Call): readonly unknown[] {
+function takenBy({ invocation, completion }: RecordedCall): readonly unknown[] {
   if (completion?.type !== 'ok') return [];
   const { value } = completion;
   if (invocation.f === 'drain') return Array.isArray(value) ? value : [];
@@ -163,7 +163,7 @@ function checkValue(key: string, value: string, { enqueues, dequeues }: ValueCal
  * Was the queue certainly empty in the end? It was if a drain, or a dequeue that found nothing, began after all acknowledged enqueues and all
  * dequeues that returned a value had ended.
  */
-function wasDrained(calls: readonly Call[]): boolean {
+function wasDrained(calls: readonly RecordedCall[]): boolean {
   let enqueuedUntil = Number.NEGATIVE_INFINITY;
   let takenUntil = Number.NEGATIVE_INFINITY;
   let emptyAt = Number.NEGATIVE_INFINITY;

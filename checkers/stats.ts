@@ -3,7 +3,7 @@
 import type { RunEvidence } from '../core/evidence/index.ts';
 import type { CheckResult, Evidence } from '../core/history/index.ts';
 import type { Checker } from './checker.ts';
-import { type Call, groupBy, pairCalls } from './evidence/index.ts';
+import { groupBy, pairCalls, type RecordedCall } from './evidence/index.ts';
 
 const question = 'How did the operations of each function end?';
 
@@ -52,7 +52,7 @@ interface Endings {
   readonly open: number;
 }
 
-function countEndings(calls: readonly Call[]): Endings {
+function countEndings(calls: readonly RecordedCall[]): Endings {
   const counts = { ok: 0, fail: 0, info: 0, open: 0 };
   for (const { completion } of calls) {
     if (completion === undefined) counts.open += 1;
@@ -61,7 +61,7 @@ function countEndings(calls: readonly Call[]): Endings {
   return counts;
 }
 
-function countErrors(calls: readonly Call[]): Readonly<Record<string, number>> {
+function countErrors(calls: readonly RecordedCall[]): Readonly<Record<string, number>> {
   const byCode = groupBy(
     calls.flatMap(({ completion }) => completion?.error?.code ?? []),
     (code) => code,

@@ -3,7 +3,7 @@
 import type { RunEvidence } from '../core/evidence/index.ts';
 import type { CheckResult, Operation } from '../core/history/index.ts';
 import type { Checker } from './checker.ts';
-import { type Call, collectFindings, type Findings, invalidResult, ofKey, operationIndexes, pairCalls } from './evidence/index.ts';
+import { collectFindings, type Findings, invalidResult, ofKey, operationIndexes, pairCalls, type RecordedCall } from './evidence/index.ts';
 import { canonical } from './models/canonical.ts';
 
 const question = 'Was every id given out once?';
@@ -44,8 +44,8 @@ export function checkUniqueIds({ history }: Pick<RunEvidence, 'history'>, others
   return { verdict: none ? 'unknown' : 'valid', question, summary, examined, evidence: [] };
 }
 
-function checkGenerated(calls: readonly Call[], findings: Findings<string>): void {
-  const firsts = new Map<string, Call>();
+function checkGenerated(calls: readonly RecordedCall[], findings: Findings<string>): void {
+  const firsts = new Map<string, RecordedCall>();
   for (const call of calls) {
     const id = canonical(call.completion?.value);
     const { key = '' } = call.invocation;

@@ -1,9 +1,9 @@
 import type { Operation } from '../../core/history/index.ts';
-import { type Call, pairCalls } from './calls.ts';
+import { pairCalls, type RecordedCall } from './calls.ts';
 
 /** Groups the calls of these functions by key. In a history without keys, all calls are in one group with the key `''`. */
-export function callsByKey(history: readonly Operation[], functions: ReadonlySet<string>): ReadonlyMap<string, readonly Call[]> {
-  const byKey = new Map<string, Call[]>();
+export function callsByKey(history: readonly Operation[], functions: ReadonlySet<string>): ReadonlyMap<string, readonly RecordedCall[]> {
+  const byKey = new Map<string, RecordedCall[]>();
   for (const call of pairCalls(history)) {
     if (!functions.has(call.invocation.f)) continue;
     const key = call.invocation.key ?? '';
@@ -20,6 +20,6 @@ export function ofKey(key: string): string {
 }
 
 /** Can the call have had an effect? Only a call that completed with `fail` certainly had none. */
-export function mayHaveHappened({ completion }: Call): boolean {
+export function mayHaveHappened({ completion }: RecordedCall): boolean {
   return completion?.type !== 'fail';
 }

@@ -1,7 +1,7 @@
 import { NEMESIS, type Operation } from '../../core/history/index.ts';
 
 /** An invocation and its completion. If there is no completion, the outcome is as unknown as after `info`. */
-export interface Call {
+export interface RecordedCall {
   readonly invocation: Operation;
   readonly completion?: Operation;
 }
@@ -10,7 +10,7 @@ export interface Call {
  * Pairs the invocations of clients with their completions, in the order of the invocations. Throws an error that names the operation if that
  * is impossible, because an inconsistent history proves nothing.
  */
-export function pairCalls(history: readonly Operation[]): readonly Call[] {
+export function pairCalls(history: readonly Operation[]): readonly RecordedCall[] {
   const calls: { invocation: Operation; completion?: Operation }[] = [];
   const open = new Map<number, { invocation: Operation; completion?: Operation }>();
   for (const operation of history) {
@@ -40,7 +40,7 @@ export function pairCalls(history: readonly Operation[]): readonly Call[] {
   return calls;
 }
 
-export function operationIndexes(...calls: readonly Call[]): readonly number[] {
+export function operationIndexes(...calls: readonly RecordedCall[]): readonly number[] {
   return calls.flatMap(({ invocation, completion }) =>
     completion === undefined ? [invocation.index] : [invocation.index, completion.index],
   );

@@ -1,6 +1,6 @@
 import type { CheckResult, Evidence, RuleViolations } from '../../core/history/index.ts';
 import { defined } from '../../core/util/defined.ts';
-import { type Call, operationIndexes } from './calls.ts';
+import { operationIndexes, type RecordedCall } from './calls.ts';
 
 /** A person reads a handful of examples of one thing; the counts say how many there were. */
 const shownPerClause = 20;
@@ -20,7 +20,7 @@ export interface Findings<Clause extends string> extends Found {
    * `origin`: the operation whose effect was lost or doubled. A read shows that much later, often after all faults. So reports place the violation at its
    * origin, where the fault is that caused it.
    */
-  readonly violation: (clause: Clause, found: Omit<Evidence, 'kind'>, origin?: Call) => void;
+  readonly violation: (clause: Clause, found: Omit<Evidence, 'kind'>, origin?: RecordedCall) => void;
 }
 
 export function collectFindings<Clause extends string = never>(): Findings<Clause> {

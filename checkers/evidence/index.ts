@@ -1,7 +1,7 @@
 /** Functions that several checkers use: they pair operations to calls, read fields of untrusted values, and count violations by rule. */
 
 export { groupBy } from '../../core/util/group-by.ts';
-export { type Call, operationIndexes, pairCalls } from './calls.ts';
+export { operationIndexes, pairCalls, type RecordedCall } from './calls.ts';
 export { callsByKey, mayHaveHappened, ofKey } from './calls-of.ts';
 export { mayHaveChangedClockRate } from './clock-rate.ts';
 export { mayArriveTwice } from './delivery.ts';

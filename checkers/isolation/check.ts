@@ -53,14 +53,14 @@ function summaryOf(level: Level, verdict: string, anomaly: Anomaly | undefined):
   return `The transactions break ${level}: ${found}.`;
 }
 
-interface Judged {
+interface JudgedTable {
   readonly collected: Collected;
   readonly teller: Teller;
   readonly notes: readonly string[];
   readonly committed: Uint8Array;
 }
 
-function judged(table: TransactionTable, limits: SearchLimits): Judged {
+function judged(table: TransactionTable, limits: SearchLimits): JudgedTable {
   const place = table.placesAreLines ? 'line' : 'index';
   const placeOf = (operation: number, transactionOf: Int32Array): string =>
     `${place} ${table.invocationPlace[transactionOf[operation] as number]}`;

@@ -12,7 +12,7 @@ export interface Choice {
   readonly second: readonly number[];
 }
 
-export type Answer = 'yes' | 'no' | 'unknown';
+export type OrderExists = 'yes' | 'no' | 'unknown';
 
 export interface SearchLimits {
   /** Edges to follow. */
@@ -86,7 +86,7 @@ export class OrderSearch {
   }
 
   /** Is there an order? Choices that have to do with each other should stand close together. */
-  solve(choices: readonly Choice[], limits: SearchLimits): Answer {
+  solve(choices: readonly Choice[], limits: SearchLimits): OrderExists {
     if (!this.isPossible) return 'no';
     const decided = new Uint8Array(choices.length);
     const trail: number[] = [];

@@ -4,7 +4,7 @@ import { componentsOf } from '../cycles/index.ts';
 import type { Groups } from './columns.ts';
 import { graphOf } from './graph.ts';
 import type { Level } from './levels.ts';
-import { type Answer, OrderSearch, type SearchLimits } from './order-search.ts';
+import { type OrderExists, OrderSearch, type SearchLimits } from './order-search.ts';
 import { type CertainOrder, certainEdges, choicesOf, type Points } from './register-choices.ts';
 import type { RegisterHistory } from './registers.ts';
 import { beginsAndCommits } from './subgraph.ts';
@@ -28,7 +28,7 @@ export const strongLevels: readonly StrongLevel[] = [
 const mostExactEdges = 20_000;
 const mostEdges = 8_000_000;
 export interface Searched {
-  readonly answer: Answer;
+  readonly answer: OrderExists;
   /** A "no" is certain. */
   readonly isExact: boolean;
   /** A transaction close to the contradiction. */

@@ -3,11 +3,11 @@
 export { checkLinearizable } from './check.ts';
 export { isRegisterOperation, linearizableChecker } from './checker.ts';
 export { allowedResults } from './counterexample/allowed-results.ts';
-export { explainColumns } from './deciders/linearize-columns.ts';
+export { linearizeColumns } from './deciders/linearize-columns.ts';
 export * from './initial/index.ts';
 export { OnlineLinearizability } from './online/online.ts';
 export { checkLinearizableInParallel, type ParallelOptions } from './parallel/index.ts';
-export { pairCalls } from './prepare/calls.ts';
+export { pairPositions } from './prepare/calls.ts';
 export { otherValues } from './prepare/other-values.ts';
 export type * from './result.ts';
 export { timesApart } from './ties/apart.ts';

@@ -6,7 +6,7 @@ import { decider } from './decide.ts';
 import { cellCalls, Timetable } from './deciders/monitors/index.ts';
 import { checkLinearizable } from './index.ts';
 import { prepare } from './judge.ts';
-import { plainSearch } from './test-support/naive-search.ts';
+import { naiveSearch } from './test-support/naive-search.ts';
 import { oracle } from './test-support/oracle.ts';
 import { randomFrom, randomHistory, type Vocabulary } from './test-support/random-history.ts';
 import { vocabularies } from './test-support/vocabularies.ts';
@@ -178,7 +178,7 @@ describe('the checker agrees with a search without optimisations', () => {
       seen[result.verdict]++;
       if (result.verdict === 'unknown') continue;
       compared++;
-      const expected = plainSearch(history, model, vocabulary.initial) ? 'valid' : 'invalid';
+      const expected = naiveSearch(history, model, vocabulary.initial) ? 'valid' : 'invalid';
       if (result.verdict !== expected) expect(result.verdict, `seed ${seed}: ${JSON.stringify(history)}`).toBe(expected);
     }
     expect(seen.valid).toBeGreaterThan(histories / 40);

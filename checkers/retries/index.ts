@@ -37,7 +37,7 @@ export const boundedRetries: Checker = {
 };
 
 /** What one storm showed. */
-interface Judged {
+interface JudgedStorm {
   readonly storm: Storm;
   readonly bounded: Verdict;
   readonly recovered: Verdict;
@@ -65,7 +65,7 @@ export function checkBoundedRetries(evidence: RunEvidence): CheckResult {
   const result = (verdict: Verdict, summary: string): CheckResult => ({ verdict, question, summary, examined, evidence: told });
   if (read.length === 0) return result('unknown', 'No retry storm was made, so no retry budget was needed.');
   if (proven.length === 0) {
-    const nearest = judged.reduce<Judged | undefined>(
+    const nearest = judged.reduce<JudgedStorm | undefined>(
       (best, next) => (best === undefined || next.missing.length < best.missing.length ? next : best),
       undefined,
     );
@@ -93,7 +93,7 @@ function withRightClocks(storm: Storm | string, { faults, nodes }: RunEvidence):
     : `${storm.faultId} cannot be judged: ${skew.id} had changed the clock rate of its callers, and so their retry budgets`;
 }
 
-function judge(storm: Storm, evidence: RunEvidence, findings: Findings<Clause>): Judged {
+function judge(storm: Storm, evidence: RunEvidence, findings: Findings<Clause>): JudgedStorm {
   const attempts = attemptsOn(storm.facts, evidence);
   const load = loadOf(storm, attempts, evidence);
   const doubt = doubtOfBaseline(evidence);
@@ -132,7 +132,7 @@ function judge(storm: Storm, evidence: RunEvidence, findings: Findings<Clause>):
   };
 }
 
-function asEvidence({ storm, bounded, recovered, missing, figures }: Judged): Evidence {
+function asEvidence({ storm, bounded, recovered, missing, figures }: JudgedStorm): Evidence {
   const words: Readonly<Record<Verdict, string>> = { valid: 'yes', invalid: 'no', unknown: 'not shown' };
   const why = missing.length === 0 ? '' : ` (${missing.join('; ')})`;
   const isProof = bounded === 'valid' && recovered === 'valid';

@@ -7,11 +7,11 @@
  */
 
 import { defined } from '../../core/util/defined.ts';
-import { type Call, mayHaveHappened } from '../evidence/index.ts';
+import { mayHaveHappened, type RecordedCall } from '../evidence/index.ts';
 import { canonical } from '../models/canonical.ts';
 
 export interface SetRead {
-  readonly call: Call;
+  readonly call: RecordedCall;
   readonly values: readonly unknown[];
   readonly names: ReadonlySet<string>;
   readonly beganAt: number;
@@ -21,7 +21,7 @@ export interface SetRead {
 export interface Element {
   readonly value: unknown;
   /** All calls that added it, whatever their outcome. */
-  readonly additions: readonly Call[];
+  readonly additions: readonly RecordedCall[];
   readonly acknowledged: boolean;
   /** A `remove` took effect or may have, so the element's absence proves nothing. */
   readonly removed: boolean;
@@ -37,7 +37,7 @@ export interface Element {
 
 interface Draft {
   value: unknown;
-  additions: Call[];
+  additions: RecordedCall[];
   removed: boolean;
   knownAt: number;
   firstPresent?: SetRead;
@@ -45,7 +45,7 @@ interface Draft {
   lastAbsent?: SetRead;
 }
 
-export function elementsOf(calls: readonly Call[], reads: readonly SetRead[]): readonly Element[] {
+export function elementsOf(calls: readonly RecordedCall[], reads: readonly SetRead[]): readonly Element[] {
   const drafts = new Map<string, Draft>();
   const draftOf = (name: string, value: unknown): Draft => {
     const draft = drafts.get(name) ?? { value, additions: [], removed: false, knownAt: Number.POSITIVE_INFINITY };

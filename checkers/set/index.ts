@@ -10,7 +10,6 @@ import type { RunEvidence } from '../../core/evidence/index.ts';
 import type { CheckResult, Evidence, Operation } from '../../core/history/index.ts';
 import type { Checker } from '../checker.ts';
 import {
-  type Call,
   callsByKey,
   collectFindings,
   createDurationCounter,
@@ -19,6 +18,7 @@ import {
   mayHaveHappened,
   ofKey,
   operationIndexes,
+  type RecordedCall,
   resultMaker,
 } from '../evidence/index.ts';
 import { canonical } from '../models/canonical.ts';
@@ -77,7 +77,7 @@ export function checkSet({ history }: RunEvidence): CheckResult {
   return result('valid', `All ${examined.judged} elements stayed in the set; ${late.length} of them appeared late.`);
 }
 
-function readOf(call: Call): readonly SetRead[] {
+function readOf(call: RecordedCall): readonly SetRead[] {
   const { invocation, completion } = call;
   if (completion === undefined || !isListRead(completion)) return [];
   const values = completion.value as readonly unknown[];

@@ -6,7 +6,7 @@
 import type { RunWindow } from '../../core/evidence/index.ts';
 import type { Operation } from '../../core/history/index.ts';
 import { wasServed } from '../availability.ts';
-import { type Call, pairCalls } from '../evidence/index.ts';
+import { pairCalls, type RecordedCall } from '../evidence/index.ts';
 import { intendedAt } from '../latency.ts';
 import { cleanWindows } from './alarm.ts';
 
@@ -24,7 +24,7 @@ export function noticedAt(history: readonly Operation[], windows: readonly RunWi
   return calls.flatMap((call) => momentsOf(call, longest.get(call.invocation.f))).sort((a, b) => a - b);
 }
 
-function momentsOf(call: Call, longest: number | undefined): readonly number[] {
+function momentsOf(call: RecordedCall, longest: number | undefined): readonly number[] {
   const tooLongAt = longest === undefined ? Number.POSITIVE_INFINITY : intendedAt(call) + longest;
   const endedAt = call.completion?.time ?? Number.POSITIVE_INFINITY;
   if (endedAt > tooLongAt) return [tooLongAt];

@@ -26,7 +26,7 @@ function canTell(evidence: RunEvidence): boolean {
 }
 
 /** A signal with its baseline and its alarms. */
-interface Judged {
+interface JudgedSignal {
   readonly signal: Signal;
   readonly baseline: Baseline;
   readonly falseAlarms: number;
@@ -36,7 +36,7 @@ interface Judged {
 export function checkSignals(evidence: RunEvidence): CheckResult {
   const { faults, windows, history } = evidence;
   const { signals: read, interval } = readSignals(evidence.signals);
-  const judged = read.flatMap((signal): readonly Judged[] => {
+  const judged = read.flatMap((signal): readonly JudgedSignal[] => {
     const baseline = normalOf(signal, windows);
     if (baseline === undefined) return [];
     return [
@@ -99,7 +99,7 @@ interface Story {
 function storyOf(
   fault: FaultRecord,
   { from, to }: Horizon,
-  judged: readonly Judged[],
+  judged: readonly JudgedSignal[],
   noticed: readonly number[],
   interval: number,
 ): Story {
@@ -150,7 +150,7 @@ function sentenceOf(faultId: string, first: readonly string[], soonestMs: number
   return `${faultId} would have been caught first by ${who}, ${seconds(soonestMs)} after it began${first.length > 1 ? ' (a tie)' : ''}; ${customers}${lead}.`;
 }
 
-function tableOf(judged: readonly Judged[], stories: readonly Story[]): Evidence {
+function tableOf(judged: readonly JudgedSignal[], stories: readonly Story[]): Evidence {
   const rows = judged.map(({ signal, baseline, falseAlarms }) => {
     const detected = stories.filter(({ detectedMs }) => detectedMs.has(signal.name)).length;
     return {

@@ -3,7 +3,7 @@
  * chunk, so a history may be larger than the longest possible string.
  */
 import { commentEnd } from './edn.ts';
-import type { PlainEntries } from './fast/entries.ts';
+import type { FastEntryReader } from './fast/entries.ts';
 import type { Form } from './form.ts';
 import { refuseTooLong } from './limits.ts';
 import { stringEnd } from './nesting.ts';
@@ -17,7 +17,7 @@ export interface FormsEnd {
 }
 
 export class EdnForms {
-  readonly #plain: PlainEntries;
+  readonly #plain: FastEntryReader;
   #rest = '';
   /** The line of the first character of `#rest`. */
   #line = 1;
@@ -33,7 +33,7 @@ export class EdnForms {
   #isOver = false;
 
   /** `endsWithVector`: nothing after the first top-level vector is an operation. */
-  constructor(plain: PlainEntries, endsWithVector = false) {
+  constructor(plain: FastEntryReader, endsWithVector = false) {
     this.#plain = plain;
     this.#endsWithVector = endsWithVector;
   }
@@ -43,7 +43,7 @@ export class EdnForms {
     return this.#hasLongForms;
   }
 
-  /** Adds a chunk and yields the forms that are complete now, except those that `PlainEntries` takes. */
+  /** Adds a chunk and yields the forms that are complete now, except those that `FastEntryReader` takes. */
   *push(chunk: string): Generator<Form> {
     if (this.#isOver) return;
     const text = this.#rest + chunk;

@@ -1,19 +1,19 @@
 /** Splits a stream of text into its lines. */
 import { LINE_END, RETURN } from './fast/characters.ts';
-import type { PlainEntries } from './fast/entries.ts';
+import type { FastEntryReader } from './fast/entries.ts';
 import type { Form } from './form.ts';
 import { refuseTooLong } from './limits.ts';
 
 export class LineSplitter {
-  readonly #plain: PlainEntries;
+  readonly #plain: FastEntryReader;
   #rest = '';
   #line = 1;
 
-  constructor(plain: PlainEntries) {
+  constructor(plain: FastEntryReader) {
     this.#plain = plain;
   }
 
-  /** Yields the lines that are complete now, except those that `PlainEntries` takes. */
+  /** Yields the lines that are complete now, except those that `FastEntryReader` takes. */
   *push(chunk: string): Generator<Form> {
     const first = chunk.indexOf('\n');
     if (first === -1) {

@@ -7,7 +7,7 @@ import { refuseBinary } from './binary.ts';
 import { EdnForms } from './edn-forms.ts';
 import { isSpread, isTornEdn, isTornJson, isValueCutOff, neverEnds, withoutZeros } from './ending.ts';
 import { EntryParser } from './entries.ts';
-import { PlainEntries } from './fast/entries.ts';
+import { FastEntryReader } from './fast/entries.ts';
 import type { Form } from './form.ts';
 import { settleBareFailures } from './infer/bare-failures.ts';
 import { settleCodes } from './infer/codes.ts';
@@ -160,7 +160,7 @@ class HistoryReader {
     this.#format = format;
     this.#hasOpenEnds = isTable || format === 'jepsen-log';
     this.#entries = new EntryParser(format, isTable, (process, line) => this.#builder.invokedBy(process, line)?.value);
-    const plain = new PlainEntries(format, this.#entries, this.#builder);
+    const plain = new FastEntryReader(format, this.#entries, this.#builder);
     const hasForms = format === 'edn' || (format === 'jsonl' && !isTable && isSpread(operations));
     this.#splitter = hasForms ? new EdnForms(plain, isWrapped) : new LineSplitter(plain);
     this.push(operations);

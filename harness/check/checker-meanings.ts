@@ -1,5 +1,5 @@
 /** Checkers of runs expect what the harness records. These steps give a file the meaning that it has under a model. */
-import { type Checker, pairCalls, timesApart } from '../../checkers/index.ts';
+import { type Checker, pairPositions, timesApart } from '../../checkers/index.ts';
 import { type EventList, HistoryFormatError, looksIndependent, splitIndependent } from '../../core/formats/index.ts';
 import type { CheckResult, Operation } from '../../core/history/index.ts';
 import { plainRemovals } from './empty-words.ts';
@@ -14,7 +14,7 @@ export type Judge = (history: readonly Operation[]) => Promise<CheckResult>;
  * are no history.
  */
 export function plainHistory({ name }: Checker, events: EventList, { partition, nilReads }: CheckSettings): PlainReads {
-  const paired = pairCalls(events.operations);
+  const paired = pairPositions(events.operations);
   if ('problem' in paired) throw new HistoryFormatError(events.lines[paired.problem.position] ?? 0, paired.problem.message);
   const hasPairs = partition === undefined ? looksIndependent(events.operations) : partition === 'tuple';
   const plain = plainRemovals((hasPairs ? splitIndependent(events) : events).operations, undefined);

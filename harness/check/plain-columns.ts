@@ -2,8 +2,8 @@
  * Judges a long history in columns, if it is plain and valid, as most are. For anything else, `judgeHistory` judges its operations: only that
  * understands other names and forms, and explains a violation.
  */
-import { explainColumns, type LinearizabilityResult } from '../../checkers/index.ts';
-import { type EventColumns, INVOKE, NULL, OK, OTHER, plainOrder } from '../../core/formats/fast/columns/index.ts';
+import { type LinearizabilityResult, linearizeColumns } from '../../checkers/index.ts';
+import { type EventColumns, fastPathOrder, INVOKE, NULL, OK, OTHER } from '../../core/formats/fast/columns/index.ts';
 import { modelFor } from './model-for.ts';
 import type { CheckDone } from './protocol.ts';
 import type { CheckSettings } from './settings.ts';
@@ -18,9 +18,9 @@ export function judgeColumns(columns: EventColumns, settings: CheckSettings): Ju
   if (!isUsual) return undefined;
   const model = modelFor(settings);
   const found = survey(columns, model.functions);
-  const order = plainOrder(columns);
+  const order = fastPathOrder(columns);
   if (found === undefined || order === undefined) return undefined;
-  const result = explainColumns(columns, { model, initial, limits: { timeMs, memoryBytes } });
+  const result = linearizeColumns(columns, { model, initial, limits: { timeMs, memoryBytes } });
   return result && { order, nilReads: found, result };
 }
 

@@ -9,7 +9,7 @@ import type { PartitionedHistory } from '../prepare/partitions.ts';
 import { crowdedHistory, type LiveObject } from '../test-support/crowded-history.ts';
 import { collection, otherValues, registers, withValues } from '../test-support/crowded-workloads.ts';
 import { history as historyOf, type Line, sequential } from '../test-support/write-history.ts';
-import { blamedCompletion, type Judged } from './blame.ts';
+import { blamedCompletion, type JudgedPartition } from './blame.ts';
 import { nameCallCompletingAt } from './evidence.ts';
 
 const limits = { timeMs: 120_000, memoryBytes: 1e9 };
@@ -23,7 +23,7 @@ function decided(name: ModelName, create: () => LiveObject, crowd: Omit<Paramete
   const model = models[name] as Model<unknown>;
   const operations = crowdedHistory(create, { ...crowd, clients: 20, operations: 1_500 });
   const history = prepare(operations, { model, limits }) as PartitionedHistory;
-  const judged: Judged<unknown> = { history, partition: history.partition(0), model, initial: undefined };
+  const judged: JudgedPartition<unknown> = { history, partition: history.partition(0), model, initial: undefined };
   const conflict = decider(history, model, undefined, unlimited, { locates: false })(judged.partition) as Conflict;
   return { operations, judged, conflict };
 }

@@ -10,7 +10,7 @@ import { provesSomething } from '../prepare/answers.ts';
 import { invocationPositions, type Partition, type PartitionedHistory } from '../prepare/partitions.ts';
 import { NEVER } from '../search/problem.ts';
 
-export interface Judged<S> {
+export interface JudgedPartition<S> {
   readonly history: PartitionedHistory;
   readonly partition: Partition;
   readonly model: Model<S>;
@@ -24,15 +24,15 @@ export interface Blame {
   readonly isConfirmed: boolean;
 }
 
-export type Blamed<S> = Judged<S> & Blame;
+export type Blamed<S> = JudgedPartition<S> & Blame;
 
 /** What is certain without another decision. */
-export function suspectedCompletion<S>(judged: Judged<S>, { event, isFirst }: Conflict): Blame {
+export function suspectedCompletion<S>(judged: JudgedPartition<S>, { event, isFirst }: Conflict): Blame {
   return { event, isConfirmed: isFirst && lastResultUsed(judged, event, NEVER) === event };
 }
 
 /** It is confirmed unless the budget ends first. */
-export function blamedCompletion<S>(judged: Judged<S>, conflict: Conflict, budget: Budget): Blame {
+export function blamedCompletion<S>(judged: JudgedPartition<S>, conflict: Conflict, budget: Budget): Blame {
   let suspect = conflict.event;
   // What was known at a position has an explanation if that is before `explained`, and has none from `certain` on.
   let explained = conflict.isFirst ? suspect : 0;
@@ -79,7 +79,7 @@ export function firstBlamed<S>(found: Blamed<S>, others: Iterable<Partition>, bu
  * The last completion, up to position `end`, whose result a decision can have used to reject the one at `event`. Those are the results of operations that
  * are open then, and change the state in a way that only their results tell.
  */
-function lastResultUsed<S>({ history, partition, model }: Judged<S>, event: number, end: number): number {
+function lastResultUsed<S>({ history, partition, model }: JudgedPartition<S>, event: number, end: number): number {
   // A write or a cas leaves the same value, whatever it returns.
   if (model.asRegister !== undefined) return event;
   const invokedAt = invocationPositions(partition);
@@ -94,7 +94,7 @@ function lastResultUsed<S>({ history, partition, model }: Judged<S>, event: numb
 }
 
 /** Decides the events up to this position. The operations that are open then have no result, and need not take effect. */
-function decideAsSeenAt<S>({ history, partition, model, initial }: Judged<S>, end: number, budget: Budget): Decision {
+function decideAsSeenAt<S>({ history, partition, model, initial }: JudgedPartition<S>, end: number, budget: Budget): Decision {
   const open = new Set<number>();
   const calls: number[] = [];
   const events: number[] = [];

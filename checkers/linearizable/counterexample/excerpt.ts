@@ -273,9 +273,9 @@ function registerValues<S>(
   return { states, exact };
 }
 
-export type Answer = 'explained' | 'contradiction' | 'undecided';
+export type ExcerptOutcome = 'explained' | 'contradiction' | 'undecided';
 
-export function ask(question: Excerpt, budget: Budget): Answer {
+export function ask(question: Excerpt, budget: Budget): ExcerptOutcome {
   const { outcome } = search(question.problem, { budget });
   return outcome === 'linearizable' ? 'explained' : outcome === 'not-linearizable' ? 'contradiction' : 'undecided';
 }

@@ -19,9 +19,9 @@ type Options<S> = Pick<LinearizabilityOptions<S>, 'model' | 'initial' | 'limits'
 
 /**
  * Returns the same result as `checkLinearizable`, unless the history may be invalid or isn't plain: then `undefined`. The events have to be in the
- * order in which they happened (see `plainOrder`). Reads of null count as values, and failed operations are ignored.
+ * order in which they happened (see `fastPathOrder`). Reads of null count as values, and failed operations are ignored.
  */
-export function explainColumns<S>(columns: EventColumns, { model, initial, limits }: Options<S>): LinearizabilityResult | undefined {
+export function linearizeColumns<S>(columns: EventColumns, { model, initial, limits }: Options<S>): LinearizabilityResult | undefined {
   const history = partitionColumns(columns, model);
   if (history === undefined || history.constraining === 0) return undefined;
   const hasSeveralKeys = history.partitionCount > 1;

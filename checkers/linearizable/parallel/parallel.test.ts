@@ -5,7 +5,7 @@ import { NEMESIS, type Operation } from '../../../core/history/index.ts';
 import { modelNamed, models } from '../../models/index.ts';
 import { sharedBudget } from '../budget.ts';
 import { checkLinearizable } from '../check.ts';
-import { pairCalls } from '../prepare/calls.ts';
+import { pairPositions } from '../prepare/calls.ts';
 import type { LinearizabilityOptions, LinearizabilityResult } from '../result.ts';
 import { history, type Line } from '../test-support/write-history.ts';
 import type { FromWorker, ToWorker } from './protocol.ts';
@@ -87,7 +87,7 @@ describe('a history split into shards by key', () => {
       { process: 3, type: 'fail', f: 'cas', value: 5, key: 'b', error: { code: 'cas-mismatch', message: 'cas-mismatch' } },
       { process: 3, type: 'invoke', f: 'read', value: null },
     );
-    const paired = pairCalls(operations);
+    const paired = pairPositions(operations);
     if ('problem' in paired) throw new Error('no history');
     const shards = shardByKey(operations, paired.calls, 8);
     expect(shards).toHaveLength(3);
@@ -99,7 +99,7 @@ describe('a history split into shards by key', () => {
   it('has shards of similar size, and each key is in one shard only', () => {
     const sizes = [50, 30, 30, 20, 10, 10, 10, 1];
     const operations = history(...sizes.flatMap((size, key) => Array.from({ length: size }, () => write(`key-${key}`, 1)).flat()));
-    const paired = pairCalls(operations);
+    const paired = pairPositions(operations);
     if ('problem' in paired) throw new Error('no history');
     const shards = shardByKey(operations, paired.calls, 3);
     const loads = shards.map(({ positions }) => positions.length / 2);
@@ -228,7 +228,7 @@ describe('keys judged by several threads', () => {
 it('a shard keeps the client of an operation, which decides its order at equal times', () => {
   const invocation: Operation = { index: 0, time: 0, process: 5, client: 1, type: 'invoke', f: 'read', value: null, key: 'a' };
   const operations: readonly Operation[] = [invocation, { ...invocation, index: 1, type: 'ok' }];
-  const paired = pairCalls(operations);
+  const paired = pairPositions(operations);
   if (!('calls' in paired)) throw new Error(paired.problem.message);
   expect(shardByKey(operations, paired.calls, 1).flatMap((shard) => [...operationsOf(shard)])).toEqual(operations);
 });

@@ -1,6 +1,6 @@
 /** Judges each shard in its own thread, and combines the results into one. */
 import type { Operation } from '../../../core/history/index.ts';
-import { type HistoryProblem, pairCalls } from '../prepare/calls.ts';
+import { type HistoryProblem, pairPositions } from '../prepare/calls.ts';
 import type { LinearizabilityOptions, LinearizabilityResult, UnknownReason } from '../result.ts';
 import { type Examined, explained, notAHistory, nothingExamined, nothingRead, unknown, vacuous } from '../verdicts.ts';
 import type { FromWorker, ShardQuestion, ToWorker } from './protocol.ts';
@@ -28,7 +28,7 @@ export async function spreadKeys<S>(
   // A function can't be sent to a thread. The threads report a violation with a message instead.
   const { model, limits, onViolation, ...rest } = options;
   const deadline = Date.now() + limits.timeMs;
-  const paired = pairCalls(operations);
+  const paired = pairPositions(operations);
   if ('problem' in paired) return notAHistory(paired.problem);
   const shards = shardByKey(operations, paired.calls, workers);
   if (shards.length < 2) return undefined;

@@ -40,7 +40,7 @@ export const RETIRED = -2;
 /** A process without an open operation. */
 export const IDLE = -1;
 
-export function pairCalls(operations: readonly Operation[]): PairedCalls {
+export function pairPositions(operations: readonly Operation[]): PairedCalls {
   const length = operations.length;
   const invocations = pooledInts(length);
   const completions = pooledInts(length).fill(-1);

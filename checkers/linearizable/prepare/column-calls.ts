@@ -1,4 +1,4 @@
-/** Pairs the invocations of a history in columns with their completions. Unlike `pairCalls`, it understands only plain histories. */
+/** Pairs the invocations of a history in columns with their completions. Unlike `pairPositions`, it understands only plain histories. */
 import { ABSENT, type EventColumns, FAIL, INVOKE, NULL, OK, OTHER } from '../../../core/formats/fast/columns/index.ts';
 import { isOpen } from '../../models/fill-in.ts';
 import { writing } from './answers.ts';

@@ -7,7 +7,7 @@ import type { Operation } from '../../../core/history/index.ts';
 import type { Call, Model } from '../../models/index.ts';
 import { pooledInts } from '../search/pooled.ts';
 import { NEVER } from '../search/problem.ts';
-import { type Calls, FAIL, type HistoryProblem, INFO, OK, pairCalls, realTimeOrder, type Ties } from './calls.ts';
+import { type Calls, FAIL, type HistoryProblem, INFO, OK, pairPositions, realTimeOrder, type Ties } from './calls.ts';
 import { isObservedMismatch, judgedCall, keyOf, type Reading, type Semantics, subjectOf, unknownFunction } from './semantics.ts';
 
 /** The calls of one partition. Their *local* numbers count from 0, in the order of their invocations. */
@@ -63,7 +63,7 @@ export function partitionHistory<S>(
   semantics: Semantics,
   ties: Ties = 'concurrent',
 ): PartitionedHistory | { readonly problem: HistoryProblem } {
-  const paired = pairCalls(operations);
+  const paired = pairPositions(operations);
   if ('problem' in paired) return paired;
   const { calls, hasTies } = paired;
   const callOf = (call: number): Call =>

@@ -12,7 +12,7 @@ interface OpenCall {
 }
 
 /** Only for histories with one partition, in which no two events have the same time. */
-export function plainSearch<S>(operations: readonly Operation[], model: Model<S>, initial?: unknown): boolean {
+export function naiveSearch<S>(operations: readonly Operation[], model: Model<S>, initial?: unknown): boolean {
   const open = new Map<number, OpenCall>();
   const byProcess = new Map<Operation['process'], number>();
   const ends = endings(operations);

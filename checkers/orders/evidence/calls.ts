@@ -6,7 +6,7 @@ import type { OrderLedger, OrderStatus } from '../../../core/evidence/orders.ts'
 import { ordersPart } from '../../../core/evidence/orders.ts';
 import type { Operation } from '../../../core/history/index.ts';
 import { defined } from '../../../core/util/defined.ts';
-import { type Call, pairCalls } from '../../evidence/calls.ts';
+import { pairCalls, type RecordedCall } from '../../evidence/calls.ts';
 import { field, numberField, stringField } from '../../evidence/fields.ts';
 
 const orderFunctions: ReadonlySet<string> = new Set(['place-order', 'cancel-order', 'read-order', 'read-stock']);
@@ -45,7 +45,7 @@ export function stockMayBeEventual(ledger: OrderLedger | undefined): boolean {
 }
 
 /** One operation of the order workload, with the ids that find its order in the final state. */
-export interface OrderCall extends Call {
+export interface OrderCall extends RecordedCall {
   readonly f: string;
   readonly orderId?: string;
   /** The key of the placement or cancellation. With it, an order is found even if the response to its placement was lost. */

@@ -1,4 +1,4 @@
-/** Codes of the characters that the readers of plain entries look for. */
+/** Codes of the characters that the readers of the fast path look for. */
 export const TAB = 9;
 export const LINE_END = 10;
 export const RETURN = 13;

@@ -1,18 +1,18 @@
 /** Reads an entry of EDN whose fields have their usual names and simple values. */
 import { CLOSE_BRACE, CLOSE_BRACKET, COLON, COMMA, isDigit, MINUS, OPEN_BRACE, OPEN_BRACKET, QUOTE, SPACE } from './characters.ts';
-import type { PlainFields } from './fields.ts';
-import type { PlainText } from './text.ts';
+import type { FastFields } from './fields.ts';
+import type { FastScanner } from './text.ts';
 
 const deepest = 20;
 
-/** False: the entry isn't plain. */
-export function readPlainEdn(text: PlainText, fields: PlainFields): boolean {
+/** False: the entry needs the slow path. */
+export function readEdnFast(text: FastScanner, fields: FastFields): boolean {
   if (!text.take(OPEN_BRACE)) return false;
   do {
     if (!text.take(COLON)) return false;
     const name = text.name();
     if (!text.take(SPACE)) return false;
-    const value = readPlainForm(text);
+    const value = readFormFast(text);
     // The full parser ignores this field in EDN.
     if (value === undefined || name === 'intended' || !fields.set(name, value)) return false;
   } while (nextForm(text));
@@ -20,14 +20,14 @@ export function readPlainEdn(text: PlainText, fields: PlainFields): boolean {
 }
 
 /** True if another form comes after a comma or a space. */
-function nextForm(text: PlainText): boolean {
+function nextForm(text: FastScanner): boolean {
   const hasComma = text.take(COMMA);
   const hasSpace = text.take(SPACE);
   return hasComma || hasSpace;
 }
 
-/** `undefined`: the form isn't plain. A keyword becomes its name. */
-export function readPlainForm(text: PlainText, depth = 0): unknown {
+/** `undefined`: the form needs the slow path. A keyword becomes its name. */
+export function readFormFast(text: FastScanner, depth = 0): unknown {
   const { next } = text;
   if (isDigit(next) || next === MINUS) return text.number();
   if (text.take(COLON)) return text.name();
@@ -45,16 +45,16 @@ export function readPlainForm(text: PlainText, depth = 0): unknown {
   }
 }
 
-function readVector(text: PlainText, depth: number): unknown {
+function readVector(text: FastScanner, depth: number): unknown {
   text.take(OPEN_BRACKET);
   if (text.take(CLOSE_BRACKET)) return [];
-  const first = readPlainForm(text, depth);
+  const first = readFormFast(text, depth);
   if (text.take(CLOSE_BRACKET)) return [first];
   if (!nextForm(text)) return text.giveUp();
-  const second = readPlainForm(text, depth);
+  const second = readFormFast(text, depth);
   // Unlike a list that grows, a list that is written like this takes no more memory than it needs.
   if (text.take(CLOSE_BRACKET)) return [first, second];
   const values = [first, second];
-  while (nextForm(text)) values.push(readPlainForm(text, depth));
+  while (nextForm(text)) values.push(readFormFast(text, depth));
   return text.take(CLOSE_BRACKET) ? values.slice() : text.giveUp();
 }

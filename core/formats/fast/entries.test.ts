@@ -9,7 +9,7 @@ const firstEntries: Readonly<Record<HistoryFormat, string>> = {
   'jepsen-log': 'INFO  jepsen.util - 0 :invoke :read nil',
 };
 
-/** The full parser reads an entry with this space. `PlainEntries` doesn't take it. */
+/** The full parser reads an entry with this space. `FastEntryReader` doesn't take it. */
 const withSpace = (entry: string, format: HistoryFormat): string => (format === 'edn' ? entry.replace('{', '{ ') : `${entry} `);
 
 function read(entry: string, format: HistoryFormat, before = firstEntries[format]): HistoryReading | string {

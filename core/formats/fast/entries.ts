@@ -5,21 +5,21 @@
 import type { HistoryFormat } from '../beginning.ts';
 import type { EntryParser } from '../entries.ts';
 import type { OperationBuilder } from '../raw-operation.ts';
-import { readPlainEdn } from './edn.ts';
-import { PlainFields } from './fields.ts';
-import { readPlainJson } from './json.ts';
+import { readEdnFast } from './edn.ts';
+import { FastFields } from './fields.ts';
+import { readJsonFast } from './json.ts';
 import { JsonLayout } from './json-layout.ts';
-import { readPlainLog } from './log.ts';
-import { PlainText } from './text.ts';
+import { readLogFast } from './log.ts';
+import { FastScanner } from './text.ts';
 
-const readers = { jsonl: readPlainJson, edn: readPlainEdn, 'jepsen-log': readPlainLog } as const;
+const readers = { jsonl: readJsonFast, edn: readEdnFast, 'jepsen-log': readLogFast } as const;
 
-export class PlainEntries {
-  readonly #readEntry: (text: PlainText, fields: PlainFields) => boolean;
+export class FastEntryReader {
+  readonly #readEntry: (text: FastScanner, fields: FastFields) => boolean;
   readonly #entries: EntryParser;
   readonly #builder: OperationBuilder;
-  readonly #text = new PlainText();
-  readonly #fields = new PlainFields();
+  readonly #text = new FastScanner();
+  readonly #fields = new FastFields();
   readonly #isJson: boolean;
   #layout: JsonLayout | undefined;
 
@@ -30,7 +30,7 @@ export class PlainEntries {
     this.#builder = builder;
   }
 
-  /** Returns the position after the entry that begins at `from`. `undefined`: it isn't plain. `end`: the position of a later line end. */
+  /** Returns the position after the entry that begins at `from`. `undefined`: it needs the slow path. `end`: the position of a later line end. */
   read(text: string, from: number, end: number): number | undefined {
     if (!this.#entries.areEvents) return undefined;
     this.#fields.clear();

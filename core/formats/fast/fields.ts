@@ -1,7 +1,7 @@
-/** The fields of the plain entry that was read last. One object serves all entries, because a new one for each would take time. */
+/** The fields of the entry that the fast path read last. One object serves all entries, because a new one for each would take time. */
 import type { RawOperation } from '../raw-operation.ts';
 
-export class PlainFields implements RawOperation {
+export class FastFields implements RawOperation {
   index: unknown;
   time: unknown;
   process: unknown;

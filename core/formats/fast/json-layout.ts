@@ -2,7 +2,7 @@
  * Reads entries of JSON that have the same fields in the same order as the first one. One regular expression matches a whole entry. The engine
  * compiles it at once, whereas code that reads character by character is slow for the first ten thousand lines.
  */
-import type { PlainFields } from './fields.ts';
+import type { FastFields } from './fields.ts';
 
 const whole = '(0|[1-9]\\d{0,14})';
 /** A longer part of a text would keep the whole text in memory. */
@@ -35,7 +35,7 @@ export class JsonLayout {
   readonly #words = new Map<string, string>();
   #patience = patience;
 
-  /** `entry` is a plain entry. Its `error` is left out, because most entries have none. */
+  /** `entry` took the fast path. Its `error` is left out, because most entries have none. */
   constructor(entry: string) {
     const names = Object.keys(JSON.parse(entry) as object).filter((name): name is Name => name in patterns);
     let group = 1;
@@ -47,7 +47,7 @@ export class JsonLayout {
   }
 
   /** Returns the position after the entry that begins at `from`. `undefined`: it doesn't fit, and `fields` are as before. */
-  read(text: string, from: number, fields: PlainFields): number | undefined {
+  read(text: string, from: number, fields: FastFields): number | undefined {
     if (this.#patience === 0) return undefined;
     this.#pattern.lastIndex = from;
     const found = this.#pattern.exec(text);

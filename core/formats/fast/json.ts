@@ -1,12 +1,12 @@
 /** Reads an entry of JSON whose fields have their usual names and simple values. */
 import { CLOSE_BRACE, CLOSE_BRACKET, COLON, COMMA, isDigit, MINUS, OPEN_BRACE, OPEN_BRACKET, QUOTE } from './characters.ts';
-import type { PlainFields } from './fields.ts';
-import type { PlainText } from './text.ts';
+import type { FastFields } from './fields.ts';
+import type { FastScanner } from './text.ts';
 
 const deepest = 20;
 
-/** False: the entry isn't plain. */
-export function readPlainJson(text: PlainText, fields: PlainFields): boolean {
+/** False: the entry needs the slow path. */
+export function readJsonFast(text: FastScanner, fields: FastFields): boolean {
   if (!text.take(OPEN_BRACE)) return false;
   do {
     text.skipSpaces();
@@ -20,8 +20,8 @@ export function readPlainJson(text: PlainText, fields: PlainFields): boolean {
   return text.take(CLOSE_BRACE);
 }
 
-/** `undefined`: the value isn't plain. */
-function readValue(text: PlainText, depth: number): unknown {
+/** `undefined`: the value needs the slow path. */
+function readValue(text: FastScanner, depth: number): unknown {
   const { next } = text;
   if (isDigit(next) || next === MINUS) return text.number();
   if (next === QUOTE) return text.quoted();
@@ -38,7 +38,7 @@ function readValue(text: PlainText, depth: number): unknown {
   }
 }
 
-function readList(text: PlainText, depth: number): unknown {
+function readList(text: FastScanner, depth: number): unknown {
   text.take(OPEN_BRACKET);
   if (text.take(CLOSE_BRACKET)) return [];
   const first = readValue(text, depth);

@@ -2,7 +2,7 @@
  * Reads the simple parts of an entry, character by character: short numbers, strings without escapes, and words. Most entries have nothing else,
  * and this takes much less time and memory than a full parser.
  *
- * Anything else isn't plain. Then the position moves to the last line end, where nothing matches any more, so a caller needs no checks in between.
+ * Anything else needs the slow path. Then the position moves to the last line end, where nothing matches any more, so a caller needs no checks in between.
  */
 import { BACKSLASH, isDigit, MINUS, POINT, QUOTE, SPACE, ZERO } from './characters.ts';
 
@@ -13,7 +13,7 @@ const microsecondPlaces = 6;
 const maxWordLength = 40;
 const knownWords = 4096;
 
-export class PlainText {
+export class FastScanner {
   #text = '';
   at = 0;
   /** The position of the last line end. The text after it may be incomplete. */
@@ -47,7 +47,7 @@ export class PlainText {
     while (this.#text.charCodeAt(this.at) === SPACE) this.at++;
   }
 
-  /** Returns `undefined`, which stands for a value that isn't plain. */
+  /** Returns `undefined`, which stands for a value that needs the slow path. */
   giveUp(): undefined {
     this.at = this.#end;
     return undefined;

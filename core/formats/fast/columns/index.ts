@@ -6,6 +6,6 @@
  */
 export { ABSENT, type EventColumns, FAIL, INVOKE, OK, OTHER } from '../../../history/columns/event-columns.ts';
 export { NULL } from '../../../history/columns/value-table.ts';
-export { plainOrder } from './order.ts';
+export { fastPathOrder } from './order.ts';
 export { readColumns } from './read.ts';
 export { readingOf } from './reading.ts';

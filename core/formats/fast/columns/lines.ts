@@ -1,5 +1,5 @@
 /**
- * Reads plain lines of JSON into columns: the usual fields, each once, with short whole numbers, ASCII text without escapes, and lists of these. Any
+ * The fast path for lines of JSON, which it reads into columns: the usual fields, each once, with short whole numbers, ASCII text without escapes, and lists of these. Any
  * other line is left to the full parser.
  */
 
@@ -23,16 +23,16 @@ import {
   VALUE,
 } from './field-names.ts';
 import { UsualBeginning, usualFields } from './usual-beginning.ts';
-import { NOT_PLAIN, PlainValues } from './values.ts';
+import { FastValueReader, SLOW_PATH } from './values.ts';
 
 const required = (1 << PROCESS) | (1 << TYPE) | (1 << F);
 const largestProcess = 2 ** 31 - 1;
 
-export class PlainLines {
+export class FastLineReader {
   readonly #bytes: Buffer;
   readonly #words: DataView;
   readonly #columns: EventColumns;
-  readonly #values: PlainValues;
+  readonly #values: FastValueReader;
   readonly #beginning: UsualBeginning;
 
   /** The bytes may change between two calls. */
@@ -40,12 +40,12 @@ export class PlainLines {
     this.#bytes = bytes;
     this.#words = new DataView(bytes.buffer, bytes.byteOffset, bytes.length);
     this.#columns = columns;
-    this.#values = new PlainValues(bytes, columns.table);
+    this.#values = new FastValueReader(bytes, columns.table);
     this.#beginning = new UsualBeginning(bytes, this.#values);
   }
 
   /**
-   * Adds the line that begins at `from` to the columns, and returns where the next one begins. -1: it isn't plain. A line end has to follow, and
+   * Adds the line that begins at `from` to the columns, and returns where the next one begins. -1: it needs the slow path. A line end has to follow, and
    * `wordBytes` after that.
    */
   take(from: number, line: number): number {
@@ -94,8 +94,8 @@ export class PlainLines {
         if (type === -1) return -1;
         at += typeLengths[type] as number;
       } else {
-        const code = field === ERROR ? values.error(at) : field === F && bytes[at] !== QUOTE ? NOT_PLAIN : values.value(at);
-        if (code === NOT_PLAIN) return -1;
+        const code = field === ERROR ? values.error(at) : field === F && bytes[at] !== QUOTE ? SLOW_PATH : values.value(at);
+        if (code === SLOW_PATH) return -1;
         if (field === VALUE) value = code;
         else if (field === F) f = code;
         else if (field === KEY) key = code;

@@ -7,8 +7,8 @@ import type { RawOperation } from '../../raw-operation.ts';
 import { areNanoseconds } from '../../times.ts';
 
 /** `undefined`: `readingOf` has to find the order. It also finds mistakes, and gives warnings. */
-export function plainOrder({ length, types, indexes, times, others }: EventColumns): OrderSource | undefined {
-  for (const { raw } of others.values()) if (!isPlainNemesis(raw)) return undefined;
+export function fastPathOrder({ length, types, indexes, times, others }: EventColumns): OrderSource | undefined {
+  for (const { raw } of others.values()) if (!isSimpleNemesis(raw)) return undefined;
   const fieldOf = (column: Float64Array, name: 'index' | 'time', at: number): number =>
     types[at] === OTHER ? ((others.get(at)?.raw[name] as number | undefined) ?? Number.NaN) : (column[at] as number);
   const hasIndexes = !Number.isNaN(fieldOf(indexes, 'index', 0));
@@ -31,7 +31,7 @@ export function plainOrder({ length, types, indexes, times, others }: EventColum
 }
 
 /** The nemesis may use another clock, so only the order of its lines matters. */
-function isPlainNemesis({ process, index, time, timeUnit }: RawOperation): boolean {
+function isSimpleNemesis({ process, index, time, timeUnit }: RawOperation): boolean {
   return (
     process === NEMESIS &&
     timeUnit === undefined &&

@@ -1,5 +1,5 @@
 /**
- * Reads a file of JSON lines into columns, several times as fast as into objects. Lines that aren't plain go to the full parser. A file that begins
+ * Reads a file of JSON lines into columns, several times as fast as into objects. Lines that the fast path can't read go to the full parser. A file that begins
  * in any other way, or has a mistake, is left to `readHistory`, which knows all forms and all messages.
  */
 import { closeSync, openSync, readSync, statSync } from 'node:fs';
@@ -9,7 +9,7 @@ import { EntryParser } from '../../entries.ts';
 import { HistoryFormatError } from '../../raw-operation.ts';
 import { LINE_END, OPEN_BRACE, RETURN } from '../characters.ts';
 import { wordBytes } from './field-names.ts';
-import { PlainLines } from './lines.ts';
+import { FastLineReader } from './lines.ts';
 
 const bufferBytes = 1 << 20;
 /** A little more than the first lines suggest, since numbers get longer. Memory that is never written to costs nothing. */
@@ -39,7 +39,7 @@ export function readColumns(file: string, onProgress?: (bytes: number) => void):
 
 interface Destination {
   readonly columns: EventColumns;
-  readonly plain: PlainLines;
+  readonly fast: FastLineReader;
 }
 
 class ColumnReader {
@@ -69,13 +69,13 @@ class ColumnReader {
   takeLines(): boolean {
     const buffer = this.#buffer;
     const end = buffer.lastIndexOf(LINE_END, this.#filled - 1) + 1;
-    // A line as long as the buffer isn't plain.
+    // A line as long as the buffer needs the slow path.
     if (end === 0) return this.#filled < bufferBytes;
     this.#into ??= this.#begin(end);
     if (this.#into === undefined) return false;
-    const { columns, plain } = this.#into;
+    const { columns, fast } = this.#into;
     for (let at = 0; at < end; this.#line++) {
-      const next = plain.take(at, this.#line);
+      const next = fast.take(at, this.#line);
       const lineEnd = next === -1 ? buffer.indexOf(LINE_END, at) : next - 1;
       if (next === -1 && !this.#takeOther(columns, at, lineEnd)) return false;
       at = lineEnd + 1;
@@ -94,16 +94,16 @@ class ColumnReader {
     return this.takeLines() && this.#into?.columns.others.size === others ? this.#into.columns : undefined;
   }
 
-  /** The first line decides how the others are read, so it has to be plain. */
+  /** The first line decides how the others are read, so it has to take the fast path. */
   #begin(end: number): Destination | undefined {
     const buffer = this.#buffer;
     let lines = 0;
     for (let at = buffer.indexOf(LINE_END); at !== -1 && at < end; at = buffer.indexOf(LINE_END, at + 1)) lines++;
     const first = new EventColumns(1);
-    if (new PlainLines(buffer, first).take(0, 1) === -1) return undefined;
+    if (new FastLineReader(buffer, first).take(0, 1) === -1) return undefined;
     this.#entries.parse({ text: buffer.toString('latin1', 0, buffer.indexOf(LINE_END)), line: 1 });
     const columns = new EventColumns(Math.ceil((Math.max(this.#size, end) / end) * lines * spare) + 1);
-    return { columns, plain: new PlainLines(buffer, columns) };
+    return { columns, fast: new FastLineReader(buffer, columns) };
   }
 
   #takeOther(columns: EventColumns, from: number, lineEnd: number): boolean {

@@ -4,14 +4,14 @@ import { ABSENT, type EventColumns, OTHER } from '../../../history/columns/event
 import { arrange } from '../../arrange.ts';
 import { OperationBuilder } from '../../raw-operation.ts';
 import type { HistoryReading } from '../../read.ts';
-import { PlainFields } from '../fields.ts';
+import { FastFields } from '../fields.ts';
 
 const typeNames = ['invoke', 'ok', 'fail', 'info'];
 
 export function readingOf(columns: EventColumns): HistoryReading {
   const { table, types, lines, processes, functions, values, indexes, times, keys, nodes, errors, intended } = columns;
   const builder = new OperationBuilder();
-  const fields = new PlainFields();
+  const fields = new FastFields();
   const number = (column: Float64Array | undefined, at: number): number | undefined => {
     const value = column?.[at] ?? Number.NaN;
     return Number.isNaN(value) ? undefined : value;

@@ -16,14 +16,14 @@ import {
   typeLengths,
   VALUE,
 } from './field-names.ts';
-import { NOT_PLAIN, type PlainValues } from './values.ts';
+import { type FastValueReader, SLOW_PATH } from './values.ts';
 
 export const usualFields = (1 << INDEX) | (1 << TIME) | (1 << PROCESS) | (1 << TYPE) | (1 << F) | (1 << VALUE);
 
 export class UsualBeginning {
   readonly #bytes: Buffer;
   readonly #words: DataView;
-  readonly #values: PlainValues;
+  readonly #values: FastValueReader;
   index = 0;
   time = 0;
   process = 0;
@@ -31,7 +31,7 @@ export class UsualBeginning {
   f = 0;
   value = 0;
 
-  constructor(bytes: Buffer, values: PlainValues) {
+  constructor(bytes: Buffer, values: FastValueReader) {
     this.#bytes = bytes;
     this.#words = new DataView(bytes.buffer, bytes.byteOffset, bytes.length);
     this.#values = values;
@@ -54,8 +54,8 @@ export class UsualBeginning {
     const end = at + (typeLengths[this.type] ?? 0);
     if (this.type === -1 || bytes[end] !== COMMA || !isFAt(words, end + 1) || bytes[end + ',"f":'.length] !== QUOTE) return -1;
     this.f = values.text(end + ',"f":'.length);
-    if (this.f === NOT_PLAIN || bytes[values.end] !== COMMA || !isValueAt(words, values.end + 1)) return -1;
+    if (this.f === SLOW_PATH || bytes[values.end] !== COMMA || !isValueAt(words, values.end + 1)) return -1;
     this.value = values.value(values.end + ',"value":'.length);
-    return this.value === NOT_PLAIN || bytes[values.end] === SPACE ? -1 : values.end;
+    return this.value === SLOW_PATH || bytes[values.end] === SPACE ? -1 : values.end;
   }
 }

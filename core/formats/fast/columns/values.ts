@@ -1,4 +1,4 @@
-/** Reads plain values from the bytes of a file, as codes of a `ValueTable`. */
+/** The fast path for values: reads them from the bytes of a file, as codes of a `ValueTable`. */
 
 import { ABSENT } from '../../../history/columns/event-columns.ts';
 import { NULL, type ValueTable } from '../../../history/columns/value-table.ts';
@@ -22,10 +22,10 @@ const maxDigits = 15;
 const deepest = 20;
 const DELETE = 127;
 
-/** What the methods return for a value that isn't plain. No value has this code. */
-export const NOT_PLAIN = ABSENT;
+/** What the methods return for a value that needs the slow path. No value has this code. */
+export const SLOW_PATH = ABSENT;
 
-export class PlainValues {
+export class FastValueReader {
   readonly #bytes: Buffer;
   readonly #words: DataView;
   readonly #table: ValueTable;
@@ -40,7 +40,7 @@ export class PlainValues {
     this.#table = table;
   }
 
-  /** `NaN`: it isn't plain. The caller has to check that no fraction or exponent follows. */
+  /** `NaN`: it needs the slow path. The caller has to check that no fraction or exponent follows. */
   number(from: number): number {
     const bytes = this.#bytes;
     const isNegative = bytes[from] === MINUS;
@@ -64,15 +64,15 @@ export class PlainValues {
     if (next === QUOTE) return this.text(at);
     if (isDigit(next) || next === MINUS) {
       const number = this.number(at);
-      return Number.isNaN(number) ? NOT_PLAIN : this.#table.number(number);
+      return Number.isNaN(number) ? SLOW_PATH : this.#table.number(number);
     }
-    if (next === OPEN_BRACKET) return depth < deepest ? this.#list(at, depth + 1) : NOT_PLAIN;
+    if (next === OPEN_BRACKET) return depth < deepest ? this.#list(at, depth + 1) : SLOW_PATH;
     if (this.#words.getInt32(at, true) === nullWord) {
       this.end = at + 4;
       return NULL;
     }
     if (this.#takes(trueWord, at)) return this.#table.truth(true);
-    return this.#takes(falseWord, at) ? this.#table.truth(false) : NOT_PLAIN;
+    return this.#takes(falseWord, at) ? this.#table.truth(false) : SLOW_PATH;
   }
 
   #takes(word: Buffer, at: number): boolean {
@@ -87,7 +87,7 @@ export class PlainValues {
     let at = quote + 1;
     let hash = 0;
     for (let next = bytes[at] as number; next !== QUOTE; next = bytes[++at] as number) {
-      if (next < SPACE || next >= DELETE || next === BACKSLASH) return NOT_PLAIN;
+      if (next < SPACE || next >= DELETE || next === BACKSLASH) return SLOW_PATH;
       hash = (Math.imul(hash, 31) + next) | 0;
     }
     this.end = at + 1;
@@ -97,7 +97,7 @@ export class PlainValues {
   #list(from: number, depth: number): number {
     const bytes = this.#bytes;
     const pair = this.#pairOfNumbers(from);
-    if (pair !== NOT_PLAIN) return pair;
+    if (pair !== SLOW_PATH) return pair;
     const codes: number[] = [];
     let at = from + 1;
     while (bytes[at] === SPACE) at++;
@@ -108,13 +108,13 @@ export class PlainValues {
     for (;;) {
       while (bytes[at] === SPACE) at++;
       const code = this.value(at, depth);
-      if (code === NOT_PLAIN) return NOT_PLAIN;
+      if (code === SLOW_PATH) return SLOW_PATH;
       codes.push(code);
       at = this.end;
       while (bytes[at] === SPACE) at++;
       const next = bytes[at++];
       if (next === COMMA) continue;
-      if (next !== CLOSE_BRACKET) return NOT_PLAIN;
+      if (next !== CLOSE_BRACKET) return SLOW_PATH;
       this.end = at;
       return this.#table.list(codes);
     }
@@ -123,9 +123,9 @@ export class PlainValues {
   /** Most lists are like `[1,2]`, the argument of a compare-and-set. */
   #pairOfNumbers(from: number): number {
     const first = this.number(from + 1);
-    if (Number.isNaN(first) || this.#bytes[this.end] !== COMMA) return NOT_PLAIN;
+    if (Number.isNaN(first) || this.#bytes[this.end] !== COMMA) return SLOW_PATH;
     const second = this.number(this.end + 1);
-    if (Number.isNaN(second) || this.#bytes[this.end++] !== CLOSE_BRACKET) return NOT_PLAIN;
+    if (Number.isNaN(second) || this.#bytes[this.end++] !== CLOSE_BRACKET) return SLOW_PATH;
     return this.#table.pair(this.#table.number(first), this.#table.number(second));
   }
 
@@ -138,7 +138,7 @@ export class PlainValues {
     let isQuoted = false;
     do {
       const next = bytes[at++] as number;
-      if (next < SPACE || next >= DELETE || next === BACKSLASH) return NOT_PLAIN;
+      if (next < SPACE || next >= DELETE || next === BACKSLASH) return SLOW_PATH;
       if (next === QUOTE) isQuoted = !isQuoted;
       else if (!isQuoted && next === OPEN_BRACE) depth++;
       else if (!isQuoted && next === CLOSE_BRACE) depth--;
@@ -155,11 +155,11 @@ export class PlainValues {
 
 /** The full parser reads long times within an error in its own way. */
 function codeOfError(text: string, table: ValueTable): number {
-  if (/\d{9}\.\d{7}/.test(text)) return NOT_PLAIN;
+  if (/\d{9}\.\d{7}/.test(text)) return SLOW_PATH;
   try {
     return table.add(parseExactly(text));
   } catch {
-    return NOT_PLAIN;
+    return SLOW_PATH;
   }
 }
 
