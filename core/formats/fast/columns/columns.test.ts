@@ -5,6 +5,7 @@ import { afterAll, beforeAll, expect, it } from 'vitest';
 import { type Random, randomFrom, randomHistory } from '../../../../checkers/linearizable/test-support/random-history.ts';
 import { vocabularies } from '../../../../checkers/linearizable/test-support/vocabularies.ts';
 import { casRegister } from '../../../../checkers/models/register.ts';
+import { cases } from '../../../../tests/test-support/cases.ts';
 import type { Operation } from '../../../history/operation.ts';
 import { readHistoryFile } from '../../index.ts';
 import { readColumns, readingOf } from './index.ts';
@@ -144,7 +145,8 @@ async function outcomeOf(read: () => unknown): Promise<unknown> {
 it('gives the same operations, order and warnings as the full parser, or leaves the file to it', async () => {
   const file = path.join(directory, 'history.jsonl');
   let own = 0;
-  for (let seed = 0; seed < 800; seed++) {
+  const seeds = cases(4_000);
+  for (const seed of seeds) {
     const text = fileOf(randomFrom(seed));
     writeFileSync(file, text);
     const columns = readColumns(file);
@@ -152,7 +154,7 @@ it('gives the same operations, order and warnings as the full parser, or leaves 
     own++;
     expect(await outcomeOf(() => readingOf(columns)), `seed ${seed}:\n${text}`).toEqual(await outcomeOf(() => readHistoryFile(file)));
   }
-  expect(own).toBeGreaterThan(250);
+  expect(own).toBeGreaterThan(seeds.length / 5);
 });
 
 it('reads files that are longer than its buffer, and more lines than it expected', async () => {

@@ -1,4 +1,7 @@
-/** Tells what orders the events of a history, if that is plain: the lines, the indexes and the times of clients all have the same order. */
+/**
+ * Tells whether the fast path may take the lines as the order of the events. It may where `orderEvents` would keep that
+ * order, let no two events of clients be concurrent, and give no warning.
+ */
 
 import { type EventColumns, OTHER } from '../../../history/columns/event-columns.ts';
 import { NEMESIS } from '../../../history/operation.ts';
@@ -22,11 +25,14 @@ export function fastPathOrder({ length, types, indexes, times, others }: EventCo
     if (Number.isNaN(index) === hasIndexes || Number.isNaN(time) === hasTimes || index <= previousIndex) return undefined;
     previousIndex = index;
     if (types[at] === OTHER) continue;
-    if (time <= last) return undefined;
+    // The index decides between equal times. Without one, such events are concurrent, which columns can't express.
+    if (time < last || (time === last && !hasIndexes)) return undefined;
     last = time;
     if (clientEvents++ === 0) first = time;
   }
-  if (clientEvents < 2 || (hasTimes && !areNanoseconds({ first, last, hasFractions: false }))) return undefined;
+  // If all times are equal, the user gets a warning.
+  if (clientEvents < 2 || first === last) return undefined;
+  if (hasTimes && !areNanoseconds({ first, last, hasFractions: false })) return undefined;
   return hasIndexes ? 'index' : hasTimes ? 'times' : 'lines';
 }
 
