@@ -22,4 +22,5 @@ export type { Rules } from './story/index.ts';
 export { painter, verdictMark, verdictTone, wantsColour } from './text/colour.ts';
 export { escapeLine, escapeOutput } from './text/escape.ts';
 export { formatCount, formatDuration, formatRate, formatShare, plural } from './text/format.ts';
+export { brokenLines } from './text/wrap.ts';
 export type { OutcomeCounts, Reporter, ReporterEntry, ReportInput, ReportOutput, RunSummary } from './types.ts';

@@ -1,4 +1,5 @@
 /** What `harness` without a command answers: commands that a newcomer can run next. */
+import { table } from '../../core/util/table.ts';
 import { UsageError } from '../config/index.ts';
 
 const steps = [
@@ -9,11 +10,10 @@ const steps = [
 ] as const;
 
 export function noCommand(): UsageError {
-  const width = Math.max(...steps.map(([command]) => command.length));
   return new UsageError({
     code: 'invalid-arguments',
     happened: 'no command was given',
     // `describeUsageError` puts a label of twelve characters before the first line.
-    advice: steps.map(([command, purpose]) => `${command.padEnd(width)}  ${purpose}`).join(`\n${' '.repeat(12)}`),
+    advice: table(steps).join(`\n${' '.repeat(12)}`),
   });
 }

@@ -1,5 +1,5 @@
 /** Writes the `--help` of the program and of each command. Lines have at most 100 characters, to fit into a usual terminal. */
-import { painter } from '../../reports/index.ts';
+import { brokenLines, painter } from '../../reports/index.ts';
 import { describeExitCodes } from '../config/index.ts';
 import type { CommandDescription, Example, Flag } from './command.ts';
 
@@ -68,19 +68,9 @@ function describeExamples(examples: readonly Example[]): readonly string[] {
 function columns(rows: readonly Row[], leftWidth = Math.max(...rows.map(({ left }) => left.length))): readonly string[] {
   const indent = leftWidth + 4;
   return rows.flatMap(({ left, right }) => {
-    const [first = '', ...rest] = wrap(right, width - indent);
+    const [first = '', ...rest] = brokenLines(right.split(' '), width - indent);
     return [`  ${left.padEnd(leftWidth)}  ${first}`, ...rest.map((line) => `${' '.repeat(indent)}${line}`)];
   });
-}
-
-function wrap(text: string, limit: number): readonly string[] {
-  const lines: string[] = [];
-  for (const word of text.split(' ')) {
-    const last = lines.at(-1);
-    if (last !== undefined && last.length + 1 + word.length <= limit) lines[lines.length - 1] = `${last} ${word}`;
-    else lines.push(word);
-  }
-  return lines;
 }
 
 function layout(colour: boolean, sections: readonly (readonly [title: string, lines: readonly string[]])[]): string {

@@ -1,4 +1,5 @@
 /** Describes the result of `harness shrink`: its size, how often it fails, its faults, and the command that reproduces it. */
+import { table } from '../../core/util/table.ts';
 import type { PlannedFault } from '../../nemesis/index.ts';
 import { formatDuration, formatShare, plural } from '../../reports/index.ts';
 import type { Shrunk, Tally } from '../run/several/shrink/index.ts';
@@ -41,9 +42,9 @@ function rateText({ failures, runs }: Tally, checker: string): string {
 }
 
 function faultLines(faults: readonly PlannedFault[]): readonly string[] {
-  const width = Math.max(...faults.map(({ id }) => id.length));
-  return faults.map(({ id, atMs, options }) => {
+  const rows = faults.map(({ id, atMs, options }) => {
     const values = Object.entries(options).map(([name, value]) => `${name}=${value}`);
-    return `  ${`${(atMs / 1000).toFixed(1)} s`.padStart(7)}  ${id.padEnd(width)}  ${values.join(' ')}`.trimEnd();
+    return [`${(atMs / 1000).toFixed(1)} s`, id, values.join(' ')];
   });
+  return table(rows, { indent: '    ', alignsRight: (column) => column === 0 });
 }

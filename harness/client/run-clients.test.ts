@@ -1,23 +1,7 @@
 import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
 import { createRecorder, type Operation } from '../../core/history/index.ts';
-import {
-  any,
-  clients,
-  concat,
-  createRandom,
-  delay,
-  type Generator,
-  generate,
-  limit,
-  log,
-  nemesis,
-  once,
-  phases,
-  repeat,
-  sleep,
-  stagger,
-  timeLimit,
-} from '../generator/index.ts';
+import { concat, createRandom, delay, type Generator, generate, stagger, timeLimit } from '../generator/index.ts';
+import { limit, once, repeat, sleep } from '../generator/test-support/generators.ts';
 import { type RunClientsOptions, runClients } from './run-clients.ts';
 import { abortGraceMs } from './settle.ts';
 import type { ClientStats } from './stats.ts';
@@ -320,32 +304,8 @@ describe('stopping', () => {
 });
 
 describe('generators in a real run', () => {
-  test('phases, messages and faults work as they do in the simulator', async () => {
-    const messages: string[] = [];
-    const generator = phases(
-      any(clients(limit(4, delay(10, writes))), nemesis(once({ f: 'pause', value: 'order-1' }))),
-      concat(log('final'), clients(once({ f: 'read' }))),
-    );
-    const { history } = await run(generator, clientWithLatency(1), {
-      concurrency: 2,
-      nemesis: {
-        deadlineMs: 60_000,
-        invoke: () => new Promise((resolve) => setTimeout(() => resolve({ type: 'ok', value: 'healed' }), 5000)),
-      },
-      onLog: (message) => messages.push(message),
-    });
-    expect(messages).toEqual(['final']);
-    const faults = history.filter(({ process }) => process === 'nemesis');
-    expect(faults.map(({ type, value }) => [type, value])).toEqual([
-      ['info', 'order-1'],
-      ['info', 'healed'],
-    ]);
-    expect(history.at(-1)).toMatchObject({ f: 'read', type: 'ok' });
-    expect(history.at(-1)?.time).toBeGreaterThan(5e9);
-  });
-
   test('a generator with a bug fails the run instead of hanging it', async () => {
-    await expect(run(nemesis(writes), clientWithLatency(1))).rejects.toThrow('a process that the run does not have');
+    await expect(run(once({ f: 'write', process: 9 }), clientWithLatency(1))).rejects.toThrow('a process that the run does not have');
   });
 
   test('an exception of the generator fails the run and abandons open calls', async () => {

@@ -7,9 +7,9 @@
  * Completions are recorded first. Otherwise an operation could seem to begin before another one that had already ended.
  */
 
-import { NEMESIS, type OperationEntry, type Process, type Recorder } from '../../core/history/index.ts';
+import type { OperationEntry, Process, Recorder } from '../../core/history/index.ts';
 import type { Draft } from '../../core/util/draft.ts';
-import { type Generator, type GeneratorNote, Interpreter, type Invocation } from '../generator/index.ts';
+import { type Generator, Interpreter, type Invocation } from '../generator/index.ts';
 import { Calls } from './settle.ts';
 import { type ClientStats, createStats, type StatsCounter } from './stats.ts';
 import type { Outcome, WorkloadClient } from './types.ts';
@@ -33,10 +33,6 @@ export interface RunClientsOptions {
   readonly now: () => number;
   /** Stops the run: open operations are recorded as interrupted, and the promise resolves. */
   readonly signal: AbortSignal;
-  /** Performs operations of the nemesis, for generators that have any. */
-  readonly nemesis?: Pick<WorkloadClient, 'invoke'> & { readonly deadlineMs: number };
-  /** Messages of the generator. */
-  readonly onLog?: (message: string) => void;
 }
 
 /** Runs until the generator has no more operations and all have completed, or until the run is stopped. */
@@ -54,7 +50,6 @@ class ClientRun {
   readonly #stats: StatsCounter = createStats();
   readonly #open = new Map<Process, Invocation>();
   readonly #calls: Calls;
-  readonly #faults: Calls | undefined;
   readonly #resolve: (stats: ClientStats) => void;
   readonly #reject: (error: unknown) => void;
   #ready: { readonly invocation: Invocation; readonly outcome: Outcome }[] = [];
@@ -66,18 +61,12 @@ class ClientRun {
     this.#options = options;
     this.#resolve = resolve;
     this.#reject = reject;
-    const { client, nemesis, opDeadlineMs } = options;
-    this.#calls = new Calls(client, opDeadlineMs);
-    if (nemesis !== undefined) {
-      const injector = { pureFunctions: [], invoke: nemesis.invoke.bind(nemesis) };
-      this.#faults = new Calls(injector, nemesis.deadlineMs);
-    }
+    this.#calls = new Calls(options.client, options.opDeadlineMs);
     this.#interpreter = new Interpreter({
       generator: options.generator,
       concurrency: options.concurrency,
       firstProcess: options.firstProcess,
-      withNemesis: options.nemesis !== undefined,
-      onNote: (note) => this.#note(note),
+      onNote: ({ count }) => this.#stats.missed(count),
     });
   }
 
@@ -143,15 +132,13 @@ class ClientRun {
     const { recorder } = this.#options;
     const { f, value, key, process, time } = invocation;
     const target = key === undefined ? { f, value, process } : { f, value, process, key };
-    const faults = process === NEMESIS ? this.#faults : undefined;
-    const isFault = faults !== undefined;
-    const entry: Draft<OperationEntry> = { process, type: isFault ? 'info' : 'invoke', f, value };
+    const entry: Draft<OperationEntry> = { process, type: 'invoke', f, value };
     if (key !== undefined) entry.key = key;
-    if (!isFault) entry.intended = time;
+    entry.intended = time;
     this.#interpreter.invoked(recorder.append(entry));
-    if (!isFault) this.#stats.invoked(f);
+    this.#stats.invoked(f);
     this.#open.set(process, invocation);
-    (faults ?? this.#calls).start(target, (outcome) => {
+    this.#calls.start(target, (outcome) => {
       this.#ready.push({ invocation, outcome });
       this.#schedule();
     });
@@ -160,21 +147,21 @@ class ClientRun {
   #complete(invocation: Invocation, outcome: Outcome): void {
     const { f, key, process } = invocation;
     this.#open.delete(process);
-    const type = process === NEMESIS ? 'info' : outcome.type;
+    const { type } = outcome;
     const value = outcome.value === undefined && outcome.type !== 'ok' ? invocation.value : outcome.value;
     const entry: Draft<OperationEntry> = { process, type, f, value };
     if (key !== undefined) entry.key = key;
     if (outcome.node !== undefined) entry.node = outcome.node;
     if (outcome.type !== 'ok') entry.error = outcome.error;
     const event = this.#options.recorder.append(entry);
-    if (process !== NEMESIS) this.#stats.completed(f, type);
+    this.#stats.completed(f, type);
     this.#interpreter.completed(event);
   }
 
   /** Starts no more operations. Open operations are aborted and recorded as interrupted, because their outcome is unknown. */
   #stop(): void {
     this.#interpreter.stop();
-    this.#abandon();
+    this.#calls.abandon();
     for (const invocation of [...this.#open.values()]) {
       const message = 'the run was stopped before the call completed';
       this.#complete(invocation, { type: 'info', error: { code: 'interrupted', message } });
@@ -185,17 +172,7 @@ class ClientRun {
     this.#ended = true;
     clearTimeout(this.#timer);
     this.#options.signal.removeEventListener('abort', this.#onAbort);
-    this.#abandon();
-    settle();
-  }
-
-  #abandon(): void {
     this.#calls.abandon();
-    this.#faults?.abandon();
-  }
-
-  #note(note: GeneratorNote): void {
-    if (note.type === 'missed') this.#stats.missed(note.count);
-    else this.#options.onLog?.(note.message);
+    settle();
   }
 }

@@ -1,5 +1,7 @@
 /** The exit codes of the command, in one table: `--help` prints it, tests check it, and the documentation quotes it. */
+
 import type { Verdict } from '../../core/history/index.ts';
+import { table } from '../../core/util/table.ts';
 
 export interface ExitCode {
   readonly code: number;
@@ -57,7 +59,6 @@ export function worstExitCode(codes: readonly number[]): number {
 
 /** Returns the table as `--help` shows it, one code per line. */
 export function describeExitCodes(): string {
-  return Object.values(exitCodes)
-    .map(({ code, meaning }) => `${String(code).padStart(5)}  ${meaning}`)
-    .join('\n');
+  const rows = Object.values(exitCodes).map(({ code, meaning }) => [String(code), meaning]);
+  return table(rows, { indent: '  ', alignsRight: (column) => column === 0 }).join('\n');
 }

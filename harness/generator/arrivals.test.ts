@@ -1,9 +1,8 @@
 import { describe, expect, test } from 'vitest';
 import { delay, stagger } from './arrivals.ts';
-import { once } from './leaves.ts';
-import { limit, timeLimit } from './limits.ts';
+import { timeLimit } from './limits.ts';
 import { createRandom } from './random.ts';
-import { repeat } from './sequence.ts';
+import { limit, once, repeat } from './test-support/generators.ts';
 import { invocations, run } from './test-support/index.ts';
 import { nsPerMs } from './types.ts';
 

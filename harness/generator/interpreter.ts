@@ -17,8 +17,6 @@ export interface InterpreterOptions {
   readonly concurrency: number;
   /** The lowest process number, a multiple of `concurrency`. Default: 0. */
   readonly firstProcess?: number | undefined;
-  /** Adds a worker for operations of the nemesis. */
-  readonly withNemesis: boolean;
   readonly onNote: (note: GeneratorNote, time: number) => void;
 }
 
@@ -38,8 +36,7 @@ export class Interpreter {
     this.#concurrency = concurrency;
     this.#onNote = options.onNote;
     this.#generator = options.generator;
-    const numbers: Process[] = Array.from({ length: concurrency }, (_, worker) => firstProcess + worker);
-    this.#processes = options.withNemesis ? [...numbers, NEMESIS] : numbers;
+    this.#processes = Array.from({ length: concurrency }, (_, worker) => firstProcess + worker);
     this.#free = this.#processes;
   }
 

@@ -1,22 +1,9 @@
-/**
- * The basic generators: one operation, endless random operations, a pause, a message. Combinators build other generators from them.
- *
- *     concat(once({ f: 'write', value: 1 }), sleep(100), log('now reading'), repeat(once({ f: 'read' })))
- */
+/** The basic generators: endless operations from a state or a random stream. Combinators build others from them. */
 
 import type { Operation } from '../../core/history/index.ts';
 import { defined } from '../../core/util/defined.ts';
 import type { Random } from './random.ts';
-import {
-  done,
-  type Generator,
-  type GeneratorContext,
-  type Invocation,
-  nothing,
-  nsPerMs,
-  type OperationTemplate,
-  pending,
-} from './types.ts';
+import { type Generator, type GeneratorContext, type Invocation, type OperationTemplate, pending } from './types.ts';
 
 /** Assigns an operation to its own process, if the template names one, or else to the longest idle process. `undefined`: it has to wait. */
 export function assign(template: OperationTemplate, context: GeneratorContext): Invocation | undefined {
@@ -29,18 +16,6 @@ export function assign(template: OperationTemplate, context: GeneratorContext): 
     time: context.time,
     ...defined({ key: template.key }),
   };
-}
-
-/** One operation. */
-export function once(template: OperationTemplate): Generator {
-  const self: Generator = {
-    op: (context) => {
-      const invocation = assign(template, context);
-      return invocation === undefined ? pending(self) : { kind: 'invoke', invocation, next: nothing };
-    },
-    update: () => self,
-  };
-  return self;
 }
 
 export interface Unfolding<State> {
@@ -80,30 +55,4 @@ export function generate(random: Random, make: (random: Random, context: Generat
       return { template: make(next, context), next };
     },
   });
-}
-
-/** No operations for this long, counted from the first call of `op`. A sleep needs no process. */
-export function sleep(durationMs: number): Generator {
-  const start: Generator = {
-    op: (context) => sleepUntil(context.time + durationMs * nsPerMs).op(context),
-    update: () => start,
-  };
-  return start;
-}
-
-function sleepUntil(until: number): Generator {
-  const self: Generator = {
-    op: (context) => (context.time >= until ? done : { kind: 'pending', until, waiting: 0, next: self }),
-    update: () => self,
-  };
-  return self;
-}
-
-/** Logs one message. */
-export function log(message: string): Generator {
-  const self: Generator = {
-    op: () => ({ kind: 'note', note: { type: 'log', message }, next: nothing }),
-    update: () => self,
-  };
-  return self;
 }

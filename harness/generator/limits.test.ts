@@ -1,27 +1,14 @@
 import { describe, expect, test } from 'vitest';
 import { delay } from './arrivals.ts';
-import { generate, once } from './leaves.ts';
-import { filter, limit, map, timeLimit } from './limits.ts';
+import { generate } from './leaves.ts';
+import { filter, timeLimit } from './limits.ts';
 import { createRandom } from './random.ts';
-import { concat, repeat } from './sequence.ts';
-import { functions, invocations, run } from './test-support/index.ts';
+import { concat } from './sequence.ts';
+import { limit, once, repeat } from './test-support/generators.ts';
+import { invocations, run } from './test-support/index.ts';
 
 const reads = repeat(once({ f: 'read' }));
 const numbers = generate(createRandom(1, 'numbers'), (random) => ({ f: 'write', value: random.int(0, 99) }));
-
-describe('limit', () => {
-  test('gives at most the given number of operations', () => {
-    expect(functions(run(limit(3, reads)))).toHaveLength(3);
-    expect(functions(run(limit(0, reads)))).toHaveLength(0);
-    expect(functions(run(limit(-1, reads)))).toHaveLength(0);
-    expect(functions(run(limit(5, limit(2, reads))))).toHaveLength(2);
-  });
-
-  test('does not count waiting for a free process as an operation', () => {
-    const { history } = run(limit(3, reads), { complete: () => ({ latencyMs: 1000, type: 'ok' }) });
-    expect(invocations(history)).toHaveLength(3);
-  });
-});
 
 describe('timeLimit', () => {
   test('ends after its duration, counted from the first call of `op`', () => {
@@ -58,13 +45,7 @@ describe('timeLimit', () => {
   });
 });
 
-describe('map and filter', () => {
-  test('map changes the function, value and key, but not the process or the time', () => {
-    const upper = map(({ f, value }) => ({ f: f.toUpperCase(), value, key: 'k' }), limit(1, numbers));
-    const plain = run(limit(1, numbers)).history[0];
-    expect(run(upper).history[0]).toEqual({ ...plain, f: 'WRITE', key: 'k' });
-  });
-
+describe('filter', () => {
   test('filter drops the operations that it does not accept', () => {
     const even = ({ value }: { value: unknown }): boolean => Number(value) % 2 === 0;
     const { history } = run(limit(50, filter(even, numbers)));

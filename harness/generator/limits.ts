@@ -1,23 +1,6 @@
-/**
- * Limits the number or the duration of a generator's operations, and filters or changes them.
- *
- *     timeLimit(30_000, limit(100, writes))
- */
+/** Limits the duration of a generator, and filters its operations. */
 
-import { defined } from '../../core/util/defined.ts';
 import { done, type Generator, type GeneratorContext, type GeneratorResult, type Invocation, nothing, nsPerMs, wrapNext } from './types.ts';
-
-/** At most `count` operations. Notes don't count. */
-export function limit(count: number, generator: Generator): Generator {
-  if (count <= 0) return nothing;
-  return {
-    op: (context) => {
-      const result = generator.op(context);
-      return wrapNext(result, (next) => limit(result.kind === 'invoke' ? count - 1 : count, next));
-    },
-    update: (context, event) => limit(count, generator.update(context, event)),
-  };
-}
 
 /** Ends the generator `durationMs` after the first call of `op`. Arrivals that are still waiting then are counted as missed. */
 export function timeLimit(durationMs: number, generator: Generator): Generator {
@@ -56,20 +39,6 @@ function abandon(generator: Generator, contextWithNoFree: GeneratorContext): Gen
     case 'invoke':
       throw new Error(`a generator gave ${result.invocation.f} to process ${result.invocation.process} when no process was free`);
   }
-}
-
-/** Changes the function, value and key of each operation. Process and time stay the same. The generator receives events unchanged. */
-export function map(change: (invocation: Invocation) => Pick<Invocation, 'f' | 'value' | 'key'>, generator: Generator): Generator {
-  return {
-    op: (context) => {
-      const result = wrapNext(generator.op(context), (next) => map(change, next));
-      if (result.kind !== 'invoke') return result;
-      const { process, time } = result.invocation;
-      const { f, value, key } = change(result.invocation);
-      return { ...result, invocation: { f, value, process, time, ...defined({ key }) } };
-    },
-    update: (context, event) => map(change, generator.update(context, event)),
-  };
 }
 
 /** Drops all operations except those that `keep` accepts. `op` never returns if `keep` accepts no operation of an endless generator. */

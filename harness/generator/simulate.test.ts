@@ -4,11 +4,9 @@ import { createRecorder } from '../../core/history/index.ts';
 import { stagger } from './arrivals.ts';
 import { mix } from './choice.ts';
 import { Interpreter } from './interpreter.ts';
-import { once } from './leaves.ts';
-import { limit } from './limits.ts';
 import { createRandom } from './random.ts';
-import { repeat } from './sequence.ts';
-import { simulate } from './simulate.ts';
+import { limit, once, repeat } from './test-support/generators.ts';
+import { simulate } from './test-support/simulate.ts';
 import type { Generator } from './types.ts';
 
 const reads = repeat(once({ f: 'read' }));
@@ -63,8 +61,7 @@ describe('the simulator', () => {
 });
 
 describe('the interpreter', () => {
-  const interpret = (generator: Generator): Interpreter =>
-    new Interpreter({ generator, concurrency: 1, withNemesis: false, onNote: () => {} });
+  const interpret = (generator: Generator): Interpreter => new Interpreter({ generator, concurrency: 1, onNote: () => {} });
 
   test('throws if the generator uses a process that is not free', () => {
     const rogue: Generator = {
@@ -79,6 +76,10 @@ describe('the interpreter', () => {
     expect(() => interpret(stuck).next(5)).toThrow('not after now');
   });
 
+  test('throws if the generator waits for a process that the run does not have', () => {
+    expect(() => interpret(once({ f: 'read', process: 9 })).next(0)).toThrow('a process that the run does not have');
+  });
+
   test('gives no operations after it was stopped', () => {
     const interpreter = interpret(reads);
     interpreter.stop();
@@ -86,6 +87,6 @@ describe('the interpreter', () => {
   });
 
   test('rejects a concurrency of 0', () => {
-    expect(() => new Interpreter({ generator: reads, concurrency: 0, withNemesis: false, onNote: () => {} })).toThrow('got 0');
+    expect(() => new Interpreter({ generator: reads, concurrency: 0, onNote: () => {} })).toThrow('got 0');
   });
 });

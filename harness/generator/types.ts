@@ -5,7 +5,7 @@
  * use after an event. The caller (the client runner or the simulator) always keeps the latest generator. Because generators never change, a
  * combinator may call `op` of a child generator and ignore the result.
  */
-import { NEMESIS, type Operation, type Process } from '../../core/history/index.ts';
+import type { Operation, Process } from '../../core/history/index.ts';
 
 /** Nanoseconds in a millisecond; options are in milliseconds, the clock is in nanoseconds. */
 export const nsPerMs = 1_000_000;
@@ -14,7 +14,7 @@ export const nsPerMs = 1_000_000;
 export interface GeneratorContext {
   /** Nanoseconds since the run began. */
   readonly time: number;
-  /** The number of client workers in the whole run, even if this generator may use only some of them. */
+  /** The number of client workers. */
   readonly concurrency: number;
   /** Processes that this generator may use, one for each worker. */
   readonly processes: readonly Process[];
@@ -41,11 +41,11 @@ export interface Invocation {
   readonly time: number;
 }
 
-/** A message to log or a number to count. It needs no process. */
-export type GeneratorNote =
-  | { readonly type: 'log'; readonly message: string }
-  /** Arrivals that will never be invoked, because the backlog was full or the time limit ended while they waited. */
-  | { readonly type: 'missed'; readonly count: number };
+/** Counts arrivals that will never be invoked, because the backlog was full or the time limit ended while they waited. */
+export interface GeneratorNote {
+  readonly type: 'missed';
+  readonly count: number;
+}
 
 export type GeneratorResult =
   /** The generator has no more operations. */
@@ -65,19 +65,6 @@ export const done = { kind: 'done' } as const satisfies GeneratorResult;
 
 /** A generator without operations. */
 export const nothing: Generator = { op: () => done, update: () => nothing };
-
-/** The worker of a process. A worker that retires a process number continues with that number + `concurrency`. */
-export function workerOf(process: Process, concurrency: number): Process {
-  return process === NEMESIS ? NEMESIS : process % concurrency;
-}
-
-/** The context as seen by a generator that may only use the workers for which `mayUse` holds. */
-export function restrict(context: GeneratorContext, mayUse: (worker: Process) => boolean): GeneratorContext {
-  const allowed = (process: Process): boolean => mayUse(workerOf(process, context.concurrency));
-  // Often nothing is left out, and this is called several times for each operation.
-  if (context.processes.every(allowed)) return context;
-  return { ...context, processes: context.processes.filter(allowed), free: context.free.filter(allowed) };
-}
 
 /** The same result, with `wrap` applied to the next generator. Every combinator with one child uses this. */
 export function wrapNext(result: GeneratorResult, wrap: (next: Generator) => Generator): GeneratorResult {

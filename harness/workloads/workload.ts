@@ -5,7 +5,7 @@
 
 import type { Operation } from '../../core/history/index.ts';
 import type { OperationMeaning, RunClientsOptions } from '../client/index.ts';
-import { clients, createRandom, delay, filter, type Generator, type Seed, stagger, timeLimit } from '../generator/index.ts';
+import { createRandom, delay, filter, type Generator, type Seed, stagger, timeLimit } from '../generator/index.ts';
 
 /** `poisson` and `paced` are open loops: operations begin on schedule, even when earlier ones have not completed. */
 export type ArrivalKind = 'poisson' | 'paced' | 'closed';
@@ -102,7 +102,7 @@ function loadOf({ name, defaults, operations }: Pick<Workload, 'name' | 'default
     }
   };
   return {
-    generator: timeLimit(options.timeMs, clients(scheduled())),
+    generator: timeLimit(options.timeMs, scheduled()),
     concurrency: options.concurrency ?? defaults.concurrency,
     opDeadlineMs: options.opDeadlineMs ?? defaults.opDeadlineMs,
   };

@@ -1,4 +1,5 @@
 /** The table of a comparison: one row for each figure, one column for each run. */
+import { tableText } from '../../core/util/table.ts';
 import type { ComparedRun } from './figures.ts';
 
 export interface ComparisonRow {
@@ -14,11 +15,5 @@ export function comparisonRows(runs: readonly ComparedRun[]): readonly Compariso
 
 export function comparisonText(runs: readonly ComparedRun[]): string {
   const rows = [['', ...runs.map(({ label }) => label)], ...comparisonRows(runs).map(({ name, cells }) => [name, ...cells])];
-  const widths = (rows[0] ?? []).map((_, column) => Math.max(...rows.map((row) => row[column]?.length ?? 0)));
-  return rows
-    .map(
-      (row) =>
-        `${row.map((cell, column) => (column === 0 ? cell.padEnd(widths[0] ?? 0) : cell.padStart(widths[column] ?? 0))).join('  ')}\n`,
-    )
-    .join('');
+  return tableText(rows, { alignsRight: (column) => column > 0 });
 }

@@ -18,7 +18,8 @@ export function wrapCommand(command: string, width: number): readonly string[] {
   return lines.map((line, position) => `${position === 0 ? '' : '  '}${line}${position < lines.length - 1 ? ' \\' : ''}`);
 }
 
-function brokenLines(words: readonly string[], width: number): readonly string[] {
+/** Puts as many words on each line as fit. A longer word gets a line of its own. */
+export function brokenLines(words: readonly string[], width: number): readonly string[] {
   const lines: string[] = [];
   for (const word of words) {
     const last = lines.at(-1);

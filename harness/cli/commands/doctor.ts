@@ -1,4 +1,5 @@
 /** `harness doctor` checks what this machine can run. If something can't run, it says why and what to do. */
+import { table } from '../../../core/util/table.ts';
 import { exitCodes, type SshConfig } from '../../config/index.ts';
 import type { Diagnosis, Finding } from '../../doctor/index.ts';
 import type { Arguments, Command, CommandContext } from '../command.ts';
@@ -52,11 +53,7 @@ const marks: Readonly<Record<Finding['state'], string>> = { good: '✓', limited
 
 export function describe({ machine, kernel, drivers, nemeses }: Diagnosis): string {
   const names = drivers.map(({ driver }) => driver);
-  const width = Math.max(...nemeses.map(({ name }) => name.length), 0);
-  const table = nemeses.map(
-    ({ name, drivers: runs }) =>
-      `  ${name.padEnd(width)}  ${names.map((driver) => (runs[driver] === true ? '✓' : '✗').padEnd(driver.length)).join('  ')}`,
-  );
+  const rows = nemeses.map(({ name, drivers: runs }) => [name, ...names.map((driver) => (runs[driver] === true ? '✓' : '✗'))]);
   return [
     'This machine',
     ...machine.flatMap(lines),
@@ -71,8 +68,7 @@ export function describe({ machine, kernel, drivers, nemeses }: Diagnosis): stri
     ]),
     '',
     'Nemeses that can run with each driver',
-    `  ${''.padEnd(width)}  ${names.join('  ')}`,
-    ...table,
+    ...table([['', ...names], ...rows], { indent: '  ' }),
     '',
   ].join('\n');
 }

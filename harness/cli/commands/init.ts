@@ -1,9 +1,11 @@
 /** `harness init` writes the smallest target that runs, for the kind of system that the user has. */
+
 import { existsSync } from 'node:fs';
 import { readFile, writeFile } from 'node:fs/promises';
 import path from 'node:path';
 import { createInterface } from 'node:readline/promises';
 import { fileURLToPath } from 'node:url';
+import { tableText } from '../../../core/util/table.ts';
 import { exitCodes, isTargetFile, suggest, UsageError } from '../../config/index.ts';
 import type { LightCommand } from '../command.ts';
 
@@ -97,10 +99,11 @@ function kindNamed(name: string): Kind {
 async function askForKind(isTty: boolean): Promise<string> {
   if (!isTty || !process.stdin.isTTY) return defaultKind;
   const names = Object.keys(kinds);
-  const choices = Object.entries(kinds).map(([name, { description }], at) => `  ${at + 1}  ${name.padEnd(10)}  ${description}\n`);
+  const rows = Object.entries(kinds).map(([name, { description }], at) => [String(at + 1), name, description]);
+  const choices = tableText(rows, { indent: '  ' });
   const terminal = createInterface({ input: process.stdin, output: process.stderr });
   try {
-    const answer = (await terminal.question(`What do you want to test?\n${choices.join('')}Number or name [1]: `)).trim();
+    const answer = (await terminal.question(`What do you want to test?\n${choices}Number or name [1]: `)).trim();
     return answer === '' ? defaultKind : (names[Number(answer) - 1] ?? answer);
   } finally {
     terminal.close();

@@ -1,5 +1,7 @@
 /** `harness list` prints all names of one kind, such as all nemeses, with their descriptions. */
+
 import path from 'node:path';
+import { tableText } from '../../../core/util/table.ts';
 import { type Catalogue, exitCodes, isTargetFile, suggest, UsageError } from '../../config/index.ts';
 import { findTarget } from '../../targets/index.ts';
 import { describeTarget, loadCatalogue } from '../catalogue.ts';
@@ -52,8 +54,7 @@ function describe(what: Listable, catalogue: Catalogue): string {
   if (what === 'bugs') return describeBugs(catalogue);
   if (what === 'targets') return describeTargets(catalogue);
   const entries = catalogue[what] ?? [];
-  const nameWidth = Math.max(0, ...entries.map(({ name }) => name.length));
-  return entries.map(({ name, description }) => `${name.padEnd(nameWidth)}  ${description}\n`).join('');
+  return tableText(entries.map(({ name, description }) => [name, description]));
 }
 
 function describeNemeses({ nemeses }: Catalogue): string {

@@ -1,4 +1,5 @@
 /** Describes the score: a table of bugs and checkers, a table of the runs without a bug, and the runs with a wrong result. */
+import { tableText } from '../../../core/util/table.ts';
 import { formatDuration, painter, plural } from '../../../reports/index.ts';
 import type { Score, ScoredRun } from '../../run/several/score/index.ts';
 
@@ -9,8 +10,8 @@ export function describeScore(score: Score, colour: boolean): string {
   const wrong = score.runs.filter(({ outcome }) => ['survived', 'false-alarm', 'not-run'].includes(outcome));
   const good = score.survived === 0 && score.falseAlarms === 0 && wrong.length === 0 && score.runs.length > 0;
   const sections = [
-    ...(ofBugs.length === 0 ? [] : [table(matrix(ofBugs))]),
-    ...(ofReference.length === 0 ? [] : [table(referenceRows(ofReference))]),
+    ...(ofBugs.length === 0 ? [] : [tableText(matrix(ofBugs))]),
+    ...(ofReference.length === 0 ? [] : [tableText(referenceRows(ofReference))]),
     ...(wrong.length === 0
       ? []
       : [wrong.map((run) => `${paint('bad', describeOutcome(run))}\n  ${labelOf(run)}\n  ${run.summary}\n`).join('')]),
@@ -91,17 +92,4 @@ function earliest(times: readonly (number | null | undefined)[]): string {
 
 function instant(ms: number | null | undefined): string {
   return typeof ms === 'number' ? `after ${formatDuration(ms)} of load` : 'at the end';
-}
-
-function table(rows: readonly (readonly string[])[]): string {
-  const widths = (rows[0] ?? []).map((_, column) => Math.max(...rows.map((row) => row[column]?.length ?? 0)));
-  return rows
-    .map(
-      (row) =>
-        `${row
-          .map((cell, column) => cell.padEnd(widths[column] ?? 0))
-          .join('  ')
-          .trimEnd()}\n`,
-    )
-    .join('');
 }

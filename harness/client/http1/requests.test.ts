@@ -3,7 +3,7 @@ import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { createRecorder, type Operation } from '../../../core/history/index.ts';
-import { limit } from '../../generator/index.ts';
+import { limit } from '../../generator/test-support/generators.ts';
 import { registry } from '../../registry.ts';
 import { limitedTo, missingIn } from '../../workloads/index.ts';
 import { registers } from '../../workloads/registers.ts';

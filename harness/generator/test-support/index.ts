@@ -1,7 +1,7 @@
 /** Helpers for the tests of generators. */
 import type { Operation, Process } from '../../../core/history/index.ts';
-import { type SimulateOptions, type Simulation, simulate } from '../simulate.ts';
 import { type Generator, nsPerMs } from '../types.ts';
+import { type SimulateOptions, type Simulation, simulate } from './simulate.ts';
 
 /** Invocations as `[time ms, process, f]`. */
 export function invocations(history: readonly Operation[]): [timeMs: number, process: Process, f: string][] {

@@ -1,12 +1,12 @@
 /**
- * Runs a generator with a virtual clock, without threads, sockets or waiting. It simulates hours in milliseconds. Use it to test
- * generators, and to preview the operations of a workload.
+ * Runs a generator with a virtual clock, without threads, sockets or waiting. It simulates hours in milliseconds. Tests of
+ * generators and workloads use it.
  */
 
-import type { CompletionType, Operation, OperationError } from '../../core/history/index.ts';
-import { defined } from '../../core/util/defined.ts';
-import { Interpreter, type Step } from './interpreter.ts';
-import { type Generator, type GeneratorNote, type Invocation, nsPerMs } from './types.ts';
+import type { CompletionType, Operation, OperationError } from '../../../core/history/index.ts';
+import { defined } from '../../../core/util/defined.ts';
+import { Interpreter, type Step } from '../interpreter.ts';
+import { type Generator, type GeneratorNote, type Invocation, nsPerMs } from '../types.ts';
 
 const never = Number.POSITIVE_INFINITY;
 
@@ -21,7 +21,6 @@ export interface SimulatedCompletion {
 export interface SimulateOptions {
   readonly generator: Generator;
   readonly concurrency: number;
-  readonly withNemesis?: boolean;
   /** How each operation ends. Default: `ok` after 10 ms. */
   readonly complete?: (invocation: Invocation, time: number) => SimulatedCompletion;
   /** Stops after this many invocations. Needed for endless generators. */
@@ -45,7 +44,6 @@ export function simulate(options: SimulateOptions): Simulation {
   const interpreter = new Interpreter({
     generator: options.generator,
     concurrency: options.concurrency,
-    withNemesis: options.withNemesis ?? false,
     onNote: (note, time) => notes.push({ time, note }),
   });
   const open: { readonly at: number; readonly invocation: Invocation; readonly completion: SimulatedCompletion }[] = [];
@@ -98,6 +96,6 @@ export function simulate(options: SimulateOptions): Simulation {
     if (wakeAt === never) break;
     time = wakeAt;
   }
-  const missed = notes.reduce((sum, { note }) => sum + (note.type === 'missed' ? note.count : 0), 0);
+  const missed = notes.reduce((sum, { note }) => sum + note.count, 0);
   return { history, notes, missed, maxWaiting };
 }
