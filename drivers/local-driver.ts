@@ -20,14 +20,14 @@ import type {
 import { defined } from '../core/util/defined.ts';
 import { InfrastructureError } from '../core/util/infrastructure-error.ts';
 import type { OwnClocks, OwnDisks } from './hardware/index.ts';
-import type { Homes } from './homes.ts';
+import type { Homes } from './networking.ts';
 import type { Journal } from './journal.ts';
 import { refuseMissingProgram } from './missing-program.ts';
 import { type NodeProcess, startNodeProcess } from './node-process.ts';
 import { ordinaryUser, type User } from './ordinary-user.ts';
 import { kill, type ProcessGroup, signalUntil, terminate } from './process-group.ts';
 import { type ProcessTable, systemProcessTable } from './process-table.ts';
-import { sharedHome } from './shared-home.ts';
+import { sharedHome } from './host-networking.ts';
 import { findCaller } from './socket-owner.ts';
 import { killStrays } from './strays.ts';
 

@@ -5,8 +5,8 @@ import type { DriverKind } from './driver-kind.ts';
 import { obstacleToBreaking, ownClocks, ownDisks } from './hardware/index.ts';
 import { createLocalDriver } from './local-driver.ts';
 import { isInside, obstacleToOwnNetworks } from './networks/enter.ts';
-import { processKeepers } from './networks/keepers.ts';
-import { ownHomes } from './networks/own-homes.ts';
+import { processKeepers } from './networks/namespace-holders.ts';
+import { ownHomes } from './networks/namespaces.ts';
 
 export const local: DriverKind = {
   name: 'local',

@@ -6,12 +6,12 @@ import type { Address, Classify, Direction, EdgeName, FaultPlane } from '../core
 import type { ConnectionRecord, TrafficRecord } from '../core/evidence/index.ts';
 import { httpUrl } from '../core/util/http-url.ts';
 import { Breaks } from './breaks.ts';
-import { Gate } from './gate.ts';
+import { Gate } from './listener.ts';
 import { Presence } from './presence.ts';
 import type { Link, LinkConnection, LinkProtocol, UnnumberedRecord } from './protocol.ts';
 import { Rules } from './rules.ts';
-import { Valve } from './valve.ts';
-import { Witness } from './witness.ts';
+import { Valve } from './partition-switch.ts';
+import { Witness } from './connection-recorder.ts';
 
 const closeWithinMs = 1000;
 

@@ -5,9 +5,9 @@
  * The wire and the rules end with the containers and the harness.
  */
 import type Docker from 'dockerode';
-import type { Homes } from '../homes.ts';
+import type { Homes } from '../networking.ts';
 import { type Obstacle, obstacleToOwnNetworks } from '../networks/enter.ts';
-import { ownHomes } from '../networks/own-homes.ts';
+import { ownHomes } from '../networks/namespaces.ts';
 import { connectEngine, type Engine } from './engine.ts';
 import { explainEngineError } from './engine-error.ts';
 import { labelsOf, nameOf } from './labels.ts';

@@ -14,7 +14,7 @@ export {
   type WorkloadCalls,
 } from './definition.ts';
 export { Effects } from './effects.ts';
-export { createHomes } from './homes.ts';
+export { createHomes } from './affinity.ts';
 export { missingLibraries } from './libraries.ts';
 export { placesOf } from './places.ts';
 export { Refusal, refused } from './refusal.ts';

@@ -1,5 +1,5 @@
 /** One direction of one connection. A cut of the link stops it, and a fault can end it in the middle of a message. */
-import type { Valve } from '../valve.ts';
+import type { Valve } from '../partition-switch.ts';
 
 interface Limit {
   bytesLeft: number;

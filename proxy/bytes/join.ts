@@ -4,7 +4,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import type { Direction } from '../../core/contracts/links.ts';
 import { copyOf, LinkSocket } from '../link-socket.ts';
 import type { Link } from '../protocol.ts';
-import { Lane } from './lane.ts';
+import { Lane } from './write-queue.ts';
 import { readThrough } from './read-through.ts';
 
 const wait = (milliseconds: number): Promise<void> => sleep(milliseconds, undefined, { ref: false });

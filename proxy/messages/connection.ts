@@ -10,7 +10,7 @@ import type { HeaderNames } from '../../core/contracts/headers.ts';
 import type { Direction } from '../../core/contracts/links.ts';
 import type { TrafficRecord } from '../../core/evidence/index.ts';
 import { settled } from '../bytes/healing.ts';
-import { Lane } from '../bytes/lane.ts';
+import { Lane } from '../bytes/write-queue.ts';
 import { readThrough } from '../bytes/read-through.ts';
 import { endIfEndless } from '../endless.ts';
 import { LinkSocket } from '../link-socket.ts';

@@ -26,7 +26,7 @@ import { type ChosenContainer, chooseNodes, labelFor } from './choose-nodes.ts';
 import { restartProblem } from './examine.ts';
 import { type Addresses, addressesOf, rulesFor } from './filter-rules.ts';
 import { applyRemedies, PendingRemedies, type Remedy } from './pending-remedies.ts';
-import { hostSeenBy, Steering } from './steering.ts';
+import { hostSeenBy, Steering } from './redirector.ts';
 
 export interface AttachedDriverOptions {
   /** A compose project, or a label as `key=value`. */

@@ -8,7 +8,7 @@ import type { Journal } from '../../journal.ts';
 import { statusOf } from '../engine-error.ts';
 import { runScript } from '../exec.ts';
 import { filterScript, removedChains } from '../packet-filter.ts';
-import { stopSteering } from './steering.ts';
+import { stopSteering } from './redirector.ts';
 
 const remedies = ['start', 'resume', 'open-network', 'stop-steering'] as const;
 

@@ -9,7 +9,7 @@ import { isDefinite, type OperationError } from '../../../core/history/index.ts'
 import { messageOf } from '../../../core/util/message-of.ts';
 import type { Random } from '../../generator/index.ts';
 import type { NodePlace } from '../definition.ts';
-import { createHomes } from '../homes.ts';
+import { createHomes } from '../affinity.ts';
 import { Refusal } from '../refusal.ts';
 import type { ClientOperation, Endpoint, OperationMeaning, Outcome, WorkloadClient } from '../types.ts';
 import { heartbeatMs, type Order, type Reply, type ThreadData } from './messages.ts';

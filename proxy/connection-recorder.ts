@@ -7,7 +7,7 @@ import type { Breakable, Breaks } from './breaks.ts';
 import { Flow } from './bytes/flow.ts';
 import { LinkSocket } from './link-socket.ts';
 import type { CallerConnection, Directions, Link, LinkProtocol } from './protocol.ts';
-import type { Valve } from './valve.ts';
+import type { Valve } from './partition-switch.ts';
 
 export interface WitnessOptions {
   readonly link: Omit<Link, 'directions'>;

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { Valve } from './valve.ts';
+import { Valve } from './partition-switch.ts';
 
 test('what waits at a shut valve arrives in order, when the last of its cuts ends', () => {
   const valve = new Valve();

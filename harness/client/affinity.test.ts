@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { createRandom } from '../generator/index.ts';
-import { createHomes } from './homes.ts';
+import { createHomes } from './affinity.ts';
 import type { Outcome } from './types.ts';
 
 const endpoints = ['a', 'b', 'c'].map((node) => ({ node, url: `http://${node}` }));

@@ -6,7 +6,7 @@ import { randomInt } from 'node:crypto';
 import type { Preparation } from '../core/contracts/driver.ts';
 import { InfrastructureError } from '../core/util/infrastructure-error.ts';
 import { assertPortsFree } from '../core/util/ports.ts';
-import type { Home } from './homes.ts';
+import type { Home } from './networking.ts';
 
 const attempts = 20;
 const firstNode = 10;

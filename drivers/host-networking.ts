@@ -1,7 +1,7 @@
 /** Nodes that share the network of this machine. */
 import { choosePorts } from '../core/util/ports.ts';
-import type { Homes } from './homes.ts';
-import { type LoopbackHomes, openLoopbackHomes } from './loopback-homes.ts';
+import type { Homes } from './networking.ts';
+import { type LoopbackHomes, openLoopbackHomes } from './loopback-addresses.ts';
 import { becoming } from './ordinary-user.ts';
 
 const loopback = '127.0.0.1';

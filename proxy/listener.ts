@@ -6,10 +6,10 @@ import { once } from 'node:events';
 import { type AddressInfo, createServer, type Server, type Socket } from 'node:net';
 import { randomPort } from '../core/util/ports.ts';
 import { LinkSocket } from './link-socket.ts';
-import { keepWaiting } from './newcomer.ts';
+import { keepWaiting } from './pending-connection.ts';
 import type { Presence } from './presence.ts';
 import { socketPair } from './socket-pair.ts';
-import type { Valve } from './valve.ts';
+import type { Valve } from './partition-switch.ts';
 
 const attempts = 50;
 const reopenMs = 10;
