@@ -32,8 +32,8 @@ const requests = {
 
 interface Figures {
   readonly perSecond: number;
-  /** Time that the harness was on a processor, for each operation. It depends less on what else the machine does. */
-  readonly processorUs: number;
+  /** Time that the harness was on a CPU, for each operation. It depends less on what else the machine does. */
+  readonly cpuUs: number;
 }
 
 const scratch = mkdtempSync(path.join(tmpdir(), 'seamproof-drive-'));
@@ -47,7 +47,7 @@ try {
   console.table(figures);
   const median = (name: keyof Figures): number =>
     figures.map((round) => round[name]).toSorted((a, b) => a - b)[Math.floor(rounds / 2)] ?? 0;
-  console.log(`median: ${median('perSecond')} operations a second, ${median('processorUs')} µs of processor time for each`);
+  console.log(`median: ${median('perSecond')} operations a second, ${median('cpuUs')} µs of CPU time for each`);
 } finally {
   store.kill('SIGKILL');
   rmSync(scratch, { recursive: true });
@@ -87,7 +87,7 @@ async function drive(port: number, round: number): Promise<Figures> {
   await links.close();
   await Promise.all([recorder.close(), traffic.close(), connections.close()]);
   mustBeComplete(stats.invoked, recorder.operations, file);
-  return { perSecond: Math.round(stats.invoked / seconds), processorUs: Math.round((user + system) / stats.invoked) };
+  return { perSecond: Math.round(stats.invoked / seconds), cpuUs: Math.round((user + system) / stats.invoked) };
 }
 
 /** A figure counts only if nothing is missing in the files. */

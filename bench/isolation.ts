@@ -46,7 +46,7 @@ const rows: readonly Row[] = [
 interface Measured {
   readonly verdict: string;
   readonly ms: number;
-  readonly processorMs: number;
+  readonly cpuMs: number;
   readonly megabytes: number;
 }
 
@@ -55,8 +55,8 @@ const folder = mkdtempSync(path.join(tmpdir(), 'bench-isolation-'));
 const command = path.resolve(import.meta.dirname, '../harness/cli/main.js');
 
 try {
-  const columns = ['history', 'MB', 'verdict', 'seconds', 'on processor', 'memory', 'bar met'];
-  const ofPeer = options.peer === undefined ? [] : ['adya', 'seconds', 'on processor', 'memory'];
+  const columns = ['history', 'MB', 'verdict', 'seconds', 'on CPU', 'memory', 'bar met'];
+  const ofPeer = options.peer === undefined ? [] : ['adya', 'seconds', 'on CPU', 'memory'];
   console.log(`| ${[...columns, ...ofPeer].join(' | ')} |\n|${'---|'.repeat(columns.length + ofPeer.length)}`);
   for (const row of rows.filter(({ name }) => name.includes(options.rows))) {
     const file = path.join(folder, 'history.jsonl');
@@ -86,13 +86,13 @@ function measure(program: string, args: readonly string[]): Measured {
   const ms = performance.now() - began;
   const used = spawnSync('tail', ['-n', '1', timed], { encoding: 'utf8' }).stdout.trim().split(' ').map(Number);
   const [user = 0, system = 0, kilobytes = 0] = used;
-  return { verdict: verdicts[status ?? -1] ?? `exit code ${status}`, ms, processorMs: (user + system) * 1000, megabytes: kilobytes / 1024 };
+  return { verdict: verdicts[status ?? -1] ?? `exit code ${status}`, ms, cpuMs: (user + system) * 1000, megabytes: kilobytes / 1024 };
 }
 
 function median(measured: readonly Measured[]): Measured {
   return [...measured].sort((a, b) => a.ms - b.ms)[measured.length >> 1] as Measured;
 }
 
-function figures({ verdict, ms, processorMs, megabytes }: Measured): readonly string[] {
-  return [verdict, (ms / 1000).toFixed(1), (processorMs / 1000).toFixed(1), `${megabytes.toFixed(0)} MB`];
+function figures({ verdict, ms, cpuMs, megabytes }: Measured): readonly string[] {
+  return [verdict, (ms / 1000).toFixed(1), (cpuMs / 1000).toFixed(1), `${megabytes.toFixed(0)} MB`];
 }

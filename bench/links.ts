@@ -22,8 +22,8 @@ interface Figures {
   readonly perSecond?: number;
   readonly p50Us?: number;
   readonly p99Us?: number;
-  /** Processor time of the proxy for each request. */
-  readonly processorUs?: number;
+  /** CPU time of the proxy for each request. */
+  readonly cpuUs?: number;
 }
 
 /** The figures of each round, by the way from the load to the server. */
@@ -35,7 +35,7 @@ const measurements = [
   { name: 'one request after the other, median', arguments: ['ask', 1, 100], figure: 'p50Us', unit: 'µs' },
   { name: 'one request after the other, 99 %', arguments: ['ask', 1, 100], figure: 'p99Us', unit: 'µs' },
   { name: 'a hundred connections, small requests', arguments: ['ask', 100, 100], figure: 'perSecond', unit: '/s' },
-  { name: 'a hundred connections, small requests: processor time', arguments: ['ask', 100, 100], figure: 'processorUs', unit: 'µs' },
+  { name: 'a hundred connections, small requests: CPU time', arguments: ['ask', 100, 100], figure: 'cpuUs', unit: 'µs' },
   { name: 'new connections', arguments: ['connect', 4, 100], figure: 'perSecond', unit: '/s' },
 ] as const;
 
@@ -94,13 +94,13 @@ function median(values: readonly number[]): number {
 }
 
 function measure(port: number, [mode, connections, bytes]: readonly [string, number, number]): Figures {
-  const before = processorUs(port);
+  const before = cpuUs(port);
   const figures = JSON.parse(execFileSync(load, [mode, port, connections, seconds, bytes].map(String), { encoding: 'utf8' })) as Figures;
-  return { ...figures, processorUs: (processorUs(port) - before) / ((figures.perSecond ?? Number.NaN) * seconds) };
+  return { ...figures, cpuUs: (cpuUs(port) - before) / ((figures.perSecond ?? Number.NaN) * seconds) };
 }
 
 /** How long the proxy at this port has computed so far, in its own code and in the system. Linux counts in hundredths of a second. */
-function processorUs(port: number): number {
+function cpuUs(port: number): number {
   const proxy = proxies.get(port);
   if (proxy === undefined) return 0;
   const [user = 0, system = 0] = readFileSync(`/proc/${proxy}/stat`, 'utf8')

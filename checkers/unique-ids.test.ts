@@ -12,7 +12,7 @@ describe('unique-ids', () => {
     expect(judge(generate(1, 10), generate('1', 20), generate([1], 30))).toMatchObject({ verdict: 'valid', examined: { generated: 3 } });
   });
 
-  it('is violated when an id was given out twice, even with its members in another order', () => {
+  it('is violated when an id was given out twice, even with its properties in another order', () => {
     const result = judge(generate({ node: 1, count: 2 }, 10), generate(7, 20), generate({ count: 2, node: 1 }, 30));
     expect(clausesOf(result)).toEqual(['id-given-twice']);
     expect(result.evidence[0]?.operations).toEqual([0, 1, 4, 5]);

@@ -1,7 +1,7 @@
 /**
  * Carries out a command when the harness has ended without dismissing its guardian, for example because it was killed.
  *
- * The guardian is a shell that waits until a pipe from the harness closes, so it needs no processor time meanwhile. It has a session of its own,
+ * The guardian is a shell that waits until a pipe from the harness closes, so it needs no CPU time meanwhile. It has a session of its own,
  * and so survives Ctrl-C and a signal to the harness's process group. It holds nothing of the caller open but its working directory.
  */
 import { spawn } from 'node:child_process';

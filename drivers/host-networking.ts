@@ -1,22 +1,22 @@
 /** Nodes that share the network of this machine. */
 import { choosePorts } from '../core/util/ports.ts';
-import type { Homes } from './networking.ts';
-import { type LoopbackHomes, openLoopbackHomes } from './loopback-addresses.ts';
+import { type LoopbackAddresses, openLoopbackAddresses } from './loopback-addresses.ts';
+import type { Networking } from './networking.ts';
 import { becoming } from './ordinary-user.ts';
 
 const loopback = '127.0.0.1';
 
 /** All nodes share the network of this machine, so each port has a number of its own; or each node an address, if its target names the numbers. */
-export function sharedHome({ host = loopback, basePort }: { readonly host?: string; readonly basePort?: number }): Homes {
-  let own: LoopbackHomes | undefined;
+export function hostNetworking({ host = loopback, basePort }: { readonly host?: string; readonly basePort?: number }): Networking {
+  let own: LoopbackAddresses | undefined;
   return {
     get addresses() {
       return own === undefined ? undefined : { nameOf: own.nameOf };
     },
     async open(nodes) {
       if (nodes.some(({ ports }) => ports !== undefined)) {
-        own = await openLoopbackHomes(nodes);
-        return own.homes;
+        own = await openLoopbackAddresses(nodes);
+        return own.bindings;
       }
       const names = nodes.map(({ ports = {} }) => (Object.keys(ports).length === 0 ? ['main'] : Object.keys(ports)));
       const free = [...(await choosePorts(names.flat().length, basePort, host))];

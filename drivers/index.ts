@@ -9,10 +9,10 @@
 
 export type {
   AttachedDriver,
-  Detours,
   Driver,
   EdgeCut,
   MachinePart,
+  NatRedirects,
   NetworkCut,
   NodeAddress,
   NodeExit,
@@ -22,8 +22,8 @@ export type {
   NodeSpec,
   NodeState,
   NodeStatus,
-  OwnWay,
   Preparation,
+  ProxyRoute,
   RunDriver,
 } from '../core/contracts/driver.ts';
 export { freePorts } from '../core/util/ports.ts';

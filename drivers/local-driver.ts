@@ -20,14 +20,14 @@ import type {
 import { defined } from '../core/util/defined.ts';
 import { InfrastructureError } from '../core/util/infrastructure-error.ts';
 import type { OwnClocks, OwnDisks } from './hardware/index.ts';
-import type { Homes } from './networking.ts';
+import { hostNetworking } from './host-networking.ts';
 import type { Journal } from './journal.ts';
 import { refuseMissingProgram } from './missing-program.ts';
+import type { Networking } from './networking.ts';
 import { type NodeProcess, startNodeProcess } from './node-process.ts';
 import { ordinaryUser, type User } from './ordinary-user.ts';
 import { kill, type ProcessGroup, signalUntil, terminate } from './process-group.ts';
 import { type ProcessTable, systemProcessTable } from './process-table.ts';
-import { sharedHome } from './host-networking.ts';
 import { findCaller } from './socket-owner.ts';
 import { killStrays } from './strays.ts';
 
@@ -39,8 +39,8 @@ export interface LocalDriverOptions {
   readonly basePort?: number;
   /** The address that nodes listen on. The default is 127.0.0.1, which other machines can't reach. */
   readonly host?: string;
-  /** Where nodes live. Default: they share the network of this machine. */
-  readonly homes?: Homes;
+  /** How nodes are networked. Default: they share the network of this machine. */
+  readonly networking?: Networking;
   /** Disks of the nodes' own. Absent: they use this machine's. */
   readonly disks?: OwnDisks;
   /** Clocks of the nodes' own. Absent: they use this machine's. */
@@ -76,7 +76,7 @@ class LocalProcesses implements RunDriver {
   readonly givesAddresses = true;
   readonly #runDirectory: string;
   readonly #journal: Journal;
-  readonly #homes: Homes;
+  readonly #networking: Networking;
   readonly #disks: OwnDisks | undefined;
   readonly clocks: OwnClocks | undefined;
   readonly #graceMs: number;
@@ -87,21 +87,21 @@ class LocalProcesses implements RunDriver {
   #user: User | undefined;
   #disposed = false;
 
-  constructor({ runDirectory, journal, basePort, host, homes, disks, clocks, graceMs }: LocalDriverOptions) {
+  constructor({ runDirectory, journal, basePort, host, networking, disks, clocks, graceMs }: LocalDriverOptions) {
     this.#runDirectory = runDirectory;
     this.#journal = journal;
-    this.#homes = homes ?? sharedHome(defined({ host, basePort }));
+    this.#networking = networking ?? hostNetworking(defined({ host, basePort }));
     this.#disks = disks;
     this.clocks = clocks;
     this.#graceMs = graceMs ?? defaultGraceMs;
   }
 
   get network(): NodeNetwork | undefined {
-    return this.#homes.network;
+    return this.#networking.network;
   }
 
   get addresses(): OwnAddresses | undefined {
-    const { addresses } = this.#homes;
+    const { addresses } = this.#networking;
     return addresses === undefined
       ? undefined
       : { ...addresses, callerAt: (connection) => findCaller(connection, this.#table, this.#leaders()) };
@@ -116,9 +116,9 @@ class LocalProcesses implements RunDriver {
 
   async prepare({ nodes, asOrdinaryUser }: Preparation): Promise<ReadonlyMap<string, NodePlace>> {
     this.#user = asOrdinaryUser === true ? ordinaryUser() : undefined;
-    const homes = await this.#homes.open(nodes);
+    const bindings = await this.#networking.open(nodes);
     const places = new Map(
-      [...homes].map(([name, { host, ports }]) => {
+      [...bindings].map(([name, { host, ports }]) => {
         const [port = 0] = Object.values(ports);
         const dataDirectory = this.#dataDirectoryOf(name);
         mkdirSync(dataDirectory, { recursive: true });
@@ -142,7 +142,7 @@ class LocalProcesses implements RunDriver {
   }
 
   listenHost(): string {
-    return this.#homes.listenHost;
+    return this.#networking.listenHost;
   }
 
   urlFrom(_node: string, listener: { readonly host: string; readonly port: number }): Promise<string> {
@@ -164,7 +164,7 @@ class LocalProcesses implements RunDriver {
 
   async run(spec: NodeSpec): Promise<void> {
     refuseMissingProgram(spec);
-    const argv = this.#homes.commandIn(spec.name, spec.argv, this.#user);
+    const argv = this.#networking.commandIn(spec.name, spec.argv, this.#user);
     const { group, exited } = await startNodeProcess({ ...spec, argv }, this.#runDirectory, this.#journal, this.#table);
     const exit = await exited;
     await kill(group);
@@ -269,7 +269,7 @@ class LocalProcesses implements RunDriver {
     const strays = await killStrays(this.#table, this.#journal.runId);
     left.push(...strays.left.map((pid) => `process ${pid}, which a node started outside its process group`));
     left.push(...((await this.#disks?.close()) ?? []));
-    await this.#homes.close();
+    await this.#networking.close();
     if (left.length === 0) this.#journal.append({ entry: 'disposed' });
     return left;
   }
@@ -303,7 +303,7 @@ class LocalProcesses implements RunDriver {
     const { spec } = node;
     refuseMissingProgram(spec);
     const process = await startNodeProcess(
-      { ...spec, argv: this.#homes.commandIn(spec.name, this.clocks?.commandWith(spec.name, spec.argv) ?? spec.argv, this.#user) },
+      { ...spec, argv: this.#networking.commandIn(spec.name, this.clocks?.commandWith(spec.name, spec.argv) ?? spec.argv, this.#user) },
       this.#runDirectory,
       this.#journal,
       this.#table,

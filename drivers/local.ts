@@ -5,8 +5,8 @@ import type { DriverKind } from './driver-kind.ts';
 import { obstacleToBreaking, ownClocks, ownDisks } from './hardware/index.ts';
 import { createLocalDriver } from './local-driver.ts';
 import { isInside, obstacleToOwnNetworks } from './networks/enter.ts';
-import { processKeepers } from './networks/namespace-holders.ts';
-import { ownHomes } from './networks/namespaces.ts';
+import { processHolders } from './networks/namespace-holders.ts';
+import { namespaceNetworking } from './networks/namespaces.ts';
 
 export const local: DriverKind = {
   name: 'local',
@@ -17,7 +17,7 @@ export const local: DriverKind = {
         ? {
             runDirectory,
             journal,
-            homes: ownHomes({ runDirectory, keepers: processKeepers(journal.runId) }),
+            networking: namespaceNetworking({ runDirectory, holders: processHolders(journal.runId) }),
             ...(breaks.has('disk') || breaks.has('disk-speed') ? { disks: ownDisks(runDirectory) } : {}),
             ...(breaks.has('clock') ? { clocks: ownClocks(runDirectory) } : {}),
           }

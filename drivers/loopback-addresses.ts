@@ -6,19 +6,19 @@ import { randomInt } from 'node:crypto';
 import type { Preparation } from '../core/contracts/driver.ts';
 import { InfrastructureError } from '../core/util/infrastructure-error.ts';
 import { assertPortsFree } from '../core/util/ports.ts';
-import type { Home } from './networking.ts';
+import type { NodeBinding } from './networking.ts';
 
 const attempts = 20;
 const firstNode = 10;
 const nodesMax = 240;
 
-export interface LoopbackHomes {
-  readonly homes: ReadonlyMap<string, Home>;
+export interface LoopbackAddresses {
+  readonly bindings: ReadonlyMap<string, NodeBinding>;
   /** The address under which its peers reach a node. */
   nameOf(node: string): string;
 }
 
-export async function openLoopbackHomes(nodes: Preparation['nodes']): Promise<LoopbackHomes> {
+export async function openLoopbackAddresses(nodes: Preparation['nodes']): Promise<LoopbackAddresses> {
   if (process.platform !== 'linux' || nodes.length > nodesMax) {
     throw new InfrastructureError(
       'deploy',
@@ -34,7 +34,7 @@ export async function openLoopbackHomes(nodes: Preparation['nodes']): Promise<Lo
       for (const [index, { ports = {} }] of nodes.entries()) await assertPortsFree(Object.values(ports), addressOf(index, 1));
       const names = new Map(nodes.map(({ name }, index) => [name, addressOf(index, 2)]));
       return {
-        homes: new Map(nodes.map(({ name, ports = {} }, index) => [name, { host: addressOf(index, 1), ports }])),
+        bindings: new Map(nodes.map(({ name, ports = {} }, index) => [name, { host: addressOf(index, 1), ports }])),
         nameOf: (node) => names.get(node) ?? '',
       };
     } catch (error) {

@@ -3,7 +3,7 @@ import path from 'node:path';
 import type { NodeSpec } from '../core/contracts/driver.ts';
 import { InfrastructureError } from '../core/util/infrastructure-error.ts';
 
-/** The programs that start a node in its home would only say that they ended. */
+/** The programs that start a node in its network namespace would only say that they ended. */
 export function refuseMissingProgram({ name, argv, env }: NodeSpec): void {
   const [program = ''] = argv;
   const places = program.includes('/') ? [''] : (env['PATH'] ?? process.env['PATH'] ?? '').split(path.delimiter);

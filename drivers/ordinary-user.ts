@@ -19,7 +19,7 @@ export function ordinaryUser(environment: Readonly<Record<string, string | undef
 
 /** Starts the command that follows as this user. It may still read what root may, because root's directories are often closed to others. */
 export function becoming({ uid, gid }: User): readonly string[] {
-  const rights = '-all,+dac_read_search';
+  const capabilities = '-all,+dac_read_search';
   // Programs that ask `access` before they open a file, as Redis does, would lose that right for the question alone.
   const always = maySetSecurityBits() ? ['--securebits=+no_setuid_fixup'] : [];
   return [
@@ -28,8 +28,8 @@ export function becoming({ uid, gid }: User): readonly string[] {
     `--reuid=${uid}`,
     `--regid=${gid}`,
     '--clear-groups',
-    `--inh-caps=${rights}`,
-    `--ambient-caps=${rights}`,
+    `--inh-caps=${capabilities}`,
+    `--ambient-caps=${capabilities}`,
     '--',
   ];
 }
@@ -37,8 +37,8 @@ export function becoming({ uid, gid }: User): readonly string[] {
 /** The right has number 8. Containers may lack it, although everything in them runs as root. */
 function maySetSecurityBits(): boolean {
   try {
-    const rights = /^CapEff:\s*([0-9a-f]+)/m.exec(readFileSync('/proc/self/status', 'utf8'))?.[1] ?? '0';
-    return ((BigInt(`0x${rights}`) >> 8n) & 1n) === 1n;
+    const capabilities = /^CapEff:\s*([0-9a-f]+)/m.exec(readFileSync('/proc/self/status', 'utf8'))?.[1] ?? '0';
+    return ((BigInt(`0x${capabilities}`) >> 8n) & 1n) === 1n;
   } catch {
     return false;
   }

@@ -5,7 +5,7 @@ import os from 'node:os';
 import { expect, it, onTestFinished } from 'vitest';
 import { lowerPriority, sessionNiceness } from './priority.ts';
 
-it('a node has a lower priority than the harness, also where Linux shares the processor between sessions', async () => {
+it('a node has a lower priority than the harness, also where Linux shares the CPU between sessions', async () => {
   const child = spawn(process.execPath, ['-e', 'setInterval(() => undefined, 1000)'], { detached: true, stdio: 'ignore' });
   onTestFinished(() => void child.kill('SIGKILL'));
   await once(child, 'spawn');

@@ -1,12 +1,12 @@
 /**
  * Gives nodes a lower priority than the harness. The harness forwards every request and measures every duration. On a busy machine it would
- * otherwise wait for the processor behind all nodes, and its own delay would look like slowness of the nodes.
+ * otherwise wait for the CPU behind all nodes, and its own delay would look like slowness of the nodes.
  */
 import { readFile, writeFile } from 'node:fs/promises';
 import os from 'node:os';
 import { setTimeout as sleep } from 'node:timers/promises';
 
-/** Nodes get the harness's niceness plus this. When both are busy, a node gets about a third of the harness's processor time. */
+/** Nodes get the harness's niceness plus this. When both are busy, a node gets about a third of the harness's CPU time. */
 const addedNiceness = 5;
 const highestNiceness = 19;
 /** The weight that the kernel gives a process of niceness 5. At niceness 0 the weight is 1024. */
@@ -23,7 +23,7 @@ export async function lowerPriority(pid: number): Promise<void> {
   } catch {
     return;
   }
-  // Linux may share the processor between sessions first (autogroup). A process's niceness then counts only within its session, so the
+  // Linux may share the CPU between sessions first (autogroup). A process's niceness then counts only within its session, so the
   // niceness of the session itself must be raised, too.
   const session = await readFile('/proc/self/autogroup', 'utf8').catch(() => undefined);
   if (session === undefined) return;

@@ -15,7 +15,7 @@ export interface TargetProbe {
   /** All nodes, by name. */
   readonly nodes: readonly string[];
   nodesOfRole(role: string): readonly string[];
-  /** The target definition. Nemeses for one domain read the members of that domain, see `core/contracts/fencing.ts`. */
+  /** The target definition. Nemeses for one domain read the properties of that domain, see `core/contracts/fencing.ts`. */
   readonly definition: object;
   /** Addresses of the nodes themselves, by node. Requests to them bypass the proxies. */
   readonly addresses: ReadonlyMap<string, string>;
@@ -112,7 +112,7 @@ export interface Nemesis {
    */
   actsOnCalls?(options: PlannedFault['options']): boolean;
   /**
-   * Members that the target must have so that the fault is possible, with these options, and can be judged. Absent: none. `hasCommands`: links of the
+   * Properties that the target must have so that the fault is possible, with these options, and can be judged. Absent: none. `hasCommands`: links of the
    * target speak a protocol that names the kind of each request, such as `COMMIT`.
    */
   requires?(options: PlannedFault['options'], hasCommands?: boolean): readonly string[];
@@ -125,9 +125,9 @@ export interface Nemesis {
   /** CSS colour of its faults in charts. */
   readonly colour: string;
   readonly needs?: NemesisNeeds;
-  /** For `--control`: runs the same fault against the same target with a bug planted, to compare the two. Absent: no comparison. */
+  /** For `--control`: runs the same fault against the same target with a seeded bug, to compare the two. Absent: no comparison. */
   readonly control?: {
-    /** The bug to plant. `undefined` if the target names none. */
+    /** The seeded bug to turn on. `undefined` if the target names none. */
     bugOf(target: object): string | undefined;
     /** Returns the record of the fault with the result of the comparison. */
     compare(fault: FaultRecord, control: RunEvidence): FaultRecord;

@@ -1,6 +1,6 @@
 /** Tells a node to break its own clock or disk, and to repair them. The request goes to the node's own address, not through a proxy. */
 
-/** Changes to the faults of a node. Members that are absent stay as they are, so that several faults of one node can overlap. */
+/** Changes to the faults of a node. Properties that are absent stay as they are, so that several faults of one node can overlap. */
 export interface NodeFaultChange {
   readonly clock?: { readonly offsetMs?: number; readonly wallRate?: number; readonly monotonicRate?: number };
   readonly disk?: { readonly full?: boolean; readonly syncDelayMs?: number; readonly holdSyncs?: boolean };

@@ -30,7 +30,7 @@ export const linkOptions = {
 export const effectOptions = { ...linkOptions, kind: { ...linkOptions.kind, default: requestKinds.effect } } as const;
 
 /**
- * Members that the target must have for these options: only its `classify` knows the kind and the key of a request. `hasCommands`: a protocol of its
+ * Properties that the target must have for these options: only its `classify` knows the kind and the key of a request. `hasCommands`: a protocol of its
  * links names them too.
  */
 export function membersToSelect(options: PlannedFault['options'], hasCommands = false): readonly string[] {

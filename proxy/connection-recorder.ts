@@ -6,22 +6,22 @@ import type { ConnectionRecord } from '../core/evidence/index.ts';
 import type { Breakable, Breaks } from './breaks.ts';
 import { Flow } from './bytes/flow.ts';
 import { LinkSocket } from './link-socket.ts';
+import type { PartitionSwitch } from './partition-switch.ts';
 import type { CallerConnection, Directions, Link, LinkProtocol } from './protocol.ts';
-import type { Valve } from './partition-switch.ts';
 
-export interface WitnessOptions {
+export interface ConnectionRecorderOptions {
   readonly link: Omit<Link, 'directions'>;
-  readonly valves: Readonly<Record<Direction, Valve>>;
+  readonly switches: Readonly<Record<Direction, PartitionSwitch>>;
   readonly protocol: LinkProtocol;
   readonly breaks: Breaks;
   onClosed(record: ConnectionRecord): void;
 }
 
-export class Witness {
-  readonly #options: WitnessOptions;
+export class ConnectionRecorder {
+  readonly #options: ConnectionRecorderOptions;
   readonly #open = new Set<Breakable>();
 
-  constructor(options: WitnessOptions) {
+  constructor(options: ConnectionRecorderOptions) {
     this.#options = options;
   }
 
@@ -31,8 +31,8 @@ export class Witness {
   }
 
   accept(caller: Socket): void {
-    const { link, valves, protocol, breaks } = this.#options;
-    const directions = { request: new Flow(valves.request), response: new Flow(valves.response) };
+    const { link, switches, protocol, breaks } = this.#options;
+    const directions = { request: new Flow(switches.request), response: new Flow(switches.response) };
     const faults = new Set<string>();
     let connection: CallerConnection | undefined;
     let isLost = false;
@@ -89,7 +89,7 @@ export class Witness {
   #linkOf(directions: Directions, faults: Set<string>): Link {
     const { link } = this.#options;
     const { edge, target, headerNames, classify, now, record, refused, isOpen, opened, closed } = link;
-    // Spelled out, because `...` in front of other members takes V8 much longer.
+    // Spelled out, because `...` in front of other properties takes V8 much longer.
     return {
       edge,
       target,

@@ -1,38 +1,38 @@
 /**
- * Where the callers of a link connect. While the callee refuses connections, the gate is closed, so that callers are refused too, as they would be
+ * Where the callers of a link connect. While the callee refuses connections, the listener is closed, so that callers are refused too, as they would be
  * without a proxy. A link that is cut accepts callers whatever the callee does: they get silence.
  */
 import { once } from 'node:events';
 import { type AddressInfo, createServer, type Server, type Socket } from 'node:net';
 import { randomPort } from '../core/util/ports.ts';
 import { LinkSocket } from './link-socket.ts';
+import type { PartitionSwitch } from './partition-switch.ts';
 import { keepWaiting } from './pending-connection.ts';
 import type { Presence } from './presence.ts';
 import { socketPair } from './socket-pair.ts';
-import type { Valve } from './partition-switch.ts';
 
 const attempts = 50;
 const reopenMs = 10;
 
-export interface GateOptions {
+export interface LinkListenerOptions {
   readonly host: string;
   /** Absent: any free port. */
   readonly port: number | undefined;
   /** What callers send. */
-  readonly requests: Valve;
+  readonly requests: PartitionSwitch;
   readonly callee: Presence;
   accept(caller: Socket): void;
 }
 
-export class Gate {
-  readonly #options: GateOptions;
+export class LinkListener {
+  readonly #options: LinkListenerOptions;
   /** Callers that connected during a cut. No protocol reads them yet. */
-  readonly #newcomers = new Set<Socket>();
+  readonly #pendingConnections = new Set<Socket>();
   #server: Server | undefined;
   #port = 0;
   #closed = false;
 
-  constructor(options: GateOptions) {
+  constructor(options: LinkListenerOptions) {
     this.#options = options;
     options.callee.onChange(() => this.regulate());
   }
@@ -53,7 +53,7 @@ export class Gate {
     }
   }
 
-  /** Opens or closes the gate, as the callee and the cuts have it. */
+  /** Opens or closes the listener, as the callee and the cuts have it. */
   regulate(): void {
     if (this.#closed || this.#port === 0) return;
     const { callee, requests } = this.#options;
@@ -87,9 +87,9 @@ export class Gate {
       return;
     }
     const whenHealed = keepWaiting(caller);
-    this.#newcomers.add(caller);
+    this.#pendingConnections.add(caller);
     requests.pass(() => {
-      this.#newcomers.delete(caller);
+      this.#pendingConnections.delete(caller);
       whenHealed(() => accept(caller));
     });
   }
@@ -97,7 +97,7 @@ export class Gate {
   close(): void {
     this.#closed = true;
     this.#server?.close();
-    for (const caller of this.#newcomers) caller.destroy();
+    for (const caller of this.#pendingConnections) caller.destroy();
   }
 
   #listen(port: number): Server {

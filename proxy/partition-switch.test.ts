@@ -1,12 +1,12 @@
 import { expect, test } from 'vitest';
-import { Valve } from './partition-switch.ts';
+import { PartitionSwitch } from './partition-switch.ts';
 
-test('what waits at a shut valve arrives in order, when the last of its cuts ends', () => {
-  const valve = new Valve();
+test('what waits at a shut partition switch arrives in order, when the last of its cuts ends', () => {
+  const partitionSwitch = new PartitionSwitch();
   const arrived: string[] = [];
-  const pass = (text: string): void => valve.pass(() => void arrived.push(text));
+  const pass = (text: string): void => partitionSwitch.pass(() => void arrived.push(text));
   pass('before');
-  const [endFirst, endSecond] = [valve.shut(), valve.shut()];
+  const [endFirst, endSecond] = [partitionSwitch.shut(), partitionSwitch.shut()];
   for (const text of ['bytes', 'end']) pass(text);
   endFirst();
   endFirst();
@@ -17,14 +17,14 @@ test('what waits at a shut valve arrives in order, when the last of its cuts end
 });
 
 test('a cut that begins while things arrive keeps the rest waiting', () => {
-  const valve = new Valve();
+  const partitionSwitch = new PartitionSwitch();
   const arrived: number[] = [];
-  const ends = [valve.shut()];
-  valve.pass(() => void ends.push(valve.shut()));
-  for (const number of [1, 2]) valve.pass(() => void arrived.push(number));
+  const ends = [partitionSwitch.shut()];
+  partitionSwitch.pass(() => void ends.push(partitionSwitch.shut()));
+  for (const number of [1, 2]) partitionSwitch.pass(() => void arrived.push(number));
   ends[0]?.();
   expect(arrived).toEqual([]);
-  valve.pass(() => void arrived.push(3));
+  partitionSwitch.pass(() => void arrived.push(3));
   ends[1]?.();
   expect(arrived).toEqual([1, 2, 3]);
 });

@@ -1,8 +1,8 @@
 /**
- * One direction of a link. While it is shut nothing passes: no bytes, no new connection, and no sign that a connection ended. What waits arrives late
+ * Cuts one direction of a link. While it is shut nothing passes: no bytes, no new connection, and no sign that a connection ended. What waits arrives late
  * and in order, as on a network that was cut and healed.
  */
-export class Valve {
+export class PartitionSwitch {
   #waiting: (() => void)[] = [];
   #cuts = 0;
 
@@ -14,13 +14,13 @@ export class Valve {
     return this.#waiting.length > 0;
   }
 
-  /** Calls `arrive` at once, or when the valve is open again and everything before it has arrived. */
+  /** Calls `arrive` at once, or when the partition switch is open again and everything before it has arrived. */
   pass(arrive: () => void): void {
     if (this.isShut) this.#waiting.push(arrive);
     else arrive();
   }
 
-  /** Returns a function that ends this cut. The valve opens when no cut is left. */
+  /** Returns a function that ends this cut. The partition switch opens when no cut is left. */
   shut(): () => void {
     this.#cuts += 1;
     let hasEnded = false;

@@ -1,4 +1,4 @@
-/** The proxies of a run: one gate for each port that a caller may connect to. All of them use the same fault rules and write to one list of records. */
+/** The proxies of a run: one listener for each port that a caller may connect to. All of them use the same fault rules and write to one list of records. */
 import type { Socket } from 'node:net';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { defaultHeaderNames, type HeaderNames } from '../core/contracts/headers.ts';
@@ -6,12 +6,12 @@ import type { Address, Classify, Direction, EdgeName, FaultPlane } from '../core
 import type { ConnectionRecord, TrafficRecord } from '../core/evidence/index.ts';
 import { httpUrl } from '../core/util/http-url.ts';
 import { Breaks } from './breaks.ts';
-import { Gate } from './listener.ts';
+import { ConnectionRecorder } from './connection-recorder.ts';
+import { LinkListener } from './listener.ts';
+import { PartitionSwitch } from './partition-switch.ts';
 import { Presence } from './presence.ts';
 import type { Link, LinkConnection, LinkProtocol, UnnumberedRecord } from './protocol.ts';
 import { Rules } from './rules.ts';
-import { Valve } from './partition-switch.ts';
-import { Witness } from './connection-recorder.ts';
 
 const closeWithinMs = 1000;
 
@@ -46,10 +46,10 @@ export interface OpenEdge {
 }
 
 export interface ProxyPlane extends FaultPlane {
-  /** Opens the way of a caller to one port of a node. Each can be opened once. */
+  /** Opens the route of a caller to one port of a node. Each can be opened once. */
   openEdge(edge: EdgeName, target: Address, listenOn?: ListenOn): Promise<OpenEdge>;
   /**
-   * Listens at one address for all callers of a port that have a way there already. `callerOf` tells who has connected; a caller that can't be found has
+   * Listens at one address for all callers of a port that have a route there already. `callerOf` tells who has connected; a caller that can't be found has
    * gone by then.
    */
   openFront(to: string, port: number, listenOn: { readonly host: string }, callerOf: CallerOf): Promise<void>;
@@ -63,25 +63,25 @@ export interface ProxyPlane extends FaultPlane {
 
 export type CallerOf = (caller: Socket) => Promise<string | undefined>;
 
-interface Way {
-  /** `from->to`. A node with several ports has as many ways with this name. */
+interface Route {
+  /** `from->to`. A node with several ports has as many routes with this name. */
   readonly name: string;
   readonly edge: EdgeName;
-  readonly valves: Readonly<Record<Direction, Valve>>;
-  readonly gate: Gate;
+  readonly switches: Readonly<Record<Direction, PartitionSwitch>>;
+  readonly listener: LinkListener;
   readonly callee: Presence;
-  readonly witness: Witness;
+  readonly recorder: ConnectionRecorder;
 }
 
 export function createProxyPlane(options: ProxyPlaneOptions): ProxyPlane {
   const headerNames = { ...defaultHeaderNames, ...options.headerNames };
   const rules = new Rules();
   const breaks = new Breaks();
-  const listeners = new Set<(record: TrafficRecord) => void>();
+  const observers = new Set<(record: TrafficRecord) => void>();
   /** By `from->to:port`, with the port of the callee. */
-  const ways = new Map<string, Way>();
-  const gates = new Map<string, Gate>();
-  const fronts: Gate[] = [];
+  const routes = new Map<string, Route>();
+  const listeners = new Map<string, LinkListener>();
+  const fronts: LinkListener[] = [];
   const callees = new Map<string, Presence>();
   const connections = new Set<LinkConnection>();
   let nextRecordId = 0;
@@ -91,7 +91,7 @@ export function createProxyPlane(options: ProxyPlaneOptions): ProxyPlane {
     const numbered: TrafficRecord = Object.assign({ id: nextRecordId }, fields);
     nextRecordId += 1;
     options.onRecord(numbered);
-    for (const listener of listeners) listener(numbered);
+    for (const observer of observers) observer(numbered);
   };
 
   const calleeAt = (target: Address): Presence => {
@@ -122,23 +122,23 @@ export function createProxyPlane(options: ProxyPlaneOptions): ProxyPlane {
     breakConnections: (fault) =>
       breaks.add(
         fault,
-        [...ways.values()].flatMap(({ witness }) => [...witness.open]),
+        [...routes.values()].flatMap(({ recorder }) => [...recorder.open]),
       ),
 
     cut(directionsOf) {
-      const shut = [...ways.values()].flatMap(({ name, edge, valves, witness }) =>
+      const shut = [...routes.values()].flatMap(({ name, edge, switches, recorder }) =>
         directionsOf(edge).map((direction) => {
-          witness.cut();
-          return { name, valve: valves[direction], open: valves[direction].shut() };
+          recorder.cut();
+          return { name, partitionSwitch: switches[direction], open: switches[direction].shut() };
         }),
       );
-      for (const { gate } of ways.values()) gate.regulate();
+      for (const { listener } of routes.values()) listener.regulate();
       return {
         links: [...new Set(shut.map(({ name }) => name))],
         heal: () => {
-          const holding = new Set(shut.filter(({ valve }) => valve.isHolding).map(({ name }) => name));
+          const holding = new Set(shut.filter(({ partitionSwitch }) => partitionSwitch.isHolding).map(({ name }) => name));
           for (const { open } of shut) open();
-          for (const { gate } of ways.values()) gate.regulate();
+          for (const { listener } of routes.values()) listener.regulate();
           return holding.size;
         },
       };
@@ -146,75 +146,81 @@ export function createProxyPlane(options: ProxyPlaneOptions): ProxyPlane {
 
     onTraffic(listener) {
       const added = (record: TrafficRecord): void => listener(record);
-      listeners.add(added);
-      return () => void listeners.delete(added);
+      observers.add(added);
+      return () => void observers.delete(added);
     },
 
-    watches: ({ from, to }) => [...ways.values()].some(({ name }) => name === `${from}->${to}`),
+    watches: ({ from, to }) => [...routes.values()].some(({ name }) => name === `${from}->${to}`),
 
     async openEdge(edge, target, { host = '127.0.0.1', port, protocol = options.protocol } = {}) {
       const name = `${edge.from}->${edge.to}`;
       const id = `${name}:${target.port}`;
       if (closed) throw new Error(`Cannot open link ${name}: the proxies are closed.`);
-      if (ways.has(id)) throw new Error(`Link ${name} is already open; each link has one proxy.`);
-      const valves = { request: new Valve(), response: new Valve() };
+      if (routes.has(id)) throw new Error(`Link ${name} is already open; each link has one proxy.`);
+      const switches = { request: new PartitionSwitch(), response: new PartitionSwitch() };
       const callee = calleeAt(target);
-      const witness = new Witness({
+      const recorder = new ConnectionRecorder({
         link: linkTo(edge, target, callee, protocol),
-        valves,
+        switches,
         protocol,
         breaks,
         onClosed: (record) => options.onConnection?.(record),
       });
-      const gate = new Gate({ host, port, requests: valves.request, callee, accept: (caller) => witness.accept(caller) });
-      ways.set(id, { name, edge, valves, gate, callee, witness });
+      const listener = new LinkListener({ host, port, requests: switches.request, callee, accept: (caller) => recorder.accept(caller) });
+      routes.set(id, { name, edge, switches, listener, callee, recorder });
       try {
-        const listening = await gate.open();
+        const listening = await listener.open();
         if (closed) throw new Error(`Cannot open link ${name}: the proxies were closed in the meantime.`);
         const url = httpUrl({ host, port: listening });
-        gates.set(url, gate);
+        listeners.set(url, listener);
         return { url, host, port: listening };
       } catch (error) {
-        ways.delete(id);
+        routes.delete(id);
         throw error;
       }
     },
 
     async openFront(to, port, { host }, callerOf) {
-      const toPort = [...ways].filter(([id, { edge }]) => edge.to === to && id.endsWith(`:${port}`)).map(([, way]) => way);
+      const toPort = [...routes].filter(([id, { edge }]) => edge.to === to && id.endsWith(`:${port}`)).map(([, route]) => route);
       const [first] = toPort;
       if (first === undefined) throw new Error(`no link leads to port ${port} of ${to}`);
       const accept = async (caller: Socket): Promise<void> => {
         const from = await callerOf(caller);
-        const way = toPort.find(({ edge }) => edge.from === from);
+        const route = toPort.find(({ edge }) => edge.from === from);
         // A caller that has gone already may have left a message. The proxy lets it pass unless a fault cuts off one of the callers.
-        if (way !== undefined) way.gate.admit(caller);
-        else if (toPort.every(({ valves }) => !valves.request.isShut)) first.gate.admit(caller);
+        if (route !== undefined) route.listener.admit(caller);
+        else if (toPort.every(({ switches }) => !switches.request.isShut)) first.listener.admit(caller);
         else caller.resetAndDestroy();
       };
-      const front = new Gate({ host, port, requests: new Valve(), callee: first.callee, accept: (caller) => void accept(caller) });
+      const front = new LinkListener({
+        host,
+        port,
+        requests: new PartitionSwitch(),
+        callee: first.callee,
+        accept: (caller) => void accept(caller),
+      });
       fronts.push(front);
       await front.open();
     },
 
     connect(url) {
-      const gate = gates.get(url);
-      if (gate === undefined) throw new Error(`there is no link at ${url}`);
-      return gate.connect();
+      const listener = listeners.get(url);
+      if (listener === undefined) throw new Error(`there is no link at ${url}`);
+      return listener.connect();
     },
 
     nodeEnded(node) {
-      for (const { edge, callee } of ways.values()) if (edge.to === node) void callee.doubt();
+      for (const { edge, callee } of routes.values()) if (edge.to === node) void callee.doubt();
     },
 
     async close() {
       closed = true;
       for (const callee of callees.values()) callee.close();
-      for (const gate of [...fronts, ...[...ways.values()].map((way) => way.gate)]) gate.close();
+      for (const listener of [...fronts, ...[...routes.values()].map((route) => route.listener)]) listener.close();
       for (const connection of [...connections]) connection.abort();
       // Their sockets close a moment later, and are recorded then.
       await Promise.race([
-        Promise.all([...ways.values()].map(({ witness }) => witness.allClosed())),
+        Promise.all([...routes.values()].map(({ recorder }) => recorder.allClosed())),
         sleep(closeWithinMs, undefined, { ref: false }),
       ]);
     },

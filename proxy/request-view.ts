@@ -50,14 +50,14 @@ export function viewRequest(
   return view;
 }
 
-/** What became of a request. `undefined`: the record doesn't have this member. */
+/** What became of a request. `undefined`: the record doesn't have this property. */
 type Result = Pick<UnnumberedRecord, 'requestBytes' | 'responseBytes' | 'endedAt' | 'outcome' | 'faults'> & {
   readonly [Name in 'requestDigest' | 'responseDigest' | 'status' | 'problem' | 'forwardedAt' | 'respondedAt']?:
     | UnnumberedRecord[Name]
     | undefined;
 };
 
-/** The members are assigned in the order that they have in the file. */
+/** The properties are assigned in the order that they have in the file. */
 export function trafficRecord(request: RequestView, result: Result): UnnumberedRecord {
   const { edge, method, path, kind, key, step, idempotencyKey, fenceScope, fencingToken, attempt, round } = request;
   const { requestDigest, responseDigest, status, problem, forwardedAt, respondedAt } = result;

@@ -8,7 +8,7 @@ import type { CheckResult, Evidence, Operation } from '../core/history/index.ts'
 import { checkersByVerdict, evidenceByKind, resolveOperations, resolveTraffic } from './evidence.ts';
 import { type Paint, painter, verdictMark, verdictTone } from './text/colour.ts';
 import { escapeLine } from './text/escape.ts';
-import { formatCount, formatCounts, formatDuration, formatInstant, formatMember, formatRate, formatValue } from './text/format.ts';
+import { formatCount, formatCounts, formatDuration, formatInstant, formatProperty, formatRate, formatValue } from './text/format.ts';
 import { describeThreshold } from './text/threshold.ts';
 import type { ReportInput } from './types.ts';
 
@@ -79,7 +79,7 @@ function evidenceLines(evidence: Evidence, run: RunEvidence, paint: Paint): read
     ),
     ...omitted(traffic.omitted, 'requests', paint),
     ...Object.entries(evidence.data ?? {}).map(([field, value]) => {
-      const [name, text] = formatMember(field, value);
+      const [name, text] = formatProperty(field, value);
       return `      ${paint('quiet', `${escapeLine(name)}:`)} ${escapeLine(text)}`;
     }),
   ];

@@ -6,7 +6,7 @@ import { seededRandom } from './runtime/virtual/random.ts';
 import type { CallPlan } from './runtime/virtual.ts';
 import { settleAndAudit } from './test-support/audit.ts';
 import { basket, cancelFor, isEffect, place, placeFor } from './test-support/customer.ts';
-import { type Answer, namesOf, startPipeline } from './test-support/pipeline.ts';
+import { type ApiResponse, namesOf, startPipeline } from './test-support/pipeline.ts';
 
 describe('a leader that crashes', () => {
   /** Places an order (and cancels it, when told to), and crashes the leader right after its `nth` call since; was there an nth? */
@@ -187,7 +187,7 @@ describe('effects', () => {
     const pipeline = await startPipeline({ seed: 22 });
     const { world } = pipeline;
     await pipeline.untilLed();
-    const capture = (headers: Record<string, string>, amountCents: unknown, key?: string): Promise<Answer> =>
+    const capture = (headers: Record<string, string>, amountCents: unknown, key?: string): Promise<ApiResponse> =>
       world.until(
         pipeline.call('payment-1', 'POST', '/payments/o1/capture', {
           headers,
@@ -202,7 +202,7 @@ describe('effects', () => {
     expect((await capture(fenceHeaders(7), 5, 'c')).body).toMatchObject({ outcome: 'captured', amountCents: 5 });
     expect((await capture(fenceHeaders(7), 6, 'c')).status).toBe(422);
     expect(await capture(fenceHeaders(6), 5, 'd')).toMatchObject({ status: 412, body: { highest: 7 } });
-    const reserve = (token: number, sku: string, quantity: number): Promise<Answer> =>
+    const reserve = (token: number, sku: string, quantity: number): Promise<ApiResponse> =>
       world.until(
         pipeline.call('inventory-1', 'POST', `/stock/${sku}/reserve`, {
           headers: fenceHeaders(token),

@@ -2,7 +2,7 @@
 import { describe, expect, it } from 'vitest';
 import { settleAndAudit } from './test-support/audit.ts';
 import { basket, cancelFor, isEffect, place } from './test-support/customer.ts';
-import { type Answer, namesOf, startPipeline } from './test-support/pipeline.ts';
+import { type ApiResponse, namesOf, startPipeline } from './test-support/pipeline.ts';
 
 describe('an order', () => {
   it.each(namesOf('order'))('is placed through %s, confirmed, paid once and sold', async (node) => {
@@ -35,7 +35,7 @@ describe('an order', () => {
     const { world } = pipeline;
     const leader = await pipeline.untilLed();
     world.network.planCall = (call) => (isEffect(call) ? { fate: 'request-dropped' } : {});
-    const answers: Answer[] = [];
+    const answers: ApiResponse[] = [];
     for (const key of ['k1', 'k2', 'k3', 'k4']) answers.push(await world.until(place(pipeline, leader, key, basket, false)));
     expect(answers.map(({ status }) => status)).toEqual([201, 201, 201, 503]);
     expect([answers[3]?.body['title'], answers[3]?.headers['retry-after']]).toEqual(['overloaded', '1']);
@@ -151,7 +151,7 @@ describe('an invalid request', () => {
   it('is refused with 400 when its body is nested too deeply', async () => {
     const pipeline = await startPipeline({ seed: 10 });
     const nested = (levels: number): string => `{"value":${'['.repeat(levels)}${']'.repeat(levels)}}`;
-    const put = (levels: number): Promise<Answer> =>
+    const put = (levels: number): Promise<ApiResponse> =>
       pipeline.world.until(pipeline.call('order-1', 'PUT', '/registers/deep', { body: nested(levels) }));
     const refused = await put(5_000);
     expect([refused.status, refused.body['type']]).toEqual([400, 'urn:seamproof:problem:invalid-request']);

@@ -55,8 +55,8 @@ describe('pause-leader against the reference pipeline, with a restart of every r
       expect(firing).not.toContain('DuplicateEffects');
       const isCount = ({ name, node }: SignalSample): boolean => name === 'duplicate_effects_total' && node === 'payment-1';
       const lastAt = samples.filter(isCount).at(-1)?.time;
-      const planted = samples.map((sample) => (isCount(sample) && sample.time === lastAt ? { ...sample, value: 1 } : sample));
-      expect(firingOn(planted)).toContain('DuplicateEffects');
+      const seeded = samples.map((sample) => (isCount(sample) && sample.time === lastAt ? { ...sample, value: 1 } : sample));
+      expect(firingOn(seeded)).toContain('DuplicateEffects');
     },
   );
 

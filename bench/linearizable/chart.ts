@@ -11,7 +11,7 @@ export interface Point {
 }
 
 const panels = [
-  { field: 'processorMs', title: 'checking, ms on a processor', scale: 'log' },
+  { field: 'processorMs', title: 'checking, ms on a CPU', scale: 'log' },
   { field: 'peakMegabytes', title: 'peak of the process with its history, MB', scale: 'log' },
   { field: 'mostHeld', title: 'configurations held at one time (0: a monitor)', scale: 'symlog' },
 ] as const;

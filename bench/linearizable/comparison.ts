@@ -24,7 +24,7 @@ export function compare(ours: () => Measurement, theirs: () => Measurement, roun
   };
 }
 
-export const comparisonHead = '| history | verdict | on processor | read + check | peak memory |\n| --- | --- | --: | --: | --: |';
+export const comparisonHead = '| history | verdict | on CPU | read + check | peak memory |\n| --- | --- | --: | --: | --: |';
 
 export function comparisonRow(name: string, { verdict, check, endToEnd, memory }: Comparison): string {
   return `| ${[name, verdict, ...[check, endToEnd, memory].map((ratio) => ratio.toFixed(2))].join(' | ')} |`;

@@ -1,6 +1,6 @@
 /**
- * Measures the check of some files in this process. It measures elapsed time and processor time of the thread that checks. On an idle
- * machine both are the same. On a busy machine, only the processor time is meaningful.
+ * Measures the check of some files in this process. It measures elapsed time and CPU time of the thread that checks. On an idle
+ * machine both are the same. On a busy machine, only the CPU time is meaningful.
  */
 import { readFileSync } from 'node:fs';
 import { checkLinearizable } from '../../checkers/linearizable/index.ts';
@@ -13,13 +13,13 @@ export interface Measurement {
   readonly operations: number;
   /** Elapsed time to check all files, without reading them. Median of the runs. */
   readonly checkMs: number;
-  /** Processor time to check all files. Median of the runs. */
+  /** CPU time to check all files. Median of the runs. */
   readonly processorMs: number;
-  /** Processor time for the slowest file. Median of the runs. */
+  /** CPU time for the slowest file. Median of the runs. */
   readonly slowestFileMs: number;
   /** Elapsed time to read the files, check them once and find the evidence. */
   readonly endToEndMs: number;
-  /** Additional processor time to find the evidence of violations. Median of the runs. */
+  /** Additional CPU time to find the evidence of violations. Median of the runs. */
   readonly evidenceMs: number;
   readonly peakMegabytes: number;
   /** The largest number of configurations that one search held at a time. */
@@ -48,12 +48,12 @@ export async function measure({
   let mostHeld = 0;
   let endToEndMs = readMs;
   for (let run = 0; run < runs; run++) {
-    const sum = { clock: 0, processor: 0, slowest: 0, evidence: 0 };
+    const sum = { clock: 0, cpu: 0, slowest: 0, evidence: 0 };
     for (const operations of histories) {
       const check = (evidence: 'full' | 'none') => checkLinearizable(operations, { model, limits, evidence });
       const { result, clockMs, processorMs } = timed(() => check('none'));
       sum.clock += clockMs;
-      sum.processor += processorMs;
+      sum.cpu += processorMs;
       sum.slowest = Math.max(sum.slowest, processorMs);
       const explained = result.verdict === 'invalid' ? timed(() => check('full')) : undefined;
       if (explained !== undefined) sum.evidence += Math.max(0, explained.processorMs - processorMs);
@@ -69,7 +69,7 @@ export async function measure({
     verdict: [...verdicts].map(([verdict, count]) => (files.length === 1 ? verdict : `${count} ${verdict}`)).join(', '),
     operations: histories.reduce((sum, operations) => sum + operations.filter(({ type }) => type === 'invoke').length, 0),
     checkMs: medianOf(({ clock }) => clock),
-    processorMs: medianOf(({ processor }) => processor),
+    processorMs: medianOf(({ cpu }) => cpu),
     slowestFileMs: medianOf(({ slowest }) => slowest),
     endToEndMs,
     evidenceMs: medianOf(({ evidence }) => evidence),
@@ -80,20 +80,20 @@ export async function measure({
 
 interface RunMs {
   readonly clock: number;
-  readonly processor: number;
+  readonly cpu: number;
   readonly slowest: number;
   readonly evidence: number;
 }
 
 function timed<T>(act: () => T): { readonly result: T; readonly clockMs: number; readonly processorMs: number } {
   const clock = performance.now();
-  const processor = processorTimeMs();
+  const cpu = cpuTimeMs();
   const result = act();
-  return { result, clockMs: performance.now() - clock, processorMs: processorTimeMs() - processor };
+  return { result, clockMs: performance.now() - clock, processorMs: cpuTimeMs() - cpu };
 }
 
-/** Processor time of this thread in milliseconds. Only Linux reports it; other systems get the elapsed time. */
-function processorTimeMs(): number {
+/** CPU time of this thread in milliseconds. Only Linux reports it; other systems get the elapsed time. */
+function cpuTimeMs(): number {
   try {
     // Linux updates the figure only every few milliseconds, or when a thread asks for the time of its process.
     process.cpuUsage();

@@ -14,7 +14,7 @@ export function callsByKey(history: readonly Operation[], functions: ReadonlySet
   return byKey;
 }
 
-/** For messages: returns ` of stock/mug` for the key `stock/mug`, and an empty text if the history has no keys. */
+/** For messages: returns ` of stock/mug` for the key `stock/mug`, and an empty string if the history has no keys. */
 export function ofKey(key: string): string {
   return key === '' ? '' : ` of ${key}`;
 }

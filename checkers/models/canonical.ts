@@ -4,7 +4,7 @@
  * safe, as it would not be in a plain object used as a dictionary.
  */
 
-/** The order of an object's members does not matter. Types do: `1` and `"1"` differ, `0` and `-0` do not. */
+/** The order of an object's properties does not matter. Types do: `1` and `"1"` differ, `0` and `-0` do not. */
 export function canonical(value: unknown): string {
   switch (typeof value) {
     case 'string':
@@ -30,11 +30,11 @@ function canonicalArray(values: readonly unknown[]): string {
 }
 
 function canonicalObject(value: object): string {
-  const members = Object.entries(value)
-    .filter(([, member]) => member !== undefined)
+  const properties = Object.entries(value)
+    .filter(([, property]) => property !== undefined)
     .sort(([a], [b]) => (a < b ? -1 : a > b ? 1 : 0))
-    .map(([name, member]) => `${JSON.stringify(name)}:${canonical(member)}`);
-  return `{${members.join(',')}}`;
+    .map(([name, property]) => `${JSON.stringify(name)}:${canonical(property)}`);
+  return `{${properties.join(',')}}`;
 }
 
 export function sameValue(a: unknown, b: unknown): boolean {

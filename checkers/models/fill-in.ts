@@ -8,13 +8,13 @@ export const isOpen = (input: unknown): boolean =>
 /** The input with its open parts taken from the output. `undefined`: the output is something else, such as an acknowledgement. */
 export function fillIn(input: unknown, output: unknown): unknown {
   if (input === null || input === undefined) return isAcknowledgement(output) ? undefined : output;
-  if (!Array.isArray(input)) return sameValue(input, output) ? input : fillInMembers(input, output);
+  if (!Array.isArray(input)) return sameValue(input, output) ? input : fillInProperties(input, output);
   if (!Array.isArray(output) || output.length !== input.length) return undefined;
   const parts = input.map((part, at) => (output[at] === null ? part : fillIn(part, output[at])));
   return parts.includes(undefined) ? undefined : parts;
 }
 
-function fillInMembers(input: unknown, output: unknown): unknown {
+function fillInProperties(input: unknown, output: unknown): unknown {
   if (typeof input !== 'object' || typeof output !== 'object' || input === null || output === null) return undefined;
   const names = Object.keys(input);
   if (names.length !== Object.keys(output).length || !names.every((name) => Object.hasOwn(output, name))) return undefined;

@@ -25,8 +25,8 @@ const golden: Readonly<Record<ModelName, Golden>> = {
     bad: {
       'a read returns an overwritten value': sequential(['write', 1], ['write', 2], ['read', null, 1]),
       'a read returns a value that was never written': sequential(['write', 1], ['read', null, 3]),
-      'a read returns an object with another member value': sequential(['write', { a: 1 }], ['read', null, { a: 2 }]),
-      'a read returns a written number as text': sequential(['write', 1], ['read', null, '1']),
+      'a read returns an object with another property value': sequential(['write', { a: 1 }], ['read', null, { a: 2 }]),
+      'a read returns a written number as a string': sequential(['write', 1], ['read', null, '1']),
     },
   },
   'cas-register': {

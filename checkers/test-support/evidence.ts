@@ -12,7 +12,7 @@ export const noLimits: CheckLimits = { timeMs: Number.POSITIVE_INFINITY, memoryB
 export const finalReadsFrom = 60_000_000_000;
 const quiesceMs = 30_000;
 
-/** Evidence with the final state of all domains, so that a test can change one member of it. */
+/** Evidence with the final state of all domains, so that a test can change one property of it. */
 export interface GoldenEvidence extends RunEvidence {
   readonly ledger?: Ledger;
 }

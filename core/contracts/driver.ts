@@ -178,14 +178,14 @@ export interface WatchedDriver extends Driver {
   onLost(listener: (reason: Error) => void): () => void;
 }
 
-/** Leads what nodes send each other through proxies, although they were started without the harness. */
-export interface Detours {
+/** Redirects what nodes send each other through proxies, although they were started without the harness. */
+export interface NatRedirects {
   /** Where the proxies reach this port of a node at the moment. It can change when the node is restarted. */
   addressOf(node: string, port: number): NodeAddress;
   /** The address of this machine on which proxies listen for this node. */
   listenHost(node: string): string;
   /** Connections that are open already are reset, so that nodes open new ones. */
-  steer(ways: readonly OwnWay[]): Promise<void>;
+  redirect(routes: readonly ProxyRoute[]): Promise<void>;
 }
 
 /**
@@ -198,11 +198,11 @@ export interface AttachedDriver extends WatchedDriver {
    */
   attach(nodes: Preparation['nodes']): Promise<ReadonlyMap<string, NodeAddress>>;
   /** Is called after `attach`. Throws an `InfrastructureError` that says what to do when this is impossible. */
-  openDetours(): Promise<Detours>;
+  openRedirects(): Promise<NatRedirects>;
 }
 
 /** Leads the connections of one node to one port of another through a proxy. */
-export interface OwnWay {
+export interface ProxyRoute {
   readonly from: string;
   readonly to: string;
   readonly port: number;
@@ -215,8 +215,8 @@ export interface OwnAddresses {
   nameOf(node: string): string;
   /** The address from which a proxy calls on behalf of a node. Absent: that of the harness. */
   calledFrom?(node: string): string;
-  /** Leads callers to their proxies. Is called once, before any node starts. Absent: the harness must listen at the address of each node itself. */
-  steer?(ways: readonly OwnWay[]): Promise<void>;
+  /** Redirects callers to their proxies. Is called once, before any node starts. Absent: the harness must listen at the address of each node itself. */
+  redirect?(routes: readonly ProxyRoute[]): Promise<void>;
   /** The node that has opened this connection, given as the harness sees it; `undefined` if it is gone already. */
   callerAt(connection: AcceptedConnection): Promise<string | undefined>;
 }

@@ -1,4 +1,4 @@
-/** Members of a target whose leader writes with fencing tokens. */
+/** Properties of a target whose leader writes with fencing tokens. */
 import { z } from 'zod';
 import type { FenceRefusal } from '../evidence/fencing.ts';
 import type { Addresses } from './addresses.ts';

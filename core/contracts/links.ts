@@ -120,7 +120,7 @@ export interface InjectedResponse {
   readonly body: string;
 }
 
-/** Tells what a request means; only the target knows this. Headers have lower-case names. For the members see `TrafficRecord`. */
+/** Tells what a request means; only the target knows this. Headers have lower-case names. For the properties see `TrafficRecord`. */
 export type Classify = (
   method: string,
   path: string,

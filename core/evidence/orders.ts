@@ -14,7 +14,7 @@ export interface LedgerOrder {
    * has no stamps for them, or if its orders take other steps than those of the reference pipeline. An example is an order that is confirmed
    * without having been reserved.
    *
-   * A stamp (`hlc`) is a text, for example from a hybrid logical clock. It must be greater than the stamps of everything that the step depends
+   * A stamp (`hlc`) is a string, for example from a hybrid logical clock. It must be greater than the stamps of everything that the step depends
    * on. A time of day is no stamp, because the clocks of two nodes differ, and two steps may happen at the same time.
    */
   readonly transitions: readonly { readonly status: OrderStatus; readonly hlc: string }[];
@@ -134,7 +134,7 @@ const text = z.string().default('');
 const status = z.enum(orderStatuses);
 const list = <Item extends z.ZodType>(item: Item) => z.array(item).default([]);
 
-/** A target can leave out members that it has no value for. */
+/** A target can leave out properties that it has no value for. */
 const ledger = z.object({
   orders: list(
     z.object({

@@ -18,7 +18,7 @@ export interface EvidencePart<Data> {
 
 const read = new WeakMap<EvidenceSources, Map<EvidencePart<unknown>, unknown>>();
 
-/** Parsed once for each run. Throws, naming the member, when the data is not what the domain expects. */
+/** Parsed once for each run. Throws, naming the property, when the data is not what the domain expects. */
 export function partOf<Data>(evidence: EvidenceSources, part: EvidencePart<Data>): Data {
   const parts = read.get(evidence) ?? new Map<EvidencePart<unknown>, unknown>();
   read.set(evidence, parts);

@@ -12,7 +12,7 @@ export interface RunWindow {
   readonly to: number;
 }
 
-/** What the same faults did to the same pipeline with a bug planted, for the contrast. No checker judges it. */
+/** What the same faults did to the same pipeline with a seeded bug, for the contrast. No checker judges it. */
 export interface RunControl {
   readonly bug: string;
   readonly traffic: readonly TrafficRecord[];

@@ -98,7 +98,7 @@ function misuse(entry: OperationEntry, reason: string): Error {
   return new Error(`process ${entry.process} cannot record ${entry.type} ${entry.f}: ${reason}`);
 }
 
-/** Puts members in a fixed order and leaves out absent ones. So lines are easy to compare, and files stay small. */
+/** Puts properties in a fixed order and leaves out absent ones. So lines are easy to compare, and files stay small. */
 function operationOf(entry: OperationEntry, index: number, time: number): Operation {
   const { process, type, f, value, error, node, key, intended } = entry;
   // JSON has no `undefined`, and the history in memory must be equal to the one on disk.

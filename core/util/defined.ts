@@ -1,16 +1,18 @@
 /**
- * Returns only the members that are not `undefined`. An optional member must be absent instead of `undefined`: an `undefined` would
- * overwrite a default when objects are merged, and the member would still exist for `in` and for tests.
+ * Returns only the properties that are not `undefined`. An optional property must be absent instead of `undefined`: an `undefined` would
+ * overwrite a default when objects are merged, and the property would still exist for `in` and for tests.
  *
  *     return { node, event, ...defined({ wallMs }) };
  */
-export function defined<Members extends object>(members: Members): Defined<Members> {
+export function defined<Properties extends object>(properties: Properties): Defined<Properties> {
   // Called for every request on every link, where `Object.entries` would take most of the time.
-  const kept: Partial<Members> = {};
-  for (const name in members) if (members[name] !== undefined) kept[name] = members[name];
-  return kept as Defined<Members>;
+  const kept: Partial<Properties> = {};
+  for (const name in properties) if (properties[name] !== undefined) kept[name] = properties[name];
+  return kept as Defined<Properties>;
 }
 
-type Optional<Members> = { [Name in keyof Members]-?: undefined extends Members[Name] ? Name : never }[keyof Members];
+type Optional<Properties> = { [Name in keyof Properties]-?: undefined extends Properties[Name] ? Name : never }[keyof Properties];
 
-export type Defined<Members> = Omit<Members, Optional<Members>> & { [Name in Optional<Members>]?: Exclude<Members[Name], undefined> };
+export type Defined<Properties> = Omit<Properties, Optional<Properties>> & {
+  [Name in Optional<Properties>]?: Exclude<Properties[Name], undefined>;
+};

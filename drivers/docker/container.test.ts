@@ -18,7 +18,7 @@ describe("a node's container", () => {
     expect(container.HostConfig?.PortBindings).toEqual({ '8080/tcp': [{ HostIp: '127.0.0.1', HostPort: '21000' }] });
   });
 
-  it('has no rights except to change its own network', () => {
+  it('has no capabilities except to change its own network', () => {
     expect(container.HostConfig).toMatchObject({
       CapDrop: ['ALL'],
       CapAdd: ['NET_ADMIN'],
@@ -27,7 +27,7 @@ describe("a node's container", () => {
     expect(container.HostConfig?.Privileged ?? false).toBe(false);
   });
 
-  it('has no rights at all where it shares the network of another container, and no port is published', () => {
+  it('has no capabilities at all where it shares the network of another container, and no port is published', () => {
     const { HostConfig, ...rest } = containerFor(spec, { ...settings, connection: { sharedWith: 'a-holder' } });
     expect(HostConfig).toMatchObject({ NetworkMode: 'container:a-holder', CapDrop: ['ALL'] });
     expect(HostConfig).not.toHaveProperty('CapAdd');
@@ -36,11 +36,11 @@ describe("a node's container", () => {
     expect(rest).not.toHaveProperty('Hostname');
   });
 
-  it('has limits on memory and processors, and no swap', () => {
+  it('has limits on memory and CPUs, and no swap', () => {
     expect(container.HostConfig).toMatchObject({ Memory: 64 * 1024 * 1024, MemorySwap: 64 * 1024 * 1024, NanoCpus: 5e8 });
   });
 
-  it('has a lower processor share than the harness when it is in the top control group', () => {
+  it('has a lower CPU share than the harness when it is in the top control group', () => {
     expect(containerFor(spec, { ...settings, cgroupParent: '/' }).HostConfig).toMatchObject({ CgroupParent: '/', CpuShares: 335 });
     expect(container.HostConfig).not.toHaveProperty('CpuShares');
   });

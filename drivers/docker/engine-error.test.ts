@@ -85,7 +85,7 @@ describe('the engine', () => {
     expect(hostSeenByContainers({ SecurityOptions: ['name=seccomp,profile=default'] })).toBe('host.docker.internal');
   });
 
-  it('puts containers into the top control group if they would otherwise have to share the processor time of one process', () => {
+  it('puts containers into the top control group if they would otherwise have to share the CPU time of one process', () => {
     expect(cgroupParentFor({ CgroupDriver: 'cgroupfs', CgroupVersion: '1' })).toBe('/');
     expect(cgroupParentFor({ CgroupDriver: 'systemd', CgroupVersion: '1' })).toBeUndefined();
     expect(cgroupParentFor({ CgroupDriver: 'cgroupfs', CgroupVersion: '2' })).toBeUndefined();

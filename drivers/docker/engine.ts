@@ -72,7 +72,7 @@ export function hostSeenByContainers({ SecurityOptions }: EngineInfo): string {
 }
 
 /**
- * With cgroup v1 all containers together get as much processor time as one other process. On a busy machine ten nodes would hardly run. In
+ * With cgroup v1 all containers together get as much CPU time as one other process. On a busy machine ten nodes would hardly run. In
  * the top control group, each container gets its own share.
  */
 export function cgroupParentFor({ CgroupDriver, CgroupVersion }: EngineInfo): string | undefined {

@@ -5,9 +5,9 @@
  * The wire and the rules end with the containers and the harness.
  */
 import type Docker from 'dockerode';
-import type { Homes } from '../networking.ts';
+import type { Networking } from '../networking.ts';
 import { type Obstacle, obstacleToOwnNetworks } from '../networks/enter.ts';
-import { ownHomes } from '../networks/namespaces.ts';
+import { namespaceNetworking } from '../networks/namespaces.ts';
 import { connectEngine, type Engine } from './engine.ts';
 import { explainEngineError } from './engine-error.ts';
 import { labelsOf, nameOf } from './labels.ts';
@@ -21,22 +21,22 @@ export interface OwnNetworksOptions {
 
 export function ownNetworks({ runId, runDirectory }: OwnNetworksOptions): RunNetwork {
   const holders = new Map<string, string>();
-  let homes: Homes | undefined;
-  const opened = (): Homes => {
-    if (homes === undefined) throw new Error('the nodes have no networks yet');
-    return homes;
+  let networking: Networking | undefined;
+  const opened = (): Networking => {
+    if (networking === undefined) throw new Error('the nodes have no networks yet');
+    return networking;
   };
   return {
     async open(engine, image, nodes) {
-      const keep = async (node: string, addresses: ReadonlyMap<string, string>): Promise<number> => {
+      const hold = async (node: string, addresses: ReadonlyMap<string, string>): Promise<number> => {
         const holder = await startHolder(engine, holderFor({ node, addresses, image, runId }));
         holders.set(node, holder.id);
         return holder.pid;
       };
       // The holders end with the other containers of the run.
-      homes = ownHomes({ runDirectory, keepers: { keep, release: () => undefined } });
+      networking = namespaceNetworking({ runDirectory, holders: { hold, release: () => undefined } });
       return new Map(
-        [...(await homes.open(nodes))].map(([name, { host, ports }]): [string, Site] => {
+        [...(await networking.open(nodes))].map(([name, { host, ports }]): [string, Site] => {
           const [port = 0] = Object.values(ports);
           return [name, { host, port, ports, reachedAt: { host, port } }];
         }),
@@ -54,15 +54,15 @@ export function ownNetworks({ runId, runDirectory }: OwnNetworksOptions): RunNet
       throw new Error('each node has one address for all others');
     },
     get faults() {
-      return homes?.network;
+      return networking?.network;
     },
     get addresses() {
-      const addresses = homes?.addresses;
+      const addresses = networking?.addresses;
       // Each caller is led to a proxy of its own, so the proxies know who calls.
       return addresses === undefined ? undefined : { ...addresses, callerAt: () => Promise.resolve(undefined) };
     },
     refresh: () => Promise.resolve(),
-    close: async () => homes?.close(),
+    close: async () => networking?.close(),
   };
 }
 

@@ -15,7 +15,7 @@ export interface OwnClocks {
 
 const libraryName = 'faketime/libfaketimeMT.so.1';
 
-/** Debian has a folder of libraries for each kind of processor, others have one for all. */
+/** Debian has a folder of libraries for each kind of CPU, others have one for all. */
 function findLibrary(): string | undefined {
   const folders = ['/usr/lib64', '/usr/lib', ...readdirSync('/usr/lib').map((name) => `/usr/lib/${name}`)];
   return folders.map((folder) => path.join(folder, libraryName)).find((file) => existsSync(file));

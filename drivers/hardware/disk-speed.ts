@@ -50,7 +50,7 @@ export function obstacleToSlowDisks(): Obstacle | undefined {
   }
 }
 
-const keeper = `trap '' INT TERM HUP
+const limitScript = `trap '' INT TERM HUP
   echo "$2" > "$1" && echo ready && cat > /dev/null
   echo "$3" > "$1"`;
 
@@ -60,7 +60,7 @@ export async function slowDown(device: string, writesPerSecond: number): Promise
   const { rdev } = statSync(device);
   // The numbers of a loop device are small, so they are in the lowest bits.
   const number = `${(rdev >> 8) & 0xfff}:${rdev & 0xff}`;
-  const child = spawn('sh', ['-c', keeper, 'sh', file, limited(number, writesPerSecond), free(number)], {
+  const child = spawn('sh', ['-c', limitScript, 'sh', file, limited(number, writesPerSecond), free(number)], {
     stdio: ['pipe', 'pipe', 'pipe'],
     detached: true,
   });

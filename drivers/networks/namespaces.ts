@@ -1,39 +1,39 @@
 /**
- * Gives each node a network of its own, with an address, a host name and all ports. Each has one wire, to the harness, which routes. This works only inside a
+ * Gives each node a network namespace of its own, with an address, a host name and all ports. Each has one wire, to the harness, which routes. This works only inside a
  * namespace where the harness may do so, see `enter.ts`.
  */
 import { mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
-import type { OwnWay } from '../../core/contracts/driver.ts';
+import type { ProxyRoute } from '../../core/contracts/driver.ts';
 import { InfrastructureError } from '../../core/util/infrastructure-error.ts';
-import type { Home, Homes } from '../networking.ts';
+import type { Networking, NodeBinding } from '../networking.ts';
 import { becoming } from '../ordinary-user.ts';
 import { cutter } from './cut.ts';
-import type { NetworkKeepers } from './namespace-holders.ts';
 import { harnessAddress, nodesMax, type Wire, wireOf } from './names.ts';
-import { steeringRules, table } from './rules.ts';
+import type { NamespaceHolders } from './namespace-holders.ts';
+import { redirectRules, table } from './rules.ts';
 import { runTool } from './tools.ts';
 
-/** In a namespace of its own, an ordinary user has all rights there. Nodes don't get them. */
-const withoutRights = ['setpriv', '--inh-caps=-all', '--ambient-caps=-all', '--'];
+/** In a namespace of its own, an ordinary user has all capabilities there. Nodes don't get them. */
+const withoutCapabilities = ['setpriv', '--inh-caps=-all', '--ambient-caps=-all', '--'];
 
 const hostsFile = 'hosts';
 
 /** What a node listens on when its target names no port. */
 const usualPort = 8080;
 
-export interface OwnHomesOptions {
+export interface NamespaceOptions {
   readonly runDirectory: string;
-  readonly keepers: NetworkKeepers;
+  readonly holders: NamespaceHolders;
 }
 
-export function ownHomes({ runDirectory, keepers }: OwnHomesOptions): Homes {
+export function namespaceNetworking({ runDirectory, holders }: NamespaceOptions): Networking {
   const wires = new Map<string, Wire>();
   /** A process in the network of each node. */
   const insiders = new Map<string, number>();
 
   const wire = async (node: string, { device, address, calledFrom }: Wire): Promise<void> => {
-    const insider = await keepers.keep(node, addressesOf(wires));
+    const insider = await holders.hold(node, addressesOf(wires));
     insiders.set(node, insider);
     await runTool(
       ['ip', '-batch', '-'],
@@ -75,22 +75,26 @@ export function ownHomes({ runDirectory, keepers }: OwnHomesOptions): Homes {
       const failure = wired.find((one) => one.status === 'rejected');
       if (failure !== undefined) throw failure.reason;
       return new Map(
-        nodes.map(({ name, ports = {} }): [string, Home] => [
+        nodes.map(({ name, ports = {} }): [string, NodeBinding] => [
           name,
           { host: wires.get(name)?.address ?? '', ports: Object.keys(ports).length === 0 ? { main: usualPort } : ports },
         ]),
       );
     },
-    commandIn: (node, argv, user) => [...into(insiders.get(node) ?? 0), ...(user === undefined ? withoutRights : becoming(user)), ...argv],
+    commandIn: (node, argv, user) => [
+      ...into(insiders.get(node) ?? 0),
+      ...(user === undefined ? withoutCapabilities : becoming(user)),
+      ...argv,
+    ],
     listenHost: harnessAddress,
     network: cutter(wires),
     addresses: {
       nameOf: (node) => node,
       calledFrom: (node) => wires.get(node)?.calledFrom ?? '',
-      steer: async (ways: readonly OwnWay[]) => void (await runTool(['nft', '-f', '-'], steeringRules(ways, wires))),
+      redirect: async (routes: readonly ProxyRoute[]) => void (await runTool(['nft', '-f', '-'], redirectRules(routes, wires))),
     },
     async close() {
-      keepers.release();
+      holders.release();
       insiders.clear();
       // A later run of the same command begins with nothing of this one.
       const lines = [...wires.values()].flatMap(({ device, calledFrom }) => [`link del ${device}`, `addr del ${calledFrom}/32 dev lo`]);

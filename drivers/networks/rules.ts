@@ -1,15 +1,15 @@
 /**
- * The packet rules of a run's own networks. They lead each link to its proxy, keep the caller's address visible to the callee, and drop what a partition
- * cuts. Connections remember how they were led, so that part is set once, before any node starts. Faults change the set `cut` alone.
+ * The packet rules of a run's own networks. They redirect each link to its proxy (DNAT), keep the caller's address visible to the callee, and drop what a partition
+ * cuts. Connections remember how they were redirected, so that part is set once, before any node starts. Faults change the set `cut` alone.
  */
-import type { OwnWay } from '../../core/contracts/driver.ts';
+import type { ProxyRoute } from '../../core/contracts/driver.ts';
 import { harnessAddress, type Wire } from './names.ts';
 
 export const table = 'seamproof';
 
-export function steeringRules(ways: readonly OwnWay[], wires: ReadonlyMap<string, Wire>): string {
+export function redirectRules(routes: readonly ProxyRoute[], wires: ReadonlyMap<string, Wire>): string {
   const addressOf = (node: string): string => wires.get(node)?.address ?? '';
-  const links = ways.map(
+  const links = routes.map(
     ({ from, to, port, proxyPort }) => `${addressOf(from)} . ${addressOf(to)} . ${port} : ${harnessAddress} . ${proxyPort}`,
   );
   const callers = [...wires.values()].map(({ calledFrom, address }) => `${calledFrom} : ${address}`);

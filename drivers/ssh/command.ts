@@ -57,7 +57,7 @@ function resultOf(code: number | null, printed: string, stderr: string): Program
   return { began: true, succeeded: code === 0 || (code === null && stdout.endsWith('\n')), code, stdout, stderr };
 }
 
-/** Quotes a text as one word for the user's shell on the host. In csh, an exclamation mark is special between any quotes. */
+/** Quotes a string as one word for the user's shell on the host. In csh, an exclamation mark is special between any quotes. */
 export function quoted(text: string): string {
   return `'${text.replaceAll("'", `'\\''`)}'`;
 }

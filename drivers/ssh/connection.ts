@@ -202,7 +202,7 @@ function explain(error: unknown, host: SshHost, username: string, { tried }: Cre
   }
 }
 
-/** Returns an empty text if the file doesn't exist: then no host is known. */
+/** Returns an empty string if the file doesn't exist: then no host is known. */
 function readIfThere(file: string): string {
   try {
     return readFileSync(file, 'utf8');

@@ -1,4 +1,4 @@
-/** Recognises errors that say something about this machine, and nothing about the harness or the target: a full disk, missing rights, no memory. */
+/** Recognises errors that say something about this machine, and nothing about the harness or the target: a full disk, missing permissions, no memory. */
 
 interface Trouble {
   readonly happened: string;
@@ -12,11 +12,11 @@ const troubles: Readonly<Record<string, Trouble>> = {
   EROFS: { happened: 'the file system is read-only', advice: '--runs-directory with a folder that can be written' },
   EACCES: {
     happened: 'the right to use a file is missing',
-    advice: '--runs-directory with a folder that you may write to, or change the rights',
+    advice: '--runs-directory with a folder that you may write to, or change the permissions',
   },
   EPERM: {
     happened: 'the system does not permit this',
-    advice: '--runs-directory with a folder that you may write to, or change the rights',
+    advice: '--runs-directory with a folder that you may write to, or change the permissions',
   },
   EMFILE: { happened: 'the harness has as many open files as it may have', advice: 'ulimit -n 4096, or a smaller --concurrency' },
   ENFILE: { happened: 'the system has as many open files as it can have', advice: 'end other programs' },

@@ -1,20 +1,20 @@
 /**
- * Chooses the node that each process sends its requests to, its home. Homes are assigned in turn, starting at a random node. A process
- * moves to the next node only if it can't connect to its home, as with a load balancer. It stays with a node that is slow or wrong, so that
- * such failures show.
+ * Session affinity: chooses the node that each process sends its requests to. Nodes are assigned round robin, starting at
+ * a random one. A process moves to the next node only if it can't connect to its own, as with a load balancer. It stays
+ * with a node that is slow or wrong, so that such failures show.
  */
 
 import type { Process } from '../../core/history/index.ts';
 import type { Random } from '../generator/index.ts';
 import type { Endpoint, Outcome } from './types.ts';
 
-export interface Homes {
+export interface Affinity {
   of(process: Process): Endpoint;
   /** Must be called with every outcome of the process. */
   after(process: Process, outcome: Outcome): void;
 }
 
-export function createHomes(endpoints: readonly Endpoint[], random: Random): Homes {
+export function createAffinity(endpoints: readonly Endpoint[], random: Random): Affinity {
   if (endpoints.length === 0) throw new RangeError('expected at least one endpoint to talk to, got none');
   const positions = new Map<Process, number>();
   let nextPosition = random.int(0, endpoints.length - 1);

@@ -76,8 +76,8 @@ export interface WorkloadCalls<Session> {
   setup?(session: Session, state: InitialState): unknown;
 }
 
-/** Members of a target whose operations are functions. */
-export interface ClientMembers<Session = unknown> {
+/** Properties of a target whose operations are functions. */
+export interface ClientProperties<Session = unknown> {
   /** What the functions in `operations` work with. Absent: they get the address of a node. */
   readonly client?: OwnClient<Session>;
   /** How the system does each operation of a workload, by its name. */
@@ -90,7 +90,7 @@ export interface ClientMembers<Session = unknown> {
 
 /** The functions for one workload: those of the target, or if they are not enough for it, those that its client brings. */
 export function callsFor<Session>(
-  { client, operations = {}, setup }: ClientMembers<Session>,
+  { client, operations = {}, setup }: ClientProperties<Session>,
   workload: { readonly name: string; readonly functions: Readonly<Record<string, { readonly dispensable?: true }>> },
 ): WorkloadCalls<Session> | undefined {
   const own = { operations, ...(setup === undefined ? {} : { setup }) };

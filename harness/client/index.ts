@@ -1,9 +1,11 @@
 /** Runs the clients: logical processes that perform the operations of a generator on the target, and record their outcomes. */
+
+export { createAffinity } from './affinity.ts';
 export {
   type Argument,
   type CallContext,
-  type ClientMembers,
   type ClientPlace,
+  type ClientProperties,
   callsFor,
   type InitialState,
   type NodePlace,
@@ -14,7 +16,6 @@ export {
   type WorkloadCalls,
 } from './definition.ts';
 export { Effects } from './effects.ts';
-export { createHomes } from './affinity.ts';
 export { missingLibraries } from './libraries.ts';
 export { placesOf } from './places.ts';
 export { Refusal, refused } from './refusal.ts';

@@ -15,7 +15,7 @@ export const exitCodes = {
   threshold: { code: 3, meaning: 'a metric crossed its threshold' },
   deploy: { code: 4, meaning: 'the target could not be started, or never became healthy' },
   leftovers: { code: 5, meaning: 'clean-up after a run failed; harness recover tries it again' },
-  machine: { code: 6, meaning: 'this machine failed the harness: a full disk, missing rights, no memory' },
+  machine: { code: 6, meaning: 'this machine failed the harness: a full disk, missing permissions, no memory' },
   usage: { code: 64, meaning: 'usage or configuration error' },
   internal: { code: 70, meaning: 'a bug in the harness' },
   interrupted: { code: 130, meaning: 'interrupted by SIGINT (Ctrl-C); a run first heals its faults and writes its reports' },

@@ -116,7 +116,7 @@ function durationOf(value: NemesisOptionValue): number | undefined {
   return /^0(ms|s|m|h)?$/.test(String(value)) ? 0 : parseDurationMs(value);
 }
 
-/** Reads a value in the type of the option's default: number, boolean or text. */
+/** Reads a value in the type of the option's default: number, boolean or string. */
 function parseLike(example: NemesisOptionValue, value: NemesisOptionValue, isMilliseconds: boolean): NemesisOptionValue | undefined {
   if (typeof value === typeof example) return typeof value === 'number' && !Number.isFinite(value) ? undefined : value;
   if (typeof value !== 'string') return undefined;

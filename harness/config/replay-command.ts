@@ -88,7 +88,7 @@ function describeChoice({ name, options }: NemesisChoice, known: readonly Nemesi
   return [name, ...changed.map(([key, value]) => `${key}=${value}`)].join(':');
 }
 
-/** Quotes a text for a POSIX shell, if it needs quotes. */
+/** Quotes a string for a POSIX shell, if it needs quotes. */
 function quoted(text: string): string {
   return /^[\w.,:=+/@%-]+$/.test(text) ? text : `'${text.replaceAll("'", `'\\''`)}'`;
 }

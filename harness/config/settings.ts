@@ -261,7 +261,7 @@ export const settings = {
   nodeCpus: {
     group: 'Containers',
     ...positiveNumber(1_024),
-    description: 'Number of processors that each node may use',
+    description: 'Number of CPUs that each node may use',
     defaultText: '1',
   },
   repeat: {

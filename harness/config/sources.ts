@@ -41,7 +41,7 @@ function candidates(
   { flags, environment, file }: ConfigSources,
 ): readonly { readonly origin: string; readonly input: unknown }[] {
   const variable = environmentNameOf(key);
-  // CI systems set a variable to an empty text when they mean "not set".
+  // CI systems set a variable to an empty string when they mean "not set".
   const fromEnvironment = environment[variable] === '' ? undefined : environment[variable];
   return [
     { origin: `--${flagOf(key)}`, input: flags[flagOf(key)] },

@@ -73,7 +73,7 @@ const nemesisSchema = z.strictObject({
 const nemesisExample =
   "defineNemesis({ name: 'flush', description: 'Empties the cache.', provenBy: 'its size', inject: async ({ hit, prove }) => { … } })";
 
-/** Most members are optional. A run that needs a missing one is refused before anything starts. */
+/** Most properties are optional. A run that needs a missing one is refused before anything starts. */
 export interface TargetDefinition<Session = ClientPlace>
   extends Omit<CoreDefinition<Session>, 'requests' | 'finalReads'>,
     FencingTarget,

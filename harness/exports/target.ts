@@ -30,7 +30,7 @@ export type {
 } from '../targets/target.ts';
 export type { Ledger } from './ledger.ts';
 
-/** Most members are optional. A run that needs a missing one is refused before anything starts. */
+/** Most properties are optional. A run that needs a missing one is refused before anything starts. */
 export interface TargetDefinition
   extends Omit<CoreDefinition, 'requests' | 'finalReads' | 'clientRole' | 'start' | 'prepare'>,
     FencingTarget,

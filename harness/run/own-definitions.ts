@@ -10,7 +10,7 @@ import { whyUnloaded } from '../why-unloaded.ts';
 import type { Workload } from '../workloads/index.ts';
 import type { Registry } from './registry.ts';
 
-const members = { workload: 'workloads', checker: 'checkers', nemesis: 'nemeses' } as const satisfies Record<
+const properties = { workload: 'workloads', checker: 'checkers', nemesis: 'nemeses' } as const satisfies Record<
   DefinitionKind,
   keyof Registry
 >;
@@ -50,11 +50,11 @@ function add(registry: Registry, file: string, definitions: readonly Definition[
   let known = registry;
   for (const definition of definitions) {
     const kind = kindOf(definition) as DefinitionKind;
-    const member = members[kind];
-    const present: readonly Definition[] = known[member];
+    const property = properties[kind];
+    const present: readonly Definition[] = known[property];
     if (present.some(({ name }) => name === definition.name))
       throw unusable(`${file} defines a ${kind} ${definition.name}, but there is one of that name already`);
-    known = { ...known, [member]: [...present, definition] };
+    known = { ...known, [property]: [...present, definition] };
   }
   return known;
 }

@@ -46,7 +46,7 @@ export interface RunPlace {
   readonly limits: RunLimits;
 }
 
-/** Results of the phases. Each phase writes its own members once. After an interruption, later phases have written nothing. */
+/** Results of the phases. Each phase writes its own properties once. After an interruption, later phases have written nothing. */
 export interface Seen {
   nodes: readonly EvidenceNode[];
   replicas: readonly string[];

@@ -1,5 +1,5 @@
-/** A target as a user writes it in a file. Many members are optional, and some have a shorter form than in `Target`. */
-import type { ClientMembers } from '../client/index.ts';
+/** A target as a user writes it in a file. Many properties are optional, and some have a shorter form than in `Target`. */
+import type { ClientProperties } from '../client/index.ts';
 import type { DeploymentOptions, NodePlacement, StartCommand, Target, TargetNode } from './target.ts';
 
 type OptionValue = string | number | boolean;
@@ -26,10 +26,10 @@ type Described =
   | 'start'
   | 'prepare'
   | 'ready'
-  | keyof ClientMembers;
+  | keyof ClientProperties;
 
-/** Members that are not described here are described in `Target`. A run that needs a missing member is refused before anything starts. */
-export interface TargetDefinition<Session = unknown> extends Partial<Omit<Target, Described>>, ClientMembers<Session> {
+/** Properties that are not described here are described in `Target`. A run that needs a missing property is refused before anything starts. */
+export interface TargetDefinition<Session = unknown> extends Partial<Omit<Target, Described>>, ClientProperties<Session> {
   readonly name: string;
   /** One sentence. */
   readonly description?: string;

@@ -7,9 +7,9 @@ import type { Target } from './target.ts';
 /** The entries of the registry that are needed to read and validate a target file. */
 export interface Known {
   readonly targets: readonly Target[];
-  /** The members of `requests` must be functions of these workloads. */
+  /** The properties of `requests` must be functions of these workloads. */
   readonly workloads: readonly Workload[];
-  /** The members that domains add to a target, with their schemas. */
+  /** The properties that domains add to a target, with their schemas. */
   readonly targetFields: Readonly<Record<string, z.ZodType>>;
   readonly conventions: TargetConventions;
   /** What the `ports` of a target can speak. */

@@ -115,9 +115,9 @@ function unknownProtocolIn({ ports = {} }: Read, protocols: Known['protocols']):
 /** Finds a request or an operation that no workload uses. Otherwise a spelling mistake would silently remove an operation from the load. */
 function unknownOperationIn({ requests = {}, operations = {} }: Read, workloads: readonly Workload[]): string | undefined {
   const known = [...new Set(workloads.flatMap(({ functions }) => Object.keys(functions)))];
-  for (const [member, functions] of Object.entries({ requests, operations })) {
+  for (const [property, functions] of Object.entries({ requests, operations })) {
     const unknown = Object.keys(functions).find((name) => !known.includes(name));
-    if (unknown !== undefined) return `${member}: no workload has a function ${unknown}, only ${known.join(', ')}`;
+    if (unknown !== undefined) return `${property}: no workload has a function ${unknown}, only ${known.join(', ')}`;
   }
   return undefined;
 }

@@ -1,6 +1,6 @@
 /**
  * A target describes the system under test: how the harness deploys it, watches it and reads its final state. Users write a
- * `TargetDefinition`, and `completeTarget` fills in its defaults. Members that are optional here have no possible default, so a run that
+ * `TargetDefinition`, and `completeTarget` fills in its defaults. Properties that are optional here have no possible default, so a run that
  * needs a missing one is refused.
  */
 
@@ -8,7 +8,7 @@ import type { Addresses } from '../../core/contracts/addresses.ts';
 import type { LogRecord, TrafficRecord } from '../../core/evidence/index.ts';
 import type { NodeFaultSwitch } from '../../nemesis/index.ts';
 import type { Classify, HeaderNames } from '../../proxy/index.ts';
-import type { ClientMembers } from '../client/index.ts';
+import type { ClientProperties } from '../client/index.ts';
 import type { PipelineSetting } from '../config/index.ts';
 import type { Ports } from './ports.ts';
 
@@ -86,14 +86,14 @@ export interface Membership {
 export interface TargetOption {
   readonly default: string | number | boolean;
   readonly description: string;
-  /** The texts that it can be. Another one is refused, so that a misspelt word can't choose another set-up. Absent: any. */
+  /** The strings that it can be. Another one is refused, so that a misspelt word can't choose another set-up. Absent: any. */
   readonly values?: readonly string[];
   /** Other defaults in runs with certain faults, by the name of the nemesis. */
   readonly under?: Readonly<Record<string, string | number | boolean>>;
 }
 
-/** Members for any system under test. Domains add their own members, see `fencing.ts` and `retries.ts` in this folder. */
-export interface Target extends ClientMembers {
+/** Members for any system under test. Domains add their own properties, see `fencing.ts` and `retries.ts` in this folder. */
+export interface Target extends ClientProperties {
   readonly name: string;
   /** The file that describes it. Absent: it comes with the package. */
   readonly file?: string;

@@ -21,7 +21,7 @@ function entryOf(row: unknown): readonly [string, unknown] {
   return [String(id), balance];
 }
 
-/** Databases return large numbers as text. */
+/** Databases return large numbers as strings. */
 function numberIn(balance: unknown): number {
   const number = typeof balance === 'string' && balance.trim() !== '' ? Number(balance) : balance;
   if (typeof number === 'number' && Number.isFinite(number)) return number;

@@ -5,7 +5,7 @@ export function listOf(answer: unknown): readonly unknown[] {
   return answer.map((element: unknown) => (typeof element === 'string' && /^-?\d+$/.test(element) ? Number(element) : element));
 }
 
-/** Databases return large numbers as text. */
+/** Databases return large numbers as strings. */
 export function numberOf(answer: unknown): number {
   const number = typeof answer === 'string' && answer.trim() !== '' ? Number(answer) : answer;
   if (typeof number === 'number' && Number.isFinite(number)) return number;

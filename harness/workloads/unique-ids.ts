@@ -11,7 +11,7 @@ export const uniqueIds = workloadFrom({
     generate: {
       result: (answer) => {
         if (typeof answer === 'string' || typeof answer === 'number') return answer;
-        throw new Error(`expected an id, a text or a number, got ${JSON.stringify(answer)}`);
+        throw new Error(`expected an id, a string or a number, got ${JSON.stringify(answer)}`);
       },
     },
   },

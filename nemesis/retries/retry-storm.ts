@@ -67,7 +67,7 @@ async function inject(fault: PlannedFault, context: NemesisContext, signal: Abor
   if (how !== 'stall' && how !== 'fail') throw new Error(`${fault.nemesis}: how=${how}; expected stall or fail`);
   const retries = retriesOf(context.target.definition);
   if (retries === undefined)
-    throw new Error(`${fault.nemesis}: the target does not say which role retries requests to which; expected the member \`retries\``);
+    throw new Error(`${fault.nemesis}: the target does not say which role retries requests to which; expected the property \`retries\``);
   const { fromRole, toRole } = retries.edge;
   const [callers, callees] = [fromRole, toRole].map((role) => new Set(context.target.nodesOfRole(role)));
   const isStormed = (from: string, to: string, kind: string | undefined): boolean =>

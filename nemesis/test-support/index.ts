@@ -35,7 +35,7 @@ export interface World {
 export interface WorldOptions {
   readonly driver?: Partial<Driver>;
   readonly target?: Partial<TargetProbe>;
-  /** Members of the target definition that only some nemeses read. */
+  /** Properties of the target definition that only some nemeses read. */
   readonly definition?: FencingTarget & RetriesTarget;
   readonly random?: () => number;
   /** The nodes accept requests to break their clocks and disks, but do nothing. */

@@ -1,5 +1,5 @@
 /** One direction of one connection. A cut of the link stops it, and a fault can end it in the middle of a message. */
-import type { Valve } from '../partition-switch.ts';
+import type { PartitionSwitch } from '../partition-switch.ts';
 
 interface Limit {
   bytesLeft: number;
@@ -7,25 +7,25 @@ interface Limit {
 }
 
 export class Flow {
-  readonly #valve: Valve;
+  readonly #partitionSwitch: PartitionSwitch;
   #limit: Limit | undefined;
 
-  constructor(valve: Valve) {
-    this.#valve = valve;
+  constructor(partitionSwitch: PartitionSwitch) {
+    this.#partitionSwitch = partitionSwitch;
   }
 
   get isShut(): boolean {
-    return this.#valve.isShut;
+    return this.#partitionSwitch.isShut;
   }
 
   /** No fault stops or counts the bytes. */
   get isFree(): boolean {
-    return this.#limit === undefined && !this.#valve.isShut;
+    return this.#limit === undefined && !this.#partitionSwitch.isShut;
   }
 
-  /** See `Valve`. */
+  /** See `PartitionSwitch`. */
   pass(arrive: () => void): void {
-    this.#valve.pass(arrive);
+    this.#partitionSwitch.pass(arrive);
   }
 
   /** Calls `reached` once, just after so many more bytes have passed. Returns a function that lifts the limit. */
@@ -53,6 +53,6 @@ export class Flow {
 
   /** The same direction of another connection on this link. */
   another(): Flow {
-    return new Flow(this.#valve);
+    return new Flow(this.#partitionSwitch);
   }
 }

@@ -4,8 +4,8 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import type { Direction } from '../../core/contracts/links.ts';
 import { copyOf, LinkSocket } from '../link-socket.ts';
 import type { Link } from '../protocol.ts';
-import { Lane } from './write-queue.ts';
 import { readThrough } from './read-through.ts';
+import { WriteQueue } from './write-queue.ts';
 
 const wait = (milliseconds: number): Promise<void> => sleep(milliseconds, undefined, { ref: false });
 
@@ -24,23 +24,23 @@ export function joinBytes(
   const forward = (from: Socket, to: Socket, direction: Direction): (() => void) => {
     const name = direction === 'request' ? 'caller' : 'callee';
     const flow = link.directions[direction];
-    const lane = new Lane(from, to, flow);
+    const queue = new WriteQueue(from, to, flow);
     let failed = false;
-    readThrough(from, flow, (bytes) => lane.sendWith(link.decideBytes(direction, bytes.length), bytes, wait));
+    readThrough(from, flow, (bytes) => queue.sendWith(link.decideBytes(direction, bytes.length), bytes, wait));
     // Bytes that no fault touches go from the buffer that they were read into straight to the operating system.
     if (from instanceof LinkSocket && to instanceof LinkSocket) {
       from.lendTo((buffer, length) => {
-        if (!flow.isFree || !lane.isEmpty) return false;
+        if (!flow.isFree || !queue.isEmpty) return false;
         const action = link.decideBytes(direction, length);
         const written = action === undefined ? to.writeAtOnce(buffer, length) : 0;
-        if (written < length) lane.sendWith(action, copyOf(buffer, written, length), wait);
+        if (written < length) queue.sendWith(action, copyOf(buffer, written, length), wait);
         return true;
       });
     }
     from.on('end', () =>
       flow.pass(() => {
         first ??= name;
-        lane.after(() => to.end());
+        queue.after(() => to.end());
       }),
     );
     from.on('error', () => {
@@ -49,7 +49,7 @@ export function joinBytes(
     from.on('close', () =>
       flow.pass(() => {
         first ??= name;
-        lane.after(() => {
+        queue.after(() => {
           if (failed) to.resetAndDestroy();
           else to.destroySoon();
           open -= 1;
@@ -58,7 +58,7 @@ export function joinBytes(
       }),
     );
     from.resume();
-    return () => lane.after(() => to.end());
+    return () => queue.after(() => to.end());
   };
   const ends = { request: forward(caller, callee, 'request'), response: forward(callee, caller, 'response') };
   return (direction) => ends[direction]();

@@ -1,4 +1,4 @@
-/** One direction of a connection. Bytes are written in the order in which they came, also when a fault delays some of them. */
+/** The write queue of one direction of a connection. Bytes are written in the order in which they came, also when a fault delays some of them. */
 import type { Socket } from 'node:net';
 import type { ByteAction } from '../../core/contracts/links.ts';
 import type { Flow } from './flow.ts';
@@ -18,7 +18,7 @@ export interface Sending {
   readonly passed?: (() => void) | undefined;
 }
 
-export class Lane {
+export class WriteQueue {
   readonly #from: Socket;
   readonly #to: Socket;
   readonly #flow: Flow;
@@ -75,7 +75,7 @@ export class Lane {
     const last = Promise.all([this.#last, delay]).then(
       () =>
         new Promise<void>((resolve) => {
-          // It may wait at the valve behind bytes that came later, and haven't been read yet. They must still find it here when they are read.
+          // It may wait at the partition switch behind bytes that came later, and haven't been read yet. They must still find it here when they are read.
           this.#flow.pass(() => {
             if (this.#last === last) this.#last = undefined;
             then();

@@ -10,8 +10,8 @@ import type { HeaderNames } from '../../core/contracts/headers.ts';
 import type { Direction } from '../../core/contracts/links.ts';
 import type { TrafficRecord } from '../../core/evidence/index.ts';
 import { settled } from '../bytes/healing.ts';
-import { Lane } from '../bytes/write-queue.ts';
 import { readThrough } from '../bytes/read-through.ts';
+import { WriteQueue } from '../bytes/write-queue.ts';
 import { endIfEndless } from '../endless.ts';
 import { LinkSocket } from '../link-socket.ts';
 import type { CallerConnection, Link } from '../protocol.ts';
@@ -34,7 +34,7 @@ export class MessageConnection implements CallerConnection {
   readonly #link: Link;
   readonly #headerNames: HeaderNames;
   readonly #reader: MessageReader;
-  readonly #lanes: Readonly<Record<Direction, Lane>>;
+  readonly #queues: Readonly<Record<Direction, WriteQueue>>;
   readonly #timers = new Timers();
   readonly #wait = (milliseconds: number): Promise<void> => this.#timers.wait(milliseconds);
   /** Requests in progress, by their ids. */
@@ -63,7 +63,7 @@ export class MessageConnection implements CallerConnection {
     this.#headerNames = inLowerCase(link.headerNames);
     this.#reader = reader;
     const { request, response } = link.directions;
-    this.#lanes = { request: new Lane(caller, callee, request), response: new Lane(callee, caller, response) };
+    this.#queues = { request: new WriteQueue(caller, callee, request), response: new WriteQueue(callee, caller, response) };
     this.#watchCaller();
     this.#watchCallee();
     callee.connect(link.target);
@@ -81,7 +81,7 @@ export class MessageConnection implements CallerConnection {
   end(direction: Direction): void {
     if (!this.#isOpaque) this.#passRest(direction);
     if (direction === 'response') this.#isMuted = true;
-    this.#lanes[direction].after(() => void (direction === 'request' ? this.#callee : this.#caller).end());
+    this.#queues[direction].after(() => void (direction === 'request' ? this.#callee : this.#caller).end());
   }
 
   #close(outcome: TrafficRecord['outcome'], closeSocket: (socket: Socket) => void): void {
@@ -136,10 +136,10 @@ export class MessageConnection implements CallerConnection {
     const { action } = exchange;
     const delay = delayOf(action, { direction: 'request', isFirst: request !== undefined, bytes: bytes.length }, this.#wait);
     if (isLast === undefined && cancels === undefined) {
-      this.#lanes.request.send(bytes, { delay });
+      this.#queues.request.send(bytes, { delay });
       return;
     }
-    this.#lanes.request.send(bytes, {
+    this.#queues.request.send(bytes, {
       delay,
       // Read the clock before the write, so that everything the callee does with the complete request is later than this time.
       begins: () => {
@@ -178,7 +178,7 @@ export class MessageConnection implements CallerConnection {
     if (how === 'end' && !this.#isOpaque) this.#passRest('request');
     this.#callerLeft = true;
     if (this.#isWithheld) this.#breakOff('caller-closed');
-    this.#lanes.request.after(() => {
+    this.#queues.request.after(() => {
       this.#departure = how;
       this.#allowMore();
       this.#passDeparture();
@@ -221,12 +221,12 @@ export class MessageConnection implements CallerConnection {
     callee.on('end', () =>
       response.pass(() => {
         if (!this.#isOpaque) this.#passRest('response');
-        this.#lanes.response.after(() => this.#onCalleeLeft('end'));
+        this.#queues.response.after(() => this.#onCalleeLeft('end'));
       }),
     );
     callee.on('close', () =>
       response.pass(() =>
-        this.#lanes.response.after(() => {
+        this.#queues.response.after(() => {
           if (isConnected) this.#onCalleeLeft(failed ? 'reset' : 'close');
           else this.#onRefused();
           this.#onSocketClosed();
@@ -256,9 +256,9 @@ export class MessageConnection implements CallerConnection {
     else if (action?.does === 'lose-response') this.#lose(id, exchange);
     if (!this.#isLost || isUpkeep !== undefined) {
       const delay = delayOf(action, { direction: 'response', isFirst, bytes: bytes.length }, this.#wait);
-      this.#lanes.response.send(bytes, { delay, passed: isLast === undefined ? undefined : () => this.#finish(id, 'completed') });
+      this.#queues.response.send(bytes, { delay, passed: isLast === undefined ? undefined : () => this.#finish(id, 'completed') });
     } else if (isLast !== undefined) {
-      this.#lanes.response.after(() => {
+      this.#queues.response.after(() => {
         this.#finish(id, 'dropped');
         if (action?.does === 'lose-response') this.#breakOff('dropped');
       });
@@ -294,7 +294,7 @@ export class MessageConnection implements CallerConnection {
   #allowMore(): void {
     if (!(this.#isLost || this.#caller.destroyed) || this.#isOpaque || this.#isClosing) return;
     const bytes = this.#reader.allowMore?.();
-    if (bytes !== undefined && bytes.length > 0) this.#lanes.request.send(bytes);
+    if (bytes !== undefined && bytes.length > 0) this.#queues.request.send(bytes);
   }
 
   // --- Both ways -----------------------------------------------------------------------------------------------------------------
@@ -324,7 +324,7 @@ export class MessageConnection implements CallerConnection {
 
   #passBytes(direction: Direction, bytes: Buffer): void {
     if (bytes.length === 0 || this.#isClosing) return;
-    this.#lanes[direction].sendWith(this.#link.decideBytes(direction, bytes.length, !this.#isOpaque), bytes, this.#wait);
+    this.#queues[direction].sendWith(this.#link.decideBytes(direction, bytes.length, !this.#isOpaque), bytes, this.#wait);
   }
 
   /** Ends the requests in progress because of a fault or a refusal, and resets the caller's connection. */

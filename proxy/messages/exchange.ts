@@ -5,7 +5,7 @@ import type { TrafficRecord } from '../../core/evidence/index.ts';
 import { orHealed, settled } from '../bytes/healing.ts';
 import type { UnnumberedRecord } from '../protocol.ts';
 import { trafficRecord } from '../request-view.ts';
-import type { Answer } from './reader.ts';
+import type { ResponseSummary } from './reader.ts';
 
 export interface Exchange {
   readonly request: RequestView;
@@ -18,7 +18,7 @@ export interface Exchange {
   writtenAt: number | undefined;
   forwardedAt: number | undefined;
   respondedAt: number | undefined;
-  answer: Answer | undefined;
+  answer: ResponseSummary | undefined;
 }
 
 export function startExchange(request: RequestView, action: FaultAction | undefined): Exchange {

@@ -3,7 +3,7 @@ import type { LinkProtocol } from '../protocol.ts';
 import { MessageConnection } from './connection.ts';
 import type { MessageReader } from './reader.ts';
 
-export type { Answer, MessageReader, Part, RequestHead } from './reader.ts';
+export type { MessageReader, Part, RequestHead, ResponseSummary } from './reader.ts';
 
 /** `described`: the name of the protocol, and one sentence about it. */
 export function messageProtocol(described: Pick<LinkProtocol, 'name' | 'description'>, read: () => MessageReader): LinkProtocol {

@@ -32,7 +32,7 @@ export interface Part {
   /** This part ends the request, or its response. A request is over when its response has ended. */
   readonly isLast?: true;
   /** How the request ended. Only on the last part of a response. */
-  readonly answer?: Answer;
+  readonly answer?: ResponseSummary;
   /** From the caller: it cancels the request, and no response will end it. */
   readonly cancels?: true;
   /**
@@ -55,7 +55,7 @@ export interface RequestHead {
   readonly key?: string;
 }
 
-export interface Answer {
+export interface ResponseSummary {
   /** As HTTP would say it: 200 is done, 400 and up are errors. */
   readonly status: number;
   /** The protocol's own code of the error. */

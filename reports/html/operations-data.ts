@@ -124,7 +124,7 @@ function resultOf(completion: Operation | undefined): string {
   const { type, error, value } = completion;
   if (type === 'info') return `unknown${error === undefined ? '' : `: ${error.code}`}`;
   if (type === 'fail') return `failed${error === undefined ? '' : `: ${error.code}`}`;
-  // What happened to an object says more than all its members.
+  // What happened to an object says more than all its properties.
   const status = typeof value === 'object' && value !== null && 'status' in value ? value.status : undefined;
   if (typeof status === 'string') return clipped(status.toLowerCase());
   return value === null || value === undefined ? 'ok' : clipped(JSON.stringify(value));

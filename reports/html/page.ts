@@ -39,7 +39,7 @@ export async function reportPage(
   const shown = sections.flatMap(({ section, body }) => (body === undefined ? [] : [{ section, body }]));
   const target = run.target === undefined ? '' : ` on ${run.target}`;
   const body = html`<a class="skip" href="#main">Skip to the report</a>
-<header class="bar"><b>Seamproof</b><span>${run.workload}${target}</span><span>${formatDate(run.startedAtIso)}</span>${run.bug === undefined ? undefined : html`<span>planted bug: ${run.bug}</span>`}<nav aria-label="Sections">${shown.map(({ section }) => html`<a href="#${section.id}">${section.link}</a>`)}</nav></header>
+<header class="bar"><b>Seamproof</b><span>${run.workload}${target}</span><span>${formatDate(run.startedAtIso)}</span>${run.bug === undefined ? undefined : html`<span>seeded bug: ${run.bug}</span>`}<nav aria-label="Sections">${shown.map(({ section }) => html`<a href="#${section.id}">${section.link}</a>`)}</nav></header>
 <main id="main">
 ${firstScreen(model, proofs, timeFirst ? figure : undefined)}
 ${shown.map(({ section, body: content }) => {

@@ -171,7 +171,7 @@ describe('the story of a violation', () => {
     expect(reading(6)).toBe('returned 6, which nobody wrote before that; only 5 was possible');
     expect(reading(6, '25 2 invoke write 6')).toBe('returned 6, but only 5 was possible');
     expect(reading(6, '', 6)).toBe('returned 6, but only 5 was possible');
-    expect(reading('5')).toBe('returned the text "5", but only the number 5 was possible');
+    expect(reading('5')).toBe('returned the string "5", but only the number 5 was possible');
   });
 
   it('names the operations that contradict each other by the numbers of their steps', () => {

@@ -48,7 +48,7 @@ const differsInTypeOnly = (one: unknown, other: unknown): boolean => {
 };
 
 function withType(value: unknown): string {
-  const type = typeof value === 'string' ? 'the text ' : typeof value === 'number' ? 'the number ' : '';
+  const type = typeof value === 'string' ? 'the string ' : typeof value === 'number' ? 'the number ' : '';
   return `${type}${valueText(value)}`;
 }
 

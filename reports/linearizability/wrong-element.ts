@@ -78,8 +78,8 @@ function unexpected(element: unknown, added: ReadonlyMap<string, readonly Change
   const alike = typeof element === 'string' ? element : JSON.stringify(name);
   if (!added.has(alike)) return `${text}, which nobody added before that`;
   return typeof element === 'string'
-    ? `the text ${text}, but only ${shortText(alike)} was added`
-    : `${text}, but only the text ${shortText(alike)} was added`;
+    ? `the string ${text}, but only ${shortText(alike)} was added`
+    : `${text}, but only the string ${shortText(alike)} was added`;
 }
 
 /** Two elements of a log that stand in the wrong order. Only elements that were added once tell their order. */

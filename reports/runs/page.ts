@@ -49,7 +49,7 @@ function controls(runs: readonly ListedRun[]): Markup {
     count(verdict) === 0
       ? undefined
       : html`<button type="button" data-filter="${verdict}" aria-pressed="false">${mark(verdict)} ${word} ${formatCount(count(verdict))}</button>`;
-  return html`<div class="buttons" hidden><label class="search">Search <input type="search" id="search" placeholder="fault, workload, target, planted bug or seed"></label><button type="button" data-filter="" aria-pressed="true">All ${formatCount(runs.length)}</button>${filter('invalid', 'Invalid')}${filter('unknown', 'Unknown')}${filter('valid', 'Valid')}</div>`;
+  return html`<div class="buttons" hidden><label class="search">Search <input type="search" id="search" placeholder="fault, workload, target, seeded bug or seed"></label><button type="button" data-filter="" aria-pressed="true">All ${formatCount(runs.length)}</button>${filter('invalid', 'Invalid')}${filter('unknown', 'Unknown')}${filter('valid', 'Valid')}</div>`;
 }
 
 function row(run: ListedRun): Markup {
@@ -70,7 +70,7 @@ function row(run: ListedRun): Markup {
       ? html`<a href="/files/${encodeId(id)}/report.html">${prose(headline)}</a>`
       : prose(headline)
   }</span><span class="n">${formatDuration(durationMs)}</span><span class="n">${formatDate(startedAt)}</span>
-<p class="small quiet about">${workload}${target === undefined ? '' : ` on ${target}`} · ${under}${bug === undefined ? '' : ` · planted bug: ${bug}`} · seed ${seed}${state.kind === 'remembered' ? ' · its files are elsewhere' : ''}</p>
+<p class="small quiet about">${workload}${target === undefined ? '' : ` on ${target}`} · ${under}${bug === undefined ? '' : ` · seeded bug: ${bug}`} · seed ${seed}${state.kind === 'remembered' ? ' · its files are elsewhere' : ''}</p>
 <details class="about"><summary>Run again, files, compare</summary>${command(entry.replayCommand)}<p class="small">${
     state.kind === 'finished'
       ? html`<a href="/files/${encodeId(id)}/">Its files</a> <button type="button" data-compare="${id}" aria-pressed="false" hidden>Compare</button>`
@@ -88,7 +88,7 @@ function figuresOf({ startedAt }: ListedRun, entry: RunEntry): Readonly<Record<s
     Violations: formatCount(violations),
     Workload: `${workload}${target === undefined ? '' : ` on ${target}`}`,
     Faults: nemeses.join(', ') || 'none',
-    'Planted bug': bug ?? 'none',
+    'Seeded bug': bug ?? 'none',
     Seed: String(seed),
     Served: served === null ? '–' : formatShare(served, 1),
     'Latency, p99': p99Ms === null ? '–' : formatDuration(p99Ms),

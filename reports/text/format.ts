@@ -82,10 +82,10 @@ export function formatField(name: string): string {
 }
 
 /**
- * A member of a checker's data for people: `arrivedAt`, in nanoseconds since the run began, becomes `arrived at` and `12.616 s`, and `tookMs` becomes
+ * A property of a checker's data for people: `arrivedAt`, in nanoseconds since the run began, becomes `arrived at` and `12.616 s`, and `tookMs` becomes
  * `took` and `1.4 s`.
  */
-export function formatMember(name: string, value: unknown, limit?: number): readonly [name: string, text: string] {
+export function formatProperty(name: string, value: unknown, limit?: number): readonly [name: string, text: string] {
   const [, stem = '', unit = ''] = /^([a-z][A-Za-z0-9]*?)(At|Ms|Ns)$/.exec(name) ?? [];
   if (typeof value === 'number' && stem !== '') {
     if (unit === 'At') return [`${formatField(stem)} at`, formatInstant(value)];

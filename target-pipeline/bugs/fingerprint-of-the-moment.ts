@@ -1,7 +1,7 @@
 /**
- * The fingerprint of a request includes something that changes with every attempt: a time, a trace id, the order of JSON members. So the
+ * The fingerprint of a request includes something that changes with every attempt: a time, a trace id, the order of JSON properties. So the
  * service takes a retry for a different request and refuses it. This is why RFC 8785 defines a canonical form of JSON, and why a caller
- * must know which members belong to the fingerprint.
+ * must know which properties belong to the fingerprint.
  */
 import { moveInOneChange } from '../services/payment/paying.ts';
 import type { Bug } from './bug.ts';

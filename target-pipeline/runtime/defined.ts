@@ -1,13 +1,15 @@
 /**
- * The members that have a value. For objects in which an optional member must be absent and not `undefined`: an `undefined` would replace a default that
+ * The properties that have a value. For objects in which an optional property must be absent and not `undefined`: an `undefined` would replace a default that
  * the object is spread over, and tests and `in` would see it.
  *
  *     return { node, event, ...defined({ wallMs }) };
  */
-export function defined<Members extends object>(members: Members): Defined<Members> {
-  return Object.fromEntries(Object.entries(members).filter(([, value]) => value !== undefined)) as Defined<Members>;
+export function defined<Properties extends object>(properties: Properties): Defined<Properties> {
+  return Object.fromEntries(Object.entries(properties).filter(([, value]) => value !== undefined)) as Defined<Properties>;
 }
 
-type Optional<Members> = { [Name in keyof Members]-?: undefined extends Members[Name] ? Name : never }[keyof Members];
+type Optional<Properties> = { [Name in keyof Properties]-?: undefined extends Properties[Name] ? Name : never }[keyof Properties];
 
-export type Defined<Members> = Omit<Members, Optional<Members>> & { [Name in Optional<Members>]?: Exclude<Members[Name], undefined> };
+export type Defined<Properties> = Omit<Properties, Optional<Properties>> & {
+  [Name in Optional<Properties>]?: Exclude<Properties[Name], undefined>;
+};

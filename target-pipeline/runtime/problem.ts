@@ -12,7 +12,7 @@ export interface Problem {
   readonly status: number;
   /** What happened, what was expected, what to do. */
   readonly detail: string;
-  /** Further members of the document. */
+  /** Further properties of the document. */
   readonly extra?: Readonly<Record<string, unknown>>;
 }
 

@@ -110,7 +110,7 @@ export function requireIdempotencyKey(request: IncomingRequest): string {
     throw new ProblemError({
       code: 'missing-idempotency-key',
       status: 400,
-      detail: 'This request has an effect, so it needs an Idempotency-Key header: any text that you use for this effect only.',
+      detail: 'This request has an effect, so it needs an Idempotency-Key header: any string that you use for this effect only.',
     });
   }
   if (!idempotencyKeyPattern.test(key)) {

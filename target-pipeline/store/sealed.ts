@@ -25,7 +25,7 @@ export class SealedEnvelope implements Envelope {
   }
 }
 
-/** Like `JSON.stringify`, for an object with an envelope that may be sealed. The object needs at least one other member. */
+/** Like `JSON.stringify`, for an object with an envelope that may be sealed. The object needs at least one other property. */
 export function stringifyWithEnvelope<Holder extends { readonly envelope: Envelope | null }>(holder: Holder): string {
   const { envelope, ...rest } = holder;
   if (!(envelope instanceof SealedEnvelope)) return JSON.stringify(holder);

@@ -1,6 +1,6 @@
 /** Simulated customers. They place and cancel orders, and retry until they get a final response. */
 import { TransportError } from '../runtime/port.ts';
-import { type Answer, namesOf, type Pipeline } from './pipeline.ts';
+import { type ApiResponse, namesOf, type Pipeline } from './pipeline.ts';
 
 export const basket = {
   customer: 'ada',
@@ -11,11 +11,11 @@ export const basket = {
   amountCents: 500,
 };
 
-export const place = (pipeline: Pipeline, node: string, key: string, body: unknown = basket, wait = true): Promise<Answer> =>
+export const place = (pipeline: Pipeline, node: string, key: string, body: unknown = basket, wait = true): Promise<ApiResponse> =>
   pipeline.call(node, 'POST', `/orders${wait ? '?wait=terminal' : ''}`, { key, body });
 
 /** Sends a request to one node after the other, with the same key, until the response is final. */
-async function retryUntilFinal(pipeline: Pipeline, send: (node: string) => Promise<Answer>): Promise<Answer> {
+async function retryUntilFinal(pipeline: Pipeline, send: (node: string) => Promise<ApiResponse>): Promise<ApiResponse> {
   const { timers } = pipeline.world.node('customer').runtime;
   for (let attempt = 0; ; attempt += 1) {
     const node = namesOf('order')[attempt % 3] as string;
@@ -27,9 +27,9 @@ async function retryUntilFinal(pipeline: Pipeline, send: (node: string) => Promi
   }
 }
 
-export const placeFor = (pipeline: Pipeline, key: string, body: unknown = basket): Promise<Answer> =>
+export const placeFor = (pipeline: Pipeline, key: string, body: unknown = basket): Promise<ApiResponse> =>
   retryUntilFinal(pipeline, (node) => place(pipeline, node, key, body, false));
-export const cancelFor = (pipeline: Pipeline, orderId: string): Promise<Answer> =>
+export const cancelFor = (pipeline: Pipeline, orderId: string): Promise<ApiResponse> =>
   retryUntilFinal(pipeline, (node) =>
     pipeline.call(node, 'POST', `/orders/${orderId}/cancel`, { key: `cancel-${orderId}`, deadlineMs: 6_000 }),
   );

@@ -17,7 +17,7 @@ const urlsOf = (role: Role): string =>
     .map((name) => `${name}=http://${name}:${port}`)
     .join(',');
 
-export interface Answer {
+export interface ApiResponse {
   readonly status: number;
   readonly headers: Readonly<Record<string, string>>;
   readonly body: Record<string, unknown>;
@@ -34,7 +34,7 @@ export interface Pipeline {
   /** Waits until an order node is the leader, and returns its name. */
   untilLed(): Promise<string>;
   /** Sends one request as a customer. Rejects with a `TransportError` if there is no response. */
-  call(node: string, method: string, path: string, options?: CallOptions): Promise<Answer>;
+  call(node: string, method: string, path: string, options?: CallOptions): Promise<ApiResponse>;
 }
 
 export interface CallOptions {

@@ -53,9 +53,9 @@ export async function startContainers(
   for (const [index, [name, environment]] of Object.entries(nodes).entries()) {
     const identity = ['--name', containerOf(name), '--label', label, '--label', `com.docker.compose.service=${name}`];
     const place = ['--network', project, '--network-alias', name, '--publish', `127.0.0.1:${ports[index]}:8080`];
-    const rights = ['--cap-drop', 'ALL', '--cap-add', 'NET_ADMIN', '--restart', 'unless-stopped'];
+    const capabilities = ['--cap-drop', 'ALL', '--cap-add', 'NET_ADMIN', '--restart', 'unless-stopped'];
     const variables = Object.entries(environment).flatMap(([variable, value]) => ['--env', `${variable}=${value}`]);
-    docker('run', '--detach', ...identity, ...place, ...rights, ...variables, image, ...argv);
+    docker('run', '--detach', ...identity, ...place, ...capabilities, ...variables, image, ...argv);
   }
   return {
     project,

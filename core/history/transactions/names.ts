@@ -3,7 +3,7 @@
 const smallest = 1024;
 const largestSmall = 1 << 22;
 
-/** Keys or clients. The number 1 and the text "1" are different names. */
+/** Keys or clients. The number 1 and the string "1" are different names. */
 export class Names {
   #small = new Int32Array(smallest).fill(-1);
   readonly #numbers = new Map<number | string, number>();

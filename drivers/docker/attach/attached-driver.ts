@@ -5,8 +5,8 @@
 import type Docker from 'dockerode';
 import type {
   AttachedDriver,
-  Detours,
   EdgeCut,
+  NatRedirects,
   NetworkCut,
   NodeAddress,
   NodeExit,
@@ -26,7 +26,7 @@ import { type ChosenContainer, chooseNodes, labelFor } from './choose-nodes.ts';
 import { restartProblem } from './examine.ts';
 import { type Addresses, addressesOf, rulesFor } from './filter-rules.ts';
 import { applyRemedies, PendingRemedies, type Remedy } from './pending-remedies.ts';
-import { hostSeenBy, Steering } from './redirector.ts';
+import { hostSeenBy, Redirector } from './redirector.ts';
 
 export interface AttachedDriverOptions {
   /** A compose project, or a label as `key=value`. */
@@ -53,7 +53,7 @@ class AttachedContainers implements AttachedDriver {
   readonly #remedies: PendingRemedies;
   readonly #networks: NodeNetworks;
   readonly #addresses = new Map<string, Addresses>();
-  #steering: Steering | undefined;
+  #redirector: Redirector | undefined;
   #engine: Engine | undefined;
   /** When the run attached, as Unix time. What the nodes printed earlier is not collected. */
   #sinceSeconds = 0;
@@ -68,7 +68,7 @@ class AttachedContainers implements AttachedDriver {
       collectLog: (container, node) => this.#collectLog(container, node),
     });
     this.#networks = new NodeNetworks({
-      rulesOf: (node, edges) => rulesFor(node, edges, this.#addresses, (...link) => this.#steering?.proxiesBetween(...link) ?? []),
+      rulesOf: (node, edges) => rulesFor(node, edges, this.#addresses, (...link) => this.#redirector?.proxiesBetween(...link) ?? []),
       run: (node, script) => this.#containers.run(node, script),
     });
   }
@@ -85,7 +85,7 @@ class AttachedContainers implements AttachedDriver {
     return new Map(chosen.map(({ node, port }) => [node, port === undefined ? nowhere : { host: loopback, port: port.published }]));
   }
 
-  async openDetours(): Promise<Detours> {
+  async openRedirects(): Promise<NatRedirects> {
     const engine = this.#engine;
     const obstacle = engine === undefined ? undefined : obstacleToReaching(engine);
     if (obstacle !== undefined) {
@@ -97,20 +97,20 @@ class AttachedContainers implements AttachedDriver {
       await this.#readAddresses(name);
       hosts.set(name, await hostSeenBy(container, name));
     }
-    const steering = new Steering({
+    const redirector = new Redirector({
       hosts,
       containerOf: (node) => this.#containers.get(node)?.container,
       addressesOf: (node) => this.#addresses.get(node),
       beforeChange: (node) => this.#remedies.add(node, 'stop-steering'),
     });
-    this.#steering = steering;
+    this.#redirector = redirector;
     return {
       addressOf: (node, port) => {
         const host = this.#remedies.needs(node, 'start') ? undefined : [...(this.#addresses.get(node)?.values() ?? [])].flat()[0];
         return host === undefined ? nowhere : { host, port };
       },
       listenHost: (node) => hosts.get(node) ?? '',
-      steer: (ways) => steering.steer(ways),
+      redirect: (routes) => redirector.redirect(routes),
     };
   }
 
@@ -124,10 +124,10 @@ class AttachedContainers implements AttachedDriver {
 
   async restart(name: string): Promise<void> {
     await this.#runWithRemedy(name, 'start', () => this.#containers.restart(name));
-    // Others may have to look for it elsewhere, and it has lost its detours.
+    // Others may have to look for it elsewhere, and it has lost its NAT redirects.
     await this.#readAddresses(name);
     this.#remedies.remove(name, 'start', 'resume', 'stop-steering');
-    await this.#steering?.refresh();
+    await this.#redirector?.refresh();
     await this.#networks.refresh(name);
   }
 

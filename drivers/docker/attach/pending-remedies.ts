@@ -8,11 +8,12 @@ import type { Journal } from '../../journal.ts';
 import { statusOf } from '../engine-error.ts';
 import { runScript } from '../exec.ts';
 import { filterScript, removedChains } from '../packet-filter.ts';
-import { stopSteering } from './redirector.ts';
+import { removeRedirects } from './redirector.ts';
 
+// Journals of earlier runs contain these names. `stop-steering` removes the NAT redirects.
 const remedies = ['start', 'resume', 'open-network', 'stop-steering'] as const;
 
-/** How to undo a fault: start the container, resume it, or remove the harness's packet filters or detours from its network. */
+/** How to undo a fault: start the container, resume it, or remove the harness's packet filters or NAT redirects from its network. */
 export type Remedy = (typeof remedies)[number];
 
 export const remediesSchema = z.strictObject({
@@ -92,7 +93,7 @@ export async function applyRemedies(docker: Docker, pending: ContainerRemedies):
   if (needs('open-network') && removedChains(await runScript(container, filterScript(new Map()))).length > 0)
     done.push(`removed the packet filters in ${node}`);
   if (needs('stop-steering')) {
-    await stopSteering(container, node);
+    await removeRedirects(container, node);
     done.push(`let ${node} reach the other nodes directly again`);
   }
   return done;

@@ -1,9 +1,9 @@
 /**
- * Leads what the user's containers send each other through proxies of the harness, without a change of the containers themselves. Each container's network gets
+ * NAT redirects (nftables DNAT). Leads what the user's containers send each other through proxies of the harness, without a change of the containers themselves. Each container's network gets
  * a table of rules, which ends with the container's process, or when the harness removes it.
  */
 import type Docker from 'dockerode';
-import type { OwnWay } from '../../../core/contracts/driver.ts';
+import type { ProxyRoute } from '../../../core/contracts/driver.ts';
 import { InfrastructureError } from '../../../core/util/infrastructure-error.ts';
 import { runTool } from '../../networks/tools.ts';
 import { canListenOn } from '../bridge-network.ts';
@@ -13,7 +13,7 @@ import type { Addresses } from './filter-rules.ts';
 
 const table = 'seamproof_links';
 
-export interface SteeringOptions {
+export interface RedirectorOptions {
   readonly containerOf: (node: string) => Docker.Container | undefined;
   /** The addresses of a node at the moment. */
   readonly addressesOf: (node: string) => Addresses | undefined;
@@ -23,16 +23,16 @@ export interface SteeringOptions {
   readonly beforeChange: (node: string) => void;
 }
 
-export class Steering {
-  readonly #options: SteeringOptions;
-  #ways: readonly OwnWay[] = [];
+export class Redirector {
+  readonly #options: RedirectorOptions;
+  #routes: readonly ProxyRoute[] = [];
 
-  constructor(options: SteeringOptions) {
+  constructor(options: RedirectorOptions) {
     this.#options = options;
   }
 
-  async steer(ways: readonly OwnWay[]): Promise<void> {
-    this.#ways = ways;
+  async redirect(routes: readonly ProxyRoute[]): Promise<void> {
+    this.#routes = routes;
     await this.refresh();
   }
 
@@ -40,11 +40,11 @@ export class Steering {
   async refresh(): Promise<void> {
     const { containerOf, beforeChange } = this.#options;
     await Promise.all(
-      [...new Set(this.#ways.map(({ from }) => from))].map(async (node) => {
+      [...new Set(this.#routes.map(({ from }) => from))].map(async (node) => {
         const container = containerOf(node);
         if (container === undefined || !(await container.inspect()).State.Running) return;
         beforeChange(node);
-        const rules = rulesFor(this.#detoursOf(node));
+        const rules = rulesFor(this.#redirectsOf(node));
         await runTool([...into(await processOf(container, node)), 'nft', '-f', '-'], rules, advice);
       }),
     );
@@ -53,13 +53,13 @@ export class Steering {
   /** The proxies to which this node's calls of another one go. A packet filter must name them too. */
   proxiesBetween(node: string, callee: string): readonly Pick<FilterRule, 'host' | 'port'>[] {
     const host = this.#options.hosts.get(node) ?? '';
-    return this.#ways.filter(({ from, to }) => from === node && to === callee).map(({ proxyPort }) => ({ host, port: proxyPort }));
+    return this.#routes.filter(({ from, to }) => from === node && to === callee).map(({ proxyPort }) => ({ host, port: proxyPort }));
   }
 
-  #detoursOf(node: string): readonly Detour[] {
+  #redirectsOf(node: string): readonly NatRedirect[] {
     const { addressesOf, hosts } = this.#options;
     const own = addressesOf(node) ?? new Map<string, never>();
-    return this.#ways
+    return this.#routes
       .filter(({ from }) => from === node)
       .flatMap(({ to, port, proxyPort }) =>
         [...(addressesOf(to) ?? [])]
@@ -70,7 +70,7 @@ export class Steering {
   }
 }
 
-interface Detour {
+interface NatRedirect {
   /** Address and port, in the notation of `nft`. */
   readonly callee: string;
   readonly proxy: string;
@@ -80,12 +80,12 @@ interface Detour {
  * Connections that were open before can't be led elsewhere. They are reset, so that nodes open new ones; the callee must get the reset too. The first line makes
  * the second one work if there is no such table.
  */
-function rulesFor(detours: readonly Detour[]): string {
+function rulesFor(redirects: readonly NatRedirect[]): string {
   const removed = `table ip ${table} { }\ndelete table ip ${table}\n`;
-  if (detours.length === 0) return removed;
+  if (redirects.length === 0) return removed;
   return `${removed}table ip ${table} {
-  map links { type ipv4_addr . inet_service : ipv4_addr . inet_service; elements = { ${detours.map(({ callee, proxy }) => `${callee} : ${proxy}`).join(', ')} }; }
-  set callees { type ipv4_addr . inet_service; elements = { ${detours.map(({ callee }) => callee).join(', ')} }; }
+  map links { type ipv4_addr . inet_service : ipv4_addr . inet_service; elements = { ${redirects.map(({ callee, proxy }) => `${callee} : ${proxy}`).join(', ')} }; }
+  set callees { type ipv4_addr . inet_service; elements = { ${redirects.map(({ callee }) => callee).join(', ')} }; }
   chain to { type nat hook output priority -100; dnat ip to ip daddr . tcp dport map @links; }
   chain earlier { type filter hook output priority 0; ip daddr . tcp dport @callees tcp flags & rst != rst reject with tcp reset; }
 }
@@ -104,7 +104,7 @@ export async function hostSeenBy(container: Docker.Container, node: string): Pro
 }
 
 /** Removes the rules from the network of a running container. */
-export async function stopSteering(container: Docker.Container, node: string): Promise<void> {
+export async function removeRedirects(container: Docker.Container, node: string): Promise<void> {
   await runTool([...into(await processOf(container, node)), 'nft', '-f', '-'], rulesFor([]), advice);
 }
 

@@ -116,7 +116,7 @@ async function carryOut({ driver, harness, runDirectory }: Served, command: Agen
 
 const logPartBytes = 256 * 1024;
 
-/** Returns an empty text at the end of the log, or if the node has none. */
+/** Returns an empty string at the end of the log, or if the node has none. */
 async function readLogPart(runDirectory: string, node: string, offset: number): Promise<string> {
   const log = await open(path.join(runDirectory, 'logs', `${node}.log`)).catch(() => undefined);
   if (log === undefined) return '';

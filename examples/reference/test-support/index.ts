@@ -88,6 +88,6 @@ export async function startFakePipeline(interfere: Interfere = () => false): Pro
   };
 }
 
-function problem(code: string, members: object = {}): object {
-  return { type: `urn:seamproof:problem:${code}`, title: code, ...members };
+function problem(code: string, properties: object = {}): object {
+  return { type: `urn:seamproof:problem:${code}`, title: code, ...properties };
 }

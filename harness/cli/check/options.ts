@@ -147,7 +147,7 @@ export const checkFlags: readonly Flag[] = [
     kind: 'value',
     placeholder: 'n',
     description: 'Number of threads that share the keys; 1 means no extra threads',
-    defaultText: 'one per processor, at most 8, but only if the check takes long',
+    defaultText: 'one per CPU, at most 8, but only if the check takes long',
   },
   { name: 'json', group: 'Results', kind: 'switch', description: 'Print the result as one JSON object' },
   {

@@ -6,7 +6,7 @@ export function withFittingNemeses(catalogue: Catalogue, { nemeses, targets: [re
   const fitting = nemeses.filter(
     ({ breaks, needsNodeFaults, requires }) =>
       (breaks === undefined || needsNodeFaults === true) &&
-      (requires?.({}) ?? []).every((member) => reference !== undefined && Object.hasOwn(reference, member)),
+      (requires?.({}) ?? []).every((property) => reference !== undefined && Object.hasOwn(reference, property)),
   );
   return { ...catalogue, nemeses: catalogue.nemeses.filter(({ name }) => fitting.some((nemesis) => nemesis.name === name)) };
 }

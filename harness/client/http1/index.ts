@@ -1,9 +1,9 @@
-/** Performs the operations of a workload: one HTTP request for each, to the home node of the process. */
+/** Performs the operations of a workload: one HTTP request for each, to the node of the process. */
 import {
   type Attempt,
   type ClientOperation,
   type ClientOptions,
-  createHomes,
+  createAffinity,
   type Outcome,
   type WorkloadClient,
   withSignal,
@@ -15,16 +15,16 @@ export type { Request, Requests } from './requests.ts';
 
 export function createClient({ endpoints, operations, requests, random, connect }: ClientOptions): WorkloadClient {
   const http = createHttpClient(endpoints, connect);
-  const homes = createHomes(endpoints, random);
+  const affinity = createAffinity(endpoints, random);
   const begin = (operation: ClientOperation, onOutcome: (outcome: Outcome) => void): Attempt => {
     const { f, process } = operation;
     const meaning = Object.hasOwn(operations, f) ? operations[f] : undefined;
     const request = Object.hasOwn(requests, f) ? (requests as Requests)[f] : undefined;
     if (meaning === undefined || request === undefined)
       throw new Error(`this workload has no function ${f}, only ${Object.keys(operations).join(', ')}`);
-    const call = Object.assign(callOf(request(operation), meaning, operation), { endpoint: homes.of(process) });
+    const call = Object.assign(callOf(request(operation), meaning, operation), { endpoint: affinity.of(process) });
     return http.begin(call, (outcome) => {
-      homes.after(process, outcome);
+      affinity.after(process, outcome);
       onOutcome(outcome);
     });
   };

@@ -9,8 +9,8 @@ function pathTo(collection: string, { key }: ClientOperation, action = ''): stri
   return `/${collection}/${encodeURIComponent(key ?? '')}${action}`;
 }
 
-/** A member that is missing must not pass as "nothing is there". */
-function member(name: string): (body: Readonly<Record<string, unknown>>) => unknown {
+/** A property that is missing must not pass as "nothing is there". */
+function property(name: string): (body: Readonly<Record<string, unknown>>) => unknown {
   return (body) => {
     if (typeof body === 'object' && (body as object | null) !== null && name in body) return body[name];
     throw new Error(`expected { "${name}": … }`);
@@ -23,36 +23,36 @@ const refusable = { statuses: { 409: 'refused' } } as const;
 export const usualRequests: Readonly<Record<string, Requests>> = {
   bank: {
     transfer: ({ value }) => ({ method: 'POST', path: '/transfers', body: value, ...refusable }),
-    read: () => ({ method: 'GET', path: '/accounts', accept: member('accounts') }),
+    read: () => ({ method: 'GET', path: '/accounts', accept: property('accounts') }),
   },
   set: {
     add: (operation) => ({ method: 'POST', path: pathTo('sets', operation), body: { value: operation.value }, ...refusable }),
-    read: (operation) => ({ method: 'GET', path: pathTo('sets', operation), accept: member('values') }),
+    read: (operation) => ({ method: 'GET', path: pathTo('sets', operation), accept: property('values') }),
   },
   counter: {
     add: (operation) => ({ method: 'POST', path: pathTo('counters', operation), body: { value: operation.value }, ...refusable }),
-    read: (operation) => ({ method: 'GET', path: pathTo('counters', operation), accept: member('value') }),
+    read: (operation) => ({ method: 'GET', path: pathTo('counters', operation), accept: property('value') }),
   },
   queue: {
     enqueue: (operation) => ({ method: 'POST', path: pathTo('queues', operation), body: { value: operation.value }, ...refusable }),
-    dequeue: (operation) => ({ method: 'POST', path: pathTo('queues', operation, '/take'), accept: member('value') }),
+    dequeue: (operation) => ({ method: 'POST', path: pathTo('queues', operation, '/take'), accept: property('value') }),
   },
   log: {
     append: (operation) => ({
       method: 'POST',
       path: pathTo('logs', operation),
       body: { value: operation.value },
-      accept: member('offset'),
+      accept: property('offset'),
       ...refusable,
     }),
     poll: (operation) => ({
       method: 'GET',
       path: pathTo('logs', operation, `?from=${(operation.value as { readonly from: number }).from}`),
-      accept: member('entries'),
+      accept: property('entries'),
     }),
   },
   lock: {
-    acquire: (operation) => ({ method: 'POST', path: pathTo('locks', operation, '/acquire'), accept: member('token'), ...refusable }),
+    acquire: (operation) => ({ method: 'POST', path: pathTo('locks', operation, '/acquire'), accept: property('token'), ...refusable }),
     use: (operation) => ({ method: 'POST', path: pathTo('locks', operation, '/use'), body: { token: operation.value }, ...refusable }),
     release: (operation) => ({
       method: 'POST',
@@ -61,5 +61,5 @@ export const usualRequests: Readonly<Record<string, Requests>> = {
       ...refusable,
     }),
   },
-  'unique-ids': { generate: () => ({ method: 'POST', path: '/ids', accept: member('id') }) },
+  'unique-ids': { generate: () => ({ method: 'POST', path: '/ids', accept: property('id') }) },
 };

@@ -4,7 +4,7 @@ import type pg from 'pg';
 import type { CallContext, ClientPlace } from '../index.ts';
 import type { PostgresOptions, Row } from './types.ts';
 
-export interface Answer {
+export interface QueryReply {
   /** Of the last statement. */
   readonly rows: Row[];
   /** What the server did in each statement, such as `COMMIT`. After the commit of a failed transaction, that is `ROLLBACK`. */
@@ -73,7 +73,7 @@ export class Connection {
     return !this.#isLost;
   }
 
-  async send(text: string, values: readonly unknown[] = []): Promise<Answer> {
+  async send(text: string, values: readonly unknown[] = []): Promise<QueryReply> {
     if (this.#isLost) throw new Error('the connection to the server was lost before this statement');
     this.#replicaIsBehind = false;
     // `pg` returns a list of results if there were several statements.

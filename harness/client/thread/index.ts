@@ -8,8 +8,8 @@ import { Worker } from 'node:worker_threads';
 import { isDefinite, type OperationError } from '../../../core/history/index.ts';
 import { messageOf } from '../../../core/util/message-of.ts';
 import type { Random } from '../../generator/index.ts';
+import { createAffinity } from '../affinity.ts';
 import type { NodePlace } from '../definition.ts';
-import { createHomes } from '../affinity.ts';
 import { Refusal } from '../refusal.ts';
 import type { ClientOperation, Endpoint, OperationMeaning, Outcome, WorkloadClient } from '../types.ts';
 import { heartbeatMs, type Order, type Reply, type ThreadData } from './messages.ts';
@@ -58,7 +58,7 @@ export async function startThreadClient(options: ThreadClientOptions): Promise<T
 class Client implements ThreadClient {
   readonly pureFunctions: readonly string[];
   readonly #options: ThreadClientOptions;
-  readonly #homes: ReturnType<typeof createHomes>;
+  readonly #affinity: ReturnType<typeof createAffinity>;
   readonly #open = new Map<number, (reply: Settled) => void>();
   #thread: Thread;
   #lastId = 0;
@@ -67,7 +67,7 @@ class Client implements ThreadClient {
 
   constructor(options: ThreadClientOptions) {
     this.#options = options;
-    this.#homes = createHomes(options.endpoints, options.random);
+    this.#affinity = createAffinity(options.endpoints, options.random);
     this.pureFunctions = Object.entries(options.workload.functions).flatMap(([name, { pure }]) => (pure === true ? [name] : []));
     this.#thread = this.#start();
   }
@@ -77,10 +77,10 @@ class Client implements ThreadClient {
   }
 
   async invoke(operation: ClientOperation, signal: AbortSignal): Promise<Outcome> {
-    const endpoint = this.#homes.of(operation.process);
+    const endpoint = this.#affinity.of(operation.process);
     const reply = await this.#order((id) => ({ does: 'invoke', id, operation, endpoint }), signal);
     const outcome = this.#outcomeOf(operation, reply, endpoint.node);
-    this.#homes.after(operation.process, outcome);
+    this.#affinity.after(operation.process, outcome);
     return outcome;
   }
 

@@ -5,7 +5,7 @@
 import { parentPort, workerData } from 'node:worker_threads';
 import { messageOf } from '../../../core/util/message-of.ts';
 import { loadDefaultExport } from '../../load-module.ts';
-import { type CallContext, type ClientMembers, callsFor, type InitialState, type OwnClient, type WorkloadCalls } from '../definition.ts';
+import { type CallContext, type ClientProperties, callsFor, type InitialState, type OwnClient, type WorkloadCalls } from '../definition.ts';
 import { importLibrary } from '../libraries.ts';
 import { Refusal } from '../refusal.ts';
 import { heartbeatMs, type Order, type Reply, type ThreadData } from './messages.ts';
@@ -25,19 +25,19 @@ process.on('unhandledRejection', strayError);
 /** Without a client, functions get the address of the node. */
 const addressOnly: OwnClient = { connect: (place) => place };
 
-interface Members extends ClientMembers {
+interface Properties extends ClientProperties {
   readonly calls: WorkloadCalls<unknown>;
 }
 
-async function load(): Promise<Members> {
-  const members = (await loadDefaultExport(file)) as ClientMembers;
+async function load(): Promise<Properties> {
+  const properties = (await loadDefaultExport(file)) as ClientProperties;
   const functions = Object.fromEntries(workload.functions.map((name) => [name, {}]));
-  const calls = callsFor(members, { name: workload.name, functions });
+  const calls = callsFor(properties, { name: workload.name, functions });
   if (calls === undefined) throw new Error(`${file} has no operations for the workload ${workload.name}`);
-  return { ...members, calls };
+  return { ...properties, calls };
 }
 
-function serve({ client = addressOnly, calls, teardown }: Members): void {
+function serve({ client = addressOnly, calls, teardown }: Properties): void {
   const sessions = new Sessions(client, nodes, strayError);
   const open = new Map<number, { abort(): void }>();
   const state: InitialState = { workload: workload.name, initial: workload.initial };

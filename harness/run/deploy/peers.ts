@@ -2,7 +2,7 @@
 
 import { defined } from '../../../core/util/defined.ts';
 import { httpUrl } from '../../../core/util/http-url.ts';
-import type { AttachedDriver, NodeAddress, NodePlace, OwnWay, RunDriver } from '../../../drivers/index.ts';
+import type { AttachedDriver, NodeAddress, NodePlace, ProxyRoute, RunDriver } from '../../../drivers/index.ts';
 import type { LinkProtocol, ProxyPlane } from '../../../proxy/index.ts';
 import { type Port, portsByName, type Target, type TargetNode } from '../../targets/index.ts';
 
@@ -49,7 +49,7 @@ export async function peersByName(options: PeersOptions): Promise<Peers> {
   const { target, driver, plane, nodes, places } = options;
   const { addresses } = driver;
   if (addresses === undefined) throw new Error(`nodes of the driver ${driver.name} have no addresses of their own`);
-  const ways = await openWays(options, {
+  const routes = await openRoutes(options, {
     addressOf: (node, port) => ({ host: placeOf(node, places).host, port }),
     portsOf({ name, role }) {
       const { port, ports = { main: port } } = placeOf(name, places);
@@ -59,9 +59,9 @@ export async function peersByName(options: PeersOptions): Promise<Peers> {
     listenHost: (node) => driver.listenHost(node),
     calledFrom: (node) => addresses.calledFrom?.(node),
     // Packet rules leave alone what a node sends to itself.
-    callsItself: addresses.steer === undefined,
+    callsItself: addresses.redirect === undefined,
   });
-  if (addresses.steer !== undefined) await addresses.steer(ways);
+  if (addresses.redirect !== undefined) await addresses.redirect(routes);
   else {
     for (const { name } of nodes) {
       for (const port of Object.values(placeOf(name, places).ports ?? {}))
@@ -86,11 +86,11 @@ interface Sites {
 }
 
 /** Opens a proxy for each caller of each port. */
-async function openWays(
+async function openRoutes(
   { plane, protocols, nodes }: Pick<PeersOptions, 'plane' | 'protocols' | 'nodes'>,
   { portsOf, addressOf, listenHost, calledFrom, callsItself }: Sites,
-): Promise<readonly OwnWay[]> {
-  const ways: OwnWay[] = [];
+): Promise<readonly ProxyRoute[]> {
+  const routes: ProxyRoute[] = [];
   for (const from of nodes) {
     for (const to of nodes.filter(({ name }) => callsItself || name !== from.name)) {
       for (const { port, protocol: spoken } of portsOf(to)) {
@@ -108,11 +108,11 @@ async function openWays(
           host: listenHost(from.name),
           ...defined({ protocol }),
         });
-        ways.push({ from: from.name, to: to.name, port, proxyPort: link.port });
+        routes.push({ from: from.name, to: to.name, port, proxyPort: link.port });
       }
     }
   }
-  return ways;
+  return routes;
 }
 
 /** Leads what nodes send each other through proxies, although they run already. */
@@ -121,12 +121,12 @@ export async function leadThroughProxies(
   options: Pick<PeersOptions, 'target' | 'plane' | 'protocols' | 'nodes'>,
 ): Promise<void> {
   const { ports = {} } = options.target;
-  const detours = await driver.openDetours();
+  const redirects = await driver.openRedirects();
   const portsOf = ({ role }: TargetNode): readonly Port[] => {
     const ofRole = ports[role];
     return ofRole === undefined ? [] : Object.values(portsByName(ofRole));
   };
-  await detours.steer(await openWays(options, { ...detours, portsOf, callsItself: false }));
+  await redirects.redirect(await openRoutes(options, { ...redirects, portsOf, callsItself: false }));
 }
 
 function placeOf(node: string, places: ReadonlyMap<string, NodePlace>): NodePlace {

@@ -34,7 +34,7 @@ const whole = {
 } as const;
 const names = Object.keys(whole) as (keyof typeof whole)[];
 
-it('returns the members that each of many requests had, and no others', () => {
+it('returns the properties that each of many requests had, and no others', () => {
   const store = trafficColumns();
   const requests = Array.from({ length: 10_000 }, (_, id) => ({
     ...(id % 3 === 0 ? whole : { ...plain, outcome: 'dropped' as const, faults: [] }),

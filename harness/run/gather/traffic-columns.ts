@@ -1,10 +1,10 @@
 /**
  * Keeps requests in columns. As objects, those of an hour need half a gigabyte of the heap. Here each of them is a small object that reads its
- * members from the columns, and equal texts are kept once.
+ * properties from the columns, and equal strings are kept once.
  */
 import type { TrafficRecord } from '../../../core/evidence/index.ts';
 
-/** Other values than numbers are texts and short lists, of which few are different. */
+/** Other values than numbers are strings and short lists, of which few are different. */
 const columns: Readonly<Record<keyof TrafficRecord, 'number' | 'value'>> = {
   id: 'number',
   edge: 'value',
@@ -40,7 +40,7 @@ const valueNames = names.filter((name) => columns[name] === 'value');
 const rowsOfBlock = 4096;
 
 interface Block {
-  /** `NaN` where a request has no such member. */
+  /** `NaN` where a request has no such property. */
   readonly numbers: Float64Array;
   /** Positions in `values`, which begins with `undefined`. */
   readonly positions: Uint32Array;
@@ -73,7 +73,7 @@ for (const [column, name] of valueNames.entries()) {
   });
 }
 
-/** Returns a function that stores a request, and returns an object with the same members. */
+/** Returns a function that stores a request, and returns an object with the same properties. */
 export function trafficColumns(): (record: TrafficRecord) => TrafficRecord {
   const values: unknown[] = [undefined];
   const known = new Map<unknown, number>();

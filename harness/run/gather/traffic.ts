@@ -6,7 +6,7 @@ import { trafficColumns } from './traffic-columns.ts';
 
 /**
  * Returns only the records that a checker reads. A long run has far more traffic than that, and all of it would fill the memory. `complete` may add
- * members to a record.
+ * properties to a record.
  */
 export async function readTraffic(
   file: string,

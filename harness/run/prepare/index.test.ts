@@ -7,7 +7,7 @@ import { resolveForTest } from '../../config/test-support/index.ts';
 import { registry } from '../../registry.ts';
 import { prepare as prepareRun } from './index.ts';
 
-/** Prepares a run with a minimal target definition and these additional members. */
+/** Prepares a run with a minimal target definition and these additional properties. */
 function prepare(workload: string, more: string) {
   const directory = mkdtempSync(path.join(tmpdir(), 'seamproof-prepare-'));
   onTestFinished(() => rmSync(directory, { recursive: true }));

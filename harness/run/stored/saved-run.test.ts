@@ -82,7 +82,7 @@ function append(): void {
   writeFileSync(path.join(directory, runFiles.signals), lines(signals));
 }
 
-/** Samples that were read share their times and names, so they are compared by their members. */
+/** Samples that were read share their times and names, so they are compared by their properties. */
 function withPlainSignals(run: FinishedRun): FinishedRun {
   const plain = run.report.evidence.signals.map(({ time, node, name, value }) => ({ time, node, name, ...defined({ value }) }));
   return { ...run, report: { ...run.report, evidence: { ...run.report.evidence, signals: plain } } };

@@ -34,7 +34,7 @@ type EvidenceHeader = Pick<RunEvidence, 'windows' | 'nodes' | 'replicas' | 'atta
 const runHeader = z.looseObject({
   schemaVersion: z.literal(1),
   config: resolvedConfigSchema,
-  // Earlier versions of the harness did not write these members.
+  // Earlier versions of the harness did not write these properties.
   summary: z.looseObject({
     remarks: z.array(z.string()).default([]),
     thresholds: z.array(z.looseObject({})).default([]),
@@ -103,7 +103,7 @@ export async function readRun(given: string, registry: Pick<Registry, 'checkers'
   });
 }
 
-/** Runs of the first release have no `nodes`, and have `fenceRefusal` instead of `target`. This adds the missing members. */
+/** Runs of the first release have no `nodes`, and have `fenceRefusal` instead of `target`. This adds the missing properties. */
 function withNodes(
   header: EvidenceHeader & { readonly fenceRefusal?: object },
   traffic: readonly TrafficRecord[],

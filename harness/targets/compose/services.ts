@@ -90,7 +90,7 @@ export function servicesIn(file: unknown, directory: string, values: Values): re
   }));
 }
 
-/** Compose splits a text as a shell does, but a line end is a space to it, and it expands nothing. */
+/** Compose splits a string as a shell does, but a line end is a space to it, and it expands nothing. */
 function wordsIn(text: string): readonly string[] {
   const found = text.replaceAll('\\\n', '').match(/(?:[^\s"'\\]|\\.|"(?:[^"\\]|\\.)*"|'[^']*'|["'])+/gs) ?? [];
   return found.map((word) =>

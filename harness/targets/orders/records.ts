@@ -28,7 +28,7 @@ export interface ShopRecords {
 /** The shop's own names for the states of an order, and what each means. */
 export type States = Readonly<Record<string, OrderStatus>>;
 
-/** Databases return large numbers as text. */
+/** Databases return large numbers as strings. */
 const cents = z.union(
   [
     z.int(),
@@ -51,7 +51,7 @@ const keyedRow = z.looseObject({ key: z.string('expected the key under which the
 const paymentRow = z.object({ order_id: id, kind: z.enum(['capture', 'refund']), cents, key });
 const followUpRow = z.object({ order_id: id });
 
-/** Throws an error that names `origin`, the member and the row. */
+/** Throws an error that names `origin`, the property and the row. */
 function parse<Row>(origin: string, schema: z.ZodType<Row>, row: unknown): Row {
   const { data, error } = schema.safeParse(row);
   const issue = error?.issues[0];
@@ -101,8 +101,8 @@ export async function readLedger(records: ShopRecords, states: States, addresses
     );
     for (const { name, orderIds } of followUps) requireOrderIds(`followUps.${name}`, orderIds, orders);
     const ledger = { orders, payments, events: [], followUps };
-    const unrest = unfinishedIn(ledger, waiting);
-    return unrest === '' ? ledger : { ...ledger, unrest };
+    const pendingWork = unfinishedIn(ledger, waiting);
+    return pendingWork === '' ? ledger : { ...ledger, unrest: pendingWork };
   }
   throw new Error(`the orders of the shop changed during each of ${readingsMax} readings`);
 }

@@ -48,7 +48,7 @@ describe('a shop', () => {
 });
 
 describe('the final state of a shop', () => {
-  it('is made of its rows, whether they have numbers or texts', async () => {
+  it('is made of its rows, whether they have numbers or strings', async () => {
     const ledger = await ledgerOf({ followUps: { invoice: rows({ order_id: 1 }) } });
     expect(ledger).toMatchObject({
       orders: [{ orderId: '1', status: 'CONFIRMED', amountCents: 250, idempotencyKey: 'k' }],

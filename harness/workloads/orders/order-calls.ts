@@ -20,7 +20,7 @@ export interface CancelOrderValue {
   readonly cancelKey: string;
 }
 
-/** Members that a target may leave out. Checkers compare them if they have the form that they have in `PlaceOrderValue`. */
+/** Properties that a target may leave out. Checkers compare them if they have the form that they have in `PlaceOrderValue`. */
 const details = { customer: z.unknown().exactOptional(), items: z.unknown().exactOptional(), rejection: z.unknown().exactOptional() };
 const orderAnswer = z.object({ orderId: z.string().min(1), status: orderStatus, amountCents: z.number(), ...details });
 const cancelAnswer = z.object({

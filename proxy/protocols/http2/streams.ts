@@ -1,5 +1,5 @@
 /** The requests in progress on a connection. Each has a stream, whose number is its id. */
-import type { Answer, Part, RequestHead } from '../../messages/index.ts';
+import type { Part, RequestHead, ResponseSummary } from '../../messages/index.ts';
 import { grpcAnswer, isGrpc, methodIn } from './grpc.ts';
 import type { Field } from './hpack/tables.ts';
 import { Malformed } from './malformed.ts';
@@ -117,13 +117,13 @@ export class Streams {
     return Buffer.concat(frames);
   }
 
-  #end(stream: number, answer: Answer): Meaning {
+  #end(stream: number, answer: ResponseSummary): Meaning {
     this.#requests.delete(stream);
     return { id: stream, isLast: true, answer };
   }
 }
 
-function answerOf({ isGrpc, status, grpcStatus }: Request): Answer {
+function answerOf({ isGrpc, status, grpcStatus }: Request): ResponseSummary {
   return grpcStatus !== undefined || (isGrpc && status === 200) ? grpcAnswer(grpcStatus) : { status };
 }
 

@@ -149,7 +149,7 @@ export class Requests {
   }
 }
 
-/** The first two texts in a body. Each ends with a zero byte. The last one may be cut off. */
+/** The first two strings in a body. Each ends with a zero byte. The last one may be cut off. */
 function textsIn(body: Buffer): readonly string[] {
   const end = body.indexOf(0);
   if (end === -1) return [body.toString()];

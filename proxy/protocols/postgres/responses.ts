@@ -1,5 +1,5 @@
 /** Finds the responses among the messages of a server, and how each request ended. */
-import type { Answer, Part } from '../../messages/index.ts';
+import type { Part, ResponseSummary } from '../../messages/index.ts';
 import type { Requests } from './requests.ts';
 import { Scanner, type Visitor } from './scanner.ts';
 
@@ -61,7 +61,7 @@ export class Responses {
     return isOver ? [...parts, { bytes: bytes.subarray(end), isOpaque: true }] : parts;
   }
 
-  #answerTo(method: string): Answer {
+  #answerTo(method: string): ResponseSummary {
     // A failed transaction can't be committed. The server says so in the name of what it did instead, and not in an error.
     const problem = this.#problem ?? (method === 'COMMIT' && this.#lastTag === 'ROLLBACK' ? this.#lastTag : undefined);
     return problem === undefined ? { status: 200 } : { status: 500, problem };

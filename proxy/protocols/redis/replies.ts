@@ -1,5 +1,5 @@
 /** Finds where each response ends, however deep its arrays are. */
-import type { Answer, Part } from '../../messages/index.ts';
+import type { Part, ResponseSummary } from '../../messages/index.ts';
 import { startsStream } from './command.ts';
 import type { Commands } from './commands.ts';
 import { type Line, numberIn, readLine } from './line.ts';
@@ -25,7 +25,7 @@ export class Replies {
   #bytesLeft = 0;
   /** The server sends this by itself. It answers nothing. */
   #isPush = false;
-  #answer: Answer | undefined;
+  #answer: ResponseSummary | undefined;
   /** What has arrived of an error that has a length before it. Absent: this response is none. */
   #problem: string | undefined;
 
@@ -119,7 +119,8 @@ export class Replies {
 }
 
 /** The first word of an error is its code. */
-const failure = (text: string): Answer => ({ status: 500, problem: text.split(/[\s\r]/, 1)[0] ?? '' });
+const failure = (text: string): ResponseSummary => ({ status: 500, problem: text.split(/[\s\r]/, 1)[0] ?? '' });
 
 /** A transaction whose watched keys were changed by another client did not happen. The server says so with a value that is nil. */
-const nilTo = (method: string | undefined): Answer | undefined => (method === 'EXEC' ? { status: 500, problem: 'nil' } : undefined);
+const nilTo = (method: string | undefined): ResponseSummary | undefined =>
+  method === 'EXEC' ? { status: 500, problem: 'nil' } : undefined;

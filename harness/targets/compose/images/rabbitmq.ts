@@ -24,7 +24,7 @@ export const rabbitmq: Image = {
       RABBITMQ_MNESIA_BASE: `${dataDirectory}/data`,
       RABBITMQ_LOG_BASE: `${dataDirectory}/log`,
       RABBITMQ_LOGS: '-',
-      // Idle threads of Erlang spin, and take the processor from other nodes.
+      // Idle threads of Erlang spin, and take the CPU from other nodes.
       RABBITMQ_SERVER_ADDITIONAL_ERL_ARGS: '+sbwt none +sbwtdcpu none +sbwtdio none',
     },
   }),

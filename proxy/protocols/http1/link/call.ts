@@ -13,7 +13,7 @@ import type { BodyFraming, BodyReader } from './framing/body-reader.ts';
 import { ResponseReader } from './framing/response.ts';
 import type { RequestCopy } from './request-copy.ts';
 
-export interface Call {
+export interface ProxiedCall {
   readonly request: RequestView;
   /** What a fault does to the request; `undefined` if no fault applies. */
   action: FaultAction | undefined;
@@ -41,7 +41,7 @@ export interface Call {
   respondedAt: number | undefined;
 }
 
-export function startCall(request: RequestView, framing: BodyFraming, action: FaultAction | undefined): Call {
+export function startCall(request: RequestView, framing: BodyFraming, action: FaultAction | undefined): ProxiedCall {
   return {
     request,
     action,
@@ -65,11 +65,11 @@ export function startCall(request: RequestView, framing: BodyFraming, action: Fa
 }
 
 /** Has the whole response arrived, and has the proxy passed all of it to the caller? */
-export function isAnswered(call: Call): boolean {
+export function isAnswered(call: ProxiedCall): boolean {
   return call.response.state === 'complete' && call.inbound.bytes === 0 && !withholdsResponse(call.action);
 }
 
-export function recordOf(call: Call, outcome: TrafficRecord['outcome'], endedAt: number): UnnumberedRecord {
+export function recordOf(call: ProxiedCall, outcome: TrafficRecord['outcome'], endedAt: number): UnnumberedRecord {
   const { request, response, forwardedAt, respondedAt } = call;
   const requestDigest = call.requestBody.state === 'complete' ? call.requestDigest.hex() : undefined;
   const responseDigest = response.digest();

@@ -23,7 +23,7 @@ import {
   withholdsRequest,
   withholdsResponse,
 } from './actions/index.ts';
-import { type Call, isAnswered, recordOf, startCall } from './call.ts';
+import { isAnswered, type ProxiedCall, recordOf, startCall } from './call.ts';
 import { type CalleeEvents, CalleeLink, type Departure } from './callee-link.ts';
 import { CallerLink } from './caller-link.ts';
 import { endingOf } from './ending.ts';
@@ -46,7 +46,7 @@ export interface ConnectionContext {
   /** The callee refused the connection. */
   refused(): void;
   /** Delivers the request of this call a second time; that delivery lives on when the connection is closed. */
-  deliverAgain(call: Call, copy: RequestCopy): void;
+  deliverAgain(call: ProxiedCall, copy: RequestCopy): void;
   /** Both sockets are closed and nothing is pending. */
   closed(connection: Connection): void;
 }
@@ -66,7 +66,7 @@ export class Connection implements CallerConnection {
   readonly #returnPath: ReturnPath;
   readonly #timers = new Timers();
   #link: CalleeLink;
-  #call: Call | undefined;
+  #call: ProxiedCall | undefined;
   readonly #unread: Intake;
   #mode: 'calls' | 'raw' | 'closing' | 'disposed' = 'calls';
   /** Directions that a fault has ended. What is sent there gets lost. */
@@ -151,7 +151,7 @@ export class Connection implements CallerConnection {
   }
 
   /** `bytes` begins with bytes of this request. `from` is the index after its head, or 0 if the head came earlier. */
-  #readRequest(call: Call, bytes: Buffer, from: number): void {
+  #readRequest(call: ProxiedCall, bytes: Buffer, from: number): void {
     const end = call.requestBody.read(bytes, from, (part) => {
       call.requestDigest.add(part);
       call.copy?.add(part);
@@ -172,7 +172,7 @@ export class Connection implements CallerConnection {
   }
 
   /** The caller will send nothing more, but a response can still reach it. */
-  #onCallerLeft(call: Call): void {
+  #onCallerLeft(call: ProxiedCall): void {
     call.callerLeft = !isAnswered(call);
     if (call.action !== undefined && (call.requestBody.state !== 'complete' || withholdsRequest(call.action))) {
       // If the proxy had a response of its own ready, it never sent it. The record must not show that response's status.
@@ -207,7 +207,7 @@ export class Connection implements CallerConnection {
     return new CalleeLink(this.#context.target, events, this.#context.directions);
   }
 
-  #releaseRequest(call: Call, passage: Passage): void {
+  #releaseRequest(call: ProxiedCall, passage: Passage): void {
     if (this.#call !== call || this.#mode !== 'calls') return;
     if (passage === 'reset') {
       this.#breakOff(call);
@@ -228,7 +228,7 @@ export class Connection implements CallerConnection {
     this.#regulate();
   }
 
-  #forwardRequest(call: Call): void {
+  #forwardRequest(call: ProxiedCall): void {
     if (!call.requestReleased) return;
     if (this.#link.state === 'closed') {
       // The link is closed although nothing of this request was sent, so the callee must have refused the connection.
@@ -250,7 +250,7 @@ export class Connection implements CallerConnection {
     if (nothingFollows && call.action === undefined && !socket.writableEnded) socket.end();
   }
 
-  #onForwarded(call: Call, writtenAt: number): void {
+  #onForwarded(call: ProxiedCall, writtenAt: number): void {
     call.forwardedAt = writtenAt;
     if (call.action?.does === 'repeat' && call.action.when === 'meanwhile') this.#deliverAgain(call);
     this.#settle(call);
@@ -267,7 +267,7 @@ export class Connection implements CallerConnection {
     });
   }
 
-  #refuse(call: Call): void {
+  #refuse(call: ProxiedCall): void {
     this.#finish(call, 'callee-refused');
     this.#closeCaller('reset');
   }
@@ -290,7 +290,7 @@ export class Connection implements CallerConnection {
     else this.#link.discard();
   }
 
-  #readResponse(call: Call, bytes: Buffer, at: number): void {
+  #readResponse(call: ProxiedCall, bytes: Buffer, at: number): void {
     if (call.responseBytes === 0) this.#returnPath.begin(call);
     const end = call.response.read(bytes);
     const { state } = call.response;
@@ -327,7 +327,7 @@ export class Connection implements CallerConnection {
   // --- Ends ----------------------------------------------------------------------------------------------------------------------
 
   /** Ends the request if nothing more can happen to it. */
-  #settle(call: Call, how: Departure = 'end'): void {
+  #settle(call: ProxiedCall, how: Departure = 'end'): void {
     if (call !== this.#call || this.#mode !== 'calls') return;
     const ending = endingOf(call, this.#link.state === 'closed' ? how : undefined);
     if (ending === undefined) return;
@@ -337,7 +337,7 @@ export class Connection implements CallerConnection {
   }
 
   /** Sends the fault's own response to the caller, once the request has arrived in full and the fault's delay is over. */
-  #sendInjected(call: Call): void {
+  #sendInjected(call: ProxiedCall): void {
     if (call.injected === undefined || call.requestBody.state !== 'complete') return;
     this.#caller.write(responseBytes(call.injected, call.request.method));
     this.#finish(call, 'completed');
@@ -347,7 +347,7 @@ export class Connection implements CallerConnection {
   }
 
   /** Ends the request because of a fault, and resets the caller's connection. */
-  #breakOff(call: Call, outcome: TrafficRecord['outcome'] = 'dropped'): void {
+  #breakOff(call: ProxiedCall, outcome: TrafficRecord['outcome'] = 'dropped'): void {
     if (this.#call !== call || this.#mode !== 'calls') return;
     this.#finish(call, call.callerLeft ? 'caller-closed' : outcome);
     this.#closeCaller('reset');
@@ -359,7 +359,7 @@ export class Connection implements CallerConnection {
     if (this.#call === undefined && this.#caller.ended) this.#closeBoth();
   }
 
-  #finish(call: Call, outcome: TrafficRecord['outcome']): void {
+  #finish(call: ProxiedCall, outcome: TrafficRecord['outcome']): void {
     this.#call = undefined;
     const isLost = outcome === 'completed' && this.#ended.has('response');
     this.#context.record(recordOf(call, isLost ? 'dropped' : outcome, this.#context.now()));
@@ -367,7 +367,7 @@ export class Connection implements CallerConnection {
   }
 
   /** Delivers the request a second time if a fault asks for it. Later calls do nothing. */
-  #deliverAgain(call: Call): void {
+  #deliverAgain(call: ProxiedCall): void {
     const { copy } = call;
     call.copy = undefined;
     if (copy !== undefined) this.#context.deliverAgain(call, copy);

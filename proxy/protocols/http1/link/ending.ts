@@ -1,7 +1,7 @@
 /** Decides when a request has ended, with which outcome, and whether the caller's connection is closed after it. */
 import type { TrafficRecord } from '../../../../core/evidence/index.ts';
 import { withholdsResponse } from './actions/index.ts';
-import type { Call } from './call.ts';
+import type { ProxiedCall } from './call.ts';
 import type { Departure } from './callee-link.ts';
 
 export interface Ending {
@@ -14,7 +14,7 @@ export interface Ending {
  * Returns `undefined` while the request is still in progress. `calleeLeft` tells how the callee's connection was closed; it is `undefined`
  * while that connection is open.
  */
-export function endingOf(call: Call, calleeLeft: Departure | undefined): Ending | undefined {
+export function endingOf(call: ProxiedCall, calleeLeft: Departure | undefined): Ending | undefined {
   if (!call.begun || call.inbound.bytes > 0) return undefined;
   const isComplete = call.response.state === 'complete';
   if (withholdsResponse(call.action)) return withheldEnding(call, calleeLeft);
@@ -27,7 +27,7 @@ export function endingOf(call: Call, calleeLeft: Departure | undefined): Ending 
  * The caller gets no part of this response, so it would take the next response for this one. The request is therefore the last on its
  * connection.
  */
-function withheldEnding(call: Call, calleeLeft: Departure | undefined): Ending | undefined {
+function withheldEnding(call: ProxiedCall, calleeLeft: Departure | undefined): Ending | undefined {
   const { state } = call.response;
   const isKnown = state === 'complete' ? call.forwardedAt !== undefined : state === 'malformed';
   if (calleeLeft === undefined && !isKnown) return undefined;

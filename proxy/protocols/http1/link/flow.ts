@@ -3,13 +3,13 @@
  * memory use stays limited.
  */
 import type { Socket } from 'node:net';
-import type { Call } from './call.ts';
+import type { ProxiedCall } from './call.ts';
 
 /** The proxy stops reading from a sender once it keeps this many bytes from it. */
 const backlogLimitBytes = 16 * 1024 * 1024;
 
 /** `unreadBytes`: the number of bytes from the caller that belong to no request in progress. */
-export function regulate(caller: Socket, callee: Socket, call: Call | undefined, unreadBytes: number): void {
+export function regulate(caller: Socket, callee: Socket, call: ProxiedCall | undefined, unreadBytes: number): void {
   const fromCaller = unreadBytes + (call?.outbound.bytes ?? 0);
   const calleeIsSlow = call?.begun === true && callee.writableNeedDrain;
   setPaused(caller, fromCaller >= backlogLimitBytes || calleeIsSlow);

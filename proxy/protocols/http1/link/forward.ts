@@ -1,9 +1,9 @@
 /** Writes the waiting bytes of a request to the callee. */
 import type { Socket } from 'node:net';
-import type { Call } from './call.ts';
+import type { ProxiedCall } from './call.ts';
 
 /** Calls `onForwarded` once the operating system has accepted the last byte of the request, with the time just before the write. */
-export function forwardRequest(call: Call, callee: Socket, now: () => number, onForwarded: (writtenAt: number) => void): void {
+export function forwardRequest(call: ProxiedCall, callee: Socket, now: () => number, onForwarded: (writtenAt: number) => void): void {
   const parts = call.outbound.take();
   if (parts.length === 0) return;
   call.begun = true;

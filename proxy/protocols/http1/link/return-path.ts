@@ -2,16 +2,16 @@
 import { orHealed } from '../../../bytes/healing.ts';
 import { endIfEndless } from '../../../endless.ts';
 import { responseDelay, type Wait, withholdsResponse } from './actions/index.ts';
-import type { Call } from './call.ts';
+import type { ProxiedCall } from './call.ts';
 import type { CallerLink } from './caller-link.ts';
 
 export interface ReturnEvents {
   /** A request that is over gets nothing more. */
-  isCurrent(call: Call): boolean;
+  isCurrent(call: ProxiedCall): boolean;
   /** The caller got something that was delayed. */
-  passed(call: Call): void;
+  passed(call: ProxiedCall): void;
   /** A fault loses this response, which seems to have no end. */
-  endless(call: Call): void;
+  endless(call: ProxiedCall): void;
 }
 
 export class ReturnPath {
@@ -26,7 +26,7 @@ export class ReturnPath {
   }
 
   /** Must be called before the first bytes of a response. */
-  begin(call: Call): void {
+  begin(call: ProxiedCall): void {
     if (call.action?.does === 'lose-response') {
       if (call.action.isHealed?.() === true) call.action = undefined;
       else {
@@ -43,7 +43,7 @@ export class ReturnPath {
     });
   }
 
-  send(call: Call, bytes: Buffer): void {
+  send(call: ProxiedCall, bytes: Buffer): void {
     if (withholdsResponse(call.action)) return;
     if (call.action?.does === 'slow') {
       call.inbound.push(bytes);
@@ -53,7 +53,7 @@ export class ReturnPath {
     else call.inbound.push(bytes);
   }
 
-  #write(call: Call, take: () => readonly Buffer[]): void {
+  #write(call: ProxiedCall, take: () => readonly Buffer[]): void {
     if (!this.#events.isCurrent(call)) return;
     for (const part of take()) this.#caller.write(part);
     this.#events.passed(call);

@@ -9,7 +9,7 @@ import { copyLabel } from '../../../../core/evidence/index.ts';
 import type { Directions, UnnumberedRecord } from '../../../protocol.ts';
 import { Timers } from '../../../timers.ts';
 import { copyRequest, repeatedBody } from './actions/index.ts';
-import { type Call, recordOf, startCall } from './call.ts';
+import { type ProxiedCall, recordOf, startCall } from './call.ts';
 import { type CalleeEvents, CalleeLink, type Departure } from './callee-link.ts';
 import type { RequestCopy } from './request-copy.ts';
 
@@ -29,7 +29,7 @@ const answerTimeoutMs = 30_000;
  * Starts the second delivery of a request that has arrived in full. Returns `undefined` if the fault asks for none, or if the request was
  * too large to keep.
  */
-export function deliverAgain(copy: RequestCopy, original: Call, context: DeliveryContext): SecondDelivery | undefined {
+export function deliverAgain(copy: RequestCopy, original: ProxiedCall, context: DeliveryContext): SecondDelivery | undefined {
   const { action, request } = original;
   const firstBody = copy.body();
   const body = firstBody === undefined ? undefined : repeatedBody(firstBody, action, original.response.status);
@@ -42,14 +42,14 @@ export function deliverAgain(copy: RequestCopy, original: Call, context: Deliver
 }
 
 export class SecondDelivery {
-  readonly #call: Call;
+  readonly #call: ProxiedCall;
   readonly #bytes: Buffer;
   readonly #context: DeliveryContext;
   readonly #link: CalleeLink;
   readonly #timers = new Timers();
   #ended = false;
 
-  constructor(call: Call, bytes: Buffer, context: DeliveryContext) {
+  constructor(call: ProxiedCall, bytes: Buffer, context: DeliveryContext) {
     this.#call = call;
     this.#bytes = bytes;
     this.#context = context;

@@ -148,7 +148,7 @@ function contrastLane(storm: StormOverTime, bug: string): Lane {
   return {
     title: 'The same storm without a budget',
     note: `requests a second, with ${bug}`,
-    description: `Requests of this run, and of the same load and stall with the planted bug ${bug}. The axis is logarithmic.`,
+    description: `Requests of this run, and of the same load and stall with the seeded bug ${bug}. The axis is logarithmic.`,
     heightPx: 110,
     domain: [1, top],
     kind: 'log',
