@@ -56,7 +56,7 @@ export function* generateHistory(shape: HistoryShape): Generator<Operation> {
   const keys = Array.from({ length: shape.keys }, (_, key) => `key-${key}`);
   let index = 0;
   let started = 0;
-  let stalePlanted = shape.staleReadAt === undefined;
+  let staleSeeded = shape.staleReadAt === undefined;
   let time = 0;
   const record = (client: BusyClient, type: OperationType, value: unknown): Operation => {
     time += 1 + below(1_000);
@@ -89,10 +89,10 @@ export function* generateHistory(shape: HistoryShape): Generator<Operation> {
     } else if (client.phase === 'invoked') client.phase = store.apply(client);
     else {
       let { type, value } = client.phase;
-      if (!stalePlanted && client.f === 'read' && started >= shape.operations * (shape.staleReadAt ?? 0)) {
+      if (!staleSeeded && client.f === 'read' && started >= shape.operations * (shape.staleReadAt ?? 0)) {
         const old = store.stale?.(client);
         if (old !== undefined) {
-          stalePlanted = true;
+          staleSeeded = true;
           type = 'ok';
           value = old;
         }
