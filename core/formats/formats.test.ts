@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { EdnError, parseEdn, plain } from './edn.ts';
-import { detectFormat, HistoryFormatError, type HistoryReading, parseHistory, readHistory } from './index.ts';
+import { detectFormat, HistoryFormatError, type HistoryReading, parseHistory, readHistoryChunks } from './index.ts';
 
 const jsonLine = (fields: object): string =>
   `${JSON.stringify({ index: 0, time: 1, process: 0, type: 'invoke', f: 'read', value: null, ...fields })}\n`;
@@ -9,7 +9,7 @@ async function readInChunks(text: string, size: number): Promise<HistoryReading>
   async function* chunks(): AsyncGenerator<string> {
     for (let at = 0; at < text.length; at += size) yield text.slice(at, at + size);
   }
-  return readHistory(chunks());
+  return readHistoryChunks(chunks());
 }
 
 function errorOf(read: () => unknown): HistoryFormatError {

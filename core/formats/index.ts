@@ -11,4 +11,4 @@ export { isPlainFailure } from './infer/missing-keys.ts';
 export { parseExactly } from './jsonl.ts';
 export type { EventList, OrderSource } from './order.ts';
 export { HistoryFormatError } from './raw-operation.ts';
-export { type HistoryReading, parseHistory, readHistory, readHistoryFile } from './read.ts';
+export { type HistoryReading, parseHistory, readHistoryChunks, readHistoryFile } from './read.ts';

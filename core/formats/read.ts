@@ -53,11 +53,11 @@ type OtherReading = Pick<HistoryReading, 'operations' | 'lines' | 'byTimes' | 'o
  * the file. Throws a `HistoryFormatError` with the line number if the file is malformed. An incomplete last line only gives a warning.
  */
 export async function readHistoryFile(path: string, format?: HistoryFormat): Promise<HistoryReading> {
-  return readHistory(readText(path), format);
+  return readHistoryChunks(readText(path), format);
 }
 
 /** Like `readHistoryFile`, but from any source of text. Models need each drain as dequeues; checkers of runs know it as it is. */
-export async function readHistory(chunks: AsyncIterable<string>, format?: HistoryFormat, drains?: 'kept'): Promise<HistoryReading> {
+export async function readHistoryChunks(chunks: AsyncIterable<string>, format?: HistoryFormat, drains?: 'kept'): Promise<HistoryReading> {
   const reader = new HistoryReader(format);
   for await (const chunk of chunks) reader.push(chunk);
   return reader.end(drains);

@@ -1,9 +1,9 @@
 /** Files that combine two awkward things, each of which the check handles by itself. */
 import { describe, expect, it } from 'vitest';
 import { looksIndependent, parseHistory } from '../../core/formats/index.ts';
-import { judgeHistory } from './judging.ts';
+import { violationNotes } from './explain/violation-notes.ts';
+import { judgeHistory } from './model.ts';
 import type { CheckSettings } from './settings.ts';
-import { violationNotes } from './violation-notes.ts';
 
 const call = (process: number, f: string, input: unknown, output: unknown, [from, to]: readonly number[] = [], type = 'ok') => [
   { process, type: 'invoke', f, value: input, time: from },

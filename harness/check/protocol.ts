@@ -5,7 +5,7 @@
 import type { LinearizabilityResult } from '../../checkers/index.ts';
 import type { HistoryFormat, OrderSource } from '../../core/formats/index.ts';
 import type { Story } from '../../reports/index.ts';
-import type { Hint } from './hints.ts';
+import type { Hint } from './explain/hints.ts';
 import type { CheckSettings, Partitioning } from './settings.ts';
 
 export interface CheckRequest {

@@ -9,7 +9,7 @@ import { type Random, randomFrom, randomHistory } from '../../checkers/lineariza
 import { vocabularies } from '../../checkers/linearizable/test-support/vocabularies.ts';
 import { parseHistory } from '../../core/formats/index.ts';
 import type { Operation } from '../../core/history/index.ts';
-import { judgeHistory } from './judging.ts';
+import { judgeHistory } from './model.ts';
 
 const histories = Number(process.env['ORACLE_HISTORIES'] ?? 2_000) / 10;
 

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { type HistoryReading, parseHistory } from '../../core/formats/index.ts';
 import { forms } from '../../core/formats/test-support/recorded.ts';
-import { judgeHistory } from './judging.ts';
+import { judgeHistory } from './model.ts';
 import type { CheckSettings } from './settings.ts';
 
 const write = (value: unknown, fields: object = {}) => ({ f: 'write', value, ...fields });

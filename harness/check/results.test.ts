@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { parseHistory } from '../../core/formats/index.ts';
 import { readCheckOptions } from '../cli/check/options.ts';
-import { judgeHistory } from './judging.ts';
+import { judgeHistory } from './model.ts';
 
 it.each<[string, string, string, string]>([
   ['owner-mutex', '"op":"acquire","value":"a","result":true', '"op":"acquire","value":"b","result":false', 'unknown'],

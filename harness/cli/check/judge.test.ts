@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { malformed } from './judge.ts';
+import { malformed } from '../../check/supervise.ts';
 
 const unknown = (f: string): unknown =>
   malformed('history.edn', 1, `the model cas-register has no function "${f}"; it knows read, write, cas`);

@@ -2,10 +2,10 @@
 import { type ModelName, modelNamed, models } from '../../../checkers/index.ts';
 import type { HistoryFormat } from '../../../core/formats/index.ts';
 import { defined } from '../../../core/util/defined.ts';
+import { initialByKeyOf, initialOf } from '../../check/initial-options.ts';
 import { type CheckSettings, orders, partitionings } from '../../check/settings.ts';
 import { parseDurationMs, suggest, UsageError } from '../../config/index.ts';
 import type { Arguments, Flag } from '../command.ts';
-import { initialByKeyOf, initialOf } from './initial-options.ts';
 import { isolationFlag, transactionModels } from './transactions/options.ts';
 
 export type { CheckSettings } from '../../check/settings.ts';

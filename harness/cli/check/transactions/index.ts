@@ -3,15 +3,15 @@ import path from 'node:path';
 import { Worker } from 'node:worker_threads';
 import { standardInput } from '../../../../core/history/text-file.ts';
 import { checkPage, isolationPart, loadReportClient } from '../../../../reports/index.ts';
+import { malformed, unreadable } from '../../../check/supervise.ts';
 import { freeReadingMs, longestDelayMs, stillReadingWords } from '../../../check/time-left.ts';
 import { exitCodeForVerdict } from '../../../config/index.ts';
 import type { Arguments, LightContext } from '../../command.ts';
 import { findHistory } from '../input.ts';
-import { malformed, unreadable } from '../judge.ts';
 import { savePage } from '../save-page.ts';
+import { describeIsolation, describeUnread, factsOf, jsonOf, storyOf } from '../transaction-words.ts';
 import { readTransactionOptions, type TransactionOptions } from './options.ts';
 import type { TransactionsDone, TransactionsMessage, TransactionsRequest } from './protocol.ts';
-import { describeIsolation, describeUnread, factsOf, jsonOf, storyOf } from './words.ts';
 
 export async function checkTransactions(args: Arguments, { io, known, workingDirectory }: LightContext): Promise<number> {
   const options = readTransactionOptions(args);

@@ -2,9 +2,9 @@
 import { type Checker, pairPositions, timesApart } from '../../checkers/index.ts';
 import { type EventList, HistoryFormatError, looksIndependent, splitIndependent } from '../../core/formats/index.ts';
 import type { CheckResult, Operation } from '../../core/history/index.ts';
-import { plainRemovals } from './empty-words.ts';
-import { emptyWhereMissing, readsOnlyFrom } from './missing-objects.ts';
-import type { PlainReads } from './read-values.ts';
+import { normaliseRemovals } from './normalise/empty-words.ts';
+import { emptyWhereMissing, readsOnlyFrom } from './normalise/missing-objects.ts';
+import type { Normalised } from './normalise/read-values.ts';
 import type { CheckSettings } from './settings.ts';
 
 export type Judge = (history: readonly Operation[]) => Promise<CheckResult>;
@@ -13,11 +13,11 @@ export type Judge = (history: readonly Operation[]) => Promise<CheckResult>;
  * Takes keys out of `[key value]`, and replaces words such as `"empty"` and reads that found nothing. Throws a `HistoryFormatError` if the events
  * are no history.
  */
-export function plainHistory({ name }: Checker, events: EventList, { partition, nilReads }: CheckSettings): PlainReads {
+export function plainHistory({ name }: Checker, events: EventList, { partition, nilReads }: CheckSettings): Normalised {
   const paired = pairPositions(events.operations);
   if ('problem' in paired) throw new HistoryFormatError(events.lines[paired.problem.position] ?? 0, paired.problem.message);
   const hasPairs = partition === undefined ? looksIndependent(events.operations) : partition === 'tuple';
-  const plain = plainRemovals((hasPairs ? splitIndependent(events) : events).operations, undefined);
+  const plain = normaliseRemovals((hasPairs ? splitIndependent(events) : events).operations, undefined);
   return nilReads === 'value' && readsOnlyFrom(name, plain.operations) ? emptyWhereMissing(plain, name) : plain;
 }
 

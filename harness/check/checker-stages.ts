@@ -1,17 +1,23 @@
 /** Judges a history file with a checker of runs. The rules for order, missing lines and time are those of the check with a model. */
-import type { Checker } from '../../../checkers/index.ts';
-import { type EventList, type HistoryFormat, HistoryFormatError, type HistoryReading, readHistory } from '../../../core/formats/index.ts';
-import type { CheckResult } from '../../../core/history/index.ts';
-import { readText } from '../../../core/history/text-file.ts';
-import { defined } from '../../../core/util/defined.ts';
-import { judgeReadings } from '../../check/all-readings.ts';
-import { differingOrdersWords } from '../../check/both-orders.ts';
-import { type Judge, judgeRefusals, judgeTies, plainHistory } from '../../check/checker-meanings.ts';
-import { withTornLine } from '../../check/cut-off.ts';
-import type { CheckSettings } from '../../check/settings.ts';
-import { afterReading, freeReadingMs, longestDelayMs, stillReadingWords } from '../../check/time-left.ts';
-import type { CheckInput } from './input.ts';
-import { malformed, unreadable } from './judge.ts';
+import type { Checker } from '../../checkers/index.ts';
+import {
+  type EventList,
+  type HistoryFormat,
+  HistoryFormatError,
+  type HistoryReading,
+  readHistoryChunks,
+} from '../../core/formats/index.ts';
+import type { CheckResult } from '../../core/history/index.ts';
+import { readText } from '../../core/history/text-file.ts';
+import { defined } from '../../core/util/defined.ts';
+import type { CheckInput } from '../cli/check/input.ts';
+import { differingOrdersWords } from './both-orders.ts';
+import { type Judge, judgeRefusals, judgeTies, plainHistory } from './checker-ties.ts';
+import { withTornLine } from './cut-off.ts';
+import { judgeReadings } from './interpretations.ts';
+import type { CheckSettings } from './settings.ts';
+import { malformed, unreadable } from './supervise.ts';
+import { afterReading, freeReadingMs, longestDelayMs, stillReadingWords } from './time-left.ts';
 
 interface FileRequest extends CheckInput {
   /** The name of the file as the user wrote it. */
@@ -88,7 +94,7 @@ async function readInTime({ file, given, format, settings }: FileRequest): Promi
     }
   }
   try {
-    return await Promise.race([readHistory(untilLate(), format, 'kept'), late]);
+    return await Promise.race([readHistoryChunks(untilLate(), format, 'kept'), late]);
   } catch (error) {
     throw explained(error, given);
   } finally {

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { forms } from '../../core/formats/test-support/recorded.ts';
-import { judgeHistory } from './judging.ts';
+import { judgeHistory } from './model.ts';
 import type { CheckSettings } from './settings.ts';
 
 const write = (value: unknown, result?: unknown) => ({ f: 'write', value, result });

@@ -7,7 +7,7 @@ import {
   levelImplies,
   levelPromises,
   type NamedTransaction,
-} from '../../../../checkers/isolation/index.ts';
+} from '../../../checkers/isolation/index.ts';
 import {
   escapeLine,
   formatCount,
@@ -17,9 +17,9 @@ import {
   plural,
   verdictMark,
   verdictTone,
-} from '../../../../reports/index.ts';
-import { exitCodeForVerdict } from '../../../config/index.ts';
-import type { TransactionsDone } from './protocol.ts';
+} from '../../../reports/index.ts';
+import { exitCodeForVerdict } from '../../config/index.ts';
+import type { TransactionsDone } from './transactions/protocol.ts';
 
 type Paint = ReturnType<typeof painter>;
 

@@ -2,9 +2,9 @@
  * Guesses what an earlier run left in a queue, a stack, a set, a log or several registers: the values that operations returned, although no
  * operation had put them there. The caller has to judge the history again to find out whether the guess explains it.
  */
-import type { Model } from '../../checkers/index.ts';
-import type { Operation } from '../../core/history/index.ts';
-import { groupBy } from '../../core/util/group-by.ts';
+import type { Model } from '../../../checkers/index.ts';
+import type { Operation } from '../../../core/history/index.ts';
+import { groupBy } from '../../../core/util/group-by.ts';
 
 /** A longer list would not help a reader. */
 const mostValues = 100;

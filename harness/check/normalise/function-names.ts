@@ -1,5 +1,5 @@
 /** Finds the functions of the model in a history whose recorder gave them other names, such as `compare-and-set`, `register/write` or `GET`. */
-import type { Operation } from '../../core/history/index.ts';
+import type { Operation } from '../../../core/history/index.ts';
 
 /** Words for the same function. Which of them is meant depends on the model. */
 const sameFunction: readonly (readonly string[])[] = [
@@ -15,7 +15,7 @@ const sameFunction: readonly (readonly string[])[] = [
   ['dec', 'decr', 'decrement'],
 ];
 
-export function plainFunctions(operations: readonly Operation[], functions: readonly string[]): readonly Operation[] {
+export function normaliseFunctions(operations: readonly Operation[], functions: readonly string[]): readonly Operation[] {
   const names = new Map(functions.map((name) => [name, name]));
   const nameOf = (f: string): string => {
     const known = names.get(f);

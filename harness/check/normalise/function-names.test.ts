@@ -1,13 +1,13 @@
 import { describe, expect, it } from 'vitest';
-import { type ModelName, models } from '../../checkers/index.ts';
-import { parseHistory } from '../../core/formats/index.ts';
-import { readCheckOptions } from '../cli/check/options.ts';
-import { judgeHistory } from './judging.ts';
-import { plainFunctions } from './plain-functions.ts';
+import { type ModelName, models } from '../../../checkers/index.ts';
+import { parseHistory } from '../../../core/formats/index.ts';
+import { readCheckOptions } from '../../cli/check/options.ts';
+import { judgeHistory } from '../model.ts';
+import { normaliseFunctions } from './function-names.ts';
 
 function functionIn(model: ModelName, f: string): string | undefined {
   const { operations } = parseHistory(JSON.stringify({ process: 0, type: 'invoke', f, value: 1 }));
-  return plainFunctions(operations, models[model].functions)[0]?.f;
+  return normaliseFunctions(operations, models[model].functions)[0]?.f;
 }
 
 describe('a function is found by another name', () => {
@@ -52,7 +52,7 @@ describe('a counter', () => {
 describe('the argument of a compare-and-set', () => {
   const argument = (value: unknown): unknown => {
     const { operations } = parseHistory(JSON.stringify({ process: 0, type: 'invoke', f: 'cas', value }));
-    return plainFunctions(operations, models['cas-register'].functions)[0]?.value;
+    return normaliseFunctions(operations, models['cas-register'].functions)[0]?.value;
   };
 
   it('may have names', () => {

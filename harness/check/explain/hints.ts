@@ -2,14 +2,14 @@
  * Finds other settings under which an invalid history is valid. Other tools have other defaults: Knossos accepts every read of nil, and its
  * users often begin with 0. A hint is never a guess: the history was judged again with these settings.
  */
-import { type LinearizabilityResult, modelsFromAnyState } from '../../checkers/index.ts';
-import { shortText } from '../../core/history/short-value.ts';
-import { defined } from '../../core/util/defined.ts';
-import { countNilReads, type Judged, type Judging, judgeHistory } from './judging.ts';
+import { type LinearizabilityResult, modelsFromAnyState } from '../../../checkers/index.ts';
+import { shortText } from '../../../core/history/short-value.ts';
+import { defined } from '../../../core/util/defined.ts';
+import { countNilReads, type Judging, judgeHistory, type ModelOutcome } from '../model.ts';
+import { modelFor } from '../model-for.ts';
+import type { CheckSettings } from '../settings.ts';
 import { statesLeftOver } from './left-over.ts';
-import { modelFor } from './model-for.ts';
 import { nearViolation } from './near-violation.ts';
-import type { CheckSettings } from './settings.ts';
 
 export interface Hint {
   /** The flags to add to the command. Absent: a value is too long to show. */
@@ -33,7 +33,12 @@ interface Alternative {
 }
 
 /** `violation`: the result under `settings`. `timeMs`: the time limit for all trials together. */
-export async function findHint(judging: Judging, settings: CheckSettings, violation: Judged, timeMs: number): Promise<Hint | undefined> {
+export async function findHint(
+  judging: Judging,
+  settings: CheckSettings,
+  violation: ModelOutcome,
+  timeMs: number,
+): Promise<Hint | undefined> {
   const alternatives = alternativesTo(settings, violation);
   const { key } = violation.result;
   // In a run of the harness, the meaning of a read and the initial state are known.
@@ -95,7 +100,7 @@ async function oneOf(settings: CheckSettings, alternatives: readonly Alternative
   return unclear;
 }
 
-function alternativesTo(settings: CheckSettings, violation: Judged): readonly Alternative[] {
+function alternativesTo(settings: CheckSettings, violation: ModelOutcome): readonly Alternative[] {
   const { initial, anyInitial, initialByKey, nilReads, failedCas } = settings;
   const found: Alternative[] = [];
   const isInitialGiven = initial !== undefined || anyInitial === true || initialByKey !== undefined;
@@ -111,7 +116,7 @@ function alternativesTo(settings: CheckSettings, violation: Judged): readonly Al
   return found;
 }
 
-function otherInitial(settings: CheckSettings, { events }: Judged): readonly Alternative[] {
+function otherInitial(settings: CheckSettings, { events }: ModelOutcome): readonly Alternative[] {
   const model = modelFor(settings);
   if ((modelsFromAnyState as readonly string[]).includes(model.name)) return [anyState];
   const states = statesLeftOver(events.operations, model);

@@ -1,8 +1,8 @@
 /** Cuts the operations around a violation out of a long history, so that a question about them takes little time. */
 import { isDeepStrictEqual } from 'node:util';
-import type { EventList } from '../../core/formats/index.ts';
-import { NEMESIS, type Operation } from '../../core/history/index.ts';
-import { isOnKey, type Judged } from './judging.ts';
+import type { EventList } from '../../../core/formats/index.ts';
+import { NEMESIS, type Operation } from '../../../core/history/index.ts';
+import { isOnKey, type ModelOutcome } from '../model.ts';
 
 /** How many events of the violated object to keep on each side, at least. */
 const REACH = 2_000;
@@ -11,7 +11,7 @@ const REACH = 2_000;
  * The part asks less than the whole: an operation that is open at one of its ends has an unknown outcome in it. So if no initial state explains the
  * part, none explains the whole. `undefined`: there is no such part, or it would save no time.
  */
-export function nearViolation({ events, result: { key, firstImpossible } }: Judged): EventList | undefined {
+export function nearViolation({ events, result: { key, firstImpossible } }: ModelOutcome): EventList | undefined {
   const { operations, lines } = events;
   const isWanted = key === undefined ? () => true : isOnKey(key);
   const own: number[] = [];

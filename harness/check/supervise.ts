@@ -1,14 +1,14 @@
 /** Runs the check and returns its result, in a worker thread if it takes long. Running out of memory or time gives the verdict unknown. */
 import { statSync } from 'node:fs';
 import { Worker } from 'node:worker_threads';
-import { modelNamed } from '../../../checkers/index.ts';
-import { standardInput } from '../../../core/history/text-file.ts';
-import { checkHistory } from '../../check/checking.ts';
-import type { CheckDone, CheckMessage, CheckRequest } from '../../check/protocol.ts';
-import { freeReadingMs, longestDelayMs, stillReadingWords } from '../../check/time-left.ts';
-import { UsageError } from '../../config/index.ts';
-import { modelNames } from './options.ts';
-import { type CheckProgress, startProgress } from './progress.ts';
+import { modelNamed } from '../../checkers/index.ts';
+import { standardInput } from '../../core/history/text-file.ts';
+import { modelNames } from '../cli/check/options.ts';
+import { type CheckProgress, startProgress } from '../cli/check/progress.ts';
+import { UsageError } from '../config/index.ts';
+import type { CheckDone, CheckMessage, CheckRequest } from './protocol.ts';
+import { checkHistory } from './stages.ts';
+import { freeReadingMs, longestDelayMs, stillReadingWords } from './time-left.ts';
 
 /** The search stops itself at its time limit, but its preparation doesn't. The thread is stopped this long after the limit. */
 const graceMs = 3_000;
@@ -49,7 +49,7 @@ async function judgeSmall({ settings, ...request }: CheckRequest): Promise<Check
 async function judgeInThread(request: CheckRequest, io: Parameters<typeof startProgress>[0], quiet: boolean): Promise<CheckDone> {
   const progress = startProgress(io, { quiet, timeLimitMs: request.settings.timeMs });
   const extension = import.meta.url.endsWith('.ts') ? 'ts' : 'js';
-  const worker = new Worker(new URL(`../../check/worker.${extension}`, import.meta.url), { workerData: request });
+  const worker = new Worker(new URL(`./worker.${extension}`, import.meta.url), { workerData: request });
   try {
     return await outcomeOf(worker, request, progress);
   } finally {

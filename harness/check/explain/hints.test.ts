@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
-import { parseHistory } from '../../core/formats/index.ts';
-import { readCheckOptions } from '../cli/check/options.ts';
+import { parseHistory } from '../../../core/formats/index.ts';
+import { readCheckOptions } from '../../cli/check/options.ts';
+import { type Judging, judgeHistory } from '../model.ts';
 import { findHint } from './hints.ts';
-import { type Judging, judgeHistory } from './judging.ts';
 
 /** Operations of one client, one after another: `write 3`, `read 3`, `x read null`. */
 function historyOf(...steps: readonly string[]): string {

@@ -1,19 +1,19 @@
 /** Reads a history into operations, judges them, and explains a violation. */
 import { allowedResults, type LinearizabilityOptions } from '../../checkers/index.ts';
 import { type EventColumns, readingOf } from '../../core/formats/fast/columns/index.ts';
-import { type HistoryReading, looksIndependent, readHistory } from '../../core/formats/index.ts';
+import { type HistoryReading, looksIndependent, readHistoryChunks } from '../../core/formats/index.ts';
 import type { Operation } from '../../core/history/index.ts';
 import { readText } from '../../core/history/text-file.ts';
 import { defined } from '../../core/util/defined.ts';
 import { type Story, tellStory } from '../../reports/index.ts';
 import { withTornLine } from './cut-off.ts';
-import { findHint } from './hints.ts';
-import { countNilReads, type Judged, type Judging, judgeHistory, optionsFor } from './judging.ts';
+import { findHint } from './explain/hints.ts';
+import { warningsFor } from './explain/notes.ts';
+import { violationNotes } from './explain/violation-notes.ts';
+import { countNilReads, type Judging, judgeHistory, type ModelOutcome, optionsFor } from './model.ts';
 import { type CheckDone, type CheckRequest, reportEveryCharacters, type Send } from './protocol.ts';
 import type { Partitioning } from './settings.ts';
 import { afterReading, withWholeLimit } from './time-left.ts';
-import { violationNotes } from './violation-notes.ts';
-import { warningsFor } from './warnings.ts';
 
 /** Time limit for finding the results that the impossible operation could have had. A shorter time limit of the check applies here too. */
 const explainMs = 5_000;
@@ -28,13 +28,13 @@ export async function checkOperations(
   columnsMs: number,
 ): Promise<void> {
   const readingSince = performance.now();
-  const given = columns === undefined ? await readHistory(readWithProgress(request.file, send), request.format) : readingOf(columns);
+  const given = columns === undefined ? await readHistoryChunks(readWithProgress(request.file, send), request.format) : readingOf(columns);
   const readMs = columnsMs + performance.now() - readingSince;
   const settings = afterReading(request.settings, readMs);
   const partition = partitioningOf(request, given);
   const checkingSince = performance.now();
   const judging: Judging = { reading: given, partition, isRun: request.onlyKnown };
-  const doneWith = (judged: Judged, checkMs: number, more: Pick<CheckDone, 'story' | 'hint'> = {}): CheckDone => ({
+  const doneWith = (judged: ModelOutcome, checkMs: number, more: Pick<CheckDone, 'story' | 'hint'> = {}): CheckDone => ({
     kind: 'done',
     format: given.format,
     ...defined({ order: given.order }),
@@ -70,7 +70,7 @@ export async function checkOperations(
   send(doneWith(judged, checkMs, { ...story, ...defined({ hint }) }));
 }
 
-function problemLineOf({ events, result }: Judged): number | undefined {
+function problemLineOf({ events, result }: ModelOutcome): number | undefined {
   return result.reason?.kind === 'invalid-history' ? events.lines[result.reason.position] : undefined;
 }
 
@@ -93,7 +93,7 @@ async function* readWithProgress(file: string, send: Send): AsyncGenerator<strin
 }
 
 function storyOf(
-  { events, result, initialStates }: Judged,
+  { events, result, initialStates }: ModelOutcome,
   given: LinearizabilityOptions<unknown>,
   isInitialUnknown: boolean,
   send: Send,

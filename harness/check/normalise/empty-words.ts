@@ -1,6 +1,6 @@
 /** Understands removals that say in words that nothing was there, such as `dequeue → "empty"`. Models expect `null`. */
-import type { Operation } from '../../core/history/index.ts';
-import type { PlainReads } from './read-values.ts';
+import type { Operation } from '../../../core/history/index.ts';
+import type { Normalised } from './read-values.ts';
 
 const removals: ReadonlySet<string> = new Set(['dequeue', 'pop']);
 const words: ReadonlySet<unknown> = new Set(['', 'empty', 'nil', 'null', 'none', 'nothing']);
@@ -8,7 +8,7 @@ const words: ReadonlySet<unknown> = new Set(['', 'empty', 'nil', 'null', 'none',
 const wordOf = (value: unknown): unknown => (typeof value === 'string' ? value.toLowerCase() : undefined);
 
 /** A word that was put in is a value. */
-export function plainRemovals(operations: readonly Operation[], initial: unknown): PlainReads {
+export function normaliseRemovals(operations: readonly Operation[], initial: unknown): Normalised {
   const inserted = new Set<unknown>(Array.isArray(initial) ? initial.map(wordOf) : []);
   for (const { type, f, value } of operations) if (type === 'invoke' && !removals.has(f)) inserted.add(wordOf(value));
   const saysEmpty = ({ type, f, value }: Operation): boolean =>

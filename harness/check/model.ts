@@ -10,19 +10,19 @@ import {
 import { type EventList, type HistoryReading, splitIndependent } from '../../core/formats/index.ts';
 import { NEMESIS, type Operation } from '../../core/history/index.ts';
 import { defined } from '../../core/util/defined.ts';
-import { judgeReadings, type ReadingVerdict, withKnownValues } from './all-readings.ts';
 import { judgeOrders } from './both-orders.ts';
 import { mayHaveDoubts, unlessInDoubt } from './doubts.ts';
-import { plainRemovals } from './empty-words.ts';
-import { namedOwners } from './lock-owners.ts';
-import { emptyWhereMissing } from './missing-objects.ts';
+import { judgeReadings, type ReadingVerdict, withKnownValues } from './interpretations.ts';
 import { modelFor } from './model-for.ts';
-import { plainFunctions } from './plain-functions.ts';
-import { type PlainReads, plainReads, unwrappedReads } from './read-values.ts';
+import { normaliseRemovals } from './normalise/empty-words.ts';
+import { normaliseFunctions } from './normalise/function-names.ts';
+import { namedOwners } from './normalise/lock-owners.ts';
+import { emptyWhereMissing } from './normalise/missing-objects.ts';
+import { type Normalised, normaliseReads, unwrappedReads } from './normalise/read-values.ts';
+import { normaliseVersions } from './normalise/versions.ts';
 import type { CheckSettings, Partitioning } from './settings.ts';
-import { plainVersions } from './versions.ts';
 
-export interface Judged {
+export interface ModelOutcome {
   /** The operations that were judged, and how they differ from the recorded ones. */
   readonly events: EventList & { readonly notes?: readonly string[]; readonly nilReads?: number };
   readonly result: LinearizabilityResult;
@@ -38,10 +38,10 @@ export interface Judging {
   /** Judges only the operations on this key. */
   readonly key?: string;
   readonly onBegin?: (operations: number) => void;
-  readonly onViolation?: (judged: Judged) => void;
+  readonly onViolation?: (judged: ModelOutcome) => void;
 }
 
-export async function judgeHistory(judging: Judging, settings: CheckSettings, evidence: 'full' | 'none' = 'full'): Promise<Judged> {
+export async function judgeHistory(judging: Judging, settings: CheckSettings, evidence: 'full' | 'none' = 'full'): Promise<ModelOutcome> {
   const reading = withKnownValues(judging.reading, settings);
   if (reading.guesses === undefined) return judgeReading({ ...judging, reading }, settings, evidence);
   const deadline = performance.now() + settings.timeMs;
@@ -64,7 +64,7 @@ export async function judgeHistory(judging: Judging, settings: CheckSettings, ev
   return explained.result.verdict === 'invalid' ? explained : judged.found;
 }
 
-function verdictOf({ events: { operations, lines }, result: { verdict, reason, firstImpossible } }: Judged): ReadingVerdict {
+function verdictOf({ events: { operations, lines }, result: { verdict, reason, firstImpossible } }: ModelOutcome): ReadingVerdict {
   return {
     verdict,
     isCutShort: reason?.kind === 'time-limit' || reason?.kind === 'memory-limit',
@@ -73,7 +73,7 @@ function verdictOf({ events: { operations, lines }, result: { verdict, reason, f
   };
 }
 
-function judgeReading(judging: Judging, settings: CheckSettings, evidence: 'full' | 'none'): Promise<Judged> {
+function judgeReading(judging: Judging, settings: CheckSettings, evidence: 'full' | 'none'): Promise<ModelOutcome> {
   const { reading, onBegin, onViolation } = judging;
   // If the verdict has to hold under two orders, a violation under one of them decides nothing.
   const decidesAlone = (reading.byTimes === undefined || settings.order !== undefined) && !mayHaveDoubts(reading, settings);
@@ -116,28 +116,28 @@ export function optionsFor(
   };
 }
 
-function eventsFor({ reading, partition, isRun, key }: Judging, settings: CheckSettings, list: EventList): Judged['events'] {
+function eventsFor({ reading, partition, isRun, key }: Judging, settings: CheckSettings, list: EventList): ModelOutcome['events'] {
   const model = modelFor(settings);
   const split: EventList = partition === 'tuple' ? splitIndependent({ ...reading, ...list }) : list;
   if (isRun) return selected(split, isKnownTo(model));
-  const named = plainFunctions(split.operations, model.functions);
-  const plain = plainOperations(named, model.name, settings.initial);
+  const named = normaliseFunctions(split.operations, model.functions);
+  const plain = normaliseValues(named, model.name, settings.initial);
   const { operations, ...changes } = settings.nilReads === 'value' ? emptyWhereMissing(plain, model.name) : plain;
   const written = settings.writeAnswers === 'value' ? (otherValues(operations, model)[0]?.operations ?? operations) : operations;
   const events = { operations: written, lines: split.lines };
   return { ...(key === undefined ? events : selected(events, isOnKey(key))), ...changes };
 }
 
-function plainOperations(operations: readonly Operation[], model: string, initial: unknown): PlainReads {
+function normaliseValues(operations: readonly Operation[], model: string, initial: unknown): Normalised {
   switch (model) {
     case 'register':
     case 'cas-register':
-      return plainRegister(operations, initial);
+      return normaliseRegister(operations, initial);
     case 'fifo-queue':
     case 'unordered-queue':
-      return plainCollection(operations, 'dequeue', initial);
+      return normaliseCollection(operations, 'dequeue', initial);
     case 'stack':
-      return plainCollection(operations, 'pop', initial);
+      return normaliseCollection(operations, 'pop', initial);
     case 'key-value':
     case 'key-value-store':
       return unwrappedReads(operations, 'get');
@@ -150,15 +150,15 @@ function plainOperations(operations: readonly Operation[], model: string, initia
   }
 }
 
-function plainRegister(operations: readonly Operation[], initial: unknown): PlainReads {
-  const unversioned = plainVersions(operations);
-  const { operations: plain, notes } = plainReads(unversioned.operations, initial);
+function normaliseRegister(operations: readonly Operation[], initial: unknown): Normalised {
+  const unversioned = normaliseVersions(operations);
+  const { operations: plain, notes } = normaliseReads(unversioned.operations, initial);
   return { operations: plain, notes: [...unversioned.notes, ...notes] };
 }
 
-function plainCollection(operations: readonly Operation[], removes: string, initial: unknown): PlainReads {
+function normaliseCollection(operations: readonly Operation[], removes: string, initial: unknown): Normalised {
   const unwrapped = unwrappedReads(operations, removes, Array.isArray(initial) ? initial : []);
-  const { operations: plain, notes } = plainRemovals(unwrapped.operations, initial);
+  const { operations: plain, notes } = normaliseRemovals(unwrapped.operations, initial);
   return { operations: plain, notes: [...unwrapped.notes, ...notes] };
 }
 
@@ -185,7 +185,7 @@ export function isOnKey(wanted: string): (operation: Operation) => boolean {
 }
 
 /** Counts the reads that returned `null`. Their meaning depends on `--nil-reads`. */
-export function countNilReads({ events }: Judged): number {
+export function countNilReads({ events }: ModelOutcome): number {
   let count = events.nilReads ?? 0;
   for (const { type, f, value } of events.operations) if (type === 'ok' && readsNil(f, value)) count++;
   return count;

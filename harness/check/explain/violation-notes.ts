@@ -1,11 +1,11 @@
 /** Notes for a violation whose explanation would mislead without them. */
-import type { HistoryReading } from '../../core/formats/index.ts';
-import { NEMESIS, type Operation, shortText } from '../../core/history/index.ts';
-import type { Judged } from './judging.ts';
-import type { CheckSettings, Partitioning } from './settings.ts';
+import type { HistoryReading } from '../../../core/formats/index.ts';
+import { NEMESIS, type Operation, shortText } from '../../../core/history/index.ts';
+import type { ModelOutcome } from '../model.ts';
+import type { CheckSettings, Partitioning } from '../settings.ts';
 
 export function violationNotes(
-  judged: Judged,
+  judged: ModelOutcome,
   reading: Pick<HistoryReading, 'drainLines'>,
   settings: CheckSettings,
   partition: Partitioning,
@@ -28,7 +28,7 @@ const hasOnlyPairs = (operations: readonly Operation[]): boolean =>
 const mostShown = 5;
 
 /** The explanation blames a dequeue that the file doesn't have. */
-function aboutDrain({ events: { operations, lines }, result }: Judged, drainLines: readonly number[]): readonly string[] {
+function aboutDrain({ events: { operations, lines }, result }: ModelOutcome, drainLines: readonly number[]): readonly string[] {
   if (drainLines.length === 0) return [];
   const invokedAt = operations.findIndex(({ index }) => index === result.firstImpossible?.invocation);
   const line = lines[invokedAt];

@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest';
-import { checkFromInitialStates, models } from '../../checkers/index.ts';
-import { parseHistory } from '../../core/formats/index.ts';
-import { readCheckOptions } from '../cli/check/options.ts';
+import { checkFromInitialStates, models } from '../../../checkers/index.ts';
+import { parseHistory } from '../../../core/formats/index.ts';
+import { readCheckOptions } from '../../cli/check/options.ts';
+import { type Judging, judgeHistory } from '../model.ts';
 import { findHint } from './hints.ts';
-import { type Judging, judgeHistory } from './judging.ts';
 import { nearViolation } from './near-violation.ts';
 
 const line = (process: number, type: string, f: string, value: unknown, key = 'x') => JSON.stringify({ process, type, f, value, key });

@@ -1,10 +1,10 @@
 /** Facts that a reader needs to judge the result of a check. */
-import { shortValue } from '../../core/history/index.ts';
-import type { Judged } from './judging.ts';
-import { modelFor } from './model-for.ts';
-import type { CheckSettings, Partitioning } from './settings.ts';
+import { shortValue } from '../../../core/history/index.ts';
+import type { ModelOutcome } from '../model.ts';
+import { modelFor } from '../model-for.ts';
+import type { CheckSettings, Partitioning } from '../settings.ts';
 
-export function warningsFor(judged: Judged, settings: CheckSettings, partition: Partitioning): readonly string[] {
+export function warningsFor(judged: ModelOutcome, settings: CheckSettings, partition: Partitioning): readonly string[] {
   return [
     ...(partition === 'tuple' && settings.partition === undefined ? [tuplesFound] : []),
     ...(judged.events.notes ?? []),
@@ -18,14 +18,14 @@ export function warningsFor(judged: Judged, settings: CheckSettings, partition: 
 const tuplesFound =
   'The invocations show that values are pairs [key value], so each key was judged alone. If the pairs are plain values, use --partition key.';
 
-function unusedInitials({ events }: Judged, { initialByKey }: CheckSettings): readonly string[] {
+function unusedInitials({ events }: ModelOutcome, { initialByKey }: CheckSettings): readonly string[] {
   if (initialByKey === undefined) return [];
   const keys = new Set(events.operations.map(({ key }) => key));
   const unused = Object.keys(initialByKey).filter((key) => !keys.has(key));
   return unused.map((key) => `No operation has the key ${shortValue(key)} of --initial-by-key.`);
 }
 
-function unclearAnswer({ events, result: { unclearAnswer: answer } }: Judged): readonly string[] {
+function unclearAnswer({ events, result: { unclearAnswer: answer } }: ModelOutcome): readonly string[] {
   if (answer === undefined) return [];
   const position = events.operations.findIndex(({ index }) => index === answer.completion);
   const place = events.lines[position] === undefined ? answer.description : `${answer.description} (line ${events.lines[position]})`;
@@ -34,14 +34,14 @@ function unclearAnswer({ events, result: { unclearAnswer: answer } }: Judged): r
   ];
 }
 
-function initialOfExplanation({ result: { verdict, key }, initialStates }: Judged, { anyInitial }: CheckSettings): readonly string[] {
+function initialOfExplanation({ result: { verdict, key }, initialStates }: ModelOutcome, { anyInitial }: CheckSettings): readonly string[] {
   if (verdict !== 'invalid' || anyInitial !== true || initialStates === undefined) return [];
   const object = key === undefined ? 'The object' : `Key ${shortValue(key)}`;
   return [`${object} begins with ${shortValue(initialStates.get(key) ?? null)} in the explanation: no initial state explains more.`];
 }
 
 /** More time rarely decides such a history. A small change to the workload does. */
-function repeatedValue({ events, result: { reason } }: Judged, settings: CheckSettings): readonly string[] {
+function repeatedValue({ events, result: { reason } }: ModelOutcome, settings: CheckSettings): readonly string[] {
   const { collection } = modelFor(settings);
   if (collection === undefined || (reason?.kind !== 'time-limit' && reason?.kind !== 'memory-limit')) return [];
   const seen = new Set<string>();

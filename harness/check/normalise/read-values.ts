@@ -2,16 +2,16 @@
  * Finds the value in what a recorder wrote down for a read. Some recorders keep the whole response, such as `{"value":3}` or the rows `[3]`, and
  * some have a word such as "nil" for no value. This can only help: a value that no operation wrote would be a violation.
  */
-import { type Operation, shortValue } from '../../core/history/index.ts';
+import { type Operation, shortValue } from '../../../core/history/index.ts';
 
-export interface PlainReads {
+export interface Normalised {
   readonly operations: readonly Operation[];
   /** What was changed, for the user. */
   readonly notes: readonly string[];
 }
 
 /** Only for registers. In other models, a read can return a list or an object. */
-export function plainReads(operations: readonly Operation[], initial: unknown): PlainReads {
+export function normaliseReads(operations: readonly Operation[], initial: unknown): Normalised {
   const isOdd = ({ type, f, value }: Operation): boolean =>
     type === 'ok' && f === 'read' && ((typeof value === 'object' && value !== null) || isNothing(value));
   if (!operations.some(isOdd)) return { operations, notes: [] };
@@ -36,7 +36,7 @@ export function plainReads(operations: readonly Operation[], initial: unknown): 
 }
 
 /** For other models whose function `reads` returns a single value. `initial`: the values that the object holds at first. */
-export function unwrappedReads(operations: readonly Operation[], reads: string, initial: readonly unknown[] = []): PlainReads {
+export function unwrappedReads(operations: readonly Operation[], reads: string, initial: readonly unknown[] = []): Normalised {
   const isWrapped = ({ type, f, value }: Operation): boolean => type === 'ok' && f === reads && typeof value === 'object' && value !== null;
   return operations.some(isWrapped)
     ? unwrap(operations, [...writtenValues(operations, reads), ...initial], reads)
@@ -55,7 +55,7 @@ function writtenValues(operations: readonly Operation[], reads: string): readonl
 const isNothing = (value: unknown): boolean => typeof value === 'string' && /^(?:nil|null|none|undefined|)$/i.test(value);
 
 /** Takes the value out of each read, if all reads have the same form and no written value has it. */
-function unwrap(operations: readonly Operation[], written: readonly unknown[], reader: string): PlainReads {
+function unwrap(operations: readonly Operation[], written: readonly unknown[], reader: string): Normalised {
   const reads = operations.filter(({ type, f, value }) => type === 'ok' && f === reader && value !== null).map(({ value }) => value);
   const form = forms(reads).find((one) => reads.every(one.has) && !written.some((value) => typeof value === 'object' && value !== null));
   if (form === undefined) return { operations, notes: [] };

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { parseHistory } from '../../core/formats/index.ts';
-import { judgeHistory } from './judging.ts';
+import { judgeHistory } from './model.ts';
 
 it.each([
   ['info', 'unknown'],

@@ -1,8 +1,8 @@
 /** Names the callers of a lock in a history that doesn't: each client is one. */
-import type { Operation } from '../../core/history/index.ts';
-import type { PlainReads } from './read-values.ts';
+import type { Operation } from '../../../core/history/index.ts';
+import type { Normalised } from './read-values.ts';
 
-export function namedOwners(operations: readonly Operation[]): PlainReads {
+export function namedOwners(operations: readonly Operation[]): Normalised {
   if (operations.some(({ type, value }) => type === 'invoke' && value !== null && value !== undefined)) return { operations, notes: [] };
   return {
     operations: operations.map((operation) =>

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
-import { parseHistory } from '../../core/formats/index.ts';
-import { readCheckOptions } from '../cli/check/options.ts';
-import { judgeHistory } from './judging.ts';
+import { parseHistory } from '../../../core/formats/index.ts';
+import { readCheckOptions } from '../../cli/check/options.ts';
+import { judgeHistory } from '../model.ts';
 
 type Step = readonly [f: string, input: unknown, output?: unknown];
 

@@ -1,14 +1,14 @@
 /** Understands a read of `null` from a counter, a set or a log. Stores create these with the first change, and report them as missing before. */
-import { isPlainFailure } from '../../core/formats/index.ts';
-import type { Operation } from '../../core/history/index.ts';
-import type { PlainReads } from './read-values.ts';
+import { isPlainFailure } from '../../../core/formats/index.ts';
+import type { Operation } from '../../../core/history/index.ts';
+import type { Normalised } from './read-values.ts';
 
 const emptyOf: Readonly<Record<string, unknown>> = { counter: 0, set: [], 'append-log': [] };
 
 export const mayBeMissing = (model: string): boolean => Object.hasOwn(emptyOf, model);
 
 /** `nilReads`: how many reads it changed. */
-export function emptyWhereMissing(plain: PlainReads, model: string): PlainReads & { readonly nilReads?: number } {
+export function emptyWhereMissing(plain: Normalised, model: string): Normalised & { readonly nilReads?: number } {
   const value = emptyOf[model];
   const isMissing = (one: Operation): boolean => one.type === 'ok' && one.f === 'read' && one.value === null;
   const nilReads = mayBeMissing(model) ? plain.operations.filter(isMissing).length : 0;

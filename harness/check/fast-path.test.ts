@@ -8,8 +8,8 @@ import { vocabularies } from '../../checkers/linearizable/test-support/vocabular
 import { readColumns, readingOf } from '../../core/formats/fast/columns/index.ts';
 import { looksIndependent } from '../../core/formats/index.ts';
 import type { Operation } from '../../core/history/index.ts';
-import { countNilReads, judgeHistory } from './judging.ts';
-import { judgeColumns } from './plain-columns.ts';
+import { judgeColumns } from './fast-path.ts';
+import { countNilReads, judgeHistory } from './model.ts';
 import type { CheckSettings } from './settings.ts';
 
 let directory = '';

@@ -1,9 +1,9 @@
 /** Reads `--initial` and `--initial-by-key`, and checks that the states fit the model. */
-import { modelsFromAnyState } from '../../../checkers/index.ts';
-import { parseExactly } from '../../../core/formats/index.ts';
-import { type ModelSettings, modelFor } from '../../check/model-for.ts';
-import type { CheckSettings } from '../../check/settings.ts';
-import { UsageError } from '../../config/index.ts';
+import { modelsFromAnyState } from '../../checkers/index.ts';
+import { parseExactly } from '../../core/formats/index.ts';
+import { UsageError } from '../config/index.ts';
+import { type ModelSettings, modelFor } from './model-for.ts';
+import type { CheckSettings } from './settings.ts';
 
 export function initialOf(text: string, settings: ModelSettings): Pick<CheckSettings, 'initial' | 'anyInitial'> {
   const { name } = modelFor(settings);

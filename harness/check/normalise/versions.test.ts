@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
-import { parseHistory } from '../../core/formats/index.ts';
-import { readCheckOptions } from '../cli/check/options.ts';
-import { judgeHistory } from './judging.ts';
+import { parseHistory } from '../../../core/formats/index.ts';
+import { readCheckOptions } from '../../cli/check/options.ts';
+import { judgeHistory } from '../model.ts';
 
 function check(...completions: readonly (readonly [f: string, invoked: string, answered: string])[]) {
   const lines = completions.flatMap(([f, invoked, answered]) => [

@@ -2,10 +2,10 @@
  * Understands registers whose values have versions. Jepsen's tests of etcd record a value as `[version value]`, and a compare-and-set as
  * `[version [expected new]]`. The version is only known when the operation has ended.
  */
-import type { Operation } from '../../core/history/index.ts';
-import type { PlainReads } from './read-values.ts';
+import type { Operation } from '../../../core/history/index.ts';
+import type { Normalised } from './read-values.ts';
 
-export function plainVersions(operations: readonly Operation[]): PlainReads {
+export function normaliseVersions(operations: readonly Operation[]): Normalised {
   const invocations = operations.filter(({ type }) => type === 'invoke');
   const hasVersions = operations.some(({ type, f, value }) => type === 'ok' && f !== 'read' && isPair(value) && value[0] !== null);
   if (!hasVersions || !invocations.every(({ f, value }) => isOpenPair(value) || (f === 'read' && value === null)))

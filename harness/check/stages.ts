@@ -1,7 +1,7 @@
 import { type EventColumns, readColumns } from '../../core/formats/fast/columns/index.ts';
 import { HistoryFormatError } from '../../core/formats/index.ts';
 import { standardInput } from '../../core/history/text-file.ts';
-import { judgeColumns } from './plain-columns.ts';
+import { judgeColumns } from './fast-path.ts';
 import { type CheckRequest, reportEveryCharacters, type Send } from './protocol.ts';
 import { afterReading } from './time-left.ts';
 
@@ -31,7 +31,7 @@ async function check(request: CheckRequest, send: Send): Promise<void> {
       return send({ kind: 'done', format: 'jsonl', warnings: [], partition: 'key', ...judged, readMs: columnsMs, checkMs });
   }
   // Small plain histories needn't wait for this code to load.
-  const { checkOperations } = await import('./checking-operations.ts');
+  const { checkOperations } = await import('./model-stages.ts');
   await checkOperations(request, send, columns, columnsMs);
 }
 

@@ -1,8 +1,8 @@
 import { expect, it } from 'vitest';
-import { parseHistory } from '../../core/formats/index.ts';
-import { readCheckOptions } from '../cli/check/options.ts';
-import { judgeHistory } from './judging.ts';
-import { warningsFor } from './warnings.ts';
+import { parseHistory } from '../../../core/formats/index.ts';
+import { readCheckOptions } from '../../cli/check/options.ts';
+import { judgeHistory } from '../model.ts';
+import { warningsFor } from './notes.ts';
 
 async function warningsOf(pushes: readonly (readonly [key: string, value: number])[], kind: 'time-limit' | 'vacuous') {
   const lines = pushes.flatMap(([key, value]) =>
