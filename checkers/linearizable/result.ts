@@ -21,7 +21,14 @@ export interface LinearizabilityOptions<S> extends Partial<Semantics> {
 }
 
 export type UnknownReason =
-  | { readonly kind: 'invalid-history'; readonly message: string; readonly index: number; readonly position: number }
+  /** `problem`: the message without the index. */
+  | {
+      readonly kind: 'invalid-history';
+      readonly message: string;
+      readonly problem?: string;
+      readonly index: number;
+      readonly position: number;
+    }
   /** The history doesn't say enough: it has no answer that could be wrong, or the verdict depends on an order that it doesn't show. */
   | { readonly kind: 'vacuous'; readonly message: string }
   | { readonly kind: 'time-limit' | 'memory-limit'; readonly message: string };

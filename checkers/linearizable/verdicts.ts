@@ -58,7 +58,10 @@ export function count(history: PartitionedHistory): Examined {
 }
 
 export function notAHistory({ position, index, message }: HistoryProblem): LinearizabilityResult {
-  return unknown({ kind: 'invalid-history', message: `Not a history: at index ${index}, ${message}.`, index, position }, nothingExamined);
+  return unknown(
+    { kind: 'invalid-history', message: `Not a history: at index ${index}, ${message}.`, problem: message, index, position },
+    nothingExamined,
+  );
 }
 
 export function vacuous(examined: Examined): LinearizabilityResult {

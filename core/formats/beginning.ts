@@ -102,5 +102,5 @@ export function detectFormat(beginning: string): HistoryFormat {
   if (/^(;|#|\{|\[|\()/.test(text)) return 'edn';
   if (/\s:(invoke|ok|fail|info)\s/.test(text)) return 'jepsen-log';
   const table = 'a table with a title row such as time,process,type,f,value';
-  throw new HistoryFormatError(1, `expected JSON lines, EDN or Jepsen log lines, or ${table}, got ${show(text.slice(0, 60))}`);
+  throw new HistoryFormatError(1, `JSON lines, EDN or Jepsen log lines, or ${table}`, show(text.slice(0, 60)));
 }

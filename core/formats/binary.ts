@@ -16,5 +16,5 @@ export function refuseBinary(text: string): void {
   const controls = beginning.match(control)?.length ?? 0;
   if (!beginning.includes('\0') && controls * 20 <= beginning.length) return;
   const what = known.find(([start]) => beginning.startsWith(start))?.[1];
-  throw new HistoryFormatError(1, `expected a text file, got ${what ?? 'a binary file'}`);
+  throw new HistoryFormatError(1, 'a text file', what ?? 'a binary file');
 }

@@ -51,7 +51,7 @@ function expandByKey(events: EventList): EventList {
     if (completion?.type === 'ok') {
       const values = completion.value ?? [];
       if (!Array.isArray(values))
-        throw new HistoryFormatError(lines[completedAt as number] as number, `expected a list of the drained values, got ${show(values)}`);
+        throw new HistoryFormatError(lines[completedAt as number] as number, 'a list of the drained values', show(values));
       for (const value of values) added.dequeue(invokedAt, { at: completedAt as number, value });
       continue;
     }

@@ -10,7 +10,7 @@ import { HistoryFormatError, type RawOperation, show } from './raw-operation.ts'
 export function parseEdnEntry({ text, line }: Form): RawOperation | undefined {
   if (text.startsWith('#_')) {
     // `#_#_` also discards the next entry, which comes here on its own.
-    if (/^#_\s*(?:#_|$)/.test(text)) throw new HistoryFormatError(line, `expected one #_ before each discarded entry, got ${show(text)}`);
+    if (/^#_\s*(?:#_|$)/.test(text)) throw new HistoryFormatError(line, 'one #_ before each discarded entry', show(text));
     return undefined;
   }
   let form: unknown;
@@ -19,9 +19,9 @@ export function parseEdnEntry({ text, line }: Form): RawOperation | undefined {
   } catch (error) {
     if (!(error instanceof EdnError)) throw error;
     const before = text.slice(0, error.offset).split('\n').length - 1;
-    throw new HistoryFormatError(line + before, error.message);
+    throw new HistoryFormatError(line + before, error.got === undefined ? error.message : error.expected, error.got);
   }
-  if (!(form instanceof Map)) throw new HistoryFormatError(line, `expected an operation, that is a map, got ${show(plain(form))}`);
+  if (!(form instanceof Map)) throw new HistoryFormatError(line, 'an operation, that is a map', show(plain(form)));
   if (text.length > maxDigits) refuseLongTimes(Object.fromEntries(form), line);
   const raw: Record<string, unknown> = {};
   for (const name of fields) if (form.has(name)) raw[name] = plain(form.get(name));

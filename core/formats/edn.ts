@@ -10,9 +10,13 @@ import { textOf } from './text-of.ts';
 export class EdnError extends Error {
   /** Position of the error in the text. */
   readonly offset: number;
+  readonly expected: string;
+  readonly got: string | undefined;
 
-  constructor(message: string, offset: number) {
-    super(message);
+  constructor(expected: string, offset: number, got?: string) {
+    super(`expected ${expected}${got === undefined ? '' : `, got ${got}`}`);
+    this.expected = expected;
+    this.got = got;
     this.name = 'EdnError';
     this.offset = offset;
   }
@@ -36,7 +40,7 @@ export function parseEdn(text: string): unknown {
   const form = reader.form();
   reader.skip();
   if (reader.at < text.length)
-    throw new EdnError(`expected one form, got more after it: ${JSON.stringify(text.slice(reader.at, reader.at + 20))}`, reader.at);
+    throw new EdnError('one form', reader.at, `more after it: ${JSON.stringify(text.slice(reader.at, reader.at + 20))}`);
   return form;
 }
 
@@ -134,13 +138,13 @@ class EdnReader {
     this.skip();
     const start = this.at;
     const next = this.#text[start];
-    if (next === undefined) throw new EarlyEnd('expected a form, got the end of the text', start);
+    if (next === undefined) throw new EarlyEnd('a form', start, 'the end of the text');
     if (next === '"') return this.#string();
     if (next === '[' || next === '(') return this.#sequence(closing[next] as string);
     if (next === '{') return this.#map();
     if (next === '#') return this.#dispatch();
     if (next === '\\') return this.#character();
-    if (next === ')' || next === ']' || next === '}') throw new EdnError(`expected a form, got an unmatched ${next}`, start);
+    if (next === ')' || next === ']' || next === '}') throw new EdnError('a form', start, `an unmatched ${next}`);
     return this.#atom(this.#token());
   }
 
@@ -155,7 +159,7 @@ class EdnReader {
   /** The reader calls itself for each bracket, tag and `#_`, so it would run out of stack. */
   #descend(): void {
     if (++this.#depth > maxNesting)
-      throw new EdnError(`expected values nested at most ${maxNesting} deep, got a value that is nested deeper`, this.at);
+      throw new EdnError(`values nested at most ${maxNesting} deep`, this.at, 'a value that is nested deeper');
   }
 
   #token(): string {
@@ -170,12 +174,12 @@ class EdnReader {
     if (/^[+-]?\d+N?$/.test(token)) {
       const digits = token.replace('N', '').replace('+', '');
       if (digits.length > maxDigits)
-        throw new EdnError(`expected a number with at most ${maxDigits} digits, got a number with ${digits.length} digits`, this.at);
+        throw new EdnError(`a number with at most ${maxDigits} digits`, this.at, `a number with ${digits.length} digits`);
       const number = Number(digits);
       return Number.isSafeInteger(number) ? number : BigInt(digits);
     }
     if (/^[+-]?\d+(\.\d*)?([eE][+-]?\d+)?M?$/.test(token)) return Number(token.replace('M', ''));
-    if (token === '') throw new EdnError(`expected a form, got ${JSON.stringify(this.#text[this.at])}`, this.at);
+    if (token === '') throw new EdnError('a form', this.at, JSON.stringify(this.#text[this.at]));
     // A symbol becomes its name.
     return token;
   }
@@ -187,7 +191,7 @@ class EdnReader {
     for (;;) {
       this.skip();
       const next = this.#text[this.at];
-      if (next === undefined) throw new EarlyEnd(`expected ${end} to close what begins here`, start);
+      if (next === undefined) throw new EarlyEnd(`${end} to close what begins here`, start);
       if (next === end) {
         this.at++;
         this.#depth--;
@@ -200,7 +204,7 @@ class EdnReader {
   #map(): Map<unknown, unknown> {
     const start = this.at;
     const forms = this.#sequence('}');
-    if (forms.length % 2 === 1) throw new EdnError('expected a map to have a value for each key, got an odd number of forms', start);
+    if (forms.length % 2 === 1) throw new EdnError('a map to have a value for each key', start, 'an odd number of forms');
     const map = new Map<unknown, unknown>();
     for (let at = 0; at < forms.length; at += 2) map.set(plain(forms[at]), forms[at + 1]);
     return map;
@@ -215,7 +219,7 @@ class EdnReader {
     if (next === '#') return this.#atom(this.#token());
     this.at++;
     const tag = this.#token();
-    if (tag === '' && next !== undefined) throw new EdnError('expected a tag after #', this.at);
+    if (tag === '' && next !== undefined) throw new EdnError('a tag after #', this.at);
     return this.#inner();
   }
 
@@ -232,7 +236,7 @@ class EdnReader {
     for (;;) {
       endOfPlainText.lastIndex = this.at;
       const end = endOfPlainText.exec(this.#text)?.index;
-      if (end === undefined) throw new EarlyEnd('expected " to close the string that begins here', start);
+      if (end === undefined) throw new EarlyEnd('" to close the string that begins here', start);
       value += this.#text.slice(this.at, end);
       this.at = end + 1;
       if (this.#text[end] === '"') return value;
@@ -242,17 +246,16 @@ class EdnReader {
 
   #escape(): string {
     if (/^(?:u[0-9a-fA-F]{0,3})?$/.test(this.#text.slice(this.at, this.at + 5)))
-      throw new EarlyEnd('expected an escape in a string, got the end of the text', this.at);
+      throw new EarlyEnd('an escape in a string', this.at, 'the end of the text');
     const letter = this.#text[this.at++] ?? '';
     if (letter === 'u') {
       const code = this.#text.slice(this.at, this.at + 4);
-      if (!/^[0-9a-fA-F]{4}$/.test(code))
-        throw new EdnError(`expected four hexadecimal digits after \\u, got ${JSON.stringify(code)}`, this.at);
+      if (!/^[0-9a-fA-F]{4}$/.test(code)) throw new EdnError('four hexadecimal digits after \\u', this.at, JSON.stringify(code));
       this.at += 4;
       return String.fromCharCode(Number.parseInt(code, 16));
     }
     const value = escapes[letter];
-    if (value === undefined) throw new EdnError(`expected a known escape in a string, got \\${letter}`, this.at - 2);
+    if (value === undefined) throw new EdnError('a known escape in a string', this.at - 2, `\\${letter}`);
     return value;
   }
 }

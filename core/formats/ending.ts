@@ -45,7 +45,7 @@ const lacksOnlyQuote = (text: string): boolean => /\}[\s,\])]*$/.test(text.slice
 
 export function neverEnds({ text, line }: Form): HistoryFormatError {
   const expected = 'a closing bracket or quote for each opening one. Add the missing one, or remove the entry';
-  return new HistoryFormatError(line, `expected ${expected}, got an entry that never ends: ${show(text.slice(0, 100))}`);
+  return new HistoryFormatError(line, expected, `an entry that never ends: ${show(text.slice(0, 100))}`);
 }
 
 const words = ['nil', 'null', 'true', 'false'];
@@ -69,7 +69,8 @@ export function isValueCutOff({ value, type }: RawOperation, earlier: readonly O
   if (longer === undefined || type !== 'ok') return false;
   throw new HistoryFormatError(
     last.line,
-    `expected a line end. Add one if the line is whole, or else remove the line, got ${show(text)} at the end of the file, which may be the beginning of ${show(longer)}`,
+    'a line end. Add one if the line is whole, or else remove the line',
+    `${show(text)} at the end of the file, which may be the beginning of ${show(longer)}`,
   );
 }
 

@@ -79,7 +79,7 @@ export class EntryParser {
       case 'jsonl':
         this.#isClosed ||= /^\s*```/.test(text);
         if (this.#isClosed && /^\{\s*"/.test(text) && !isAboutHistory(text))
-          throw new HistoryFormatError(line, 'expected all operations in one code block, got more below it. Check each block on its own');
+          throw new HistoryFormatError(line, 'all operations in one code block', 'more below it. Check each block on its own');
         return this.#isClosed || (!text.startsWith('{') && isComment(text)) ? undefined : parseJsonLine(text, line);
       case 'jepsen-log':
         return this.#log.parse(text, line);
@@ -98,7 +98,7 @@ export class EntryParser {
           line,
         ),
       ];
-    if (!isWhole(raw)) throw new HistoryFormatError(line, 'expected the time of the call, as in the entries before it, got none');
+    if (!isWhole(raw)) throw new HistoryFormatError(line, 'the time of the call, as in the entries before it', 'none');
     this.#clientsOfWholes ??= raw.process === undefined ? 'unknown' : 'known';
     const { invocation, completion } = splitWhole(raw, line);
     this.indexesOfWholes.push(raw.index);

@@ -53,7 +53,7 @@ function withKeys({ operations, lines }: EventList): readonly Operation[] {
     if (isKeyedCas(f, value)) return withKey(operation, value[0], value.slice(1));
     // A completion may have an error and no value, or only say `"OK"` or `false`. A read may name its key only with its result.
     if (type === 'invoke' ? value === null && hasNoArgument(f) : value === null || type !== 'ok' || !hasNoArgument(f)) return operation;
-    throw new HistoryFormatError(lines[position] ?? 0, `expected a value [key value], got ${show(value)}`);
+    throw new HistoryFormatError(lines[position] ?? 0, 'a value [key value]', show(value));
   });
 }
 

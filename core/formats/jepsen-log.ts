@@ -64,7 +64,7 @@ function loggedValue({ process, type, rest }: LogColumns, line: number): ReturnT
     if (!(error instanceof EdnError)) throw error;
     // The nemesis may log plain text. Checkers don't need its value.
     if (process === NEMESIS) return { form: null, rest: '' };
-    throw new HistoryFormatError(line, `expected a value after the function, got ${show(rest)} (${error.message})`);
+    throw new HistoryFormatError(line, 'a value after the function', `${show(rest)} (${error.message})`);
   }
 }
 

@@ -12,10 +12,10 @@ export function parseJsonLine(text: string, line: number): RawOperation {
     const entry = text.endsWith(',') ? text.slice(0, -1) : text;
     parsed = parseExactly(holdsLongFraction.test(entry) ? quoteLongTimes(entry) : entry);
   } catch (error) {
-    throw new HistoryFormatError(line, `expected a JSON object, got ${show(text)} (${(error as Error).message})`);
+    throw new HistoryFormatError(line, 'a JSON object', `${show(text)} (${(error as Error).message})`);
   }
   if (typeof parsed !== 'object' || parsed === null || Array.isArray(parsed))
-    throw new HistoryFormatError(line, `expected a JSON object, got ${show(parsed)}`);
+    throw new HistoryFormatError(line, 'a JSON object', show(parsed));
   if (text.length > maxDigits) refuseLongTimes(parsed, line);
   const names = (): readonly string[] => Object.keys(parsed);
   // A field of the file that is called `others` must not pass for the reader's own.

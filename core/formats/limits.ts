@@ -12,7 +12,7 @@ export const maxDigits = 1000;
 /** `length`: of the entry that begins on `line`, as far as it is known. */
 export function refuseTooLong(length: number, line: number): void {
   if (length <= maxCharacters) return;
-  throw new HistoryFormatError(line, 'expected at most 64 MB for one operation, got more: its end is missing, or this is no history');
+  throw new HistoryFormatError(line, 'at most 64 MB for one operation', 'more: its end is missing, or this is no history');
 }
 
 /** Parsers and checkers call themselves for each level, so they would run out of stack. */
@@ -20,7 +20,7 @@ export function refuseTooDeep(text: string, line: number): void {
   // Each level has two brackets.
   if (text.length <= 2 * maxNesting) return;
   if (nestingOf(text).deepest > maxNesting)
-    throw new HistoryFormatError(line, `expected values nested at most ${maxNesting} deep, got a value that is nested deeper`);
+    throw new HistoryFormatError(line, `values nested at most ${maxNesting} deep`, 'a value that is nested deeper');
 }
 
 /** For the fields of an entry. A time may be written as text, and is converted exactly. */
@@ -29,6 +29,6 @@ export function refuseLongTimes(entry: object, line: number): void {
     if (typeof value !== 'string' || value.length <= maxDigits) continue;
     const field = meaningOf(name)?.field;
     if (field === 'time' || field === 'call' || field === 'return')
-      throw new HistoryFormatError(line, `expected a time with at most ${maxDigits} digits, got a time of ${value.length} characters`);
+      throw new HistoryFormatError(line, `a time with at most ${maxDigits} digits`, `a time of ${value.length} characters`);
   }
 }

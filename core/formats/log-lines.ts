@@ -80,13 +80,10 @@ export class LogLines {
 
 function withoutBeginning({ text, line }: Form): HistoryFormatError {
   const expected = 'a line that begins like the operations before it. Complete the line, or put # before it';
-  return new HistoryFormatError(line, `expected ${expected}, got only ${show(text)}`);
+  return new HistoryFormatError(line, expected, `only ${show(text)}`);
 }
 
 function damaged(text: string, line: number): HistoryFormatError {
   const expected = 'a client, one of :invoke, :ok, :fail or :info, and a function such as :read. Correct the line, or put # before it';
-  return new HistoryFormatError(
-    line,
-    `expected ${expected}, got a damaged operation: ${show(text.replace(/^.*?jepsen\.\w+:?[\s-]*/, ''))}`,
-  );
+  return new HistoryFormatError(line, expected, `a damaged operation: ${show(text.replace(/^.*?jepsen\.\w+:?[\s-]*/, ''))}`);
 }

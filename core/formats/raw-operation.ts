@@ -9,11 +9,21 @@ import type { TimeUnit } from './times.ts';
 export class HistoryFormatError extends Error {
   /** The line number, from 1. */
   readonly line: number;
+  /** The message without the line number. */
+  readonly problem: string;
+  /** The two halves of a problem of the form "expected …, got …". */
+  readonly expected: string | undefined;
+  readonly got: string | undefined;
 
-  constructor(line: number, message: string) {
-    super(`Line ${line}: ${message}`);
+  /** `text`: what was expected if `got` is given, or else the whole problem. */
+  constructor(line: number, text: string, got?: string) {
+    const problem = got === undefined ? text : `expected ${text}, got ${got}`;
+    super(`Line ${line}: ${problem}`);
     this.name = 'HistoryFormatError';
     this.line = line;
+    this.problem = problem;
+    this.expected = got === undefined ? undefined : text;
+    this.got = got;
   }
 }
 
@@ -127,8 +137,13 @@ export class OperationBuilder {
     const position = this.operations.length;
     const { type, value = null, error, node, key, intended } = raw;
     const f = raw.f ?? (type === 'invoke' ? undefined : this.invokedBy(raw.process, line)?.f);
-    if (!types.has(type)) throw new HistoryFormatError(line, `expected type to be invoke, ok, fail or info, got ${show(type)}`);
-    if (typeof f !== 'string') throw new HistoryFormatError(line, `expected f to name a function, got ${show(f)}`);
+    if (!types.has(type))
+      throw new HistoryFormatError(
+        line,
+        'type to be invoke, ok, fail or info',
+        type === undefined ? 'an entry without a type' : show(type),
+      );
+    if (typeof f !== 'string') throw new HistoryFormatError(line, 'f to name a function', show(f));
     const time = this.#time(raw.time, position, line);
     this.timeUnit ??= raw.timeUnit;
     const isIndexed = hasIndex(raw);
@@ -186,7 +201,7 @@ export class OperationBuilder {
     if (raw === NEMESIS) return NEMESIS;
     if (Number.isSafeInteger(raw) && Number(raw) >= 0) return Number(raw);
     if (typeof raw !== 'string' || raw === '')
-      throw new HistoryFormatError(line, `expected process to be a whole number, a name or "${NEMESIS}", got ${show(raw)}`);
+      throw new HistoryFormatError(line, `process to be a whole number, a name or "${NEMESIS}"`, show(raw));
     const known = this.#names.get(raw) ?? -1 - this.#names.size;
     this.#names.set(raw, known);
     return known;
@@ -207,7 +222,7 @@ export class OperationBuilder {
       return Number(raw);
     }
     if ((typeof raw !== 'number' || !Number.isFinite(raw)) && typeof raw !== 'bigint')
-      throw new HistoryFormatError(line, `expected time to be a number of nanoseconds, got ${show(raw)}`);
+      throw new HistoryFormatError(line, 'time to be a number of nanoseconds', show(raw));
     if (position === 0 && typeof raw === 'bigint') this.#base = raw;
     return this.#base === undefined || !Number.isInteger(Number(raw)) ? Number(raw) : Number(BigInt(raw) - this.#base);
   }

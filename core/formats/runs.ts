@@ -8,7 +8,7 @@ import { HistoryFormatError, type RawOperation } from './raw-operation.ts';
 
 function secondRun(first: number, second: number): HistoryFormatError {
   const split = `Split the file before line ${second}, for example with head -n ${second - 1} and tail -n +${second}, and check each part`;
-  return new HistoryFormatError(second, `expected one run, got a second one here; the first begins on line ${first}. ${split}`);
+  return new HistoryFormatError(second, 'one run', `a second one here; the first begins on line ${first}. ${split}`);
 }
 
 /** Each run counts its operations anew. So an index comes back, and for the same client it is smaller than before. */
@@ -32,7 +32,7 @@ export function refuseIndexRestart({ operations, lines, indexes, isInOrder }: Re
 export function refuseSecondArray([first, second]: readonly number[], indexes: RecordedEvents['indexes']): void {
   if (first === undefined || second === undefined || indexes === 'all') return;
   const advice = 'Check each array on its own, or join them if they are parts of one run';
-  throw new HistoryFormatError(second, `expected one run, got a second array here; the first begins on line ${first}. ${advice}`);
+  throw new HistoryFormatError(second, 'one run', `a second array here; the first begins on line ${first}. ${advice}`);
 }
 
 /** What Jepsen logs once a run, before its first operation or after its last. */

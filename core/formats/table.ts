@@ -57,11 +57,8 @@ export class TableRows {
     this.#from = cells === undefined ? from : undefined;
     if (cells === undefined || cells.every((cell) => cell.trim() === '')) return undefined;
     if (cells.length > titles.length && cells.slice(titles.length).some((cell) => cell.trim() !== '')) {
-      const expected = `expected ${titles.length} cells, as in the title row`;
-      throw new HistoryFormatError(
-        from,
-        `${expected}, got ${cells.length}; a cell that contains ${JSON.stringify(delimiter)} needs quotes`,
-      );
+      const expected = `${titles.length} cells, as in the title row`;
+      throw new HistoryFormatError(from, expected, `${cells.length}; a cell that contains ${JSON.stringify(delimiter)} needs quotes`);
     }
     if (cells.length < titles.length) this.#shortKinds.add(this.#kindOf(cells));
     const members = titles.flatMap((title, column) => {
@@ -69,10 +66,7 @@ export class TableRows {
       if (title === '' || cell === '') return [];
       const field = this.#fields[column];
       if (shortened.test(cell) && (field === 'value' || field === 'key' || field === 'input' || field === 'output'))
-        throw new HistoryFormatError(
-          from,
-          `expected the whole ${title}, got ${cell}: the spreadsheet left out digits. Format the column as text`,
-        );
+        throw new HistoryFormatError(from, `the whole ${title}`, `${cell}: the spreadsheet left out digits. Format the column as text`);
       return [`${JSON.stringify(title)}:${jsonOf(cell, field, delimiter)}`];
     });
     return { text: `{${members.join(',')}}`, line: from };
@@ -100,7 +94,7 @@ export class TableRows {
     if (missing.every((field) => optionalFields.has(field))) return 'whole';
     if (type === 'invoke') return 'torn';
     const expected = `${this.#fields.length} cells or a line end. Add a line end if the row is whole, or else remove the row`;
-    throw new HistoryFormatError(line, `expected ${expected}, got ${cells.length} cells at the end of the file`);
+    throw new HistoryFormatError(line, expected, `${cells.length} cells at the end of the file`);
   }
 
   #kindOf(cells: readonly string[]): string {
@@ -109,7 +103,7 @@ export class TableRows {
 
   /** Throws an error if the last row has a quoted cell that never ends. Its text would hide all rows that follow. */
   end(): void {
-    if (this.#from !== undefined) throw new HistoryFormatError(this.#from, 'expected a closing quote, got the end of the file');
+    if (this.#from !== undefined) throw new HistoryFormatError(this.#from, 'a closing quote', 'the end of the file');
   }
 }
 

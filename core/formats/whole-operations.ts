@@ -18,7 +18,7 @@ export interface Split {
 }
 
 export function splitWhole(entry: RawOperation, line: number): Split {
-  if (entry.hasTwoUnits) throw new HistoryFormatError(line, 'expected the call and the return in one unit of time, got two units');
+  if (entry.hasTwoUnits) throw new HistoryFormatError(line, 'the call and the return in one unit of time', 'two units');
   const { call, return: returned, succeeded: _, index: __, ...common } = entry;
   // Some recorders call the function `type`.
   const f = entry.f ?? (typeof entry.type === 'string' && typeOf(entry.type) === undefined ? entry.type : undefined);
@@ -103,8 +103,7 @@ function pairUp({ operations, lines }: EventList): Whole[] {
       wholes.push({ invocation, line });
       continue;
     }
-    if (next.time < invocation.time)
-      throw new HistoryFormatError(line, 'expected the operation to return after its call, got a return before it');
+    if (next.time < invocation.time) throw new HistoryFormatError(line, 'the operation to return after its call', 'a return before it');
     wholes.push({ invocation, completion: next, line });
     position++;
   }

@@ -136,7 +136,7 @@ function outcomeOfRead({ f, line }: Remarked, text: string, isWritten: boolean, 
   if (word === undefined) return undefined;
   if (isWritten) {
     const expected = `the results of ${f} to be all values or all outcomes. Put the values in a field "value"`;
-    throw new HistoryFormatError(line, `expected ${expected}, got the result ${show(text)}, which may be either`);
+    throw new HistoryFormatError(line, expected, `the result ${show(text)}, which may be either`);
   }
   // Where the text isn't written, it may still be the initial value. That is likely only if the object holds texts.
   if (isBadNews(word)) return !storesTexts || (readsAsError(text) && !storesErrors) ? word : undefined;

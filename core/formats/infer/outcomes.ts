@@ -100,7 +100,7 @@ function statedBy(word: unknown, f: unknown, error: unknown, line: number): Oper
   // For a change, `not_found` or `cas_fail` may exclude an effect. As `info`, it would hide a violation.
   const mayBeRefusal = !observing.has(f) && (meaning === 'no key' || /fail/i.test(String(word)));
   if ((meaning === 'no key' || meaning === 'error') && !mayBeRefusal) return 'info';
-  throw new HistoryFormatError(line, `expected the outcome of the operation to be ok, fail or info, got ${show(word)}`);
+  throw new HistoryFormatError(line, 'the outcome of the operation to be ok, fail or info', show(word));
 }
 
 function outcomeIn(output: unknown): OperationType | undefined {
@@ -147,6 +147,7 @@ function resultOf({ f, value, output }: RawOperation, line: number): unknown {
   if (Array.isArray(output) && output.some(isObject) && partsOf(output).includes(value)) return value;
   throw new HistoryFormatError(
     line,
-    `expected one result of the ${String(f)}, got the value ${show(value)} and the result ${show(output)}. Rename the field that is not the result`,
+    `one result of the ${String(f)}`,
+    `the value ${show(value)} and the result ${show(output)}. Rename the field that is not the result`,
   );
 }

@@ -67,10 +67,7 @@ function fieldOfReads(remarks: Remarks, roleOf: RoleOf): FieldOfReads | undefine
       fields.every(({ name, value }) => name !== likely.name || isPlain(value));
     if (hasTwoReadings) return { name: likely.name, isResult: 'unlikely' };
     const expected = `the result of the ${likely.f} in a field "value" or "result". Rename ${show(likely.name)} if it is the result, or else remove it`;
-    throw new HistoryFormatError(
-      likely.line,
-      `expected ${expected}, got ${show(likely.value)} in that field, and no ${likely.f} with a result`,
-    );
+    throw new HistoryFormatError(likely.line, expected, `${show(likely.value)} in that field, and no ${likely.f} with a result`);
   }
   const names = [...new Set(unknown.map(({ name }) => name))].slice(0, mostNamed).map(show).join(' or ');
   remarks.note(

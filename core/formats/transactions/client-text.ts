@@ -55,8 +55,7 @@ export class ClientTextReader {
       return;
     }
     const [, f, key = '', value = '', client = this.#client, transaction = this.#transaction] = operations[this.#format].exec(text) ?? [];
-    if (f === undefined)
-      throw new HistoryFormatError(this.#line, `expected ${expected[this.#format]}, got ${JSON.stringify(text.slice(0, 60))}`);
+    if (f === undefined) throw new HistoryFormatError(this.#line, expected[this.#format], JSON.stringify(text.slice(0, 60)));
     if (client !== this.#client || transaction !== this.#transaction) this.#endTransaction();
     this.#client = client;
     this.#transaction = transaction;

@@ -26,7 +26,7 @@ export async function readTransactions(
     if (reader === undefined) {
       format = transactionFormat(part.toString('utf8', 0, Math.min(kept, sampleBytes)));
       if (format === undefined)
-        throw new HistoryFormatError(1, 'expected transactions such as [["append", 1, 2], ["r", 3, [4]]], got a file without any');
+        throw new HistoryFormatError(1, 'transactions such as [["append", 1, 2], ["r", 3, [4]]]', 'a file without any');
       reader = format === 'plume' || format === 'awdit' ? new ClientTextReader(format) : new EntryReader(format === 'elle-json', model);
     }
     part[kept] = 0;
@@ -51,7 +51,7 @@ export async function readTransactions(
     }
   }
   read(true);
-  if (reader === undefined || format === undefined) throw new HistoryFormatError(1, 'expected transactions, got an empty file');
+  if (reader === undefined || format === undefined) throw new HistoryFormatError(1, 'transactions', 'an empty file');
   return { format, table: reader.recorder.table };
 }
 

@@ -108,5 +108,5 @@ export class TransactionRecorder {
 }
 
 function unexpected(line: number, expected: string, got: string): HistoryFormatError {
-  return new HistoryFormatError(line, `expected ${expected}, got ${got}`);
+  return new HistoryFormatError(line, expected, got);
 }

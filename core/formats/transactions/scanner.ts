@@ -218,6 +218,6 @@ export class Scanner {
   }
 
   unexpected(expected: string, got: string): HistoryFormatError {
-    return new HistoryFormatError(this.line, `expected ${expected}, got ${JSON.stringify(got)}`);
+    return new HistoryFormatError(this.line, expected, JSON.stringify(got));
   }
 }
