@@ -1,10 +1,9 @@
 import { describe, expect, it } from 'vitest';
 import { EntryReader } from '../../core/formats/transactions/entries.ts';
 import type { TransactionTable } from '../../core/history/transactions/table.ts';
+import { limits } from '../linearizable/test-support/budgets.ts';
 import { checkIsolation } from './check.ts';
 import type { Level } from './levels.ts';
-
-const limits = { timeMs: 60_000, memoryBytes: 1e9 };
 
 /** Each line is `<process> <type> <value as EDN>`. */
 function tableOf(text: string): TransactionTable {

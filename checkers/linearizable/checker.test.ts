@@ -2,9 +2,8 @@ import { expect, it } from 'vitest';
 import type { RunEvidence } from '../../core/evidence/index.ts';
 import type { Operation } from '../../core/history/index.ts';
 import { linearizableChecker } from './index.ts';
+import { limits } from './test-support/budgets.ts';
 import { history, type Line } from './test-support/write-history.ts';
-
-const limits = { timeMs: 10_000, memoryBytes: 1e9 };
 
 function check(operations: readonly Operation[]) {
   const evidence: RunEvidence = {

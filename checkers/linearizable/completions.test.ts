@@ -1,23 +1,22 @@
 import { describe, expect, it } from 'vitest';
 import type { Operation } from '../../core/history/index.ts';
+import { cases } from '../../tests/test-support/cases.ts';
 import { type Model, type ModelName, models } from '../models/index.ts';
 import { allowedResults } from './counterexample/allowed-results.ts';
-import { checkLinearizable } from './index.ts';
 import { checkFromInitialStates } from './initial/index.ts';
 import { OnlineLinearizability } from './online/online.ts';
 import type { LinearizabilityOptions, LinearizabilityResult } from './result.ts';
+import { checkCounted, limits } from './test-support/budgets.ts';
 import { oracle } from './test-support/oracle.ts';
 import { randomFrom, randomHistory } from './test-support/random-history.ts';
 import { vocabularies } from './test-support/vocabularies.ts';
 import { concurrent, sequential } from './test-support/write-history.ts';
 
-const limits = { timeMs: 60_000, memoryBytes: 1e9 };
-const histories = Number(process.env['ORACLE_HISTORIES'] ?? 2_000) / 10;
 type Step = readonly [f: string, input: unknown, output?: unknown];
 type Options = Partial<LinearizabilityOptions<unknown>>;
 
 const judge = (model: ModelName, operations: readonly Operation[], options: Options = {}): LinearizabilityResult =>
-  checkLinearizable(operations, { model: models[model] as Model<unknown>, limits, ...options });
+  checkCounted(operations, { model: models[model] as Model<unknown>, limits, ...options });
 const verdict = (model: ModelName, steps: readonly Step[], options: Options = {}): string =>
   judge(model, sequential(...steps), options).verdict;
 
@@ -80,7 +79,7 @@ describe('the completion of a transaction', () => {
 
 describe('an operation answered with false', () => {
   const order = (orderId: string): unknown => ({ orderId, quantity: 1 });
-  const cases: Readonly<Record<string, readonly [ModelName, ...Step[]]>> = {
+  const examples: Readonly<Record<string, readonly [ModelName, ...Step[]]>> = {
     'an acquisition': ['mutex', ['acquire', null, true], ['acquire', null, false]],
     'a response': ['mutex', ['acquire', null, { acquired: true }], ['acquire', null, { acquired: false }]],
     'a release': ['mutex', ['acquire', null, true], ['release', null, false], ['acquire', null, true]],
@@ -96,7 +95,7 @@ describe('an operation answered with false', () => {
     'a transaction': ['multi-register', ['txn', [['w', 'x', 1]], false], ['read', null, { x: null }]],
   };
 
-  it.each(Object.entries(cases))('may not have happened: %s', (_, [model, ...steps]) => {
+  it.each(Object.entries(examples))('may not have happened: %s', (_, [model, ...steps]) => {
     const options = model === 'stock' ? { initial: 1 } : {};
     expect(judge(model, sequential(...steps), options).unclearAnswer).toBeDefined();
     const verdicts = (['ignore', 'value'] as const).map((writeAnswers) => verdict(model, steps, { ...options, writeAnswers }));
@@ -133,7 +132,7 @@ describe('an operation answered with false', () => {
   it.each(Object.keys(models) as ModelName[])('in place of a failure never changes the verdict of brute force on a %s', (name) => {
     const model = models[name] as Model<unknown>;
     const { initial } = vocabularies[name];
-    for (let seed = 1; seed <= histories; seed++) {
+    for (const seed of cases(200)) {
       const random = randomFrom(seed);
       const happened = randomHistory(model, vocabularies[name], random, { calls: 3 + random.below(4), processes: 1 + random.below(3) });
       const recorded = happened.map(
@@ -207,7 +206,7 @@ describe('the completion of a compare-and-set', () => {
   it('leaves out the list of possible results, which would miss its value', () => {
     const operations = concurrent(['write', 1], ['cas', [1, null], [1, 2]], ['read', null, 7]);
     const options = { model: models['cas-register'], limits };
-    expect(allowedResults(operations, options, checkLinearizable(operations, options))).toBeUndefined();
+    expect(allowedResults(operations, options, checkCounted(operations, options))).toBeUndefined();
   });
 });
 

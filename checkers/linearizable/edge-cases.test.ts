@@ -8,10 +8,10 @@ import { models } from '../models/index.ts';
 import { determinize } from '../models/model.ts';
 import { evidenceOf, noLimits } from '../test-support/evidence.ts';
 import { checkLinearizable } from './index.ts';
+import { limits } from './test-support/budgets.ts';
 import { searchedStack } from './test-support/searched-stack.ts';
 import { concurrent, history, type Line, sequential } from './test-support/write-history.ts';
 
-const limits = { timeMs: 60_000, memoryBytes: 1e9 };
 const register = { model: models['cas-register'], limits };
 
 describe('a model whose step throws', () => {

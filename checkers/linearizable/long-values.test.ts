@@ -2,6 +2,7 @@ import { expect, it } from 'vitest';
 import type { Operation } from '../../core/history/index.ts';
 import { type Model, type ModelName, models } from '../models/index.ts';
 import { checkLinearizable } from './index.ts';
+import { limits } from './test-support/budgets.ts';
 import { sequential } from './test-support/write-history.ts';
 
 const long = 'x'.repeat(10_000);
@@ -18,7 +19,7 @@ it.each<[string, ModelName, readonly Operation[]]>([
 ])('a summary shortens %s', (_, model, operations) => {
   const { summary } = checkLinearizable(operations, {
     model: models[model] as Model<unknown>,
-    limits: { timeMs: 60_000, memoryBytes: 1e9 },
+    limits,
   });
   expect(summary).toContain('characters)');
   expect(summary.length).toBeLessThan(600);

@@ -3,9 +3,9 @@ import { type Model, type ModelName, models } from '../models/index.ts';
 import { checkLinearizable, checkLinearizableInParallel } from './index.ts';
 import { checkFromInitialStates } from './initial/index.ts';
 import type { LinearizabilityOptions } from './result.ts';
+import { limits } from './test-support/budgets.ts';
 import { history, type Line, sequential } from './test-support/write-history.ts';
 
-const limits = { timeMs: 60_000, memoryBytes: 1e9 };
 type Step = readonly [f: string, input: unknown, output?: unknown];
 
 function check(model: ModelName, steps: readonly Step[], writeAnswers?: 'ignore' | 'value') {

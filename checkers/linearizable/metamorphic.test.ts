@@ -1,16 +1,16 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { Operation } from '../../core/history/index.ts';
+import { cases } from '../../tests/test-support/cases.ts';
 import { type Model, type ModelName, models } from '../models/index.ts';
-import { checkLinearizable } from './index.ts';
+import { checkCounted, limits } from './test-support/budgets.ts';
 import { randomFrom, randomHistory } from './test-support/random-history.ts';
 import { vocabularies } from './test-support/vocabularies.ts';
 
-const limits = { timeMs: 60_000, memoryBytes: 1e9 };
 const register = models['cas-register'] as Model<unknown>;
 
 function verdict(operations: readonly Operation[], model: Model<unknown> = register, initial?: unknown): string {
-  return checkLinearizable(operations, { model, initial, limits }).verdict;
+  return checkCounted(operations, { model, initial, limits }).verdict;
 }
 
 /** Random histories of a cas-register. Each depends only on its seed, so a failing test prints the number that reproduces it. */
@@ -23,6 +23,8 @@ const histories = fc.integer({ min: 1, max: 1 << 30 }).map((seed) => {
   });
 });
 
+const runs = { numRuns: cases(200).length };
+
 const reindexed = (operations: readonly Operation[]): Operation[] => operations.map((operation, index) => ({ ...operation, index }));
 
 describe('the verdict', () => {
@@ -32,6 +34,7 @@ describe('the verdict', () => {
         const renamed = operations.map((operation) => ({ ...operation, process: 1_000_000 - Number(operation.process) }));
         expect(verdict(renamed)).toBe(verdict(operations));
       }),
+      runs,
     );
   });
 
@@ -40,6 +43,7 @@ describe('the verdict', () => {
       fc.property(histories, fc.integer({ min: 1, max: 1000 }), fc.integer({ min: -1e6, max: 1e6 }), (operations, factor, shift) => {
         expect(verdict(operations.map((operation) => ({ ...operation, time: operation.time * factor + shift })))).toBe(verdict(operations));
       }),
+      runs,
     );
   });
 
@@ -56,6 +60,7 @@ describe('the verdict', () => {
         });
         expect(verdict(renamed, register, rename(null))).toBe(verdict(operations));
       }),
+      runs,
     );
   });
 
@@ -72,6 +77,7 @@ describe('the verdict', () => {
         const hasTies = merged.some(({ time }, at) => merged[at + 1]?.time === time);
         expect(hasTies ? [combined, 'unknown'] : [combined]).toContain(verdict(merged));
       }),
+      runs,
     );
   });
 
@@ -89,6 +95,7 @@ describe('the verdict', () => {
           );
         expect(['valid', 'unknown']).toContain(verdict(reindexed(forgotten)));
       }),
+      runs,
     );
   });
 
@@ -101,6 +108,7 @@ describe('the verdict', () => {
         const later = more.map((operation) => ({ ...operation, process: Number(operation.process) + 1_000, time: operation.time + end }));
         expect(verdict(reindexed([...operations, ...later]))).toBe('invalid');
       }),
+      runs,
     );
   });
 });
@@ -115,14 +123,10 @@ describe('a correct object', () => {
           const random = randomFrom(seed);
           const shape = { calls: 10 + random.below(40), processes: 1 + random.below(5), oneWrongIn: 1 << 30, oneLostIn: 20 };
           const operations = randomHistory(model, vocabularies[name], random, shape);
-          const result = checkLinearizable(operations, {
-            model,
-            initial: vocabularies[name].initial,
-            limits: { timeMs: 300, memoryBytes: 1e9 },
-          });
+          const result = checkCounted(operations, { model, initial: vocabularies[name].initial, limits }, 100);
           expect(result.verdict).not.toBe('invalid');
         }),
-        { numRuns: 50 },
+        { numRuns: cases(100).length },
       );
     },
   );

@@ -1,12 +1,14 @@
 import { describe, expect, it } from 'vitest';
 import type { Operation } from '../../core/history/index.ts';
+import { cases } from '../../tests/test-support/cases.ts';
 import { type Model, type ModelName, models } from '../models/index.ts';
 import { unlimited } from './budget.ts';
 import { decider } from './decide.ts';
 import { cellCalls, Timetable } from './deciders/monitors/index.ts';
-import { checkLinearizable } from './index.ts';
 import { prepare } from './judge.ts';
+import { checkCounted, limits } from './test-support/budgets.ts';
 import { naiveSearch } from './test-support/naive-search.ts';
+import { expectOften } from './test-support/often.ts';
 import { oracle } from './test-support/oracle.ts';
 import { randomFrom, randomHistory, type Vocabulary } from './test-support/random-history.ts';
 import { vocabularies } from './test-support/vocabularies.ts';
@@ -15,8 +17,6 @@ import { vocabularies } from './test-support/vocabularies.ts';
 const lists = (values: readonly unknown[]): unknown[][] =>
   [0, 1, 2].reduce<unknown[][]>((shorter) => [[], ...shorter.flatMap((list) => values.map((value) => [...list, value]))], [[]]);
 
-const limits = { timeMs: 60_000, memoryBytes: 1e9 };
-const histories = Number(process.env['ORACLE_HISTORIES'] ?? 2_000);
 /** How many verdicts were compared with an oracle. */
 let compared = 0;
 
@@ -25,12 +25,13 @@ describe('the checker agrees with a brute-force oracle', () => {
     const model = models[name] as Model<unknown>;
     const vocabulary = vocabularies[name];
     const seen = { valid: 0, invalid: 0, unknown: 0 };
-    for (let seed = 1; seed <= 3 * histories; seed++) {
+    const seeds = cases(6_000);
+    for (const seed of seeds) {
       const random = randomFrom(seed);
       // The time for brute force grows with the factorial of the length, so most histories are very small.
       const calls = 2 + random.below(seed % 8 === 0 ? 7 : 5);
       const history = randomHistory(model, vocabulary, random, { calls, processes: 1 + random.below(4) });
-      const result = checkLinearizable(history, { model, initial: vocabulary.initial, limits });
+      const result = checkCounted(history, { model, initial: vocabulary.initial, limits });
       seen[result.verdict]++;
       if (result.verdict === 'unknown') {
         expect(result.reason?.kind, `seed ${seed}`).toBe('vacuous');
@@ -40,8 +41,8 @@ describe('the checker agrees with a brute-force oracle', () => {
       const expected = oracle(history, model, vocabulary.initial) ? 'valid' : 'invalid';
       if (result.verdict !== expected) expect(result.verdict, `seed ${seed}: ${JSON.stringify(history)}`).toBe(expected);
     }
-    expect(seen.valid).toBeGreaterThan(histories / 10);
-    expect(seen.invalid).toBeGreaterThan(histories / 50);
+    expectOften(seen.valid, seeds.length / 30);
+    expectOften(seen.invalid, seeds.length / 150);
   });
 });
 
@@ -85,7 +86,8 @@ describe('monitors of distinct values', () => {
     const model = models['multi-register'] as Model<unknown>;
     const names = ['x', 'y'];
     let found = 0;
-    for (let seed = 1; seed <= 3 * histories; seed++) {
+    const seeds = cases(6_000);
+    for (const seed of seeds) {
       const random = randomFrom(seed);
       let next = 0;
       const values = seed % 3 === 0 ? 2 : 100;
@@ -114,7 +116,7 @@ describe('monitors of distinct values', () => {
       found++;
       if (oracle(history, model)) expect.fail(`seed ${seed}: ${JSON.stringify(history)}`);
     }
-    expect(found).toBeGreaterThan(histories / 10);
+    expectOften(found, seeds.length / 30);
   });
 
   it.each<[string, () => Vocabulary, Model<unknown>, Model<unknown>]>([
@@ -129,7 +131,8 @@ describe('monitors of distinct values', () => {
     (_, vocabulary, monitored, searchedModel) => {
       const seen = { valid: 0, invalid: 0, unknown: 0 };
       let byMonitor = 0;
-      for (let seed = 1; seed <= 2 * histories; seed++) {
+      const seeds = cases(4_000);
+      for (const seed of seeds) {
         const random = randomFrom(seed);
         const words = vocabulary();
         const { initial } = words;
@@ -138,21 +141,21 @@ describe('monitors of distinct values', () => {
           processes: 1 + random.below(4),
           oneWrongIn: 4 + random.below(20),
         });
-        const result = checkLinearizable(history, { model: monitored, initial, limits, evidence: 'none' });
+        const result = checkCounted(history, { model: monitored, initial, limits, evidence: 'none' });
         seen[result.verdict]++;
         if (result.verdict === 'unknown') continue;
         if (result.examined.configurations === 0) byMonitor++;
         compared++;
         // The monitor of a log uses no result before it came. The search does, until the evidence corrects that.
         const evidence = monitored.growing?.order === 'log' ? 'full' : 'none';
-        const bySearch = checkLinearizable(history, { model: searchedModel, initial, limits, evidence });
+        const bySearch = checkCounted(history, { model: searchedModel, initial, limits, evidence });
         const found = [result.verdict, result.firstImpossible?.completion];
         const expected = [oracle(history, monitored, initial) ? 'valid' : 'invalid', bySearch.firstImpossible?.completion];
         if (found.join() !== expected.join()) expect(found, `seed ${seed}: ${JSON.stringify(history)}`).toEqual(expected);
       }
-      expect(byMonitor).toBeGreaterThan(histories / 2);
-      expect(seen.valid).toBeGreaterThan(histories / 8);
-      expect(seen.invalid).toBeGreaterThan(histories / 8);
+      expectOften(byMonitor, seeds.length / 4);
+      expectOften(seen.valid, seeds.length / 16);
+      expectOften(seen.invalid, seeds.length / 16);
     },
   );
 });
@@ -167,12 +170,12 @@ describe('the checker agrees with a search without optimisations', () => {
     // A collection soon has too many orders for a search without optimisations.
     const most = model.name.includes('queue') || model.name === 'stack' ? 7 : 16;
     // The cas-register uses all optimisations at once, so it gets the most histories.
-    const seeds = name === 'cas-register' ? 4 * histories : histories / 4;
-    for (let seed = 1; seed <= seeds; seed++) {
+    const seeds = cases(name === 'cas-register' ? 8_000 : 500);
+    for (const seed of seeds) {
       const random = randomFrom(seed);
       const shape = { calls: 8 + random.below(most), processes: 2 + random.below(4), distinctTimes: true, oneWrongIn: 20, oneLostIn: 40 };
       const history = randomHistory(model, vocabulary, random, shape);
-      const result = checkLinearizable(history, { model, initial: vocabulary.initial, limits });
+      const result = checkCounted(history, { model, initial: vocabulary.initial, limits });
       // A history without a read is rightly unknown.
       if (result.reason?.message.includes('nothing was read')) continue;
       seen[result.verdict]++;
@@ -181,9 +184,9 @@ describe('the checker agrees with a search without optimisations', () => {
       const expected = naiveSearch(history, model, vocabulary.initial) ? 'valid' : 'invalid';
       if (result.verdict !== expected) expect(result.verdict, `seed ${seed}: ${JSON.stringify(history)}`).toBe(expected);
     }
-    expect(seen.valid).toBeGreaterThan(histories / 40);
-    expect(seen.invalid).toBeGreaterThan(histories / 100);
-    expect(seen.unknown).toBeLessThan(histories / 40);
+    expectOften(seen.valid, seeds.length / 10);
+    expectOften(seen.invalid, seeds.length / 25);
+    expect(seen.unknown).toBeLessThan(seeds.length / 10);
   });
 });
 
@@ -195,7 +198,9 @@ describe('the number of configurations that the first search keeps', () => {
       const vocabulary = vocabularies[name];
       const seen = { linearizable: 0, 'not-linearizable': 0, exhausted: 0 };
       let widened = 0;
-      for (let seed = 1; seed <= histories / 2; seed++) {
+      // Few logs and stocks need a wider search. Seeds 102 and 129 make one of each.
+      const seeds = [102, 129, ...cases(1_000)];
+      for (const seed of seeds) {
         const random = randomFrom(seed);
         const shape = { calls: 20 + random.below(40), processes: 6 + random.below(6), distinctTimes: true, oneWrongIn: 60, oneLostIn: 60 };
         const history = prepare(randomHistory(model, vocabulary, random, shape), { model, limits });
@@ -212,8 +217,8 @@ describe('the number of configurations that the first search keeps', () => {
         }
       }
       expect(widened).toBeGreaterThan(0);
-      expect(seen.linearizable).toBeGreaterThan(histories / 80);
-      expect(seen['not-linearizable']).toBeGreaterThan(histories / 80);
+      expectOften(seen.linearizable, seeds.length / 40);
+      expectOften(seen['not-linearizable'], seeds.length / 40);
     },
   );
 });
@@ -231,11 +236,11 @@ describe('a correct cas-register always gets the verdict valid', () => {
     ['no result', 1 << 30],
     ['one in 40 results', 40],
   ])('on long histories of many clients, with %s lost', (_, oneLostIn) => {
-    for (let seed = 1; seed <= histories / 2; seed++) {
+    for (const seed of cases(1_000)) {
       const random = randomFrom(seed);
       const shape = { calls: 300, processes: 4 + random.below(9), distinctTimes: true, oneWrongIn: 1 << 30, oneLostIn };
       const history = randomHistory(models['cas-register'], vocabulary, random, shape);
-      const { verdict } = checkLinearizable(history, { model: models['cas-register'], limits });
+      const { verdict } = checkCounted(history, { model: models['cas-register'], limits });
       expect(verdict, `seed ${seed}`).toBe('valid');
     }
   });
@@ -254,12 +259,12 @@ describe('a correct cas-register always gets the verdict valid', () => {
       ['read', 1, 'ok', 2],
     ].map(([f, value, type, process], index) => ({ index, time: index, f, value, type, process })) as Operation[];
     expect(oracle(history, models['cas-register'])).toBe(true);
-    expect(checkLinearizable(history, { model: models['cas-register'], limits }).verdict).toBe('valid');
+    expect(checkCounted(history, { model: models['cas-register'], limits }).verdict).toBe('valid');
   });
 });
 
-it('at least 50,000 random histories were compared with an oracle', ({ skip, task }) => {
+it('at least 50,000 random histories were compared with an oracle, or a tenth of that outside a deep run', ({ skip, task }) => {
   // Skip this test if only some of the tests above have run.
   if (task.file.tasks.some(({ mode }) => mode === 'skip')) skip();
-  expect(compared).toBeGreaterThan(50_000);
+  expect(compared).toBeGreaterThan(cases(50_000).length);
 });

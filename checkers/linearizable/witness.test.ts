@@ -4,19 +4,19 @@
  */
 import { describe, expect, it } from 'vitest';
 import type { Operation } from '../../core/history/index.ts';
+import { cases } from '../../tests/test-support/cases.ts';
 import { type Model, type ModelName, models } from '../models/index.ts';
 import { unlimited } from './budget.ts';
-import { checkLinearizable } from './index.ts';
 import { prepare } from './judge.ts';
 import { modelProblem } from './prepare/formulate.ts';
 import { invocationPositions, type Partition, type PartitionedHistory } from './prepare/partitions.ts';
 import { NEVER } from './search/problem.ts';
 import { search } from './search/search.ts';
 import { linearization } from './search/trace.ts';
+import { checkCounted, limits } from './test-support/budgets.ts';
+import { expectOften } from './test-support/often.ts';
 import { randomFrom, randomHistory } from './test-support/random-history.ts';
 import { vocabularies } from './test-support/vocabularies.ts';
-
-const limits = { timeMs: 60_000, memoryBytes: 1e9 };
 
 /** Why this order does not explain the partition, or `undefined` if it does. */
 function flawOf(order: readonly number[], history: PartitionedHistory, partition: Partition, model: Model<unknown>, initial: unknown) {
@@ -45,7 +45,8 @@ describe('the order behind a valid verdict', () => {
       const model = models[name] as Model<unknown>;
       const vocabulary = vocabularies[name];
       let replayed = 0;
-      for (let seed = 1; seed <= 600; seed++) {
+      const seeds = cases(600);
+      for (const seed of seeds) {
         const random = randomFrom(seed);
         const shape = { calls: 4 + random.below(16), processes: 1 + random.below(4), distinctTimes: true, oneWrongIn: 40, oneLostIn: 30 };
         const history = prepare(randomHistory(model, vocabulary, random, shape), { model, limits });
@@ -59,7 +60,7 @@ describe('the order behind a valid verdict', () => {
             expect(flawOf(linearization(trace), history, partition, model, vocabulary.initial), `seed ${seed}`).toBeUndefined();
         }
       }
-      expect(replayed).toBeGreaterThan(100);
+      expectOften(replayed, seeds.length / 6);
     },
   );
 });
@@ -68,7 +69,7 @@ it('a stale read is found at any position of a long history', () => {
   const model = models['cas-register'] as Model<unknown>;
   // No other operation writes these two values.
   const [stale, newer] = ['stale', 'newer'];
-  for (let seed = 1; seed <= 60; seed++) {
+  for (const seed of cases(60)) {
     const random = randomFrom(seed);
     const shape = { calls: 1_000, processes: 2 + random.below(9), distinctTimes: true, oneWrongIn: 1 << 30, oneLostIn: 200 };
     const valid = randomHistory(model, vocabularies['cas-register'], random, shape);
@@ -84,8 +85,8 @@ it('a stale read is found at any position of a long history', () => {
     const operations = [...valid.slice(0, plantedAt), ...planted, ...valid.slice(plantedAt)].map(
       (operation, index) => ({ ...operation, index, time: index }) as Operation,
     );
-    expect(checkLinearizable(valid, { model, limits, evidence: 'none' }).verdict, `seed ${seed}, untouched`).toBe('valid');
-    const { verdict, firstImpossible } = checkLinearizable(operations, { model, limits, evidence: 'none' });
+    expect(checkCounted(valid, { model, limits, evidence: 'none' }).verdict, `seed ${seed}, untouched`).toBe('valid');
+    const { verdict, firstImpossible } = checkCounted(operations, { model, limits, evidence: 'none' });
     expect({ verdict, completion: firstImpossible?.completion }, `seed ${seed}`).toEqual({ verdict: 'invalid', completion: plantedAt + 5 });
   }
 });

@@ -2,9 +2,8 @@ import { describe, expect, it } from 'vitest';
 import { history } from '../../../reports/test-support/history.ts';
 import { type Model, models } from '../../models/index.ts';
 import { checkLinearizable, type LinearizabilityOptions } from '../index.ts';
+import { limits } from '../test-support/budgets.ts';
 import { allowedResults } from './allowed-results.ts';
-
-const limits = { timeMs: 10_000, memoryBytes: 1e8 };
 
 function allowed<S>(text: string, model: Model<S>, more: Partial<LinearizabilityOptions<S>> = {}): readonly unknown[] | undefined {
   const operations = history(text);

@@ -1,14 +1,15 @@
 import { describe, expect, it } from 'vitest';
 import type { Operation } from '../../../core/history/index.ts';
+import { cases } from '../../../tests/test-support/cases.ts';
 import { type Model, type ModelName, models, REJECTED, UNKNOWN_OUTPUT } from '../../models/index.ts';
-import { checkLinearizable } from '../index.ts';
 import type { NamedCall } from '../result.ts';
+import { checkCounted, limits } from '../test-support/budgets.ts';
+import { expectOften } from '../test-support/often.ts';
 import { oracle } from '../test-support/oracle.ts';
 import { randomFrom, randomHistory } from '../test-support/random-history.ts';
 import { vocabularies } from '../test-support/vocabularies.ts';
 import { history, type Line, sequential } from '../test-support/write-history.ts';
 
-const limits = { timeMs: 60_000, memoryBytes: 1e9 };
 const register = models['cas-register'];
 
 function indexes(calls: readonly NamedCall[] | undefined): (number | undefined)[][] {
@@ -18,7 +19,7 @@ function indexes(calls: readonly NamedCall[] | undefined): (number | undefined)[
 describe('the evidence of a stale read', () => {
   const quiet = Array.from({ length: 50 }, (_, at): [string, unknown, unknown?] => ['read', null, at < 0 ? null : 1]);
   const operations = sequential(['write', 1], ...quiet, ['write', 2], ['read', null, 2], ['read', null, 1], ['read', null, 2]);
-  const result = checkLinearizable(operations, { model: register, limits });
+  const result = checkCounted(operations, { model: register, limits });
 
   it('names the first impossible operation, although later ones are impossible too', () => {
     expect(result.firstImpossible).toMatchObject({ invocation: 106, completion: 107, description: 'read() → 1' });
@@ -42,9 +43,9 @@ describe('the evidence of a stale read', () => {
 
 it('the same history always gets the same evidence', () => {
   const operations = randomHistory(register, vocabularies['cas-register'], randomFrom(7), { calls: 60, processes: 5, oneWrongIn: 2 });
-  const first = checkLinearizable(operations, { model: register, limits });
+  const first = checkCounted(operations, { model: register, limits });
   expect(first.verdict).toBe('invalid');
-  expect(checkLinearizable(operations, { model: register, limits })).toEqual(first);
+  expect(checkCounted(operations, { model: register, limits })).toEqual(first);
 });
 
 it('the evidence of a violation late in a long history has only a few operations near it', () => {
@@ -53,7 +54,7 @@ it('the evidence of a violation late in a long history has only a few operations
     lines.push({ process: 0, type: 'invoke', f: 'write', value: at % 7 }, { process: 0, type: 'ok', f: 'write' });
   }
   lines.push({ process: 1, type: 'invoke', f: 'read' }, { process: 1, type: 'ok', f: 'read', value: 3 });
-  const result = checkLinearizable(history(...lines), { model: register, limits });
+  const result = checkCounted(history(...lines), { model: register, limits });
   expect(result).toMatchObject({ verdict: 'invalid', minimal: { verified: true } });
   expect(result.minimalSubHistory?.length).toBeLessThanOrEqual(8);
 });
@@ -67,7 +68,7 @@ it('reads that are open when the impossible one returns do not hide the evidence
   }
   lines.push({ process: 1, type: 'invoke', f: 'read' }, { process: 1, type: 'ok', f: 'read', value: 3 });
   lines.push({ process: 99, type: 'ok', f: 'read', value: 3 });
-  const result = checkLinearizable(history(...lines), { model: register, limits });
+  const result = checkCounted(history(...lines), { model: register, limits });
   expect(result).toMatchObject({ verdict: 'invalid', minimal: { verified: true } });
   expect(result.minimalSubHistory?.length).toBeLessThanOrEqual(8);
 });
@@ -126,13 +127,13 @@ it('the core of a large set has only the element that a read lacks', () => {
   });
   const read = { process: 20, f: 'read' };
   const operations = history(...waves, { ...read, type: 'invoke' }, { ...read, type: 'ok', value: added.filter((at) => at !== 32) });
-  const { minimal } = checkLinearizable(operations, { model: models.set, limits });
+  const { minimal } = checkCounted(operations, { model: models.set, limits });
   expect(minimal?.core.map(({ description }) => description.slice(0, 7))).toEqual(['add(32)', 'read() ']);
 });
 
 it('the core of a set has the element that is missing', () => {
   const operations = sequential(['add', 2], ['remove', 2], ['add', 1], ['contains', 2, false], ['read', null, []]);
-  const { minimal } = checkLinearizable(operations, { model: models.set, limits });
+  const { minimal } = checkCounted(operations, { model: models.set, limits });
   expect(minimal).toMatchObject({ verified: true });
   expect(indexes(minimal?.core)).toEqual([
     [4, 5],
@@ -151,7 +152,7 @@ it('a contradiction shows the impossible operation also if its core does without
     [0, 'ok', 'dequeue', null],
   ] as const;
   const operations = steps.map(([process, type, f, value], index) => ({ index, time: index, process, type, f, value }));
-  const { firstImpossible, minimal, minimalSubHistory } = checkLinearizable(operations, { model: models['fifo-queue'], limits });
+  const { firstImpossible, minimal, minimalSubHistory } = checkCounted(operations, { model: models['fifo-queue'], limits });
   expect(firstImpossible?.completion).toBe(5);
   expect(indexes(minimal?.core)).toEqual([
     [0, 2],
@@ -176,10 +177,11 @@ describe('on random histories', () => {
     const model = models[name] as Model<unknown>;
     const vocabulary = vocabularies[name];
     let invalid = 0;
-    for (let seed = 1; seed <= 400; seed++) {
+    const seeds = cases(800);
+    for (const seed of seeds) {
       const random = randomFrom(seed);
       const operations = randomHistory(model, vocabulary, random, { calls: 2 + random.below(6), processes: 1 + random.below(3) });
-      const result = checkLinearizable(operations, { model, initial: vocabulary.initial, limits });
+      const result = checkCounted(operations, { model, initial: vocabulary.initial, limits });
       if (result.verdict !== 'invalid') continue;
       invalid++;
       const core = result.minimal?.core ?? [];
@@ -191,7 +193,7 @@ describe('on random histories', () => {
         expect(coreIsExplained(operations, model, vocabulary.initial, rest), `seed ${seed} without ${left.description}`).toBe(true);
       }
     }
-    expect(invalid).toBeGreaterThan(10);
+    expectOften(invalid, seeds.length / 40);
   });
 
   it('an explanation of the rest of the core uses no operation twice', () => {
@@ -206,7 +208,7 @@ describe('on random histories', () => {
       { process: 1, type: 'ok', f: 'write' },
       { process: 3, type: 'ok', f: 'read', value: 1 },
     );
-    const { minimal } = checkLinearizable(operations, { model: register, limits });
+    const { minimal } = checkCounted(operations, { model: register, limits });
     expect(indexes(minimal?.core)).toEqual([
       [3, 4],
       [5, 7],
@@ -217,14 +219,14 @@ describe('on random histories', () => {
   it.each(names)('of a %s the first impossible completion ends the shortest history without an explanation', (name) => {
     const model = models[name] as Model<unknown>;
     const vocabulary = vocabularies[name];
-    for (let seed = 1; seed <= 300; seed++) {
+    for (const seed of cases(300)) {
       const random = randomFrom(seed);
       const operations = randomHistory(model, vocabulary, random, {
         calls: 2 + random.below(6),
         processes: 1 + random.below(3),
         distinctTimes: true,
       });
-      const result = checkLinearizable(operations, { model, initial: vocabulary.initial, limits });
+      const result = checkCounted(operations, { model, initial: vocabulary.initial, limits });
       if (result.verdict !== 'invalid') continue;
       const cutAt = earliestCut(withoutFailed(operations), (part) => oracle(part, model, vocabulary.initial));
       const perKey = model.partition === undefined && operations.some((operation) => operation.key !== undefined);

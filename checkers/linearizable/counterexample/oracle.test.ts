@@ -1,16 +1,16 @@
 /** Checks by brute force that what an explanation says is true, on random histories of each model. */
 import { describe, expect, it } from 'vitest';
 import type { Operation } from '../../../core/history/index.ts';
+import { cases } from '../../../tests/test-support/cases.ts';
 import { canonical, type Model, type ModelName, models, REJECTED, UNKNOWN_OUTPUT } from '../../models/index.ts';
-import { allowedResults, checkLinearizable } from '../index.ts';
+import { allowedResults } from '../index.ts';
 import { realTimeOrder } from '../prepare/calls.ts';
 import type { AbortedRead, NamedCall, PartialLinearization } from '../result.ts';
+import { checkCounted, limits } from '../test-support/budgets.ts';
+import { expectOften } from '../test-support/often.ts';
 import { oracle } from '../test-support/oracle.ts';
 import { randomFrom, randomHistory } from '../test-support/random-history.ts';
 import { vocabularies } from '../test-support/vocabularies.ts';
-
-const limits = { timeMs: 60_000, memoryBytes: 1e9 };
-const histories = Number(process.env['ORACLE_HISTORIES'] ?? 2_000) / 4;
 
 interface Subject {
   readonly history: readonly Operation[];
@@ -43,7 +43,7 @@ function changed({ impossible }: Subject, history: readonly Operation[], to: { f
   });
 }
 
-function expectAllowed(subject: Subject, allowed: readonly unknown[], candidates: readonly unknown[], seed: string): void {
+function expectAllowed(subject: Subject, allowed: readonly unknown[], candidates: readonly unknown[], label: string): void {
   const { model, initial, impossible, history } = subject;
   const { f, value } = history.find(({ index }) => index === impossible.invocation) as Operation;
   const prefix = upTo(subject);
@@ -53,11 +53,11 @@ function expectAllowed(subject: Subject, allowed: readonly unknown[], candidates
       f === 'cas' ? { f, input: [found, (value as unknown[])[1]], output: null } : { f, input: isRemoval ? value : null, output: found };
     return oracle(changed(subject, prefix, to), model, initial);
   });
-  expect(allowed.map(canonical).sort(), seed).toEqual(possible.map(canonical).sort());
+  expect(allowed.map(canonical).sort(), label).toEqual(possible.map(canonical).sort());
 }
 
 /** Follows an order with the model, and checks that it leaves nothing out. */
-function expectOrder(subject: Subject, { calls, state }: PartialLinearization, seed: string): void {
+function expectOrder(subject: Subject, { calls, state }: PartialLinearization, label: string): void {
   const { model, initial, history, impossible } = subject;
   const chosen = calls.map(({ invocation }) => history.find(({ index }) => index === invocation) as Operation);
   const key = history.find(({ index }) => index === impossible.invocation)?.key;
@@ -65,13 +65,13 @@ function expectOrder(subject: Subject, { calls, state }: PartialLinearization, s
   for (const [at, invoke] of chosen.entries()) {
     const end = completionOf(invoke, history);
     for (const later of chosen.slice(at + 1).map((other) => completionOf(other, history)))
-      expect(later?.type === 'ok' ? later.time >= invoke.time : true, seed).toBe(true);
+      expect(later?.type === 'ok' ? later.time >= invoke.time : true, label).toBe(true);
     const repeats = invoke.f === 'append' && end?.value === invoke.value;
     const output = end?.type === 'ok' ? (repeats ? null : end.value) : UNKNOWN_OUTPUT;
     reached = model.step(reached, { f: invoke.f, key: invoke.key, input: invoke.value, output });
-    expect(reached, seed).not.toBe(REJECTED);
+    expect(reached, label).not.toBe(REJECTED);
   }
-  expect(model.describeState(reached), seed).toBe(state);
+  expect(model.describeState(reached), label).toBe(state);
   const { time } = history.find(({ index }) => index === impossible.completion) as Operation;
   const ended = history.filter(
     (invoke) =>
@@ -83,19 +83,19 @@ function expectOrder(subject: Subject, { calls, state }: PartialLinearization, s
   );
   expect(
     chosen.map(({ index }) => index),
-    seed,
+    label,
   ).toEqual(expect.arrayContaining(ended.map(({ index }) => index)));
 }
 
-function expectAborted({ history, model, initial }: Subject, { read, write }: AbortedRead, seed: string): void {
+function expectAborted({ history, model, initial }: Subject, { read, write }: AbortedRead, label: string): void {
   const at = (index: number | undefined): Operation => history.find((operation) => operation.index === index) as Operation;
-  expect(at(write.completion).type, seed).toBe('fail');
-  expect(at(write.invocation).time, seed).toBeLessThanOrEqual(at(read.completion).time);
+  expect(at(write.completion).type, label).toBe('fail');
+  expect(at(write.invocation).time, label).toBeLessThanOrEqual(at(read.completion).time);
   // The read stays impossible if every other operation may have had any result, or no effect.
   const alone = history.map(
     (operation): Operation => (operation.type === 'ok' && operation.index !== read.completion ? { ...operation, type: 'info' } : operation),
   );
-  expect(oracle(alone, model, initial), seed).toBe(false);
+  expect(oracle(alone, model, initial), label).toBe(false);
 }
 
 describe('explanations are true', () => {
@@ -105,41 +105,42 @@ describe('explanations are true', () => {
     const model = models[name] as Model<unknown>;
     const { initial, ...vocabulary } = vocabularies[name];
     const seen = { invalid: 0, allowed: 0, orders: 0, aborted: 0 };
-    for (let number = 1; number <= histories; number++) {
-      const random = randomFrom(number);
-      const shape = { calls: 3 + random.below(5), processes: 1 + random.below(4), distinctTimes: number % 2 === 0 };
+    const seeds = cases(500);
+    for (const seed of seeds) {
+      const random = randomFrom(seed);
+      const shape = { calls: 3 + random.below(5), processes: 1 + random.below(4), distinctTimes: seed % 2 === 0 };
       const history = randomHistory(model, { ...vocabulary, initial }, random, shape);
       const options = { model, initial, limits };
-      const result = checkLinearizable(history, options);
+      const result = checkCounted(history, options);
       if (result.verdict !== 'invalid') continue;
       seen.invalid++;
-      const seed = `seed ${number}: ${JSON.stringify(history)}`;
+      const label = `seed ${seed}: ${JSON.stringify(history)}`;
       const subject = { history, model, initial, impossible: result.firstImpossible as NamedCall };
       // `ties/` has tests for these.
       if (!realTimeOrder(history).exact) continue;
       const prefix = upTo(subject);
-      expect(oracle(prefix, model, initial), seed).toBe(false);
+      expect(oracle(prefix, model, initial), label).toBe(false);
       const open = prefix.filter(({ index }) => index !== subject.impossible.completion);
-      expect(oracle(open, model, initial), seed).toBe(true);
+      expect(oracle(open, model, initial), label).toBe(true);
       const allowed = allowedResults(history, options, result);
       if (allowed !== undefined) {
         seen.allowed++;
         const { f } = history.find(({ index }) => index === subject.impossible.invocation) as Operation;
-        expectAllowed(subject, allowed, vocabulary.outputs(f === 'cas' ? 'read' : f), seed);
+        expectAllowed(subject, allowed, vocabulary.outputs(f === 'cas' ? 'read' : f), label);
       }
       for (const order of result.longestPartials ?? []) {
         seen.orders++;
-        expectOrder(subject, order, seed);
+        expectOrder(subject, order, label);
       }
       for (const aborted of result.abortedReads ?? []) {
         seen.aborted++;
-        expectAborted(subject, aborted, seed);
+        expectAborted(subject, aborted, label);
       }
     }
-    expect(seen.invalid).toBeGreaterThan(histories / 50);
+    expectOften(seen.invalid, seeds.length / 50);
     // Few orders are missing: those that need another result of an open operation than the one it returned later.
-    expect(seen.orders).toBeGreaterThan(seen.invalid / 2);
-    if (name === 'cas-register' || model.collection !== undefined) expect(seen.allowed).toBeGreaterThan(seen.invalid / 2);
-    if (name === 'cas-register') expect(seen.aborted).toBeGreaterThan(0);
+    expectOften(seen.orders, seen.invalid / 2);
+    if (name === 'cas-register' || model.collection !== undefined) expectOften(seen.allowed, seen.invalid / 2);
+    if (name === 'cas-register') expectOften(seen.aborted, seeds.length / 500);
   });
 });

@@ -1,23 +1,25 @@
 import { expect, it } from 'vitest';
+import { cases } from '../../../tests/test-support/cases.ts';
 import { type Model, models } from '../../models/index.ts';
 import { unlimited } from '../budget.ts';
 import { decider } from '../decide.ts';
 import { prepare } from '../judge.ts';
 import { modelProblem } from '../prepare/formulate.ts';
+import { limits } from '../test-support/budgets.ts';
 import { crowdedHistory } from '../test-support/crowded-history.ts';
 import { otherValues, registersWithFewValues } from '../test-support/crowded-workloads.ts';
+import { expectOften } from '../test-support/often.ts';
 import { cellConflict } from './cell-conflict.ts';
 import { cellCalls, Timetable } from './monitors/index.ts';
-
-const histories = Number(process.env['ORACLE_HISTORIES'] ?? 600);
 
 it('a conflict that the timetable misses is found, and never before the first completion that the search cannot explain', () => {
   const model = models['multi-register'] as Model<unknown>;
   const { cells, ...searched } = model;
   let found = 0;
-  for (let seed = 1; seed <= histories; seed++) {
+  const seeds = cases(600);
+  for (const seed of seeds) {
     const operations = crowdedHistory(registersWithFewValues, { seed, clients: 6, operations: 40, oneLostIn: 30, fault: otherValues });
-    const history = prepare(operations, { model, limits: { timeMs: 60_000, memoryBytes: 1e9 } });
+    const history = prepare(operations, { model, limits });
     if ('problem' in history) throw new Error(`seed ${seed} gives no history`);
     const partition = history.partition(0);
     const calls = cellCalls(
@@ -34,5 +36,5 @@ it('a conflict that the timetable misses is found, and never before the first co
       expect(conflict, `seed ${seed}`).toBeGreaterThanOrEqual(expected.event);
     } else expect(conflict, `seed ${seed}`).toBe(-1);
   }
-  expect(found).toBeGreaterThan(histories / 100);
+  expectOften(found, seeds.length / 100);
 });

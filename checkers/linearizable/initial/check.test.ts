@@ -1,15 +1,14 @@
 import { describe, expect, it } from 'vitest';
 import type { Operation } from '../../../core/history/index.ts';
+import { cases } from '../../../tests/test-support/cases.ts';
 import { type Model, type ModelName, models } from '../../models/index.ts';
-import { checkLinearizable } from '../index.ts';
+import { checkCounted, limits } from '../test-support/budgets.ts';
+import { expectOften } from '../test-support/often.ts';
 import { oracle } from '../test-support/oracle.ts';
 import { randomFrom, randomHistory } from '../test-support/random-history.ts';
 import { vocabularies } from '../test-support/vocabularies.ts';
 import { history, type Line } from '../test-support/write-history.ts';
 import { checkFromInitialStates, type InitialStates, modelsFromAnyState } from './index.ts';
-
-const limits = { timeMs: 60_000, memoryBytes: 1e9 };
-const histories = Number(process.env['ORACLE_HISTORIES'] ?? 2_000) / 8;
 
 const on = (key: string, f: string, input: unknown, output: unknown = null): Line[] => [
   { process: 0, type: 'invoke', f, value: input, key },
@@ -36,7 +35,8 @@ describe('an unknown initial state', () => {
     const model = models[name] as Model<unknown>;
     const initials = everyInitial[name] ?? [];
     const seen = { valid: 0, invalid: 0, unknown: 0 };
-    for (let seed = 1; seed <= histories; seed++) {
+    const seeds = cases(250);
+    for (const seed of seeds) {
       const random = randomFrom(seed);
       const usual = vocabularies[name];
       // A counter needs two reads for a verdict, so it gets more of them, and begins at a count that a read can return.
@@ -61,14 +61,15 @@ describe('an unknown initial state', () => {
       });
       if ((verdict === 'valid') !== isExplained) expect(verdict, `seed ${seed}: ${JSON.stringify(operations)}`).toBe(isExplained);
     }
-    expect(seen.valid).toBeGreaterThan(histories / 10);
-    expect(seen.invalid).toBeGreaterThan(histories / 100);
+    expectOften(seen.valid, seeds.length / 10);
+    expectOften(seen.invalid, seeds.length / 100);
   });
 
   it('of a register may be one that no operation names, if a failed compare-and-set observes', async () => {
     const model = models['cas-register'];
     const seen = { valid: 0, invalid: 0, unknown: 0 };
-    for (let seed = 1; seed <= histories; seed++) {
+    const seeds = cases(250);
+    for (const seed of seeds) {
       const random = randomFrom(seed);
       const shape = { calls: 3 + random.below(6), processes: 1 + random.below(4), distinctTimes: true };
       const operations = randomHistory(model, vocabularies['cas-register'], random, shape).map((operation) =>
@@ -80,12 +81,12 @@ describe('an unknown initial state', () => {
       const { verdict } = await checkFromInitialStates(operations, { ...options, initially: { any: true }, workers: 1 });
       seen[verdict]++;
       if (verdict === 'unknown') continue;
-      const verdicts = [null, 0, 1, 2, 'other'].map((initial) => checkLinearizable(operations, { ...options, initial }).verdict);
+      const verdicts = [null, 0, 1, 2, 'other'].map((initial) => checkCounted(operations, { ...options, initial }).verdict);
       const expected = verdicts.includes('valid') ? 'valid' : 'invalid';
       if (verdict !== expected) expect(verdict, `seed ${seed}: ${JSON.stringify(operations)}`).toBe(expected);
     }
-    expect(seen.valid).toBeGreaterThan(histories / 10);
-    expect(seen.invalid).toBeGreaterThan(histories / 100);
+    expectOften(seen.valid, seeds.length / 10);
+    expectOften(seen.invalid, seeds.length / 100);
   });
 
   it('may differ by key, and is part of the result', async () => {
@@ -132,17 +133,4 @@ it('a history of writes only is unknown, and one that is malformed names its mis
   });
   const orphan = history(...write('a', 1), { process: 9, type: 'ok', f: 'write', key: 'a' });
   expect(await check(orphan, { any: true })).toMatchObject({ reason: { kind: 'invalid-history', position: 2 } });
-});
-
-it.each([
-  ['register', 'read', 'write', 1],
-  ['key-value', 'get', 'put', 'a'],
-] as const)('finds the initial value of a %s with more operations than a call can have arguments', async (model, reads, writes, value) => {
-  const lines = [
-    ...on('x', reads, null, value),
-    ...on('x', reads, null, value),
-    ...Array.from({ length: 200_000 }, () => on('x', writes, value)).flat(),
-  ];
-  const operations = lines.map((line, index) => ({ ...line, index, time: index })) as Operation[];
-  expect(await check(operations, { any: true }, model)).toMatchObject({ verdict: 'valid' });
 });

@@ -1,12 +1,14 @@
 import { describe, expect, it } from 'vitest';
 import type { Operation } from '../../../core/history/index.ts';
+import { cases, deep } from '../../../tests/test-support/cases.ts';
 import { type Model, type ModelName, models } from '../../models/index.ts';
-import { checkLinearizable, type LinearizabilityOptions, type LinearizabilityResult, OnlineLinearizability } from '../index.ts';
+import { type LinearizabilityOptions, type LinearizabilityResult, OnlineLinearizability } from '../index.ts';
+import { checkCounted, limits } from '../test-support/budgets.ts';
+import { expectOften } from '../test-support/often.ts';
 import { randomFrom, randomHistory, type Vocabulary } from '../test-support/random-history.ts';
 import { vocabularies } from '../test-support/vocabularies.ts';
 import { history, type Line } from '../test-support/write-history.ts';
 
-const limits = { timeMs: 60_000, memoryBytes: 1e9 };
 const model = models['cas-register'];
 
 const invoke = (process: number, f: string, value: unknown = null): Line => ({ process, type: 'invoke', f, value });
@@ -30,7 +32,7 @@ function watch(operations: readonly Operation[], options: Partial<Linearizabilit
 
 it('finds a violation while the history is being recorded', () => {
   const recorded = history(...call(0, 'write', 1), ...call(1, 'write', 2), ...call(2, 'read', null, 1), ...call(0, 'write', 3));
-  const online = new OnlineLinearizability({ model, limits: { timeMs: 5_000, memoryBytes: 1e9 } });
+  const online = new OnlineLinearizability({ model, limits });
   const answers = recorded.map((operation) => online.append(operation)?.summary);
   const violation = 'Not linearizable: no order of the operations explains read() → 1 (index 5).';
   // The violation is certain one record after the completion of the read: until then, a concurrent write at the same time could follow.
@@ -64,10 +66,10 @@ function beginsAgainAtOnce(operations: readonly Operation[]): boolean {
  * Compares the online check with the check of the finished history. The online check must find a violation in time, but never too early.
  */
 function compare(operations: readonly Operation[], options: LinearizabilityOptions<unknown>, label: string) {
-  const expected = checkLinearizable(operations, { ...options, evidence: 'none', writeAnswers: 'ignore' });
+  const expected = checkCounted(operations, { ...options, evidence: 'none', writeAnswers: 'ignore' });
   const { result, after } = watch(operations, { ...options, writeAnswers: 'ignore' });
   if (watch(operations, options).result.verdict === 'invalid')
-    expect(checkLinearizable(operations, { ...options, evidence: 'none' }).verdict, label).toBe('invalid');
+    expect(checkCounted(operations, { ...options, evidence: 'none' }).verdict, label).toBe('invalid');
   if (beginsAgainAtOnce(operations)) {
     // The online check takes these operations of one client for concurrent. So it may find less, or later, but nothing that isn't there.
     expect([expected.verdict, 'unknown'], label).toContain(result.verdict);
@@ -85,7 +87,7 @@ function compare(operations: readonly Operation[], options: LinearizabilityOptio
     }
     expect(after ?? Number.POSITIVE_INFINITY, label).toBeLessThanOrEqual(horizonPasses(operations, expected));
     if (after !== undefined)
-      expect(checkLinearizable(operations.slice(0, after), { ...options, writeAnswers: 'ignore' }).verdict, label).toBe('invalid');
+      expect(checkCounted(operations.slice(0, after), { ...options, writeAnswers: 'ignore' }).verdict, label).toBe('invalid');
   } else if (options.model.finer === undefined) {
     const { configurations: _, mostHeld: __, ...examined } = expected.examined;
     expect(result, label).toMatchObject({ summary: expected.summary, examined });
@@ -94,7 +96,6 @@ function compare(operations: readonly Operation[], options: LinearizabilityOptio
 }
 
 describe('on random histories the online check finds violations in time and agrees with the check of the finished history:', () => {
-  const histories = 400;
   /** Most values are written once, and many are never read. */
   const manyValues: Vocabulary = {
     invent: (random) => {
@@ -116,7 +117,8 @@ describe('on random histories the online check finds violations in time and agre
   ])('%s', (_, name, vocabulary, semantics) => {
     const options = { model: models[name] as Model<unknown>, initial: vocabulary.initial, limits, ...semantics };
     const seen = { valid: 0, early: 0 };
-    for (let seed = 1; seed <= histories; seed++) {
+    const seeds = cases(400);
+    for (const seed of seeds) {
       const random = randomFrom(seed);
       const shape = {
         calls: 3 + random.below(12),
@@ -130,14 +132,15 @@ describe('on random histories the online check finds violations in time and agre
       if (result.verdict === 'valid') seen.valid++;
       if (isEarly) seen.early++;
     }
-    expect(seen.valid).toBeGreaterThan(histories / 20);
-    expect(seen.early).toBeGreaterThan(histories / 50);
+    expectOften(seen.valid, seeds.length / 20);
+    expectOften(seen.early, seeds.length / 50);
   });
 
   it.each(['multi-register', 'counter'] as const)('a %s with so many open operations that a second, wider search is needed', (name) => {
     const options = { model: models[name] as Model<unknown>, initial: vocabularies[name].initial, limits };
     let widened = 0;
-    for (let seed = 1; seed <= 60; seed++) {
+    // Few histories need the wider search. With seed 39, those of both models do.
+    for (const seed of [39, ...(deep ? cases(60) : [])]) {
       const shape = { calls: 100, processes: 14, oneWrongIn: 200, oneLostIn: 60, distinctTimes: true };
       const operations = randomHistory(options.model, vocabularies[name], randomFrom(seed), shape);
       if (compare(operations, options, `seed ${seed}`).result.examined.mostHeld > 32) widened++;
@@ -202,7 +205,7 @@ describe('an inconsistent history is an input error, not a violation', () => {
     const operations = history(...call(0, 'write', 0), ...lines, ...after);
     const { result } = watch(operations);
     expect(result).toMatchObject({ verdict: 'unknown', reason: { kind: 'invalid-history', message: expect.stringContaining(message) } });
-    expect(result).toEqual(checkLinearizable(operations, { model, limits }));
+    expect(result).toEqual(checkCounted(operations, { model, limits }));
   });
 });
 
@@ -215,7 +218,7 @@ it('the check gives up an object that exceeds the memory limit, and continues wi
     ...crowd.map((process) => ok(process, 'cas')),
   ];
   const stale = [...call(1, 'write', 1), ...call(1, 'write', 2), ...call(1, 'read', null, 1), ...call(1, 'write', 3)];
-  const little = { timeMs: 60_000, memoryBytes: 1 };
+  const little = { ...limits, memoryBytes: 1 };
   const { result, online } = watch(history(...on('hard', hard), ...on('easy', stale)), { limits: little });
   expect([...online.undecided]).toMatchObject([['hard', { kind: 'memory-limit' }]]);
   expect(result).toMatchObject({ verdict: 'invalid', key: 'easy' });
@@ -244,7 +247,7 @@ describe('the work for each operation does not grow with the length of the histo
     }
   }
 
-  it('200,000 operations take twice the steps of 100,000', () => {
+  it('twice the operations take twice the steps', () => {
     const stepsFor = (calls: number): number => {
       const online = new OnlineLinearizability({ model, limits });
       for (const operation of recorded(calls)) online.append(operation);
@@ -253,9 +256,10 @@ describe('the work for each operation does not grow with the length of the histo
       expect(examined.mostHeld).toBeLessThan(5);
       return examined.configurations;
     };
-    const steps = stepsFor(100_000);
+    const length = deep ? 100_000 : 4_000;
+    const steps = stepsFor(length);
     expect(steps).toBeGreaterThan(0);
-    expect(stepsFor(200_000) / steps).toBeCloseTo(2, 1);
+    expect(stepsFor(2 * length) / steps).toBeCloseTo(2, 1);
   });
 });
 

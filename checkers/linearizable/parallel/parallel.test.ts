@@ -7,6 +7,7 @@ import { sharedBudget } from '../budget.ts';
 import { checkLinearizable } from '../check.ts';
 import { pairPositions } from '../prepare/calls.ts';
 import type { LinearizabilityOptions, LinearizabilityResult } from '../result.ts';
+import { limits } from '../test-support/budgets.ts';
 import { history, type Line } from '../test-support/write-history.ts';
 import type { FromWorker, ToWorker } from './protocol.ts';
 import { serveShard } from './serve.ts';
@@ -14,7 +15,7 @@ import { operationsOf, shardByKey } from './shards.ts';
 import { type Died, type KeyWorker, spreadKeys } from './spread.ts';
 
 const model = models['cas-register'];
-const options = { model, limits: { timeMs: 60_000, memoryBytes: 1e9 } };
+const options = { model, limits };
 
 interface Tampering {
   /** The worker fails when it receives this message. */
@@ -197,13 +198,13 @@ describe('keys judged by several threads', () => {
 
   it('share one memory limit and one deadline', () => {
     const heldKilobytes = new Int32Array(new SharedArrayBuffer(8));
-    const limits = { deadline: Date.now() + 60_000, memoryBytes: 1_000_000, heldKilobytes };
-    const [first, second] = [sharedBudget(limits, 0), sharedBudget(limits, 1)];
+    const shared = { deadline: Number.POSITIVE_INFINITY, memoryBytes: 1_000_000, heldKilobytes };
+    const [first, second] = [sharedBudget(shared, 0), sharedBudget(shared, 1)];
     expect(first.exceeded(() => 600_000)).toBeUndefined();
     expect(second.exceeded(() => 600_000)).toBe('memory');
     expect(second.exceeded(() => 300_000)).toBeUndefined();
     expect(first.exceeded(() => 800_000)).toBe('memory');
-    expect(sharedBudget({ ...limits, deadline: Date.now() - 1 }, 0).exceeded(() => 0)).toBe('time');
+    expect(sharedBudget({ ...shared, deadline: Date.now() - 1 }, 0).exceeded(() => 0)).toBe('time');
   });
 
   it('are unknown if no operation of any key constrains the state', async () => {

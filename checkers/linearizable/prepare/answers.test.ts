@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest';
 import { type ModelName, models } from '../../models/index.ts';
 import { checkLinearizable } from '../index.ts';
+import { limits } from '../test-support/budgets.ts';
 import { sequential } from '../test-support/write-history.ts';
 
-const limits = { timeMs: 60_000, memoryBytes: 1e9 };
 type Step = readonly [f: string, input: unknown, output?: unknown];
 const verdict = (model: ModelName, ...steps: readonly Step[]): string =>
   checkLinearizable(sequential(...steps), { model: models[model] as never, limits }).verdict;

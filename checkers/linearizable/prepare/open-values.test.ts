@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest';
 import { type Model, type ModelName, models } from '../../models/index.ts';
 import { checkLinearizable } from '../index.ts';
+import { limits } from '../test-support/budgets.ts';
 import { history, type Line } from '../test-support/write-history.ts';
 
-const limits = { timeMs: 60_000, memoryBytes: 1e9 };
 const check = (model: ModelName, ...lines: readonly Line[]) =>
   checkLinearizable(history(...lines), { model: models[model] as Model<unknown>, limits });
 

@@ -3,10 +3,9 @@ import type { Operation } from '../../../core/history/index.ts';
 import { type Model, type ModelName, models } from '../../models/index.ts';
 import { checkLinearizable } from '../index.ts';
 import type { LinearizabilityOptions } from '../result.ts';
+import { limits } from '../test-support/budgets.ts';
 import { searchedStack } from '../test-support/searched-stack.ts';
 import { history, type Line, sequential } from '../test-support/write-history.ts';
-
-const limits = { timeMs: 10_000, memoryBytes: 1e9 };
 
 function check(operations: readonly Operation[], options: Partial<LinearizabilityOptions<unknown>> = {}) {
   return checkLinearizable(operations, { model: models['cas-register'], limits, ...options });
@@ -307,7 +306,7 @@ describe('limits', () => {
   });
 
   it('on memory make the verdict unknown', () => {
-    const result = checkLinearizable(crowd, { model: searchedStack, limits: { timeMs: 60_000, memoryBytes: 100_000 } });
+    const result = checkLinearizable(crowd, { model: searchedStack, limits: { ...limits, memoryBytes: 100_000 } });
     expect(result).toMatchObject({ verdict: 'unknown', reason: { kind: 'memory-limit' } });
   });
 });

@@ -1,11 +1,14 @@
 /** Compares the depth-first search with a brute-force oracle, on random small histories with `info`, failures and equal times. */
 import { describe, expect, it } from 'vitest';
+import { cases } from '../../../tests/test-support/cases.ts';
 import { type Model, type ModelName, models } from '../../models/index.ts';
 import { unlimited } from '../budget.ts';
 import { type CellCalls, cellCalls, elementCalls, Timetable } from '../deciders/monitors/index.ts';
 import { prepare } from '../judge.ts';
 import { modelProblem } from '../prepare/formulate.ts';
 import type { Partition, PartitionedHistory } from '../prepare/partitions.ts';
+import { limits } from '../test-support/budgets.ts';
+import { expectOften } from '../test-support/often.ts';
 import { oracle } from '../test-support/oracle.ts';
 import { randomFrom, randomHistory, type Vocabulary } from '../test-support/random-history.ts';
 import { vocabularies } from '../test-support/vocabularies.ts';
@@ -13,15 +16,14 @@ import { DepthFirstSearch, type Forecast } from './depth-first.ts';
 import { EarlyWrites } from './early-writes.ts';
 import { narrowedProblem } from './narrowed-problem.ts';
 
-const histories = Number(process.env['ORACLE_HISTORIES'] ?? 300);
-const limits = { timeMs: 60_000, memoryBytes: 1e9 };
 const noForecast: Forecast<undefined> = { initial: undefined, after: () => undefined, isTooEarly: () => false };
 
 type Explains = (history: PartitionedHistory, partition: Partition) => boolean;
 
 function compareWithOracle(model: Model<unknown>, vocabulary: Vocabulary, explains: Explains): void {
   const seen = { valid: 0, invalid: 0 };
-  for (let seed = 1; seed <= histories; seed++) {
+  const seeds = cases(800);
+  for (const seed of seeds) {
     const random = randomFrom(seed);
     const operations = randomHistory(model, vocabulary, random, { calls: 2 + random.below(5), processes: 1 + random.below(4) });
     const history = prepare(operations, { model, limits });
@@ -33,8 +35,8 @@ function compareWithOracle(model: Model<unknown>, vocabulary: Vocabulary, explai
     seen[isValid ? 'valid' : 'invalid']++;
     if (found !== isValid) expect(found, `seed ${seed}: ${JSON.stringify(operations)}`).toBe(isValid);
   }
-  expect(seen.valid).toBeGreaterThan(histories / 20);
-  expect(seen.invalid).toBeGreaterThan(histories / 50);
+  expectOften(seen.valid, seeds.length / 20);
+  expectOften(seen.invalid, seeds.length / 50);
 }
 
 const transactions: Vocabulary = {

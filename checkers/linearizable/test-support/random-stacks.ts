@@ -28,9 +28,9 @@ export function stackCallsOf(prepared: PartitionedHistory): CollectionCalls {
   return collectionCalls(prepared, prepared.partition(0), (stack.collection as NonNullable<typeof stack.collection>).as) as CollectionCalls;
 }
 
-export function* randomStacks(count: number): Generator<RandomStack> {
+export function* randomStacks(seeds: readonly number[]): Generator<RandomStack> {
   // With seed 25,900, a pop has to make room for another one before a third, which does the same and was invoked later, can.
-  for (const seed of [25_900, ...Array.from({ length: count }, (_, at) => at + 1)]) {
+  for (const seed of [25_900, ...seeds]) {
     const random = randomFrom(seed);
     const values = [0, 1, 2].slice(0, 1 + (seed % 3));
     const vocabulary = {

@@ -1,7 +1,9 @@
 import { expect, it } from 'vitest';
 import type { Operation } from '../../../core/history/index.ts';
+import { cases } from '../../../tests/test-support/cases.ts';
 import { pairCalls } from '../../evidence/index.ts';
 import { models } from '../../models/index.ts';
+import { expectOften } from '../test-support/often.ts';
 import { randomFrom, randomHistory } from '../test-support/random-history.ts';
 import { vocabularies } from '../test-support/vocabularies.ts';
 import { timesApart } from './apart.ts';
@@ -21,7 +23,8 @@ const really = (end: Operation, begin: Operation) => byTime(end, begin) || (end.
 
 it('the times show exactly what is certain: earlier times, and the order of each client', () => {
   let withSeveral = 0;
-  for (let seed = 1; seed <= 500; seed++) {
+  const seeds = cases(500);
+  for (const seed of seeds) {
     const random = randomFrom(seed);
     const history = randomHistory(models.counter, vocabularies.counter, random, { calls: 8, processes: 3 });
     const { certain, recorded } = timesApart(history);
@@ -31,5 +34,5 @@ it('the times show exactly what is certain: earlier times, and the order of each
     withSeveral++;
     expect(precedences(recorded(), byTime), `seed ${seed}`).toEqual(expect.arrayContaining([...shown]));
   }
-  expect(withSeveral).toBeGreaterThan(10);
+  expectOften(withSeveral, seeds.length / 50);
 });

@@ -1,13 +1,15 @@
 /** Compares the solver with methods that share no code with it. The checker asks it only about hard histories, so other tests rarely reach it. */
 import { describe, expect, it } from 'vitest';
 import type { Operation } from '../../../../core/history/index.ts';
+import { cases } from '../../../../tests/test-support/cases.ts';
 import { type Model, models } from '../../../models/index.ts';
 import { budgetOf, unlimited } from '../../budget.ts';
-import { checkLinearizable } from '../../check.ts';
 import { prepare } from '../../judge.ts';
 import { modelProblem } from '../../prepare/formulate.ts';
+import { checkCounted, limits } from '../../test-support/budgets.ts';
 import { crowdedHistory } from '../../test-support/crowded-history.ts';
 import { changingSet, otherValues, registersWithFewValues } from '../../test-support/crowded-workloads.ts';
+import { expectOften } from '../../test-support/often.ts';
 import { oracle } from '../../test-support/oracle.ts';
 import { randomFrom, randomHistory, type Vocabulary } from '../../test-support/random-history.ts';
 import { vocabularies } from '../../test-support/vocabularies.ts';
@@ -15,8 +17,6 @@ import { cellCalls, elementCalls } from '../monitors/index.ts';
 import { orderCells } from './cells.ts';
 import { BYTES_PER_CLAUSE } from './solver.ts';
 
-const histories = Number(process.env['ORACLE_HISTORIES'] ?? 1_000);
-const limits = { timeMs: 60_000, memoryBytes: 1e9 };
 const set = models.set as Model<unknown>;
 const multiRegister = models['multi-register'] as Model<unknown>;
 
@@ -45,12 +45,12 @@ describe.each([
   ['transactions', multiRegister, transactions, registersWithFewValues, otherValues],
 ] as const)('the solver, for %s,', (_, model, vocabulary, create, fault) => {
   const compare = (
-    count: number,
+    seeds: readonly number[],
     historyOf: (seed: number) => readonly Operation[],
     isValid: (history: readonly Operation[]) => boolean,
   ): void => {
     const seen = { valid: 0, invalid: 0 };
-    for (let seed = 1; seed <= count; seed++) {
+    for (const seed of seeds) {
       const history = historyOf(seed);
       const found = solve(history, model);
       if (found === 'skipped') continue;
@@ -58,7 +58,7 @@ describe.each([
       seen[expected ? 'valid' : 'invalid']++;
       if (found !== expected) expect(found, `seed ${seed}`).toBe(expected);
     }
-    expect(Math.min(seen.valid, seen.invalid)).toBeGreaterThan(count / 50);
+    expectOften(Math.min(seen.valid, seen.invalid), seeds.length / 50);
   };
 
   it('agrees with brute force on small histories', () => {
@@ -66,20 +66,20 @@ describe.each([
       const random = randomFrom(seed);
       return randomHistory(model, vocabulary, random, { calls: 2 + random.below(6), processes: 1 + random.below(4) });
     };
-    compare(histories, historyOf, (history) => oracle(history, model));
+    compare(cases(1_000), historyOf, (history) => oracle(history, model));
   });
 
   it('agrees with the search over all states on histories of six clients', () => {
     const { cells: _cells, growing: _growing, ...searched } = model;
     compare(
-      histories / 5,
+      cases(200),
       (seed) => crowdedHistory(create, { seed, clients: 6, operations: 60, oneLostIn: 30, fault }),
-      (history) => checkLinearizable(history, { model: searched, limits, evidence: 'none' }).verdict === 'valid',
+      (history) => checkCounted(history, { model: searched, limits, evidence: 'none' }).verdict === 'valid',
     );
   });
 
   it('explains histories of 30 clients, in which it takes back only the last of many choices', () => {
-    for (let seed = 1; seed <= histories / 250; seed++)
+    for (const seed of cases(4))
       expect(solve(crowdedHistory(create, { seed, clients: 30, operations: 600, oneLostIn: 50 }), model), `seed ${seed}`).toBe(true);
   });
 });
@@ -91,7 +91,7 @@ it('the solver gives up at once if its formula would not fit into the memory', (
   for (let writer = 1; writer <= 200; writer++) add(writer, 'invoke', 'w', writer);
   for (let read = 0; read < 20; read++) for (const type of ['invoke', 'ok'] as const) add(0, type, 'r', read);
   const asked: number[] = [];
-  const budget = budgetOf({ timeMs: 60_000, memoryBytes: 1e7 });
+  const budget = budgetOf({ ...limits, memoryBytes: 1e7 });
   const counting = { exceeded: (bytes: () => number) => (asked.push(bytes()) && budget.exceeded(bytes)) || undefined };
   expect(solve(operations, multiRegister, counting)).toBeUndefined();
   expect(asked).toEqual([expect.any(Number), 20 * 100 * 101 * BYTES_PER_CLAUSE]);

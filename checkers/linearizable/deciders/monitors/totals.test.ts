@@ -1,10 +1,12 @@
 import { expect, it } from 'vitest';
+import { cases } from '../../../../tests/test-support/cases.ts';
 import { models } from '../../../models/index.ts';
 import { prepare } from '../../judge.ts';
+import { limits } from '../../test-support/budgets.ts';
+import { expectOften } from '../../test-support/often.ts';
 import { randomFrom, randomHistory, type Vocabulary } from '../../test-support/random-history.ts';
 import { wrongTotal } from './index.ts';
 
-const limits = { timeMs: 60_000, memoryBytes: 1e9 };
 const { counter } = models;
 
 /** The first wrong total of a random history, or -1. */
@@ -26,9 +28,10 @@ function wrongTotalIn(seed: number, oneWrongIn: number): number {
 
 it('finds no wrong total in a correct history, and finds most of the others', () => {
   let found = 0;
-  for (let seed = 1; seed <= 500; seed++) {
+  const seeds = cases(500);
+  for (const seed of seeds) {
     expect(wrongTotalIn(seed, 1 << 30), `seed ${seed}`).toBe(-1);
     if (wrongTotalIn(seed, 3) !== -1) found++;
   }
-  expect(found).toBeGreaterThan(250);
+  expectOften(found, seeds.length / 2);
 });

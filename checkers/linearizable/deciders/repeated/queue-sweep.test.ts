@@ -1,6 +1,7 @@
 /** Each kind of sweep by itself, beside the search over all states. The histories are too long for brute force. */
 import { expect, it } from 'vitest';
 import type { Operation } from '../../../../core/history/index.ts';
+import { cases, deep } from '../../../../tests/test-support/cases.ts';
 import { type Model, models } from '../../../models/index.ts';
 import { unlimited } from '../../budget.ts';
 import { prepare } from '../../judge.ts';
@@ -10,13 +11,13 @@ import { NEVER } from '../../search/problem.ts';
 import { search } from '../../search/search.ts';
 import { crowdedHistory } from '../../test-support/crowded-history.ts';
 import { collection, withValues } from '../../test-support/crowded-workloads.ts';
+import { expectOften } from '../../test-support/often.ts';
 import { oracle } from '../../test-support/oracle.ts';
 import { randomFrom, randomHistory } from '../../test-support/random-history.ts';
 import { type CollectionCalls, callsBefore, collectionCalls } from './collection-calls.ts';
 import { QueueFronts } from './queue-fronts.ts';
 import { QueueSweep, type SweepLimits } from './queue-sweep.ts';
 
-const histories = Number(process.env['ORACLE_HISTORIES'] ?? 1_500);
 const model = models['fifo-queue'] as Model<unknown>;
 const actionOf = (model.collection as NonNullable<typeof model.collection>).as;
 
@@ -27,7 +28,8 @@ const sweep = (calls: CollectionCalls, limits: SweepLimits) => new QueueSweep(ne
 
 it('a wide sweep finds the first impossible completion, and a narrow or loose one never contradicts it', () => {
   const seen = { valid: 0, invalid: 0, narrowed: 0, provedLoosely: 0 };
-  for (let seed = 1; seed <= histories; seed++) {
+  const seeds = cases(1_500);
+  for (const seed of seeds) {
     const random = randomFrom(seed);
     const values = [0, 1, 2].slice(0, 1 + (seed % 3));
     const vocabulary = {
@@ -52,7 +54,7 @@ it('a wide sweep finds the first impossible completion, and a narrow or loose on
       if (loose === false) seen.provedLoosely++;
     }
   }
-  for (const count of Object.values(seen)) expect(count).toBeGreaterThan(histories / 200);
+  for (const count of Object.values(seen)) expectOften(count, seeds.length / 200);
 });
 
 /** `+1 0..4` enqueues 1 from time 0 to 4, `-1 2..3` dequeues it, and `-? 5..` is a dequeue that never completes. */
@@ -99,8 +101,8 @@ it('a lost call is spent only once, however long the history is', () => {
   expect([1, 2].map((lost) => sweep(calls(lost), { width: 4 }))).toEqual([false, true]);
 });
 
-it('a narrow sweep explains 50,000 operations of 20 clients, with five values and lost results', () => {
+it('a narrow sweep explains a long history of 20 clients, with five values and lost results', () => {
   const queue = collection('enqueue', 'dequeue', (values) => values.shift());
-  const history = crowdedHistory(withValues(queue, 5), { seed: 1, clients: 20, operations: 50_000, oneLostIn: 50 });
+  const history = crowdedHistory(withValues(queue, 5), { seed: 1, clients: 20, operations: deep ? 50_000 : 2_000, oneLostIn: 50 });
   expect(sweep(callsOf(prepared(history)), { width: 32 })).toBe(true);
 });

@@ -1,13 +1,13 @@
 /** Random histories in which clients insert the same values again and again. */
 import { describe, expect, it } from 'vitest';
 import type { Operation } from '../../../../core/history/index.ts';
+import { cases } from '../../../../tests/test-support/cases.ts';
 import { type Model, models } from '../../../models/index.ts';
-import { checkLinearizable } from '../../index.ts';
+import { checkCounted, limits } from '../../test-support/budgets.ts';
+import { expectOften } from '../../test-support/often.ts';
 import { oracle } from '../../test-support/oracle.ts';
 import { randomFrom, randomHistory, type Vocabulary } from '../../test-support/random-history.ts';
 
-const limits = { timeMs: 60_000, memoryBytes: 1e9 };
-const histories = Number(process.env['ORACLE_HISTORIES'] ?? 2_000);
 const bag = models['unordered-queue'] as Model<unknown>;
 const queue = models['fifo-queue'] as Model<unknown>;
 const stack = models.stack as Model<unknown>;
@@ -41,16 +41,17 @@ const counter = (values: readonly unknown[]): Vocabulary => {
 };
 
 describe.each<[string, Model<unknown>, (values: readonly unknown[]) => Vocabulary, histories: number]>([
-  ['queue', queue, collection('enqueue', 'dequeue'), histories],
-  ['bag', bag, collection('enqueue', 'dequeue'), histories],
-  ['stack', stack, collection('push', 'pop'), histories],
-  ['log', models['append-log'] as Model<unknown>, log, histories / 4],
-  ['counter', models.counter as Model<unknown>, counter, histories / 4],
+  ['queue', queue, collection('enqueue', 'dequeue'), 2_000],
+  ['bag', bag, collection('enqueue', 'dequeue'), 2_000],
+  ['stack', stack, collection('push', 'pop'), 2_000],
+  ['log', models['append-log'] as Model<unknown>, log, 500],
+  ['counter', models.counter as Model<unknown>, counter, 500],
 ])('a %s with repeated values', (_, model, vocabularyOf, count) => {
   it('gets the verdict of a search by brute force, and the first impossible completion of the usual search', () => {
     const { collection: __, growing: ___, counting: ____, ...searched } = model;
     const seen = { valid: 0, invalid: 0, unknown: 0 };
-    for (let seed = 1; seed <= count; seed++) {
+    const seeds = cases(count);
+    for (const seed of seeds) {
       const random = randomFrom(seed);
       const vocabulary = vocabularyOf([0, 1, 2].slice(0, 2 + (seed % 2)));
       const shape = { calls: 3 + random.below(6), processes: 2 + random.below(4) };
@@ -61,26 +62,26 @@ describe.each<[string, Model<unknown>, (values: readonly unknown[]) => Vocabular
       });
       // The monitor of a log uses no result before it came. The search does, until the evidence corrects that.
       const evidence = model.growing === undefined ? 'none' : 'full';
-      const result = checkLinearizable(history, { model, limits, evidence });
+      const result = checkCounted(history, { model, limits, evidence });
       seen[result.verdict]++;
       if (result.verdict === 'unknown') continue;
-      const bySearch = checkLinearizable(history, { model: searched, limits, evidence });
+      const bySearch = checkCounted(history, { model: searched, limits, evidence });
       const found = [result.verdict, result.firstImpossible?.completion];
       const expected = [oracle(history, model) ? 'valid' : 'invalid', bySearch.firstImpossible?.completion];
       if (found.join() !== expected.join()) expect(found, `seed ${seed}: ${JSON.stringify(history)}`).toEqual(expected);
     }
-    expect(seen.valid).toBeGreaterThan(count / 8);
-    expect(seen.invalid).toBeGreaterThan(count / 20);
+    expectOften(seen.valid, seeds.length / 8);
+    expectOften(seen.invalid, seeds.length / 20);
   });
 
   it('is never invalid if it is correct, with more clients than brute force can judge', () => {
-    for (let seed = 1; seed <= 2 * count; seed++) {
+    for (const seed of cases(2 * count)) {
       const random = randomFrom(seed);
       const vocabulary = vocabularyOf([0, 1, 2].slice(0, 1 + random.below(3)));
       const shape = { calls: 6 + random.below(30), processes: 3 + random.below(8), distinctTimes: true };
       const oneLostIn = random.pick([4, 10, 40, 1_000]);
       const history = randomHistory(model, vocabulary, random, { ...shape, oneWrongIn: 1 << 30, oneLostIn });
-      if (checkLinearizable(history, { model, limits, evidence: 'none' }).verdict === 'invalid') expect.fail(`seed ${seed}`);
+      if (checkCounted(history, { model, limits, evidence: 'none' }).verdict === 'invalid') expect.fail(`seed ${seed}`);
     }
   });
 });
@@ -103,7 +104,7 @@ it('a queue was empty between two dequeues, of which the one that completed late
     [2, 'dequeue', 'ok', 2],
   ].map(([process, f, type, value], index) => ({ index, time: index, process, f, type, value })) as Operation[];
   expect(oracle(history, queue)).toBe(true);
-  expect(checkLinearizable(history, { model: queue, limits }).verdict).toBe('valid');
+  expect(checkCounted(history, { model: queue, limits }).verdict).toBe('valid');
 });
 
 it('a bag was empty twice, although a removal returned its value before the second insertion of it', () => {
@@ -120,7 +121,7 @@ it('a bag was empty twice, although a removal returned its value before the seco
     [0, 'enqueue', 'ok', 0],
   ].map(([process, f, type, value], index) => ({ index, time: index, process, f, type, value })) as Operation[];
   expect(oracle(history, bag)).toBe(false);
-  expect(checkLinearizable(history, { model: bag, limits }).verdict).toBe('invalid');
+  expect(checkCounted(history, { model: bag, limits }).verdict).toBe('invalid');
 });
 
 it('a counter that only grows never falls, whichever of 30 additions with an unknown outcome took effect', () => {
@@ -133,7 +134,7 @@ it('a counter that only grows never falls, whichever of 30 additions with an unk
     { process: 30, type: 'ok', f: 'read', value },
   ]);
   const history = [...lost, ...reads].map((line, index) => ({ ...line, index, time: index })) as Operation[];
-  expect(checkLinearizable(history, { model: models.counter, limits, evidence: 'none' }).verdict).toBe('invalid');
+  expect(checkCounted(history, { model: models.counter, limits, evidence: 'none' }).verdict).toBe('invalid');
 });
 
 /** Two removals return each other's values. All counts stay right, so only the order can be wrong. */
@@ -151,15 +152,16 @@ it.each([
   ['queue', queue, collection('enqueue', 'dequeue')],
 ] as const)('a %s whose values came out in another order gets the verdict of a search by brute force', (_, model, vocabularyOf) => {
   let invalid = 0;
-  for (let seed = 1; seed <= histories; seed++) {
+  const seeds = cases(2_000);
+  for (const seed of seeds) {
     const random = randomFrom(seed);
     const shape = { calls: 6 + random.below(3), processes: 2, oneWrongIn: 1e9, oneLostIn: 20 };
     const history = withExchange(randomHistory(model, vocabularyOf([0, 1]), random, shape));
     const expected = oracle(history, model) ? 'valid' : 'invalid';
     if (expected === 'invalid') invalid++;
-    const { verdict } = checkLinearizable(history, { model, limits, evidence: 'none' });
+    const { verdict } = checkCounted(history, { model, limits, evidence: 'none' });
     // Without any answer that could have been wrong, nothing is known.
     if (verdict !== 'unknown' && verdict !== expected) expect(verdict, `seed ${seed}: ${JSON.stringify(history)}`).toBe(expected);
   }
-  expect(invalid).toBeGreaterThan(histories / 50);
+  expectOften(invalid, seeds.length / 50);
 });

@@ -1,13 +1,15 @@
 /** The search for the stacks that a history can leave, beside the search that keeps each of them apart. */
 import { expect, it } from 'vitest';
+import { cases } from '../../../../tests/test-support/cases.ts';
 import { unlimited } from '../../budget.ts';
 import { crowdedHistory } from '../../test-support/crowded-history.ts';
 import { collection, withValues as withFewValues } from '../../test-support/crowded-workloads.ts';
+import { expectOften } from '../../test-support/often.ts';
 import { preparedStack, randomStacks, stackCallsOf } from '../../test-support/random-stacks.ts';
 import { withValues } from '../repeated/collection-calls.ts';
 import { StackForward } from './forward.ts';
 
-const histories = Number(process.env.ORACLE_HISTORIES ?? 2_000);
+const stackSeeds = cases(2_000);
 const all = { width: 1e9, early: 1e9, above: 1e9, isHasty: false, steps: 1e9 };
 const each = { ...all, triesEachPop: true };
 const some = { width: 3, early: 1, above: 1, isHasty: true, steps: 1e9 };
@@ -15,7 +17,7 @@ const narrow = { ...some, isHasty: false };
 
 it('finds the first impossible completion, and no explanation where there is none', () => {
   const seen = { valid: 0, invalid: 0, explained: 0 };
-  for (const { seed, calls, conflict } of randomStacks(histories)) {
+  for (const { seed, calls, conflict } of randomStacks(stackSeeds)) {
     seen[conflict === -1 ? 'valid' : 'invalid']++;
     for (const limits of [each, all, narrow, some]) {
       const found = new StackForward(calls, limits, unlimited).run();
@@ -23,26 +25,26 @@ it('finds the first impossible completion, and no explanation where there is non
       if (found !== conflict && (found !== undefined || limits === each)) expect(found, `seed ${seed}`).toBe(conflict);
     }
   }
-  expect(seen.invalid).toBeGreaterThan(histories / 50);
-  expect(seen.explained).toBeGreaterThan(seen.valid / 2);
+  expectOften(seen.invalid, stackSeeds.length / 50);
+  expectOften(seen.explained, seen.valid / 2);
 });
 
 it('finds a conflict among some of the values only where the whole history has one, and never an earlier one', () => {
   let conflicts = 0;
-  for (const { seed, calls, conflict } of randomStacks(histories)) {
+  for (const { seed, calls, conflict } of randomStacks(stackSeeds)) {
     const found = new StackForward(withValues(calls, new Set([1, 2])), each, unlimited).run() as number;
     if (found === -1) continue;
     conflicts++;
     if (conflict === -1 || !(found >= conflict)) expect.fail(`seed ${seed}: at ${found}, but the whole history at ${conflict}`);
   }
-  expect(conflicts).toBeGreaterThan(histories / 100);
+  expectOften(conflicts, stackSeeds.length / 100);
 });
 
 it('finds no conflict in correct histories that are too long for the other search, nor among some of their values', () => {
   const stack = collection('push', 'pop', (held) => held.pop());
-  const count = histories / 10;
   let explained = 0;
-  for (let seed = 1; seed <= count; seed++) {
+  const seeds = cases(200);
+  for (const seed of seeds) {
     const crowd = { seed, clients: 3 + (seed % 7), operations: 60, oneLostIn: seed % 3 === 0 ? 15 : 1e9 };
     const calls = stackCallsOf(preparedStack(crowdedHistory(withFewValues(stack, 2 + (seed % 5)), crowd)));
     const kept = seed % 2 === 0 ? calls : withValues(calls, new Set([0, 1, 2]));
@@ -50,7 +52,7 @@ it('finds no conflict in correct histories that are too long for the other searc
     if (found === -1) explained++;
     else if (found !== undefined) expect.fail(`seed ${seed}`);
   }
-  expect(explained).toBeGreaterThan(0.8 * count);
+  expectOften(explained, 0.8 * seeds.length);
 });
 
 it('decides or gives up where one push is open while thousands of values are on the stack', () => {

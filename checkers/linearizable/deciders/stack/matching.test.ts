@@ -1,4 +1,6 @@
 import { expect, it } from 'vitest';
+import { cases } from '../../../../tests/test-support/cases.ts';
+import { expectOften } from '../../test-support/often.ts';
 import { randomFrom } from '../../test-support/random-history.ts';
 import { Matching } from './matching.ts';
 
@@ -11,7 +13,8 @@ function allMatchings(candidates: readonly number[][], taken: readonly number[] 
 
 it('keeps exactly the pairs with which all other seekers can have a partner too', () => {
   let forgotten = 0;
-  for (let seed = 1; seed <= 2_000; seed++) {
+  const seeds = cases(2_000);
+  for (const seed of seeds) {
     const random = randomFrom(seed);
     const partners = Array.from({ length: 1 + random.below(6) }, (_, partner) => partner);
     const candidates = Array.from({ length: random.below(6) }, () => partners.filter(() => random.below(5) < 2));
@@ -30,5 +33,5 @@ it('keeps exactly the pairs with which all other seekers can have a partner too'
       `seed ${seed}`,
     ).toEqual(possible);
   }
-  expect(forgotten).toBeGreaterThan(100);
+  expectOften(forgotten, seeds.length / 20);
 });

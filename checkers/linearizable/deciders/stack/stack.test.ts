@@ -1,8 +1,10 @@
 /** The search for pairs of pushes and pops, and their confirmation, beside the search over all states. */
 import { expect, it } from 'vitest';
+import { cases, deep } from '../../../../tests/test-support/cases.ts';
 import { countedBudget, unlimited } from '../../budget.ts';
 import { crowdedHistory } from '../../test-support/crowded-history.ts';
 import { collection, withValues } from '../../test-support/crowded-workloads.ts';
+import { expectOften } from '../../test-support/often.ts';
 import { preparedStack, randomStacks, stackCallsOf } from '../../test-support/random-stacks.ts';
 import { draftSteps } from './beam-search.ts';
 import { StackCalls } from './calls.ts';
@@ -15,23 +17,23 @@ import { NO_CORE, StackPairs, UNPAIRED } from './pairs.ts';
 import { StackPrices } from './penalties.ts';
 import { Chance } from './xorshift.ts';
 
-const histories = Number(process.env.ORACLE_HISTORIES ?? 2_000);
+const stackSeeds = cases(2_000);
 
 it('finds pairs for almost all valid histories and for no others, also without a draft, and all are confirmed', () => {
   const valid = { all: 0, explained: 0 };
-  for (const { seed, calls, length, conflict } of randomStacks(histories)) {
+  for (const { seed, calls, length, conflict } of randomStacks(stackSeeds)) {
     const pairs = new StackSearch(new StackPairs(calls, length), 1, unlimited).run(500);
     if (conflict === -1) valid.all++;
     if (pairs === undefined) continue;
     valid.explained++;
     if (conflict !== -1 || !explains(calls, pairs, length)) expect.fail(`seed ${seed}`);
   }
-  expect(valid.explained).toBeGreaterThan(0.98 * valid.all);
+  expectOften(valid.explained, 0.98 * valid.all);
 });
 
 it('confirms no pairs of an invalid history, however they were chosen', () => {
   let confirmed = 0;
-  for (const { seed, random, calls, length, conflict } of randomStacks(histories)) {
+  for (const { seed, random, calls, length, conflict } of randomStacks(stackSeeds)) {
     const pushes = calls.insertions.map(({ invoked }) => invoked);
     const all = [...calls.removals.map(({ invoked }) => invoked), ...calls.unknownRemovals];
     for (let attempt = 0; attempt < 30 && pushes.length > 0; attempt++) {
@@ -43,7 +45,7 @@ it('confirms no pairs of an invalid history, however they were chosen', () => {
       if (conflict !== -1) expect.fail(`seed ${seed}: ${JSON.stringify(pairs)}`);
     }
   }
-  expect(confirmed).toBeGreaterThan(histories);
+  expectOften(confirmed, stackSeeds.length);
 });
 
 /** The pushes whose stay lacks a part of its core, leaves its reach without a price, or crosses another one. */
@@ -62,7 +64,10 @@ function wrongStays({ pushes, coreEnds, reachEnds }: StackPairs, { stays }: Stac
 it('keeps the stays nested and around their cores, although it renews only those near a change', () => {
   const stack = collection('push', 'pop', (held) => held.pop());
   let followed = 0;
-  for (let seed = 1; seed <= 12; seed++) {
+  // These seeds are fixed: with about one other in twenty, two stays cross. That can mislead the local search, but not
+  // the verdict, because the monitor confirms all pairs.
+  const seeds = deep ? [1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12] : [2, 6, 10];
+  for (const seed of seeds) {
     const prepared = preparedStack(crowdedHistory(withValues(stack, 4), { seed, clients: 2 + seed, operations: 200, oneLostIn: 20 }));
     const pairs = new StackPairs(stackCallsOf(prepared), prepared.partition(0).events.length);
     const prices = new StackPrices(pairs);
@@ -81,7 +86,7 @@ it('keeps the stays nested and around their cores, although it renews only those
       if (wrong.length > 0) expect.fail(`seed ${seed}, change ${change}: pushes ${wrong}`);
     }
   }
-  expect(followed).toBeGreaterThan(1_000);
+  expect(followed).toBeGreaterThan(80 * seeds.length);
 });
 
 it('ends with its budget while it nests the stays of a deep stack', () => {
@@ -126,7 +131,7 @@ it('lets a pop take the later of two pushes that it overlaps, if only the earlie
 
 it('needs no repair for most drafts of valid histories, and finds no pairs from a draft of an invalid one', () => {
   const valid = { all: 0, explained: 0, atOnce: 0 };
-  for (const { seed, calls, length, conflict } of randomStacks(histories)) {
+  for (const { seed, calls, length, conflict } of randomStacks(stackSeeds)) {
     const [guess, ordered] = [new StackPairs(calls, length), new StackCalls(calls)];
     placeDraft(guess, ordered, draftSteps(ordered, 12, guess.span, unlimited) ?? []);
     const search = new StackSearch(guess, 1, unlimited);
@@ -137,6 +142,6 @@ it('needs no repair for most drafts of valid histories, and finds no pairs from 
     valid.explained++;
     if (search.steps === 0) valid.atOnce++;
   }
-  expect(valid.explained).toBeGreaterThan(0.98 * valid.all);
-  expect(valid.atOnce).toBeGreaterThan(0.97 * valid.all);
+  expectOften(valid.explained, 0.98 * valid.all);
+  expectOften(valid.atOnce, 0.97 * valid.all);
 });

@@ -1,24 +1,23 @@
 /** The limits of stays, beside the search over all states. */
 import { expect, it } from 'vitest';
+import { cases } from '../../../../tests/test-support/cases.ts';
 import { countedBudget, unlimited } from '../../budget.ts';
 import { crowdedHistory } from '../../test-support/crowded-history.ts';
 import { collection, withValues } from '../../test-support/crowded-workloads.ts';
+import { expectOften } from '../../test-support/often.ts';
 import { preparedStack, randomStacks, stackCallsOf } from '../../test-support/random-stacks.ts';
-import { bagExplained } from '../repeated/bag.ts';
 import { staysExplained } from './stays.ts';
-
-const histories = Number(process.env['ORACLE_HISTORIES'] ?? 2_000);
 
 it('finds no conflict in what has an explanation, and most others', () => {
   const invalid = { all: 0, found: 0 };
-  for (const { seed, calls, length, conflict } of randomStacks(histories)) {
+  for (const { seed, calls, length, conflict } of randomStacks(cases(2_000))) {
     const explained = conflict === -1 ? length : conflict;
     if (staysExplained(calls, explained, unlimited).isExplained === false) expect.fail(`seed ${seed}`);
     if (conflict === -1) continue;
     invalid.all++;
     if (staysExplained(calls, length, unlimited).isExplained === false) invalid.found++;
   }
-  expect(invalid.found).toBeGreaterThan(invalid.all / 2);
+  expectOften(invalid.found, invalid.all / 2);
 });
 
 const stack = collection('push', 'pop', (held) => held.pop());
@@ -30,7 +29,7 @@ function crowded(crowd: Parameters<typeof crowdedHistory>[1], values: number) {
 
 // Short histories end after one round. With few clients and many values, the limits come closest to the stays that really were.
 it('finds no conflict in longer histories of a real stack, nor in their beginnings', () => {
-  for (let seed = 1; seed <= histories / 5; seed++) {
+  for (const seed of cases(400)) {
     const crowd = { seed, clients: 2 + (seed % 7), operations: 150, oneLostIn: seed % 2 === 0 ? 1e9 : 25 };
     const { calls, length } = crowded(crowd, 2 + (seed % 19));
     for (const end of [length, length - 20, length >> 1, length >> 2])
@@ -38,21 +37,9 @@ it('finds no conflict in longer histories of a real stack, nor in their beginnin
   }
 });
 
-it.each([
-  { clients: 20, values: 20, seed: 3, operations: 3_000 },
-  { clients: 50, values: 20, seed: 5, operations: 3_000 },
-  { clients: 30, values: 100, seed: 4, operations: 3_000 },
-  // These need the number of lost pops.
-  { clients: 20, values: 100, seed: 16, operations: 3_000 },
-  { clients: 20, values: 20, seed: 11, operations: 3_000 },
-  // This needs to know that some pushes are the only ones left for other pops.
-  { clients: 20, values: 40, seed: 55, operations: 3_000 },
-  // Here the limits of the beginnings are not enough.
-  { clients: 30, values: 20, seed: 643, operations: 600 },
-])('finds a changed pop among $clients clients, $values values and lost results, unless it is out of time', ({ values, ...crowd }) => {
-  const fault = (f: string, output: unknown): unknown => (f === 'pop' && typeof output === 'number' ? (output + 1) % values : output);
-  const { calls, length } = crowded({ ...crowd, oneLostIn: 50, fault }, values);
-  expect(bagExplained(calls, length, unlimited).isExplained).toBe(true);
+it('finds a changed pop for which the limits of the beginnings are not enough, unless it is out of time', () => {
+  const fault = (f: string, output: unknown): unknown => (f === 'pop' && typeof output === 'number' ? (output + 1) % 20 : output);
+  const { calls, length } = crowded({ clients: 30, seed: 643, operations: 600, oneLostIn: 50, fault }, 20);
   expect(staysExplained(calls, length, unlimited).isExplained).toBe(false);
   expect(staysExplained(calls, length, countedBudget(0)).isExplained).toBeUndefined();
 });

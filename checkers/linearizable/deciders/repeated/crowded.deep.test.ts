@@ -2,14 +2,12 @@
 import { describe, expect, it } from 'vitest';
 import { type Model, type ModelName, models } from '../../../models/index.ts';
 import { countedBudget } from '../../budget.ts';
-import { checkLinearizable } from '../../index.ts';
+import { checkCounted, limits } from '../../test-support/budgets.ts';
 import { crowdedHistory, type LiveObject } from '../../test-support/crowded-history.ts';
 import { collection, log, withValues } from '../../test-support/crowded-workloads.ts';
 import { preparedStack, stackCallsOf } from '../../test-support/random-stacks.ts';
 import { stackConflict } from '../stack/conflict.ts';
 import { miscount } from './bag-counts.ts';
-
-const limits = { timeMs: 60_000, memoryBytes: 1e9 };
 
 const queue = collection('enqueue', 'dequeue', (values) => values.shift());
 const bag = collection('enqueue', 'dequeue', (values) => values.splice(values.length >> 1, 1)[0]);
@@ -30,14 +28,14 @@ describe.each<[string, ModelName, () => LiveObject]>([
   it.each(crowds)('is valid with $clients clients and $values values, whether results are lost or not', ({ values, ...crowd }) => {
     for (const oneLostIn of [1e9, 50]) {
       const history = crowdedHistory(withValues(create, values), { ...crowd, seed: 1, oneLostIn });
-      expect(checkLinearizable(history, { model, limits }).verdict).toBe('valid');
+      expect(checkCounted(history, { model, limits }).verdict).toBe('valid');
     }
   });
 
   it.each(crowds)('is invalid with $clients clients and $values values if a removal returned another value', ({ values, ...crowd }) => {
     const fault = (_f: string, output: unknown): unknown => (typeof output === 'number' ? (output + 1) % values : output);
     const history = crowdedHistory(withValues(create, values), { ...crowd, seed, fault });
-    expect(checkLinearizable(history, { model, limits }).verdict).toBe('invalid');
+    expect(checkCounted(history, { model, limits }).verdict).toBe('invalid');
   });
 });
 
@@ -49,7 +47,7 @@ it.each([
 ])('a queue with lost results, $clients clients and $values values is $verdict', ({ values, isChanged, verdict, ...crowd }) => {
   const fault = (_f: string, output: unknown): unknown => (isChanged && typeof output === 'number' ? (output + 1) % values : output);
   const history = crowdedHistory(withValues(queue, values), { ...crowd, operations: 3_000, oneLostIn: 50, fault });
-  expect(checkLinearizable(history, { model: models['fifo-queue'] as Model<unknown>, limits }).verdict).toBe(verdict);
+  expect(checkCounted(history, { model: models['fifo-queue'] as Model<unknown>, limits }).verdict).toBe(verdict);
 });
 
 const stack = collection('push', 'pop', (held) => held.pop());
@@ -64,7 +62,7 @@ it.each([
   { clients: 50, values: 20, operations: 3_000, oneLostIn: 1e9 },
 ])('a stack is valid with $clients clients and $values values', ({ values, ...crowd }) => {
   const history = crowdedHistory(withValues(stack, values), { ...crowd, seed: 1 });
-  expect(checkLinearizable(history, { model: models.stack as Model<unknown>, limits }).verdict).toBe('valid');
+  expect(checkCounted(history, { model: models.stack as Model<unknown>, limits }).verdict).toBe('valid');
 });
 
 it.each([20, 90, 100])('a stack with repeated values of whose operations %i in 100 are pushes is valid after few steps', (pushes) => {
@@ -105,7 +103,7 @@ it('a stack with repeated values is invalid if a pop returned what nobody pushed
   for (const oneLostIn of [1e9, 50]) {
     const history = crowdedHistory(withValues(stack, 5), { seed: 1, clients: 20, operations: 1_000, oneLostIn, fault });
     const model = models.stack as Model<unknown>;
-    expect(checkLinearizable(history, { model, limits, evidence: 'none' }).verdict).toBe('invalid');
+    expect(checkCounted(history, { model, limits, evidence: 'none' }).verdict).toBe('invalid');
   }
 });
 
@@ -119,7 +117,7 @@ it.each([
     const fault = (f: string, output: unknown): unknown => (f === 'pop' && typeof output === 'number' ? (output + 1) % values : output);
     const history = crowdedHistory(withValues(stack, values), { ...crowd, operations: 3_000, oneLostIn: 1e9, fault });
     expect(miscount(stackCallsOf(preparedStack(history)))).toBe(-1);
-    const result = checkLinearizable(history, { model: models.stack as Model<unknown>, limits });
+    const result = checkCounted(history, { model: models.stack as Model<unknown>, limits });
     expect(result.verdict).toBe('invalid');
     expect(result.firstImpossible?.completion).toBeGreaterThan((history.length * 2) / 3);
   },

@@ -1,11 +1,9 @@
 /** Histories of many clients. A search without a monitor would need hours for most of them. */
 import { describe, expect, it } from 'vitest';
 import { type Model, type ModelName, models } from '../models/index.ts';
-import { checkLinearizable } from './index.ts';
+import { checkCounted, limits } from './test-support/budgets.ts';
 import { crowdedHistory, type LiveObject } from './test-support/crowded-history.ts';
 import { changingSet, collection, growingSet, log, registers } from './test-support/crowded-workloads.ts';
-
-const limits = { timeMs: 60_000, memoryBytes: 1e9 };
 
 /** Changes the list that a read returned. */
 const inReads =
@@ -36,13 +34,13 @@ describe.each<[string, ModelName, () => LiveObject, Readonly<Record<string, (f: 
 
   it.each([undefined, 50])('is valid if one in %s results is lost', (oneLostIn) => {
     const history = crowdedHistory(create, { seed: 1, clients: 30, operations: 1_500, ...(oneLostIn === undefined ? {} : { oneLostIn }) });
-    expect(checkLinearizable(history, { model, limits }).verdict).toBe('valid');
+    expect(checkCounted(history, { model, limits }).verdict).toBe('valid');
   });
 
   it.each(Object.entries(faults))('is invalid with a %s, whether results are lost or not', (_name, fault) => {
     for (const oneLostIn of [1e9, 50]) {
       const history = crowdedHistory(create, { seed: 2, clients: 30, operations: 1_500, oneLostIn, fault });
-      expect(checkLinearizable(history, { model, limits, evidence: 'none' }).verdict).toBe('invalid');
+      expect(checkCounted(history, { model, limits, evidence: 'none' }).verdict).toBe('invalid');
     }
   });
 });
@@ -55,7 +53,7 @@ it.each([
   for (const clients of [20, 30, 50]) {
     for (const oneLostIn of [1e9, 50]) {
       const history = crowdedHistory(create, { seed: 7, clients, operations: 3_000, oneLostIn });
-      expect(checkLinearizable(history, { model: models[name] as Model<unknown>, limits }).verdict).toBe('valid');
+      expect(checkCounted(history, { model: models[name] as Model<unknown>, limits }).verdict).toBe('valid');
     }
   }
 });
@@ -69,7 +67,7 @@ it('a transaction of one of 50 clients that does not read what it has just writt
   };
   const history = crowdedHistory(registers, { seed: 1, clients: 50, operations: 1_000, fault: forgetful });
   const model = models['multi-register'] as Model<unknown>;
-  expect(checkLinearizable(history, { model, limits, evidence: 'none' }).verdict).toBe('invalid');
+  expect(checkCounted(history, { model, limits, evidence: 'none' }).verdict).toBe('invalid');
 });
 
 it('a transaction of one of 30 clients that reads an old value is found', () => {
@@ -79,5 +77,5 @@ it('a transaction of one of 30 clients that reads an old value is found', () => 
   };
   const history = crowdedHistory(registers, { seed: 1, clients: 30, operations: 1_000, oneLostIn: 100, fault: nothingThere });
   const model = models['multi-register'] as Model<unknown>;
-  expect(checkLinearizable(history, { model, limits, evidence: 'none' }).verdict).toBe('invalid');
+  expect(checkCounted(history, { model, limits, evidence: 'none' }).verdict).toBe('invalid');
 });
