@@ -1,5 +1,6 @@
 /**
- * Checks one history: does one total order of the operations, consistent with real time, explain every result under the model?
+ * Checks linearizability (Herlihy and Wing, 1990): does one total order of the operations, consistent with real time,
+ * explain every result under the model?
  *
  *     checkLinearizable(history, { model: models['cas-register'], limits: { timeMs: 10_000, memoryBytes: 1e9 } })
  */

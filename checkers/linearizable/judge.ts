@@ -1,15 +1,18 @@
-/** Judges the partitions of a history under one order of its events, and explains the first violation. */
+/**
+ * Decides each partition of a history alone (linearizability is local), under one order of its events, and finds a
+ * counterexample for the first violation.
+ */
 import type { Operation } from '../../core/history/index.ts';
 import type { Model } from '../models/index.ts';
 import { type Budget, budgetOf, eitherBudget } from './budget.ts';
 import { type Blamed, blamedCompletion, firstBlamed, suspectedCompletion } from './counterexample/blame.ts';
-import { explain, nameCallCompletingAt } from './counterexample/evidence.ts';
+import { findCounterexample, nameCallCompletingAt } from './counterexample/counterexample.ts';
 import { decider } from './decide.ts';
 import { provesSomething } from './prepare/answers.ts';
 import { INFO, type Ties } from './prepare/calls.ts';
 import { type Partition, type PartitionedHistory, partitionHistory } from './prepare/partitions.ts';
 import type { LinearizabilityOptions, LinearizabilityResult, UnknownReason } from './result.ts';
-import { count, exhaustion, explained, nothingRead, notLinearizable, unknown } from './verdicts.ts';
+import { count, exhaustion, linearizable, nothingRead, notLinearizable, unknown } from './verdicts.ts';
 
 /** Finding the operation to blame may take this long: some time for a short history, and more for one that took long to decide. */
 export const blameMs = (decisionMs: number): number => Math.min(15_000, 4_000 + 3 * decisionMs);
@@ -60,11 +63,11 @@ export function judge<S>(
     const within = eitherBudget(budgetOf({ ...limits, timeMs: blameMs(performance.now() - startedAt) }), budget);
     const own = { ...judged, ...blamedCompletion(judged, decision, within) };
     const blamed = hasOtherParts ? firstBlamed(own, partsOf(history, model, key, number + 1), within) : own;
-    return { ...blaming(blamed), ...explain(history, blamed.partition, blamed, budget) };
+    return { ...blaming(blamed), ...findCounterexample(history, blamed.partition, blamed, budget) };
   }
   const examined = { ...count(history), configurations, mostHeld };
   if (exhausted !== undefined) return unknown(exhausted, examined);
-  return hasAnswers(history, model) ? explained(examined) : nothingRead(examined);
+  return hasAnswers(history, model) ? linearizable(examined) : nothingRead(examined);
 }
 
 /** Does any completed operation have a result that could have been wrong? */

@@ -1,6 +1,7 @@
 /**
- * Judges a history under both meanings of its answers, if some of them have two (see `otherValues`). Either may be the true one. So the verdict
- * counts only if it is the same for both. It also judges what writes may have written whose value nobody recorded (see `openValues`).
+ * Case analysis: judges a history under both meanings of its answers, if some of them have two (see `otherValues`).
+ * Either may be the true one. So the verdict counts only if it is the same for both. It also judges what writes may
+ * have written whose value nobody recorded (see `openValues`).
  */
 import { NEMESIS, type Operation, shortValue } from '../../core/history/index.ts';
 import { repeatsWrites } from '../models/micro-operations.ts';

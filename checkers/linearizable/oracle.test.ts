@@ -4,7 +4,7 @@ import { cases } from '../../tests/test-support/cases.ts';
 import { type Model, type ModelName, models } from '../models/index.ts';
 import { unlimited } from './budget.ts';
 import { decider } from './decide.ts';
-import { cellCalls, Timetable } from './deciders/monitors/index.ts';
+import { cellCalls, IntervalBounds } from './deciders/monitors/index.ts';
 import { prepare } from './judge.ts';
 import { checkCounted, limits } from './test-support/budgets.ts';
 import { naiveSearch } from './test-support/naive-search.ts';
@@ -82,7 +82,7 @@ describe('monitors of distinct values', () => {
   const set = models.set as Model<unknown>;
   const appendLog = models['append-log'] as Model<unknown>;
 
-  it('of several registers find no conflict in a history that has an explanation', () => {
+  it('of several registers find no conflict in a history that has a linearization', () => {
     const model = models['multi-register'] as Model<unknown>;
     const names = ['x', 'y'];
     let found = 0;
@@ -112,7 +112,7 @@ describe('monitors of distinct values', () => {
         (call) => model.cells?.as(call),
         () => null,
       );
-      if (calls === undefined || new Timetable(calls, partition.events.length).narrow()) continue;
+      if (calls === undefined || new IntervalBounds(calls, partition.events.length).narrow()) continue;
       found++;
       if (oracle(history, model)) expect.fail(`seed ${seed}: ${JSON.stringify(history)}`);
     }

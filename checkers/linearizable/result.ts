@@ -16,7 +16,7 @@ export interface LinearizabilityOptions<S> extends Partial<Semantics> {
   readonly limits: CheckLimits;
   /** `none`: the result has only the verdict and the first impossible operation. Default: `full`. */
   readonly evidence?: 'full' | 'none';
-  /** Receives the verdict on a violation before the search for an explanation begins, because that search can take much longer. */
+  /** Receives the verdict on a violation before the search for a counterexample begins, because that search can take much longer. */
   readonly onViolation?: (found: LinearizabilityResult) => void;
 }
 
@@ -63,7 +63,7 @@ export interface MinimalSubHistory {
    */
   readonly context: readonly NamedCall[];
   /**
-   * The checker left out each operation of the core once and found an explanation for the rest. False when its limits ran out first, and
+   * The checker left out each operation of the core once and found a linearization for the rest. False when its limits ran out first, and
    * sometimes if several clients did more than one operation at the same time.
    */
   readonly verified: boolean;
@@ -97,11 +97,11 @@ export interface LinearizabilityResult {
   readonly reason?: UnknownReason;
   /** The verdict is unknown because the result of this operation has two meanings: see `writeAnswers`. */
   readonly unclearAnswer?: NamedCall;
-  /** The key of the object whose history has no explanation. Absent also if only the order of a client across several keys shows that. */
+  /** The key of the object whose history has no linearization. Absent also if only the order of a client across several keys shows that. */
   readonly key?: string;
-  /** The operation with the first completion that can't be explained. Everything on its key before this completion has an explanation. */
+  /** The operation with the first completion that can't be explained. Everything on its key before this completion has a linearization. */
   readonly firstImpossible?: NamedCall;
-  /** The check did not confirm that it is the first. It has no explanation, but the mistake may lie in an operation before it or beside it. */
+  /** The check did not confirm that it is the first. It has no linearization, but the mistake may lie in an operation before it or beside it. */
   readonly mayNotBeFirst?: true;
   readonly longestPartials?: readonly PartialLinearization[];
   /** Indexes of invocations and completions of `minimal.core` and `minimal.context`, ascending. */

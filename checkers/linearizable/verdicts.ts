@@ -16,7 +16,7 @@ export function notLinearizable(key: string | undefined, firstImpossible: NamedC
   };
 }
 
-export function explained(examined: Examined): LinearizabilityResult {
+export function linearizable(examined: Examined): LinearizabilityResult {
   const { constraining, partitions } = examined;
   return {
     verdict: 'valid',

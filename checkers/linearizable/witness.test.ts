@@ -73,8 +73,8 @@ it('a stale read is found at any position of a long history', () => {
     const random = randomFrom(seed);
     const shape = { calls: 1_000, processes: 2 + random.below(9), distinctTimes: true, oneWrongIn: 1 << 30, oneLostIn: 200 };
     const valid = randomHistory(model, vocabularies['cas-register'], random, shape);
-    const plantedAt = 1 + random.below(valid.length - 1);
-    const planted = [
+    const seededAt = 1 + random.below(valid.length - 1);
+    const seeded = [
       ['write', stale, stale],
       ['write', newer, newer],
       ['read', null, stale],
@@ -82,11 +82,11 @@ it('a stale read is found at any position of a long history', () => {
       { type: 'invoke', f, value: input, process: 9_999 },
       { type: 'ok', f, value: output, process: 9_999 },
     ]);
-    const operations = [...valid.slice(0, plantedAt), ...planted, ...valid.slice(plantedAt)].map(
+    const operations = [...valid.slice(0, seededAt), ...seeded, ...valid.slice(seededAt)].map(
       (operation, index) => ({ ...operation, index, time: index }) as Operation,
     );
     expect(checkCounted(valid, { model, limits, evidence: 'none' }).verdict, `seed ${seed}, untouched`).toBe('valid');
     const { verdict, firstImpossible } = checkCounted(operations, { model, limits, evidence: 'none' });
-    expect({ verdict, completion: firstImpossible?.completion }, `seed ${seed}`).toEqual({ verdict: 'invalid', completion: plantedAt + 5 });
+    expect({ verdict, completion: firstImpossible?.completion }, `seed ${seed}`).toEqual({ verdict: 'invalid', completion: seededAt + 5 });
   }
 });

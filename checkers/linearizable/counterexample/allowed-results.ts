@@ -1,6 +1,7 @@
 /**
- * Finds the results that an impossible operation could have had. "It returned 2" is easier to understand beside "only 0 was possible".
- * The list is exact or absent: the checker judges the history up to that operation again, once with each possible value as its result.
+ * Finds by enumeration the results that an impossible operation could have had. "It returned 2" is easier to understand
+ * beside "only 0 was possible". The list is exact or absent: the checker judges the history up to that operation again,
+ * once with each possible value as its result.
  *
  *     allowedResults(history, options, checkLinearizable(history, options)) → [0]
  */

@@ -9,7 +9,7 @@ import { checkCounted, limits } from '../test-support/budgets.ts';
 import { crowdedHistory, type LiveObject } from '../test-support/crowded-history.ts';
 import { collection, otherValues, registers, withValues } from '../test-support/crowded-workloads.ts';
 import { blamedCompletion, type JudgedPartition } from './blame.ts';
-import { nameCallCompletingAt } from './evidence.ts';
+import { nameCallCompletingAt } from './counterexample.ts';
 
 const queue = collection('enqueue', 'dequeue', (values) => values.shift());
 const stack = collection('push', 'pop', (values) => values.pop());

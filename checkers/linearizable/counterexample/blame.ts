@@ -1,7 +1,8 @@
 /**
- * Finds the operation to blame for a violation: the first at whose completion the results so far contradict each other. The decision may name another
- * one. It knows from the start what each operation will return, so it can reject a completion because of a result that came only later. And some
- * methods prove a conflict without showing that there is none before it. So the history is decided again, as the clients knew it at several moments.
+ * A search over prefixes finds the operation to blame for a violation: the first at whose completion the results so far
+ * contradict each other. The decision may name another one. It knows from the start what each operation will return, so
+ * it can reject a completion because of a result that came only later. And some methods prove a conflict without
+ * showing that there is none before it. So the history is decided again, as the clients knew it at several moments.
  */
 import { type Model, UNKNOWN_OUTPUT } from '../../models/index.ts';
 import type { Budget } from '../budget.ts';
@@ -18,7 +19,7 @@ export interface JudgedPartition<S> {
 }
 
 export interface Blame {
-  /** A position in the partition's events. Given all results of the history, the completion there has no explanation. */
+  /** A position in the partition's events. Given all results of the history, the completion there has no linearization. */
   readonly event: number;
   /** It is the first at which the results so far contradict each other. */
   readonly isConfirmed: boolean;
@@ -34,7 +35,7 @@ export function suspectedCompletion<S>(judged: JudgedPartition<S>, { event, isFi
 /** It is confirmed unless the budget ends first. */
 export function blamedCompletion<S>(judged: JudgedPartition<S>, conflict: Conflict, budget: Budget): Blame {
   let suspect = conflict.event;
-  // What was known at a position has an explanation if that is before `explained`, and has none from `certain` on.
+  // What was known at a position has a linearization if that is before `explained`, and has none from `certain` on.
   let explained = conflict.isFirst ? suspect : 0;
   let certain = lastResultUsed(judged, suspect, NEVER);
   while (explained < certain) {

@@ -1,6 +1,7 @@
 /**
- * Finds the last operations that contradict each other. They prove that a history has no explanation, whatever happened before them, so a
- * long history needs no complete search. To find them, the checker asks *questions*: does this part of the history have an explanation?
+ * Finds the last operations that contradict each other, by searching ever larger excerpts. They prove that a history
+ * has no linearization, whatever happened before them, so a long history needs no complete search. To find them, the
+ * checker asks *questions*: does this part of the history have a linearization?
  */
 import { type Budget, countedBudget, eitherBudget, unlimited } from '../budget.ts';
 import { ask, type Cut, type Excerpt, excerpt } from './excerpt.ts';

@@ -1,7 +1,7 @@
 /**
- * Questions about a part of a history: does an order explain the *required* operations, if every other operation may take effect at any
- * point of its interval or not at all? Such freedom can only make more histories explainable. So if the part has no explanation, the whole
- * history has none.
+ * Relaxation to a part of a history, as a *question*: does an order explain the *required* operations, if every other
+ * operation may take effect at any point of its interval or not at all? Such freedom can only make more histories
+ * explainable. So if the part has no linearization, the whole history has none.
  */
 import { minOf } from '../../../core/util/extremes.ts';
 import { type Call, Interner, MISMATCH, type Model, UNKNOWN_OUTPUT } from '../../models/index.ts';
@@ -45,7 +45,7 @@ export function cutAt<S>(
   return cutWith(callOf, partition, { model, initial, event });
 }
 
-/** A cut that ignores what operations return after it. An explanation must not need results that the clients got only later. */
+/** A cut that ignores what operations return after it. A counterexample must not need results that the clients got only later. */
 export function cutAsSeenAt<S>(
   history: Pick<PartitionedHistory, 'callOf'>,
   partition: Partition,
@@ -94,7 +94,7 @@ export interface Excerpt {
   /** The excerpt begins at the start of the history. */
   readonly complete: boolean;
   /**
-   * Every explanation of the excerpt extends to one from the start of the history. If false, an explanation may use an operation twice:
+   * Every linearization of the excerpt extends to one from the start of the history. If false, a linearization may use an operation twice:
    * once to reach the initial state, and again within the excerpt.
    */
   readonly exact: boolean;
@@ -135,7 +135,7 @@ export function fullExcerpt<S>(cut: Cut<S>, required: ReadonlySet<number>, omitt
   return assemble(cut, all, required, { states: new Map([[model.init(cut.initial), undefined]]), exact: true }, true);
 }
 
-/** False for a read that is not required: it changes nothing, and no explanation needs it. */
+/** False for a read that is not required: it changes nothing, and no linearization needs it. */
 function constrains<S>({ model, callOf }: Cut<S>, required: ReadonlySet<number>, local: number): boolean {
   return required.has(local) || model.nature?.(callOf(local)) !== 'read';
 }
@@ -273,14 +273,14 @@ function registerValues<S>(
   return { states, exact };
 }
 
-export type ExcerptOutcome = 'explained' | 'contradiction' | 'undecided';
+export type ExcerptOutcome = 'linearizable' | 'contradiction' | 'undecided';
 
 export function ask(question: Excerpt, budget: Budget): ExcerptOutcome {
   const { outcome } = search(question.problem, { budget });
-  return outcome === 'linearizable' ? 'explained' : outcome === 'not-linearizable' ? 'contradiction' : 'undecided';
+  return outcome === 'linearizable' ? 'linearizable' : outcome === 'not-linearizable' ? 'contradiction' : 'undecided';
 }
 
-/** The calls that the shortest explanation uses besides the required ones, and the call that leads to its initial state. */
+/** The calls that the shortest linearization uses besides the required ones, and the call that leads to its initial state. */
 export function supportOf(question: Excerpt, required: ReadonlySet<number>, budget: Budget): readonly number[] {
   let best: readonly number[] | undefined;
   for (const state of question.problem.initialStates) {

@@ -1,4 +1,7 @@
-/** Finds as few operations as possible that contradict each other, whatever all others did. */
+/**
+ * Minimises a counterexample by deletion, as in delta debugging: finds as few operations as possible that contradict
+ * each other, whatever all others did.
+ */
 import { sameValue } from '../../models/index.ts';
 import type { Budget } from '../budget.ts';
 import { type Contradiction, QuestionBudget, recentContradiction } from './contradiction.ts';
@@ -10,7 +13,7 @@ export interface Minimal {
   readonly core: readonly number[];
   /** Calls that a reader needs to follow the core. */
   readonly context: readonly number[];
-  /** Without any one call of the core, the others have an explanation. */
+  /** Without any one call of the core, the others have a linearization. */
   readonly verified: boolean;
 }
 
@@ -39,13 +42,13 @@ function smallestOfElements<S>(cut: Cut<S>, within: Budget): Minimal | undefined
   return { ...smallest, verified: isWholeMinimal };
 }
 
-/** Does the core have an explanation without any one of its calls? */
+/** Does the core have a linearization without any one of its calls? */
 export function isMinimal<S>(cut: Cut<S>, core: readonly number[], questions: QuestionBudget): boolean {
   return core.every((omitted) => {
     const rest = core.filter((local) => local !== omitted);
     if (rest.length === 0) return true;
     const question = fullExcerpt(cut, new Set(rest));
-    return ask(question, questions.budget(question)) === 'explained';
+    return ask(question, questions.budget(question)) === 'linearizable';
   });
 }
 
@@ -77,7 +80,7 @@ function minimize<S>(cut: Cut<S>, { questions, required, nearby }: Contradiction
     }
     const question = excerpt(cut, rest, nearby);
     let answer = ask(question, questions.budget(question));
-    if (answer === 'explained' && !question.exact) {
+    if (answer === 'linearizable' && !question.exact) {
       const full = fullExcerpt(cut, rest);
       answer = ask(full, questions.budget(full));
     }

@@ -1,6 +1,7 @@
 /**
- * Finds the elements of an object, such as a set, whose operations alone contradict each other. An operation that reads the whole object then
- * only says whether it had the element. That is easier to search, and easier to understand.
+ * Projection onto single elements finds those of an object, such as a set, whose operations alone contradict each
+ * other. An operation that reads the whole object then only says whether it had the element. That is easier to search,
+ * and easier to understand.
  */
 import { type Call, canonical, REJECTED, UNKNOWN_OUTPUT } from '../../models/index.ts';
 import type { Partition } from '../prepare/partitions.ts';

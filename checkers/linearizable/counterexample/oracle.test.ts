@@ -1,4 +1,4 @@
-/** Checks by brute force that what an explanation says is true, on random histories of each model. */
+/** Checks by brute force that what a counterexample says is true, on random histories of each model. */
 import { describe, expect, it } from 'vitest';
 import type { Operation } from '../../../core/history/index.ts';
 import { cases } from '../../../tests/test-support/cases.ts';
@@ -98,7 +98,7 @@ function expectAborted({ history, model, initial }: Subject, { read, write }: Ab
   expect(oracle(alone, model, initial), label).toBe(false);
 }
 
-describe('explanations are true', () => {
+describe('counterexamples are true', () => {
   const names = (Object.keys(models) as ModelName[]).filter((name) => name !== 'key-value-store');
 
   it.each(names)('of a %s', (name) => {

@@ -1,6 +1,7 @@
 /**
- * Finds orders that explain every operation before an impossible one. They show a reader what the state can have been, and how it came about.
- * Each order begins at the start of the history, so that it can be followed from the initial state.
+ * A traced search finds linearizations of every operation before an impossible one. They show a reader what the state
+ * can have been, and how it came about. Each order begins at the start of the history, so that it can be followed from
+ * the initial state.
  */
 import { shortText } from '../../../core/history/index.ts';
 import { REJECTED } from '../../models/index.ts';
@@ -18,7 +19,7 @@ const MAX_EVENTS = 20_000;
 const MAX_SEARCHED = 1_000;
 /** In shorter histories, the search finds all orders at once. */
 const SEARCHED = 40;
-/** An explanation without an order is better than a long wait. */
+/** A counterexample without an order is better than a long wait. */
 const LIMITS = { timeMs: 1_000, memoryBytes: 256e6 };
 /** One order is enough, so the search need not keep all of them. */
 const ORDERS_KEPT = 64;
@@ -50,7 +51,7 @@ export function ordersBefore<S>(
 
 /** Orders of the completed operations, possibly with others that were open. */
 function possibleOrders<S>(cut: Cut<S>, completed: readonly number[], within: Budget): readonly (readonly number[])[] {
-  // With many operations at a time, a search may take long, and the order of their completions often is an explanation.
+  // With many operations at a time, a search may take long, and the order of their completions often is a linearization.
   if (completed.length > SEARCHED && stateAfter(completed, cut) !== undefined) return [completed];
   if (completed.length > MAX_SEARCHED) return [];
   const impossible = (cut.partition.events[cut.event] as number) >> 1;

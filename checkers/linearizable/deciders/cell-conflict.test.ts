@@ -10,9 +10,9 @@ import { crowdedHistory } from '../test-support/crowded-history.ts';
 import { otherValues, registersWithFewValues } from '../test-support/crowded-workloads.ts';
 import { expectOften } from '../test-support/often.ts';
 import { cellConflict } from './cell-conflict.ts';
-import { cellCalls, Timetable } from './monitors/index.ts';
+import { cellCalls, IntervalBounds } from './monitors/index.ts';
 
-it('a conflict that the timetable misses is found, and never before the first completion that the search cannot explain', () => {
+it('a conflict that the interval bounds miss is found, and never before the first completion that the search cannot explain', () => {
   const model = models['multi-register'] as Model<unknown>;
   const { cells, ...searched } = model;
   let found = 0;
@@ -28,7 +28,7 @@ it('a conflict that the timetable misses is found, and never before the first co
       (call) => cells?.as(call),
       () => null,
     );
-    if (calls === undefined || !new Timetable(calls, partition.events.length).narrow()) continue;
+    if (calls === undefined || !new IntervalBounds(calls, partition.events.length).narrow()) continue;
     const { conflict } = cellConflict(calls, partition, () => modelProblem(history, partition, model, undefined), unlimited);
     const expected = decider(history, searched, undefined, unlimited)(partition);
     if (expected.outcome === 'not-linearizable') {

@@ -2,7 +2,7 @@
 import type { CollectionOrder } from '../../models/index.ts';
 import { type Decider, exactly, invalidAt, valid } from './decider.ts';
 import { canChooseRemovals, collectionMonitors, firstConflict, takeValues, withEveryUnknownRemoval } from './monitors/index.ts';
-import { bagExplained, firstUnexplained, miscount, queueExplained } from './repeated/index.ts';
+import { bisectConflict, decideBag, decideQueue, miscount } from './repeated/index.ts';
 import { stackConflict } from './stack/conflict.ts';
 
 /**
@@ -39,20 +39,20 @@ export const collectionMonitor = (order: CollectionOrder): Decider => ({
 const earlier = (a: number, b: number): number => (a === -1 || b === -1 ? Math.max(a, b) : Math.min(a, b));
 
 /** `judgePrefix` judges the events before a position, so a bisection finds the first conflict. */
-const byPrefixes = (name: string, judgePrefix: typeof queueExplained): Decider => ({
+const byPrefixes = (name: string, judgePrefix: typeof decideQueue): Decider => ({
   name,
   locatesItself: true,
   decide(input) {
     const calls = input.repeatedValues();
     if (calls === undefined) return 'pass';
-    const { event, isFirst, steps } = firstUnexplained(input.partition, (end) => judgePrefix(calls, end, input.context.budget));
+    const { event, isFirst, steps } = bisectConflict(input.partition, (end) => judgePrefix(calls, end, input.context.budget));
     if (event === undefined) return 'pass';
     return event === -1 ? valid(steps) : invalidAt(event, isFirst, steps);
   },
 });
 
-export const queueSweep: Decider = byPrefixes('queue sweep', queueExplained);
-export const bagSearch: Decider = byPrefixes('bag search', bagExplained);
+export const queueSweep: Decider = byPrefixes('queue sweep', decideQueue);
+export const bagSearch: Decider = byPrefixes('bag search', decideBag);
 
 /** Counts are the quickest proof that a stack is wrong. */
 export const valueCounts: Decider = {

@@ -1,6 +1,7 @@
 /**
- * Looks for an explanation of a history in columns. That takes much less time and memory than a check of its operations. If there is none, the
- * operations have to be checked, which also finds the reason.
+ * The fast path: runs the deciders on a history in columns, to find a linearization. That takes much less time and
+ * memory than a check of its operations. If there is none, the operations have to be checked, which also finds the
+ * reason.
  */
 import { ABSENT, type EventColumns, readingOf } from '../../../core/formats/fast/columns/index.ts';
 import { type Call, type Model, UNKNOWN_OUTPUT } from '../../models/index.ts';
@@ -13,12 +14,12 @@ import { pairColumns } from '../prepare/column-calls.ts';
 import { distribute, type PartitionedHistory } from '../prepare/partitions.ts';
 import { subjectOf } from '../prepare/semantics.ts';
 import type { LinearizabilityOptions, LinearizabilityResult } from '../result.ts';
-import { count, exhaustion, explained, unknown } from '../verdicts.ts';
+import { count, exhaustion, linearizable, unknown } from '../verdicts.ts';
 
 type Options<S> = Pick<LinearizabilityOptions<S>, 'model' | 'initial' | 'limits'>;
 
 /**
- * Returns the same result as `checkLinearizable`, unless the history may be invalid or isn't plain: then `undefined`. The events have to be in the
+ * Returns the same result as `checkLinearizable`, unless the history may be invalid or needs the slow path: then `undefined`. The events have to be in the
  * order in which they happened (see `fastPathOrder`). Reads of null count as values, and failed operations are ignored.
  */
 export function linearizeColumns<S>(columns: EventColumns, { model, initial, limits }: Options<S>): LinearizabilityResult | undefined {
@@ -37,7 +38,7 @@ export function linearizeColumns<S>(columns: EventColumns, { model, initial, lim
     if (decision.outcome === 'not-linearizable' || hasSeveralKeys) return undefined;
     return unknown(exhaustion(decision.reason, undefined, limits), { ...count(history), configurations, mostHeld });
   }
-  return hasAnswers(history, model) ? explained({ ...count(history), configurations, mostHeld }) : undefined;
+  return hasAnswers(history, model) ? linearizable({ ...count(history), configurations, mostHeld }) : undefined;
 }
 
 /** After this time, several threads are faster if there are several keys. */
@@ -83,7 +84,7 @@ function partitionColumns<S>(columns: EventColumns, model: Model<S>): Partitione
   }
   const { placeOf, calls: placed, partition } = distribute(undefined, calls, partitionOf, callCounts, eventCounts);
   return {
-    // Only an explanation of a violation needs them.
+    // Only a counterexample needs them.
     get operations() {
       return readingOf(columns).operations;
     },

@@ -1,5 +1,6 @@
 /**
- * Decides registers whose values are each written at most once, in linear time (Gibbons and Korach, "Testing shared memories", 1997, §4.2).
+ * The zone algorithm: decides registers whose values are each written at most once, in linear time (Gibbons and Korach,
+ * "Testing shared memories", 1997, §4.2).
  *
  * The write of a value and all its reads form a cluster. A linearization is an order of clusters. Let `finish` be the earliest completion
  * in a cluster, and `start` its latest invocation.

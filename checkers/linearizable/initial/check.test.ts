@@ -55,11 +55,11 @@ describe('an unknown initial state', () => {
         continue;
       }
       const keys = [...new Set(operations.map(({ key }) => key))];
-      const isExplained = keys.every((key) => {
+      const isLinearizable = keys.every((key) => {
         const ofKey = operations.filter((operation) => operation.key === key);
         return initials.some((initial) => oracle(ofKey, model, initial));
       });
-      if ((verdict === 'valid') !== isExplained) expect(verdict, `seed ${seed}: ${JSON.stringify(operations)}`).toBe(isExplained);
+      if ((verdict === 'valid') !== isLinearizable) expect(verdict, `seed ${seed}: ${JSON.stringify(operations)}`).toBe(isLinearizable);
     }
     expectOften(seen.valid, seeds.length / 10);
     expectOften(seen.invalid, seeds.length / 100);

@@ -1,5 +1,5 @@
 /**
- * Checks a history whose objects begin in different states, or in unknown ones.
+ * Enumerates initial states, to check a history whose objects begin in different states, or in unknown ones.
  *
  *     await checkFromInitialStates(history, { model: models.register, limits, initially: { any: true } })
  *
@@ -8,7 +8,7 @@
 import { type Operation, shortValue } from '../../../core/history/index.ts';
 import { canonical } from '../../models/index.ts';
 import { budgetOf } from '../budget.ts';
-import { nameCall } from '../counterexample/evidence.ts';
+import { nameCall } from '../counterexample/counterexample.ts';
 import { objectOf, prepare } from '../judge.ts';
 import { judgeMeanings } from '../meanings.ts';
 import { checkOneMeaningInParallel, type ParallelOptions } from '../parallel/index.ts';
@@ -19,7 +19,7 @@ import { searchTies } from '../ties/search.ts';
 import {
   count,
   exhaustion,
-  explained,
+  linearizable,
   notAHistory,
   nothingExamined,
   nothingRead,
@@ -115,7 +115,7 @@ class InitialStateSearch<S> {
     for (const [at, { initial, keys }] of groups.entries()) {
       const result = await this.#judge(parts[at] as readonly Operation[], initial);
       if (result.verdict === 'invalid') return this.#violation(result, initial);
-      if (!this.#isExplained(result)) continue;
+      if (!this.#isLinearizable(result)) continue;
       for (const key of keys) this.#found.set(key, initial);
     }
     for (const [at, { key, candidates }] of open.entries()) {
@@ -125,7 +125,7 @@ class InitialStateSearch<S> {
     const initialStates = this.#found;
     if (this.#undecided !== undefined) return { ...this.#undecided, examined: this.#examined(), initialStates };
     if (!this.#hasAnswers) return { ...nothingRead(this.#examined()), initialStates };
-    return { ...(this.#couldBeWrong ? explained : onlyInitialStates)(this.#examined()), initialStates };
+    return { ...(this.#couldBeWrong ? linearizable : onlyInitialStates)(this.#examined()), initialStates };
   }
 
   /** Divides the objects into those with one possible initial state, and those with several. */
@@ -174,16 +174,16 @@ class InitialStateSearch<S> {
         // An index need not grow with time, for example if a file has the lines of each client together.
         const completion = operations.findIndex(({ index }) => index === result.firstImpossible?.completion);
         if (furthest === undefined || completion > furthest.completion) furthest = { result, completion, initial };
-      } else if (this.#isExplained(result)) {
+      } else if (this.#isLinearizable(result)) {
         this.#found.set(key, initial);
         return undefined;
       } else undecided = result;
     }
     if (undecided !== undefined || furthest === undefined) return undefined;
     if (this.#options.evidence === 'none') return this.#violation(furthest.result, furthest.initial);
-    const explanation = await this.#judge(operations, furthest.initial);
+    const withCounterexample = await this.#judge(operations, furthest.initial);
     // The time may be over before the violation is found again.
-    return this.#violation(explanation.verdict === 'invalid' ? explanation : furthest.result, furthest.initial);
+    return this.#violation(withCounterexample.verdict === 'invalid' ? withCounterexample : furthest.result, furthest.initial);
   }
 
   async #judge(operations: readonly Operation[], initial: unknown, evidence = this.#options.evidence): Promise<LinearizabilityResult> {
@@ -205,7 +205,7 @@ class InitialStateSearch<S> {
   }
 
   /** Is there an order that explains these operations? If a limit was reached, the whole history is undecided unless a violation follows. */
-  #isExplained({ verdict, reason }: LinearizabilityResult): boolean {
+  #isLinearizable({ verdict, reason }: LinearizabilityResult): boolean {
     if (verdict === 'valid') this.#hasAnswers = true;
     if (verdict === 'valid' || reason?.kind === 'vacuous') return true;
     const { limits } = this.#options;

@@ -1,4 +1,4 @@
-/** The `Problem` of one object while its history is still being recorded. (`formulate.ts` makes the problem of a finished history.) */
+/** The `Problem` of one object while its history is still being recorded. (`../prepare/formulate.ts` makes the problem of a finished history.) */
 import type { Call, Model } from '../../models/index.ts';
 import { DistinctCalls } from '../prepare/formulate.ts';
 import type { Partition } from '../prepare/partitions.ts';

@@ -79,7 +79,7 @@ function compare(operations: readonly Operation[], options: LinearizabilityOptio
   if (expected.verdict === 'invalid') {
     // If several objects have violations, the two checks may report different ones.
     if (expected.examined.partitions === 1) {
-      // The online check stops at the first completion that has no explanation, even if that only shows in a result that came later. The other
+      // The online check stops at the first completion that has no linearization, even if that only shows in a result that came later. The other
       // check then names the operation with that result.
       const [found, blamed] = [result.firstImpossible, expected.firstImpossible];
       if (options.model.asRegister !== undefined) expect(found, label).toEqual(blamed);

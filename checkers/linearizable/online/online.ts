@@ -1,6 +1,6 @@
 /**
- * Judges a history while it is being recorded. It processes each operation once, so it finds a violation soon after it happened, in a
- * history of any length.
+ * Incremental just-in-time linearization judges a history while it is being recorded. It processes each operation once,
+ * so it finds a violation soon after it happened, in a history of any length.
  *
  * The meaning of an operation depends on its outcome, and that outcome affects which results other operations can have. So the search only
  * processes events before the *horizon*: the invocation of the oldest operation that is still open. Clients have a timeout, which limits
@@ -9,7 +9,7 @@
 import { NEMESIS, type Operation, type Process } from '../../../core/history/index.ts';
 import type { CheckLimits } from '../../checker.ts';
 import { type Budget, budgetOf } from '../budget.ts';
-import { nameOperation } from '../counterexample/evidence.ts';
+import { nameOperation } from '../counterexample/counterexample.ts';
 import { hasOneMeaning, type MeaningOptions } from '../meanings.ts';
 import { provesSomething } from '../prepare/answers.ts';
 import { clientOf, FAIL, type HistoryProblem, IDLE, INFO, OK, problemWith, RETIRED } from '../prepare/calls.ts';
@@ -18,7 +18,7 @@ import type { LinearizabilityOptions, LinearizabilityResult, UnknownReason } fro
 import {
   type Examined,
   exhaustion,
-  explained,
+  linearizable,
   notAHistory,
   nothingRead,
   notLinearizable,
@@ -234,7 +234,7 @@ export class OnlineLinearizability<S> {
       const message = `Undecided: the operation at index ${unclear.index} has two meanings. Pass the history to checkLinearizable, which tries both.`;
       this.#giveUp(object, { kind: 'vacuous', message });
     } else if (found.outcome === 'not-linearizable') {
-      // Everything before this completion had an explanation, so this operation is the impossible one.
+      // Everything before this completion had a linearization, so this operation is the impossible one.
       const impossible = nameOperation(this.#reading.model, invocation, completion);
       this.#answer = notLinearizable(object.key, impossible, this.#examined());
     } else if (found.outcome === 'exhausted') this.#giveUp(object, exhaustion(found.reason, object.key, this.#limits));
@@ -255,7 +255,7 @@ export class OnlineLinearizability<S> {
     if (examined.constraining === 0) return vacuous(examined);
     for (const reason of this.#undecided.values()) return unknown(reason, examined);
     if (!this.#isOrderExact) return unclearOrder(examined);
-    return this.#hasAnswers ? explained(examined) : nothingRead(examined);
+    return this.#hasAnswers ? linearizable(examined) : nothingRead(examined);
   }
 
   #examined(): Examined {

@@ -1,7 +1,8 @@
 /**
- * Holds back `info` calls on a register until an operation observes the value that they write. Until then, such a call has no visible
- * effect. So the search may treat it as invoked just before that observation. This keeps an online search small, even if many operations
- * have an unknown outcome. (`relevantCalls` does the same for a finished history.)
+ * Lazy invocation: holds back `info` calls on a register until an operation observes the value that they write. Until
+ * then, such a call has no visible effect. So the search may treat it as invoked just before that observation. This
+ * keeps an online search small, even if many operations have an unknown outcome. (`relevantCalls` does the same for a
+ * finished history.)
  */
 import { type Call, canonical, type RegisterAction } from '../../models/index.ts';
 

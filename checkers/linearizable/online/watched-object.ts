@@ -1,4 +1,7 @@
-/** Judges one object while its history is still being recorded. Each completion continues the search. */
+/**
+ * The incremental beam search for one object whose history is still being recorded. Each completion continues the
+ * search.
+ */
 import type { Call, Model } from '../../models/index.ts';
 import type { Budget } from '../budget.ts';
 import { contradictsItself } from '../counterexample/contradiction.ts';
@@ -48,7 +51,7 @@ export class WatchedObject<S> {
   }
 
   /**
-   * Adds a completion and continues the search: does the history still have an explanation? After an outcome other than `linearizable`,
+   * Adds a completion and continues the search: does the history still have a linearization? After an outcome other than `linearizable`,
    * don't call this method again.
    */
   complete(operation: number): WideningOutcome {

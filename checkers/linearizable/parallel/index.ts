@@ -1,6 +1,7 @@
 /**
- * Checks the keys of a history in several threads. Each key is a separate object (linearizability is local: Herlihy and Wing 1990, §3.3).
- * So one key without an explanation decides the verdict, and the check need not wait for the other keys.
+ * Shards the keys of a history over several threads. Each key is a separate object (linearizability is local: Herlihy
+ * and Wing 1990, §3.3). So one key without a linearization decides the verdict, and the check need not wait for the
+ * other keys.
  *
  *     await checkLinearizableInParallel(history, { model: models['cas-register'], limits, workers: 4 })
  */

@@ -167,7 +167,7 @@ describe('keys judged by several threads', () => {
     expect(stopped.sort()).toEqual([0, 1, 2]);
   });
 
-  it('report the first violation before its explanation, and only once', async () => {
+  it('report the first violation before its counterexample, and only once', async () => {
     const found: LinearizabilityResult[] = [];
     const operations = history(...stale('a'), ...stale('b'), ...stale('c'));
     const result = await spread(operations, { onViolation: (violation) => found.push(violation) });

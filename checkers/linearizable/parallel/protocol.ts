@@ -30,6 +30,6 @@ export type FromWorker =
   | { readonly kind: 'cut'; readonly examined: Examined }
   /** The shard is not a consistent history. The position refers to the whole history. */
   | { readonly kind: 'problem'; readonly problem: HistoryProblem }
-  /** The thread has found a violation, and now looks for an explanation. */
+  /** The thread has found a violation, and now looks for a counterexample. */
   | { readonly kind: 'violation'; readonly found: LinearizabilityResult }
   | { readonly kind: 'judged'; readonly result: LinearizabilityResult };

@@ -1,8 +1,8 @@
-/** Judges each shard in its own thread, and combines the results into one. */
+/** Scatter and gather: judges each shard in its own thread, and combines the results into one. */
 import type { Operation } from '../../../core/history/index.ts';
 import { type HistoryProblem, pairPositions } from '../prepare/calls.ts';
 import type { LinearizabilityOptions, LinearizabilityResult, UnknownReason } from '../result.ts';
-import { type Examined, explained, notAHistory, nothingExamined, nothingRead, unknown, vacuous } from '../verdicts.ts';
+import { type Examined, linearizable, notAHistory, nothingExamined, nothingRead, unknown, vacuous } from '../verdicts.ts';
 import type { FromWorker, ShardQuestion, ToWorker } from './protocol.ts';
 import { buffersOf, shardByKey } from './shards.ts';
 
@@ -63,7 +63,7 @@ interface Listener {
 }
 
 /**
- * Waits until all threads have split their shards, then tells them to judge. Calls `settle` after the explanation of the first violation, or
+ * Waits until all threads have split their shards, then tells them to judge. Calls `settle` after the counterexample of the first violation, or
  * after the last result.
  */
 function collect(
@@ -96,7 +96,7 @@ function collect(
     const all = examined();
     if (exhausted !== undefined) settle(unknown(exhausted, all));
     else if (all.constraining === 0) settle(vacuous(all));
-    else settle(hasAnswers ? explained(all) : nothingRead(all));
+    else settle(hasAnswers ? linearizable(all) : nothingRead(all));
   };
   return (slot, message) => {
     switch (message.kind) {

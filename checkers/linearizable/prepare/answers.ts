@@ -1,6 +1,6 @@
 /**
- * What the completion of a successful operation says. Some recorders know a value only when the operation has ended, and some repeat the
- * argument as an acknowledgement.
+ * Normalises what the completion of a successful operation says. Some recorders know a value only when the operation
+ * has ended, and some repeat the argument as an acknowledgement.
  */
 import { fillIn, isOpen } from '../../models/fill-in.ts';
 import { type Call, MISMATCH, type Model, sameValue } from '../../models/index.ts';

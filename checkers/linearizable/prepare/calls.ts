@@ -1,6 +1,7 @@
 /**
- * Pairs the invocations of a history with their completions. A *call* in this folder is such a pair: one client operation.
- * An inconsistent history gives an input error with its position, never a violation: a broken recording says nothing about the system.
+ * Pairs the invocations of a history with their completions in one pass, and puts the events in real-time order. A
+ * *call* in this folder is such a pair: one client operation. An inconsistent history gives an input error with its
+ * position, never a violation: a broken recording says nothing about the system.
  */
 
 import { NEMESIS, type Operation, type Process, shortText, shortValue } from '../../../core/history/index.ts';

@@ -1,4 +1,7 @@
-/** Pairs the invocations of a history in columns with their completions. Unlike `pairPositions`, it understands only plain histories. */
+/**
+ * The fast path for pairing invocations with their completions, on a history in columns. Unlike `pairPositions`, it
+ * understands only histories that need no normalising.
+ */
 import { ABSENT, type EventColumns, FAIL, INVOKE, NULL, OK, OTHER } from '../../../core/formats/fast/columns/index.ts';
 import { isOpen } from '../../models/fill-in.ts';
 import { writing } from './answers.ts';

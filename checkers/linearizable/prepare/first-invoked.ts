@@ -1,4 +1,7 @@
-/** Index of the first call that was invoked at this position or later. `sorted`: calls in the order of their invocations. */
+/**
+ * Binary search for the index of the first call that was invoked at this position or later. `sorted`: calls in the
+ * order of their invocations.
+ */
 export function firstInvokedFrom(invokedAt: ArrayLike<number>, sorted: readonly number[], position: number): number {
   let low = 0;
   for (let high = sorted.length; low < high; ) {

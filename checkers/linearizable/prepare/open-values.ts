@@ -12,7 +12,7 @@ export interface OpenValues {
   /** Each unknown value has become one that was read and that nobody else wrote. If this history is valid, so is the recorded one. */
   readonly guessed: readonly Operation[];
   /**
-   * Each such write may have written all values that were read. If even this has no explanation, the recorded history has none. Absent: there
+   * Each such write may have written all values that were read. If even this has no linearization, the recorded history has none. Absent: there
    * are too many values, or the model adds the value to others.
    */
   readonly loose?: readonly Operation[];

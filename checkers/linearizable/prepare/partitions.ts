@@ -1,6 +1,6 @@
 /**
- * Splits a history into partitions that can be judged alone (linearizability is local: Herlihy and Wing 1990, §3.3). Calls that constrain
- * nothing are left out.
+ * Partitioning by object: splits a history into parts that can be judged alone (linearizability is local: Herlihy and
+ * Wing 1990, §3.3). Calls that constrain nothing are left out.
  */
 
 import type { Operation } from '../../../core/history/index.ts';

@@ -1,4 +1,4 @@
-/** Stores the calls of a history as register actions, in columns (typed arrays), with a number for each value. */
+/** Interns the values of a history, and stores its calls as register actions in columns (typed arrays). */
 
 import { type Call, Interner, type RegisterAction } from '../../models/index.ts';
 import { pooledBytes, pooledInts } from '../search/pooled.ts';

@@ -1,4 +1,4 @@
-/** Translates a recorded operation into the terms of the model, and finds the object that it constrains. */
+/** Normalises a recorded operation into the terms of the model, and finds the object that it constrains. */
 import { type Operation, shortValue } from '../../../core/history/index.ts';
 import { type Call, MISMATCH, type Model, sameValue, UNKNOWN_OUTPUT } from '../../models/index.ts';
 import { readAnswer } from './answers.ts';

@@ -1,6 +1,6 @@
 /**
- * A set of configurations. A configuration is one way to explain the events so far: the state of the model, and what the open operations
- * can and must still do.
+ * A set of configurations with subsumption (an antichain). A configuration is one way to explain the events so far: the
+ * state of the model, and what the open operations can and must still do.
  *
  * Each configuration is a row `[state, overwritten, available…, needed…]`. `available` and `needed` are bit masks with one bit for each
  * slot of the window (see `window.ts`).

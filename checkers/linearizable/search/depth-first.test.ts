@@ -3,7 +3,7 @@ import { describe, expect, it } from 'vitest';
 import { cases } from '../../../tests/test-support/cases.ts';
 import { type Model, type ModelName, models } from '../../models/index.ts';
 import { unlimited } from '../budget.ts';
-import { type CellCalls, cellCalls, elementCalls, Timetable } from '../deciders/monitors/index.ts';
+import { type CellCalls, cellCalls, elementCalls, IntervalBounds } from '../deciders/monitors/index.ts';
 import { prepare } from '../judge.ts';
 import { modelProblem } from '../prepare/formulate.ts';
 import type { Partition, PartitionedHistory } from '../prepare/partitions.ts';
@@ -47,7 +47,7 @@ const transactions: Vocabulary = {
   outputs: () => [null],
 };
 
-describe('the depth-first search finds an explanation exactly if there is one', () => {
+describe('the depth-first search finds a linearization exactly if there is one', () => {
   it.each(Object.keys(models) as ModelName[])('of a %s', (name) => {
     const model = models[name] as Model<unknown>;
     const vocabulary = vocabularies[name];
@@ -72,9 +72,9 @@ describe('the depth-first search finds an explanation exactly if there is one', 
     compareWithOracle(model, vocabulary, (history, partition) => {
       const calls = callsOf(history, partition);
       if (calls === undefined) throw new Error('every call has cells');
-      const timetable = new Timetable(calls, partition.events.length);
-      if (!timetable.narrow()) return false;
-      const problem = narrowedProblem(modelProblem(history, partition, model, vocabulary.initial), timetable);
+      const bounds = new IntervalBounds(calls, partition.events.length);
+      if (!bounds.narrow()) return false;
+      const problem = narrowedProblem(modelProblem(history, partition, model, vocabulary.initial), bounds);
       return new DepthFirstSearch(problem, new EarlyWrites(calls, problem)).run(1e6, unlimited);
     });
   });

@@ -1,6 +1,6 @@
 /**
- * Looks for one explanation of a history: an order that the model accepts (Wing and Gong, "Testing and verifying concurrent objects", 1993,
- * with the cache of Lowe, "Testing for linearizability", 2017, §3).
+ * Depth-first search with backtracking and memoisation for one linearization (Wing and Gong, "Testing and verifying
+ * concurrent objects", 1993, with the cache of Lowe, "Testing for linearizability", 2017, §3).
  *
  * Unlike the search over events (`search.ts`), it follows one configuration only and steps back when no operation can come next. That is
  * much faster if a `Forecast` recognises wrong steps early. It never proves a violation.
@@ -8,7 +8,7 @@
 import type { Budget } from '../budget.ts';
 import { type Problem, READ } from './problem.ts';
 
-/** Tells which steps make an explanation impossible. A wrong forecast can hide an explanation, but never make one up. */
+/** Tells which steps make a linearization impossible. A wrong forecast can hide a linearization, but never make one up. */
 export interface Forecast<C> {
   /** What the forecast has to know about the state before the first operation. */
   readonly initial: C;
@@ -32,7 +32,7 @@ interface Configuration<C> {
 export class DepthFirstSearch<C> {
   readonly #problem: Problem;
   readonly #forecast: Forecast<C>;
-  /** Names of configurations that lead to no explanation. */
+  /** Names of configurations that lead to no linearization. */
   readonly #refuted = new Set<string>();
   #nameBytes = 0;
   /** Operations tried so far. */
@@ -48,7 +48,7 @@ export class DepthFirstSearch<C> {
     return this.#refuted.size;
   }
 
-  /** True if it finds an explanation. False says nothing about the history. */
+  /** True if it finds a linearization. False says nothing about the history. */
   run(mostSteps: number, budget: Budget): boolean {
     const { events, initialStates } = this.#problem;
     const path: Configuration<C>[] = [];

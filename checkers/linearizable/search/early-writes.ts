@@ -1,6 +1,7 @@
 /**
- * Recognises writes to a register (*cell*) that come too early. The depth-first search would otherwise notice the mistake only much later, at
- * the completion of a read that never finds its value.
+ * A pruning heuristic for the depth-first search: recognises writes to a register (*cell*) that come too early. The
+ * depth-first search would otherwise notice the mistake only much later, at the completion of a read that never finds
+ * its value.
  */
 
 import type { CellCalls } from '../deciders/monitors/index.ts';

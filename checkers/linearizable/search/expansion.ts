@@ -1,8 +1,9 @@
 /**
- * Extends configurations at a completion, until the completing operation (the *target*) has taken effect. Other open operations take effect
- * before it only where that can help.
+ * The step of just-in-time linearization, with partial-order reduction: extends configurations at a completion, until
+ * the completing operation (the *target*) has taken effect. Other open operations take effect before it only where that
+ * can help.
  *
- * The expansion skips many orders. Why it loses no explanation:
+ * The expansion skips many orders. Why it loses no linearization:
  * 1. An operation that the current state accepts and that leaves it unchanged is explained at once, without a new branch. A read is then
  *    finished. A write of the current value is no longer needed, but stays available, because its effect may be useful later.
  * 2. When an overwrite takes effect, every other open overwrite could have taken effect just before it, without a visible trace. So none of
@@ -14,7 +15,7 @@
  *    state, then at most one overwrite, then updates of the new state.
  * 4. Of several available operations with the same action, the expansion uses the one that is least useful later. Operation A is at most as
  *    useful as B if A completes earlier, A is needed if B is, and A could not be hidden before the last overwrite if B could not. Every
- *    explanation that uses B now and A later also works the other way round.
+ *    linearization that uses B now and A later also works the other way round.
  */
 
 import type { Budget } from '../budget.ts';
@@ -227,8 +228,8 @@ export class Expansion {
     const targetWord = AVAILABLE + (this.#target >> 5);
     const targetBit = 1 << (this.#target & 31);
     const targetNature = window.slotNature[this.#target];
-    const isExplained = ((row[words + targetWord] as number) & targetBit) === 0;
-    const done = slot === this.#target || (isExplained && targetNature === READ);
+    const isLinearizable = ((row[words + targetWord] as number) & targetBit) === 0;
+    const done = slot === this.#target || (isLinearizable && targetNature === READ);
     if (overwrites && enabledUpdates === 0 && !done) return;
     const trace = traces === undefined ? undefined : traceApplied(window, { rows, base, words }, slot, next, traces[at]);
     if (done) {
@@ -237,7 +238,7 @@ export class Expansion {
     }
     (overwrites ? this.#after : stage).insert(row, 0, trace);
     // An update that does not change this state may take effect here. The search also keeps it open, for an effect in another state.
-    if (isExplained && targetNature === UPDATE) {
+    if (isLinearizable && targetNature === UPDATE) {
       row[targetWord] = (row[targetWord] as number) & ~targetBit;
       this.#survivors.insert(row, 0, trace);
     }
@@ -314,10 +315,10 @@ export class Expansion {
     const targetWord = AVAILABLE + (this.#target >> 5);
     const targetBit = 1 << (this.#target & 31);
     const targetNature = window.slotNature[this.#target];
-    const isExplained = ((row[words + targetWord] as number) & targetBit) === 0;
+    const isLinearizable = ((row[words + targetWord] as number) & targetBit) === 0;
     const hiddenTrace = this.#traced ? traceHidden(window, { rows, base, words }, slot, next, trace) : undefined;
     if (enabledUpdates !== 0) this.#hiddenSequences.insert(row, 0, hiddenTrace);
-    const isTargetHidden = targetNature === UPDATE ? ((row[targetWord] as number) & targetBit) === 0 || isExplained : isExplained;
+    const isTargetHidden = targetNature === UPDATE ? ((row[targetWord] as number) & targetBit) === 0 || isLinearizable : isLinearizable;
     if (!isTargetHidden) return;
     row[0] = visibleState;
     row[targetWord] = (row[targetWord] as number) & ~targetBit;

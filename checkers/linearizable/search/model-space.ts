@@ -1,4 +1,7 @@
-/** The state space of any model. States get their numbers in the order in which the search reaches them. */
+/**
+ * The state space of any model, built lazily by interning its states. States get their numbers in the order in which
+ * the search reaches them.
+ */
 import { type Call, type Model, type Nature, REJECTED } from '../../models/index.ts';
 import { OVERWRITE, READ, type StateSpace, UPDATE } from './problem.ts';
 

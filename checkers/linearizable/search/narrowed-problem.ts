@@ -1,15 +1,15 @@
 /**
- * The same problem with shorter operations: each takes only as long as the timetable says that it can have taken effect. Fewer operations are
- * then open at a time. Every explanation of this problem is one of the original problem.
+ * Applies interval bounds to a problem: each operation lasts only as long as it can have taken effect. Fewer operations
+ * are then open at a time. Every linearization of this problem is one of the original problem.
  */
-import type { Timetable } from '../deciders/monitors/index.ts';
+import type { IntervalBounds } from '../deciders/monitors/index.ts';
 import { NEVER, type Problem } from './problem.ts';
 
-export function narrowedProblem(problem: Problem, timetable: Timetable): Problem {
+export function narrowedProblem(problem: Problem, bounds: IntervalBounds): Problem {
   const moments: (readonly [moment: number, event: number])[] = [];
   const obliged = new Uint8Array(problem.actions.length);
   for (const call of problem.actions.keys()) {
-    const { after, before, happened } = timetable.spanOf(call);
+    const { after, before, happened } = bounds.spanOf(call);
     moments.push([after, call << 1]);
     if (!happened) continue;
     obliged[call] = 1;

@@ -1,6 +1,7 @@
 /**
- * Cuts small typed arrays from a larger buffer. The engine allocates each typed array outside its heap, and for a short history that takes longer than
- * the search. No part is used twice, so each array begins with zeros. Don't transfer its buffer to another thread: other arrays share it.
+ * A bump allocator that cuts small typed arrays from a larger buffer. The engine allocates each typed array outside its
+ * heap, and for a short history that takes longer than the search. No part is used twice, so each array begins with
+ * zeros. Don't transfer its buffer to another thread: other arrays share it.
  */
 const poolBytes = 64 * 1024;
 const largestPart = poolBytes / 8;

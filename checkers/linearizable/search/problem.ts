@@ -24,7 +24,7 @@ export interface StateSpace {
   describe(state: number): string;
 }
 
-/** A problem may grow between two runs of the search (see `growing-problem.ts`). Existing entries never change. */
+/** A problem may grow between two runs of the search (see `../online/growing-problem.ts`). Existing entries never change. */
 export interface Problem {
   /** Operation → action. */
   readonly actions: Int32Array;

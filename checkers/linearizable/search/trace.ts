@@ -1,6 +1,6 @@
 /**
- * The steps that led to a configuration: a linked list, newest first. Configurations with the same earlier steps share that part of the
- * list. Only searches for evidence record traces.
+ * The steps that led to a configuration, as a persistent linked list, newest first. Configurations with the same
+ * earlier steps share that part of the list. Only searches for evidence record traces.
  */
 export interface Trace {
   readonly operation: number;

@@ -1,8 +1,8 @@
 /**
- * Runs the search with few configurations first. One explanation is enough, and the most promising configurations usually lead to one. With
- * many concurrent operations, this takes a fraction of the time.
- * If no kept configuration is left, the checker first tests whether the last operations contradict each other, which proves a violation. If
- * they don't, the search starts again with more configurations, and finally with all.
+ * Beam search with iterative widening: runs the search with few configurations first. One linearization is enough, and
+ * the most promising configurations usually lead to one. With many concurrent operations, this takes a fraction of the
+ * time. If no kept configuration is left, the checker first tests whether the last operations contradict each other,
+ * which proves a violation. If they don't, the search starts again with more configurations, and finally with all.
  */
 import type { Budget } from '../budget.ts';
 import type { Problem } from './problem.ts';

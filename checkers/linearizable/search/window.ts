@@ -1,7 +1,7 @@
 /**
- * The window of open operations. Each open operation has a slot, and each slot has a bit in the masks of the configurations. An operation
- * frees its slot when it completes. So the length of a mask depends on how many operations are open at a time, not on the length of the
- * history.
+ * The window of open operations, as an allocator of slots in bit masks. Each open operation has a slot, and each slot
+ * has a bit in the masks of the configurations. An operation frees its slot when it completes. So the length of a mask
+ * depends on how many operations are open at a time, not on the length of the history.
  */
 import { pooledBytes, pooledInts } from './pooled.ts';
 import { NEVER, OVERWRITE, type Problem, READ, UPDATE } from './problem.ts';

@@ -1,5 +1,5 @@
 /**
- * Makes valid histories of thousands of operations by many concurrent clients, and plants single faults in them.
+ * Makes valid histories of thousands of operations by many concurrent clients, and seeds single faults in them.
  *
  *     crowdedHistory(workloads['growing set'], { seed: 1, clients: 30, operations: 3_000 })
  */
@@ -42,7 +42,7 @@ export function crowdedHistory(create: () => LiveObject, { seed, clients, operat
   const lost: OpenCall[] = [];
   let invoked = 0;
   let openCount = 0;
-  let planted = false;
+  let seeded = false;
   const record = ({ process, f }: OpenCall, type: Operation['type'], value: unknown): void => {
     history.push({ index: history.length, time: history.length, process, type, f, value });
   };
@@ -72,8 +72,8 @@ export function crowdedHistory(create: () => LiveObject, { seed, clients, operat
       continue;
     } else if (call.output === refused) record(call, 'fail', call.input);
     else {
-      const wrong: unknown = planted || fault === undefined || 4 * invoked < 3 * operations ? call.output : fault(call.f, call.output);
-      planted ||= wrong !== call.output;
+      const wrong: unknown = seeded || fault === undefined || 4 * invoked < 3 * operations ? call.output : fault(call.f, call.output);
+      seeded ||= wrong !== call.output;
       record(call, 'ok', wrong);
     }
     open[client] = undefined;

@@ -1,4 +1,7 @@
-/** Finds the call to blame for a violation among operations with equal times, and others that contradict it. Each step decides a part of the history. */
+/**
+ * Bisection finds the call to blame for a violation among operations with equal times, and others that contradict it.
+ * Each step decides a part of the history.
+ */
 import { canonical } from '../../models/index.ts';
 import type { Budget } from '../budget.ts';
 import { prepare } from '../judge.ts';
@@ -16,7 +19,7 @@ export class TiedBlame<S> {
   readonly #budget: Budget;
   readonly #ended: readonly number[];
 
-  /** `history` has no explanation. */
+  /** `history` has no linearization. */
   constructor(history: PartitionedHistory, options: LinearizabilityOptions<S>, budget: Budget) {
     this.#history = history;
     this.#options = options;

@@ -1,10 +1,11 @@
 /**
- * Decides a history for which no order of events is exact (see `RealTimeOrder`). The usual methods are much faster than the search for such
- * histories, so they come first, with orders that are stricter or looser than the true one.
+ * Under- and over-approximation, then depth-first search, decide a history for which no order of events is exact (see
+ * `RealTimeOrder`). The usual methods are much faster than the search for such histories, so they come first, with
+ * orders that are stricter or looser than the true one.
  */
 import type { Operation, Process } from '../../../core/history/index.ts';
 import { type Budget, countedBudget, eitherBudget } from '../budget.ts';
-import { nameCall } from '../counterexample/evidence.ts';
+import { nameCall } from '../counterexample/counterexample.ts';
 import { judge, objectOf, prepare } from '../judge.ts';
 import { clientOf, type Ties } from '../prepare/calls.ts';
 import type { PartitionedHistory } from '../prepare/partitions.ts';

@@ -1,4 +1,7 @@
-/** A depth-first search for a path to an end. It remembers its answer for every place that it has seen. */
+/**
+ * A depth-first search with memoisation, for a path to an end. It remembers its answer for every place that it has
+ * seen.
+ */
 
 export interface Paths<Place> {
   /** Places with the same name have the same paths. */

@@ -1,6 +1,7 @@
 /**
- * Tells which calls can take effect next. A call waits for those that ended at an earlier time, and for the earlier ones of its own client.
- * The search over events (`../search/search.ts`) can't follow this order if several clients did more than one operation at the same time.
+ * The minimal calls of a partial order: those that can take effect next. A call waits for those that ended at an
+ * earlier time, and for the earlier ones of its own client. The search over events (`../search/search.ts`) can't follow
+ * this order if several clients did more than one operation at the same time.
  */
 import type { Operation } from '../../../core/history/index.ts';
 import { clientOf, INFO } from '../prepare/calls.ts';

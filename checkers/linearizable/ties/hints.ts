@@ -1,4 +1,7 @@
-/** Tells from two or three results that one call must not end before another begins. These are only hints: `likely-order.ts` follows them. */
+/**
+ * Ordering heuristics: tell from two or three results that one call must not end before another begins. These are only
+ * hints: `likely-order.ts` follows them.
+ */
 import { canonical, type Model } from '../../models/index.ts';
 import type { Partition, PartitionedHistory } from '../prepare/partitions.ts';
 

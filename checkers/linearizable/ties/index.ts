@@ -1,7 +1,7 @@
 /** Judges a history in which several clients did more than one operation at the same time, and explains a violation. */
 import type { Operation, Process } from '../../../core/history/index.ts';
 import { type Budget, budgetOf, eitherBudget } from '../budget.ts';
-import { nameCall, withIndexes } from '../counterexample/evidence.ts';
+import { nameCall, withIndexes } from '../counterexample/counterexample.ts';
 import { blameMs, judge, prepare } from '../judge.ts';
 import { clientOf, INFO } from '../prepare/calls.ts';
 import type { PartitionedHistory } from '../prepare/partitions.ts';
@@ -42,7 +42,7 @@ export function judgeTies<S>(history: PartitionedHistory, given: Linearizability
 
 type Evidence = Pick<LinearizabilityResult, 'longestPartials' | 'minimal' | 'minimalSubHistory' | 'abortedReads'>;
 
-/** The usual explanation can follow the order of one client only. Returns what is true of it for all clients. */
+/** The usual counterexample can follow the order of one client only. Returns what is true of it for all clients. */
 function usualEvidence<S>(
   history: PartitionedHistory,
   impossible: NamedCall,

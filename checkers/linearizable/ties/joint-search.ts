@@ -1,6 +1,7 @@
 /**
- * Searches for one order of the calls on all objects. Within one tick of the clock, each object may have an explanation while these contradict
- * each other: two clients each write one key and then miss the other's write. The search takes only steps after which the object can finish.
+ * Depth-first search for one order of the calls on all objects. Within one tick of the clock, each object may have a
+ * linearization while these contradict each other: two clients each write one key and then miss the other's write. The
+ * search takes only steps after which the object can finish.
  */
 import { INFO, realTimeOrder } from '../prepare/calls.ts';
 import type { PartitionedHistory } from '../prepare/partitions.ts';

@@ -1,6 +1,7 @@
 /**
- * Guesses in which order the events of each tick of the clock happened. If the guess has an explanation, so has the history. This decides long
- * histories of queues, sets and logs, in which a search would learn of a wrong step only much later.
+ * A heuristic that guesses in which order the events of each tick of the clock happened. If the guess has a
+ * linearization, so has the history. This decides long histories of queues, sets and logs, in which a search would
+ * learn of a wrong step only much later.
  */
 import { NEMESIS, type Operation, type Process } from '../../../core/history/index.ts';
 import type { Model } from '../../models/index.ts';

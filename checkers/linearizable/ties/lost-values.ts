@@ -1,4 +1,7 @@
-/** Recognises a step that overwrites a value of a register too early. Without this, the search would notice only after many other steps. */
+/**
+ * A pruning rule that recognises a step that overwrites a value of a register too early. Without this, the search would
+ * notice only after many other steps.
+ */
 import { invocationPositions, type Partition } from '../prepare/partitions.ts';
 import { REGISTER_CAS, REGISTER_READ, REGISTER_WRITE, type RegisterColumns } from '../prepare/register-columns.ts';
 import { NEVER } from '../search/problem.ts';

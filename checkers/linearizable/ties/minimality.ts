@@ -1,4 +1,4 @@
-/** Proves that a contradiction among operations with equal times needs each of its operations. */
+/** Proves by deletion that a counterexample among operations with equal times needs each of its operations. */
 import { NEMESIS, type Operation, type Process } from '../../../core/history/index.ts';
 import type { Budget } from '../budget.ts';
 import { QuestionBudget } from '../counterexample/contradiction.ts';

@@ -1,5 +1,6 @@
 /**
- * Searches for an order of the calls on one object in which each client keeps its own order. It skips no explanation:
+ * Depth-first search for an order of the calls on one object in which each client keeps its own order. It skips no
+ * linearization:
  * - A read that fits takes effect at once, because it changes nothing.
  * - A call with an unknown outcome is of no use if it changes nothing, or if an overwrite comes next. No other call waits for it.
  * - Of several such calls that do the same, one is enough.

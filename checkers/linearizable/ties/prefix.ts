@@ -7,7 +7,7 @@ import type { PartitionedHistory } from '../prepare/partitions.ts';
 
 /**
  * The calls that have to take effect, in the order in which they ended. At equal times, those whose result can't be wrong come first. So the first
- * call that has no explanation is never a plain write.
+ * call that has no linearization is never a plain write.
  */
 export function endedCalls<S>({ operations, calls, placeOf, callOf }: PartitionedHistory, model: Model<S>): readonly number[] {
   const ended = Array.from(placeOf.keys()).flatMap((call) => {

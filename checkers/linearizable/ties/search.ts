@@ -1,4 +1,7 @@
-/** Decides a history in which several clients did more than one operation at the same time: first each object alone, then all together. */
+/**
+ * Depth-first search for a history in which several clients did more than one operation at the same time: first each
+ * object alone, then all together.
+ */
 import { type Model, sameValue } from '../../models/index.ts';
 import type { Budget } from '../budget.ts';
 import { provesSomething } from '../prepare/answers.ts';
@@ -9,7 +12,7 @@ import { jointConflict } from './joint-search.ts';
 import { ObjectSearch } from './object-search.ts';
 import { endedCalls } from './prefix.ts';
 
-/** `call`: no order gets past its completion. `partition`: the one that has no explanation. Absent: each has one, but they contradict each other. */
+/** `call`: no order gets past its completion. `partition`: the one that has no linearization. Absent: each has one, but they contradict each other. */
 export type TiedOutcome =
   | { readonly outcome: 'linearizable' }
   | { readonly outcome: 'not-linearizable'; readonly call: number; readonly partition?: Partition }

@@ -45,7 +45,7 @@ describe('if several clients do more than one operation at the same time', () =>
     expect(checkCounted(history, { model, limits })).toMatchObject({ verdict: 'invalid', firstImpossible: { invocation: 6 } });
   });
 
-  it("two clients can't both miss the other's write, although each key has an explanation", () => {
+  it("two clients can't both miss the other's write, although each key has a linearization", () => {
     const history = atOneTime([0, 'write', 1, 'x'], [0, 'read', null, 'y'], [1, 'write', 1, 'y'], [1, 'read', null, 'x']);
     const result = checkCounted(history, { model, limits });
     expect([result.verdict, result.key, result.firstImpossible?.invocation]).toEqual(['invalid', undefined, 6]);
@@ -92,14 +92,14 @@ describe('with a coarse clock the checker agrees with the oracle', () => {
       else expect(verdict, label).toBe(isValid ? 'valid' : 'invalid');
       if (verdict !== 'invalid') continue;
       expect(mayNotBeFirst, label).toBeUndefined();
-      expectTrueExplanation(history, options, result, label);
+      expectTrueCounterexample(history, options, result, label);
     }
     expectOften(seen.valid, seeds.length / 20);
     expectOften(seen.invalid, seeds.length / 200);
   });
 });
 
-function expectTrueExplanation(
+function expectTrueCounterexample(
   history: readonly Operation[],
   options: LinearizabilityOptions<unknown>,
   result: LinearizabilityResult,

@@ -27,7 +27,7 @@ function solve(operations: readonly Operation[], model: Model<unknown>, budget =
   const partition = history.partition(0);
   const calls =
     model.cells === undefined ? elementCalls(history, partition, undefined) : cellCalls(history, partition, model.cells.as, () => null);
-  return calls && orderCells(calls, modelProblem(history, partition, model, undefined), budget).isExplained;
+  return calls && orderCells(calls, modelProblem(history, partition, model, undefined), budget).isLinearizable;
 }
 
 const transactions: Vocabulary = {
@@ -97,7 +97,7 @@ it('the solver gives up at once if its formula would not fit into the memory', (
   expect(asked).toEqual([expect.any(Number), 20 * 100 * 101 * BYTES_PER_CLAUSE]);
 });
 
-it('a solution of a formula that misses something is no explanation', () => {
+it('a solution of a formula that misses something is no linearization', () => {
   const operations = (['invoke', 'ok'] as const).map((type, index) => ({
     index,
     time: index,

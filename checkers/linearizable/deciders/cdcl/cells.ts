@@ -1,6 +1,6 @@
 /**
- * Decides the calls on several registers (*cells*) as a formula. Each read has a *source*, a write of its value that comes before it. Every write of another
- * value comes before the source or after the read.
+ * Encodes the calls on several registers (*cells*) as a SAT formula for the CDCL solver. Each read has a *source*, a
+ * write of its value that comes before it. Every write of another value comes before the source or after the read.
  *
  * A call that may have had no effect has no completion here, so it can come after all others. What it read is left out. That allows more orders, so a formula
  * without a solution still proves a violation. A solution counts only after the model has accepted it.
@@ -25,18 +25,18 @@ interface Read {
   readonly rivals: readonly number[];
 }
 
-/** `isExplained`: `undefined` if that is not decided. `problem`: the same calls, with their times. */
+/** `isLinearizable`: `undefined` if that is not decided. `problem`: the same calls, with their times. */
 export function orderCells(
   calls: CellCalls,
   problem: Problem,
   budget: Budget,
-): { readonly isExplained: boolean | undefined; readonly steps: number } {
+): { readonly isLinearizable: boolean | undefined; readonly steps: number } {
   const { events, completedAt } = problem;
   const invokedAt = new Int32Array(completedAt.length).fill(NEVER);
   for (const [position, event] of events.entries()) if ((event & 1) === 0) invokedAt[event >> 1] = position;
   const formula = new Formula(invokedAt, completedAt);
   const reads = readsIn(calls, formula, budget);
-  if (reads === undefined) return { isExplained: undefined, steps: 0 };
+  if (reads === undefined) return { isLinearizable: undefined, steps: 0 };
   const isNeeded = Uint8Array.from(completedAt, (position) => Number(position !== NEVER));
   for (const { sources } of reads) for (const source of sources) if (source !== INITIAL) isNeeded[source] = 1;
   const needed = reads.map((read) => ({ ...read, rivals: read.rivals.filter((rival) => isNeeded[rival] === 1) }));
@@ -44,15 +44,15 @@ export function orderCells(
   const clauses = needed.reduce((sum, { sources, rivals }) => sum + sources.length * (rivals.length + 1), 0);
   const isTooLarge = (): boolean => clauses > MOST_CLAUSES || budget.exceeded(() => clauses * BYTES_PER_CLAUSE) !== undefined;
   for (const read of needed) {
-    if (isTooLarge()) return { isExplained: undefined, steps: 0 };
+    if (isTooLarge()) return { isLinearizable: undefined, steps: 0 };
     requireSource(read, formula);
   }
   const solver = new Solver(formula);
   const isSolved = solver.solve(STEPS_PER_CALL * completedAt.length, budget);
-  if (isSolved !== true) return { isExplained: isSolved, steps: solver.steps };
+  if (isSolved !== true) return { isLinearizable: isSolved, steps: solver.steps };
   const order = [...isNeeded.keys()].filter((call) => isNeeded[call] === 1);
   order.sort((a, b) => solver.moments.earliest(a) - solver.moments.earliest(b));
-  return { isExplained: explains(order, problem, invokedAt) || undefined, steps: solver.steps };
+  return { isLinearizable: linearizes(order, problem, invokedAt) || undefined, steps: solver.steps };
 }
 
 /** In the order of their completions, so that the solver goes through the history from its beginning. `undefined`: a limit was reached. */
@@ -104,7 +104,7 @@ function requireSource({ reader, sources, rivals }: Read, formula: Formula): voi
 }
 
 /** Follows the order with the model. So a mistake in the formula or the solver can't make a history valid. */
-function explains(order: readonly number[], { actions, completedAt, space, initialStates }: Problem, invokedAt: Int32Array): boolean {
+function linearizes(order: readonly number[], { actions, completedAt, space, initialStates }: Problem, invokedAt: Int32Array): boolean {
   let state = initialStates[0] as number;
   let latestInvoked = -1;
   for (const call of order) {

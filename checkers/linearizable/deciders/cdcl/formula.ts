@@ -1,6 +1,7 @@
 /**
- * What an order of calls must satisfy, as clauses: in each, at least one literal must hold. A literal is `2 × variable`, or that plus 1 for its opposite. A
- * variable says that one call comes before another, or stands for nothing but itself.
+ * A formula in conjunctive normal form that an order of calls must satisfy: in each clause, at least one literal must
+ * hold. A literal is `2 × variable`, or that plus 1 for its opposite. A variable says that one call comes before
+ * another, or stands for nothing but itself.
  */
 
 /** Literals that real time has decided. `literal ^ 1` is the opposite of these too. */

@@ -1,6 +1,7 @@
 /**
- * The earliest moment at which each call can take effect, given real time and some choices of the form "this call comes before that one". The choices
- * contradict each other exactly when they form a cycle, or push a call behind its completion.
+ * The theory solver of the CDCL search: propagates the earliest moment at which each call can take effect, given real
+ * time and some choices of the form "this call comes before that one". The choices contradict each other exactly when
+ * they form a cycle, or push a call behind its completion.
  */
 
 /** Distance between two events. The moments between them are for calls that follow one another there. */

@@ -1,12 +1,12 @@
 /**
- * Finds an order of calls that satisfies a formula. It makes one choice after the other. From each conflict it learns a clause, and takes back all choices
- * since the last one that had to do with it (Marques-Silva and Sakallah, "GRASP: a search algorithm for propositional satisfiability", 1999). A search that
- * only steps back tries every order of the calls in between, which had no part in the conflict.
+ * A CDCL solver (conflict-driven clause learning) over the order of pairs of operations (Marques-Silva and Sakallah,
+ * "GRASP: a search algorithm for propositional satisfiability", 1999). It backjumps, because chronological
+ * backtracking tries every order of the calls since the choice that caused a conflict, which had no part in it.
  */
 import type { Budget } from '../../budget.ts';
 import type { Formula } from './formula.ts';
 import { Moments } from './moments.ts';
-import { Agenda } from './variable-heap.ts';
+import { VariableHeap } from './variable-heap.ts';
 
 /**
  * Most conflicts of a long history concern a few neighbours. If more choices than this lie between theirs, the solver takes back only the last one, instead of
@@ -20,7 +20,7 @@ const BYTES_PER_LITERAL = 100;
 export class Solver {
   readonly moments: Moments;
   readonly #firsts: readonly number[];
-  readonly #agenda: Agenda;
+  readonly #heap: VariableHeap;
   /** Literal → 1 if it holds, -1 if its opposite does, else 0. */
   readonly #values: Int8Array;
   /** Literal → the clauses that have it in one of their first two places. Only those need a look when it becomes false. */
@@ -45,7 +45,7 @@ export class Solver {
     const count = firsts.length / 2;
     this.moments = new Moments(invokedAt, completedAt);
     this.#firsts = firsts;
-    this.#agenda = new Agenda(count);
+    this.#heap = new VariableHeap(count);
     this.#values = new Int8Array(firsts.length);
     this.#watchers = firsts.map(() => []);
     this.#levels = new Int32Array(count);
@@ -77,7 +77,7 @@ export class Solver {
 
   /** False if every variable has a value. */
   #choose(): boolean {
-    for (let variable = this.#agenda.take(); variable !== undefined; variable = this.#agenda.take()) {
+    for (let variable = this.#heap.take(); variable !== undefined; variable = this.#heap.take()) {
       const literal = 2 * variable;
       if (this.#values[literal] !== 0) continue;
       const [first, second] = [this.#firsts[literal] as number, this.#firsts[literal + 1] as number];
@@ -149,7 +149,7 @@ export class Solver {
         const variable = literal >> 1;
         if (literal === held || isSeen[variable] === 1 || levels[variable] === 0) continue;
         isSeen[variable] = 1;
-        this.#agenda.stress(variable);
+        this.#heap.bump(variable);
         if (levels[variable] === this.#choices.length) open++;
         else earlier.push(literal);
       }
@@ -169,7 +169,7 @@ export class Solver {
     if (needed.length > 0) this.#watch(learned);
     this.#assign(held ^ 1, learned);
     this.#bytes += BYTES_PER_CLAUSE + 8 * learned.length;
-    this.#agenda.age();
+    this.#heap.decay();
   }
 
   #keepChoices(count: number): void {
@@ -181,7 +181,7 @@ export class Solver {
       this.#values[literal] = 0;
       this.#values[literal ^ 1] = 0;
       this.#last[literal >> 1] = literal;
-      this.#agenda.giveBack(literal >> 1);
+      this.#heap.insert(literal >> 1);
     }
   }
 }

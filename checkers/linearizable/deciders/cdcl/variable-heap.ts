@@ -1,16 +1,19 @@
-/** The variables that are still open. Those of recent conflicts come first, and then the one that was made first. A binary heap. */
+/**
+ * The variable heap of the CDCL solver: a binary heap of the unassigned variables, by activity (VSIDS). Those of recent
+ * conflicts come first, and then the one that was made first.
+ */
 const DECAY = 0.95;
 const TOO_LARGE = 1e100;
 
-export class Agenda {
-  readonly #weights: Float64Array;
+export class VariableHeap {
+  readonly #activities: Float64Array;
   readonly #heap: number[];
   /** Variable → its index in the heap, or -1. */
   readonly #places: Int32Array;
   #bonus = 1;
 
   constructor(count: number) {
-    this.#weights = new Float64Array(count);
+    this.#activities = new Float64Array(count);
     this.#heap = Array.from({ length: count }, (_, variable) => variable);
     this.#places = Int32Array.from(this.#heap);
   }
@@ -34,26 +37,26 @@ export class Agenda {
     return first;
   }
 
-  giveBack(variable: number): void {
+  insert(variable: number): void {
     if (this.#places[variable] === -1) this.#rise(variable, this.#heap.push(variable) - 1);
   }
 
   /** The variable took part in a conflict. */
-  stress(variable: number): void {
-    this.#weights[variable] = (this.#weights[variable] as number) + this.#bonus;
+  bump(variable: number): void {
+    this.#activities[variable] = (this.#activities[variable] as number) + this.#bonus;
     if (this.#places[variable] !== -1) this.#rise(variable, this.#places[variable] as number);
   }
 
   /** Later conflicts count more. */
-  age(): void {
+  decay(): void {
     this.#bonus /= DECAY;
     if (this.#bonus < TOO_LARGE) return;
-    for (const [variable, weight] of this.#weights.entries()) this.#weights[variable] = weight / TOO_LARGE;
+    for (const [variable, activity] of this.#activities.entries()) this.#activities[variable] = activity / TOO_LARGE;
     this.#bonus /= TOO_LARGE;
   }
 
   #precedes(one: number, other: number): boolean {
-    const difference = (this.#weights[one] as number) - (this.#weights[other] as number);
+    const difference = (this.#activities[one] as number) - (this.#activities[other] as number);
     return difference === 0 ? one < other : difference > 0;
   }
 

@@ -105,7 +105,7 @@ class GrowingSpans {
 
 /**
  * Returns the same spans, but pretends that there is a removal with an unknown result for every value. This can only make more histories
- * explainable. So a history that has no explanation even then has none at all.
+ * explainable. So a history that has no linearization even then has none at all.
  */
 export function withEveryUnknownRemoval(spans: CollectionSpans): CollectionSpans {
   const earliest = spans.unknownRemovals[0] ?? NEVER;

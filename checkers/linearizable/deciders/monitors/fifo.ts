@@ -1,6 +1,7 @@
 /**
- * Decides FIFO queues in which each value is enqueued at most once. Every history without an explanation contains one of three patterns
- * (Bouajjani, Emmi, Enea, Hamza, "On reducing linearizability to state reachability", ICALP 2015, §4):
+ * A monitor by bad patterns for FIFO queues in which each value is enqueued at most once. Every history without a
+ * linearization contains one of three patterns (Bouajjani, Emmi, Enea, Hamza, "On reducing linearizability to state
+ * reachability", ICALP 2015, §4):
  * 1. a value is dequeued that was never enqueued, or it is dequeued twice, or before it was enqueued;
  * 2. value `a` is enqueued before value `b`, but `b` is dequeued before `a`, or `a` is never dequeued;
  * 3. a dequeue found the queue empty, although the queue certainly held a value at every moment of its interval.

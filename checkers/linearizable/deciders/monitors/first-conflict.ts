@@ -1,5 +1,6 @@
 /**
- * Finds the first completion that can't be explained, with a monitor that can judge any prefix of a history.
+ * Bisection over prefixes finds the first completion that can't be linearized, with a monitor that can judge any prefix
+ * of a history.
  */
 
 import type { Partition } from '../../prepare/partitions.ts';
@@ -26,7 +27,7 @@ export function firstConflict(conflictBefore: ConflictBefore, length: number): n
   return -1;
 }
 
-/** The last completion before `end`. A monitor returns it if it only knows that the events before `end` have no explanation. */
+/** The last completion before `end`. A monitor returns it if it only knows that the events before `end` have no linearization. */
 export function lastCompletion({ events }: Partition, end: number): number {
   let position = end - 1;
   while (((events[position] as number) & 1) === 0) position--;

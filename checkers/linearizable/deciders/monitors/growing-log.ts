@@ -1,5 +1,5 @@
 /**
- * Decides logs to which each value is appended at most once, in a time that grows with the size of the history.
+ * A monitor by stages, with a greedy choice of positions, for logs to which each value is appended at most once.
  *
  * A log only grows, so each position has one value for good. Reads and reported positions show which. Then the stages (see `stages.ts`) are:
  * reads of the empty log, the append of the first value, reads of one value, the append of the second value, and so on.
@@ -26,7 +26,7 @@ export function hasDistinctValues({ initial, valueCount, insertions }: GrowingCa
   return initial.every(isNew) && insertions.every(({ value }) => isNew(value));
 }
 
-/** Has the history before position `end` no explanation? Operations that complete later count as open, and have reported no position. */
+/** Has the history before position `end` no linearization? Operations that complete later count as open, and have reported no position. */
 export function isLogImpossible(calls: GrowingCalls, end: number): boolean {
   const { initial, valueCount, insertions, reads } = calls;
   const valueAt = positionsOf(calls, end);

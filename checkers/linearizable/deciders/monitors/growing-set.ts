@@ -1,5 +1,5 @@
 /**
- * Decides sets from which nothing is removed, in a time that grows with the size of the history.
+ * A monitor by stages for sets from which nothing is removed: their reads must form a chain under inclusion.
  *
  * Only the first of several additions of an element changes the set. Any of them can be the first, so the element appears at some moment
  * between the earliest invocation and the earliest completion of them all.
@@ -12,7 +12,7 @@ import { NEVER } from '../../search/problem.ts';
 import type { GrowingCalls } from './growing-calls.ts';
 import { Stages } from './stages.ts';
 
-/** Has the history before position `end` no explanation? Operations that complete later count as open. */
+/** Has the history before position `end` no linearization? Operations that complete later count as open. */
 export function isSetImpossible({ initial, valueCount, insertions, lookups, reads }: GrowingCalls, end: number): boolean {
   /** Element → the moments between which it appears. It never appears if `before` is `NEVER` and nothing found it. */
   const after = new Int32Array(valueCount).fill(NEVER);

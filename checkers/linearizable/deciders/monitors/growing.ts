@@ -1,4 +1,4 @@
-/** Decides sets and logs that only grow. */
+/** Chooses the monitor for a set or a log that only grows, and finds its first conflict by bisection. */
 import type { Partition } from '../../prepare/partitions.ts';
 import { firstConflict, lastCompletion } from './first-conflict.ts';
 import type { GrowingCalls } from './growing-calls.ts';

@@ -18,6 +18,6 @@ export { type CollectionSpans, collectionSpans, withEveryUnknownRemoval } from '
 export { firstConflict, lastCompletion } from './first-conflict.ts';
 export { growingConflict } from './growing.ts';
 export { growingCalls } from './growing-calls.ts';
-export { Timetable } from './interval-bounds.ts';
+export { IntervalBounds } from './interval-bounds.ts';
 export { wrongTotal } from './totals.ts';
 export { takeValues } from './unknown-removals.ts';

@@ -1,5 +1,6 @@
 /**
- * Narrows down when each operation on several registers (*cells*) took effect.
+ * Constraint propagation on interval bounds narrows down when each operation on several registers (*cells*) took
+ * effect.
  *
  * Each operation has a *span*, at first from its invocation to its completion. A read tells more: it came after the write of its value, and
  * every other write of the cell came before that write or after the read. The same holds for all reads of the other write's value. Often the
@@ -27,7 +28,7 @@ interface KnownCell extends Cell {
   readonly indexes: ReadonlyMap<number, number>;
 }
 
-export class Timetable {
+export class IntervalBounds {
   /** Call → the moments after which and before which it took effect. */
   readonly #after: Float64Array;
   readonly #before: Float64Array;

@@ -1,20 +1,21 @@
 /**
- * Decides stacks in which each value is pushed at most once, in O(n log n). The monitor removes one value after another from the history.
- * It removes a value only if the rest has an explanation exactly when the whole has one. (The method is by Lee and Mathur, "Efficient
- * decrease-and-conquer linearizability monitoring", OOPSLA 2025. The argument below justifies the values that this monitor chooses.)
+ * A decrease-and-conquer monitor for stacks in which each value is pushed at most once, in O(n log n). The monitor
+ * removes one value after another from the history. It removes a value only if the rest has a linearization exactly
+ * when the whole has one. (The method is by Lee and Mathur, "Efficient decrease-and-conquer linearizability
+ * monitoring", OOPSLA 2025. The argument below justifies the values that this monitor chooses.)
  *
  * Each value has three intervals:
  * - its *stay* on the stack, from some moment of its push to a later moment of its pop;
  * - its *core*, from the completion of the push to the invocation of the pop: the value is certainly on the stack;
  * - its *reach*, from the invocation of the push to the completion of the pop.
  *
- * A stay contains the core and lies within the reach. A history has an explanation exactly when stays exist such that any two of them are
+ * A stay contains the core and lies within the reach. A history has a linearization exactly when stays exist such that any two of them are
  * disjoint or one contains the other. It follows:
  * - A value without a core (its push and pop overlap) can stay for a single moment, so it never conflicts. The monitor removes it.
  * - A stay need not extend far beyond its core. So groups of overlapping cores can be judged separately.
  * - In such a group, one stay contains all the others, so the reach of its value contains all cores of the group. Conversely, any value
  *   whose reach contains all cores can have this outermost stay, whatever the other stays are (cut down to its reach). The monitor removes
- *   this value. If the rest of the group falls apart, it judges the parts separately. If no reach contains all cores, no explanation
+ *   this value. If the rest of the group falls apart, it judges the parts separately. If no reach contains all cores, no linearization
  *   exists.
  * - A pop that found the stack empty needs a moment outside all stays. Any moment between two groups will do.
  */

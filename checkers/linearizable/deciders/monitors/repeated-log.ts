@@ -1,6 +1,6 @@
 /**
- * Decides logs to which a value can be appended several times. It finds out which append wrote each position, and gives every append a value of
- * its own. Then the monitor for distinct values decides.
+ * Greedy matching decides logs to which a value can be appended several times. It finds out which append wrote each
+ * position, and gives every append a value of its own. Then the monitor for distinct values decides.
  *
  * Reads show which value a position has, but several appends may have written it. Each position takes an append that was invoked before any later
  * one completed: of those that completed, the one that completed first, because the others can wait longer. Appends that never completed fill
@@ -10,7 +10,7 @@ import { NEVER } from '../../search/problem.ts';
 import type { GrowingCalls, Insertion, WholeRead } from './growing-calls.ts';
 import { isLogImpossible, positionsOf, UNKNOWN } from './growing-log.ts';
 
-/** Has the history before position `end` no explanation? `undefined`: that is not certain. */
+/** Has the history before position `end` no linearization? `undefined`: that is not certain. */
 export function isRepeatedLogImpossible(calls: GrowingCalls, end: number): boolean | undefined {
   const { initial, insertions, reads } = calls;
   const valueAt = positionsOf(calls, end);

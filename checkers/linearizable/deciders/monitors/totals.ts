@@ -1,6 +1,6 @@
 /**
- * Finds reads of a counter that nothing can explain. It never finds an explanation. Only a search can, and if many additions have an unknown
- * outcome, a search would try all sums of them.
+ * Lower and upper bounds on a counter find the reads that nothing can explain. It never finds a linearization. Only a
+ * search can, and if many additions have an unknown outcome, a search would try all sums of them.
  */
 import type { Call, CountingAction } from '../../../models/index.ts';
 import { invocationPositions, type Partition, type PartitionedHistory } from '../../prepare/partitions.ts';

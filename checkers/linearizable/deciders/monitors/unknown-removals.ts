@@ -1,5 +1,5 @@
 /**
- * Finds out which values the removals with an unknown result took.
+ * Earliest-deadline-first scheduling finds out which values the removals with an unknown result took.
  *
  * Such a removal takes at most one value, at any time after its invocation. A value has a *deadline* if it must have been removed before some
  * completion, for example because a removal found the collection empty later. The removal that was invoked first takes the value with the
@@ -12,7 +12,7 @@ import { CollectionCut, type CollectionSpans } from './collection-spans.ts';
 import { SuffixLeast } from './trees.ts';
 
 export interface TakenValues {
-  /** The same spans, in which each of these removals took a certain value. An explanation of them is one of the history. */
+  /** The same spans, in which each of these removals took a certain value. A linearization of them is one of the history. */
   readonly spans: CollectionSpans;
   /** The completion by which there were certainly too few removals, or -1. */
   readonly conflict: number;

@@ -1,5 +1,6 @@
 /**
- * Counts the equal values in a bag. That shows most of the mistakes in a history, whatever removal undid which insertion:
+ * A counting argument over the equal values in a bag. That shows most of the mistakes in a history, whatever removal
+ * undid which insertion:
  * - a value was removed more often than it had been inserted;
  * - a removal found the bag empty, although at every moment of it more values had been inserted than removals could have taken.
  *

@@ -1,5 +1,5 @@
 /**
- * Decides bags in which a value can be inserted several times.
+ * A backtracking search with greedy matching, for bags in which a value can be inserted several times.
  *
  * The removals that found the bag empty need moments at which it was empty. The search chooses these moments, one after another. Everything that
  * completed before such a moment took effect before it, in pairs of an insertion and a removal of the same value. If a call of a pair lacks a
@@ -51,7 +51,7 @@ export class BagSearch {
     this.#moments = Int32Array.from([...invoked, ...unknownRemovals]).sort();
   }
 
-  /** Is there an explanation? `undefined`: not decided within the limits. */
+  /** Is there a linearization? `undefined`: not decided within the limits. */
   run(mostSteps: number, budget: Budget): boolean | undefined {
     const path: Step[] = [{ name: '', next: 0, before: undefined }];
     for (let last = path.at(-1); last !== undefined; last = path.at(-1)) {

@@ -22,7 +22,7 @@ describe.each<[string, ModelName, () => LiveObject]>([
     { clients: 20, values: 5, operations: 3_000 },
     { clients: 30, values: 20, operations: 3_000 },
   ];
-  /** With this seed the planted mistake is one. A bag of many units may hold the other value too. */
+  /** With this seed the seeded mistake is one. A bag of many units may hold the other value too. */
   const seed = name === 'unordered-queue' ? 4 : 1;
 
   it.each(crowds)('is valid with $clients clients and $values values, whether results are lost or not', ({ values, ...crowd }) => {
@@ -76,7 +76,7 @@ it.each([20, 90, 100])('a stack with repeated values of whose operations %i in 1
   expect(steps).toBeLessThan(1_000_000);
 });
 
-// Nearly all lost calls of these histories are needed. The search for pairs alone spends some of them wrongly, and finds no way back.
+// Nearly all lost calls of these histories are needed. The local search alone spends some of them wrongly, and finds no way back.
 it.each([
   { clients: 20, values: 100, seed: 3 },
   { clients: 20, values: 20, seed: 4 },

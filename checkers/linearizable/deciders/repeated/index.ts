@@ -1,6 +1,6 @@
 /** Searches for queues and bags in which a value can be inserted several times. */
-export { bagExplained } from './bag.ts';
+export { decideBag } from './bag.ts';
 export { miscount } from './bag-counts.ts';
+export { bisectConflict } from './bisection.ts';
 export { type CollectionCalls, collectionCalls } from './collection-calls.ts';
-export { firstUnexplained } from './first-unexplained.ts';
-export { queueExplained } from './queue.ts';
+export { decideQueue } from './queue.ts';

@@ -1,5 +1,5 @@
 /**
- * The steps by which a search explains a FIFO queue in which a value can be enqueued several times.
+ * The states and steps of the beam search for a FIFO queue in which a value can be enqueued several times.
  *
  * A queue hands its values out in the order in which it took them in. So the enqueues that were undone and the dequeues that undid them have one
  * common order. Each step adds one *pair* to this order: an enqueue and a dequeue of the same value. What the queue holds at some moment does not

@@ -24,7 +24,7 @@ const actionOf = (model.collection as NonNullable<typeof model.collection>).as;
 const prepared = (history: Parameters<typeof prepare>[0]) =>
   prepare(history, { model, limits: { timeMs: 0, memoryBytes: 0 } }) as PartitionedHistory;
 const callsOf = (history: PartitionedHistory) => collectionCalls(history, history.partition(0), actionOf) as CollectionCalls;
-const sweep = (calls: CollectionCalls, limits: SweepLimits) => new QueueSweep(new QueueFronts(calls), limits).run(unlimited).isExplained;
+const sweep = (calls: CollectionCalls, limits: SweepLimits) => new QueueSweep(new QueueFronts(calls), limits).run(unlimited).isLinearizable;
 
 it('a wide sweep finds the first impossible completion, and a narrow or loose one never contradicts it', () => {
   const seen = { valid: 0, invalid: 0, narrowed: 0, provedLoosely: 0 };
@@ -77,7 +77,7 @@ it.each([
   ['keeps the first enqueue for a dequeue that is invoked later', '-1 0..4, +1 1..10, -0 2..11, +0 3..7, -0 5..6, +0 8..9'],
   ['needs its lost 0 later', `${exchanged}, -0 15..16`],
   ['needs its lost 1 later', `${exchanged}, -1 15..16`],
-])('a queue has an explanation if it %s', (_, text) => {
+])('a queue has a linearization if it %s', (_, text) => {
   const history = historyOf(text);
   expect(oracle(history, model)).toBe(true);
   const calls = callsOf(prepared(history));

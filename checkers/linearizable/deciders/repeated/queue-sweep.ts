@@ -1,10 +1,11 @@
 /**
- * Searches for the order of a queue's pairs (see `queue-fronts.ts`). It visits the fronts by *levels*: first all with one completed call, then all
- * with two, and so on. So it can compare fronts that are equally far, and never goes back.
+ * Breadth-first beam search for the order of a queue's pairs (see `queue-fronts.ts`). It visits the fronts by *levels*:
+ * first all with one completed call, then all with two, and so on. So it can compare fronts that are equally far, and
+ * never goes back.
  */
 import type { Budget } from '../../budget.ts';
 import { NEVER } from '../../search/problem.ts';
-import type { Explained } from './first-unexplained.ts';
+import type { PrefixVerdict } from './bisection.ts';
 import { isSame } from './ordered-calls.ts';
 import type { Front, QueueFronts } from './queue-fronts.ts';
 import { commonTo, isPartOf, without } from './spare-calls.ts';
@@ -20,7 +21,7 @@ export interface SweepLimits {
 }
 
 /** What a spent call counts beside a call that is in the order before its turn. */
-const PRICE = 3;
+const SPENT_CALL_PENALTY = 3;
 const STEPS_PER_CHECK = 512;
 const LEVELS_PER_SETTLING = 256;
 const BYTES_PER_FRONT = 800;
@@ -41,11 +42,11 @@ export class QueueSweep {
     this.#limits = limits;
   }
 
-  run(budget: Budget): Explained {
-    return { isExplained: this.#isExplained(budget), steps: this.#steps, reached: this.#reached };
+  run(budget: Budget): PrefixVerdict {
+    return { isLinearizable: this.#isLinearizable(budget), steps: this.#steps, reached: this.#reached };
   }
 
-  #isExplained(budget: Budget): boolean | undefined {
+  #isLinearizable(budget: Budget): boolean | undefined {
     const { width, isLoose = false } = this.#limits;
     let isNarrowed = false;
     this.#add(this.#fronts.begin());
@@ -108,4 +109,5 @@ export class QueueSweep {
 /** For two fronts with the same completed calls: can the first do all that the second can? */
 const isAsGood = (one: Front, other: Front): boolean => one.dequeued <= other.dequeued && isPartOf(one.spent, other.spent);
 
-const costOf = ({ enqueues, dequeues, spent }: Front): number => PRICE * spent.length + enqueues.ahead.length + dequeues.ahead.length;
+const costOf = ({ enqueues, dequeues, spent }: Front): number =>
+  SPENT_CALL_PENALTY * spent.length + enqueues.ahead.length + dequeues.ahead.length;

@@ -1,5 +1,5 @@
 /**
- * The calls on a collection that need not have taken effect. An explanation *spends* them where it needs them. Calls of one *kind* do the same, so
+ * The calls on a collection that need not have taken effect. A linearization *spends* them where it needs them. Calls of one *kind* do the same, so
  * the one that was invoked first is spent first. The kinds: the insertions of each value, its removals, and the removals with an unknown result.
  */
 import { NEVER } from '../../search/problem.ts';

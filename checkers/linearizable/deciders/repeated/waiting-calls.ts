@@ -1,4 +1,4 @@
-/** Calls that a search lets take effect one after another, and can take back. */
+/** Calls that a backtracking search lets take effect one after another, and can take back. */
 import { NEVER } from '../../search/problem.ts';
 import type { Span } from './collection-calls.ts';
 

@@ -1,33 +1,36 @@
-/** Looks for a draft with few debts (see `stack-draft.ts`). After each pop, it goes on with only the most promising ones. */
+/**
+ * Beam search for a hypothesis with few missing calls (see `beam-state.ts`). After each pop, it goes on with only the
+ * most promising ones.
+ */
 import type { Budget } from '../../budget.ts';
 import { NEVER } from '../../search/problem.ts';
-import { type Draft, isFork, layer, type Step, scramble, stacked, stepsOf, switched, topOf } from './beam-state.ts';
-import { DEBT, DraftStep, type OpenCalls, PRICE } from './beam-step.ts';
+import { type Hypothesis, isFork, layer, type Step, scramble, stacked, stepsOf, switched, topOf } from './beam-state.ts';
+import { BeamStep, MISSING_CALL_PENALTY, type OpenCalls, SPENT_CALL_PENALTY } from './beam-step.ts';
 import { PUSH, type StackCalls } from './calls.ts';
 
-/** Drafts go on as one if this many layers on top are equal. */
+/** Hypotheses go on as one if this many layers on top are equal. */
 const TOP = 6;
 const MOST_BRANCHES = 20;
-/** How much more than the best one a draft may cost, and a branch. */
-const DRAFT_GAP = DEBT + PRICE + 1;
-const BRANCH_GAP = 3 * PRICE;
-/** Opened forks may make the number of drafts this many times the width. */
+/** How much more than the best one a hypothesis may cost, and a branch. */
+const BEAM_GAP = MISSING_CALL_PENALTY + SPENT_CALL_PENALTY + 1;
+const BRANCH_GAP = 3 * SPENT_CALL_PENALTY;
+/** Opened forks may make the number of hypotheses this many times the width. */
 const OPENED = 8;
 /** A call that has its partner early is lost to other calls. That counts this much, and as much again for each half of an average call until it completes. */
 const EARLY = 0.2;
-/** Other branches than the first rank a little lower, so that those of one draft don't push out all other drafts. */
+/** Other branches than the first rank a little lower, so that those of one hypothesis don't push out all other hypotheses. */
 const OTHER_BRANCH = 0.1;
 const BYTES_PER_STEP = 400;
 
 interface Ranked {
-  readonly draft: Draft;
+  readonly hypothesis: Hypothesis;
   readonly rank: number;
 }
 
 /** `span`: how many events pass during an average call. `undefined`: the budget is exceeded. */
-export function draftSteps(calls: StackCalls, width: number, span: number, budget: Budget): readonly Step[] | undefined {
+export function beamSearch(calls: StackCalls, width: number, span: number, budget: Budget): readonly Step[] | undefined {
   const { kinds, completed } = calls;
-  let drafts: readonly Draft[] = [{ stack: undefined, early: [], lostPops: 0, lostPushes: [], cost: 0, steps: undefined }];
+  let hypotheses: readonly Hypothesis[] = [{ stack: undefined, early: [], lostPops: 0, lostPushes: [], cost: 0, steps: undefined }];
   let pushes: number[] = [];
   for (const { call, open } of completions(calls)) {
     if (kinds[call] === PUSH) {
@@ -36,23 +39,23 @@ export function draftSteps(calls: StackCalls, width: number, span: number, budge
     }
     if (budget.exceeded(() => BYTES_PER_STEP * width * call) !== undefined) return undefined;
     const position = completed[call] as number;
-    const rankOf = ({ cost, early }: Draft): number =>
+    const rankOf = ({ cost, early }: Hypothesis): number =>
       early.reduce((rank, other) => rank + EARLY * (1 + (2 * ((completed[other] as number) - position)) / span), cost);
-    const ranked = (draft: Draft): Ranked => ({ draft, rank: rankOf(draft) });
+    const ranked = (hypothesis: Hypothesis): Ranked => ({ hypothesis, rank: rankOf(hypothesis) });
     const byTop = new Map<number, Ranked[]>();
-    const step = new DraftStep(calls, call, open, (draft) => {
-      if (draft.cost > step.mostCost) return;
-      step.mostCost = Math.min(step.mostCost, draft.cost + DRAFT_GAP);
-      const name = nameOfTop(draft);
-      if (byTop.get(name)?.push(ranked(draft)) === undefined) byTop.set(name, [ranked(draft)]);
+    const step = new BeamStep(calls, call, open, (hypothesis) => {
+      if (hypothesis.cost > step.mostCost) return;
+      step.mostCost = Math.min(step.mostCost, hypothesis.cost + BEAM_GAP);
+      const name = nameOfTop(hypothesis);
+      if (byTop.get(name)?.push(ranked(hypothesis)) === undefined) byTop.set(name, [ranked(hypothesis)]);
     });
-    const pushed = drafts.map((draft) => withPushes(draft, pushes, completed));
-    for (const draft of withoutForksOnTop(pushed, OPENED * width, rankOf)) step.extend(draft);
+    const pushed = hypotheses.map((hypothesis) => withPushes(hypothesis, pushes, completed));
+    for (const hypothesis of withoutForksOnTop(pushed, OPENED * width, rankOf)) step.extend(hypothesis);
     const groups = [...byTop.values()].map((group) => group.sort(byRank)).sort(([a], [b]) => byRank(a as Ranked, b as Ranked));
-    drafts = groups.slice(0, width).map((group) => joined(group, position));
+    hypotheses = groups.slice(0, width).map((group) => joined(group, position));
     pushes = [];
   }
-  return stepsOf(drafts[0] as Draft);
+  return stepsOf(hypotheses[0] as Hypothesis);
 }
 
 const byRank = (a: Ranked, b: Ranked): number => a.rank - b.rank;
@@ -85,50 +88,54 @@ function* completions({ count, kinds, values, invoked, completed }: StackCalls):
   }
 }
 
-function withPushes(draft: Draft, pushes: readonly number[], completed: Int32Array): Draft {
-  let { stack, early } = draft;
+function withPushes(hypothesis: Hypothesis, pushes: readonly number[], completed: Int32Array): Hypothesis {
+  let { stack, early } = hypothesis;
   for (const push of pushes) {
     if (early.includes(push)) early = early.filter((call) => call !== push);
     else stack = layer(push, completed[push] as number, stack);
   }
-  return { ...draft, stack, early };
+  return { ...hypothesis, stack, early };
 }
 
-/** Opens the forks that have come near the top. Returns the `most` best drafts, the best first. */
-function withoutForksOnTop(drafts: readonly Draft[], most: number, rankOf: (draft: Draft) => number): readonly Draft[] {
-  const found: Draft[] = [];
+/** Opens the forks that have come near the top. Returns the `most` best hypotheses, the best first. */
+function withoutForksOnTop(
+  hypotheses: readonly Hypothesis[],
+  most: number,
+  rankOf: (hypothesis: Hypothesis) => number,
+): readonly Hypothesis[] {
+  const found: Hypothesis[] = [];
   // The best comes last.
-  const waiting = drafts.map((draft): Ranked => ({ draft, rank: rankOf(draft) })).sort((a, b) => byRank(b, a));
+  const waiting = hypotheses.map((hypothesis): Ranked => ({ hypothesis, rank: rankOf(hypothesis) })).sort((a, b) => byRank(b, a));
   for (let next = waiting.pop(); next !== undefined && found.length < most; next = waiting.pop()) {
-    const { layers, rest } = topOf(next.draft.stack, TOP);
+    const { layers, rest } = topOf(next.hypothesis.stack, TOP);
     if (!isFork(rest) || layers.length === TOP) {
-      found.push(next.draft);
+      found.push(next.hypothesis);
       continue;
     }
     for (const branch of rest.branches.toReversed()) {
-      const draft = switched(next.draft, layers, rest, branch);
-      const rank = next.rank + draft.cost - next.draft.cost + (branch === rest.branches[0] ? 0 : OTHER_BRANCH);
-      waiting.splice(waiting.findLastIndex((other) => other.rank >= rank) + 1, 0, { draft, rank });
+      const hypothesis = switched(next.hypothesis, layers, rest, branch);
+      const rank = next.rank + hypothesis.cost - next.hypothesis.cost + (branch === rest.branches[0] ? 0 : OTHER_BRANCH);
+      waiting.splice(waiting.findLastIndex((other) => other.rank >= rank) + 1, 0, { hypothesis, rank });
     }
   }
   return found;
 }
 
-/** Different tops rarely get the same name, and that only makes the draft worse. */
-function nameOfTop({ stack, early }: Draft): number {
+/** Different tops rarely get the same name, and that only makes the hypothesis worse. */
+function nameOfTop({ stack, early }: Hypothesis): number {
   const { rest } = topOf(stack, TOP);
   return early.reduce((name, call) => name ^ scramble(-2 - call), (stack?.hash ?? 0) ^ (rest?.hash ?? 0)) >> 2;
 }
 
-/** `group`: drafts with the same top, the best first. */
-function joined(group: readonly Ranked[], position: number): Draft {
-  const best = (group[0] as Ranked).draft;
-  const branches = new Map<number, Draft>();
-  for (const { draft } of group) {
-    if (draft.cost > best.cost + BRANCH_GAP || branches.size === MOST_BRANCHES) break;
-    const { rest } = topOf(draft.stack, TOP);
-    const name = draft.lostPushes.reduce((sum, value) => (sum + scramble(value)) | 0, (rest?.hash ?? 0) ^ draft.lostPops);
-    if (!branches.has(name)) branches.set(name, { ...draft, stack: rest });
+/** `group`: hypotheses with the same top, the best first. */
+function joined(group: readonly Ranked[], position: number): Hypothesis {
+  const best = (group[0] as Ranked).hypothesis;
+  const branches = new Map<number, Hypothesis>();
+  for (const { hypothesis } of group) {
+    if (hypothesis.cost > best.cost + BRANCH_GAP || branches.size === MOST_BRANCHES) break;
+    const { rest } = topOf(hypothesis.stack, TOP);
+    const name = hypothesis.lostPushes.reduce((sum, value) => (sum + scramble(value)) | 0, (rest?.hash ?? 0) ^ hypothesis.lostPops);
+    if (!branches.has(name)) branches.set(name, { ...hypothesis, stack: rest });
   }
   if (branches.size === 1) return best;
   const hash = [...branches.keys()].reduce((sum, name) => (sum + scramble(name)) | 0, 1);

@@ -1,6 +1,7 @@
 /**
- * A *draft* explains the pops of a stack up to one of them, in the order of their completions. It may have *debts*: pushes and pops that it needs,
- * although the history has none left. So a draft proves nothing. It is a good place to begin the search for pairs.
+ * The states of the beam search, on a graph-structured stack. A *hypothesis* explains the pops of a stack up to one of
+ * them, in the order of their completions. It may have *missing calls*: pushes and pops that it needs, although the
+ * history has none left. So a hypothesis proves nothing. It is a good place to begin the local search.
  *
  * Its stack lists the completed pushes that no pop has undone, in the order of their completions. That isn't their order on the real stack, which
  * stays open until a pop needs it.
@@ -9,7 +10,7 @@
 /** Stands for a pop with an unknown result, or a push that never completed. */
 export const LOST = -1;
 
-export interface Draft {
+export interface Hypothesis {
   readonly stack: Layer | Fork | undefined;
   /** The calls that have a partner, but have not completed yet. */
   readonly early: readonly number[];
@@ -24,16 +25,16 @@ export interface Layer {
   readonly push: number;
   /** The push took effect before this position. It is earlier than its completion if the value lay below another one that is gone. */
   readonly deadline: number;
-  readonly below: Draft['stack'];
+  readonly below: Hypothesis['stack'];
   readonly hash: number;
 }
 
 /**
- * Drafts that differ only far below the top go on as one, until the stack shrinks to that place (Huang and Sagae, "Dynamic programming for linear-time
+ * Hypotheses that differ only far below the top go on as one, until the stack shrinks to that place (Huang and Sagae, "Dynamic programming for linear-time
  * incremental parsing", 2010). The first branch is the one that goes on. The stack of each branch is what lies below the fork.
  */
 export interface Fork {
-  readonly branches: readonly Draft[];
+  readonly branches: readonly Hypothesis[];
   /** The last pop that the branches explain, by its completion. */
   readonly position: number;
   readonly hash: number;
@@ -42,13 +43,13 @@ export interface Fork {
 /** The pairs that explain the pop which completed at `position`. The innermost comes first. */
 export interface Step {
   readonly position: number;
-  readonly pairs: readonly DraftPair[];
+  readonly pairs: readonly BeamPair[];
   /** When their pops took effect. */
   readonly end: number;
-  readonly before: Draft['steps'];
+  readonly before: Hypothesis['steps'];
 }
 
-export interface DraftPair {
+export interface BeamPair {
   readonly push: number;
   readonly pop: number;
   /** When the push took effect. Absent if the two calls overlap. */
@@ -58,23 +59,26 @@ export interface DraftPair {
 /** The steps up to the fork are those of `branch`. */
 interface Detour {
   readonly fork: Fork;
-  readonly branch: Draft;
-  readonly before: Draft['steps'];
+  readonly branch: Hypothesis;
+  readonly before: Hypothesis['steps'];
 }
 
-export const isFork = (stack: Draft['stack']): stack is Fork => stack !== undefined && 'branches' in stack;
+export const isFork = (stack: Hypothesis['stack']): stack is Fork => stack !== undefined && 'branches' in stack;
 
 export function scramble(number: number): number {
   const mixed = Math.imul(number + 1, 0x9e3779b1);
   return Math.imul(mixed ^ (mixed >>> 15), 0x85ebca6b);
 }
 
-export function layer(push: number, deadline: number, below: Draft['stack']): Layer {
+export function layer(push: number, deadline: number, below: Hypothesis['stack']): Layer {
   return { push, deadline, below, hash: (below?.hash ?? 0) ^ scramble(push * 8191 + deadline) };
 }
 
 /** Up to `count` layers from the top, but none below a fork. */
-export function topOf(stack: Draft['stack'], count: number): { readonly layers: readonly Layer[]; readonly rest: Draft['stack'] } {
+export function topOf(
+  stack: Hypothesis['stack'],
+  count: number,
+): { readonly layers: readonly Layer[]; readonly rest: Hypothesis['stack'] } {
   const layers: Layer[] = [];
   let rest = stack;
   for (; rest !== undefined && !isFork(rest) && layers.length < count; rest = rest.below) layers.push(rest);
@@ -82,30 +86,30 @@ export function topOf(stack: Draft['stack'], count: number): { readonly layers: 
 }
 
 /** `layers`: from the top down. */
-export function stacked(layers: readonly Layer[], below: Draft['stack']): Draft['stack'] {
+export function stacked(layers: readonly Layer[], below: Hypothesis['stack']): Hypothesis['stack'] {
   return layers.reduceRight((stack, { push, deadline }) => layer(push, deadline, stack), below);
 }
 
-/** The draft as it would be if it had taken this branch. `layers` lie above the fork. */
-export function switched(draft: Draft, layers: readonly Layer[], fork: Fork, branch: Draft): Draft {
-  const first = fork.branches[0] as Draft;
+/** The hypothesis as it would be if it had taken this branch. `layers` lie above the fork. */
+export function switched(hypothesis: Hypothesis, layers: readonly Layer[], fork: Fork, branch: Hypothesis): Hypothesis {
+  const first = fork.branches[0] as Hypothesis;
   const stack = stacked(layers, branch.stack);
-  if (branch === first) return { ...draft, stack };
+  if (branch === first) return { ...hypothesis, stack };
   return {
     stack,
-    early: draft.early,
-    lostPops: draft.lostPops + branch.lostPops - first.lostPops,
-    lostPushes: [...branch.lostPushes, ...draft.lostPushes.slice(first.lostPushes.length)],
-    cost: draft.cost + branch.cost - first.cost,
-    steps: { fork, branch, before: draft.steps },
+    early: hypothesis.early,
+    lostPops: hypothesis.lostPops + branch.lostPops - first.lostPops,
+    lostPushes: [...branch.lostPushes, ...hypothesis.lostPushes.slice(first.lostPushes.length)],
+    cost: hypothesis.cost + branch.cost - first.cost,
+    steps: { fork, branch, before: hypothesis.steps },
   };
 }
 
-export function stepsOf(draft: Draft): readonly Step[] {
+export function stepsOf(hypothesis: Hypothesis): readonly Step[] {
   const steps: Step[] = [];
   /** The latest fork comes last. */
   const detours: Detour[] = [];
-  for (let step = draft.steps; step !== undefined; ) {
+  for (let step = hypothesis.steps; step !== undefined; ) {
     if ('fork' in step) {
       detours.push(step);
       detours.sort((a, b) => a.fork.position - b.fork.position);

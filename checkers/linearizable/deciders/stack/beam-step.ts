@@ -1,24 +1,24 @@
 /**
- * The likely ways in which a draft can explain one more pop (see `stack-draft.ts`).
+ * The step of the beam search: the likely ways in which a hypothesis can explain one more pop (see `beam-state.ts`).
  *
  * A push and a pop that overlap fit anywhere. Otherwise the value lies on the stack from the deadline of the push to the invocation of the pop. Each
  * push that falls wholly into this time lies above it, so a pop that is still open has to remove it first. That can make the time longer. All other
  * pushes that completed in it lie below the value.
  */
 
-import { type Draft, type DraftPair, isFork, type Layer, LOST, layer, stacked } from './beam-state.ts';
+import { type BeamPair, type Hypothesis, isFork, type Layer, LOST, layer, stacked } from './beam-state.ts';
 import { EMPTY, type StackCalls } from './calls.ts';
 
 /** What it costs to spend a call that need not have taken effect, and to need one that the history doesn't have. */
-export const PRICE = 3;
-export const DEBT = 10;
+export const SPENT_CALL_PENALTY = 3;
+export const MISSING_CALL_PENALTY = 10;
 /** What a choice costs that is rarely the right one. */
 const UNUSUAL = 0.1;
 /** How far below the top a pop looks for its value. */
 const MOST_DEPTH = 80;
 /** How many values may be in the way of a pop that found the stack empty. Each takes a level of recursion. */
 const MOST_EMPTIED = 1_000;
-/** How many ways to remove values one draft tries in all. After that it takes the first for each value. */
+/** How many ways to remove values one hypothesis tries in all. After that it takes the first for each value. */
 const MOST_WAYS = 40;
 
 /** The calls that were invoked before the pop completed. */
@@ -34,35 +34,35 @@ export interface OpenCalls {
 
 /** A value is removed. From `start` to `end` it lay on the stack, above `below`. */
 interface Removal {
-  readonly draft: Draft;
-  readonly below: Draft['stack'];
+  readonly hypothesis: Hypothesis;
+  readonly below: Hypothesis['stack'];
   readonly start: number;
   readonly end: number;
   /** The outermost comes first. */
-  readonly pairs: readonly DraftPair[];
+  readonly pairs: readonly BeamPair[];
 }
 
-export class DraftStep {
+export class BeamStep {
   readonly #calls: StackCalls;
   readonly #pop: number;
   readonly #open: OpenCalls;
-  readonly #add: (draft: Draft) => void;
+  readonly #add: (hypothesis: Hypothesis) => void;
   #waysLeft = 0;
-  /** Drafts that cost more are of no interest. */
+  /** Hypotheses that cost more are of no interest. */
   mostCost = Number.POSITIVE_INFINITY;
 
-  constructor(calls: StackCalls, pop: number, open: OpenCalls, add: (draft: Draft) => void) {
+  constructor(calls: StackCalls, pop: number, open: OpenCalls, add: (hypothesis: Hypothesis) => void) {
     this.#calls = calls;
     this.#pop = pop;
     this.#open = open;
     this.#add = add;
   }
 
-  extend(draft: Draft): void {
+  extend(hypothesis: Hypothesis): void {
     const pop = this.#pop;
     const { kinds, values, invoked, completed } = this.#calls;
-    if (draft.early.includes(pop)) {
-      this.#add({ ...draft, early: draft.early.filter((call) => call !== pop) });
+    if (hypothesis.early.includes(pop)) {
+      this.#add({ ...hypothesis, early: hypothesis.early.filter((call) => call !== pop) });
       return;
     }
     this.#waysLeft = MOST_WAYS;
@@ -70,54 +70,55 @@ export class DraftStep {
     const above: Layer[] = [];
     /** Where in `above` the pushes of the value lie that overlap the pop. */
     const overlapping: number[] = [];
-    for (let rest = draft.stack; above.length < (kinds[pop] === EMPTY ? MOST_EMPTIED : MOST_DEPTH); ) {
+    for (let rest = hypothesis.stack; above.length < (kinds[pop] === EMPTY ? MOST_EMPTIED : MOST_DEPTH); ) {
       while (isFork(rest)) rest = rest.branches[0]?.stack;
       if (rest === undefined) break;
       const { push, deadline, below } = rest;
       if (values[push] === value && (completed[push] as number) < end) {
-        this.#uncover(above, above.length - 1, { draft, below, start: deadline, end, pairs: [{ push, pop, deadline }] });
+        this.#uncover(above, above.length - 1, { hypothesis, below, start: deadline, end, pairs: [{ push, pop, deadline }] });
         break;
       }
       if (values[push] === value) overlapping.push(above.length);
       above.push(rest);
       rest = below;
     }
-    if (kinds[pop] === EMPTY) this.#uncover(above, above.length - 1, { draft, below: undefined, start: -1, end, pairs: [] });
-    else if (overlapping.length === 0) this.#takeUnpushed(draft, value);
-    else this.#takeOverlapping(draft, above, overlapping);
+    if (kinds[pop] === EMPTY) this.#uncover(above, above.length - 1, { hypothesis, below: undefined, start: -1, end, pairs: [] });
+    else if (overlapping.length === 0) this.#takeUnpushed(hypothesis, value);
+    else this.#takeOverlapping(hypothesis, above, overlapping);
   }
 
   /** The push that completed first is mostly the least useful later. But it can lie deeper than one that was invoked after it, so that is tried too. */
-  #takeOverlapping(draft: Draft, above: readonly Layer[], places: readonly number[]): void {
+  #takeOverlapping(hypothesis: Hypothesis, above: readonly Layer[], places: readonly number[]): void {
     const { invoked } = this.#calls;
     const pop = this.#pop;
     let latest = -1;
     for (const at of places.toReversed()) {
       const { push, below } = above[at] as Layer;
       if ((invoked[push] as number) < latest) continue;
-      const cost = draft.cost + (latest === -1 ? 0 : UNUSUAL);
-      this.#finish({ ...draft, cost, stack: stacked(above.slice(0, at), below) }, [{ push, pop }], invoked[pop] as number);
+      const cost = hypothesis.cost + (latest === -1 ? 0 : UNUSUAL);
+      this.#finish({ ...hypothesis, cost, stack: stacked(above.slice(0, at), below) }, [{ push, pop }], invoked[pop] as number);
       latest = invoked[push] as number;
     }
   }
 
-  #takeUnpushed(draft: Draft, value: number): void {
-    const { early, lostPushes, cost } = draft;
+  #takeUnpushed(hypothesis: Hypothesis, value: number): void {
+    const { early, lostPushes, cost } = hypothesis;
     const pop = this.#pop;
     const push = this.#open.pushes.get(value)?.find((call) => !early.includes(call));
     if (push !== undefined) {
-      this.#finish({ ...draft, early: [...early, push] }, [{ push, pop }], 0);
+      this.#finish({ ...hypothesis, early: [...early, push] }, [{ push, pop }], 0);
       return;
     }
     const isLeft = lostPushes.filter((one) => one === value).length < (this.#open.lostPushes.get(value) ?? 0);
-    if (isLeft) this.#finish({ ...draft, lostPushes: [...lostPushes, value], cost: cost + PRICE }, [{ push: LOST, pop }], 0);
-    else this.#finish({ ...draft, cost: cost + DEBT }, [], 0);
+    if (isLeft)
+      this.#finish({ ...hypothesis, lostPushes: [...lostPushes, value], cost: cost + SPENT_CALL_PENALTY }, [{ push: LOST, pop }], 0);
+    else this.#finish({ ...hypothesis, cost: cost + MISSING_CALL_PENALTY }, [], 0);
   }
 
   /** Goes up through the layers `above` the removed value, from the one at `from`. */
   #uncover(above: readonly Layer[], from: number, removal: Removal): void {
-    const { draft, start, end, pairs } = removal;
-    if (draft.cost > this.mostCost) return;
+    const { hypothesis, start, end, pairs } = removal;
+    if (hypothesis.cost > this.mostCost) return;
     let { below } = removal;
     for (let at = from; at >= 0; at--) {
       const { push, deadline } = above[at] as Layer;
@@ -130,32 +131,32 @@ export class DraftStep {
       }
       below = layer(push, deadline < end ? Math.min(start, deadline) : deadline, below);
     }
-    this.#finish({ ...draft, stack: below }, pairs.toReversed(), end);
+    this.#finish({ ...hypothesis, stack: below }, pairs.toReversed(), end);
   }
 
   /** The ways to remove a value that is in the way. */
   #withoutLayer({ push, deadline }: Layer, removal: Removal): readonly Removal[] {
     const { values, invoked, completed } = this.#calls;
-    const { draft, pairs } = removal;
+    const { hypothesis, pairs } = removal;
     const ways: Removal[] = [];
-    const add = (pop: number, invocation: number, changes: Partial<Draft>): void => {
+    const add = (pop: number, invocation: number, changes: Partial<Hypothesis>): void => {
       const overlaps = invocation < (completed[push] as number);
       const end = overlaps ? removal.end : Math.max(removal.end, invocation);
       if (end >= (ways.at(-1)?.end ?? Number.POSITIVE_INFINITY) && pop !== LOST) return;
       const pair = overlaps && pop !== LOST ? { push, pop } : { push, pop, deadline };
-      ways.push({ ...removal, draft: { ...draft, ...changes }, end, pairs: [...pairs, pair] });
+      ways.push({ ...removal, hypothesis: { ...hypothesis, ...changes }, end, pairs: [...pairs, pair] });
     };
     for (const pop of this.#open.pops.get(values[push] as number) ?? []) {
-      if (!draft.early.includes(pop)) add(pop, invoked[pop] as number, { early: [...draft.early, pop] });
+      if (!hypothesis.early.includes(pop)) add(pop, invoked[pop] as number, { early: [...hypothesis.early, pop] });
     }
     if (ways.at(-1)?.end === removal.end) return ways;
-    const lost = this.#open.lostPops[draft.lostPops];
-    if (lost === undefined) return [...ways, { ...removal, draft: { ...draft, cost: draft.cost + DEBT } }];
-    add(LOST, lost, { lostPops: draft.lostPops + 1, cost: draft.cost + PRICE });
+    const lost = this.#open.lostPops[hypothesis.lostPops];
+    if (lost === undefined) return [...ways, { ...removal, hypothesis: { ...hypothesis, cost: hypothesis.cost + MISSING_CALL_PENALTY } }];
+    add(LOST, lost, { lostPops: hypothesis.lostPops + 1, cost: hypothesis.cost + SPENT_CALL_PENALTY });
     return ways;
   }
 
-  #finish(draft: Draft, pairs: readonly DraftPair[], end: number): void {
-    this.#add({ ...draft, steps: { position: this.#calls.completed[this.#pop] as number, pairs, end, before: draft.steps } });
+  #finish(hypothesis: Hypothesis, pairs: readonly BeamPair[], end: number): void {
+    this.#add({ ...hypothesis, steps: { position: this.#calls.completed[this.#pop] as number, pairs, end, before: hypothesis.steps } });
   }
 }

@@ -1,4 +1,7 @@
-/** Confirms that pairs of pushes and pops explain a stack. So a mistake in the search for them can't make a history valid. */
+/**
+ * Certificate check: the monitor confirms that pairs of pushes and pops linearize a stack. So a mistake in the search
+ * for them can't make a history valid.
+ */
 
 import { NEVER } from '../../search/problem.ts';
 import { collectionMonitors } from '../monitors/index.ts';
@@ -11,7 +14,7 @@ export interface Pair {
 }
 
 /** Gives each push a value of its own, and asks the monitor. `length`: the number of events. */
-export function explains(
+export function linearizes(
   { insertions, removals, unknownRemovals, empties }: CollectionCalls,
   pairs: readonly Pair[],
   length: number,

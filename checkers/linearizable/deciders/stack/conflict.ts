@@ -1,21 +1,21 @@
 /**
- * Decides a stack in which a value can be pushed several times. No method is fast for all histories, so they take turns. Histories of up to ten
- * clients rarely need more than the first.
+ * A portfolio of heuristics for a stack in which a value can be pushed several times. No method is fast for all
+ * histories, so they take turns. Histories of up to ten clients rarely need more than the first.
  */
 import type { Budget } from '../../budget.ts';
 import type { Partition } from '../../prepare/partitions.ts';
 import { NEVER } from '../../search/problem.ts';
-import { bagExplained } from '../repeated/bag.ts';
+import { decideBag } from '../repeated/bag.ts';
+import { bisectConflict } from '../repeated/bisection.ts';
 import { type CollectionCalls, withValues } from '../repeated/collection-calls.ts';
-import { firstUnexplained } from '../repeated/first-unexplained.ts';
-import { draftSteps } from './beam-search.ts';
+import { beamSearch } from './beam-search.ts';
 import { StackCalls } from './calls.ts';
-import { explains, type Pair } from './confirm.ts';
+import { linearizes, type Pair } from './confirm.ts';
 import { StackForward, type StackLimits } from './forward.ts';
-import { placeDraft } from './from-beam.ts';
-import { StackSearch } from './local-search.ts';
+import { placeHypothesis } from './from-beam.ts';
+import { LocalSearch } from './local-search.ts';
 import { StackPairs } from './pairs.ts';
-import { staysExplained } from './stays.ts';
+import { refuteByStays } from './stays.ts';
 
 const ALL_STACKS: StackLimits = { width: 5_000, early: 16, above: Number.POSITIVE_INFINITY, isHasty: false, steps: 8_000_000 };
 /** With more calls open at a time on average, the search for all stacks soon gives up, and comes again last. */
@@ -31,12 +31,12 @@ const SOME_STACKS: readonly StackLimits[] = [
   ALL_STACKS,
 ];
 
-/** How many changes the search for pairs may try for each call: at first, and then with the same draft. */
+/** How many changes the local search may try for each call: at first, and then with the same hypothesis. */
 const FIRST_CHANGES = 8;
 const MORE_CHANGES = 70;
-/** Each width gives another draft. Most can be repaired, so several narrow ones are better than a wide one. */
+/** Each width gives another hypothesis. Most can be repaired, so several narrow ones are better than a wide one. */
 const FIRST_WIDTH = 12;
-const LATER_DRAFTS = [
+const LATER_BEAMS = [
   { width: 20, changes: 80 },
   { width: 8, changes: 80 },
   { width: 15, changes: 150 },
@@ -50,7 +50,7 @@ const SUSPECTS = [2, 3, 4, 6, 9, 14];
 const STACKS_OF_SUSPECTS: StackLimits = { ...ALL_STACKS, triesEachPop: true, steps: 600_000 };
 
 export interface StackResult {
-  /** -1: the history has an explanation. Otherwise a completion that certainly has none, or `undefined` if neither is known. */
+  /** -1: the history has a linearization. Otherwise a completion that certainly has none, or `undefined` if neither is known. */
   readonly conflict: number | undefined;
   readonly steps: number;
 }
@@ -85,17 +85,17 @@ class StackMethods {
     const isCrowded = averageOpen(this.#calls, this.#length) > CROWD;
     yield this.#follow(isCrowded ? { ...ALL_STACKS, steps: CROWD_STEPS } : ALL_STACKS);
     // A stack is a bag, too.
-    yield this.#refute(bagExplained);
-    const guess = this.#drafted(FIRST_WIDTH);
+    yield this.#refute(decideBag);
+    const guess = this.#guessByBeam(FIRST_WIDTH);
     // For a deep stack, the monitor is far quicker than the first step of the search.
     yield this.#confirm(guess.list());
-    const search = new StackSearch(guess, FIRST_WIDTH, this.#budget);
+    const search = new LocalSearch(guess, FIRST_WIDTH, this.#budget);
     yield this.#pairUp(search, FIRST_CHANGES);
-    yield this.#refute(staysExplained);
+    yield this.#refute(refuteByStays);
     yield this.#conflictAmong(search.suspectedValues());
     yield this.#pairUp(search, MORE_CHANGES);
-    for (const [turn, { width, changes }] of LATER_DRAFTS.entries()) {
-      const later = new StackSearch(this.#drafted(width), width, this.#budget);
+    for (const [turn, { width, changes }] of LATER_BEAMS.entries()) {
+      const later = new LocalSearch(this.#guessByBeam(width), width, this.#budget);
       yield this.#pairUp(later, changes);
       yield this.#conflictAmong(later.suspectedValues());
       yield this.#follow(SOME_STACKS[turn] as StackLimits);
@@ -110,20 +110,20 @@ class StackMethods {
   }
 
   /** `explained` asks for less than a stack does. So only its conflicts count. */
-  #refute(explained: typeof bagExplained): Conflict {
-    const { event, steps } = firstUnexplained(this.#partition, (end) => explained(this.#calls, end, this.#budget));
+  #refute(explained: typeof decideBag): Conflict {
+    const { event, steps } = bisectConflict(this.#partition, (end) => explained(this.#calls, end, this.#budget));
     this.steps += steps;
     return event === -1 ? undefined : event;
   }
 
-  #drafted(width: number): StackPairs {
+  #guessByBeam(width: number): StackPairs {
     const pairs = new StackPairs(this.#calls, this.#length);
     const calls = new StackCalls(this.#calls);
-    placeDraft(pairs, calls, draftSteps(calls, width, pairs.span, this.#budget) ?? []);
+    placeHypothesis(pairs, calls, beamSearch(calls, width, pairs.span, this.#budget) ?? []);
     return pairs;
   }
 
-  #pairUp(search: StackSearch, changesPerCall: number): Conflict {
+  #pairUp(search: LocalSearch, changesPerCall: number): Conflict {
     const stepsBefore = search.steps;
     const pairs = search.run(changesPerCall * Math.ceil(this.#length / 2));
     this.steps += search.steps - stepsBefore;
@@ -131,7 +131,7 @@ class StackMethods {
   }
 
   #confirm(pairs: readonly Pair[]): Conflict {
-    return explains(this.#calls, pairs, this.#length) ? -1 : undefined;
+    return linearizes(this.#calls, pairs, this.#length) ? -1 : undefined;
   }
 
   /**

@@ -15,7 +15,7 @@ const each = { ...all, triesEachPop: true };
 const some = { width: 3, early: 1, above: 1, isHasty: true, steps: 1e9 };
 const narrow = { ...some, isHasty: false };
 
-it('finds the first impossible completion, and no explanation where there is none', () => {
+it('finds the first impossible completion, and no linearization where there is none', () => {
   const seen = { valid: 0, invalid: 0, explained: 0 };
   for (const { seed, calls, conflict } of randomStacks(stackSeeds)) {
     seen[conflict === -1 ? 'valid' : 'invalid']++;

@@ -1,8 +1,8 @@
 /**
- * Decides stacks in which a value can be pushed several times.
+ * Symbolic forward search, on decision diagrams, for stacks in which a value can be pushed several times.
  *
  * The search passes the completions in their order, and keeps every stack that the calls so far may have left. The set of these stacks takes
- * little room (see `stack-sets.ts`). So the search need not decide early in which order concurrent pushes took effect, or which of two equal
+ * little room (see `sets.ts`). So the search need not decide early in which order concurrent pushes took effect, or which of two equal
  * values a pop removed.
  *
  * A call gets its place in the order when it completes: the end, or just before the push of a value that lies on the stack. The second is
@@ -121,9 +121,9 @@ export class StackForward {
         this.#add(early, this.#sets.withPushed(stacks, values[call] as number, invoked[call] as number, NEVER));
       } else {
         this.#isSparing = this.#limits.isHasty;
-        const isExplained = this.#remove(call, { early, stacks });
+        const isLinearizable = this.#remove(call, { early, stacks });
         this.#isSparing = false;
-        if (!isExplained && this.#limits.isHasty) this.#remove(call, { early, stacks });
+        if (!isLinearizable && this.#limits.isHasty) this.#remove(call, { early, stacks });
       }
       if (this.#isLimitReached()) return;
     }

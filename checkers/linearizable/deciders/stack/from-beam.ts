@@ -1,11 +1,11 @@
-/** Turns the steps of a draft into the first guess of the search for pairs. */
+/** Turns the result of the beam search into the first guess of the local search. */
 
 import { LOST, type Step } from './beam-state.ts';
 import type { StackCalls } from './calls.ts';
 import { OWED, type StackPairs, UNPAIRED } from './pairs.ts';
 
-/** `pairs` must have none yet. A draft that went on along another branch can spend a call twice or too early; such pairs are left out. */
-export function placeDraft(pairs: StackPairs, calls: StackCalls, steps: readonly Step[]): void {
+/** `pairs` must have none yet. A hypothesis that went on along another branch can spend a call twice or too early; such pairs are left out. */
+export function placeHypothesis(pairs: StackPairs, calls: StackCalls, steps: readonly Step[]): void {
   const { pushes, pops, popOf, pushOf } = pairs;
   const numbers = new Map([...pushes.invoked.entries(), ...pops.invoked.entries()].map(([number, invoked]) => [invoked, number]));
   const own = (call: number): number | undefined => numbers.get(calls.invoked[call] as number);
@@ -23,7 +23,7 @@ export function placeDraft(pairs: StackPairs, calls: StackCalls, steps: readonly
   pairs.keep();
 }
 
-/** The pushes without a pop that fall wholly into the core of a value with one. As debts, they take far less time to judge than as misfits. */
+/** The pushes without a pop that fall wholly into the core of a value with one. As missing calls, they take far less time to judge than as misfits. */
 function buried({ pushes, coreEnds, length }: StackPairs): readonly number[] {
   /** Position → the latest end of such a core that begins before it. */
   const heldUntil = new Int32Array(length + 1).fill(-1);

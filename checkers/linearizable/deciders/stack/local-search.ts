@@ -1,7 +1,8 @@
 /**
- * Looks for the pairs of pushes and pops that explain a stack in which a value can be pushed several times. It never proves a violation.
+ * Local search (Metropolis) for the pairs of pushes and pops that linearize a stack in which a value can be pushed
+ * several times. It never proves a violation.
  *
- * It changes a guess at random until no flaw is left. It keeps each change that does not raise the price, and now and then one that does. Most
+ * It changes a guess at random until no flaw is left. It keeps each change that does not raise the penalty, and now and then one that does. Most
  * changes are far from any flaw: what is missing in one place is often a lost call that was spent in another, without need.
  */
 import type { Budget } from '../../budget.ts';
@@ -9,10 +10,10 @@ import { StackChanges } from './changes.ts';
 import type { Pair } from './confirm.ts';
 import { StackNesting } from './nesting.ts';
 import { OWED, type StackPairs, UNPAIRED } from './pairs.ts';
-import { type Flaws, StackPrices } from './penalties.ts';
-import { Chance } from './xorshift.ts';
+import { type Flaws, Penalties } from './penalties.ts';
+import { Xorshift } from './xorshift.ts';
 
-/** How much a change may typically raise the price. */
+/** How much a change may typically raise the penalty. */
 const TEMPERATURE = 0.17;
 /** The share of the changes that are made near a flaw. */
 const AIMED = 0.3;
@@ -24,17 +25,17 @@ const STEPS_PER_CHANGE = 100;
 const CHANGES_PER_CHECK = 512;
 const BYTES_PER_CALL = 150;
 
-export class StackSearch {
+export class LocalSearch {
   /** How many changes were tried. */
   steps = 0;
   readonly #pairs: StackPairs;
-  readonly #chance: Chance;
-  readonly #prices: StackPrices;
+  readonly #xorshift: Xorshift;
+  readonly #penalties: Penalties;
   readonly #nesting: StackNesting;
   readonly #changes: StackChanges;
   readonly #budget: Budget;
   #isOver = false;
-  #flaws: Flaws = { strays: [], debts: [], misfits: [] };
+  #flaws: Flaws = { strays: [], missingCalls: [], misfits: [] };
   /** Value → how often it took part in a flaw. */
   readonly #suspicion = new Map<number, number>();
 
@@ -42,10 +43,10 @@ export class StackSearch {
   constructor(pairs: StackPairs, seed: number, budget: Budget) {
     this.#budget = budget;
     this.#pairs = pairs;
-    this.#chance = new Chance(seed);
-    this.#prices = new StackPrices(pairs);
-    this.#nesting = new StackNesting(pairs, this.#prices, () => this.#asksIfOver());
-    this.#changes = new StackChanges(pairs, this.#chance);
+    this.#xorshift = new Xorshift(seed);
+    this.#penalties = new Penalties(pairs);
+    this.#nesting = new StackNesting(pairs, this.#penalties, () => this.#asksIfOver());
+    this.#changes = new StackChanges(pairs, this.#xorshift);
   }
 
   /** Gives up after this many changes. It can be called again, and then goes on from there. */
@@ -54,7 +55,7 @@ export class StackSearch {
     for (let raiseAt = this.steps + CHANGES_PER_RAISE; ; ) {
       if (this.steps >= raiseAt) {
         raiseAt = this.steps + CHANGES_PER_RAISE;
-        this.#prices.raise(this.#flaws);
+        this.#penalties.raise(this.#flaws);
         this.#suspect();
       }
       const before = this.#work;
@@ -82,14 +83,14 @@ export class StackSearch {
   #renew(): number {
     const pairs = this.#pairs;
     this.#nesting.renew();
-    const [strays, debts, misfits]: [number[], number[], number[]] = [[], [], []];
+    const [strays, missingCalls, misfits]: [number[], number[], number[]] = [[], [], []];
     for (let pop = 0; pop < pairs.firstLostPop; pop++) if (pairs.pushOf[pop] === UNPAIRED) strays.push(pop);
     for (let push = 0; push < pairs.popOf.length; push++) {
-      if ((this.#nesting.stays.prices[push] as number) > 0) misfits.push(push);
-      else if (pairs.popOf[push] === OWED) debts.push(push);
+      if ((this.#nesting.stays.penalties[push] as number) > 0) misfits.push(push);
+      else if (pairs.popOf[push] === OWED) missingCalls.push(push);
     }
-    this.#flaws = { strays, debts, misfits };
-    return strays.length + debts.length + misfits.length;
+    this.#flaws = { strays, missingCalls, misfits };
+    return strays.length + missingCalls.length + misfits.length;
   }
 
   /** True if a flaw may be gone. */
@@ -98,45 +99,46 @@ export class StackSearch {
     this.steps++;
     const misfit = this.#change();
     if (pairs.changes.length === 0) return false;
-    const added = this.#prices.ofChange();
-    const priceOfMisfits = this.#nesting.price;
-    if (!this.#nesting.follows(this.#chance.allowance(TEMPERATURE) - added, misfit)) {
+    const added = this.#penalties.ofChange();
+    const penaltyOfMisfits = this.#nesting.penalty;
+    if (!this.#nesting.follows(this.#xorshift.allowance(TEMPERATURE) - added, misfit)) {
       pairs.undo();
       return false;
     }
     pairs.keep();
-    return added + this.#nesting.price - priceOfMisfits < -2 * TEMPERATURE;
+    return added + this.#nesting.penalty - penaltyOfMisfits < -2 * TEMPERATURE;
   }
 
   /** Returns the misfit that the change is meant to mend, or `UNPAIRED`. */
   #change(): number {
     const { firstPush, popOf, pushes, pops } = this.#pairs;
-    const chance = this.#chance;
-    if (!chance.happens(AIMED)) {
-      this.#changes.ofPush(firstPush + chance.below(popOf.length - firstPush));
+    const xorshift = this.#xorshift;
+    if (!xorshift.happens(AIMED)) {
+      this.#changes.ofPush(firstPush + xorshift.below(popOf.length - firstPush));
       return UNPAIRED;
     }
-    const { strays, debts, misfits } = this.#flaws;
-    const number = chance.below(strays.length + debts.length + misfits.length);
+    const { strays, missingCalls, misfits } = this.#flaws;
+    const number = xorshift.below(strays.length + missingCalls.length + misfits.length);
     const misfit = misfits[number];
     const stray = strays[number - misfits.length];
-    const debt = debts[number - misfits.length - strays.length] as number;
+    const missingCall = missingCalls[number - misfits.length - strays.length] as number;
     if (misfit !== undefined) this.#changeAtMisfit(misfit);
-    else if (chance.happens(0.5)) this.#changes.near((stray === undefined ? pushes.completed[debt] : pops.invoked[stray]) as number);
-    else if (stray === undefined) this.#changes.ofPush(debt);
+    else if (xorshift.happens(0.5))
+      this.#changes.near((stray === undefined ? pushes.completed[missingCall] : pops.invoked[stray]) as number);
+    else if (stray === undefined) this.#changes.ofPush(missingCall);
     else this.#changes.ofPop(stray);
     return misfit ?? UNPAIRED;
   }
 
   #changeAtMisfit(misfit: number): void {
     const { pushes, coreEnds, firstPush } = this.#pairs;
-    const chance = this.#chance;
+    const xorshift = this.#xorshift;
     const [begin, end] = [this.#nesting.stays.begins[misfit] as number, this.#nesting.stays.ends[misfit] as number];
-    if (misfit >= firstPush && chance.happens(0.2)) this.#changes.ofPush(misfit);
-    else if (chance.happens(0.4)) this.#changes.ofPush(chance.pick(this.#inTheWayOf(misfit)) ?? firstPush);
+    if (misfit >= firstPush && xorshift.happens(0.2)) this.#changes.ofPush(misfit);
+    else if (xorshift.happens(0.4)) this.#changes.ofPush(xorshift.pick(this.#inTheWayOf(misfit)) ?? firstPush);
     else {
       const places = [begin, begin, end, end, pushes.completed[misfit] as number, coreEnds[misfit] as number];
-      this.#changes.near(chance.happens(0.75) ? (chance.pick(places) as number) : chance.between(begin, end));
+      this.#changes.near(xorshift.happens(0.75) ? (xorshift.pick(places) as number) : xorshift.between(begin, end));
     }
   }
 
@@ -145,14 +147,14 @@ export class StackSearch {
     const { coreEnds, reachEnds, firstPush } = this.#pairs;
     const { begins, ends } = this.#nesting.stays;
     if (misfit < firstPush)
-      return this.#nesting.heldAt(this.#chance.between(coreEnds[misfit] as number, reachEnds[misfit] as number), misfit);
-    return this.#nesting.heldAt(this.#chance.happens(0.5) ? (begins[misfit] as number) + 1 : (ends[misfit] as number) - 1, misfit);
+      return this.#nesting.heldAt(this.#xorshift.between(coreEnds[misfit] as number, reachEnds[misfit] as number), misfit);
+    return this.#nesting.heldAt(this.#xorshift.happens(0.5) ? (begins[misfit] as number) + 1 : (ends[misfit] as number) - 1, misfit);
   }
 
   #suspect(): void {
     const { pushes, pops, firstPush } = this.#pairs;
-    const { strays, debts, misfits } = this.#flaws;
-    const suspects = [...debts, ...misfits.flatMap((misfit) => [misfit, ...this.#inTheWayOf(misfit).slice(-1)])];
+    const { strays, missingCalls, misfits } = this.#flaws;
+    const suspects = [...missingCalls, ...misfits.flatMap((misfit) => [misfit, ...this.#inTheWayOf(misfit).slice(-1)])];
     const values = suspects.flatMap((push) => (push < firstPush ? [] : [pushes.values[push] as number]));
     for (const value of [...values, ...strays.map((pop) => pops.values[pop] as number)])
       this.#suspicion.set(value, (this.#suspicion.get(value) ?? 0) + 1);

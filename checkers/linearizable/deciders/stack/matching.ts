@@ -1,6 +1,7 @@
 /**
- * Gives *seekers* a partner of their own, from their candidates. A seeker can take the partner of another one, which then looks for a new one, and so on
- * (Berge, "Two theorems in graph theory", 1957). If that fails, no choice of partners has one for each.
+ * Bipartite matching by augmenting paths: gives *seekers* a partner of their own, from their candidates. A seeker can
+ * take the partner of another one, which then looks for a new one, and so on (Berge, "Two theorems in graph theory",
+ * 1957). If that fails, no choice of partners has one for each.
  */
 import { componentsOf } from '../../../cycles/index.ts';
 

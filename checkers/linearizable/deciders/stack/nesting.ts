@@ -1,5 +1,6 @@
 /**
- * Keeps a stay for each core of a guess. Any two stays are disjoint, or one contains the other.
+ * Incremental evaluation for the local search: keeps a stay for each core of a guess. Any two stays are disjoint, or
+ * one contains the other.
  *
  * To judge a change, it looks only at the *points* where a changed core begins or ends. A stay that contains all points is around the change, and is left
  * alone. One that contains none keeps its insides, and only acts as a *block* in which no other stay can begin or end. Just the few that contain some
@@ -8,7 +9,7 @@
 import { NEVER } from '../../search/problem.ts';
 import { firstFrom, NO_CORE, type StackPairs, UNPAIRED } from './pairs.ts';
 import { StackPeeling, type Stays, staysFor } from './peeling.ts';
-import type { StackPrices } from './penalties.ts';
+import type { Penalties } from './penalties.ts';
 
 /** A change touches at most two pushes, which have three points each. A misfit adds two. */
 const MOST_POINTS = 8;
@@ -16,8 +17,8 @@ const MOST_POINTS = 8;
 export class StackNesting {
   /** A push without a core has a stay that ends at `NO_CORE`. */
   readonly stays: Stays;
-  /** The price of all misfits. */
-  price = 0;
+  /** The penalty of all misfits. */
+  penalty = 0;
   readonly #pairs: StackPairs;
   readonly #peeling: StackPeeling;
   /** No stay begins more than this before its core. */
@@ -37,11 +38,11 @@ export class StackNesting {
   readonly #blockEnds: Int32Array;
   #steps = 0;
 
-  constructor(pairs: StackPairs, prices: StackPrices, isOver: () => boolean) {
+  constructor(pairs: StackPairs, penalties: Penalties, isOver: () => boolean) {
     const count = pairs.popOf.length;
     this.stays = staysFor(count);
     this.#pairs = pairs;
-    this.#peeling = new StackPeeling(pairs, prices, isOver);
+    this.#peeling = new StackPeeling(pairs, penalties, isOver);
     this.#cores = new Int32Array(count);
     this.#coreBegins = new Int32Array(count);
     this.#touched = new Int32Array(count);
@@ -59,7 +60,7 @@ export class StackNesting {
     const { coreEnds, pushes } = this.#pairs;
     const { begins, ends } = this.#peeling.stays;
     this.stays.ends.fill(NO_CORE);
-    this.stays.prices.fill(0);
+    this.stays.penalties.fill(0);
     this.#steps += coreEnds.length;
     this.#coreCount = 0;
     this.#mostLead = 0;
@@ -70,25 +71,25 @@ export class StackNesting {
       this.#cores[this.#coreCount] = push;
       this.#coreBegins[this.#coreCount++] = begins[push] as number;
     }
-    this.price = this.#peeling.run(this.#cores, this.#coreCount, Number.POSITIVE_INFINITY);
+    this.penalty = this.#peeling.run(this.#cores, this.#coreCount, Number.POSITIVE_INFINITY);
     this.#adopt(this.#cores, this.#coreCount);
   }
 
   /**
-   * Follows the change that is being tried, if that adds no more than `allowance` to the price. `misfit`: a push whose stay is made anew even if it is
+   * Follows the change that is being tried, if that adds no more than `allowance` to the penalty. `misfit`: a push whose stay is made anew even if it is
    * around the change, or `UNPAIRED`.
    */
   follows(allowance: number, misfit: number): boolean {
-    if (allowance + this.price < 0) return false;
+    if (allowance + this.penalty < 0) return false;
     if (!this.#findPoints(misfit)) return allowance >= 0;
     const freed = this.#findTouched();
     if (allowance + freed < 0) return false;
     this.#widenToBlocks(this.#findBlocks());
-    const price = this.#peeling.run(this.#touched, this.#touchedCount, allowance + freed);
-    if (price > allowance + freed) return false;
+    const penalty = this.#peeling.run(this.#touched, this.#touchedCount, allowance + freed);
+    if (penalty > allowance + freed) return false;
     for (const { push } of this.#pairs.changes) this.#forgetStay(push);
     this.#adopt(this.#touched, this.#touchedCount);
-    this.price += price - freed;
+    this.penalty += penalty - freed;
     return true;
   }
 
@@ -136,9 +137,9 @@ export class StackNesting {
     return false;
   }
 
-  /** Returns the price of the stays that are given up. */
+  /** Returns the penalty of the stays that are given up. */
   #findTouched(): number {
-    const { begins, ends, prices } = this.stays;
+    const { begins, ends, penalties } = this.stays;
     const { changes, isChanged, coreEnds } = this.#pairs;
     const cores = this.#cores;
     const touched = this.#touched;
@@ -154,11 +155,11 @@ export class StackNesting {
       if (end < first) continue;
       const begin = begins[push] as number;
       if (begin > last || (begin <= first && end >= last) || isChanged[push] === 1 || !this.#hasPoint(begin, end)) continue;
-      freed += prices[push] as number;
+      freed += penalties[push] as number;
       touched[count++] = push;
     }
     for (const { push } of changes) {
-      freed += prices[push] as number;
+      freed += penalties[push] as number;
       if (coreEnds[push] === NO_CORE) continue;
       let at = count++;
       for (; at > 0 && (touched[at - 1] as number) > push; at--) touched[at] = touched[at - 1] as number;
@@ -221,7 +222,7 @@ export class StackNesting {
   /** For a changed push. If it has a core now, it gets its place among the others. */
   #forgetStay(push: number): void {
     this.stays.ends[push] = NO_CORE;
-    this.stays.prices[push] = 0;
+    this.stays.penalties[push] = 0;
     if (this.#pairs.coreEnds[push] === NO_CORE) return;
     const at = firstFrom(this.#cores, push, 0, this.#coreCount);
     if (at < this.#coreCount && this.#cores[at] === push) return;
@@ -230,12 +231,12 @@ export class StackNesting {
   }
 
   #adopt(pushes: Int32Array, count: number): void {
-    const { begins, ends, prices } = this.#peeling.stays;
+    const { begins, ends, penalties } = this.#peeling.stays;
     for (let at = 0; at < count; at++) {
       const push = pushes[at] as number;
       this.stays.begins[push] = begins[push] as number;
       this.stays.ends[push] = ends[push] as number;
-      this.stays.prices[push] = prices[push] as number;
+      this.stays.penalties[push] = penalties[push] as number;
       this.#mostLead = Math.max(this.#mostLead, (this.#pairs.pushes.completed[push] as number) - (begins[push] as number));
     }
   }

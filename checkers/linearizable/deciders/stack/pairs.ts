@@ -1,6 +1,7 @@
 /**
- * A guess which pop removed the value of which push. With its pairs, a history is like one of distinct values: each pair has a *core* and a *reach*
- * (see `monitors/lifo.ts`). A change is tried first, and then kept or undone.
+ * The state of the local search: a guess which pop removed the value of which push. With its pairs, a history is like
+ * one of distinct values: each pair has a *core* and a *reach* (see `../monitors/lifo.ts`). A change is tried first,
+ * and then kept or undone.
  *
  * A pop that found the stack empty counts as the pop of a *floor*: a value of its own, which was pushed before the history began.
  */

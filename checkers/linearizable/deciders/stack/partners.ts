@@ -1,4 +1,7 @@
-/** Gives each pop that returned a value a push of its own with that value. A moment lies between the position with its number and the next one. */
+/**
+ * Bipartite matching that gives each pop that returned a value a push of its own with that value. A moment lies between
+ * the position with its number and the next one.
+ */
 import { NEVER } from '../../search/problem.ts';
 import type { CollectionCalls, ValueSpan } from '../repeated/collection-calls.ts';
 import { Matching, type Rules } from './matching.ts';

@@ -1,9 +1,10 @@
 /**
- * Gives stays to cores by the rule of `monitors/lifo.ts`: where cores overlap, one of their values must be able to lie below all others. Unlike the monitor,
- * this goes on after a conflict. It lets one value lie lowest all the same, and adds up the prices of such *misfits*.
+ * Decrease and conquer gives stays to cores, by the rule of `../monitors/lifo.ts`: where cores overlap, one of their
+ * values must be able to lie below all others. Unlike the monitor, this goes on after a conflict. It lets one value lie
+ * lowest all the same, and adds up the penalties of such *misfits*.
  */
 import type { StackPairs } from './pairs.ts';
-import type { StackPrices } from './penalties.ts';
+import type { Penalties } from './penalties.ts';
 
 /** The steps grow with the cores times the depth of the stack, so a single run can outlast a time limit. */
 const STEPS_PER_CHECK = 2_000_000;
@@ -13,13 +14,13 @@ export interface Stays {
   readonly begins: Int32Array;
   readonly ends: Int32Array;
   /** 0 if the stay lies within its reach. */
-  readonly prices: Float64Array;
+  readonly penalties: Float64Array;
 }
 
 export const staysFor = (count: number): Stays => ({
   begins: new Int32Array(count),
   ends: new Int32Array(count),
-  prices: new Float64Array(count),
+  penalties: new Float64Array(count),
 });
 
 export class StackPeeling {
@@ -27,34 +28,34 @@ export class StackPeeling {
   readonly stays: Stays;
   steps = 0;
   readonly #pairs: StackPairs;
-  readonly #prices: StackPrices;
+  readonly #penalties: Penalties;
   /** The pushes that have no stay yet. */
   readonly #left: Int32Array;
   /** The beginnings and ends of the sections of `#left` that wait. */
   readonly #sections: Int32Array;
   readonly #isOver: () => boolean;
-  #price = 0;
+  #penalty = 0;
   #checkedSteps = 0;
 
-  constructor(pairs: StackPairs, prices: StackPrices, isOver: () => boolean) {
+  constructor(pairs: StackPairs, penalties: Penalties, isOver: () => boolean) {
     this.#isOver = isOver;
     this.stays = staysFor(pairs.popOf.length);
     this.#pairs = pairs;
-    this.#prices = prices;
+    this.#penalties = penalties;
     this.#left = new Int32Array(pairs.popOf.length);
     this.#sections = new Int32Array(2 * pairs.popOf.length + 2);
   }
 
   /**
-   * Takes the first `count` pushes, which are in ascending order. Returns the price of the misfits. It stops as soon as that is above `limit`, and with an
-   * infinite price if the search is over.
+   * Takes the first `count` pushes, which are in ascending order. Returns the penalty of the misfits. It stops as soon as that is above `limit`, and with an
+   * infinite penalty if the search is over.
    */
   run(pushes: Int32Array, count: number, limit: number): number {
     const left = this.#left;
     const sections = this.#sections;
     const { begins, ends } = this.stays;
     for (let at = 0; at < count; at++) left[at] = pushes[at] as number;
-    this.#price = 0;
+    this.#penalty = 0;
     sections[0] = 0;
     sections[1] = count;
     for (let waiting = 2; waiting > 0; ) {
@@ -63,14 +64,14 @@ export class StackPeeling {
         let end = ends[left[to++] as number] as number;
         for (; to < last && (begins[left[to] as number] as number) < end; to++) end = Math.max(end, ends[left[to] as number] as number);
         const kept = this.#takeLowest(from, to, end);
-        if (this.#price > limit) return this.#price;
+        if (this.#penalty > limit) return this.#penalty;
         if (this.steps > this.#checkedSteps + STEPS_PER_CHECK && this.#asksIfOver()) return Number.POSITIVE_INFINITY;
         if (kept === from) continue;
         sections[waiting++] = from;
         sections[waiting++] = kept;
       }
     }
-    return this.#price;
+    return this.#penalty;
   }
 
   #asksIfOver(): boolean {
@@ -103,7 +104,7 @@ export class StackPeeling {
     let at = from;
     while (this.stays.ends[this.#left[at] as number] !== length) at++;
     const push = this.#left[at] as number;
-    this.#settle(push, begin, length, this.#prices.ofBuried(push));
+    this.#settle(push, begin, length, this.#penalties.ofBuried(push));
     return at;
   }
 
@@ -119,15 +120,15 @@ export class StackPeeling {
       closest = at;
     }
     const push = this.#left[closest] as number;
-    this.#settle(push, begin, end, this.#prices.ofMisfit(push, least));
+    this.#settle(push, begin, end, this.#penalties.ofMisfit(push, least));
     return closest;
   }
 
-  #settle(push: number, begin: number, end: number, price: number): void {
-    const { begins, ends, prices } = this.stays;
+  #settle(push: number, begin: number, end: number, penalty: number): void {
+    const { begins, ends, penalties } = this.stays;
     begins[push] = begin;
     ends[push] = end;
-    prices[push] = price;
-    this.#price += price;
+    penalties[push] = penalty;
+    this.#penalty += penalty;
   }
 }

@@ -1,6 +1,7 @@
 /**
- * What the search for pairs pays for each *flaw* of a guess, and for each lost pop that it spends. A flaw that lasts becomes dearer, until the search
- * trades it for others that may be easier to mend (Morris, "The breakout method for escaping from local minima", 1993).
+ * Penalties of the local search, for each *flaw* of a guess and each lost pop that it spends. A flaw that lasts weighs
+ * more, until the search trades it for others that may be easier to mend (Morris, "The breakout method for escaping
+ * from local minima", 1993).
  */
 import { OWED, type StackPairs } from './pairs.ts';
 
@@ -8,17 +9,17 @@ export interface Flaws {
   /** Pops that returned a value, and have no push. */
   readonly strays: readonly number[];
   /** Pushes whose pop is owed. */
-  readonly debts: readonly number[];
+  readonly missingCalls: readonly number[];
   /** Pushes and floors whose stay does not fit among the others. */
   readonly misfits: readonly number[];
 }
 
 /**
- * A stray costs most. To mend it, a value often has to stay long and bury several others. That must pay at once, because those can then be mended one by
- * one.
+ * An unmatched pop (a *stray*) weighs most, because repairing it usually delays several other values. That must pay at
+ * once, because those can then be repaired one by one.
  */
 const STRAY = 6;
-const DEBT = 1.2;
+const MISSING_CALL_PENALTY = 1.2;
 const MISFIT = 0.4;
 /** A flaw elsewhere may need a lost pop more. An early one can serve in more places than a late one, so it costs up to `EARLY_POP` more. */
 const LOST_POP = 0.4;
@@ -48,24 +49,24 @@ class Surcharges {
   }
 }
 
-export class StackPrices {
+export class Penalties {
   readonly #pairs: StackPairs;
   readonly #strays: Surcharges;
   readonly #strayValues: Surcharges;
-  readonly #debts: Surcharges;
-  readonly #debtValues: Surcharges;
+  readonly #missingCalls: Surcharges;
+  readonly #missingValues: Surcharges;
   readonly #misfits: Surcharges;
 
   constructor(pairs: StackPairs) {
     this.#pairs = pairs;
     this.#strays = new Surcharges(pairs.firstLostPop, OF_CALL);
     this.#strayValues = new Surcharges(pairs.valueCount, OF_VALUE);
-    this.#debts = new Surcharges(pairs.popOf.length, OF_CALL);
-    this.#debtValues = new Surcharges(pairs.valueCount, OF_VALUE);
+    this.#missingCalls = new Surcharges(pairs.popOf.length, OF_CALL);
+    this.#missingValues = new Surcharges(pairs.valueCount, OF_VALUE);
     this.#misfits = new Surcharges(pairs.popOf.length, OF_MISFIT);
   }
 
-  /** What the change that is being tried adds to the price, misfits aside. */
+  /** What the change that is being tried adds to the penalty, misfits aside. */
   ofChange(): number {
     let added = 0;
     for (const { push, pop } of this.#pairs.changes)
@@ -80,23 +81,23 @@ export class StackPrices {
 
   /** The value of this push has no pop, but lies above one that has. */
   ofBuried(push: number): number {
-    return DEBT * (1 + this.#misfits.of(push));
+    return MISSING_CALL_PENALTY * (1 + this.#misfits.of(push));
   }
 
-  raise({ strays, debts, misfits }: Flaws): void {
+  raise({ strays, missingCalls, misfits }: Flaws): void {
     const { pushes, pops } = this.#pairs;
     this.#strays.raise(strays);
     this.#strayValues.raise(strays.map((pop) => pops.values[pop] as number));
-    this.#debts.raise(debts);
-    this.#debtValues.raise(debts.map((push) => pushes.values[push] as number));
+    this.#missingCalls.raise(missingCalls);
+    this.#missingValues.raise(missingCalls.map((push) => pushes.values[push] as number));
     this.#misfits.raise(misfits);
   }
 
-  /** A pop with a push is no stray, so such a pair has a negative price. */
+  /** A pop with a push is no stray, so such a pair has a negative penalty. */
   #ofPair(push: number, pop: number): number {
     const pairs = this.#pairs;
     const value = pairs.pushes.values[push] as number;
-    if (pop === OWED) return DEBT * (1 + this.#debts.of(push) + this.#debtValues.of(value));
+    if (pop === OWED) return MISSING_CALL_PENALTY * (1 + this.#missingCalls.of(push) + this.#missingValues.of(value));
     if (pop >= pairs.firstLostPop) return LOST_POP + EARLY_POP * (1 - (pairs.pops.invoked[pop] as number) / pairs.length);
     if (pop < 0) return 0;
     return -STRAY * (1 + this.#strays.of(pop) + this.#strayValues.of(value));

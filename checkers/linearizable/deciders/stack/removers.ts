@@ -1,6 +1,7 @@
 /**
- * Gives each value that has to leave the stack by some moment a pop of its own that was invoked by then: one that returned it, or a *lost* one, which
- * may have removed any value. A moment lies between the position with its number and the next one.
+ * Bipartite matching that gives each value that has to leave the stack by some moment a pop of its own that was invoked
+ * by then: one that returned it, or a *lost* one, which may have removed any value. A moment lies between the position
+ * with its number and the next one.
  */
 import { NEVER } from '../../search/problem.ts';
 import { Matching, type Rules } from './matching.ts';
@@ -18,7 +19,7 @@ export class StackRemovers {
   readonly #matching: Matching;
   /** The pops of the partners, and then the lost ones. */
   readonly #invoked: Int32Array;
-  /** Push → the moment by which its value is gone in every explanation, or `NEVER`. */
+  /** Push → the moment by which its value is gone in every linearization, or `NEVER`. */
   readonly #goneBy: Int32Array;
   #steps = 0;
 

@@ -4,8 +4,8 @@ import { countedBudget, unlimited } from '../../budget.ts';
 import { crowdedHistory } from '../../test-support/crowded-history.ts';
 import { collection, withValues } from '../../test-support/crowded-workloads.ts';
 import { preparedStack, stackCallsOf } from '../../test-support/random-stacks.ts';
-import { bagExplained } from '../repeated/bag.ts';
-import { staysExplained } from './stays.ts';
+import { decideBag } from '../repeated/bag.ts';
+import { refuteByStays } from './stays.ts';
 
 const stack = collection('push', 'pop', (held) => held.pop());
 
@@ -28,7 +28,7 @@ it.each([
 ])('finds a changed pop among $clients clients, $values values and lost results, unless it is out of time', ({ values, ...crowd }) => {
   const fault = (f: string, output: unknown): unknown => (f === 'pop' && typeof output === 'number' ? (output + 1) % values : output);
   const { calls, length } = crowded({ ...crowd, oneLostIn: 50, fault }, values);
-  expect(bagExplained(calls, length, unlimited).isExplained).toBe(true);
-  expect(staysExplained(calls, length, unlimited).isExplained).toBe(false);
-  expect(staysExplained(calls, length, countedBudget(0)).isExplained).toBeUndefined();
+  expect(decideBag(calls, length, unlimited).isLinearizable).toBe(true);
+  expect(refuteByStays(calls, length, unlimited).isLinearizable).toBe(false);
+  expect(refuteByStays(calls, length, countedBudget(0)).isLinearizable).toBeUndefined();
 });

@@ -1,15 +1,16 @@
 /**
- * Proves conflicts of a stack in which a value can be pushed several times, however many calls overlap. It never finds an explanation.
+ * Constraint propagation with bipartite matching proves conflicts of a stack in which a value can be pushed several
+ * times, however many calls overlap. It never finds a linearization.
  *
  * A value *stays* on the stack from a moment of its push to a moment of its pop. No pop in this time can remove an older value, and every value that is
  * pushed in this time is removed in it. If too few pushes are then left for the pops, or too few pops for the pushes, no value can stay so long. That
  * rules out some pairs of a push and a pop. With fewer pairs, more stays are too long, and so on. If in the end a call lacks a partner, the history has no
- * explanation.
+ * linearization.
  */
 import type { Budget } from '../../budget.ts';
 import { NEVER } from '../../search/problem.ts';
+import type { PrefixVerdict } from '../repeated/bisection.ts';
 import { type CollectionCalls, callsBefore } from '../repeated/collection-calls.ts';
-import type { Explained } from '../repeated/first-unexplained.ts';
 import { type Spans, StackPartners } from './partners.ts';
 import { type EmptyMoments, StackRemovers } from './removers.ts';
 
@@ -21,13 +22,13 @@ const STEPS_PER_EVENT = 8_000;
 const STEPS_PER_SEARCH_STEP = 100;
 const MOMENTS_PER_CHECK = 64;
 
-/** Judges the events before position `end`. `isExplained` is never true. */
-export function staysExplained(all: CollectionCalls, end: number, budget: Budget): Explained {
+/** Judges the events before position `end`. `isLinearizable` is never true. */
+export function refuteByStays(all: CollectionCalls, end: number, budget: Budget): PrefixVerdict {
   const calls = callsBefore(all, end);
   const pairs = pairCount(calls);
-  if (pairs > MOST_PAIRS || budget.exceeded(() => BYTES_PER_PAIR * pairs) !== undefined) return { isExplained: undefined, steps: 0 };
+  if (pairs > MOST_PAIRS || budget.exceeded(() => BYTES_PER_PAIR * pairs) !== undefined) return { isLinearizable: undefined, steps: 0 };
   const stays = new Stays(calls, end, () => budget.exceeded(() => BYTES_PER_PAIR * pairs) !== undefined);
-  return { isExplained: stays.findsConflict() ? false : undefined, steps: Math.ceil(stays.steps / STEPS_PER_SEARCH_STEP) };
+  return { isLinearizable: stays.findsConflict() ? false : undefined, steps: Math.ceil(stays.steps / STEPS_PER_SEARCH_STEP) };
 }
 
 function lostPopsOf({ removals, unknownRemovals }: CollectionCalls): readonly number[] {

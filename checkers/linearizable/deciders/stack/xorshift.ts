@@ -1,5 +1,8 @@
-/** Random choices that are the same in every check of the same history. (Marsaglia, "Xorshift RNGs", 2003.) */
-export class Chance {
+/**
+ * A xorshift generator, for random choices that are the same in every check of the same history. (Marsaglia, "Xorshift
+ * RNGs", 2003.)
+ */
+export class Xorshift {
   #state: number;
 
   /** `seed`: any whole number except 0. */

@@ -1,4 +1,4 @@
-/** Finds evidence that shows a reader why a history has no explanation. */
+/** Puts together the counterexample that shows a reader why a history has no linearization. */
 import type { Operation } from '../../../core/history/index.ts';
 import { type Call, canonical, type Model, UNKNOWN_OUTPUT } from '../../models/index.ts';
 import { type Budget, budgetOf, eitherBudget } from '../budget.ts';
@@ -12,7 +12,7 @@ import { ordersBefore } from './orders-before.ts';
 
 type Found = Pick<LinearizabilityResult, 'longestPartials' | 'minimalSubHistory' | 'minimal' | 'abortedReads'>;
 
-/** A verdict with a shorter explanation is better than a long wait. */
+/** A verdict with a shorter counterexample is better than a long wait. */
 const CONTRADICTION_LIMITS = { timeMs: 2_000, memoryBytes: 256e6 };
 
 /** Describes the call that completes at this position of the partition's events. */
@@ -20,8 +20,8 @@ export function nameCallCompletingAt<S>(history: PartitionedHistory, partition: 
   return nameCall(history, model, partition.calls[(partition.events[event] as number) >> 1] as number);
 }
 
-/** `event`: position in the partition's events of the first completion that can't be explained. `within`: limits of the whole explanation. */
-export function explain<S>(
+/** `event`: position in the partition's events of the first completion that can't be explained. `within`: limits of the whole search for the counterexample. */
+export function findCounterexample<S>(
   history: PartitionedHistory,
   partition: Partition,
   { model, initial, event }: Pick<Cut<S>, 'model' | 'initial' | 'event'>,

@@ -75,7 +75,12 @@ it('reads that are open when the impossible one returns do not hide the evidence
 });
 
 /** Tries by brute force to explain the core. Other operations may take effect at any point of their interval, or not at all. */
-function coreIsExplained(operations: readonly Operation[], model: Model<unknown>, initial: unknown, core: readonly NamedCall[]): boolean {
+function coreIsLinearizable(
+  operations: readonly Operation[],
+  model: Model<unknown>,
+  initial: unknown,
+  core: readonly NamedCall[],
+): boolean {
   const kept = new Set(core.map((call) => call.invocation));
   const ends = new Map<number, Operation>();
   const open = new Map<Operation['process'], number>();
@@ -174,7 +179,7 @@ describe('on random histories', () => {
     'stock',
   ] as const satisfies readonly ModelName[];
 
-  it.each(names)('of a %s the core has no explanation, but has one as soon as any operation is left out', (name) => {
+  it.each(names)('of a %s the core has no linearization, but has one as soon as any operation is left out', (name) => {
     const model = models[name] as Model<unknown>;
     const vocabulary = vocabularies[name];
     let invalid = 0;
@@ -191,16 +196,16 @@ describe('on random histories', () => {
       const isVerified = result.minimal?.verified;
       if (realTimeOrder(operations).exact) expect(isVerified, `seed ${seed}`).toBe(true);
       expect(result.minimalSubHistory, `seed ${seed}`).toContain(result.firstImpossible?.completion);
-      expect(coreIsExplained(operations, model, vocabulary.initial, core), `seed ${seed}`).toBe(false);
+      expect(coreIsLinearizable(operations, model, vocabulary.initial, core), `seed ${seed}`).toBe(false);
       for (const left of isVerified ? core : []) {
         const rest = core.filter((call) => call !== left);
-        expect(coreIsExplained(operations, model, vocabulary.initial, rest), `seed ${seed} without ${left.description}`).toBe(true);
+        expect(coreIsLinearizable(operations, model, vocabulary.initial, rest), `seed ${seed} without ${left.description}`).toBe(true);
       }
     }
     expectOften(invalid, seeds.length / 40);
   });
 
-  it('an explanation of the rest of the core uses no operation twice', () => {
+  it('a linearization of the rest of the core uses no operation twice', () => {
     // The cas from 2 to 2 needs the write of 1 and the first cas. After that, no write can explain the read of 1.
     const operations = history(
       { process: 0, type: 'invoke', f: 'cas', value: [1, 2] },
@@ -220,7 +225,7 @@ describe('on random histories', () => {
     expect(minimal?.verified).toBe(true);
   });
 
-  it.each(names)('of a %s the first impossible completion ends the shortest history without an explanation', (name) => {
+  it.each(names)('of a %s the first impossible completion ends the shortest history without a linearization', (name) => {
     const model = models[name] as Model<unknown>;
     const vocabulary = vocabularies[name];
     for (const seed of cases(300)) {
@@ -240,8 +245,8 @@ describe('on random histories', () => {
   });
 });
 
-function earliestCut(operations: readonly Operation[], isExplained: (part: readonly Operation[]) => boolean): number {
-  for (let end = 1; end <= operations.length; end++) if (!isExplained(operations.slice(0, end))) return operations[end - 1]?.index ?? -1;
+function earliestCut(operations: readonly Operation[], isLinearizable: (part: readonly Operation[]) => boolean): number {
+  for (let end = 1; end <= operations.length; end++) if (!isLinearizable(operations.slice(0, end))) return operations[end - 1]?.index ?? -1;
   return -1;
 }
 
