@@ -1,85 +1,57 @@
 import { defineConfig } from 'vitest/config';
+import { deep } from './tests/test-support/cases.ts';
+import { SummaryReporter } from './tests/test-support/summary-reporter.ts';
 
-const never = ['node_modules/**', 'dist/**', 'runs/**', ...(process.env['TEST_DEEP'] === '1' ? [] : ['**/*.deep.test.ts'])];
-
+const never = ['node_modules/**', 'dist/**', 'runs/**', ...(deep ? [] : ['**/*.deep.test.ts'])];
 const built = ['tests/test-support/build-once.ts'];
+const browser = ['reports/**/browser.test.ts'];
 
-/** Projects of tests that stand beside the code they test, need no build, and take longer than unit tests. */
-const long = {
-  /** The checkers of isolation and linearizability, and explanations, against brute force, on tens of thousands of random histories. */
-  oracle: [
-    'checkers/isolation/oracle.test.ts',
-    'checkers/linearizable/{oracle,explanations}.test.ts',
-    'harness/check/random-files.test.ts',
-  ],
-  /** Many nodes in one process, on virtual time, with faults in the network, the disks, the clocks and the processes. */
-  simulated: [
-    'target-pipeline/*.test.ts',
-    'target-pipeline/bugs/*.test.ts',
-    'target-pipeline/coordination/elector.test.ts',
-    'target-pipeline/store/registers.test.ts',
-  ],
-  /** Reports in a real browser. */
-  browser: ['reports/**/browser.test.ts'],
+/** Real runs, by how many can share two cores. The projects run one after the other. A file that no list names is a `light-run`. */
+const runs = {
+  /** The real runs of `npm test`. */
+  'first-run': { maxWorkers: 2, include: ['tests/{paused-leader,your-pipeline,interruption}.test.ts'] },
+  /** The reference pipeline under load: its ten nodes keep a core busy. */
+  'reference-run': { maxWorkers: 1, include: ['tests/{retry-storm,seeded-bugs,ssh}.test.ts'] },
+  /** One at a time, because these tests look for containers that any run has left. */
+  'container-run': { maxWorkers: 1, include: ['tests/docker*.test.ts'] },
 };
 
-/**
- * Runs with a few nodes and little load, which mostly wait. Only one of these files may use containers, because such tests look for containers
- * that any run has left.
- */
-const light = [
-  'tests/{any-program,docker-attach,grpc,own-client,own-networks,redis-requests,ssh-known-hosts,users-text,workloads}.test.ts',
-  'tests/postgresql*.test.ts',
-];
+/** Runs with a few nodes and little load, which mostly wait. */
+const light = {
+  maxWorkers: 3,
+  include: ['tests/*.test.ts'],
+  exclude: [...never, ...Object.values(runs).flatMap(({ include }) => include)],
+};
 
-/**
- * `unit` and the projects in `long` need no build. `without-nodes` runs the built command, but starts no nodes, so it can run at the same time.
- * `whole-run` starts real nodes, one file at a time, and `light-run` two at a time.
- */
 export default defineConfig({
   test: {
     // These limits only end tests that hang. They are long, so that no test fails because the machine is slow.
-    testTimeout: 180_000,
+    testTimeout: deep ? 900_000 : 180_000,
     hookTimeout: 180_000,
     expect: { poll: { timeout: 60_000 } },
-    // Vitest would leave one processor free, which is half of a small machine.
+    // Vitest would leave one CPU free, which is half of a small machine.
     maxWorkers: '100%',
+    reporters: ['default', new SummaryReporter()],
     projects: [
       {
-        extends: true,
-        test: {
-          name: 'unit',
-          include: ['**/*.test.ts'],
-          exclude: [...never, 'tests/**', ...Object.values(long).flat()],
-          // All files share processes, because starting one for each of several hundred files would take longer than the tests. So each test must
-          // undo its changes to global state.
-          isolate: false,
-          setupFiles: ['tests/test-support/seed-properties.ts'],
-          sequence: { groupOrder: 0 },
-        },
+        name: 'unit',
+        include: ['**/*.test.ts'],
+        exclude: [...never, 'tests/**', ...browser],
+        // All files share processes, because starting one for each of several hundred files would take longer than the tests. So each test must
+        // undo its changes to global state.
+        isolate: false,
+        setupFiles: ['tests/test-support/seed-properties.ts'],
       },
-      ...Object.entries(long).map(([name, include]) => ({ extends: true as const, test: { name, include, sequence: { groupOrder: 0 } } })),
-      {
-        extends: true,
-        test: { name: 'without-nodes', include: ['tests/without-nodes/*.test.ts'], globalSetup: built, sequence: { groupOrder: 0 } },
-      },
-      {
-        extends: true,
-        test: {
-          name: 'whole-run',
-          include: ['tests/*.test.ts'],
-          exclude: [...never, ...light],
-          globalSetup: built,
-          fileParallelism: false,
-          // After the others: a run must not compete with them for the processor.
-          sequence: { groupOrder: 1 },
-          testTimeout: 300_000,
-        },
-      },
-      {
-        extends: true,
-        test: { name: 'light-run', include: light, globalSetup: built, maxWorkers: 2, sequence: { groupOrder: 2 }, testTimeout: 300_000 },
-      },
-    ],
+      { name: 'browser', include: browser },
+      { name: 'without-nodes', include: ['tests/without-nodes/*.test.ts'], exclude: never, globalSetup: built },
+      ...Object.entries({ ...runs, 'light-run': light }).map(([name, project], index) => ({
+        name,
+        exclude: never,
+        ...project,
+        globalSetup: built,
+        sequence: { groupOrder: index + 1 },
+        testTimeout: 300_000,
+      })),
+    ].map((test) => ({ extends: true as const, test })),
   },
 });

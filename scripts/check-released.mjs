@@ -7,11 +7,12 @@ import path from 'node:path';
 
 const root = path.resolve(import.meta.dirname, '..');
 const check = path.resolve(root, '../shared/released/check.mjs');
-const required = process.env.CI === 'true' || process.env.CI_REQUIRE_ALL === '1';
 
 if (existsSync(check)) {
   process.exitCode = spawnSync(process.execPath, [check, root], { stdio: 'inherit' }).status ?? 1;
 } else {
-  console.error(`released: ${required ? 'failed' : 'skipped'}, because there is no ../shared/released/check.mjs`);
+  // A fresh clone has no ../shared, and passes. Where there is one, the check must not be left out unnoticed.
+  const required = existsSync(path.resolve(root, '../shared'));
+  console.error(`${required ? 'FAILED' : 'Skipped'} the check of released promises: there is no ../shared/released/check.mjs`);
   process.exitCode = required ? 1 : 0;
 }

@@ -1,40 +1,35 @@
-// Names each failed test again, and ends with one line, `N passed, N failed, N skipped`, from vitest's JSON report and the steps around it; exits with 1 when anything failed.
-// Try it: node scripts/summarize-tests.mjs results.json <status of the test command> <steps passed> <steps failed>
-import { readFileSync } from 'node:fs';
+// Sums up a run of CI: the 20 slowest test files, what was skipped or repeated, each failure once more, and at the end one line,
+// `N passed, N failed, N skipped`. It exits with 1 if anything failed.
+// Try it: TEST_RESULTS=folder npm test; node scripts/summarize-tests.mjs folder
+import { existsSync, readdirSync, readFileSync } from 'node:fs';
+import path from 'node:path';
 
-const [file = '', status = '1', stepsPassed = '0', stepsFailed = '0'] = process.argv.slice(2);
+const [folder = '.'] = process.argv.slice(2);
+const read = (name) => readFileSync(path.join(folder, name), 'utf8');
+const reports = readdirSync(folder)
+  .filter((name) => /^tests-\d+\.json$/.test(name))
+  .map((name) => JSON.parse(read(name)));
+const files = reports.flatMap((report) => report.files);
+const notes = [...new Set(reports.flatMap((report) => report.notes))].sort();
 
-/** People often see only the last lines of a long log, so what failed is said there once more. */
-function nameFailures(name, status, message, tests) {
-  const failed = tests.filter((test) => test.status === 'failed');
-  for (const { fullName, failureMessages } of failed) console.log(`FAILED ${name}: ${fullName}\n${shortened(failureMessages.join('\n'))}`);
-  if (status === 'failed' && failed.length === 0) console.log(`FAILED ${name}\n${shortened(message)}`);
-}
+/** One line for each step of `.ci/run`: its exit status and its title. */
+const steps = existsSync(path.join(folder, 'steps')) ? read('steps').trimEnd().split('\n') : [];
+const failedSteps = steps.filter((line) => !line.startsWith('0 '));
 
-function shortened(message) {
-  return message.split('\n').slice(0, 30).join('\n').slice(0, 3000);
-}
+console.log('\nThe slowest test files:');
+for (const { name, seconds } of files.toSorted((a, b) => b.seconds - a.seconds).slice(0, 20))
+  console.log(`${seconds.toFixed(0).padStart(5)} s  ${name}`);
+console.log(`\n${notes.filter((line) => line.startsWith('Repeated')).length} runs were repeated because the harness had stalled.`);
+for (const line of notes) console.log(line);
 
-/** Counts that say "failed" when there is no report to count in. */
-function countTests() {
-  try {
-    const { numPassedTests, numFailedTests, numPendingTests, numTodoTests, numFailedTestSuites, testResults } = JSON.parse(
-      readFileSync(file, 'utf8'),
-    );
-    for (const { name, status, message, assertionResults } of testResults) nameFailures(name, status, message, assertionResults);
-    // A file that could not even be loaded has no tests to fail.
-    const failed = numFailedTests === 0 ? numFailedTestSuites : numFailedTests;
-    return { passed: numPassedTests, failed, skipped: numPendingTests + numTodoTests };
-  } catch (error) {
-    console.error(`no test report to read: ${error.message}`);
-    return { passed: 0, failed: 1, skipped: 0 };
-  }
-}
+// People often see only the last lines of a long log.
+const failures = [
+  ...files.flatMap(({ name, failures }) => failures.map((failure) => `${name}: ${failure}`)),
+  ...failedSteps.map((line) => `the step "${line.replace(/^\d+ /, '')}"`),
+  ...(files.length === 0 ? ['no test has run'] : []),
+];
+for (const failure of failures) console.log(`FAILED ${failure.split('\n').slice(0, 30).join('\n').slice(0, 3000)}`);
 
-const tests = countTests();
-// An unhandled error or a broken boundary fails the command without failing a test.
-const unexplained = status !== '0' && tests.failed === 0 ? 1 : 0;
-const passed = tests.passed + Number(stepsPassed);
-const failed = tests.failed + unexplained + Number(stepsFailed);
-console.log(`${passed} passed, ${failed} failed, ${tests.skipped} skipped`);
-process.exitCode = failed === 0 && Number.isInteger(passed) ? 0 : 1;
+const sum = (field) => files.reduce((total, file) => total + file[field], 0);
+console.log(`${sum('passed') + steps.length - failedSteps.length} passed, ${failures.length} failed, ${sum('skipped')} skipped`);
+process.exitCode = failures.length === 0 ? 0 : 1;

@@ -1,5 +1,7 @@
 /** One failure at a time, at every point where it can come: leaders, effects, consumers. */
+
 import { describe, expect, it } from 'vitest';
+import { cases } from '../tests/test-support/cases.ts';
 import { parseStamp } from './events/hybrid-logical-clock.ts';
 import { defined } from './runtime/defined.ts';
 import { seededRandom } from './runtime/virtual/random.ts';
@@ -138,7 +140,7 @@ describe('a leader that was stopped', () => {
 
 describe('effects', () => {
   it('are never doubled by answers that are lost and calls that are', async () => {
-    for (let seed = 1; seed <= 25; seed += 1) {
+    for (const seed of cases(25)) {
       const pipeline = await startPipeline({ seed });
       const { world } = pipeline;
       await pipeline.untilLed();
@@ -261,7 +263,7 @@ describe('an inventory whose clock was ahead for a while', () => {
 
 describe('the consumer', () => {
   it('that crashes between processing and committing its offset sells nothing twice', async () => {
-    for (let seed = 1; seed <= 10; seed += 1) {
+    for (const seed of cases(10)) {
       const pipeline = await startPipeline({ seed });
       const { world } = pipeline;
       const leader = await pipeline.untilLed();

@@ -1,5 +1,7 @@
 /** Injects all kinds of faults at random, for many seeds. Then all faults end, and the ledger must be correct. */
+
 import { describe, expect, it } from 'vitest';
+import { cases } from '../tests/test-support/cases.ts';
 import { seededRandom } from './runtime/virtual/random.ts';
 import type { CallPlan, VirtualCall } from './runtime/virtual.ts';
 import { settleAndAudit } from './test-support/audit.ts';
@@ -78,7 +80,7 @@ describe('the ledger after a storm of faults', () => {
     timeout: 240_000,
   }, async () => {
     const statuses = new Set<string>();
-    for (let seed = 1; seed <= 20; seed += 1) {
+    for (const seed of cases(20)) {
       const { violations, statuses: found } = await storm(seed);
       expect(violations, `seed ${seed}`).toEqual([]);
       for (const status of found) statuses.add(status);

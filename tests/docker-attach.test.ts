@@ -1,14 +1,23 @@
 /** The harness tests containers that run already. However the run ends, it must leave them in the state in which it found them. */
+
 import { spawnSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import path from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { createAttachedDriver } from '../drivers/docker/attach/attached-driver.ts';
 import { type AttachedDriver, type NetworkCut, openJournal } from '../drivers/index.ts';
+import { deep } from './test-support/cases.ts';
 import { docker, hasEngine, labelledThings } from './test-support/engine.ts';
 import { untilTrue } from './test-support/pipeline-nodes.ts';
 import { type RunningPipeline, startContainers, startPipeline } from './test-support/running-pipeline.ts';
-import { killWithGuardian, type RunningHarness, runHarness, startHarness, temporaryDirectory } from './test-support/whole-run.ts';
+import {
+  killWithGuardian,
+  type RunningHarness,
+  runExpecting,
+  runHarness,
+  startHarness,
+  temporaryDirectory,
+} from './test-support/whole-run.ts';
 
 describe.runIf(hasEngine())('a pipeline that runs in containers without the harness', () => {
   const directory = temporaryDirectory();
@@ -44,7 +53,8 @@ describe.runIf(hasEngine())('a pipeline that runs in containers without the harn
   };
 
   it('is valid under pause and kill, and keeps running afterwards in the same containers', async () => {
-    const run = await runHarness(
+    const run = await runExpecting(
+      'valid',
       directory.path,
       attached('--nemesis pause:targets=order-2,kill:targets=payment-1 --time 20 --seed 61 --json'),
     );
@@ -76,13 +86,14 @@ describe.runIf(hasEngine())('a pipeline that runs in containers without the harn
     expect(run.report()).toMatchObject({ verdict: 'valid' });
   });
 
-  it('has no paused node left after a run is interrupted during a pause', async () => {
-    const harness = startHarness(directory.path, attached('--nemesis pause:durationMs=30000 --time 60 --seed 64 --json'));
-    await harness.seen(/pause-1: .* paused/);
-    harness.child.kill('SIGINT');
-    expect((await harness.finished).code).toBe(130);
-    expectUnchanged();
-  });
+  if (deep)
+    it('has no paused node left after a run is interrupted during a pause', async () => {
+      const harness = startHarness(directory.path, attached('--nemesis pause:durationMs=30000 --time 60 --seed 64 --json'));
+      await harness.seen(/pause-1: .* paused/);
+      harness.child.kill('SIGINT');
+      expect((await harness.finished).code).toBe(130);
+      expectUnchanged();
+    });
 
   /** Resolves while a node is paused, one is down and one is cut off. */
   const startWithThreeFaults = async (): Promise<RunningHarness> => {
@@ -104,17 +115,18 @@ describe.runIf(hasEngine())('a pipeline that runs in containers without the harn
     expectUnchanged();
   });
 
-  it('is repaired by `harness recover` if the guardian was killed too', async () => {
-    await killWithGuardian(directory.path, await startWithThreeFaults());
-    expect(pipeline.look()).not.toEqual(before);
-    const recovered = await runHarness(directory.path, 'recover');
-    expect(recovered.code).toBe(0);
-    expect(recovered.stdout.split('\n').map((line) => line.replace(/^.*: /, ''))).toEqual(
-      expect.arrayContaining(['resumed order-2', 'started payment-1 again', 'removed the packet filters in inventory-1']),
-    );
-    expectUnchanged();
-    expect((await runHarness(directory.path, 'recover')).stdout).toBe('nothing to recover\n');
-  });
+  if (deep)
+    it('is repaired by `harness recover` if the guardian was killed too', async () => {
+      await killWithGuardian(directory.path, await startWithThreeFaults());
+      expect(pipeline.look()).not.toEqual(before);
+      const recovered = await runHarness(directory.path, 'recover');
+      expect(recovered.code).toBe(0);
+      expect(recovered.stdout.split('\n').map((line) => line.replace(/^.*: /, ''))).toEqual(
+        expect.arrayContaining(['resumed order-2', 'started payment-1 again', 'removed the packet filters in inventory-1']),
+      );
+      expectUnchanged();
+      expect((await runHarness(directory.path, 'recover')).stdout).toBe('nothing to recover\n');
+    });
 
   it('stays untouched if its containers are not the expected nodes: the exit code is 4, and the message names the difference', async () => {
     const larger = await runHarness(directory.path, attached('--nemesis kill --time 20 --replicas 5'));
@@ -136,17 +148,18 @@ describe.runIf(hasEngine())('a pipeline that runs in containers without the harn
     expectUnchanged();
   });
 
-  it('gets the verdict unknown if a user stops a node during the run, and the harness does not start that node again', async () => {
-    const harness = startHarness(directory.path, attached('--nemesis none --time 20 --seed 66 --json'));
-    await harness.seen(/clean-before/);
-    docker('stop', '--time', '1', pipeline.containerOf('payment-2'));
-    const run = await harness.finished;
-    expect(run.report().verdict).toBe('unknown');
-    expect(run.stderr).toContain('payment-2 is exited, which was not the harness');
-    expect(docker('inspect', '--format', '{{.State.Status}}', pipeline.containerOf('payment-2'))).toBe('exited');
-    docker('start', pipeline.containerOf('payment-2'));
-    expectUnchanged();
-  });
+  if (deep)
+    it('gets the verdict unknown if a user stops a node during the run, and the harness does not start that node again', async () => {
+      const harness = startHarness(directory.path, attached('--nemesis none --time 20 --seed 66 --json'));
+      await harness.seen(/clean-before/);
+      docker('stop', '--time', '1', pipeline.containerOf('payment-2'));
+      const run = await harness.finished;
+      expect(run.report().verdict).toBe('unknown');
+      expect(run.stderr).toContain('payment-2 is exited, which was not the harness');
+      expect(docker('inspect', '--format', '{{.State.Status}}', pipeline.containerOf('payment-2'))).toBe('exited');
+      docker('start', pipeline.containerOf('payment-2'));
+      expectUnchanged();
+    });
 });
 
 /** Two nodes that also listen on a port which isn't published, and reach each other on two networks, one of them with IPv6. */
@@ -220,22 +233,23 @@ describe.runIf(hasEngine())('containers that are cut off from each other', () =>
     for (const address of addressesOf('a')) expect(reaches('b', address)).toBe(true);
   });
 
-  it('stay cut off when one of them has other addresses after a restart', async () => {
-    const cut = await driver.network?.cut(bothWays);
-    const old = addressesOf('a');
-    await driver.kill('a');
-    // This container gets the addresses that are free now.
-    docker('run', '--detach', '--name', running.containerOf('filler'), '--network', running.project, 'seamproof-base', 'sleep', '600');
-    docker('network', 'connect', `${running.project}-6`, running.containerOf('filler'));
-    await driver.restart('a');
-    expect(addressesOf('a').filter((address) => old.includes(address))).toEqual([]);
-    await untilTrue('a listens again', async () => reaches('filler', addressesOf('a')[0]));
-    expect([await notCut('a', 'b', cut), await notCut('b', 'a', cut)]).toEqual([[], []]);
-    // It has the old addresses of `a`, and no one has cut it off.
-    expect(reaches('filler', addressesOf('b')[0])).toBe(true);
-    await cut?.heal();
-    await untilTrue('b reaches a', async () => addressesOf('a').every((address) => reaches('b', address)));
-  });
+  if (deep)
+    it('stay cut off when one of them has other addresses after a restart', async () => {
+      const cut = await driver.network?.cut(bothWays);
+      const old = addressesOf('a');
+      await driver.kill('a');
+      // This container gets the addresses that are free now.
+      docker('run', '--detach', '--name', running.containerOf('filler'), '--network', running.project, 'seamproof-base', 'sleep', '600');
+      docker('network', 'connect', `${running.project}-6`, running.containerOf('filler'));
+      await driver.restart('a');
+      expect(addressesOf('a').filter((address) => old.includes(address))).toEqual([]);
+      await untilTrue('a listens again', async () => reaches('filler', addressesOf('a')[0]));
+      expect([await notCut('a', 'b', cut), await notCut('b', 'a', cut)]).toEqual([[], []]);
+      // It has the old addresses of `a`, and no one has cut it off.
+      expect(reaches('filler', addressesOf('b')[0])).toBe(true);
+      await cut?.heal();
+      await untilTrue('b reaches a', async () => addressesOf('a').every((address) => reaches('b', address)));
+    });
 
   it('receive what the other one sends if the cut is one way, also with IPv6', async () => {
     const cut = await driver.network?.cut([

@@ -4,11 +4,11 @@ import { existsSync, readFileSync } from 'node:fs';
 import path from 'node:path';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { docker, hasEngine, labelledThings } from './test-support/engine.ts';
-import { untilTrue } from './test-support/pipeline-nodes.ts';
 import {
   type FinishedRun,
   killWithGuardian,
   readTrafficOf,
+  runExpecting,
   runHarness,
   startHarness,
   temporaryDirectory,
@@ -34,7 +34,7 @@ describe.runIf(hasEngine())('with an engine', () => {
   describe('pause-leader against the reference pipeline', () => {
     let run: FinishedRun;
     beforeAll(async () => {
-      run = await runHarness(directory.path, 'test --driver docker --nemesis pause-leader --time 25 --seed 51 --json');
+      run = await runExpecting('valid', directory.path, 'test --driver docker --nemesis pause-leader --time 20 --seed 51 --json');
     }, 200_000);
 
     it('is valid, with the fence exercised', () => {
@@ -84,14 +84,7 @@ describe.runIf(hasEngine())('with an engine', () => {
   });
 
   describe('a harness that is killed while a node is paused', () => {
-    it('has its containers, networks and volumes removed by its guardian', async () => {
-      const harness = startHarness(directory.path, 'test --driver docker --nemesis pause:durationMs=30000 --time 60 --seed 53');
-      await harness.seen(/pause-1: .* paused/);
-      harness.child.kill('SIGKILL');
-      await harness.finished;
-      await untilTrue('nothing of the run is left', async () => labelledThings().length === 0);
-    });
-
+    // `docker-own-networks.test.ts` shows that a guardian that survives removes them itself.
     it('leaves, if its guardian is killed too, containers that `harness recover` finds by their labels and removes, without touching any others', async () => {
       const harness = startHarness(
         directory.path,

@@ -2,23 +2,15 @@
 import { readFileSync, realpathSync } from 'node:fs';
 import path from 'node:path';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
-import { systemProcessTable } from '../drivers/process-table.ts';
 import { untilTrue } from './test-support/pipeline-nodes.ts';
-import { beginningOf, type RunningHarness, runHarness, startHarness, temporaryDirectory } from './test-support/whole-run.ts';
+import { processesOf, type RunningHarness, runHarness, startHarness, temporaryDirectory, threeNodes } from './test-support/whole-run.ts';
 
 const directory = temporaryDirectory();
 afterAll(() => directory.remove());
 
-const target = path.resolve(import.meta.dirname, 'test-support/store-on-hosts-target.ts');
-const test = `test --target ${target} --workload registers --nemesis none --rate 5`;
+const test = `test ${threeNodes.idle}`;
 const latestRun = () => realpathSync(path.join(directory.path, 'runs/latest'));
 
-/** The processes of a run's nodes, and its guardian. */
-async function processesOf(runDirectory: string): Promise<readonly number[]> {
-  const { runId, guardian } = beginningOf(runDirectory);
-  const living = (await systemProcessTable().all()).filter(({ state }) => state !== 'dead');
-  return living.filter((view) => view.belongsTo(runId) || view.pid === guardian.pid).map(({ pid }) => pid);
-}
 const threeNodesAndGuardian = 4;
 
 it('a run that ends as planned leaves no guardian', async () => {

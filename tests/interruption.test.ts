@@ -1,99 +1,66 @@
-/** Runs that end early: by Ctrl-C (SIGINT), by a CI system (SIGTERM), or because the harness was killed (SIGKILL). */
-import { type ChildProcess, spawn, spawnSync } from 'node:child_process';
-import { once } from 'node:events';
-import { existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+/** However a run ends, nothing is left running or paused, and what was recorded is kept. */
+import { existsSync, readFileSync } from 'node:fs';
 import path from 'node:path';
-import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import type { RunVerdict } from '../core/history/index.ts';
+import { afterAll, describe, expect, it, onTestFinished } from 'vitest';
 import { hasOwnNetworksAnd } from './test-support/own-networks.ts';
-import { beginningOf } from './test-support/whole-run.ts';
+import {
+  killWithGuardian,
+  processesOf,
+  readHistoryOf,
+  runHarness,
+  startHarness,
+  temporaryDirectory,
+  threeNodes,
+} from './test-support/whole-run.ts';
 
-const main = path.resolve(import.meta.dirname, '../dist/harness/cli/main.js');
+const directory = temporaryDirectory();
+afterAll(() => directory.remove());
 
-let directory = '';
-let started: ChildProcess | undefined;
-beforeEach(() => {
-  directory = mkdtempSync(path.join(tmpdir(), 'seamproof-interruption-'));
-});
-afterEach(() => {
-  started?.kill('SIGKILL');
-  recover();
-  rmSync(directory, { recursive: true });
-});
+const latest = path.join(directory.path, 'runs/latest');
+const recover = () => runHarness(directory.path, 'recover');
 
-interface Run {
-  readonly child: ChildProcess;
-  /** Everything printed so far. */
-  readonly printed: { stdout: string; stderr: string };
-  /** Resolves once stderr contains the text. */
-  untilPrinted(text: string): Promise<void>;
-  readonly ended: Promise<number | NodeJS.Signals>;
+/** Resolves while a node is paused. */
+async function startAndPause(flags = '') {
+  const harness = startHarness(directory.path, `test ${threeNodes.pausing} --name cut-short --json ${flags}`);
+  onTestFinished(() => void harness.child.kill('SIGKILL'));
+  await harness.seen(/pause-1: .* paused/);
+  return harness;
 }
 
-/** A run that would go on for ten minutes. */
-function startRun(...flags: readonly string[]): Run {
-  const child = spawn(process.execPath, [main, 'test', '--time', '10m', '--name', 'cut-short', ...flags], {
-    cwd: directory,
-    stdio: ['ignore', 'pipe', 'pipe'],
-  });
-  started = child;
-  const printed = { stdout: '', stderr: '' };
-  child.stdout.setEncoding('utf8').on('data', (text: string) => {
-    printed.stdout += text;
-  });
-  child.stderr.setEncoding('utf8').on('data', (text: string) => {
-    printed.stderr += text;
-  });
-  const untilPrinted = async (text: string): Promise<void> => {
-    while (!printed.stderr.includes(text)) {
-      if (child.exitCode !== null) throw new Error(`the run ended with ${child.exitCode} before it printed "${text}":\n${printed.stderr}`);
-      await Promise.race([once(child.stderr, 'data'), once(child, 'exit')]);
-    }
-  };
-  const ended = once(child, 'close').then(([code, signal]) => (code ?? signal) as number | NodeJS.Signals);
-  return { child, printed, untilPrinted, ended };
+async function interrupt(signal: NodeJS.Signals, code: number, flags?: string): Promise<void> {
+  const harness = await startAndPause(flags);
+  harness.child.kill(signal);
+  // On Ctrl-C, the harness gets the signal twice: from the terminal, and from npx, which passes it on.
+  harness.child.kill(signal);
+  const run = await harness.finished;
+  expect(run.code, run.stderr).toBe(code);
+  expect(run.stderr).toContain(`${signal}: healing, collecting and reporting`);
+  expect(run.report()).toMatchObject({ schemaVersion: 1, name: 'cut-short' });
+  expect(run.report().stats.ops['read']?.ok).toBeGreaterThan(0);
+  const stored = (file: string) => JSON.parse(readFileSync(path.join(latest, file), 'utf8'));
+  expect(stored('verdict.json').checkers).toHaveProperty('linearizable');
+  expect(stored('faults.json')).toEqual([expect.objectContaining({ healedAt: expect.any(Number) })]);
+  expect(existsSync(path.join(latest, 'report.html'))).toBe(true);
+  expect(await processesOf(latest)).toEqual([]);
+  expect(await recover()).toMatchObject({ code: 0, stdout: 'nothing to recover\n' });
 }
 
-function recover(): { readonly status: number | null; readonly stdout: string } {
-  return spawnSync(process.execPath, [main, 'recover'], { cwd: directory, encoding: 'utf8' });
-}
-
-const latest = (file: string) => path.join(directory, 'runs/latest', file);
-
-describe('a run that is interrupted', () => {
-  it.each([
-    ['SIGINT', 130, []],
-    ['SIGTERM', 143, []],
-    // The run is then in another process than the one that gets the signal.
-    ...(hasOwnNetworksAnd() ? [['SIGTERM', 143, ['--network', 'own']] as const] : []),
-  ] as const)('by %s heals, writes a verdict and a report, exits with %d, and leaves no node running %j', async (signal, code, flags) => {
-    const run = startRun('--json', ...flags);
-    await run.untilPrinted('clean-before');
-    run.child.kill(signal);
-    // On Ctrl-C, the harness gets the signal twice: from the terminal, and from npx, which passes it on.
-    run.child.kill(signal);
-    expect(await run.ended).toBe(code);
-    expect(run.printed.stderr).toContain(`${signal}: healing, collecting and reporting`);
-    expect(existsSync(latest('report.html'))).toBe(true);
-    const verdict = JSON.parse(readFileSync(latest('verdict.json'), 'utf8')) as RunVerdict;
-    expect(verdict.checkers).toHaveProperty('saga');
-    expect(JSON.parse(run.printed.stdout)).toMatchObject({ schemaVersion: 1, name: 'cut-short' });
-    expect(recover()).toMatchObject({ status: 0, stdout: 'nothing to recover\n' });
-  });
+describe('a run that is interrupted while a node is paused heals, reports, and leaves no node running', () => {
+  it('after SIGINT, with exit code 130', () => interrupt('SIGINT', 130));
+  it('after SIGTERM, with exit code 143', () => interrupt('SIGTERM', 143));
+  // The run is then in another process than the one that gets the signal.
+  it.runIf(hasOwnNetworksAnd())('with networks of its own', () => interrupt('SIGTERM', 143, '--network own'));
 });
 
 describe('a run whose harness is killed together with its guardian', () => {
-  it('has its nodes ended by `harness recover`, but only after the harness is dead, and only once', async () => {
-    const run = startRun();
-    await run.untilPrinted('warm-up');
-    expect(recover().stdout).toMatch(/still going, left alone\n$/);
-    process.kill(beginningOf(latest('')).guardian.pid, 'SIGKILL');
-    run.child.kill('SIGKILL');
-    expect(await run.ended).toBe('SIGKILL');
-    const recovery = recover();
-    expect(recovery.status).toBe(0);
-    expect(recovery.stdout).toMatch(/ended .*replica-1 \(process \d+\)/);
-    expect(recover()).toMatchObject({ status: 0, stdout: 'nothing to recover\n' });
+  it('keeps its history, and has its nodes ended by `harness recover`: only after the harness is dead, and only once', async () => {
+    const harness = await startAndPause();
+    expect((await recover()).stdout).toMatch(/still going, left alone\n$/);
+    await killWithGuardian(directory.path, harness);
+    expect(await processesOf(latest)).toHaveLength(3);
+    expect(readHistoryOf(latest).length).toBeGreaterThan(10);
+    expect(await recover()).toMatchObject({ code: 0, stdout: expect.stringMatching(/ended .*store-1 \(process \d+\)/) });
+    expect(await processesOf(latest)).toEqual([]);
+    expect(await recover()).toMatchObject({ code: 0, stdout: 'nothing to recover\n' });
   });
 });

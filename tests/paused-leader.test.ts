@@ -4,8 +4,8 @@ import path from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import type { SignalSample } from '../core/evidence/index.ts';
 import { readJsonLines } from '../core/history/index.ts';
-import { alertsFiring, promtoolIsHere, seriesOf } from './test-support/promtool.ts';
-import { type FinishedRun, nodesLeft, readTrafficOf, runHarness, temporaryDirectory } from './test-support/whole-run.ts';
+import { alertsFiring, hasPromtool, seriesOf } from './test-support/promtool.ts';
+import { type FinishedRun, nodesLeft, readTrafficOf, runExpecting, runHarness, temporaryDirectory } from './test-support/whole-run.ts';
 
 const directory = temporaryDirectory();
 afterAll(() => directory.remove());
@@ -14,8 +14,8 @@ afterAll(() => directory.remove());
 describe('pause-leader against the reference pipeline, with a restart of every replica before the stale writes arrive', () => {
   let run: FinishedRun;
   beforeAll(async () => {
-    run = await runHarness(directory.path, 'test --nemesis pause-leader:restartReplicas=true --time 20 --seed 11 --json');
-  }, 120_000);
+    run = await runExpecting('valid', directory.path, 'test --nemesis pause-leader:restartReplicas=true --time 20 --seed 11 --json');
+  }, 240_000);
 
   it('is valid, and exercises every property that the fault is meant to test', () => {
     const { verdict, summary } = run.report();
@@ -39,7 +39,7 @@ describe('pause-leader against the reference pipeline, with a restart of every r
     expect(html).toMatch(/Holds the successor(&#39;|’|')s state/);
   });
 
-  it.skipIf(!promtoolIsHere && process.env['CI_REQUIRE_ALL'] !== '1')(
+  it.runIf(hasPromtool())(
     'fires the alerts NodeSilent and StaleWritesRefused, and fires DuplicateEffects only after a duplicate effect',
     async () => {
       const { values: samples } = await readJsonLines(

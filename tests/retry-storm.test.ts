@@ -3,7 +3,7 @@ import { readFileSync } from 'node:fs';
 import path from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import type { Evidence } from '../core/history/index.ts';
-import { type FinishedRun, nodesLeft, runHarness, temporaryDirectory } from './test-support/whole-run.ts';
+import { type FinishedRun, nodesLeft, runExpecting, temporaryDirectory } from './test-support/whole-run.ts';
 
 const directory = temporaryDirectory();
 afterAll(() => directory.remove());
@@ -12,7 +12,7 @@ describe('retry-storm against the reference pipeline, with its control', () => {
   let run: FinishedRun;
   let judged: Evidence['data'];
   beforeAll(async () => {
-    run = await runHarness(directory.path, 'test --nemesis retry-storm --control --seed 31 --json');
+    run = await runExpecting('valid', directory.path, 'test --nemesis retry-storm --control --seed 31 --json');
     judged = run.report().checkers['bounded-retries']?.evidence[0]?.data;
   }, 600_000);
 

@@ -1,10 +1,12 @@
 /** Seeded bugs in whole runs: each is caught by the checker it names, and the reference under the same faults is not accused. */
+
 import path from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
 import { oracle } from '../checkers/linearizable/test-support/oracle.ts';
 import { casRegister } from '../checkers/models/register.ts';
 import { bugs } from '../target-pipeline/bugs/index.ts';
-import { nodesLeft, readHistoryOf, runHarness, temporaryDirectory } from './test-support/whole-run.ts';
+import { deep } from './test-support/cases.ts';
+import { nodesLeft, readHistoryOf, runExpecting, runHarness, temporaryDirectory } from './test-support/whole-run.ts';
 
 const directory = temporaryDirectory();
 afterAll(() => directory.remove());
@@ -38,17 +40,22 @@ describe.each(oneForEachChecker)('$name under $nemesis', ({ name, workload, neme
   });
 });
 
-describe.each([
-  { workload: 'registers', nemesis: slowReplicas },
-  { workload: 'stock', nemesis: 'latency:from=order:to=payment:responseMs=600' },
-])('the reference with $workload under $nemesis', ({ workload, nemesis }) => {
-  it('is valid', async () => {
-    const run = await runHarness(directory.path, `test --workload ${workload} --nemesis ${nemesis} --time 20 --seed 22 --json`);
-    expect(run.report().summary).toMatch(/^Every property that was exercised holds/);
-    expect(run.code).toBe(0);
-    expect(nodesLeft(directory.path)).toEqual([]);
+if (deep)
+  describe.each([
+    { workload: 'registers', nemesis: slowReplicas },
+    { workload: 'stock', nemesis: 'latency:from=order:to=payment:responseMs=600' },
+  ])('the reference with $workload under $nemesis', ({ workload, nemesis }) => {
+    it('is valid', async () => {
+      const run = await runExpecting(
+        'valid',
+        directory.path,
+        `test --workload ${workload} --nemesis ${nemesis} --time 20 --seed 22 --json`,
+      );
+      expect(run.report().summary).toMatch(/^Every property that was exercised holds/);
+      expect(run.code).toBe(0);
+      expect(nodesLeft(directory.path)).toEqual([]);
+    });
   });
-});
 
 describe('read-no-write-back with --fail-fast', () => {
   it('is caught by linearizable, which ends a run of ten minutes there, with the operations that contradict each other', async () => {

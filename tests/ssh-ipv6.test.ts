@@ -1,15 +1,16 @@
 /** A run on a host that is reached by an IPv6 address, with nodes that the network reaches directly. */
+
 import { existsSync, readdirSync } from 'node:fs';
 import path from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
 import { startLoopbackSshd } from './test-support/loopback-sshd.ts';
-import { whyNoSshHosts } from './test-support/ssh-hosts.ts';
+import { impossible } from './test-support/needs.ts';
+import { hasSshHosts } from './test-support/ssh-hosts.ts';
 import { runHarness, temporaryDirectory } from './test-support/whole-run.ts';
 
-const why = whyNoSshHosts() ?? (existsSync('/proc/net/if_inet6') ? undefined : 'this machine has no IPv6');
-if (why !== undefined) process.stderr.write(`skipped, hosts with IPv6: ${why}\n`);
+const possible = hasSshHosts() && (existsSync('/proc/net/if_inet6') || impossible('tests with IPv6', 'this machine has none'));
 
-it.skipIf(why !== undefined)('a host with an IPv6 address can run nodes that are reached directly', async () => {
+it.runIf(possible)('a host with an IPv6 address can run nodes that are reached directly', async () => {
   const directory = temporaryDirectory();
   onTestFinished(() => directory.remove());
   const sshd = await startLoopbackSshd(directory.path, '::1');

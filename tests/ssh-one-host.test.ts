@@ -3,18 +3,16 @@ import { execFileSync } from 'node:child_process';
 import { readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { oursOn, runsOn, type SshHosts, startSshHosts, whyNoSshHosts } from './test-support/ssh-hosts.ts';
-import { runHarness, temporaryDirectory } from './test-support/whole-run.ts';
+import { hasSshHosts, oursOn, runsOn, type SshHosts, startSshHosts } from './test-support/ssh-hosts.ts';
+import { runHarness, temporaryDirectory, threeNodes } from './test-support/whole-run.ts';
 
-const why = whyNoSshHosts();
-if (why !== undefined && process.env['CI_REQUIRE_ALL'] === '1') throw new Error(`a single host reached over SSH is not tested: ${why}`);
-if (why !== undefined) process.stderr.write(`skipped, a single host reached over SSH: ${why}\n`);
+const possible = hasSshHosts();
 
 const directory = temporaryDirectory();
 let lab: SshHosts | undefined;
 
 beforeAll(async () => {
-  if (why === undefined) lab = await startSshHosts(path.join(directory.path, 'hosts'), 1);
+  if (possible) lab = await startSshHosts(path.join(directory.path, 'hosts'), 1);
 });
 afterAll(async () => {
   await lab?.stop();
@@ -34,7 +32,7 @@ function setLoginShell(shell: string): void {
   execFileSync('nsenter', ['--mount', '--target', String(host().pid), 'mount', '--bind', users, '/etc/passwd']);
 }
 
-describe.skipIf(why !== undefined).each([
+describe.runIf(possible).each([
   { shell: '/bin/bash', file: '.bashrc', text: 'echo "{}"; echo Welcome >&2; printf "no line feed"\n' },
   { shell: '/bin/csh', file: '.cshrc', text: 'echo "{}"\necho -n "no line feed"\n' },
 ])('a run on a single host whose login shell is $shell', ({ shell, file, text }) => {
@@ -44,10 +42,10 @@ describe.skipIf(why !== undefined).each([
   });
 
   it('comes to a verdict, fetches the logs of all nodes, and leaves nothing', async () => {
-    const run = await runHarness(directory.path, `test ${lab?.flags} --time 3 --rate 10 --seed 1 --json`);
-    // On a busy machine the run may be too short for the pipeline, which makes the verdict unknown.
+    const run = await runHarness(directory.path, `test ${lab?.flags} ${threeNodes.idle} --time 2 --seed 1 --json`);
+    // On a busy machine the run may be too short, which makes the verdict unknown.
     expect([0, 2], run.stderr).toContain(run.code);
-    expect(readFileSync(path.join(run.report().runDirectory, 'logs/replica-1.log'), 'utf8')).toMatch(/./);
+    expect(readFileSync(path.join(run.report().runDirectory, 'logs/store-1.log'), 'utf8')).toMatch(/./);
     expect([...runsOn(host()), ...oursOn(host())]).toEqual([]);
   });
 

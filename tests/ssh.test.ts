@@ -3,21 +3,21 @@ import { spawn } from 'node:child_process';
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { hasProgram } from './test-support/needs.ts';
 import { untilTrue } from './test-support/pipeline-nodes.ts';
-import { hasPython } from './test-support/python.ts';
-import { oursOn, processesOn, runsOn, type SshHosts, startSshHosts, whyNoSshHosts } from './test-support/ssh-hosts.ts';
+import { hasSshHosts, oursOn, processesOn, runsOn, type SshHosts, startSshHosts } from './test-support/ssh-hosts.ts';
 import {
   type FinishedRun,
   killWithGuardian,
   readTrafficOf,
+  runExpecting,
   runHarness,
   startHarness,
   temporaryDirectory,
+  threeNodes,
 } from './test-support/whole-run.ts';
 
-const why = whyNoSshHosts();
-if (why !== undefined && process.env['CI_REQUIRE_ALL'] === '1') throw new Error(`hosts reached over SSH are not tested: ${why}`);
-if (why !== undefined) process.stderr.write(`skipped, hosts reached over SSH: ${why}\n`);
+const possible = hasSshHosts();
 
 const directory = temporaryDirectory();
 let lab: SshHosts | undefined;
@@ -32,7 +32,7 @@ const nothingOfOurs = () =>
   hosts().hosts.flatMap((host) => [...runsOn(host).filter((name) => name !== 'run-somebody-else'), ...oursOn(host)]);
 
 beforeAll(async () => {
-  if (why !== undefined) return;
+  if (!possible) return;
   lab = await startSshHosts(path.join(directory.path, 'hosts'), 3);
   strangers = lab.hosts.map(({ namespace, home }) => {
     mkdirSync(path.join(home, '.cache/seamproof/run-somebody-else'), { recursive: true });
@@ -47,10 +47,10 @@ afterAll(async () => {
   directory.remove();
 });
 
-describe.skipIf(why !== undefined)('pause-leader on three hosts', () => {
+describe.runIf(possible)('pause-leader on three hosts', () => {
   let run: FinishedRun;
   beforeAll(async () => {
-    run = await runHarness(directory.path, `test ${hosts().flags} --nemesis pause-leader --time 20 --rate 10 --seed 11 --json`);
+    run = await runExpecting('valid', directory.path, `test ${hosts().flags} --nemesis pause-leader --time 20 --rate 10 --seed 11 --json`);
   }, 200_000);
 
   it('is valid, with a stale write refused at every replica', () => {
@@ -71,7 +71,7 @@ describe.skipIf(why !== undefined)('pause-leader on three hosts', () => {
   });
 });
 
-describe.skipIf(why !== undefined || !hasPython())("somebody's own store, in Python", () => {
+describe.runIf(possible && hasProgram('python3'))("somebody's own store, in Python", () => {
   it('is taken to the hosts and tested there', async () => {
     const target = path.resolve(import.meta.dirname, '../examples/lagging-store/target.ts');
     const load = '--workload registers --target-option readFrom=primary --rate 20 --time 3 --seed 12 --json';
@@ -82,9 +82,9 @@ describe.skipIf(why !== undefined || !hasPython())("somebody's own store, in Pyt
   });
 });
 
-describe.skipIf(why !== undefined)('a run on hosts that does not end as planned', () => {
+describe.runIf(possible)('a run on hosts that does not end as planned', () => {
   it('leaves nothing of ours after an interruption', async () => {
-    const run = startHarness(directory.path, `test ${hosts().flags} --time 10m --rate 5`);
+    const run = startHarness(directory.path, `test ${hosts().flags} ${threeNodes.idle} --time 10m`);
     await run.seen(/warm-up/);
     run.child.kill('SIGINT');
     expect((await run.finished).code).toBe(130);
@@ -92,7 +92,7 @@ describe.skipIf(why !== undefined)('a run on hosts that does not end as planned'
   });
 
   it('leaves nothing of ours when the harness was killed, and its guardian has asked every host', async () => {
-    const run = startHarness(directory.path, `test ${hosts().flags} --time 10m --rate 5`);
+    const run = startHarness(directory.path, `test ${hosts().flags} ${threeNodes.idle} --time 10m`);
     await run.seen(/warm-up/);
     run.child.kill('SIGKILL');
     await run.finished;
@@ -102,7 +102,7 @@ describe.skipIf(why !== undefined)('a run on hosts that does not end as planned'
   });
 
   it('leaves nothing of ours when the harness and its guardian were killed and `harness recover` has run', async () => {
-    const run = startHarness(directory.path, `test ${hosts().flags} --time 10m --rate 5`);
+    const run = startHarness(directory.path, `test ${hosts().flags} ${threeNodes.idle} --time 10m`);
     await run.seen(/warm-up/);
     expect(nothingOfOurs()).not.toEqual([]);
     await killWithGuardian(directory.path, run);
@@ -115,7 +115,7 @@ describe.skipIf(why !== undefined)('a run on hosts that does not end as planned'
   });
 
   it('is no verdict when a connection is lost, but exit code 4, and nothing of ours stays', async () => {
-    const run = startHarness(directory.path, `test ${hosts().flags} --time 10m --rate 5 --json`);
+    const run = startHarness(directory.path, `test ${hosts().flags} ${threeNodes.idle} --time 10m --json`);
     await run.seen(/warm-up/);
     const [host] = hosts().hosts;
     const sessions = host === undefined ? [] : processesOn(host).filter(({ command }) => /^sshd: root/.test(command));

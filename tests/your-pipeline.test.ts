@@ -2,13 +2,13 @@
 import { copyFileSync } from 'node:fs';
 import path from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
-import { hasPython } from './test-support/python.ts';
+import { hasProgram } from './test-support/needs.ts';
 import { readTrafficOf, runHarness, temporaryDirectory } from './test-support/whole-run.ts';
 
 const example = path.resolve(import.meta.dirname, '../examples/lagging-store');
 const load = '--workload registers --time 5 --rate 100 --seed 1';
 
-describe.runIf(hasPython())('a store whose followers lag', () => {
+describe.runIf(hasProgram('python3'))('a store whose followers lag', () => {
   const directory = temporaryDirectory();
   afterAll(() => directory.remove());
 

@@ -1,14 +1,13 @@
-import { existsSync, readFileSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
 import path from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { readTransactions } from '../../core/formats/transactions/index.ts';
+import { hasSharedData, sharedData } from '../../tests/test-support/needs.ts';
 import { checkIsolation } from './check.ts';
 import type { Level } from './levels.ts';
 
-/** Real histories with known levels. They are not part of this project: set SEAMPROOF_CORPORA, or put them beside it. */
-const corpora = path.join(process.env['SEAMPROOF_CORPORA'] ?? path.resolve(import.meta.dirname, '../../../shared/corpora'), 'transactions');
-const present = existsSync(path.join(corpora, 'elle/verdicts.json'));
-const required = process.env['CI'] === 'true' || process.env['CI_REQUIRE_ALL'] === '1';
+const corpora = path.join(sharedData.corpora, 'transactions');
+const present = hasSharedData('corpora', 'transactions/elle/verdicts.json');
 const limits = { timeMs: 60_000, memoryBytes: 1e9 };
 
 interface Expected {
@@ -21,13 +20,6 @@ interface Expected {
 /** Judged as a whole, by other checkers. */
 const otherModels = ['bank', 'set'];
 const otherNames: Readonly<Record<string, string>> = { 'long-fork': 'G-nonadjacent', 'non-repeatable-read': 'G-single' };
-
-if (!present) {
-  console.log(`SKIPPED: the histories of transactions are not at ${corpora}; set SEAMPROOF_CORPORA to where the corpora are.`);
-  it.runIf(required)('the histories of transactions are present in CI', () => {
-    expect(present).toBe(true);
-  });
-}
 
 describe.runIf(present)('known histories of transactions get their levels and anomalies', () => {
   it.each([

@@ -1,15 +1,14 @@
-import { existsSync, readdirSync, readFileSync } from 'node:fs';
+import { readdirSync, readFileSync } from 'node:fs';
 import path from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { type HistoryReading, readHistoryFile } from '../../core/formats/index.ts';
+import { hasSharedData, sharedData } from '../../tests/test-support/needs.ts';
 import { type Model, modelNamed, models } from '../models/index.ts';
 import { checkLinearizable } from './index.ts';
 import type { LinearizabilityOptions } from './result.ts';
 
-/** Real histories with known verdicts. They are not part of this project: set SEAMPROOF_CORPORA, or put them beside it. */
-const corpora = process.env['SEAMPROOF_CORPORA'] ?? path.resolve(import.meta.dirname, '../../../shared/corpora');
-const present = existsSync(path.join(corpora, 'etcd/verdicts.json'));
-const required = process.env['CI'] === 'true' || process.env['CI_REQUIRE_ALL'] === '1';
+const corpora = sharedData.corpora;
+const present = hasSharedData('corpora', 'etcd/verdicts.json');
 const limits = { timeMs: 60_000, memoryBytes: 1e9 };
 
 function verdicts<T>(folder: string): Readonly<Record<string, T>> {
@@ -24,13 +23,6 @@ async function verdictOf(file: string, options: Options): Promise<{ readonly ver
   if (result.verdict !== 'unknown') return { verdict: result.verdict, reading };
   // The corpora call a history without completed operations valid. This checker says `unknown`, because such a history shows nothing.
   return { verdict: result.reason?.kind === 'vacuous' ? 'vacuous' : `unknown: ${result.summary}`, reading };
-}
-
-if (!present) {
-  console.log(`SKIPPED: the corpora of real histories are not at ${corpora}; set SEAMPROOF_CORPORA to where they are.`);
-  it.runIf(required)('the corpora of real histories are present in CI', () => {
-    expect(present).toBe(true);
-  });
 }
 
 describe.runIf(present)('real histories get their known verdicts', () => {

@@ -1,20 +1,15 @@
 /** Finds and starts Chromium for tests of HTML pages. */
+
 import { existsSync } from 'node:fs';
 import { type Browser, chromium } from 'playwright-core';
+import { lacking } from '../../tests/test-support/needs.ts';
 
 const candidates = ['/usr/bin/chromium', '/usr/bin/chromium-browser', '/usr/bin/google-chrome'];
 
-/**
- * The path of a browser. Without one, it prints a warning and returns `undefined`. With `CI_REQUIRE_ALL=1` it throws instead, so that
- * skipped tests can't look like passed ones.
- */
 export function findBrowser(): string | undefined {
   const found = [process.env['CHROMIUM_PATH'] ?? '', ...candidates].find((path) => path !== '' && existsSync(path));
-  if (found !== undefined) return found;
-  if (process.env['CI_REQUIRE_ALL'] === '1')
-    throw new Error('CI_REQUIRE_ALL=1, but there is no Chromium: install one or set CHROMIUM_PATH');
-  console.warn('Skipped: the browser tests of the HTML report need Chromium (install it, or set CHROMIUM_PATH).');
-  return undefined;
+  if (found === undefined) lacking('tests of reports in a browser', 'apt-get install chromium, or set CHROMIUM_PATH');
+  return found;
 }
 
 export function launchBrowser(executablePath: string): Promise<Browser> {

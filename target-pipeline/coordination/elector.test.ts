@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest';
+import { cases } from '../../tests/test-support/cases.ts';
 import { seededRandom } from '../runtime/virtual/random.ts';
 import type { CallPlan } from '../runtime/virtual.ts';
 import { type Cluster, type ClusterOptions, startCluster } from '../test-support/cluster.ts';
@@ -100,7 +101,7 @@ describe('lease timing', () => {
 
 describe('an election', () => {
   it('has one winner, which leads only after a quorum has stored its token', async () => {
-    for (let seed = 1; seed <= 20; seed += 1) {
+    for (const seed of cases(20)) {
       const run = await startCandidates(names, { seed });
       const { world } = run.cluster;
       await run.waitForLeader();
@@ -115,7 +116,7 @@ describe('an election', () => {
     timeout: 120_000,
   }, async () => {
     let terms = 0;
-    for (let seed = 1; seed <= 40; seed += 1) {
+    for (const seed of cases(40)) {
       const run = await startCandidates(names, { seed, syncMs: 1 });
       const { cluster } = run;
       const { world } = cluster;
@@ -171,7 +172,7 @@ describe('an election', () => {
       for (const { fencedReplicas } of run.terms) expect(fencedReplicas).toBeGreaterThanOrEqual(2);
       terms += run.terms.length;
     }
-    expect(terms).toBeGreaterThan(100);
+    expect(terms / cases(40).length).toBeGreaterThan(2.5);
   });
 
   it('takes over a lease only after it has seen no renewal for longer than the lease', async () => {

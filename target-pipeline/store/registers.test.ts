@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest';
+import { cases } from '../../tests/test-support/cases.ts';
 import { bugs } from '../bugs/index.ts';
 import { components } from '../components.ts';
 import { defined } from '../runtime/defined.ts';
@@ -168,7 +169,7 @@ describe('quorum registers with lost, late and duplicated messages and crashing 
     { timeout: 120_000 },
     async ({ replicas, read, write, seeds }) => {
       const outcomes = new Map<string, number>();
-      for (let seed = 1; seed <= seeds; seed += 1) {
+      for (const seed of cases(seeds)) {
         const run = await runListClients({ seed, replicas, quorum: { read, write } });
         expect(run.violations, `seed ${seed}`).toEqual([]);
         for (const [label, count] of Object.entries(run.outcomes)) outcomes.set(label, (outcomes.get(label) ?? 0) + count);
@@ -199,7 +200,7 @@ describe('quorum registers with lost, late and duplicated messages and crashing 
   });
 
   it('lose and refuse nothing if there are no faults', async () => {
-    for (let seed = 1; seed <= 10; seed += 1) {
+    for (const seed of cases(10)) {
       const { violations, outcomes } = await runListClients({ seed, withoutFaults: true });
       expect(violations).toEqual([]);
       expect(Object.keys(outcomes).sort()).toEqual(['append done', 'append kept', 'read done']);

@@ -1,4 +1,5 @@
 /** The programs of PostgreSQL, which Debian keeps outside of PATH, and servers that end with their test. */
+
 import { execFile, execFileSync, spawn } from 'node:child_process';
 import { existsSync, mkdtempSync, readdirSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -7,19 +8,18 @@ import { promisify } from 'node:util';
 import { onTestFinished } from 'vitest';
 import { freePorts } from '../../core/util/ports.ts';
 import { eventually } from '../../drivers/test-support/index.ts';
+import { lacking } from './needs.ts';
 
 const run = promisify(execFile);
 
 const packages = '/usr/lib/postgresql';
 
-/** The folder of `postgres` and `initdb`, or `undefined` after saying that it isn't there. With `CI_REQUIRE_ALL=1` that is an error. */
+/** The folder of `postgres` and `initdb`, if tests can start them. */
 export function findPostgresql(): string | undefined {
   const versions = existsSync(packages) ? readdirSync(packages).map((version) => `${packages}/${version}/bin`) : [];
   const found = versions.find((directory) => existsSync(`${directory}/postgres`));
   if (found !== undefined && isRoot()) return found;
-  const reason = found === undefined ? 'there is no PostgreSQL' : 'only root can start it as its own user';
-  if (process.env['CI_REQUIRE_ALL'] === '1') throw new Error(`CI_REQUIRE_ALL=1, but ${reason}`);
-  console.warn(`PostgreSQL as a node is not tested: ${reason}`);
+  lacking('tests with PostgreSQL', 'apt-get install postgresql, and run them as root, which can start it as its own user');
   return undefined;
 }
 

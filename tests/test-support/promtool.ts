@@ -1,13 +1,15 @@
 /** Evaluates the alert rules by Prometheus's own tool, on signals that a run recorded or a test wrote down. */
+
 import { execFileSync, spawnSync } from 'node:child_process';
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import type { SignalSample } from '../../core/evidence/index.ts';
+import { hasProgram } from './needs.ts';
 
 export const rulesPath = path.resolve(import.meta.dirname, '../../docker/alerts.yml');
 
-export const promtoolIsHere = spawnSync('promtool', ['--version']).error === undefined;
+export const hasPromtool = (): boolean => hasProgram('promtool', 'prometheus');
 
 export interface Series {
   /** As in PromQL: `up{node="order-1"}`. */

@@ -1,5 +1,6 @@
 /** A Redis server that ends with its test. */
-import { execFile, execFileSync, spawn } from 'node:child_process';
+
+import { execFile, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -7,18 +8,9 @@ import path from 'node:path';
 import { promisify } from 'node:util';
 import { onTestFinished } from 'vitest';
 import { eventually } from '../../drivers/test-support/index.ts';
+import { hasProgram } from './needs.ts';
 
-/** Is there a `redis-server`? Says so if not. With `CI_REQUIRE_ALL=1` that is an error. */
-export function hasRedis(): boolean {
-  try {
-    execFileSync('redis-server', ['--version'], { stdio: 'ignore' });
-    return true;
-  } catch {
-    if (process.env['CI_REQUIRE_ALL'] === '1') throw new Error('CI_REQUIRE_ALL=1, but there is no redis-server');
-    console.warn('Links to Redis are not tested: there is no redis-server');
-    return false;
-  }
-}
+export const hasRedis = (): boolean => hasProgram('redis-server');
 
 export async function serveRedis(port: number, ...options: readonly string[]): Promise<void> {
   const directory = mkdtempSync(path.join(tmpdir(), 'seamproof-redis-'));

@@ -1,8 +1,10 @@
 /** Real sshd hosts for whole runs; each with its own network, process table and home directory. */
+
 import { type ChildProcess, execFileSync, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import path from 'node:path';
+import { lacking } from './needs.ts';
 
 const script = path.resolve(import.meta.dirname, '../../scripts/ssh-hosts.mjs');
 
@@ -14,12 +16,11 @@ export interface SshHosts {
   stop(): Promise<void>;
 }
 
-/** Why there can be no such hosts here; `undefined` where there can. */
-export function whyNoSshHosts(): string | undefined {
-  if (process.platform !== 'linux' || process.getuid?.() !== 0) return 'needs Linux and root, for network namespaces';
-  const missing = ['/usr/sbin/sshd', '/usr/bin/ssh-keygen', '/usr/bin/unshare', '/bin/csh'].filter((file) => !existsSync(file));
-  if (missing.length > 0) return `${missing.join(', ')} missing: node scripts/install-sshd.mjs`;
-  return undefined;
+export function hasSshHosts(): boolean {
+  const tests = 'tests of --driver ssh';
+  if (process.platform !== 'linux' || process.getuid?.() !== 0) return lacking(tests, 'run them as root on Linux, for network namespaces');
+  const programs = ['/usr/sbin/sshd', '/usr/bin/ssh-keygen', '/usr/bin/unshare', '/bin/csh'];
+  return programs.every((file) => existsSync(file)) || lacking(tests, 'node scripts/install-sshd.mjs');
 }
 
 export async function startSshHosts(directory: string, count: number): Promise<SshHosts> {

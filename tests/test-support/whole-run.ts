@@ -6,6 +6,8 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import type { TrafficRecord } from '../../core/evidence/index.ts';
 import type { CheckResult, Operation, Verdict } from '../../core/history/index.ts';
+import { systemProcessTable } from '../../drivers/process-table.ts';
+import { note } from './notes.ts';
 
 const root = path.resolve(import.meta.dirname, '../..');
 const main = path.join(root, 'dist/harness/cli/main.js');
@@ -115,6 +117,33 @@ export async function killWithGuardian(directory: string, { child, finished }: R
 
 export function runHarness(directory: string, line: string, environment: Readonly<Record<string, string>> = {}): Promise<FinishedRun> {
   return startHarness(directory, line, environment).finished;
+}
+
+/**
+ * Runs a line that should end with `expected`. On a starved machine, a run that should be valid is rightly unknown, and says that the harness
+ * stalled. Such a run is repeated once, and the summary counts it. Nothing else is ever repeated.
+ */
+export async function runExpecting(expected: string, directory: string, line: string): Promise<FinishedRun> {
+  const run = await runHarness(directory, line);
+  if (expected !== 'valid' || run.code !== 2 || !`${run.stdout}${run.stderr}`.includes('the harness itself was stalled')) return run;
+  note('Repeated', `because the harness stalled: harness ${line}`);
+  return runHarness(directory, line);
+}
+
+const store = `--target ${path.join(import.meta.dirname, 'store-on-hosts-target.ts')} --workload registers`;
+
+/** Flags for a store of three nodes that needs only Node.js. It starts much faster than the reference pipeline's ten. */
+export const threeNodes = {
+  idle: `${store} --nemesis none --rate 5`,
+  /** Pauses a node early, and for most of the run. */
+  pausing: `${store} --nemesis pause:durationMs=20000 --rate 20 --time 30 --seed 53`,
+} as const;
+
+/** The living processes of a run's nodes, and its guardian. */
+export async function processesOf(runDirectory: string): Promise<readonly number[]> {
+  const { runId, guardian } = beginningOf(runDirectory);
+  const living = (await systemProcessTable().all()).filter(({ state }) => state !== 'dead');
+  return living.filter((view) => view.belongsTo(runId) || view.pid === guardian.pid).map(({ pid }) => pid);
 }
 
 /** Processes of nodes whose run lies below `directory`; empty when nothing was left behind. */

@@ -1,13 +1,14 @@
 /** Histories as people, other recorders and spreadsheets write them, each with its right verdict. They are not part of this project. */
-import { closeSync, existsSync, openSync, readFileSync } from 'node:fs';
+
+import { closeSync, openSync, readFileSync } from 'node:fs';
 import path from 'node:path';
 import { describe, expect, it } from 'vitest';
+import { hasSharedData, sharedData } from '../test-support/needs.ts';
 import { startHarness } from '../test-support/whole-run.ts';
 
-const cases = path.resolve(process.env['SEAMPROOF_CASES'] ?? path.resolve(import.meta.dirname, '../../../shared/cases'), 'check');
+const cases = path.resolve(sharedData.cases, 'check');
 const index = path.join(cases, 'INDEX.tsv');
-const present = existsSync(index);
-const required = process.env['CI'] === 'true' || process.env['CI_REQUIRE_ALL'] === '1';
+const present = hasSharedData('cases', 'check/INDEX.tsv');
 const exitCodes: Readonly<Record<string, number>> = { valid: 0, invalid: 1, unknown: 2, refused: 64 };
 
 interface Case {
@@ -35,11 +36,6 @@ function names(output: string, wanted: string): boolean {
     const found = (isUnwanted ? part.slice(1) : part).split('|').some((word) => text.includes(word.toLowerCase()));
     return found !== isUnwanted;
   });
-}
-
-if (!present) {
-  console.log(`SKIPPED: the awkward histories are not at ${cases}; set SEAMPROOF_CASES to the folder that holds \`check/\`.`);
-  it.runIf(required)('the awkward histories are present in CI', () => expect(present).toBe(true));
 }
 
 describe.runIf(present)('harness check is right about', () => {

@@ -1,13 +1,15 @@
 /** Runs the built command `harness check` on history files. Some are real histories with known verdicts. */
+
 import { execFileSync } from 'node:child_process';
-import { appendFileSync, copyFileSync, existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { appendFileSync, copyFileSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import { hasSharedData, sharedData } from '../test-support/needs.ts';
 import { type FinishedRun, runHarness, startHarness, temporaryDirectory } from '../test-support/whole-run.ts';
 
 const root = path.resolve(import.meta.dirname, '../..');
-const corpora = process.env['SEAMPROOF_CORPORA'] ?? path.resolve(root, '../shared/corpora');
-const present = existsSync(path.join(corpora, 'etcd/verdicts.json'));
+const corpora = sharedData.corpora;
+const present = hasSharedData('corpora', 'etcd/verdicts.json');
 
 let directory: ReturnType<typeof temporaryDirectory>;
 beforeEach(() => {
@@ -301,13 +303,6 @@ describe('the library', () => {
     expect(outcomes).toEqual([4, 2, 1]);
   });
 });
-
-if (!present) {
-  console.log(`SKIPPED: the corpora of real histories are not at ${corpora}; set SEAMPROOF_CORPORA to where they are.`);
-  it.runIf(process.env['CI_REQUIRE_ALL'] === '1')('the corpora of real histories are there, since this run requires everything', () => {
-    expect(present).toBe(true);
-  });
-}
 
 describe.runIf(present)('real histories', () => {
   it.each([
