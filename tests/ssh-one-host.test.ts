@@ -33,19 +33,21 @@ function setLoginShell(shell: string): void {
 }
 
 describe.runIf(possible).each([
-  { shell: '/bin/bash', file: '.bashrc', text: 'echo "{}"; echo Welcome >&2; printf "no line feed"\n' },
-  { shell: '/bin/csh', file: '.cshrc', text: 'echo "{}"\necho -n "no line feed"\n' },
-])('a run on a single host whose login shell is $shell', ({ shell, file, text }) => {
+  // The reference pipeline has ten nodes, and ten is sshd's default limit of sessions.
+  { shell: '/bin/bash', file: '.bashrc', text: 'echo "{}"; echo Welcome >&2; printf "no line feed"\n', target: '--rate 10' },
+  { shell: '/bin/csh', file: '.cshrc', text: 'echo "{}"\necho -n "no line feed"\n', target: threeNodes.idle },
+])('a run on a single host whose login shell is $shell', ({ shell, file, text, target }) => {
   beforeAll(() => {
     setLoginShell(shell);
     writeFileSync(path.join(host().home, file), text);
   });
 
   it('comes to a verdict, fetches the logs of all nodes, and leaves nothing', async () => {
-    const run = await runHarness(directory.path, `test ${lab?.flags} ${threeNodes.idle} --time 2 --seed 1 --json`);
+    const run = await runHarness(directory.path, `test ${lab?.flags} ${target} --time 2 --seed 1 --json`);
     // On a busy machine the run may be too short, which makes the verdict unknown.
     expect([0, 2], run.stderr).toContain(run.code);
-    expect(readFileSync(path.join(run.report().runDirectory, 'logs/store-1.log'), 'utf8')).toMatch(/./);
+    const log = target === threeNodes.idle ? 'logs/store-1.log' : 'logs/replica-1.log';
+    expect(readFileSync(path.join(run.report().runDirectory, log), 'utf8')).toMatch(/./);
     expect([...runsOn(host()), ...oursOn(host())]).toEqual([]);
   });
 

@@ -18,4 +18,4 @@ createServer(async (request, response) => {
   // It may have been carried out, or not.
   const [status, text] = await answerTo(request, Buffer.concat(parts).toString()).catch(() => [502, '{}']);
   response.writeHead(status, { 'Content-Type': 'application/json' }).end(text);
-}).listen(Number(PORT), HOST);
+}).listen(Number(PORT), HOST, () => console.log(`listening on port ${PORT}`));
