@@ -3,12 +3,12 @@ import path from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { readTransactions } from '../../core/formats/transactions/index.ts';
 import { hasSharedData, sharedData } from '../../tests/test-support/needs.ts';
+import { limits } from '../linearizable/test-support/budgets.ts';
 import { checkIsolation } from './check.ts';
 import type { Level } from './levels.ts';
 
 const corpora = path.join(sharedData.corpora, 'transactions');
 const present = hasSharedData('corpora', 'transactions/elle/verdicts.json');
-const limits = { timeMs: 60_000, memoryBytes: 1e9 };
 
 interface Expected {
   readonly model: string;

@@ -6,10 +6,10 @@ import { hasSharedData, sharedData } from '../../tests/test-support/needs.ts';
 import { type Model, modelNamed, models } from '../models/index.ts';
 import { checkLinearizable } from './index.ts';
 import type { LinearizabilityOptions } from './result.ts';
+import { limits } from './test-support/budgets.ts';
 
 const corpora = sharedData.corpora;
 const present = hasSharedData('corpora', 'etcd/verdicts.json');
-const limits = { timeMs: 60_000, memoryBytes: 1e9 };
 
 function verdicts<T>(folder: string): Readonly<Record<string, T>> {
   return JSON.parse(readFileSync(path.join(corpora, folder, 'verdicts.json'), 'utf8'));

@@ -12,6 +12,7 @@ import { expectOften } from './test-support/often.ts';
 import { oracle } from './test-support/oracle.ts';
 import { randomFrom, randomHistory, type Vocabulary } from './test-support/random-history.ts';
 import { vocabularies } from './test-support/vocabularies.ts';
+import { sequential } from './test-support/write-history.ts';
 
 /** All lists of up to three of these values. */
 const lists = (values: readonly unknown[]): unknown[][] =>
@@ -81,6 +82,18 @@ describe('monitors of distinct values', () => {
   const stack = models.stack as Model<unknown>;
   const set = models.set as Model<unknown>;
   const appendLog = models['append-log'] as Model<unknown>;
+
+  // A wrong result in a random history rarely leaves all counts right.
+  it.each([
+    ['queue', queue, 'enqueue', 'dequeue', [2, 1]],
+    ['stack', stack, 'push', 'pop', [1, 2]],
+  ] as const)(
+    'of a %s find two values that came out in the wrong order, one right after the other',
+    (_, model, put, take, [first, second]) => {
+      const history = sequential([put, 1], [put, 2], [take, null, first], [take, null, second]);
+      expect(checkCounted(history, { model, limits }).verdict).toBe('invalid');
+    },
+  );
 
   it('of several registers find no conflict in a history that has a linearization', () => {
     const model = models['multi-register'] as Model<unknown>;

@@ -184,7 +184,8 @@ describe('on random histories', () => {
     const vocabulary = vocabularies[name];
     let invalid = 0;
     // With seed 777,123,530, the core of a multi-register is not proved minimal.
-    const seeds = [777_123_530, ...cases(800)];
+    // With 424,242,921, that of a queue is minimal only because an open dequeue has no result yet.
+    const seeds = [777_123_530, 424_242_921, ...cases(800)];
     for (const seed of seeds) {
       const random = randomFrom(seed);
       const operations = randomHistory(model, vocabulary, random, { calls: 2 + random.below(6), processes: 1 + random.below(3) });
@@ -197,9 +198,13 @@ describe('on random histories', () => {
       if (realTimeOrder(operations).exact) expect(isVerified, `seed ${seed}`).toBe(true);
       expect(result.minimalSubHistory, `seed ${seed}`).toContain(result.firstImpossible?.completion);
       expect(coreIsLinearizable(operations, model, vocabulary.initial, core), `seed ${seed}`).toBe(false);
+      // A counterexample uses no result that came after the impossible completion.
+      const inOrder = [...realTimeOrder(operations).positions];
+      const later = new Set(inOrder.slice(inOrder.indexOf(result.firstImpossible?.completion as number) + 1));
+      const known = operations.map((one): Operation => (one.type === 'ok' && later.has(one.index) ? { ...one, type: 'info' } : one));
       for (const left of isVerified ? core : []) {
         const rest = core.filter((call) => call !== left);
-        expect(coreIsLinearizable(operations, model, vocabulary.initial, rest), `seed ${seed} without ${left.description}`).toBe(true);
+        expect(coreIsLinearizable(known, model, vocabulary.initial, rest), `seed ${seed} without ${left.description}`).toBe(true);
       }
     }
     expectOften(invalid, seeds.length / 40);
