@@ -30,7 +30,8 @@ export function stackCallsOf(prepared: PartitionedHistory): CollectionCalls {
 
 export function* randomStacks(seeds: readonly number[]): Generator<RandomStack> {
   // With seed 25,900, a pop has to make room for another one before a third, which does the same and was invoked later, can.
-  for (const seed of [25_900, ...seeds]) {
+  // With seed 965, only the invocation of a pop that removes a value above another shows the conflict.
+  for (const seed of [25_900, 965, ...seeds]) {
     const random = randomFrom(seed);
     const values = [0, 1, 2].slice(0, 1 + (seed % 3));
     const vocabulary = {
