@@ -44,6 +44,10 @@ export interface HistoryReading {
   readonly lacksOperation?: true;
   /** Facts that affect the verdict: an incomplete last line that was omitted, or times that were not used. */
   readonly warnings: readonly string[];
+  /** Those warnings that say what the reader took a field or a word to mean. */
+  readonly inferred?: readonly string[];
+  /** A function of the user made the operations, so their values are meant literally. */
+  readonly isMapped?: true;
 }
 
 type OtherReading = Pick<HistoryReading, 'operations' | 'lines' | 'byTimes' | 'openDrainLine' | 'drainLines'>;
@@ -124,7 +128,7 @@ class HistoryReader {
     const arranged = (operations: readonly Operation[]): OrderedHistory =>
       arrange(this.#builder, entries.clientsOfWholes, entries.indexesOfWholes, operations, drains);
     const { warnings, byTimes, ...recorded } = arranged(this.#builder.operations);
-    const { otherEndings } = this.#remarks;
+    const { otherEndings, notes: inferred } = this.#remarks;
     return {
       format,
       ...recorded,
@@ -132,7 +136,8 @@ class HistoryReader {
       ...(byTimes === undefined ? {} : { byTimes }),
       ...(otherEndings.length === 0 ? {} : { guesses: guessesOf(otherEndings, this.#builder.operations, arranged) }),
       ...(this.#tornLine === undefined ? {} : { tornLine: this.#tornLine }),
-      warnings: [...this.#warnings, ...this.#remarks.notes, ...warnings],
+      ...(inferred.length === 0 ? {} : { inferred }),
+      warnings: [...this.#warnings, ...inferred, ...warnings],
     };
   }
 

@@ -147,7 +147,7 @@ function ednValue(cell: string): unknown {
 }
 
 /** Splits rows into cells. A cell in quotes may contain the delimiter, line ends, and quotes that are doubled. */
-class RowSplitter {
+export class RowSplitter {
   readonly #delimiter: string;
   #cells: string[] = [];
   /** The text so far of a quoted cell that goes on on the next line. */

@@ -1,5 +1,5 @@
 /** Verdicts on histories whose end is missing. */
-import type { CheckDone } from './protocol.ts';
+import type { ModelCheck } from './protocol.ts';
 
 const note = 'This run was cut off, or is still going. Its history may lack the end.';
 
@@ -9,11 +9,11 @@ export function withTornLine<Result extends { readonly summary: string }>(result
 }
 
 /** For the history of a run that never finished. What is missing could still show a violation, so such a history is never valid. */
-export function withoutEnd(done: CheckDone): CheckDone {
-  const { result } = done;
-  const warnings = [note, ...done.warnings];
+export function withoutEnd(check: ModelCheck): ModelCheck {
+  const { result } = check;
+  const notes = [note, ...check.notes];
   // No later record can explain a violation, because the history is complete up to its last line.
-  if (result.verdict !== 'valid') return { ...done, warnings };
+  if (result.verdict !== 'valid') return { ...check, notes };
   const message = `Undecided: the run was cut off. What it recorded is linearizable (${result.examined.constraining} completed operations).`;
-  return { ...done, warnings, result: { ...result, verdict: 'unknown', summary: message, reason: { kind: 'vacuous', message } } };
+  return { ...check, notes, result: { ...result, verdict: 'unknown', summary: message, reason: { kind: 'vacuous', message } } };
 }

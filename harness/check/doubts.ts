@@ -7,6 +7,10 @@ import type { CheckSettings } from './settings.ts';
 export const mayHaveDoubts = (reading: HistoryReading, settings: CheckSettings): boolean =>
   reading.lacksOperation === true || mayBeDrained(reading, settings);
 
+export function undecided({ examined }: LinearizabilityResult, message: string): LinearizabilityResult {
+  return { verdict: 'unknown', summary: message, examined, reason: { kind: 'vacuous', message } };
+}
+
 /** `operations`: those that were judged. */
 export function unlessInDoubt(
   result: LinearizabilityResult,
@@ -15,16 +19,13 @@ export function unlessInDoubt(
   settings: CheckSettings,
 ): LinearizabilityResult {
   if (result.verdict !== 'invalid') return result;
-  const undecided = (why: string): LinearizabilityResult => {
-    const message = `Undecided: ${why}.`;
-    return { verdict: 'unknown', summary: message, examined: result.examined, reason: { kind: 'vacuous', message } };
-  };
   if (mayBeDrained(reading, settings))
     return undecided(
-      `the drain on line ${reading.openDrainLine ?? '?'} has no known outcome, and may have taken values that --initial names`,
+      result,
+      `Undecided: the drain on line ${reading.openDrainLine ?? '?'} has no known outcome, and may have taken values that --initial names.`,
     );
   if (reading.lacksOperation === true && returnsUnwritten(result, operations))
-    return undecided('a result has a value that no other line wrote, and that line may have written it');
+    return undecided(result, 'Undecided: a result has a value that no other line wrote, and that line may have written it.');
   return result;
 }
 

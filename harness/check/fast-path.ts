@@ -5,10 +5,10 @@
 import { type LinearizabilityResult, linearizeColumns } from '../../checkers/index.ts';
 import { type EventColumns, fastPathOrder, INVOKE, NULL, OK, OTHER } from '../../core/formats/fast/columns/index.ts';
 import { modelFor } from './model-for.ts';
-import type { CheckDone } from './protocol.ts';
+import type { ModelCheck } from './protocol.ts';
 import type { CheckSettings } from './settings.ts';
 
-export type JudgedColumns = Pick<CheckDone, 'order' | 'nilReads'> & { readonly result: LinearizabilityResult };
+export type JudgedColumns = Pick<ModelCheck, 'order' | 'nilReads'> & { readonly result: LinearizabilityResult };
 
 /** `undefined`: the operations have to be judged. */
 export function judgeColumns(columns: EventColumns, settings: CheckSettings): JudgedColumns | undefined {

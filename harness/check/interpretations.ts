@@ -1,34 +1,91 @@
-/** Judges a history under each of its readings, if the reader had to guess what some results or flags mean. */
-import { type Guess, HistoryFormatError, type HistoryReading } from '../../core/formats/index.ts';
+/**
+ * A file can have several interpretations: the reader guessed what some results mean, or its lines and its times give
+ * different orders. Any of them may be what happened, so a verdict has to hold under all.
+ */
+import { type EventList, type Guess, HistoryFormatError, type HistoryReading } from '../../core/formats/index.ts';
 import type { Verdict } from '../../core/history/index.ts';
-import type { CheckSettings } from './settings.ts';
+import { namingMap } from './map-note.ts';
+import type { CheckSettings, GivenOrder } from './settings.ts';
 
-export interface ReadingVerdict {
+export interface Finding {
   readonly verdict: Verdict;
-  /** The check reached a limit. That says nothing about the guesses. */
+  /** The check reached a limit, which says nothing about the interpretation. */
   readonly isCutShort?: boolean;
-  /** The file is no proper history in this reading. */
+  /** The file is no history in this interpretation. */
   readonly isMalformed?: boolean;
   /** The line of the impossible result. */
   readonly line?: number | undefined;
 }
 
-/** `doubt`: the readings differ, so the verdict is unknown. It says why. */
-export async function judgeReadings<J extends ReadingVerdict>(
-  reading: HistoryReading,
-  judge: (reading: HistoryReading) => Promise<J>,
-): Promise<{ readonly judged: J; readonly doubt?: string }> {
-  const judged = await judge(reading);
-  const { guesses } = reading;
-  // Without its guessed operations, a history may have nothing to judge. So `unknown` may depend on a guess, too.
-  if (guesses === undefined || judged.isCutShort === true || judged.isMalformed === true) return { judged };
-  for (const other of [guesses.atFaceValue, judged.verdict === 'invalid' ? guesses.cautious : undefined]) {
-    const again = other && (await judge(readAs(reading, other)).catch(unlessMalformed));
-    if (again === undefined || again.isMalformed === true || again.verdict === judged.verdict) continue;
-    if (again.isCutShort === true) return { judged: again };
-    return { judged, doubt: doubtWords(guesses.completions, judged.line ?? again.line) };
+/** How to read the outcomes of one kind of check, and how to make one `unknown`. */
+export interface Outcomes<Outcome> {
+  findingOf(outcome: Outcome): Finding;
+  undecided(outcome: Outcome, why: string): Outcome;
+}
+
+export interface Interpretation<Outcome> {
+  /** `undefined`: the recorder can't have meant this. */
+  check(): Promise<Outcome | undefined>;
+  /** Says why the verdict is unknown if it differs here. `undefined`: this outcome is unknown, and says why itself. */
+  doubt(finding: Finding): string | undefined;
+}
+
+/** Returns `first` only if all other interpretations have its verdict. Otherwise the verdict is unknown. */
+export async function underEvery<Outcome>(
+  outcomes: Outcomes<Outcome>,
+  first: Outcome,
+  listOthers: (first: Finding) => readonly Interpretation<Outcome>[],
+): Promise<Outcome> {
+  const found = outcomes.findingOf(first);
+  if (found.isCutShort === true || found.isMalformed === true) return first;
+  for (const interpretation of listOthers(found)) {
+    const other = await interpretation.check();
+    if (other === undefined) continue;
+    const finding = outcomes.findingOf(other);
+    if (finding.verdict === found.verdict) continue;
+    const why = finding.isCutShort === true ? undefined : interpretation.doubt(finding);
+    return why === undefined ? other : outcomes.undecided(first, why);
   }
-  return { judged };
+  return first;
+}
+
+/** Checks each order of each reading of the guesses. `check` gets the operations, and the reading that has them. */
+export async function checkInterpretations<Outcome>(
+  reading: HistoryReading,
+  order: GivenOrder | undefined,
+  outcomes: Outcomes<Outcome>,
+  check: (events: EventList, reading: HistoryReading) => Promise<Outcome>,
+): Promise<Outcome> {
+  const checkOrders = async (one: HistoryReading): Promise<Outcome> => {
+    const { byTimes } = one;
+    if (byTimes === undefined || order === 'recorded') return check(one, one);
+    if (order === 'times') return check(byTimes, one);
+    return underEvery(outcomes, await check(one, one), ({ verdict: recorded }) => {
+      const doubt = ({ verdict }: Finding): string | undefined => (verdict === 'unknown' ? undefined : orderDoubt(one, recorded, verdict));
+      return recorded === 'unknown' ? [] : [{ check: () => check(byTimes, one), doubt }];
+    });
+  };
+  // The recorder can't have meant a reading in which the file is no history.
+  const unlessMalformed = async (other: Partial<HistoryReading>): Promise<Outcome | undefined> => {
+    try {
+      const outcome = await checkOrders(readAs(reading, other));
+      return outcomes.findingOf(outcome).isMalformed === true ? undefined : outcome;
+    } catch (error) {
+      if (error instanceof HistoryFormatError) return undefined;
+      throw error;
+    }
+  };
+  const { guesses } = reading;
+  if (guesses === undefined) return checkOrders(reading);
+  // Without its guessed operations, a history may have nothing to judge. So `unknown` may depend on a guess, too.
+  return underEvery(outcomes, await checkOrders(reading), (first) =>
+    [guesses.atFaceValue, first.verdict === 'invalid' ? guesses.cautious : undefined]
+      .filter((other) => other !== undefined)
+      .map((other) => ({
+        check: () => unlessMalformed(other),
+        doubt: ({ line }) => namingMap(guessDoubt(guesses.completions, first.line ?? line), reading),
+      })),
+  );
 }
 
 /** A drain that is open in one reading may have ended in another. */
@@ -36,14 +93,17 @@ function readAs({ guesses: _, openDrainLine: __, ...common }: HistoryReading, ot
   return { ...common, ...other, warnings: common.warnings };
 }
 
-/** The recorder can't have meant a reading in which the file is no history. */
-function unlessMalformed(error: unknown): undefined {
-  if (error instanceof HistoryFormatError) return undefined;
-  throw error;
+function orderDoubt({ order, byTimes }: HistoryReading, recorded: Verdict, timed: Verdict): string {
+  const by = order === 'index' ? 'index' : 'order of the lines';
+  const areEqual = byTimes?.operations[0]?.time === byTimes?.operations.at(-1)?.time;
+  return (
+    `Undecided: ${areEqual ? 'all times are equal' : 'times go backwards'}, and the history is ${recorded} by the ${by}, ` +
+    `but ${timed} by the times. Choose with --order recorded or --order times.`
+  );
 }
 
 /** Names the last guess before the impossible result, because that one most likely caused it. */
-function doubtWords(guesses: readonly Guess[], impossibleLine = 0): string {
+function guessDoubt(guesses: readonly Guess[], impossibleLine = 0): string {
   const { line, f, sign, found, isAboutResult, isAboutMissingKey } =
     guesses.findLast((guess) => guess.line <= impossibleLine) ?? (guesses[0] as Guess);
   if (isAboutResult)

@@ -10,9 +10,9 @@ import {
 import { type EventList, type HistoryReading, splitIndependent } from '../../core/formats/index.ts';
 import { NEMESIS, type Operation } from '../../core/history/index.ts';
 import { defined } from '../../core/util/defined.ts';
-import { judgeOrders } from './both-orders.ts';
-import { mayHaveDoubts, unlessInDoubt } from './doubts.ts';
-import { judgeReadings, type ReadingVerdict, withKnownValues } from './interpretations.ts';
+import { mayHaveDoubts, undecided, unlessInDoubt } from './doubts.ts';
+import { checkInterpretations, type Outcomes, withKnownValues } from './interpretations.ts';
+import { namingMap } from './map-note.ts';
 import { modelFor } from './model-for.ts';
 import { normaliseRemovals } from './normalise/empty-words.ts';
 import { normaliseFunctions } from './normalise/function-names.ts';
@@ -21,6 +21,7 @@ import { emptyWhereMissing } from './normalise/missing-objects.ts';
 import { type Normalised, normaliseReads, unwrappedReads } from './normalise/read-values.ts';
 import { normaliseVersions } from './normalise/versions.ts';
 import type { CheckSettings, Partitioning } from './settings.ts';
+import { countdown } from './time-left.ts';
 
 export interface ModelOutcome {
   /** The operations that were judged, and how they differ from the recorded ones. */
@@ -43,62 +44,55 @@ export interface Judging {
 
 export async function judgeHistory(judging: Judging, settings: CheckSettings, evidence: 'full' | 'none' = 'full'): Promise<ModelOutcome> {
   const reading = withKnownValues(judging.reading, settings);
-  if (reading.guesses === undefined) return judgeReading({ ...judging, reading }, settings, evidence);
-  const deadline = performance.now() + settings.timeMs;
-  const inTime = (): CheckSettings => ({ ...settings, timeMs: Math.max(1, Math.round(deadline - performance.now())) });
-  // A violation in one reading decides nothing. The verdicts come first, and the explanation gets the time that is left.
-  const { onViolation: _, ...silent } = judging;
-  const { judged, doubt } = await judgeReadings(reading, async (one) => {
-    const found = await judgeReading({ ...silent, reading: one }, inTime(), 'none');
-    return { found, ...verdictOf(found) };
-  });
-  const { events, result } = judged.found;
-  if (doubt !== undefined)
-    return {
-      events,
-      result: { verdict: 'unknown', summary: doubt, examined: result.examined, reason: { kind: 'vacuous', message: doubt } },
-    };
-  if (result.verdict !== 'invalid' || evidence === 'none') return judged.found;
-  judging.onViolation?.(judged.found);
-  const explained = await judgeReading(silent, inTime(), evidence);
-  return explained.result.verdict === 'invalid' ? explained : judged.found;
+  const leftMs = countdown(settings.timeMs);
+  const check = (one: HistoryReading, how: Judging, wanted: 'full' | 'none'): Promise<ModelOutcome> =>
+    checkInterpretations(one, settings.order, modelOutcomes, (events, source) =>
+      checkOne({ ...how, reading: source }, events, { ...settings, timeMs: leftMs() }, wanted),
+    );
+  if (reading.guesses === undefined) return check(reading, judging, evidence);
+  // A violation in one reading decides nothing. The verdicts come first, and the counterexample gets the time that is left.
+  const { onViolation, ...silent } = judging;
+  const found = await check(reading, silent, 'none');
+  if (found.result.verdict !== 'invalid' || evidence === 'none') return found;
+  onViolation?.(found);
+  const { guesses: _, ...asGuessed } = reading;
+  const explained = await check(asGuessed, silent, evidence);
+  return explained.result.verdict === 'invalid' ? explained : found;
 }
 
-function verdictOf({ events: { operations, lines }, result: { verdict, reason, firstImpossible } }: ModelOutcome): ReadingVerdict {
-  return {
+const modelOutcomes: Outcomes<ModelOutcome> = {
+  findingOf: ({ events: { operations, lines }, result: { verdict, reason, firstImpossible } }) => ({
     verdict,
     isCutShort: reason?.kind === 'time-limit' || reason?.kind === 'memory-limit',
     isMalformed: reason?.kind === 'invalid-history',
     line: firstImpossible && lines[operations.findIndex(({ index }) => index === firstImpossible.completion)],
-  };
-}
+  }),
+  undecided: ({ events, result }, why) => ({ events, result: undecided(result, why) }),
+};
 
-function judgeReading(judging: Judging, settings: CheckSettings, evidence: 'full' | 'none'): Promise<ModelOutcome> {
+/** Normalises one interpretation, and checks it. */
+async function checkOne(judging: Judging, list: EventList, settings: CheckSettings, evidence: 'full' | 'none'): Promise<ModelOutcome> {
   const { reading, onBegin, onViolation } = judging;
+  const { workers, anyInitial, initialByKey } = settings;
+  const events = eventsFor(judging, settings, list);
+  onBegin?.(events.operations.length);
   // If the verdict has to hold under two orders, a violation under one of them decides nothing.
   const decidesAlone = (reading.byTimes === undefined || settings.order !== undefined) && !mayHaveDoubts(reading, settings);
-  return judgeOrders(reading, settings, async (list, timeMs) => {
-    const events = eventsFor(judging, settings, list);
-    onBegin?.(events.operations.length);
-    const options = optionsFor(settings, judging.isRun);
-    const { workers, anyInitial, initialByKey } = settings;
-    const check = {
-      ...options,
-      limits: { ...options.limits, timeMs },
-      evidence,
-      ...(decidesAlone && onViolation !== undefined
-        ? { onViolation: (result: LinearizabilityResult) => onViolation({ events, result }) }
-        : {}),
-      ...defined({ workers }),
-    };
-    if (anyInitial !== true && initialByKey === undefined) {
-      const result = await checkLinearizableInParallel(events.operations, check);
-      return { events, result: unlessInDoubt(result, events.operations, reading, settings) };
-    }
-    const initially = { any: anyInitial === true, ...defined({ byKey: initialByKey }) };
-    const { initialStates, ...result } = await checkFromInitialStates(events.operations, { ...check, initially });
-    return { events, result: unlessInDoubt(result, events.operations, reading, settings), initialStates };
-  });
+  const check = {
+    ...optionsFor(settings, judging.isRun),
+    evidence,
+    ...(decidesAlone && onViolation !== undefined
+      ? { onViolation: (result: LinearizabilityResult) => onViolation({ events, result }) }
+      : {}),
+    ...defined({ workers }),
+  };
+  if (anyInitial !== true && initialByKey === undefined) {
+    const result = await checkLinearizableInParallel(events.operations, check);
+    return { events, result: unlessInDoubt(result, events.operations, reading, settings) };
+  }
+  const initially = { any: anyInitial === true, ...defined({ byKey: initialByKey }) };
+  const { initialStates, ...result } = await checkFromInitialStates(events.operations, { ...check, initially });
+  return { events, result: unlessInDoubt(result, events.operations, reading, settings), initialStates };
 }
 
 export function optionsFor(
@@ -120,8 +114,11 @@ function eventsFor({ reading, partition, isRun, key }: Judging, settings: CheckS
   const model = modelFor(settings);
   const split: EventList = partition === 'tuple' ? splitIndependent({ ...reading, ...list }) : list;
   if (isRun) return selected(split, isKnownTo(model));
-  const named = normaliseFunctions(split.operations, model.functions);
-  const plain = normaliseValues(named, model.name, settings.initial);
+  const inferred =
+    reading.isMapped === true
+      ? { operations: split.operations, notes: [] }
+      : normaliseValues(normaliseFunctions(split.operations, model.functions), model.name, settings.initial);
+  const plain = { ...inferred, notes: inferred.notes.map((note) => namingMap(note, reading)) };
   const { operations, ...changes } = settings.nilReads === 'value' ? emptyWhereMissing(plain, model.name) : plain;
   const written = settings.writeAnswers === 'value' ? (otherValues(operations, model)[0]?.operations ?? operations) : operations;
   const events = { operations: written, lines: split.lines };

@@ -9,9 +9,10 @@ import { type Random, randomFrom, randomHistory } from '../../checkers/lineariza
 import { vocabularies } from '../../checkers/linearizable/test-support/vocabularies.ts';
 import { parseHistory } from '../../core/formats/index.ts';
 import type { Operation } from '../../core/history/index.ts';
+import { cases } from '../../tests/test-support/cases.ts';
 import { judgeHistory } from './model.ts';
 
-const histories = Number(process.env['ORACLE_HISTORIES'] ?? 2_000) / 10;
+const seeds = cases(200);
 
 type Fields = Partial<Record<keyof Operation | 'call' | 'return' | 'status' | 'result', unknown>>;
 
@@ -100,7 +101,7 @@ describe.each(Object.entries(recorders))('a file with %s', (recorder, { exact, w
     const model = models[name] as Model<unknown>;
     const vocabulary = vocabularies[name];
     const seen = { valid: 0, invalid: 0, unknown: 0 };
-    for (let seed = 1; seed <= histories; seed++) {
+    for (const seed of seeds) {
       const random = randomFrom(seed);
       const shape = { calls: 3 + random.below(5), processes: 1 + random.below(4), distinctTimes: true };
       const happened = randomHistory(model, vocabulary, random, shape).filter(({ key }) => key !== '__proto__');
@@ -123,7 +124,7 @@ describe.each(Object.entries(recorders))('a file with %s', (recorder, { exact, w
       if (result.verdict !== 'unknown') expect(result.verdict, label).toBe(expected);
       else if (exact) expect(result.summary, label).toMatch(/^Nothing to judge/);
     }
-    expect(seen.valid).toBeGreaterThan(histories / 10);
+    expect(seen.valid).toBeGreaterThan(seeds.length / 10);
     expect(seen.invalid).toBeGreaterThan(0);
   });
 });

@@ -1,5 +1,11 @@
 /** The settings of a check, as its worker thread gets them. */
-import type { ModelName } from '../../checkers/index.ts';
+import { type ModelName, models } from '../../checkers/index.ts';
+import type { HistoryFormat } from '../../core/formats/index.ts';
+import type { TransactionModel } from '../../core/history/transactions/table.ts';
+
+export const modelNames = Object.keys(models) as readonly ModelName[];
+export const transactionModels = ['list-append', 'rw-register'] as const satisfies readonly TransactionModel[];
+export const formats = ['jsonl', 'edn', 'jepsen-log'] as const satisfies readonly HistoryFormat[];
 
 export const orders = ['recorded', 'times'] as const;
 /** What decides the order of the operations where times go backwards: the index or the lines (`recorded`), or the times. */

@@ -1,46 +1,50 @@
+/**
+ * Runs the stages of a check in this thread: read, normalise, list the interpretations, check each, explain. The code
+ * of each kind of check loads only when it is needed, because a small history takes less time than loading does.
+ */
 import { type EventColumns, readColumns } from '../../core/formats/fast/columns/index.ts';
-import { HistoryFormatError } from '../../core/formats/index.ts';
 import { standardInput } from '../../core/history/text-file.ts';
 import { judgeColumns } from './fast-path.ts';
-import { type CheckRequest, reportEveryCharacters, type Send } from './protocol.ts';
+import { type Caller, type Check, type CheckRequest, type ModelCheck, reportEveryCharacters } from './protocol.ts';
+import { refusalOf } from './refusals.ts';
 import { afterReading } from './time-left.ts';
 
-/** Sends the result at the end, or what is wrong with the file. */
-export async function checkHistory(request: CheckRequest, send: Send): Promise<void> {
+/** Throws a `UsageError` if the file is no history. */
+export async function runStages(request: CheckRequest, caller: Caller): Promise<Check> {
+  const { task } = request;
   try {
-    await check(request, send);
+    switch (task.kind) {
+      case 'model':
+        return await checkWithModel(request, caller);
+      case 'checker':
+        return await (await import('./checker-stages.ts')).checkWithChecker(request, task, caller);
+      case 'transactions':
+        return await (await import('./transaction-stages.ts')).checkTransactions(request, task, caller);
+    }
   } catch (error) {
-    if (error instanceof HistoryFormatError)
-      send({ kind: 'malformed', line: error.line, message: error.message.replace(/^Line \d+: /, '') });
-    else if (error instanceof Error && 'code' in error && ('syscall' in error || String(error.code).startsWith('Z_')))
-      send({ kind: 'unreadable', message: error.message });
-    else throw error;
+    throw refusalOf(error, request.name) ?? error;
   }
 }
 
-async function check(request: CheckRequest, send: Send): Promise<void> {
-  const { settings } = request;
+async function checkWithModel(request: CheckRequest, caller: Caller): Promise<ModelCheck> {
   const startedAt = performance.now();
-  const columns = columnsOf(request, send);
-  const columnsMs = performance.now() - startedAt;
-  if (columns !== undefined && !request.onlyKnown) {
-    send({ kind: 'checking', operations: columns.length });
-    const judged = judgeColumns(columns, afterReading(settings, columnsMs));
-    const checkMs = performance.now() - startedAt - columnsMs;
-    if (judged !== undefined)
-      return send({ kind: 'done', format: 'jsonl', warnings: [], partition: 'key', ...judged, readMs: columnsMs, checkMs });
+  const columns = columnsOf(request, caller);
+  const readMs = performance.now() - startedAt;
+  if (columns !== undefined && request.run === undefined) {
+    caller.report({ kind: 'checking', operations: columns.length });
+    const judged = judgeColumns(columns, afterReading(request.settings, readMs));
+    const checkMs = performance.now() - startedAt - readMs;
+    if (judged !== undefined) return { kind: 'model', format: 'jsonl', notes: [], partition: 'key', ...judged, readMs, checkMs };
   }
-  // Small plain histories needn't wait for this code to load.
-  const { checkOperations } = await import('./model-stages.ts');
-  await checkOperations(request, send, columns, columnsMs);
+  return (await import('./model-stages.ts')).checkOperations(request, caller, columns, readMs);
 }
 
-function columnsOf({ file, format = 'jsonl' }: CheckRequest, send: Send): EventColumns | undefined {
-  if (format !== 'jsonl' || file === standardInput) return undefined;
+function columnsOf({ file, format = 'jsonl', isMapped }: CheckRequest, caller: Caller): EventColumns | undefined {
+  if (format !== 'jsonl' || file === standardInput || isMapped) return undefined;
   let reported = 0;
   return readColumns(file, (bytes) => {
     if (bytes - reported < reportEveryCharacters) return;
     reported = bytes;
-    send({ kind: 'reading', characters: bytes });
+    caller.report({ kind: 'reading', characters: bytes });
   });
 }

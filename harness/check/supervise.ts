@@ -1,19 +1,16 @@
-/** Runs the check and returns its result, in a worker thread if it takes long. Running out of memory or time gives the verdict unknown. */
+/** Runs a check in a worker thread, and keeps its time limit. Running out of time or memory gives the verdict unknown. */
 import { statSync } from 'node:fs';
 import { Worker } from 'node:worker_threads';
-import { modelNamed } from '../../checkers/index.ts';
 import { standardInput } from '../../core/history/text-file.ts';
-import { modelNames } from '../cli/check/options.ts';
-import { type CheckProgress, startProgress } from '../cli/check/progress.ts';
 import { UsageError } from '../config/index.ts';
-import type { CheckDone, CheckMessage, CheckRequest } from './protocol.ts';
-import { checkHistory } from './stages.ts';
+import type { Caller, Check, CheckRequest, FromWorker, ModelCheck } from './protocol.ts';
+import { runStages } from './stages.ts';
 import { freeReadingMs, longestDelayMs, stillReadingWords } from './time-left.ts';
 
-/** The search stops itself at its time limit, but its preparation doesn't. The thread is stopped this long after the limit. */
+/** A search stops itself at its time limit, but its preparation doesn't. The worker is stopped this long after it. */
 const graceMs = 3_000;
 
-/** An explanation gets what is left of the time limit, and at least this. */
+/** The search for a counterexample gets what is left of the time limit, and at least this. */
 const leastExplainMs = 500;
 const unexplained = 'There was not enough time or memory to find out why. A higher --time-limit or --memory-limit allows more.';
 
@@ -22,177 +19,114 @@ const smallBytes = 32 * 1024;
 /** Signals wait while this thread is busy. */
 const smallMs = 50;
 
-export async function judge(request: CheckRequest, io: Parameters<typeof startProgress>[0], quiet: boolean): Promise<CheckDone> {
-  return (await judgeSmall(request)) ?? judgeInThread(request, io, quiet);
+export async function supervise(request: CheckRequest, caller: Caller): Promise<Check> {
+  const small = await checkSmall(request, caller);
+  if (small !== undefined) return small;
+  const extension = import.meta.url.endsWith('.ts') ? 'ts' : 'js';
+  // A worker inherits the flags of Node.js, and refuses to load its file under this one.
+  const flags = process.execArgv.some((flag) => flag.startsWith('--input-type')) ? { execArgv: [] } : {};
+  const worker = new Worker(new URL(`./worker.${extension}`, import.meta.url), { workerData: request, ...flags });
+  try {
+    return await outcomeOf(worker, request, caller);
+  } finally {
+    await worker.terminate();
+  }
 }
 
 /** A small compressed file can hold a long history. */
 class NotSmall extends Error {}
 
-/** `undefined`: the history isn't small, or it isn't plainly valid. A search for the reason may take long. */
-async function judgeSmall({ settings, ...request }: CheckRequest): Promise<CheckDone | undefined> {
-  const file = request.file === standardInput ? undefined : statSync(request.file, { throwIfNoEntry: false });
+/** `undefined`: the history isn't small, or it isn't plainly valid. A search for a counterexample may take long. */
+async function checkSmall({ settings, ...request }: CheckRequest, caller: Caller): Promise<Check | undefined> {
+  // A map may have a state, so it must see each entry only once.
+  if (request.task.kind !== 'model' || request.isMapped || request.file === standardInput) return undefined;
+  const file = statSync(request.file, { throwIfNoEntry: false });
   if (file?.isFile() !== true || file.size > smallBytes) return undefined;
-  let done: CheckDone | undefined;
   const limited = { ...settings, timeMs: Math.min(settings.timeMs, smallMs), workers: 1 };
+  const report: Caller['report'] = (progress) => {
+    if (progress.kind === 'reading' && progress.characters > smallBytes) throw new NotSmall();
+  };
   try {
-    await checkHistory({ ...request, settings: limited, verdictOnly: true }, (message) => {
-      if (message.kind === 'reading' && message.characters > smallBytes) throw new NotSmall();
-      if (message.kind === 'done' && message.result.verdict === 'valid') done = message;
-    });
+    const check = await runStages({ ...request, settings: limited, verdictOnly: true }, { ...caller, report });
+    return check.result.verdict === 'valid' ? check : undefined;
   } catch (error) {
-    if (!(error instanceof NotSmall)) throw error;
-  }
-  return done;
-}
-
-async function judgeInThread(request: CheckRequest, io: Parameters<typeof startProgress>[0], quiet: boolean): Promise<CheckDone> {
-  const progress = startProgress(io, { quiet, timeLimitMs: request.settings.timeMs });
-  const extension = import.meta.url.endsWith('.ts') ? 'ts' : 'js';
-  const worker = new Worker(new URL(`./worker.${extension}`, import.meta.url), { workerData: request });
-  try {
-    return await outcomeOf(worker, request, progress);
-  } finally {
-    progress.stop();
-    await worker.terminate();
+    if (error instanceof NotSmall) return undefined;
+    throw error;
   }
 }
 
-function outcomeOf(worker: Worker, request: CheckRequest, progress: CheckProgress): Promise<CheckDone> {
-  const { file, settings } = request;
-  return new Promise((resolve, reject) => {
-    let checking = false;
-    /** When the thread began to read. The time limit counts from then. */
+function outcomeOf(worker: Worker, request: CheckRequest, caller: Caller): Promise<Check> {
+  const { timeMs } = request.settings;
+  let deadline: NodeJS.Timeout | undefined;
+  let isSettled = false;
+  return new Promise<Check>((resolve, reject) => {
+    let stage: 'reading' | 'checking' = 'reading';
+    /** When the worker began to read. Loading its code doesn't count, so that a busy machine can keep a tiny limit. */
     let since: number | undefined;
-    const leftMs = (): number => settings.timeMs - (performance.now() - (since ?? performance.now()));
-    let deadline: NodeJS.Timeout | undefined;
+    const usedMs = (): number => performance.now() - (since ?? performance.now());
+    const readMs = (): number => (stage === 'reading' ? usedMs() : 0);
     /** The result so far, once it is known that the history is invalid. */
-    let decided: CheckDone | undefined;
-    const settle = (act: () => void): void => {
+    let decided: ModelCheck | undefined;
+    const stopIn = (ms: number, why: string): void => {
+      since ??= performance.now();
       clearTimeout(deadline);
-      act();
+      deadline = setTimeout(() => resolve(decided ?? stopped(request, 'time-limit', why, readMs())), Math.min(ms, longestDelayMs));
     };
-    const stopIn = (ms: number, outcome: () => CheckDone): void => {
-      clearTimeout(deadline);
-      deadline = setTimeout(() => resolve(outcome()), Math.min(ms, longestDelayMs));
-    };
-    worker.on('message', (message: CheckMessage) => {
+    const late = `Undecided after ${timeMs} ms, the time limit.`;
+    const answer = (result: Promise<unknown>): void => void result.then((value) => worker.postMessage(value)).catch(reject);
+    worker.on('message', (message: FromWorker) => {
+      // A message that was under way must not start a timer that keeps the process alive.
+      if (isSettled) return;
       switch (message.kind) {
         case 'reading':
-          // Loading the code doesn't count, so that a busy machine can still read a small file under a tiny limit.
-          if (since === undefined || message.characters === 0) {
-            since ??= performance.now();
-            stopIn(Math.max(leftMs(), freeReadingMs), () => stillReading(request, settings.timeMs - leftMs()));
-          }
-          progress.reading(message.characters);
-          return;
+          if (since === undefined || message.characters === 0)
+            stopIn(Math.max(timeMs - usedMs(), freeReadingMs), stillReadingWords(request.file, timeMs));
+          break;
         case 'checking':
-          checking = true;
-          since ??= performance.now();
-          progress.checking(message.operations);
-          stopIn(Math.max(leftMs(), 0) + graceMs, () => undecided('time-limit', `Undecided after ${settings.timeMs} ms, the time limit.`));
-          return;
-        case 'decided': {
-          const { done } = message;
-          decided = { ...done, warnings: [...done.warnings, unexplained] };
-          stopIn(Math.max(leftMs(), leastExplainMs), () => decided ?? done);
-          progress.explaining();
-          return;
-        }
+          stage = 'checking';
+          stopIn(Math.max(timeMs - usedMs(), 0) + graceMs, late);
+          break;
+        case 'decided':
+          decided = { ...message.check, notes: [...message.check.notes, unexplained] };
+          stopIn(Math.max(timeMs - usedMs(), leastExplainMs), late);
+          break;
         case 'explaining':
+          // The verdict is certain but has not been sent, and what follows has limits of its own.
           if (decided === undefined) clearTimeout(deadline);
-          progress.explaining();
-          return;
+          break;
         case 'explained':
-          decided = message.done;
-          return;
-        case 'malformed':
-          settle(() => reject(malformed(file, message.line, message.message)));
-          return;
-        case 'unreadable':
-          settle(() => reject(unreadable(file, message.message)));
-          return;
+          decided = message.check;
+          break;
+        case 'map':
+          return answer(caller.map(message.entries));
+        case 'check':
+          return answer(caller.check(message.history, message.limits));
+        case 'refused':
+          return reject(new UsageError(message.problem));
         case 'done':
-          settle(() => resolve(message));
+          return resolve(message.check);
       }
+      caller.report(message);
     });
     worker.on('error', (error: unknown) => {
-      const exhausted = error instanceof Error && 'code' in error && error.code === 'ERR_WORKER_OUT_OF_MEMORY';
-      const during = checking ? 'checking' : 'reading';
-      if (exhausted && decided !== undefined) {
-        const done = decided;
-        settle(() => resolve(done));
-        return;
-      }
-      settle(() =>
-        exhausted
-          ? resolve(undecided('memory-limit', `Undecided: memory ran out while ${during} ${file}.`))
-          : reject(error instanceof Error ? error : new Error(String(error))),
-      );
+      if (error instanceof Error && 'code' in error && error.code === 'ERR_WORKER_OUT_OF_MEMORY')
+        resolve(decided ?? stopped(request, 'memory-limit', `Undecided: memory ran out while ${stage} ${request.name}.`, readMs()));
+      else reject(error instanceof Error ? error : new Error(String(error)));
     });
-    worker.on('exit', (code) =>
-      settle(() => reject(new Error(`the thread that checks the history exited with ${code} before it sent a result`))),
-    );
+    worker.on('exit', (code) => reject(new Error(`the thread that checks the history exited with ${code} before it sent a result`)));
+  }).finally(() => {
+    isSettled = true;
+    clearTimeout(deadline);
   });
 }
 
-export const unreadable = (file: string, why: string): UsageError =>
-  new UsageError({ code: 'history-unreadable', happened: `${file} cannot be read: ${why}` });
-
-/** Returns the error for a file with a malformed line. */
-export function malformed(file: string, line: number | undefined, message: string): UsageError {
-  const [, unknown] = /has no function ("[^"]*")/.exec(message) ?? [];
-  if (unknown !== undefined) return unknownFunction(file, line, message, JSON.parse(unknown) as string);
-  const at = line === undefined ? file : `${file}, line ${line}`;
-  const [, expected, got] = /^(?:(expected .*?), (got .*))$/s.exec(message) ?? [];
-  return new UsageError({
-    code: 'history-unreadable',
-    happened: expected === undefined ? `${at}: ${message}` : `${at}: ${got ?? ''}`,
-    ...(expected === undefined
-      ? { expected: 'a history: every invocation followed by at most one completion of the same process' }
-      : { expected: expected.replace(/^expected /, '') }),
-  });
-}
-
-function unknownFunction(file: string, line: number | undefined, message: string, f: string): UsageError {
-  const happened = `${file}${line === undefined ? '' : `, line ${line}`}: ${message}`;
-  // No model fits most transactions: they append to lists. The message doesn't say what these do.
-  if (f === 'txn') {
-    return new UsageError({
-      code: 'history-unreadable',
-      happened,
-      expected: 'operations on one object',
-      advice: '--model list-append or --model rw-register, which judge how transactions are isolated',
-    });
-  }
-  const fitting = modelNames.filter((name) => modelNamed(name)?.functions.includes(f));
-  return new UsageError({
-    code: 'history-unreadable',
-    happened,
-    expected: 'a history in which the model knows all operations',
-    ...(fitting.length === 0 ? {} : { advice: fitting.map((name) => `--model ${name}`).join(' or ') }),
-  });
-}
-
-function stillReading({ file, format, settings }: CheckRequest, readMs: number): CheckDone {
-  const message = stillReadingWords(file, settings.timeMs);
-  return { ...undecided('time-limit', message), format: format ?? 'jsonl', readMs };
-}
-
-function undecided(kind: 'time-limit' | 'memory-limit', message: string): CheckDone {
-  return {
-    kind: 'done',
-    format: 'jsonl',
-    warnings: [],
-    partition: 'key',
-    result: {
-      verdict: 'unknown',
-      summary: message,
-      examined: { operations: 0, ok: 0, fail: 0, info: 0, constraining: 0, partitions: 0, configurations: 0, mostHeld: 0 },
-      reason: { kind, message },
-    },
-    isUnread: true,
-    readMs: 0,
-    checkMs: 0,
-  };
+/** The outcome of a check whose worker was stopped. */
+function stopped({ task, format = 'jsonl' }: CheckRequest, kind: 'time-limit' | 'memory-limit', summary: string, readMs: number): Check {
+  const unknown = { verdict: 'unknown', summary } as const;
+  if (task.kind === 'transactions') return { kind: 'stopped', notes: [], result: unknown };
+  if (task.kind === 'checker')
+    return { kind: 'checker', notes: [], result: { ...unknown, question: task.question, examined: {}, evidence: [] } };
+  const examined = { operations: 0, ok: 0, fail: 0, info: 0, constraining: 0, partitions: 0, configurations: 0, mostHeld: 0 };
+  const result = { ...unknown, examined, reason: { kind, message: summary } };
+  return { kind: 'model', notes: [], result, format, partition: 'key', isUnread: true, readMs, checkMs: 0 };
 }

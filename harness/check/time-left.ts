@@ -14,6 +14,12 @@ export function afterReading<Settings extends Pick<CheckSettings, 'timeMs'>>(set
   return { ...settings, timeMs: Math.max(Math.round(settings.timeMs - readMs), Math.min(settings.timeMs, leastSearchMs)) };
 }
 
+/** Returns a function that tells what is left of `timeMs` from now on, and at least a millisecond. */
+export function countdown(timeMs: number): () => number {
+  const deadline = performance.now() + timeMs;
+  return () => Math.max(1, Math.round(deadline - performance.now()));
+}
+
 /** Node.js would run a timer with a longer delay at once. */
 export const longestDelayMs = 2 ** 31 - 1;
 

@@ -18,7 +18,7 @@ async function describeEverything(): Promise<Known> {
     import('../registry.ts'),
     import('./catalogue.ts'),
     import('./completion-scripts.ts'),
-    import('./check/options.ts'),
+    import('../check/settings.ts'),
   ]);
   const commands = await Promise.all(Object.values(commandLoaders).map((load) => load()));
   return {

@@ -1,5 +1,5 @@
 /** Checks command lines without starting a node. The harness parses them, resolves their settings and plans the faults, and then stops. */
-import { cpSync, mkdirSync, symlinkSync, writeFileSync } from 'node:fs';
+import { cpSync, mkdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { testCommand } from '../../harness/cli/commands/test.ts';
 import { dispatch } from '../../harness/cli/dispatch.ts';
@@ -40,6 +40,10 @@ export async function writeExampleFiles(directory: string): Promise<void> {
   writeFileSync(path.join(directory, 'nodes.txt'), 'ada@host-1\nada@host-2\n');
   mkdirSync(path.join(directory, 'runs/latest'), { recursive: true });
   for (const [name, lines] of Object.entries(histories)) writeFileSync(path.join(directory, name), `${lines.join('\n')}\n`);
+  const [, table = '', map = ''] =
+    /\n( {4}who,.*?)\n```ts\n(.*?)```/s.exec(readFileSync(path.join(root, 'docs/checking-histories.md'), 'utf8')) ?? [];
+  writeFileSync(path.join(directory, 'calls.csv'), table.replaceAll(' ', ''));
+  writeFileSync(path.join(directory, 'calls.ts'), map);
   const schedule = await planRun(['--nemesis', 'kill', '--seed', '1', '--json'], directory);
   writeFileSync(path.join(directory, 'runs/latest/schedule.json'), schedule);
 }

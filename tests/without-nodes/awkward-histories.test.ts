@@ -3,6 +3,7 @@
 import { closeSync, openSync, readFileSync } from 'node:fs';
 import path from 'node:path';
 import { describe, expect, it } from 'vitest';
+import { answerTo } from '../../harness/cli/check/test-support/answer.ts';
 import { hasSharedData, sharedData } from '../test-support/needs.ts';
 import { startHarness } from '../test-support/whole-run.ts';
 
@@ -45,7 +46,12 @@ describe.runIf(present)('harness check is right about', () => {
     const options = seconds === undefined ? {} : { timeout: Number(seconds) * 1000 };
     it(file, options, async () => {
       const piped = file.startsWith('< ') ? openSync(path.join(cases, file.slice(2)), 'r') : undefined;
-      const { code, stdout, stderr } = await startHarness(cases, `check ${piped === undefined ? file : '-'} ${args}`, {}, piped).finished;
+      // Only a process has standard input, can be stopped at a time limit, and prints every kind of check.
+      const needsProcess = piped !== undefined || seconds !== undefined || !args.includes('--model');
+      const line = `${piped === undefined ? file : '-'} ${args}`;
+      const { code, stdout, stderr } = await (needsProcess
+        ? startHarness(cases, `check ${line}`, {}, piped).finished
+        : answerTo(cases, line));
       if (piped !== undefined) closeSync(piped);
       expect(
         verdicts.map((verdict) => exitCodes[verdict]),

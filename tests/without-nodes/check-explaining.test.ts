@@ -1,8 +1,9 @@
-/** Runs the built command `harness check` on histories whose explanation could mislead. */
+/** The answers of `harness check` to histories whose explanation could mislead. */
 import { writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { afterAll, expect, it } from 'vitest';
-import { runHarness, temporaryDirectory } from '../test-support/whole-run.ts';
+import { answerTo } from '../../harness/cli/check/test-support/answer.ts';
+import { temporaryDirectory } from '../test-support/whole-run.ts';
 
 const directory = temporaryDirectory();
 afterAll(() => directory.remove());
@@ -15,7 +16,7 @@ const call = (f: string, input: unknown, output: unknown, type = 'ok') => [
 async function check(flags: string, ...entries: readonly (object | readonly object[])[]) {
   const lines = entries.flat().map((entry) => `${JSON.stringify(entry)}\n`);
   writeFileSync(path.join(directory.path, 'history.jsonl'), lines.join(''));
-  return runHarness(directory.path, `check history.jsonl ${flags}`);
+  return answerTo(directory.path, `history.jsonl ${flags}`);
 }
 
 it('names the process of the file, also after an unknown outcome', async () => {

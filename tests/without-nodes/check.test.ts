@@ -4,6 +4,7 @@ import { execFileSync } from 'node:child_process';
 import { appendFileSync, copyFileSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import { answerTo } from '../../harness/cli/check/test-support/answer.ts';
 import { hasSharedData, sharedData } from '../test-support/needs.ts';
 import { type FinishedRun, runHarness, startHarness, temporaryDirectory } from '../test-support/whole-run.ts';
 
@@ -18,6 +19,8 @@ beforeEach(() => {
 afterEach(() => directory.remove());
 
 const check = (line: string): Promise<FinishedRun> => runHarness(directory.path, `check ${line}`);
+/** For tests that are not about the process: in this thread. */
+const answer = (line: string): ReturnType<typeof answerTo> => answerTo(directory.path, line);
 
 /** A history as JSON lines, each given as `[process, type, f, value, key?]`. */
 function write(name: string, lines: readonly (readonly [number, string, string, unknown, string?])[], tail = ''): void {
@@ -108,7 +111,7 @@ describe('harness check', () => {
 
   it('reports a last line that is cut off, and checks the rest', async () => {
     write('torn.jsonl', staleRead, '{"index":6,"time":6000,"proc');
-    expect(await check('torn.jsonl')).toMatchObject({ code: 1, stderr: expect.stringContaining('Line 7, the last, breaks off') });
+    expect(await answer('torn.jsonl')).toMatchObject({ code: 1, stderr: expect.stringContaining('Line 7, the last, breaks off') });
   });
 
   it('names the setting with which an invalid history is valid, and keeps its verdict', async () => {
@@ -121,8 +124,8 @@ describe('harness check', () => {
     const { code, stdout, stderr } = await check('zero.jsonl --json');
     expect([code, JSON.parse(stdout)]).toEqual([1, expect.objectContaining({ verdict: 'invalid', validWith: ['--initial', '0'] })]);
     expect(stderr).toContain('With --initial 0, this history is valid.');
-    expect((await check('zero.jsonl --initial 0')).code).toBe(0);
-    expect((await check('zero.jsonl --initial any')).code).toBe(0);
+    expect((await answer('zero.jsonl --initial 0')).code).toBe(0);
+    expect((await answer('zero.jsonl --initial any')).code).toBe(0);
   });
 
   it('judges a failed cas and a read of null as --failed-cas and --nil-reads say', async () => {
@@ -131,8 +134,8 @@ describe('harness check', () => {
       path.join(directory.path, 'cas.jsonl'),
       '{"index":5,"time":5000,"process":0,"type":"fail","f":"cas","value":[1,2],"error":{"code":"cas-mismatch","message":"it held another value"}}\n',
     );
-    expect((await check('cas.jsonl')).code).toBe(0);
-    expect(await check('cas.jsonl --failed-cas observe')).toMatchObject({
+    expect((await answer('cas.jsonl')).code).toBe(0);
+    expect(await answer('cas.jsonl --failed-cas observe')).toMatchObject({
       code: 1,
       stdout: expect.stringContaining('It found something other than 1, but only 1 was possible there.'),
     });
@@ -144,8 +147,8 @@ describe('harness check', () => {
       [0, 'invoke', 'read', null],
       [0, 'ok', 'read', 1],
     ]);
-    expect((await check('nil.jsonl')).code).toBe(1);
-    expect((await check('nil.jsonl --nil-reads any')).code).toBe(0);
+    expect((await answer('nil.jsonl')).code).toBe(1);
+    expect((await answer('nil.jsonl --nil-reads any')).code).toBe(0);
   });
 
   it('judges each key alone, unless it is told that all operations concern one object', async () => {
@@ -157,8 +160,8 @@ describe('harness check', () => {
       [0, 'invoke', 'read', null, 'a'],
       [0, 'ok', 'read', 1, 'a'],
     ]);
-    expect((await check('keys.jsonl')).code).toBe(0);
-    expect((await check('keys.jsonl --partition none')).code).toBe(1);
+    expect((await answer('keys.jsonl')).code).toBe(0);
+    expect((await answer('keys.jsonl --partition none')).code).toBe(1);
   });
 
   it('spreads keys over threads, with the same answer and the same evidence as without', async () => {
@@ -191,11 +194,11 @@ describe('harness check', () => {
       [0, 'invoke', 'read', ['a', null]],
       [0, 'ok', 'read', ['a', 1]],
     ]);
-    expect(await check('tuples.jsonl')).toMatchObject({ code: 0, stderr: expect.stringContaining('pairs [key value]') });
-    expect(await check('tuples.jsonl --partition tuple')).toMatchObject({ code: 0, stderr: '' });
-    expect((await check('tuples.jsonl --partition key')).code).toBe(1);
+    expect(await answer('tuples.jsonl')).toMatchObject({ code: 0, stderr: expect.stringContaining('pairs [key value]') });
+    expect(await answer('tuples.jsonl --partition tuple')).toMatchObject({ code: 0, stderr: '' });
+    expect((await answer('tuples.jsonl --partition key')).code).toBe(1);
     write('plain.jsonl', staleRead);
-    expect(await check('plain.jsonl --partition tuple')).toMatchObject({ code: 64, stderr: expect.stringContaining('line 1') });
+    expect(await answer('plain.jsonl --partition tuple')).toMatchObject({ code: 64, stderr: expect.stringContaining('line 1') });
   });
 
   it('judges the registers of a run that was killed before it wrote the name of its workload', async () => {
@@ -247,7 +250,7 @@ describe('harness check', () => {
       [3, 'ok', 'read', null],
     ]);
     writeFileSync(path.join(directory.path, 'prose.txt'), 'Dear diary,\n');
-    const { code, stdout, stderr } = await check(line);
+    const { code, stdout, stderr } = await (/^(?:nowhere|type)|--html/.test(line) ? check : answer)(line);
     expect({ code, stdout }).toEqual({ code: 64, stdout: '' });
     expect(stderr).toContain(said);
     expect(stderr).toMatch(/^harness: .* \[[a-z-]+\]$/m);
@@ -268,11 +271,11 @@ describe('harness check', () => {
     ] as const;
     const lines = events.map(([process, type, f, value, time]) => JSON.stringify({ process, type, f, value, time }));
     writeFileSync(path.join(directory.path, 'backwards.jsonl'), `${lines.join('\n')}\n`);
-    const { code, stdout, stderr } = await check('backwards.jsonl');
+    const { code, stdout, stderr } = await answer('backwards.jsonl');
     expect([code, stdout]).toEqual([2, expect.stringContaining('invalid by the order of the lines, but valid by the times')]);
     expect(stderr).toContain('Times go backwards on line 3');
-    expect(await check('backwards.jsonl --order times')).toMatchObject({ code: 0 });
-    expect(await check('backwards.jsonl --order recorded')).toMatchObject({ code: 1 });
+    expect(await answer('backwards.jsonl --order times')).toMatchObject({ code: 0 });
+    expect(await answer('backwards.jsonl --order recorded')).toMatchObject({ code: 1 });
   });
 
   it('gives the verdict unknown at its time limit, and names the limit', async () => {
@@ -300,7 +303,7 @@ describe('the library', () => {
       expect(printed.trimEnd().split('\n')).toEqual(promised);
       return promised.length;
     });
-    expect(outcomes).toEqual([4, 2, 1]);
+    expect(outcomes).toEqual([2, 4, 2, 1]);
   });
 });
 
@@ -315,7 +318,7 @@ describe.runIf(present)('real histories', () => {
     ['kv/c10-ok.txt', '--model key-value', 0, 'on each of'],
   ])('%s %s gets the verdict that is known for it', async (file, flags, expected, said) => {
     copyFileSync(path.join(corpora, file), path.join(directory.path, path.basename(file)));
-    const { code, stdout } = await check(`${path.basename(file)} ${flags}`);
+    const { code, stdout } = await answer(`${path.basename(file)} ${flags}`);
     expect(code).toBe(expected);
     expect(stdout).toContain(said);
   });

@@ -2,7 +2,7 @@ import { expect, it } from 'vitest';
 import { parseHistory } from '../../../core/formats/index.ts';
 import { readCheckOptions } from '../../cli/check/options.ts';
 import { judgeHistory } from '../model.ts';
-import { warningsFor } from './notes.ts';
+import { notesOn } from './notes.ts';
 
 async function warningsOf(pushes: readonly (readonly [key: string, value: number])[], kind: 'time-limit' | 'vacuous') {
   const lines = pushes.flatMap(([key, value]) =>
@@ -10,7 +10,7 @@ async function warningsOf(pushes: readonly (readonly [key: string, value: number
   );
   const { settings } = readCheckOptions({ model: 'stack' });
   const judged = await judgeHistory({ reading: parseHistory(lines.join('\n')), partition: 'key', isRun: false }, settings);
-  return warningsFor({ ...judged, result: { ...judged.result, reason: { kind, message: '' } } }, settings, 'key');
+  return notesOn({ ...judged, result: { ...judged.result, reason: { kind, message: '' } } }, settings);
 }
 
 it('advises distinct values only if a collection with repeated ones reached a limit', async () => {

@@ -2,11 +2,10 @@
 import { shortValue } from '../../../core/history/index.ts';
 import type { ModelOutcome } from '../model.ts';
 import { modelFor } from '../model-for.ts';
-import type { CheckSettings, Partitioning } from '../settings.ts';
+import type { CheckSettings } from '../settings.ts';
 
-export function warningsFor(judged: ModelOutcome, settings: CheckSettings, partition: Partitioning): readonly string[] {
+export function notesOn(judged: ModelOutcome, settings: CheckSettings): readonly string[] {
   return [
-    ...(partition === 'tuple' && settings.partition === undefined ? [tuplesFound] : []),
     ...(judged.events.notes ?? []),
     ...unusedInitials(judged, settings),
     ...unclearAnswer(judged),
@@ -15,7 +14,7 @@ export function warningsFor(judged: ModelOutcome, settings: CheckSettings, parti
   ];
 }
 
-const tuplesFound =
+export const tuplesFound =
   'The invocations show that values are pairs [key value], so each key was judged alone. If the pairs are plain values, use --partition key.';
 
 function unusedInitials({ events }: ModelOutcome, { initialByKey }: CheckSettings): readonly string[] {

@@ -6,7 +6,7 @@ import { exitCodeForVerdict } from '../../config/index.ts';
 import type { CheckReport } from './words.ts';
 
 export function jsonReport({ file, settings, done }: CheckReport): string {
-  const { format, order, warnings, result, story, hint, readMs, checkMs, partition } = done;
+  const { format, order, notes: warnings, result, story, hint, readMs, checkMs, partition } = done;
   const { verdict, summary, examined, reason, key, firstImpossible, longestPartials, minimalSubHistory, minimal, abortedReads } = result;
   const { model, initial, anyInitial, initialByKey, nilReads, failedCas, writeAnswers, timeMs, memoryBytes, workers } = settings;
   const evidence = {

@@ -6,7 +6,7 @@ import { readCheckOptions } from './options.ts';
 describe('the flags of harness check', () => {
   it('have defaults: the model cas-register, one minute and one gigabyte', () => {
     expect(readCheckOptions({})).toEqual({
-      modelChosen: false,
+      options: { anyInitial: false },
       settings: {
         model: 'cas-register',
         nilReads: 'value',
@@ -78,6 +78,9 @@ describe('the flags of harness check', () => {
     [{ 'initial-by-key': '{x:0}' }, '--initial-by-key is "{x:0}"'],
     [{ 'initial-by-key': '{"x":"a"}', model: 'counter' }, '--initial-by-key for "x" is "a"'],
     [{ 'initial-by-key': '{"x":0}', model: 'multi-register' }, 'one state for all keys'],
+    [{ checker: 'set', html: 'page.html' }, '--html has no meaning with --checker'],
+    [{ isolation: ['causal', 'serializable'] }, '--isolation was given 2 times'],
+    [{ isolation: 'causal', 'time-limit': 'long' }, '--time-limit is "long"'],
     [{ 'write-answers': 'both' }, '--write-answers is "both"'],
   ])('reject %j', (args, message) => {
     expect(() => readCheckOptions(args)).toThrow(message);

@@ -1,36 +1,21 @@
-/** Reads and validates the flags of `harness check`, before any file is read. */
-import { type ModelName, modelNamed, models } from '../../../checkers/index.ts';
-import type { HistoryFormat } from '../../../core/formats/index.ts';
+/** The flags of `harness check`. They are only parsed here: `checkFile` says whether their values make sense. */
+import { levels as isolationLevels } from '../../../checkers/isolation/levels.ts';
+import { parseExactly } from '../../../core/formats/index.ts';
 import { defined } from '../../../core/util/defined.ts';
-import { initialByKeyOf, initialOf } from '../../check/initial-options.ts';
-import { type CheckSettings, orders, partitionings } from '../../check/settings.ts';
-import { parseDurationMs, suggest, UsageError } from '../../config/index.ts';
+import { type CheckOptions, defaultSettings, meaninglessWithChecker, mostWorkers, settingsOf } from '../../check/options.ts';
+import { type CheckSettings, formats, modelNames, transactionModels } from '../../check/settings.ts';
+import { parseDurationMs, UsageError } from '../../config/index.ts';
 import type { Arguments, Flag } from '../command.ts';
-import { isolationFlag, transactionModels } from './transactions/options.ts';
 
-export type { CheckSettings } from '../../check/settings.ts';
-
-export const formats = ['jsonl', 'edn', 'jepsen-log'] as const satisfies readonly HistoryFormat[];
-export const modelNames = Object.keys(models) as readonly ModelName[];
-
-export interface CheckOptions {
-  /** Absent: recognized from the beginning of the file. */
-  readonly format?: HistoryFormat;
-  /** Whether the user chose the model. If not, the workload of the run may choose it. */
-  readonly modelChosen: boolean;
+export interface CheckFlags {
+  /** Without the map, which has to be loaded first. */
+  readonly options: CheckOptions;
   readonly settings: CheckSettings;
+  readonly mapFile?: string;
   readonly json: boolean;
   readonly quiet: boolean;
   readonly htmlFile?: string;
 }
-
-export const checkDefaults = {
-  model: 'cas-register',
-  nilReads: 'value',
-  failedCas: 'ignore',
-  timeLimit: '60s',
-  memoryLimit: '1GB',
-} as const;
 
 const checkerFlag: Flag = {
   name: 'checker',
@@ -48,10 +33,17 @@ export const checkFlags: readonly Flag[] = [
     kind: 'value',
     placeholder: 'name',
     description: `Kind of object that the operations work on: ${modelNames.join(', ')}; or of transactions: ${transactionModels.join(', ')}`,
-    defaultText: `${checkDefaults.model}, or the model that fits the workload of the run`,
+    defaultText: `${defaultSettings.model}, or the model that fits the workload of the run`,
   },
   checkerFlag,
-  isolationFlag,
+  {
+    name: 'isolation',
+    group: 'Model',
+    kind: 'value',
+    placeholder: 'level',
+    description: `Isolation level that the database promises for transactions: ${isolationLevels.join(', ')}`,
+    defaultText: 'strict-serializable, or strong-session-serializable for files without times',
+  },
   {
     name: 'use',
     group: 'Model',
@@ -81,7 +73,7 @@ export const checkFlags: readonly Flag[] = [
     kind: 'value',
     placeholder: 'any|value',
     description: 'Meaning of a read that returned null: the object had no value (value), or the value is unknown (any)',
-    defaultText: checkDefaults.nilReads,
+    defaultText: defaultSettings.nilReads,
   },
   {
     name: 'failed-cas',
@@ -89,7 +81,7 @@ export const checkFlags: readonly Flag[] = [
     kind: 'value',
     placeholder: 'ignore|observe',
     description: 'Meaning of a compare-and-set that failed: it never happened (ignore), or it found another value (observe)',
-    defaultText: checkDefaults.failedCas,
+    defaultText: defaultSettings.failedCas,
   },
   {
     name: 'write-answers',
@@ -126,12 +118,20 @@ export const checkFlags: readonly Flag[] = [
     defaultText: 'recognized from the beginning of the file',
   },
   {
+    name: 'map',
+    group: 'Input',
+    kind: 'value',
+    placeholder: 'file',
+    description: 'File whose default export turns each entry of any JSON or CSV file into an operation; nothing is guessed then',
+    defaultText: 'none',
+  },
+  {
     name: 'time-limit',
     group: 'Limits',
     kind: 'value',
     placeholder: 'duration',
     description: 'Stop the check after this time, with the verdict unknown',
-    defaultText: checkDefaults.timeLimit,
+    defaultText: `${defaultSettings.timeMs / 1e3}s`,
   },
   {
     name: 'memory-limit',
@@ -139,7 +139,7 @@ export const checkFlags: readonly Flag[] = [
     kind: 'value',
     placeholder: 'size',
     description: 'Stop the check if the search needs more memory, with the verdict unknown',
-    defaultText: checkDefaults.memoryLimit,
+    defaultText: `${defaultSettings.memoryBytes / 1e9}GB`,
   },
   {
     name: 'workers',
@@ -160,38 +160,37 @@ export const checkFlags: readonly Flag[] = [
   { name: 'quiet', group: 'Results', kind: 'switch', description: 'Print only the verdict in one sentence, and no progress' },
 ];
 
-export function readCheckOptions(args: Arguments): CheckOptions {
-  const model = textOf(args, 'model');
-  const format = textOf(args, 'format');
-  const initial = textOf(args, 'initial');
-  const htmlFile = textOf(args, 'html');
-  const partition = textOf(args, 'partition');
-  const workers = textOf(args, 'workers');
-  const order = textOf(args, 'order');
-  const byKey = textOf(args, 'initial-by-key');
-  const writeAnswers = textOf(args, 'write-answers');
-  const settings = {
-    model: chosenModel(model ?? checkDefaults.model),
-    ...(partition === undefined ? {} : { partition: oneOf('partition', partition, partitionings) }),
+export function readCheckOptions(args: Arguments): CheckFlags {
+  const parsed = <T>(name: string, parse: (text: string) => T): T | undefined => {
+    const text = textOf(args, name);
+    return text === undefined ? undefined : parse(text);
   };
+  const anyInitial = textOf(args, 'initial') === 'any';
+  const options = {
+    model: textOf(args, 'model'),
+    checker: textOf(args, 'checker'),
+    isolation: textOf(args, 'isolation'),
+    initial: anyInitial ? undefined : parsed('initial', (text) => jsonOf('initial', text, '0, null, \'"a"\' or \'{"x":0}\'')),
+    anyInitial,
+    initialByKey: parsed('initial-by-key', (text) => jsonOf('initial-by-key', text, '{"x":0,"y":5}')),
+    nilReads: textOf(args, 'nil-reads'),
+    failedCas: textOf(args, 'failed-cas'),
+    writeAnswers: textOf(args, 'write-answers'),
+    partition: textOf(args, 'partition'),
+    order: textOf(args, 'order'),
+    format: textOf(args, 'format'),
+    timeMs: parsed('time-limit', durationOf),
+    memoryBytes: parsed('memory-limit', bytesOf),
+    workers: parsed('workers', workersOf),
+  } as CheckOptions;
+  const htmlFile = textOf(args, 'html');
+  if (options.checker !== undefined && htmlFile !== undefined) throw meaninglessWithChecker('html');
   return {
-    ...(format === undefined ? {} : { format: oneOf('format', format, formats) }),
-    modelChosen: model !== undefined,
-    settings: {
-      ...settings,
-      ...(initial === undefined ? {} : initialOf(initial, settings)),
-      ...(byKey === undefined ? {} : { initialByKey: initialByKeyOf(byKey, settings) }),
-      nilReads: oneOf('nil-reads', textOf(args, 'nil-reads') ?? checkDefaults.nilReads, ['any', 'value']),
-      failedCas: oneOf('failed-cas', textOf(args, 'failed-cas') ?? checkDefaults.failedCas, ['ignore', 'observe']),
-      ...(writeAnswers === undefined ? {} : { writeAnswers: oneOf('write-answers', writeAnswers, ['ignore', 'value']) }),
-      ...(order === undefined ? {} : { order: oneOf('order', order, orders) }),
-      timeMs: durationOf(textOf(args, 'time-limit') ?? checkDefaults.timeLimit),
-      memoryBytes: bytesOf(textOf(args, 'memory-limit') ?? checkDefaults.memoryLimit),
-      ...(workers === undefined ? {} : { workers: workersOf(workers) }),
-    },
+    options,
+    settings: settingsOf(options),
     json: args['json'] === true,
     quiet: args['quiet'] === true,
-    ...defined({ htmlFile }),
+    ...defined({ htmlFile, mapFile: textOf(args, 'map') }),
   };
 }
 
@@ -202,25 +201,16 @@ function textOf(args: Arguments, name: string): string | undefined {
   return typeof value === 'string' ? value : undefined;
 }
 
-function chosenModel(name: string): ModelName {
-  if (modelNamed(name) !== undefined) return name as ModelName;
-  const suggestion = suggest(name, [...modelNames, ...transactionModels]);
-  throw new UsageError({
-    code: 'unknown-name',
-    happened: `there is no model ${JSON.stringify(name)}`,
-    expected: `one of ${[...modelNames, ...transactionModels].join(', ')}`,
-    ...(suggestion === undefined ? {} : { advice: `--model ${suggestion}` }),
-  });
-}
-
-function oneOf<const T extends string>(flag: string, value: string, allowed: readonly T[]): T {
-  const found = allowed.find((one) => one === value);
-  if (found !== undefined) return found;
-  throw new UsageError({
-    code: 'invalid-value',
-    happened: `--${flag} is ${JSON.stringify(value)}`,
-    expected: `one of ${allowed.join(', ')}`,
-  });
+/** Parses the text in the same way as the values in a history, because it's compared with them. */
+function jsonOf(flag: string, text: string, example: string): unknown {
+  try {
+    return parseExactly(text);
+  } catch (cause) {
+    throw new UsageError(
+      { code: 'invalid-value', happened: `--${flag} is ${JSON.stringify(text)}`, expected: `JSON, for example ${example}` },
+      { cause },
+    );
+  }
 }
 
 function durationOf(text: string): number {
@@ -246,11 +236,8 @@ function bytesOf(text: string): number {
   });
 }
 
-const mostWorkers = 64;
-
 function workersOf(text: string): number {
-  const workers = /^\d+$/.test(text) ? Number(text) : 0;
-  if (workers >= 1 && workers <= mostWorkers) return workers;
+  if (/^\d+$/.test(text)) return Number(text);
   throw new UsageError({
     code: 'invalid-value',
     happened: `--workers is ${JSON.stringify(text)}`,

@@ -4,7 +4,7 @@ import type { RunIo } from '../../run/io.ts';
 
 export interface CheckProgress {
   reading(characters: number): void;
-  checking(operations: number): void;
+  checking(operations?: number): void;
   explaining(): void;
   stop(): void;
 }
@@ -43,7 +43,7 @@ export function startProgress(
     checking: (operations) => {
       const since = now();
       describe = () =>
-        `checking ${formatCount(operations)} lines · ${seconds(now() - since)} of at most ${seconds(timeLimitMs)} · ${megabytes()}`;
+        `checking ${operations === undefined ? 'transactions' : `${formatCount(operations)} lines`} · ${seconds(now() - since)} of at most ${seconds(timeLimitMs)} · ${megabytes()}`;
     },
     explaining: () => {
       describe = () => `invalid; looking for an explanation · ${megabytes()}`;

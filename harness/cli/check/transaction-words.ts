@@ -18,14 +18,14 @@ import {
   verdictMark,
   verdictTone,
 } from '../../../reports/index.ts';
+import type { TransactionCheck } from '../../check/protocol.ts';
 import { exitCodeForVerdict } from '../../config/index.ts';
-import type { TransactionsDone } from './transactions/protocol.ts';
 
 type Paint = ReturnType<typeof painter>;
 
 const phantoms = 'Not tested: queries by a condition, which can miss rows that another transaction adds (phantoms).';
 
-export function describeIsolation(file: string, done: TransactionsDone, colour: boolean, quiet: boolean): string {
+export function describeIsolation(file: string, done: TransactionCheck, colour: boolean, quiet: boolean): string {
   const { result } = done;
   const paint = painter(colour);
   const verdict = `${paint(verdictTone[result.verdict], `${verdictMark[result.verdict]} ${result.verdict.toUpperCase()}`)}  ${escapeLine(result.summary)}`;
@@ -45,7 +45,7 @@ export function describeIsolation(file: string, done: TransactionsDone, colour: 
   return `${blocks.map((lines) => lines.join('\n')).join('\n\n')}\n`;
 }
 
-/** The answer if the time ran out before the file was read. */
+/** The answer if the check was stopped at a limit. */
 export function describeUnread(
   file: string,
   summary: string,
@@ -56,7 +56,7 @@ export function describeUnread(
   return `${JSON.stringify({ schemaVersion: 1, verdict: 'unknown', summary, exitCode, file })}\n`;
 }
 
-export function factsOf({ format, result, readMs, checkMs }: TransactionsDone): Readonly<Record<string, string>> {
+export function factsOf({ format, result, readMs, checkMs }: TransactionCheck): Readonly<Record<string, string>> {
   const { transactions, committed, failed, unknown, keys } = result.examined;
   return {
     Format: format,
@@ -127,7 +127,7 @@ function placeOf({ client, places }: NamedTransaction): string {
 }
 
 /** One JSON object, with `schemaVersion` 1. */
-export function jsonOf(file: string, { format, result, readMs, checkMs }: TransactionsDone): string {
+export function jsonOf(file: string, { format, result, readMs, checkMs }: TransactionCheck): string {
   const { verdict, summary, ...rest } = result;
   const exitCode = exitCodeForVerdict(verdict, { allowUnknown: false });
   const timings = { readMs: Math.round(readMs), checkMs: Math.round(checkMs), peakMemoryBytes: process.resourceUsage().maxRSS * 1024 };

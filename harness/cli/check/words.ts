@@ -1,15 +1,15 @@
 /** Describes the result of a check: the verdict, what was judged, and why a history is impossible. */
 import type { LinearizabilityResult } from '../../../checkers/index.ts';
 import { formatCount, formatDuration, painter, plural, verdictMark, verdictTone } from '../../../reports/index.ts';
-import type { CheckDone } from '../../check/protocol.ts';
+import type { ModelCheck } from '../../check/protocol.ts';
+import type { CheckSettings } from '../../check/settings.ts';
 import { modelWords } from './model-words.ts';
-import type { CheckSettings } from './options.ts';
 import { violation } from './violation.ts';
 
 export interface CheckReport {
   readonly file: string;
   readonly settings: CheckSettings;
-  readonly done: CheckDone;
+  readonly done: ModelCheck;
 }
 
 export function describeReport({ file, settings, done }: CheckReport, colour: boolean, quiet: boolean): string {
@@ -30,7 +30,7 @@ export function describeReport({ file, settings, done }: CheckReport, colour: bo
 }
 
 /** Returns the settings of the check, the number of operations, and the time it took. */
-export function facts(settings: CheckSettings, done: CheckDone): readonly string[] {
+export function facts(settings: CheckSettings, done: ModelCheck): readonly string[] {
   const { result, readMs, checkMs } = done;
   return [
     readWords(done),
@@ -47,6 +47,6 @@ export function examinedWords({ examined }: LinearizabilityResult): string {
 }
 
 /** Which format and which order the reader took. */
-export function readWords({ format, order }: Pick<CheckDone, 'format' | 'order'>): string {
+export function readWords({ format, order }: Pick<ModelCheck, 'format' | 'order'>): string {
   return `${format}${order === undefined ? '' : `, in the order of its ${order}`}`;
 }

@@ -3,15 +3,16 @@ import path from 'node:path';
 import { standardInput } from '../../../core/history/text-file.ts';
 import { defined } from '../../../core/util/defined.ts';
 import { escapeLine, runReporters } from '../../../reports/index.ts';
-import { withoutEnd } from '../../check/cut-off.ts';
-import { judge, malformed } from '../../check/supervise.ts';
-import { exitCodeForVerdict } from '../../config/index.ts';
-import { findHistory, refuseWithoutModel } from '../check/input.ts';
+import { checkFile, concernsTransactions } from '../../check/check-file.ts';
+import type { CheckOptions } from '../../check/options.ts';
+import type { Check } from '../../check/protocol.ts';
+import { exitCodeForVerdict, UsageError } from '../../config/index.ts';
+import { type CheckInput, findHistory, refuseWithoutModel } from '../check/input.ts';
 import { jsonReport } from '../check/json.ts';
-import { checkFlags, readCheckOptions } from '../check/options.ts';
-import { concernsTransactions } from '../check/transactions/recognise.ts';
+import { type CheckFlags, checkFlags, readCheckOptions } from '../check/options.ts';
+import { startProgress } from '../check/progress.ts';
 import { type CheckReport, describeReport } from '../check/words.ts';
-import type { LightCommand, LightContext } from '../command.ts';
+import type { Arguments, LightCommand, LightContext } from '../command.ts';
 
 export const checkCommand: LightCommand = {
   name: 'check',
@@ -29,6 +30,10 @@ export const checkCommand: LightCommand = {
       explanation: 'check whether transactions were serializable',
     },
     {
+      line: 'harness check calls.csv --map calls.ts --model register',
+      explanation: 'check a file in a format of your own',
+    },
+    {
       line: 'harness check history.jsonl --html violation.html',
       explanation: 'also write a page with a picture that explains the violation',
     },
@@ -36,34 +41,80 @@ export const checkCommand: LightCommand = {
   isLight: true,
   run: async (args, context) => {
     const { io, known, workingDirectory } = context;
-    if (typeof args['checker'] === 'string') {
-      const [{ checkByChecker }, registry] = await Promise.all([import('../check/by-checker.ts'), context.loadRegistry()]);
-      return checkByChecker(args['checker'], args, { ...context, registry });
-    }
-    if (await concernsTransactions(args, context)) return (await import('../check/transactions/index.ts')).checkTransactions(args, context);
-    const options = readCheckOptions(args);
+    const flags = readCheckOptions(args);
     const given = String(args['history']);
-    const input = await findHistory(given === standardInput ? given : path.resolve(workingDirectory, given), known.linearizableWorkloads);
-    if (!options.modelChosen && input.run?.isCutOff === true && input.run.model === undefined && input.run.workload !== undefined)
-      return checkCutOff(path.dirname(input.file), context, options.json);
-    if (!options.modelChosen) refuseWithoutModel(input);
-    const settings = { ...options.settings, ...(options.modelChosen || input.run?.model === undefined ? {} : { model: input.run.model }) };
-    const { format } = options;
-    const request = { file: input.file, onlyKnown: input.run !== undefined, settings, ...defined({ format }) };
-    const judged = await judge(request, io, options.quiet);
-    const done = input.run?.isCutOff === true ? withoutEnd(judged) : judged;
-    const report: CheckReport = { file: given, settings, done };
-    if (done.result.reason?.kind === 'invalid-history') throw malformed(given, done.problemLine, withoutIndex(done.result.reason.message));
-    for (const warning of done.warnings) io.stderr(`note: ${warning}\n`);
-    const doubt = done.result.verdict === 'valid' ? input.run?.doubt : undefined;
-    if (doubt !== undefined) io.stderr(`note: only the history is valid; the verdict of the whole run was: ${doubt}\n`);
-    if (options.htmlFile !== undefined)
-      await (await import('../check/page.ts')).writePage(path.resolve(workingDirectory, options.htmlFile), report);
-    io.stdout(options.json ? jsonReport(report) : describeReport(withoutLineBreaks(report), io.colour, options.quiet));
-    if (options.htmlFile !== undefined && !options.quiet) io.stderr(`picture: ${options.htmlFile}\n`);
-    return exitCodeForVerdict(done.result.verdict, { allowUnknown: false });
+    const resolved = given === standardInput ? given : path.resolve(workingDirectory, given);
+    const input = await findHistory(resolved, known.linearizableWorkloads);
+    const { file, run } = input;
+    const { model, checker } = flags.options;
+    if (run !== undefined && flags.mapFile !== undefined)
+      throw new UsageError({ code: 'conflicting-settings', happened: `--map was given for the run ${given}`, expected: 'a history file' });
+    if (run !== undefined && (model ?? checker) === undefined && !(await concernsTransactions(file, flags.options))) {
+      if (run.isCutOff === true && run.model === undefined && run.workload !== undefined)
+        return checkCutOff(path.dirname(file), context, flags.json);
+      refuseWithoutModel(input);
+    }
+    const check =
+      typeof checker === 'string' && run !== undefined && run.isCutOff !== true
+        ? await (await import('../check/by-checker.ts')).checkRun(checker, file, flags.settings, context)
+        : await checkWithProgress(input, file === resolved ? given : file, await withUserCode(flags, args, context), flags, io);
+    // The description of transactions has its notes in it.
+    if (check.kind !== 'transactions') for (const note of check.notes) io.stderr(`note: ${note}\n`);
+    if (check.kind === 'model' && check.result.verdict === 'valid' && run?.doubt !== undefined)
+      io.stderr(`note: only the history is valid; the verdict of the whole run was: ${run.doubt}\n`);
+    await print(given, check, flags, context);
+    return exitCodeForVerdict(check.result.verdict, { allowUnknown: false });
   },
 };
+
+async function withUserCode({ options, mapFile }: CheckFlags, args: Arguments, context: LightContext): Promise<CheckOptions> {
+  const { checker: name } = options;
+  const checker = typeof name === 'string' ? await (await import('../check/by-checker.ts')).findChecker(name, args, context) : name;
+  if (mapFile === undefined) return { ...options, checker };
+  const { loadMap } = await import('../check/load-map.ts');
+  return { ...options, checker, map: await loadMap(path.resolve(context.workingDirectory, mapFile)) };
+}
+
+async function checkWithProgress(
+  { file, run }: CheckInput,
+  name: string,
+  options: CheckOptions,
+  { quiet, settings }: CheckFlags,
+  io: LightContext['io'],
+): Promise<Check> {
+  const progress = startProgress(io, { quiet, timeLimitMs: settings.timeMs });
+  try {
+    return await checkFile(file, options, {
+      name,
+      ...defined({ run }),
+      onProgress: (step) => {
+        if (step.kind === 'reading') progress.reading(step.characters);
+        else if (step.kind === 'checking') progress.checking(step.operations);
+        else progress.explaining();
+      },
+    });
+  } finally {
+    progress.stop();
+  }
+}
+
+async function print(file: string, check: Check, flags: CheckFlags, { io, workingDirectory }: LightContext): Promise<void> {
+  const { settings, json, quiet, htmlFile } = flags;
+  const { colour } = io;
+  if (check.kind === 'checker') return io.stdout((await import('../check/by-checker.ts')).describeByChecker(file, check, flags, colour));
+  const page = htmlFile === undefined ? undefined : path.resolve(workingDirectory, htmlFile);
+  if (check.kind === 'model') {
+    const report: CheckReport = { file, settings, done: check };
+    if (page !== undefined) await (await import('../check/page.ts')).writePage(page, report);
+    io.stdout(json ? jsonReport(report) : describeReport(withoutLineBreaks(report), colour, quiet));
+  } else {
+    const { describeIsolation, describeUnread, jsonOf } = await import('../check/transaction-words.ts');
+    if (check.kind === 'stopped') return io.stdout(describeUnread(file, check.result.summary, { colour, json }));
+    if (page !== undefined) await (await import('../check/page.ts')).writeTransactionPage(page, file, check);
+    io.stdout(json ? jsonOf(file, check) : describeIsolation(file, check, colour, quiet));
+  }
+  if (htmlFile !== undefined && !quiet) io.stderr(`picture: ${htmlFile}\n`);
+}
 
 /** Judges a run that never finished, and whose operations fit no model, with the checkers of the run. */
 async function checkCutOff(directory: string, { io, loadRegistry }: LightContext, asJson: boolean): Promise<number> {
@@ -87,9 +138,4 @@ function withoutLineBreaks({ file, done, ...rest }: CheckReport): CheckReport {
     ...defined({ abortedReads: abortedReads?.map(({ read, write }) => ({ read: named(read), write: named(write) })) }),
   };
   return { ...rest, file: escapeLine(file), done: { ...done, result } };
-}
-
-/** Removes the index of the operation from the message, because the error already names the line. */
-function withoutIndex(message: string): string {
-  return message.replace(/^Not a history: at index \d+, /, '').replace(/\.$/, '');
 }

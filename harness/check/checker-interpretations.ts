@@ -1,32 +1,23 @@
-/** Checkers of runs expect what the harness records. These steps give a file the meaning that it has under a model. */
-import { type Checker, pairPositions, timesApart } from '../../checkers/index.ts';
-import { type EventList, HistoryFormatError, looksIndependent, splitIndependent } from '../../core/formats/index.ts';
+/** The interpretations that only checkers of runs need. The linearizability checker tries these itself. */
+import { timesApart } from '../../checkers/index.ts';
+import type { HistoryReading } from '../../core/formats/index.ts';
 import type { CheckResult, Operation } from '../../core/history/index.ts';
-import { normaliseRemovals } from './normalise/empty-words.ts';
-import { emptyWhereMissing, readsOnlyFrom } from './normalise/missing-objects.ts';
-import type { Normalised } from './normalise/read-values.ts';
-import type { CheckSettings } from './settings.ts';
+import { type Outcomes, underEvery } from './interpretations.ts';
+import { namingMap } from './map-note.ts';
 
 export type Judge = (history: readonly Operation[]) => Promise<CheckResult>;
 
-/**
- * Takes keys out of `[key value]`, and replaces words such as `"empty"` and reads that found nothing. Throws a `HistoryFormatError` if the events
- * are no history.
- */
-export function plainHistory({ name }: Checker, events: EventList, { partition, nilReads }: CheckSettings): Normalised {
-  const paired = pairPositions(events.operations);
-  if ('problem' in paired) throw new HistoryFormatError(events.lines[paired.problem.position] ?? 0, paired.problem.message);
-  const hasPairs = partition === undefined ? looksIndependent(events.operations) : partition === 'tuple';
-  const plain = normaliseRemovals((hasPairs ? splitIndependent(events) : events).operations, undefined);
-  return nilReads === 'value' && readsOnlyFrom(name, plain.operations) ? emptyWhereMissing(plain, name) : plain;
-}
+export const checkerOutcomes: Outcomes<CheckResult> = {
+  findingOf: ({ verdict }) => ({ verdict }),
+  undecided: ({ question, examined }, summary) => ({ verdict: 'unknown', question, summary, examined, evidence: [] }),
+};
 
 /** These checkers don't ask which process did an operation. */
 const ignoreProcesses: ReadonlySet<string> = new Set(['set', 'counter', 'queue', 'bank', 'log', 'unique-ids']);
 
 /** Each client keeps its own order, also at equal times. `undefined`: that can't be decided, or not in time. */
 export async function judgeTies(
-  { name }: Checker,
+  name: string,
   history: readonly Operation[],
   judge: Judge,
   isLate: () => boolean,
@@ -53,7 +44,7 @@ export async function judgeTies(
 const refusable: ReadonlySet<string> = new Set(['add', 'enqueue', 'append', 'transfer']);
 
 /** An operation that was answered `false` was refused, or had been done before. The verdict has to hold for both. */
-export async function judgeRefusals(history: readonly Operation[], judge: Judge): Promise<CheckResult> {
+export async function judgeRefusals(history: readonly Operation[], reading: HistoryReading, judge: Judge): Promise<CheckResult> {
   const given = new Map<Operation['process'], unknown>();
   const answeredFalse = new Map<Operation, unknown>();
   for (const operation of history) {
@@ -69,9 +60,13 @@ export async function judgeRefusals(history: readonly Operation[], judge: Judge)
     );
   const refused = await judge(ending('fail'));
   const doubtful = [...answeredFalse.keys()].find(({ f }) => refusable.has(f));
-  if (doubtful === undefined || (await judge(ending('ok'))).verdict === refused.verdict) return refused;
+  if (doubtful === undefined) return refused;
   const summary =
     `Undecided: the ${doubtful.f} at index ${doubtful.index} returned false. It was refused or had been done before, and the verdict ` +
     'depends on that. Record the type fail for the first, and ok without a result for the second.';
-  return { ...refused, verdict: 'unknown', summary, evidence: [] };
+  // The JSON of this verdict has always had the other fields of the checker's result.
+  const undecided = (result: CheckResult, why: string): CheckResult => ({ ...result, ...checkerOutcomes.undecided(result, why) });
+  return underEvery({ ...checkerOutcomes, undecided }, refused, () => [
+    { check: () => judge(ending('ok')), doubt: () => namingMap(summary, reading) },
+  ]);
 }
