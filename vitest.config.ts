@@ -11,9 +11,9 @@ const runs = {
   /** The real runs of `npm test`. */
   'first-run': { maxWorkers: 2, include: ['tests/{paused-leader,your-pipeline,interruption}.test.ts'] },
   /** The reference pipeline under load: its ten nodes keep a core busy. */
-  'reference-run': { maxWorkers: 1, include: ['tests/{retry-storm,seeded-bugs,ssh}.test.ts'] },
-  /** One at a time, because these tests look for containers that any run has left. */
-  'container-run': { maxWorkers: 1, include: ['tests/docker*.test.ts'] },
+  'reference-run': { maxWorkers: 1, include: ['tests/{retry-storm,seeded-bugs}.test.ts'] },
+  /** Containers and SSH hosts. One at a time, because the tests look for containers that any run has left. */
+  'driver-run': { maxWorkers: 1, include: ['tests/{docker*,ssh}.test.ts'] },
 };
 
 /** Runs with a few nodes and little load, which mostly wait. */
