@@ -1,6 +1,6 @@
 /**
  * Reads a file of JSON lines into columns, several times as fast as into objects. Lines that the fast path can't read go to the full parser. A file that begins
- * in any other way, or has a mistake, is left to `readHistory`, which knows all forms and all messages.
+ * in any other way, or has a mistake, is left to `readHistoryChunks`, which knows all forms and all messages.
  */
 import { closeSync, openSync, readSync, statSync } from 'node:fs';
 import { EventColumns } from '../../../history/columns/event-columns.ts';
@@ -88,7 +88,7 @@ class ColumnReader {
 
   end(): EventColumns | undefined {
     if (this.#filled === 0) return this.#into?.columns;
-    // The last line has no line end. If a crash cut it off, the user needs a warning, which `readHistory` gives.
+    // The last line has no line end. If a crash cut it off, the user needs a warning, which `readHistoryChunks` gives.
     this.#buffer[this.#filled++] = LINE_END;
     const others = this.#into?.columns.others.size ?? 0;
     return this.takeLines() && this.#into?.columns.others.size === others ? this.#into.columns : undefined;
@@ -112,7 +112,7 @@ class ColumnReader {
     if (this.#buffer[from] !== OPEN_BRACE) return false;
     try {
       for (const event of this.#entries.parse({ text: decodeText(this.#buffer.subarray(from, to)), line: this.#line })) {
-        // Only `readHistory` compares such an entry with all others.
+        // Only `readHistoryChunks` compares such an entry with all others.
         if (event.remark !== undefined) return false;
         columns.addOther(event);
       }

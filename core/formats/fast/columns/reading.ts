@@ -1,4 +1,4 @@
-/** Turns columns into the operations that `readHistory` returns for the same file. */
+/** Turns columns into the operations that `readHistoryChunks` returns for the same file. */
 
 import { ABSENT, type EventColumns, OTHER } from '../../../history/columns/event-columns.ts';
 import { arrange } from '../../arrange.ts';
