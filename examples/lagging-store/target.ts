@@ -1,4 +1,7 @@
-/** The store in `store.py`, as Seamproof needs to know it. Try it: npx harness test --target examples/lagging-store/target.ts --workload registers */
+/**
+ * The store in `store.py`, as Seamproof needs to know it.
+ * Try it: npx harness test --target examples/lagging-store/target.ts --workload registers
+ */
 import { fileURLToPath } from 'node:url';
 import { defineTarget } from 'seamproof/target';
 
