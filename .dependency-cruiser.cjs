@@ -9,7 +9,8 @@ const aTest = '(\\.test\\.ts$|/test-support/|^tests/)';
 const data = '^core/(?!contracts/)';
 
 /** A folder or file that is named after a domain or a protocol. */
-const domain = '(?:^|/)(orders|fencing|retries|(?<=protocols/|^harness/client/)(?:http1|http2|postgres|redis|tcp))(?:/|\\.ts$)';
+const domain =
+  '(?:^|/)(orders|fencing|retries|(?<=protocols/|^harness/client/)(?:http1|http2|postgres|redis|tcp))(?:/|\\.ts$)';
 /** They put the rings together: the list of everything, and what the package exports. */
 const joints = ['^harness/registry\\.ts$', '^harness/exports/'];
 
@@ -24,12 +25,21 @@ const onlyFrom = (name, comment, from, allowed, exceptions = []) => ({
 
 module.exports = {
   forbidden: [
-    onlyFrom('core-imports-nothing-of-ours', 'core/ is the ground that every other folder stands on.', '^core/', ['^core/']),
-    onlyFrom('proxy-imports-only-core', 'The proxies work under any driver, and know nothing of a run.', '^proxy/', ['^(proxy|core)/']),
-    onlyFrom('drivers-import-only-core', 'A driver runs nodes, and knows nothing of a run.', '^drivers/', ['^(drivers|core)/']),
-    onlyFrom('pipeline-imports-only-itself', 'The pipeline under test knows nothing of the harness.', '^target-pipeline/', [
-      '^target-pipeline/',
+    onlyFrom('core-imports-nothing-of-ours', 'core/ is the ground that every other folder stands on.', '^core/', [
+      '^core/',
     ]),
+    onlyFrom('proxy-imports-only-core', 'The proxies work under any driver, and know nothing of a run.', '^proxy/', [
+      '^(proxy|core)/',
+    ]),
+    onlyFrom('drivers-import-only-core', 'A driver runs nodes, and knows nothing of a run.', '^drivers/', [
+      '^(drivers|core)/',
+    ]),
+    onlyFrom(
+      'pipeline-imports-only-itself',
+      'The pipeline under test knows nothing of the harness.',
+      '^target-pipeline/',
+      ['^target-pipeline/'],
+    ),
     {
       name: 'nothing-imports-the-pipeline',
       comment:
@@ -38,7 +48,10 @@ module.exports = {
       from: { path: ours, pathNot: ['^target-pipeline/', aTest] },
       to: { path: '^target-pipeline/' },
     },
-    onlyFrom('checkers-see-only-evidence', 'A checker is a function of recorded evidence.', '^checkers/', ['^checkers/', data]),
+    onlyFrom('checkers-see-only-evidence', 'A checker is a function of recorded evidence.', '^checkers/', [
+      '^checkers/',
+      data,
+    ]),
     onlyFrom('reports-see-only-evidence', 'A report shows a verdict that is already made.', '^reports/', [
       '^reports/',
       data,
@@ -48,12 +61,16 @@ module.exports = {
     ]),
     {
       name: 'checkers-do-no-io',
-      comment: 'A verdict depends on evidence alone, so that anybody can make it again. Worker threads only spread the work.',
+      comment:
+        'A verdict depends on evidence alone, so that anybody can make it again. Worker threads only spread the work.',
       severity: 'error',
       from: { path: '^checkers/', pathNot: [aTest] },
       to: { dependencyTypes: ['core'], path: '^(node:)?(fs|net|http|https|http2|dgram|dns|child_process|tls)(/|$)' },
     },
-    onlyFrom('nemeses-see-only-interfaces', 'A fault works on any driver and any proxy.', '^nemesis/', ['^nemesis/', '^core/']),
+    onlyFrom('nemeses-see-only-interfaces', 'A fault works on any driver and any proxy.', '^nemesis/', [
+      '^nemesis/',
+      '^core/',
+    ]),
     {
       name: 'services-use-the-runtime-port',
       comment:
@@ -64,14 +81,16 @@ module.exports = {
     },
     {
       name: 'only-the-top-composes',
-      comment: 'harness/cli, harness/run and the registry put everything together; what they put together does not know them.',
+      comment:
+        'harness/cli, harness/run and the registry put everything together; what they put together does not know them.',
       severity: 'error',
       from: { path: '^harness/', pathNot: ['^harness/(cli|run)/', '^harness/registry\\.ts$', aTest] },
       to: { path: '^harness/(cli|run)/' },
     },
     {
       name: 'only-the-command-knows-the-registry',
-      comment: 'The command hands the registry to a run as a value, so that a program or a test can hand over another one.',
+      comment:
+        'The command hands the registry to a run as a value, so that a program or a test can hand over another one.',
       severity: 'error',
       from: { path: ours, pathNot: ['^harness/cli/', aTest] },
       to: { path: '^harness/registry\\.ts$' },
@@ -99,7 +118,8 @@ module.exports = {
     ]),
     {
       name: 'no-cycles',
-      comment: 'A cycle makes two modules one, and their order of evaluation a surprise. Types count too: neither file can be read alone.',
+      comment:
+        'A cycle makes two modules one, and their order of evaluation a surprise. Types count too: neither file can be read alone.',
       severity: 'error',
       from: { path: ours },
       to: { circular: true },
@@ -113,9 +133,13 @@ module.exports = {
     },
     {
       name: 'what-ships-uses-what-ships',
-      comment: 'Development dependencies are not there when somebody installs the package. The scripts of the HTML report are bundled.',
+      comment:
+        'Development dependencies are not there when somebody installs the package. The scripts of the HTML report are bundled.',
       severity: 'error',
-      from: { path: '^(core|checkers|drivers|harness|nemesis|proxy|reports|target-pipeline)/', pathNot: [aTest, '^reports/client/'] },
+      from: {
+        path: '^(core|checkers|drivers|harness|nemesis|proxy|reports|target-pipeline)/',
+        pathNot: [aTest, '^reports/client/'],
+      },
       to: { dependencyTypes: ['npm-dev', 'npm-no-pkg', 'npm-unknown'], dependencyTypesNot: ['type-only'] },
     },
   ],

@@ -6,7 +6,10 @@ const never = ['node_modules/**', 'dist/**', 'runs/**', ...(deep ? [] : ['**/*.d
 const built = ['tests/test-support/build-once.ts'];
 const browser = ['reports/**/browser.test.ts'];
 
-/** Real runs, by how many can share two cores. The projects run one after the other. A file that no list names is a `light-run`. */
+/**
+ * Real runs, by how many can share two cores. The projects run one after the other. A file that no list names is a
+ * `light-run`.
+ */
 const runs = {
   /** The real runs of `npm test`. */
   'first-run': { maxWorkers: 2, include: ['tests/{paused-leader,your-pipeline,interruption}.test.ts'] },
@@ -37,8 +40,8 @@ export default defineConfig({
         name: 'unit',
         include: ['**/*.test.ts'],
         exclude: [...never, 'tests/**', ...browser],
-        // All files share processes, because starting one for each of several hundred files would take longer than the tests. So each test must
-        // undo its changes to global state.
+        // All files share processes, because starting one for each of several hundred files would take longer than the
+        // tests. So each test must undo its changes to global state.
         isolate: false,
         setupFiles: ['tests/test-support/seed-properties.ts'],
       },

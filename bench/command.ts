@@ -1,6 +1,7 @@
 /**
- * Measures the command as whole processes: its start beside Node.js alone, and `harness check` beside Porcupine on each generated row of
- * `bench/linearizable.ts` with 100,000 operations or more. The programs take turns, and medians count. It needs Go and GNU time.
+ * Measures the command as whole processes: its start beside Node.js alone, and `harness check` beside Porcupine on each
+ * generated row of `bench/linearizable.ts` with 100,000 operations or more. The programs take turns, and medians count.
+ * It needs Go and GNU time.
  *
  * Try it: npm run bench:command
  * Or the rows whose name contains a text: npm run bench:command -- 'stale read'
@@ -31,7 +32,9 @@ const history = path.join(scratch, 'history.jsonl');
 const porcupine = path.join(scratch, 'porcupine');
 try {
   if ('start'.includes(wanted)) await printStarts();
-  execFileSync('go', ['build', '-o', porcupine], { cwd: path.join(import.meta.dirname, '../../bench/command/porcupine') });
+  execFileSync('go', ['build', '-o', porcupine], {
+    cwd: path.join(import.meta.dirname, '../../bench/command/porcupine'),
+  });
   console.log('| history | harness | Porcupine | ratio |\n|---|--:|--:|--:|');
   for (const row of rows.filter(({ name }) => name.includes(wanted))) {
     if ('shape' in row.source && row.source.shape.operations >= 100_000) await printCheck(row, row.source.shape);
@@ -46,7 +49,10 @@ async function printStarts(): Promise<void> {
     { name: 'node -e 0', command: [process.execPath, '-e', '0'] },
     { name: 'harness --version', command: [...harness, '--version'] },
     { name: 'harness test --help', command: [...harness, 'test', '--help'] },
-    { name: 'completion in a shell', command: [...harness, '--get-yargs-completions', 'harness', 'test', '--nemesis', 'p'] },
+    {
+      name: 'completion in a shell',
+      command: [...harness, '--get-yargs-completions', 'harness', 'test', '--nemesis', 'p'],
+    },
     { name: 'harness check, ten operations', command: [...harness, 'check', history] },
   ].map((start) => ({ ...start, samples: [] as number[] }));
   for (let round = 0; round < startRounds; round++) {

@@ -1,6 +1,7 @@
 /**
- * Measures how many operations a second the harness drives against a store that responds at once, with all evidence written to files: history,
- * traffic and connections. More operations are due than it can begin. The store is a small program in C.
+ * Measures how many operations a second the harness drives against a store that responds at once, with all evidence
+ * written to files: history, traffic and connections. More operations are due than it can begin. The store is a small
+ * program in C.
  *
  * Try it: npm run bench:drive
  */
@@ -26,8 +27,16 @@ const concurrency = 50;
 
 const requests = {
   read: ({ key }: { key?: string }) => ({ method: 'GET', path: `/registers/${key}` }),
-  write: ({ key, value }: { key?: string; value: unknown }) => ({ method: 'PUT', path: `/registers/${key}`, body: value }),
-  cas: ({ key, value }: { key?: string; value: unknown }) => ({ method: 'POST', path: `/registers/${key}`, body: value }),
+  write: ({ key, value }: { key?: string; value: unknown }) => ({
+    method: 'PUT',
+    path: `/registers/${key}`,
+    body: value,
+  }),
+  cas: ({ key, value }: { key?: string; value: unknown }) => ({
+    method: 'POST',
+    path: `/registers/${key}`,
+    body: value,
+  }),
 };
 
 interface Figures {

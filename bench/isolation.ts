@@ -1,6 +1,6 @@
 /**
- * Measures how long a history of transactions takes, from the file to the verdict: `npm run bench:isolation`. With `--peer <program>` it
- * also runs `adya check` on the same files, one after the other.
+ * Measures how long a history of transactions takes, from the file to the verdict: `npm run bench:isolation`. With
+ * `--peer <program>` it also runs `adya check` on the same files, one after the other.
  */
 import { spawnSync } from 'node:child_process';
 import { mkdtempSync, rmSync, statSync } from 'node:fs';
@@ -38,7 +38,10 @@ const rows: readonly Row[] = [
     barMegabytes: 1_500,
   },
   // Every read returns the whole list, so the file grows with the square of its transactions.
-  { name: '5,000 transactions on one key', shape: { ...usual, transactions: 5_000, activeKeys: 1, writesPerKey: 1_000_000 } },
+  {
+    name: '5,000 transactions on one key',
+    shape: { ...usual, transactions: 5_000, activeKeys: 1, writesPerKey: 1_000_000 },
+  },
   { name: '50,000 transactions on 100,000 keys', shape: { ...usual, transactions: 50_000, activeKeys: 100_000 } },
   { name: '100,000 transactions on registers', shape: { ...usual, model: 'rw-register', transactions: 100_000 } },
 ];
@@ -86,7 +89,12 @@ function measure(program: string, args: readonly string[]): Measured {
   const ms = performance.now() - began;
   const used = spawnSync('tail', ['-n', '1', timed], { encoding: 'utf8' }).stdout.trim().split(' ').map(Number);
   const [user = 0, system = 0, kilobytes = 0] = used;
-  return { verdict: verdicts[status ?? -1] ?? `exit code ${status}`, ms, cpuMs: (user + system) * 1000, megabytes: kilobytes / 1024 };
+  return {
+    verdict: verdicts[status ?? -1] ?? `exit code ${status}`,
+    ms,
+    cpuMs: (user + system) * 1000,
+    megabytes: kilobytes / 1024,
+  };
 }
 
 function median(measured: readonly Measured[]): Measured {

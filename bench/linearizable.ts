@@ -1,6 +1,7 @@
 /**
- * Measures how fast the checker decides linearizability. It generates histories from a seed and writes them to files. Each row of the table
- * is measured in a separate process, so that the peak memory is that of the row alone. The table shows medians beside their limits ("bar").
+ * Measures how fast the checker decides linearizability. It generates histories from a seed and writes them to files.
+ * Each row of the table is measured in a separate process, so that the peak memory is that of the row alone. The table
+ * shows medians beside their limits ("bar").
  *
  *     node dist/bench/linearizable.js                         every row
  *     node dist/bench/linearizable.js --rows unique            rows whose name contains this
@@ -60,7 +61,8 @@ async function measureFiles(files: readonly string[]): Promise<void> {
 
 function requestedShape(): HistoryShape {
   const { workload, operations, clients, keys, values, lost, seed, stale } = options;
-  if (!isWorkload(workload)) throw new Error(`expected --workload cas-register, unique-register, fifo-queue or stack, got ${workload}`);
+  if (!isWorkload(workload))
+    throw new Error(`expected --workload cas-register, unique-register, fifo-queue or stack, got ${workload}`);
   return {
     workload,
     operations: Number(operations),
@@ -76,7 +78,8 @@ function requestedShape(): HistoryShape {
 async function printTable(): Promise<void> {
   console.log(head());
   await inFolder(async (folder) => {
-    for (const row of rows.filter(({ name }) => name.includes(options.rows))) console.log(rowOf(row, await measuredRow(row, folder)));
+    for (const row of rows.filter(({ name }) => name.includes(options.rows)))
+      console.log(rowOf(row, await measuredRow(row, folder)));
   });
 }
 
@@ -105,7 +108,9 @@ async function drawGrowth(file: string): Promise<void> {
       const { processorMs, peakMegabytes, mostHeld } = measured;
       const { workload, operations } = row.source.shape;
       points.push({ workload, operations, processorMs, peakMegabytes, mostHeld });
-      console.log(`${row.name}: ${processorMs.toFixed(1)} ms, ${peakMegabytes.toFixed(0)} MB, ${mostHeld} configurations held`);
+      console.log(
+        `${row.name}: ${processorMs.toFixed(1)} ms, ${peakMegabytes.toFixed(0)} MB, ${mostHeld} configurations held`,
+      );
     }
   });
   writeFileSync(file, await growthChart(points));
@@ -126,7 +131,11 @@ function measuredRow(row: Row, folder: string): Promise<Measurement | undefined>
 }
 
 /** `undefined`: the files of the row are not available. */
-async function withFiles<T>(row: Row, folder: string, measureAll: (files: readonly string[]) => T): Promise<T | undefined> {
+async function withFiles<T>(
+  row: Row,
+  folder: string,
+  measureAll: (files: readonly string[]) => T,
+): Promise<T | undefined> {
   const files = await filesOf(row, folder);
   if (files.length === 0) return undefined;
   const measured = measureAll(files);
@@ -135,8 +144,18 @@ async function withFiles<T>(row: Row, folder: string, measureAll: (files: readon
 }
 
 function measureInOwnProcess(row: Row, files: readonly string[], benchmark = process.argv[1] as string): Measurement {
-  const args = [benchmark, ...files.flatMap((file) => ['--file', file]), '--model', row.model, '--runs', options.runs, '--json'];
-  return JSON.parse(execFileSync(process.execPath, ['--max-old-space-size=8192', ...args], { encoding: 'utf8', maxBuffer: 1e8 }));
+  const args = [
+    benchmark,
+    ...files.flatMap((file) => ['--file', file]),
+    '--model',
+    row.model,
+    '--runs',
+    options.runs,
+    '--json',
+  ];
+  return JSON.parse(
+    execFileSync(process.execPath, ['--max-old-space-size=8192', ...args], { encoding: 'utf8', maxBuffer: 1e8 }),
+  );
 }
 
 /** The files of a row: generated ones, or recorded ones if they are available. */

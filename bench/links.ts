@@ -1,6 +1,7 @@
 /**
- * Measures the proxies of links beside Toxiproxy: throughput, requests, and new connections, each directly, through a proxy that passes bytes, through one
- * that names requests, and through Toxiproxy. All are processes of their own. The load is a small program in C.
+ * Measures the proxies of links beside Toxiproxy: throughput, requests, and new connections, each directly, through a
+ * proxy that passes bytes, through one that names requests, and through Toxiproxy. All are processes of their own. The
+ * load is a small program in C.
  *
  * Try it: npm run bench:links
  * Or some of it: npm run bench:links -- 'small requests'
@@ -30,12 +31,27 @@ interface Figures {
 type Rounds = readonly ReadonlyMap<string, Figures>[];
 
 const measurements = [
-  { name: 'one connection, 64 kB messages', arguments: ['stream', 1, 65_536], figure: 'megabytesPerSecond', unit: 'MB/s' },
-  { name: 'a hundred connections, 64 kB messages', arguments: ['stream', 100, 65_536], figure: 'megabytesPerSecond', unit: 'MB/s' },
+  {
+    name: 'one connection, 64 kB messages',
+    arguments: ['stream', 1, 65_536],
+    figure: 'megabytesPerSecond',
+    unit: 'MB/s',
+  },
+  {
+    name: 'a hundred connections, 64 kB messages',
+    arguments: ['stream', 100, 65_536],
+    figure: 'megabytesPerSecond',
+    unit: 'MB/s',
+  },
   { name: 'one request after the other, median', arguments: ['ask', 1, 100], figure: 'p50Us', unit: 'µs' },
   { name: 'one request after the other, 99 %', arguments: ['ask', 1, 100], figure: 'p99Us', unit: 'µs' },
   { name: 'a hundred connections, small requests', arguments: ['ask', 100, 100], figure: 'perSecond', unit: '/s' },
-  { name: 'a hundred connections, small requests: CPU time', arguments: ['ask', 100, 100], figure: 'cpuUs', unit: 'µs' },
+  {
+    name: 'a hundred connections, small requests: CPU time',
+    arguments: ['ask', 100, 100],
+    figure: 'cpuUs',
+    unit: 'µs',
+  },
   { name: 'new connections', arguments: ['connect', 4, 100], figure: 'perSecond', unit: '/s' },
 ] as const;
 
@@ -65,15 +81,21 @@ try {
   const table: Record<string, Record<string, string>> = {};
   /** By the arguments of the load. Rows with the same load are figures of the same rounds. */
   const measured = new Map<string, Rounds>();
-  for (const { name, arguments: given, figure, unit } of measurements.filter((one) => one.name.includes(process.argv[2] ?? ''))) {
+  for (const { name, arguments: given, figure, unit } of measurements.filter((one) =>
+    one.name.includes(process.argv[2] ?? ''),
+  )) {
     const all = measured.get(given.join()) ?? measureInTurns(ways, given);
     measured.set(given.join(), all);
     const valueIn = (round: Rounds[number], way: string): number => round.get(way)?.[figure] ?? Number.NaN;
     const medians = [...ways.keys()].map((way) => [way, median(all.map((round) => valueIn(round, way)))] as const);
     const ratio = (way: string): string =>
-      ways.has('Toxiproxy') ? median(all.map((round) => valueIn(round, way) / valueIn(round, 'Toxiproxy'))).toFixed(2) : '';
+      ways.has('Toxiproxy')
+        ? median(all.map((round) => valueIn(round, way) / valueIn(round, 'Toxiproxy'))).toFixed(2)
+        : '';
     table[name] = {
-      ...Object.fromEntries(medians.map(([way, value]) => [way, `${value >= 100 ? Math.round(value) : value.toFixed(1)} ${unit}`])),
+      ...Object.fromEntries(
+        medians.map(([way, value]) => [way, `${value >= 100 ? Math.round(value) : value.toFixed(1)} ${unit}`]),
+      ),
       'bytes ÷ Toxiproxy': ratio('bytes'),
       'requests ÷ Toxiproxy': ratio('requests'),
     };
@@ -84,7 +106,10 @@ try {
   rmSync(scratch, { recursive: true });
 }
 
-/** The speed of a machine changes from second to second. So rounds are short, and only figures of the same round are compared. */
+/**
+ * The speed of a machine changes from second to second. So rounds are short, and only figures of the same round are
+ * compared.
+ */
 function measureInTurns(ways: ReadonlyMap<string, number>, given: readonly [string, number, number]): Rounds {
   return Array.from({ length: rounds }, () => new Map([...ways].map(([way, port]) => [way, measure(port, given)])));
 }
@@ -95,11 +120,16 @@ function median(values: readonly number[]): number {
 
 function measure(port: number, [mode, connections, bytes]: readonly [string, number, number]): Figures {
   const before = cpuUs(port);
-  const figures = JSON.parse(execFileSync(load, [mode, port, connections, seconds, bytes].map(String), { encoding: 'utf8' })) as Figures;
+  const figures = JSON.parse(
+    execFileSync(load, [mode, port, connections, seconds, bytes].map(String), { encoding: 'utf8' }),
+  ) as Figures;
   return { ...figures, cpuUs: (cpuUs(port) - before) / ((figures.perSecond ?? Number.NaN) * seconds) };
 }
 
-/** How long the proxy at this port has computed so far, in its own code and in the system. Linux counts in hundredths of a second. */
+/**
+ * How long the proxy at this port has computed so far, in its own code and in the system. Linux counts in hundredths of
+ * a second.
+ */
 function cpuUs(port: number): number {
   const proxy = proxies.get(port);
   if (proxy === undefined) return 0;
@@ -135,7 +165,10 @@ async function startToxiproxy(program: string, api: number, port: number, upstre
   proxies.set(port, child.pid ?? 0);
   const proxy = { name: 'echo', listen: `127.0.0.1:${port}`, upstream: `127.0.0.1:${upstream}`, enabled: true };
   for (;;) {
-    const created = await fetch(`http://127.0.0.1:${api}/proxies`, { method: 'POST', body: JSON.stringify(proxy) }).catch(() => undefined);
+    const created = await fetch(`http://127.0.0.1:${api}/proxies`, {
+      method: 'POST',
+      body: JSON.stringify(proxy),
+    }).catch(() => undefined);
     if (created?.ok === true) return;
     if (child.exitCode !== null) throw new Error(`Toxiproxy ended with ${child.exitCode}`);
     await new Promise((resolve) => setTimeout(resolve, 50));

@@ -1,6 +1,7 @@
 /**
- * Measures the reference pipeline in whole runs without faults: how many orders a second it carries out at most, and how many requests an
- * order takes at the default rate. Other builds, given by their `dist/harness/cli/main.js`, are measured in turns with this one.
+ * Measures the reference pipeline in whole runs without faults: how many orders a second it carries out at most, and
+ * how many requests an order takes at the default rate. Other builds, given by their `dist/harness/cli/main.js`, are
+ * measured in turns with this one.
  *
  * Try it: npm run bench:pipeline
  */
@@ -13,11 +14,14 @@ import type { TrafficRecord } from '../core/evidence/index.ts';
 import type { Operation } from '../core/history/index.ts';
 
 const loadSeconds = 20;
-/** The beginning of the load is not counted: the nodes still compile their code, and write each SKU for the first time. */
+/**
+ * The beginning of the load is not counted: the nodes still compile their code, and write each SKU for the first time.
+ */
 const warmUpSeconds = 5;
 const loads = {
   'default rate': [],
-  // More operations are due than the clients can begin. Some wait for the end of their order, so unfinished orders can't pile up.
+  // More operations are due than the clients can begin. Some wait for the end of their order, so unfinished orders
+  // can't pile up.
   'full load': ['--rate', '500', '--concurrency', '20'],
 } as const;
 
@@ -26,11 +30,20 @@ interface Figures {
   readonly requestsPerOrder: number;
 }
 
-const { values, positionals } = parseArgs({ options: { rounds: { type: 'string', default: '3' } }, allowPositionals: true });
+const { values, positionals } = parseArgs({
+  options: { rounds: { type: 'string', default: '3' } },
+  allowPositionals: true,
+});
 const rounds = Number(values.rounds);
-if (!Number.isInteger(rounds) || rounds < 1) throw new Error(`--rounds is ${values.rounds}; expected a whole number from 1`);
-const commands = [path.join(import.meta.dirname, '../harness/cli/main.js'), ...positionals.map((file) => path.resolve(file))];
-const rows = Object.entries(loads).flatMap(([load, flags]) => commands.map((command) => ({ load, flags, command, all: [] as Figures[] })));
+if (!Number.isInteger(rounds) || rounds < 1)
+  throw new Error(`--rounds is ${values.rounds}; expected a whole number from 1`);
+const commands = [
+  path.join(import.meta.dirname, '../harness/cli/main.js'),
+  ...positionals.map((file) => path.resolve(file)),
+];
+const rows = Object.entries(loads).flatMap(([load, flags]) =>
+  commands.map((command) => ({ load, flags, command, all: [] as Figures[] })),
+);
 
 for (let round = 1; round <= rounds; round += 1) {
   for (const { command, flags, all } of rows) all.push(measure(command, [...flags, '--seed', String(round)]));
@@ -52,8 +65,11 @@ function measure(command: string, flags: readonly string[]): Figures {
   const runs = mkdtempSync(path.join(tmpdir(), 'seamproof-pipeline-'));
   try {
     const common = ['--time', String(loadSeconds), '--runs-directory', runs, '--reporter', 'list', '--quiet'];
-    const { status, stdout, stderr } = spawnSync(process.execPath, [command, 'test', ...common, ...flags], { encoding: 'utf8' });
-    if (status !== 0) throw new Error(`only a valid run counts, but this one exited with ${status}:\n${stdout}${stderr}`);
+    const { status, stdout, stderr } = spawnSync(process.execPath, [command, 'test', ...common, ...flags], {
+      encoding: 'utf8',
+    });
+    if (status !== 0)
+      throw new Error(`only a valid run counts, but this one exited with ${status}:\n${stdout}${stderr}`);
     const read = <Line>(name: string): readonly Line[] =>
       readFileSync(path.join(runs, 'latest', name), 'utf8')
         .trimEnd()
@@ -67,10 +83,12 @@ function measure(command: string, flags: readonly string[]): Figures {
 
 function figuresOf(history: readonly Operation[], traffic: readonly TrafficRecord[]): Figures {
   const beganAt = history[0]?.time ?? 0;
-  const isCounted = (time: number): boolean => time >= beganAt + warmUpSeconds * 1e9 && time < beganAt + loadSeconds * 1e9;
+  const isCounted = (time: number): boolean =>
+    time >= beganAt + warmUpSeconds * 1e9 && time < beganAt + loadSeconds * 1e9;
   // Customers repeat some orders under the same key. Only the first response counts.
   const placedAt = new Map<string | undefined, number>();
-  for (const { f, type, key, time } of history) if (f === 'place-order' && type === 'ok' && !placedAt.has(key)) placedAt.set(key, time);
+  for (const { f, type, key, time } of history)
+    if (f === 'place-order' && type === 'ok' && !placedAt.has(key)) placedAt.set(key, time);
   const orders = [...placedAt.values()].filter(isCounted).length;
   const requests = traffic.filter(({ receivedAt }) => isCounted(receivedAt)).length;
   return { ordersPerSecond: orders / (loadSeconds - warmUpSeconds), requestsPerOrder: requests / orders };

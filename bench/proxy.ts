@@ -1,7 +1,7 @@
 /**
- * Measures how much latency the proxy of a link adds: the median latency of a small request, direct and through the proxy, over one
- * keep-alive connection. Client, proxy and server share one process. In a run, client and proxy share one too, so a client of the harness
- * sees the same additional latency.
+ * Measures how much latency the proxy of a link adds: the median latency of a small request, direct and through the
+ * proxy, over one keep-alive connection. Client, proxy and server share one process. In a run, client and proxy share
+ * one too, so a client of the harness sees the same additional latency.
  *
  * Try it: npm run build && node dist/bench/proxy.js
  */
@@ -52,7 +52,9 @@ const figures = { direct: summary(directUs), proxied: summary(proxiedUs) };
 console.table(figures);
 const differenceMs = (figures.proxied.p50Us - figures.direct.p50Us) / 1_000;
 const ratio = figures.proxied.p50Us / figures.direct.p50Us;
-console.log(`the proxy adds ${differenceMs.toFixed(3)} ms to the median (×${ratio.toFixed(2)}); ${records} calls recorded; bar: < 0.3 ms`);
+console.log(
+  `the proxy adds ${differenceMs.toFixed(3)} ms to the median (×${ratio.toFixed(2)}); ${records} calls recorded; bar: < 0.3 ms`,
+);
 
 await Promise.all([direct.close(), proxied.close()]);
 await plane.close();
@@ -63,7 +65,12 @@ async function latenciesUs(pool: Pool, count: number): Promise<number[]> {
   const samples: number[] = [];
   for (let index = 0; index < count; index += 1) {
     const from = process.hrtime.bigint();
-    const response = await pool.request({ path: '/change', method: 'POST', body, headers: { 'content-type': 'application/json' } });
+    const response = await pool.request({
+      path: '/change',
+      method: 'POST',
+      body,
+      headers: { 'content-type': 'application/json' },
+    });
     await response.body.dump();
     samples.push(Number(process.hrtime.bigint() - from) / 1_000);
   }

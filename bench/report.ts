@@ -1,6 +1,6 @@
 /**
- * Measures how many frames a second Chromium draws while a report of 100,000 operations is scrolled and zoomed. The page gets one input for
- * each frame, so each frame has something new to draw.
+ * Measures how many frames a second Chromium draws while a report of 100,000 operations is scrolled and zoomed. The
+ * page gets one input for each frame, so each frame has something new to draw.
  *
  * Try it: npm run build && node dist/bench/report.js
  */
@@ -15,13 +15,20 @@ import { collectingOutput } from '../reports/test-support/small.ts';
 
 const frames = 240;
 const toFigure = "document.getElementById('lanes').scrollIntoView()";
-const press = (key: string): string => `document.body.dispatchEvent(new KeyboardEvent('keydown', { key: ${key}, bubbles: true }))`;
+const press = (key: string): string =>
+  `document.body.dispatchEvent(new KeyboardEvent('keydown', { key: ${key}, bubbles: true }))`;
 
 /** Code that runs in the page: `before` once, and `step` for each `frame`. */
 const movements = {
   'scroll down and up': { before: 'scrollTo(0, 0)', step: `scrollBy(0, Math.floor(frame / 60) % 2 === 0 ? 40 : -40)` },
-  'zoom in and out, from the whole run to 1/1024 of it': { before: toFigure, step: press("Math.floor(frame / 10) % 2 === 0 ? '+' : '-'") },
-  'move half of the run to and fro': { before: press("'+'"), step: press("frame % 2 === 0 ? 'ArrowLeft' : 'ArrowRight'") },
+  'zoom in and out, from the whole run to 1/1024 of it': {
+    before: toFigure,
+    step: press("Math.floor(frame / 10) % 2 === 0 ? '+' : '-'"),
+  },
+  'move half of the run to and fro': {
+    before: press("'+'"),
+    step: press("frame % 2 === 0 ? 'ArrowLeft' : 'ArrowRight'"),
+  },
 };
 
 const executable = findBrowser();

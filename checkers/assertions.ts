@@ -1,13 +1,14 @@
 /**
- * Assertions: what the code of the system, or of its clients, says of itself. `always` must hold whenever it is reached. `sometimes` must happen at least
- * once, or the run has not exercised what it was meant to.
+ * Assertions: what the code of the system, or of its clients, says of itself. `always` must hold whenever it is
+ * reached. `sometimes` must happen at least once, or the run has not exercised what it was meant to.
  */
 import { type AssertionFields, assertionEvents, type LogRecord, type RunEvidence } from '../core/evidence/index.ts';
 import type { CheckResult } from '../core/history/index.ts';
 import type { Checker } from './checker.ts';
 import { collectFindings, invalidResult, resultMaker } from './evidence/index.ts';
 
-const question = 'Did everything hold that the code says must always hold, and did everything happen that it says must happen?';
+const question =
+  'Did everything hold that the code says must always hold, and did everything happen that it says must happen?';
 const clause = 'does-not-hold';
 
 export const assertions: Checker = {

@@ -33,7 +33,9 @@ describe('availability', () => {
       { name: 'clean-before' as const, from: 0, to: 10 * second },
       { name: 'faults' as const, from: 10 * second, to: 20 * second },
     ];
-    const rows = judge([call(1), call(2), call(11), failing(12, 'unavailable')], { windows }).evidence.map(({ data }) => data);
+    const rows = judge([call(1), call(2), call(11), failing(12, 'unavailable')], { windows }).evidence.map(
+      ({ data }) => data,
+    );
     expect(rows[0]).toMatchObject({ window: 'clean-before', okShare: 1, invoked: 2 });
     expect(rows[1]).toMatchObject({ window: 'faults', okShare: 0.5, servedShare: 0.5, invoked: 2 });
   });
@@ -56,6 +58,8 @@ describe('availability', () => {
     const none = evidenceOf({ history: historyOf([failing(1, 'overloaded')]) });
     expect(checkAvailability(none).verdict).toBe('unknown');
     expect((await composeVerdict(none, [availability], noLimits)).notExercised).toHaveProperty('availability');
-    expect((await composeVerdict(evidenceOf({ history: historyOf([call(1)]) }), [availability], noLimits)).verdict).toBe('unknown');
+    expect(
+      (await composeVerdict(evidenceOf({ history: historyOf([call(1)]) }), [availability], noLimits)).verdict,
+    ).toBe('unknown');
   });
 });

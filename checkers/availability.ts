@@ -52,7 +52,13 @@ export function checkAvailability({ history, windows }: RunEvidence): CheckResul
         ]),
   ];
   if (total.ok === 0)
-    return { verdict: 'unknown', question, summary: `None of ${total.invoked} operations succeeded.`, examined, evidence };
+    return {
+      verdict: 'unknown',
+      question,
+      summary: `None of ${total.invoked} operations succeeded.`,
+      examined,
+      evidence,
+    };
   return {
     verdict: 'valid',
     question,
@@ -91,8 +97,8 @@ interface Outage {
 }
 
 /**
- * An outage begins with the first operation that is due after a served one has ended, and lasts until the next one is served. A time without
- * operations is not an outage.
+ * An outage begins with the first operation that is due after a served one has ended, and lasts until the next one is
+ * served. A time without operations is not an outage.
  */
 function longestOutage(calls: readonly RecordedCall[]): Outage | undefined {
   const last = calls.at(-1);

@@ -2,7 +2,8 @@ import { describe, expect, it } from 'vitest';
 import { bank, checkBank } from './bank.ts';
 import { type CallRecord, clausesOf, evidenceOf, historyOf } from './test-support/evidence.ts';
 
-const judge = (...calls: readonly CallRecord[]) => checkBank(evidenceOf({ workload: 'bank', history: historyOf(calls) }));
+const judge = (...calls: readonly CallRecord[]) =>
+  checkBank(evidenceOf({ workload: 'bank', history: historyOf(calls) }));
 const transfer = (from: number): CallRecord => ({
   f: 'transfer',
   value: { from: 'a', to: 'b', amount: 3 },
@@ -33,7 +34,12 @@ describe('bank', () => {
   });
 
   it('tolerates rounding errors of fractions, but no difference between whole amounts', () => {
-    const fractions = [read({ a: 0.1, b: 0.2 }, 1), transfer(10), read({ a: 0.3, b: 0 }, 20), read({ a: 0.3 - 0.1 - 0.2, b: 0.3 }, 30)];
+    const fractions = [
+      read({ a: 0.1, b: 0.2 }, 1),
+      transfer(10),
+      read({ a: 0.3, b: 0 }, 20),
+      read({ a: 0.3 - 0.1 - 0.2, b: 0.3 }, 30),
+    ];
     expect(judge(...fractions).verdict).toBe('valid');
     expect(clausesOf(judge(...fractions, read({ a: 0.3, b: 0.01 }, 40)))).toEqual(['wrong-total']);
     const large = [read({ a: 1e12, b: 0 }, 1), transfer(10), read({ a: 1e12, b: 0 }, 20), read({ a: 1e12, b: 1 }, 30)];
@@ -41,13 +47,17 @@ describe('bank', () => {
   });
 
   it('ignores reads that failed or have an unknown outcome', () => {
-    expect(judge(...golden, { ...read({ a: 1 }, 40), outcome: 'fail' }, { ...read({ a: 1 }, 50), outcome: 'info' }).verdict).toBe('valid');
+    expect(
+      judge(...golden, { ...read({ a: 1 }, 40), outcome: 'fail' }, { ...read({ a: 1 }, 50), outcome: 'info' }).verdict,
+    ).toBe('valid');
   });
 
   it('is unknown with too little to compare, or when money was paid in or out', () => {
     expect(judge(...golden.slice(0, 2)).verdict).toBe('unknown');
     expect(judge(...golden.filter(({ f }) => f !== 'transfer')).verdict).toBe('unknown');
-    expect(judge(...golden, { f: 'deposit', from: 35, outcome: 'ok' }, read({ a: 9, b: 13 }, 40)).verdict).toBe('unknown');
+    expect(judge(...golden, { f: 'deposit', from: 35, outcome: 'ok' }, read({ a: 9, b: 13 }, 40)).verdict).toBe(
+      'unknown',
+    );
   });
 
   it('applies to transfers, not to registers', () => {

@@ -1,7 +1,7 @@
 /**
- * Bank: transfers move money, but neither create nor destroy it. So every read of all accounts must show the same total and the same accounts,
- * with no balance below zero. A read that saw only half of a transfer breaks this rule (read skew; Berenson and others, "A Critique of ANSI SQL
- * Isolation Levels", 1995).
+ * Bank: transfers move money, but neither create nor destroy it. So every read of all accounts must show the same total
+ * and the same accounts, with no balance below zero. A read that saw only half of a transfer breaks this rule (read
+ * skew; Berenson and others, "A Critique of ANSI SQL Isolation Levels", 1995).
  */
 
 import type { RunEvidence } from '../core/evidence/index.ts';
@@ -46,7 +46,9 @@ export function checkBank({ history, initial }: RunEvidence): CheckResult {
   const examined = { reads: 0, transfers: 0, accounts: 0 };
   let neverAsAtFirst: number | undefined;
   for (const [key, calls] of callsByKey(history, functions)) {
-    const transfers = calls.filter(({ invocation, completion }) => invocation.f === 'transfer' && completion?.type === 'ok').length;
+    const transfers = calls.filter(
+      ({ invocation, completion }) => invocation.f === 'transfer' && completion?.type === 'ok',
+    ).length;
     if (!calls.some(({ invocation }) => invocation.f === 'transfer')) continue;
     const reads = calls.flatMap(balancesOf);
     examined.transfers += transfers;
@@ -65,7 +67,10 @@ export function checkBank({ history, initial }: RunEvidence): CheckResult {
       `${examined.transfers} transfers and ${examined.reads} reads of all accounts were acknowledged, too few to compare.`,
     );
   if (neverAsAtFirst !== undefined)
-    return result('unknown', `All reads show the same total, but none shows the ${neverAsAtFirst} with which the accounts were to begin.`);
+    return result(
+      'unknown',
+      `All reads show the same total, but none shows the ${neverAsAtFirst} with which the accounts were to begin.`,
+    );
   return result(
     'valid',
     `All ${examined.reads} reads of ${examined.accounts} accounts show the same total, although ${examined.transfers} transfers moved money.`,
@@ -78,11 +83,15 @@ function balancesOf(call: RecordedCall): readonly Balances[] {
   const { value } = completion;
   if (typeof value !== 'object' || value === null || Array.isArray(value)) return [];
   const balances = new Map<string, number>();
-  for (const [account, balance] of Object.entries(value)) balances.set(account, typeof balance === 'number' ? balance : Number.NaN);
+  for (const [account, balance] of Object.entries(value))
+    balances.set(account, typeof balance === 'number' ? balance : Number.NaN);
   return [{ call, balances, total: [...balances.values()].reduce((sum, balance) => sum + balance, 0) }];
 }
 
-/** What the accounts hold together before the first transfer; `undefined` if that is not known. The target may have accounts of its own. */
+/**
+ * What the accounts hold together before the first transfer; `undefined` if that is not known. The target may have
+ * accounts of its own.
+ */
 function openingTotal(initial: unknown, reads: readonly Balances[]): number | undefined {
   if (typeof initial !== 'object' || initial === null) return undefined;
   const balances = Object.values(initial) as readonly unknown[];
@@ -94,7 +103,12 @@ function openingTotal(initial: unknown, reads: readonly Balances[]): number | un
 }
 
 /** Where nobody knows the correct total and accounts, those that most reads show are taken as correct. */
-function checkReads(key: string, reads: readonly Balances[], opening: number | undefined, findings: Findings<Clause>): void {
+function checkReads(
+  key: string,
+  reads: readonly Balances[],
+  opening: number | undefined,
+  findings: Findings<Clause>,
+): void {
   const usualTotal = opening ?? mostFrequent(reads.map(({ total }) => total));
   const usualAccounts = mostFrequent(reads.map(accountsOf));
   for (const read of reads) {
@@ -104,15 +118,20 @@ function checkReads(key: string, reads: readonly Balances[], opening: number | u
       findings.violation(clause, { summary, operations: operationIndexes(call), data });
     const unreadable = [...balances].find(([, balance]) => !Number.isFinite(balance));
     const negative = [...balances].find(([, balance]) => balance < -roundingSlack(balance, total));
-    if (unreadable !== undefined) found('balance-missing', `A read${ofKey(key)} shows no balance for account ${unreadable[0]}.`);
+    if (unreadable !== undefined)
+      found('balance-missing', `A read${ofKey(key)} shows no balance for account ${unreadable[0]}.`);
     else if (usualAccounts !== undefined && accountsOf(read) !== usualAccounts)
-      found('accounts-differ', `A read${ofKey(key)} shows the accounts ${accountsOf(read)}, but other reads show ${usualAccounts}.`);
+      found(
+        'accounts-differ',
+        `A read${ofKey(key)} shows the accounts ${accountsOf(read)}, but other reads show ${usualAccounts}.`,
+      );
     else if (usualTotal !== undefined && Math.abs(total - usualTotal) > roundingSlack(total, usualTotal))
       found(
         'wrong-total',
         `A read${ofKey(key)} shows a total of ${total}, but ${opening === undefined ? 'other reads show' : 'the accounts began with'} ${usualTotal}.`,
       );
-    if (negative !== undefined) found('negative-balance', `A read${ofKey(key)} shows account ${negative[0]} with ${negative[1]}.`);
+    if (negative !== undefined)
+      found('negative-balance', `A read${ofKey(key)} shows account ${negative[0]} with ${negative[1]}.`);
   }
 }
 

@@ -36,7 +36,10 @@ it('a clean window in which half of the operations were not served is no baselin
 it('refusals for a reason in the request, later failures and single ones cast no doubt on it', () => {
   expect(doubt(twenty(() => 'insufficient-stock'))).toBeUndefined();
   expect(
-    doubt([...twenty(() => undefined), ...twenty(() => 'unavailable').map((call) => ({ ...call, from: call.from + 100 }))]),
+    doubt([
+      ...twenty(() => undefined),
+      ...twenty(() => 'unavailable').map((call) => ({ ...call, from: call.from + 100 })),
+    ]),
   ).toBeUndefined();
   expect(doubt([{ from: 1, code: 'unavailable' }])).toBeUndefined();
 });

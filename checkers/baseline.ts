@@ -1,6 +1,6 @@
 /**
- * Checkers compare the time with faults to the clean window before them. If the target hardly worked in that window, nothing can be compared
- * with it: every later failure would look normal.
+ * Checkers compare the time with faults to the clean window before them. If the target hardly worked in that window,
+ * nothing can be compared with it: every later failure would look normal.
  */
 import type { RunEvidence } from '../core/evidence/index.ts';
 import { wasServed } from './availability.ts';

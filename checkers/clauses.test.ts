@@ -1,6 +1,7 @@
 /**
- * Tests every rule of every checker with golden evidence. If only this rule is broken, the checker names it. If the evidence comes close to
- * breaking it but is legal, the verdict is valid. If the run did not put the rule to the test, the verdict is unknown.
+ * Tests every rule of every checker with golden evidence. If only this rule is broken, the checker names it. If the
+ * evidence comes close to breaking it but is legal, the verdict is valid. If the run did not put the rule to the test,
+ * the verdict is unknown.
  */
 import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
@@ -8,8 +9,20 @@ import { registry } from '../harness/registry.ts';
 import { clausesOf, evidenceOf, noLimits } from './test-support/evidence.ts';
 import { goldenByChecker } from './test-support/golden/index.ts';
 
-/** `linearizable` has only one rule, and `isolation` has levels: both are tested against an oracle instead. The others never find a violation. */
-const withoutClauses = ['linearizable', 'isolation', 'efficacy', 'leadership', 'signals', 'availability', 'latency', 'stats'];
+/**
+ * `linearizable` has only one rule, and `isolation` has levels: both are tested against an oracle instead. The others
+ * never find a violation.
+ */
+const withoutClauses = [
+  'linearizable',
+  'isolation',
+  'efficacy',
+  'leadership',
+  'signals',
+  'availability',
+  'latency',
+  'stats',
+];
 const judging = registry.checkers.filter(({ name }) => !withoutClauses.includes(name));
 
 it.each(registry.checkers.map((checker) => [checker.name, checker] as const))(
@@ -36,10 +49,13 @@ describe.each(judging)('$name', (checker) => {
     expect(golden.vacuous).not.toEqual({});
   });
 
-  it.each(Object.entries(golden.clauses))('finds %s broken, and otherwise only rules that depend on it', async (clause, entry) => {
-    const { broken, follows = [] } = entry;
-    expect(await judge(broken)).toMatchObject({ verdict: 'invalid', clauses: [clause, ...follows].sort() });
-  });
+  it.each(Object.entries(golden.clauses))(
+    'finds %s broken, and otherwise only rules that depend on it',
+    async (clause, entry) => {
+      const { broken, follows = [] } = entry;
+      expect(await judge(broken)).toMatchObject({ verdict: 'invalid', clauses: [clause, ...follows].sort() });
+    },
+  );
 
   const legal = Object.entries(golden.clauses).flatMap(([clause, entry]) =>
     Object.entries(entry.legal).map(([what, evidence]) => [clause, what, evidence] as const),
@@ -51,7 +67,10 @@ describe.each(judging)('$name', (checker) => {
   it.each(Object.entries(golden.vacuous))(
     'is unknown when the rules were not put to the test, and says why: %s',
     async (reason, evidence) => {
-      expect(await judge(evidence)).toMatchObject({ verdict: 'unknown', summary: expect.stringContaining(reason) as string });
+      expect(await judge(evidence)).toMatchObject({
+        verdict: 'unknown',
+        summary: expect.stringContaining(reason) as string,
+      });
     },
   );
 });

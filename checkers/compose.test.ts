@@ -20,7 +20,9 @@ describe('composeVerdict', () => {
   it('merges by severity: a violation outweighs an unknown, which outweighs valid', async () => {
     expect((await compose(checker('a', 'valid'), checker('b', 'valid'))).verdict).toBe('valid');
     expect((await compose(checker('a', 'valid'), checker('b', 'unknown'))).verdict).toBe('unknown');
-    expect((await compose(checker('a', 'unknown'), checker('b', 'invalid'), checker('c', 'valid'))).verdict).toBe('invalid');
+    expect((await compose(checker('a', 'unknown'), checker('b', 'invalid'), checker('c', 'valid'))).verdict).toBe(
+      'invalid',
+    );
   });
 
   it('says in one sentence what was violated, or what is unknown and why', async () => {
@@ -66,7 +68,9 @@ describe('composeVerdict', () => {
   it('is unknown when no checker judged the target: only the run itself was judged, or nothing', async () => {
     const aboutRun = { subject: 'run' } as const;
     expect((await compose(checker('a', 'valid', aboutRun))).verdict).toBe('unknown');
-    expect((await compose(checker('a', 'valid', aboutRun), checker('b', 'unknown', never))).summary).toContain('nothing was shown');
+    expect((await compose(checker('a', 'valid', aboutRun), checker('b', 'unknown', never))).summary).toContain(
+      'nothing was shown',
+    );
     expect((await compose()).verdict).toBe('unknown');
   });
 
@@ -95,23 +99,33 @@ describe('composeVerdict', () => {
 });
 
 describe('the registry on whole runs', () => {
-  const judge = (evidence: Parameters<typeof composeVerdict>[0]) => composeVerdict(evidence, registry.checkers, noLimits);
+  const judge = (evidence: Parameters<typeof composeVerdict>[0]) =>
+    composeVerdict(evidence, registry.checkers, noLimits);
 
   it('finds a run of orders without faults valid, and lists the checkers that it did not exercise, such as fencing', async () => {
     const result = await judge(orderRun());
     expect(result.verdict).toBe('valid');
     expect(Object.keys(result.checkers)).toEqual(expect.arrayContaining(['saga', 'acknowledged-loss']));
-    expect(Object.keys(result.notExercised)).toEqual(expect.arrayContaining(['linearizable', 'fencing', 'exactly-once', 'efficacy']));
+    expect(Object.keys(result.notExercised)).toEqual(
+      expect.arrayContaining(['linearizable', 'fencing', 'exactly-once', 'efficacy']),
+    );
   });
 
   it('finds a run with a leader change valid, and invalid once a replica accepts the stale write', async () => {
     const { history, ledger } = orderRun();
     const run = (calls: typeof golden.calls) => {
       const { ledger: fenced, ...evidence } = evidenceFrom({ calls });
-      return ledger === undefined || fenced === undefined ? evidence : { ...evidence, history, ledger: { ...ledger, cells: fenced.cells } };
+      return ledger === undefined || fenced === undefined
+        ? evidence
+        : { ...evidence, history, ledger: { ...ledger, cells: fenced.cells } };
     };
-    expect(await judge(run(golden.calls))).toMatchObject({ verdict: 'valid', checkers: { saga: {}, fencing: {}, efficacy: {} } });
-    const accepting = await judge(run(changeCalls(golden.calls, isStale, ({ problem: _, ...call }) => ({ ...call, status: 200 }))));
+    expect(await judge(run(golden.calls))).toMatchObject({
+      verdict: 'valid',
+      checkers: { saga: {}, fencing: {}, efficacy: {} },
+    });
+    const accepting = await judge(
+      run(changeCalls(golden.calls, isStale, ({ problem: _, ...call }) => ({ ...call, status: 200 }))),
+    );
     expect(accepting.verdict).toBe('invalid');
     expect(accepting.summary).toContain('fencing');
   });

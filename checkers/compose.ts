@@ -1,9 +1,9 @@
 /**
  * Combines the results of many checkers into one verdict.
  *
- * `checkers` holds the results that make up the verdict: merging their verdicts gives the same one. If the run was not meant to exercise a
- * property (`applies` returns false), its result goes to `notExercised` as `unknown`, and does not affect the verdict. But a violation
- * always counts, and so does an error of the checker.
+ * `checkers` holds the results that make up the verdict: merging their verdicts gives the same one. If the run was not
+ * meant to exercise a property (`applies` returns false), its result goes to `notExercised` as `unknown`, and does not
+ * affect the verdict. But a violation always counts, and so does an error of the checker.
  */
 
 import type { RunEvidence } from '../core/evidence/index.ts';
@@ -22,7 +22,8 @@ export async function composeVerdict(
   limits: CheckLimits,
 ): Promise<Required<RunVerdict>> {
   const twice = checkers.find((checker, at) => checkers.findIndex(({ name }) => name === checker.name) !== at);
-  if (twice !== undefined) throw new Error(`two checkers are called ${twice.name}; results are kept by name, so names must differ`);
+  if (twice !== undefined)
+    throw new Error(`two checkers are called ${twice.name}; results are kept by name, so names must differ`);
 
   const judged: CheckerOutcome[] = [];
   for (const checker of checkers) judged.push(await judge(checker, evidence, limits));
@@ -30,9 +31,11 @@ export async function composeVerdict(
   const notExercised = judged.filter(({ counts }) => !counts);
   const isTargetJudged = counting.some(({ checker }) => checker.subject !== 'run');
   const merged = mergeVerdicts(counting.map(({ result }) => result.verdict));
-  // A checker with the subject `run` can make the verdict unknown. But if only such checkers gave results, nothing is known about the target.
+  // A checker with the subject `run` can make the verdict unknown. But if only such checkers gave results, nothing is
+  // known about the target.
   const verdict: Verdict = merged === 'valid' && !isTargetJudged ? 'unknown' : merged;
-  const byName = (results: readonly CheckerOutcome[]) => Object.fromEntries(results.map(({ checker, result }) => [checker.name, result]));
+  const byName = (results: readonly CheckerOutcome[]) =>
+    Object.fromEntries(results.map(({ checker, result }) => [checker.name, result]));
   return {
     schemaVersion: 1,
     verdict,
@@ -47,7 +50,11 @@ async function judge(checker: Checker, evidence: RunEvidence, limits: CheckLimit
     const applies = checker.applies?.(evidence) ?? true;
     const result = await checker.check(evidence, limits);
     if (applies || result.verdict === 'invalid') return { checker, result, counts: true };
-    return { checker, result: { ...result, verdict: 'unknown', summary: `Not exercised: ${result.summary}` }, counts: false };
+    return {
+      checker,
+      result: { ...result, verdict: 'unknown', summary: `Not exercised: ${result.summary}` },
+      counts: false,
+    };
   } catch (error) {
     // The checker might have found a violation, so its error counts even if it does not apply.
     const message = error instanceof Error ? error.message : String(error);
@@ -77,7 +84,9 @@ function summarize(verdict: Verdict, counting: readonly CheckerOutcome[]): strin
     case 'invalid':
       return `Violated: ${reasons}.`;
     case 'unknown':
-      return reasons === '' ? 'No property of the pipeline was exercised, so nothing was shown.' : `Unknown: ${reasons}.`;
+      return reasons === ''
+        ? 'No property of the pipeline was exercised, so nothing was shown.'
+        : `Unknown: ${reasons}.`;
     default:
       return verdict satisfies never;
   }

@@ -12,7 +12,13 @@ const add = (value: number, from: number, to = from + 5, outcome: 'ok' | 'fail' 
   to,
   outcome,
 });
-const read = (result: number, from: number, to = from + 5): CallRecord => ({ f: 'read', from, to, outcome: 'ok', result });
+const read = (result: number, from: number, to = from + 5): CallRecord => ({
+  f: 'read',
+  from,
+  to,
+  outcome: 'ok',
+  result,
+});
 
 describe('counter', () => {
   it('is valid when each read is the sum of what was added', () => {
@@ -58,16 +64,23 @@ describe('counter', () => {
       ).verdict,
     ).toBe('valid');
     const keyed = (key: string, call: CallRecord) => ({ ...call, key });
-    expect(judge(keyed('x', add(1, 10)), keyed('y', add(2, 10)), keyed('x', read(1, 20)), keyed('y', read(2, 20))).verdict).toBe('valid');
-    expect(judge(keyed('x', add(1, 10)), keyed('y', add(2, 10)), keyed('x', read(3, 20))).summary).toContain('of x gave 3');
+    expect(
+      judge(keyed('x', add(1, 10)), keyed('y', add(2, 10)), keyed('x', read(1, 20)), keyed('y', read(2, 20))).verdict,
+    ).toBe('valid');
+    expect(judge(keyed('x', add(1, 10)), keyed('y', add(2, 10)), keyed('x', read(3, 20))).summary).toContain(
+      'of x gave 3',
+    );
     expect(judge(add(0.1, 1), add(0.2, 10), add(0.3, 20), read(0.6, 50)).verdict).toBe('valid');
     expect(judge(add(2e9, 1), add(1, 10), read(2e9, 50)).verdict).toBe('invalid');
   });
 
   it('accepts every read of a correct counter', () => {
-    const steps = fc.array(fc.record({ amount: fc.integer({ min: -5, max: 5 }), at: fc.nat(100), takes: fc.nat(30), lands: fc.nat(30) }), {
-      minLength: 1,
-    });
+    const steps = fc.array(
+      fc.record({ amount: fc.integer({ min: -5, max: 5 }), at: fc.nat(100), takes: fc.nat(30), lands: fc.nat(30) }),
+      {
+        minLength: 1,
+      },
+    );
     const looks = fc.array(fc.record({ at: fc.nat(100), takes: fc.nat(30), looks: fc.nat(30) }), { minLength: 1 });
     fc.assert(
       fc.property(steps, looks, (additions, reads) => {

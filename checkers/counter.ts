@@ -1,9 +1,10 @@
 /**
  * Counter: every read lies between the lowest and the highest value that the additions allow.
  *
- * A read must include every addition that was acknowledged before the read began. It may include any other addition that began before the read
- * ended, unless that addition failed. So the lowest possible value is the sum of the additions that must be included and of all negative ones
- * that may be. The highest is the same sum with all positive ones that may be. Operations at equal times are concurrent.
+ * A read must include every addition that was acknowledged before the read began. It may include any other addition
+ * that began before the read ended, unless that addition failed. So the lowest possible value is the sum of the
+ * additions that must be included and of all negative ones that may be. The highest is the same sum with all positive
+ * ones that may be. Operations at equal times are concurrent.
  */
 
 import type { RunEvidence } from '../core/evidence/index.ts';
@@ -26,11 +27,20 @@ const clauses = ['read-out-of-bounds'] as const;
 type Clause = (typeof clauses)[number];
 const functions: ReadonlySet<string> = new Set(['add', 'inc', 'dec', 'read']);
 
-export const counter: Checker = { name: 'counter', question, clauses, applies: ({ history }) => hasCounter(history), check: checkCounter };
+export const counter: Checker = {
+  name: 'counter',
+  question,
+  clauses,
+  applies: ({ history }) => hasCounter(history),
+  check: checkCounter,
+};
 
 /** Registers also have reads of numbers, and sets also have additions. Only a counter has both. */
 function hasCounter(history: readonly Operation[]): boolean {
-  return history.some(isNumericRead) && history.some(({ f, type, value }) => type === 'invoke' && amountOf(f, value) !== undefined);
+  return (
+    history.some(isNumericRead) &&
+    history.some(({ f, type, value }) => type === 'invoke' && amountOf(f, value) !== undefined)
+  );
 }
 
 function isNumericRead({ f, type, value }: Operation): boolean {
@@ -77,15 +87,26 @@ function additionOf(call: RecordedCall): readonly Addition[] {
   const { invocation, completion } = call;
   const amount = amountOf(invocation.f, invocation.value);
   if (amount === undefined || !mayHaveHappened(call)) return [];
-  return [{ amount, beganAt: invocation.time, ...(completion?.type === 'ok' ? { acknowledgedAt: completion.time } : {}) }];
+  return [
+    { amount, beganAt: invocation.time, ...(completion?.type === 'ok' ? { acknowledgedAt: completion.time } : {}) },
+  ];
 }
 
-function checkReads(key: string, reads: readonly RecordedCall[], additions: readonly Addition[], findings: Findings<Clause>): void {
+function checkReads(
+  key: string,
+  reads: readonly RecordedCall[],
+  additions: readonly Addition[],
+  findings: Findings<Clause>,
+): void {
   const acknowledged = runningSum(
-    additions.flatMap(({ amount, acknowledgedAt }) => (acknowledgedAt === undefined ? [] : [{ at: acknowledgedAt, amount }])),
+    additions.flatMap(({ amount, acknowledgedAt }) =>
+      acknowledgedAt === undefined ? [] : [{ at: acknowledgedAt, amount }],
+    ),
   );
   const begun = (wanted: (amount: number) => boolean) =>
-    runningSum(additions.filter(({ amount }) => wanted(amount)).map(({ beganAt, amount }) => ({ at: beganAt, amount })));
+    runningSum(
+      additions.filter(({ amount }) => wanted(amount)).map(({ beganAt, amount }) => ({ at: beganAt, amount })),
+    );
   const acknowledgedOf = (wanted: (amount: number) => boolean) =>
     runningSum(
       additions.flatMap(({ amount, acknowledgedAt }) =>
@@ -93,7 +114,12 @@ function checkReads(key: string, reads: readonly RecordedCall[], additions: read
       ),
     );
   const [raises, lowers] = [(amount: number) => amount > 0, (amount: number) => amount < 0];
-  const [begunUp, begunDown, knownUp, knownDown] = [begun(raises), begun(lowers), acknowledgedOf(raises), acknowledgedOf(lowers)];
+  const [begunUp, begunDown, knownUp, knownDown] = [
+    begun(raises),
+    begun(lowers),
+    acknowledgedOf(raises),
+    acknowledgedOf(lowers),
+  ];
   for (const call of reads) {
     const { invocation, completion } = call;
     if (completion === undefined) continue;

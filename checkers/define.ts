@@ -2,7 +2,14 @@
 import type { RunEvidence } from '../core/evidence/index.ts';
 import type { CheckResult } from '../core/history/index.ts';
 import type { Checker, CheckLimits } from './checker.ts';
-import { collectFindings, invalidResult, operationIndexes, pairCalls, type RecordedCall, resultMaker } from './evidence/index.ts';
+import {
+  collectFindings,
+  invalidResult,
+  operationIndexes,
+  pairCalls,
+  type RecordedCall,
+  resultMaker,
+} from './evidence/index.ts';
 
 export interface CheckedEvidence extends RunEvidence {
   /** The operations of clients: each invocation with its completion. `undefined`: it never completed. */
@@ -10,7 +17,9 @@ export interface CheckedEvidence extends RunEvidence {
 }
 
 export interface Violation {
-  /** Which rule was broken, for a checker with several. Reports group violations by it. Absent: the name of the checker. */
+  /**
+   * Which rule was broken, for a checker with several. Reports group violations by it. Absent: the name of the checker.
+   */
   readonly rule?: string;
   /** One sentence that says what was wrong. */
   readonly summary: string;
@@ -51,11 +60,17 @@ function resultOf(name: string, question: string, judged: Judged): CheckResult {
   const { examined, violations, doubt } = checked(name, judged);
   const findings = collectFindings<string>();
   for (const { rule, summary, calls = [], data } of violations)
-    findings.violation(rule ?? name, { summary, operations: operationIndexes(...calls), ...(data === undefined ? {} : { data }) });
+    findings.violation(rule ?? name, {
+      summary,
+      operations: operationIndexes(...calls),
+      ...(data === undefined ? {} : { data }),
+    });
   if (findings.total > 0) return invalidResult(question, findings, { examined });
   const result = resultMaker(question, { examined });
   if (examined === 0) return result('unknown', 'There was nothing to examine.');
-  return doubt === undefined ? result('valid', `Nothing was wrong among the ${examined} that were examined.`) : result('unknown', doubt);
+  return doubt === undefined
+    ? result('valid', `Nothing was wrong among the ${examined} that were examined.`)
+    : result('unknown', doubt);
 }
 
 /** A checker in JavaScript can return anything. A wrong result must not pass as "no violations". */

@@ -18,7 +18,10 @@ const { healedAt: _, ...unhealed } = fault;
 
 describe('efficacy', () => {
   it('is valid when every fault hit something, is proven and was healed', () => {
-    expect(judged({})).toMatchObject({ verdict: 'valid', examined: { faults: 2, proofs: 2, proofsThatHold: 2, healed: 2 } });
+    expect(judged({})).toMatchObject({
+      verdict: 'valid',
+      examined: { faults: 2, proofs: 2, proofsThatHold: 2, healed: 2 },
+    });
   });
 
   it('is unknown when a proof does not hold, and says which and why', () => {
@@ -29,7 +32,9 @@ describe('efficacy', () => {
 
   it('is valid when one of many faults of a kind met nothing, and says so, but not when it was never healed', () => {
     const many = (count: number, odd: FaultRecord) =>
-      checkEfficacy(evidenceOf({ faults: [...Array.from({ length: count }, () => fault), odd], nemeses: ['lost-response'] }));
+      checkEfficacy(
+        evidenceOf({ faults: [...Array.from({ length: count }, () => fault), odd], nemeses: ['lost-response'] }),
+      );
     const unproven = { ...fault, proofs: [{ claim: 'a response was discarded', holds: false }] };
     expect(many(9, unproven).verdict).toBe('valid');
     expect(many(9, unproven).summary).toContain('1 of them had no proven effect');

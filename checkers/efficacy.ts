@@ -1,6 +1,7 @@
 /**
- * Efficacy: did the faults have the effect they were meant to have? A fault without effect doesn't test the target, so a fault without proof
- * makes the run `unknown`. It is no evidence against the target either, so the result is never `invalid`.
+ * Efficacy: did the faults have the effect they were meant to have? A fault without effect doesn't test the target, so
+ * a fault without proof makes the run `unknown`. It is no evidence against the target either, so the result is never
+ * `invalid`.
  */
 
 import type { FaultRecord, RunEvidence } from '../core/evidence/index.ts';
@@ -9,7 +10,13 @@ import type { Checker } from './checker.ts';
 
 const question = 'Was every fault applied where it was meant to be, proven to have had its effect, and healed?';
 
-export const efficacy: Checker = { name: 'efficacy', question, subject: 'run', applies: faultsRequested, check: checkEfficacy };
+export const efficacy: Checker = {
+  name: 'efficacy',
+  question,
+  subject: 'run',
+  applies: faultsRequested,
+  check: checkEfficacy,
+};
 
 /** `none` stands for a control run without faults. */
 function requestedNemeses(evidence: RunEvidence): readonly string[] {
@@ -24,7 +31,9 @@ export function checkEfficacy(evidence: RunEvidence): CheckResult {
   const { faults } = evidence;
   const judged = faults.map((fault) => ({ fault, shortcomings: shortcomingsOf(fault) }));
   const failing = judged.filter(({ shortcomings }) => shortcomings.length > 0);
-  const spoiling = failing.filter(({ fault }) => fault.healedAt === undefined || !isMostlyProven(fault.nemesis, judged));
+  const spoiling = failing.filter(
+    ({ fault }) => fault.healedAt === undefined || !isMostlyProven(fault.nemesis, judged),
+  );
   const examined = {
     faults: faults.length,
     proofs: faults.reduce((sum, { proofs }) => sum + proofs.length, 0),
@@ -45,7 +54,8 @@ export function checkEfficacy(evidence: RunEvidence): CheckResult {
     const named = spoiling.slice(0, 3).map(({ fault, shortcomings }) => `${fault.id}: ${shortcomings.join(', ')}`);
     return result('unknown', `${spoiling.length} of ${faults.length} faults prove nothing; ${named.join('; ')}.`);
   }
-  const without = failing.length === 0 ? '' : ` ${failing.length} of them had no proven effect; others of their kind did.`;
+  const without =
+    failing.length === 0 ? '' : ` ${failing.length} of them had no proven effect; others of their kind did.`;
   return result(
     'valid',
     faults.length === 1
@@ -66,12 +76,16 @@ function isMostlyProven(
 }
 
 /**
- * Did this nemesis inject the fault? A nemesis that combines others either records their faults under its own name, or begins their ids with its
- * name and a number. Without the number, `pause-leader-1` would count as a fault of `pause`.
+ * Did this nemesis inject the fault? A nemesis that combines others either records their faults under its own name, or
+ * begins their ids with its name and a number. Without the number, `pause-leader-1` would count as a fault of `pause`.
  */
 function injectedBy(fault: FaultRecord, name: string): boolean {
   const [base = name] = name.split(':');
-  return fault.nemesis === base || fault.id === base || (fault.id.startsWith(`${base}-`) && /^\d/.test(fault.id.slice(base.length + 1)));
+  return (
+    fault.nemesis === base ||
+    fault.id === base ||
+    (fault.id.startsWith(`${base}-`) && /^\d/.test(fault.id.slice(base.length + 1)))
+  );
 }
 
 function shortcomingsOf(fault: FaultRecord): readonly string[] {

@@ -42,7 +42,10 @@ describe('latency', () => {
       { name: 'faults' as const, from: 100 * millisecond, to: 200 * millisecond },
     ];
     const result = checkLatency(
-      evidenceOf({ windows, history: historyOf([call(10, 1), call(99, 50), call(150, 9), call(150, 7, { f: 'write' })]) }),
+      evidenceOf({
+        windows,
+        history: historyOf([call(10, 1), call(99, 50), call(150, 9), call(150, 7, { f: 'write' })]),
+      }),
     );
     expect(rowOf(result, 'read', 'clean-before')).toMatchObject({ count: 2, maxMs: 50 });
     expect(rowOf(result, 'read', 'faults')).toMatchObject({ count: 1, maxMs: 9 });
@@ -53,7 +56,9 @@ describe('latency', () => {
   it('counts operations with an unknown outcome beside the quantiles, and leaves out refusals', () => {
     const { outcome: _, ...open } = call(30, 0);
     const result = checkLatency(
-      evidenceOf({ history: historyOf([call(10, 5), call(20, 900, { outcome: 'info' }), call(25, 0.1, { outcome: 'fail' }), open]) }),
+      evidenceOf({
+        history: historyOf([call(10, 5), call(20, 900, { outcome: 'info' }), call(25, 0.1, { outcome: 'fail' }), open]),
+      }),
     );
     expect(rowOf(result, 'read', 'all')).toMatchObject({ count: 1, unanswered: 2, maxMs: 5 });
     expect(result.examined).toEqual({ ok: 1, unanswered: 2 });
@@ -63,6 +68,8 @@ describe('latency', () => {
     const none = evidenceOf({ history: historyOf([call(1, 1, { outcome: 'fail' })]) });
     expect(checkLatency(none).verdict).toBe('unknown');
     expect((await composeVerdict(none, [latency], noLimits)).notExercised).toHaveProperty('latency');
-    expect((await composeVerdict(evidenceOf({ history: historyOf([call(1, 1)]) }), [latency], noLimits)).verdict).toBe('unknown');
+    expect((await composeVerdict(evidenceOf({ history: historyOf([call(1, 1)]) }), [latency], noLimits)).verdict).toBe(
+      'unknown',
+    );
   });
 });

@@ -1,6 +1,7 @@
 /**
- * Latency: how long operations took, counted from when they were meant to begin. Counting from when the client could send a request would leave
- * out the waiting that a stalled target causes (coordinated omission; Tene, "How NOT to Measure Latency", 2013).
+ * Latency: how long operations took, counted from when they were meant to begin. Counting from when the client could
+ * send a request would leave out the waiting that a stalled target causes (coordinated omission; Tene, "How NOT to
+ * Measure Latency", 2013).
  *
  * This checker only reports: no figure makes a run valid or invalid.
  */
@@ -32,7 +33,10 @@ interface Row {
   readonly f: string;
   readonly window: string;
   readonly durations: DurationCounter;
-  /** Operations that never completed, or with an unknown outcome. They are not in `durations`, so the true quantiles may be higher. */
+  /**
+   * Operations that never completed, or with an unknown outcome. They are not in `durations`, so the true quantiles may
+   * be higher.
+   */
   unanswered: number;
 }
 
@@ -66,7 +70,13 @@ export function checkLatency({ history, windows }: RunEvidence): CheckResult {
   };
   const evidence = [...rows.values()].map(asEvidence);
   if (total.count === 0)
-    return { verdict: 'unknown', question, summary: 'No operation succeeded, so there is no latency to report.', examined, evidence };
+    return {
+      verdict: 'unknown',
+      question,
+      summary: 'No operation succeeded, so there is no latency to report.',
+      examined,
+      evidence,
+    };
   return {
     verdict: 'valid',
     question,
@@ -80,7 +90,9 @@ function asEvidence({ f, window, durations, unanswered }: Row): Evidence {
   const quantiles = durations.quantiles();
   const { count, p50Ms, p99Ms, maxMs } = quantiles;
   const figures =
-    count === 0 ? 'none succeeded' : `${p50Ms.toFixed(1)} ms (median), ${p99Ms.toFixed(1)} ms (99 %), at most ${maxMs.toFixed(1)} ms`;
+    count === 0
+      ? 'none succeeded'
+      : `${p50Ms.toFixed(1)} ms (median), ${p99Ms.toFixed(1)} ms (99 %), at most ${maxMs.toFixed(1)} ms`;
   return {
     kind: 'context',
     summary: `${f}, ${window}: ${figures}${unanswered === 0 ? '' : `; ${unanswered} with an unknown outcome`}.`,

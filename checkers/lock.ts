@@ -1,8 +1,9 @@
 /**
  * Lock: no two clients hold it at once, or if it gives fencing tokens, what it protects refuses the older one.
  *
- * `acquire` returns a token, or `null` if the lock has none; `use` changes what the lock protects; `release` gives it back. A client certainly holds the lock
- * from the response to its `acquire` until it begins to release it. A lock that expires may be given to the next one in that time. Then only tokens protect.
+ * `acquire` returns a token, or `null` if the lock has none; `use` changes what the lock protects; `release` gives it
+ * back. A client certainly holds the lock from the response to its `acquire` until it begins to release it. A lock that
+ * expires may be given to the next one in that time. Then only tokens protect.
  */
 import type { RunEvidence } from '../core/evidence/index.ts';
 import type { CheckResult } from '../core/history/index.ts';
@@ -56,7 +57,8 @@ export function checkLock({ history }: RunEvidence): CheckResult {
   }
   if (findings.total > 0) return invalidResult(question, findings, examined);
   const result = resultMaker(question, examined);
-  if (examined.acquired < 2) return result('unknown', `The lock was acquired ${examined.acquired} times, too few to tell.`);
+  if (examined.acquired < 2)
+    return result('unknown', `The lock was acquired ${examined.acquired} times, too few to tell.`);
   if (examined.used === 0) return result('unknown', 'Nobody used what the lock protects.');
   const overlapping =
     examined.overlaps === 0
@@ -78,7 +80,9 @@ function holdsIn(calls: readonly RecordedCall[]): readonly Hold[] {
     if (hold !== undefined) holds.push(hold);
     open.delete(process);
   };
-  for (const call of [...calls].sort((a, b) => a.invocation.time - b.invocation.time || a.invocation.index - b.invocation.index)) {
+  for (const call of [...calls].sort(
+    (a, b) => a.invocation.time - b.invocation.time || a.invocation.index - b.invocation.index,
+  )) {
     const { process, f, time } = call.invocation;
     const hold = open.get(process);
     if (f === 'acquire') {
@@ -165,7 +169,11 @@ function inTimeOrder(
   let ended = 0;
   let newest: RecordedCall | undefined;
   for (const call of [...calls].sort((a, b) => a.invocation.time - b.invocation.time)) {
-    for (let next = byEnd[ended]; next !== undefined && (next.completion?.time ?? 0) < call.invocation.time; next = byEnd[ended]) {
+    for (
+      let next = byEnd[ended];
+      next !== undefined && (next.completion?.time ?? 0) < call.invocation.time;
+      next = byEnd[ended]
+    ) {
       if (newest === undefined || tokenOf(next) > tokenOf(newest)) newest = next;
       ended += 1;
     }

@@ -12,7 +12,13 @@ const poll = (result: readonly unknown[], at: number): CallRecord => ({
   result,
 });
 const judge = (readsMayLag: boolean, ...calls: readonly CallRecord[]) =>
-  checkLog(evidenceOf({ history: historyOf(calls), target: { readsMayLag }, windows: [{ name: 'final-reads', from: 100, to: 200 }] }));
+  checkLog(
+    evidenceOf({
+      history: historyOf(calls),
+      target: { readsMayLag },
+      windows: [{ name: 'final-reads', from: 100, to: 200 }],
+    }),
+  );
 
 it('an empty poll skips an entry, unless the target says that reads may lag', () => {
   const calls = [append, poll([], 30), poll([[0, 'a']], 40)];

@@ -1,9 +1,11 @@
 /**
- * Log: an append-only log, such as a partition of a topic. What was appended gets an offset, stays there, and no reader is led past it.
+ * Log: an append-only log, such as a partition of a topic. What was appended gets an offset, stays there, and no reader
+ * is led past it.
  *
- * `append` returns the offset, or `null` if the client doesn't learn it. `poll` asks from some offset on and returns entries `[offset, value]`. It may
- * return only the first part of what is there, but nothing only if nothing is there. So a poll shows that an entry is missing if it began after the entry
- * was known, and either returned a later one or nothing at all.
+ * `append` returns the offset, or `null` if the client doesn't learn it. `poll` asks from some offset on and returns
+ * entries `[offset, value]`. It may return only the first part of what is there, but nothing only if nothing is there.
+ * So a poll shows that an entry is missing if it began after the entry was known, and either returned a later one or
+ * nothing at all.
  */
 
 import type { RunEvidence } from '../core/evidence/index.ts';
@@ -73,8 +75,14 @@ export function checkLog(evidence: RunEvidence): CheckResult {
   const result = resultMaker(question, { ...examined });
   if (examined.appended === 0) return result('unknown', 'No append was acknowledged.');
   if (examined.neverLookedFor > 0)
-    return result('unknown', `${examined.neverLookedFor} acknowledged entries were never looked for: no poll that began later got so far.`);
-  return result('valid', `All ${examined.appended} acknowledged entries were found in their place by every poll that passed it.`);
+    return result(
+      'unknown',
+      `${examined.neverLookedFor} acknowledged entries were never looked for: no poll that began later got so far.`,
+    );
+  return result(
+    'valid',
+    `All ${examined.appended} acknowledged entries were found in their place by every poll that passed it.`,
+  );
 }
 
 /** Where reads may lag, an empty poll shows nothing until the target is healed and quiet. */
@@ -97,7 +105,9 @@ function checkOne(
 ): void {
   const appends = calls.filter(({ invocation }) => invocation.f === 'append');
   const acknowledged = appends.filter(({ completion }) => completion?.type === 'ok');
-  const polls = calls.flatMap(pollOf).filter(({ entries, call }) => entries.length > 0 || call.invocation.time >= emptyCountsFrom);
+  const polls = calls
+    .flatMap(pollOf)
+    .filter(({ entries, call }) => entries.length > 0 || call.invocation.time >= emptyCountsFrom);
   examined.appended += acknowledged.length;
   examined.polls += polls.length;
   const report = (clause: Clause, summary: string, ...shown: readonly RecordedCall[]): void => {
@@ -130,7 +140,10 @@ function pollOf(call: RecordedCall): readonly Poll[] {
   return [{ call, from, entries, offsets: new Set(entries.map(([offset]) => offset)) }];
 }
 
-/** Every offset that was acknowledged or shown. `onOther` hears of a second value at the same offset, once for each offset. */
+/**
+ * Every offset that was acknowledged or shown. `onOther` hears of a second value at the same offset, once for each
+ * offset.
+ */
 function entriesOf(
   acknowledged: readonly RecordedCall[],
   polls: readonly Poll[],
@@ -184,8 +197,10 @@ function checkValues(
     const [first] = found;
     if (first === undefined) continue;
     const early = found.find(({ knownAt }) => knownAt < began);
-    if (tried.length === 0) report('unexpected', `${name}${ofKey(key)} was read, but nobody appended it.`, first.shownBy);
-    else if (early !== undefined) report('unexpected', `${name}${ofKey(key)} was read before its append began.`, early.shownBy, ...tried);
+    if (tried.length === 0)
+      report('unexpected', `${name}${ofKey(key)} was read, but nobody appended it.`, first.shownBy);
+    else if (early !== undefined)
+      report('unexpected', `${name}${ofKey(key)} was read before its append began.`, early.shownBy, ...tried);
     else if (found.length > tried.length && !mayRepeat) {
       const offsets = found.map(({ offset }) => offset).sort((a, b) => a - b);
       report(
@@ -205,7 +220,12 @@ function times(count: number): string {
 function checkOrder(key: string, acknowledged: readonly RecordedCall[], polls: readonly Poll[], report: Report): void {
   for (const { call, entries } of polls) {
     const at = entries.findIndex(([offset], index) => index > 0 && offset <= (entries[index - 1]?.[0] ?? -1));
-    if (at > 0) report('reordered', `A poll${ofKey(key)} returned offset ${entries[at]?.[0]} after ${entries[at - 1]?.[0]}.`, call);
+    if (at > 0)
+      report(
+        'reordered',
+        `A poll${ofKey(key)} returned offset ${entries[at]?.[0]} after ${entries[at - 1]?.[0]}.`,
+        call,
+      );
   }
   const placed = acknowledged.filter(({ completion }) => typeof completion?.value === 'number');
   const offsetOf = ({ completion }: RecordedCall): number => Number(completion?.value);
@@ -214,7 +234,11 @@ function checkOrder(key: string, acknowledged: readonly RecordedCall[], polls: r
   let ended = 0;
   let largest: RecordedCall | undefined;
   for (const call of byStart) {
-    for (let next = byEnd[ended]; next !== undefined && (next.completion?.time ?? 0) < call.invocation.time; next = byEnd[ended]) {
+    for (
+      let next = byEnd[ended];
+      next !== undefined && (next.completion?.time ?? 0) < call.invocation.time;
+      next = byEnd[ended]
+    ) {
       if (largest === undefined || offsetOf(next) > offsetOf(largest)) largest = next;
       ended += 1;
     }
@@ -239,7 +263,9 @@ function checkPresence(
   report: Report,
 ): void {
   const sorted = [...entries.values()].sort((a, b) => a.offset - b.offset);
-  /** The last poll that began after the entry was known and shows it, and the last one that should show it and doesn't. */
+  /**
+   * The last poll that began after the entry was known and shows it, and the last one that should show it and doesn't.
+   */
   const present = new Map<Entry, Poll>();
   const absent = new Map<Entry, Poll>();
   const later = (known: Poll | undefined, poll: Poll): Poll =>
@@ -285,8 +311,8 @@ function firstFrom(sorted: readonly Entry[], offset: number): number {
 }
 
 /**
- * Entries whose client doesn't know their offset. Such an entry is lost if later polls, one after the other, returned the whole log without it: from 0 on,
- * until one returned nothing.
+ * Entries whose client doesn't know their offset. Such an entry is lost if later polls, one after the other, returned
+ * the whole log without it: from 0 on, until one returned nothing.
  */
 function checkUnplaced(
   key: string,
@@ -304,7 +330,12 @@ function checkUnplaced(
   const wholeFrom = startOfWholeReading(polls);
   for (const call of missing) {
     if (wholeFrom === undefined || (call.completion?.time ?? 0) >= wholeFrom) examined.neverLookedFor += 1;
-    else report('lost', `${canonical(call.invocation.value)}${ofKey(key)} was appended and acknowledged, but no poll shows it.`, call);
+    else
+      report(
+        'lost',
+        `${canonical(call.invocation.value)}${ofKey(key)} was appended and acknowledged, but no poll shows it.`,
+        call,
+      );
   }
 }
 

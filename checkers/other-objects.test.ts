@@ -24,5 +24,7 @@ it('a bank is held to the money with which it began, although most reads miss th
   const reads = [20, 19, 19, 19].map((total, at) => call('read', null, 20 + 10 * at, { a: 10, b: total - 10 }));
   const history = historyOf([call('transfer', { from: 'a', to: 'b', amount: 1 }, 10, null), ...reads]);
   const { evidence } = checkBank(evidenceOf({ history, initial: { a: 10, b: 10 } }));
-  expect(evidence.map(({ summary }) => summary)).toEqual(Array(3).fill('A read shows a total of 19, but the accounts began with 20.'));
+  expect(evidence.map(({ summary }) => summary)).toEqual(
+    Array(3).fill('A read shows a total of 19, but the accounts began with 20.'),
+  );
 });

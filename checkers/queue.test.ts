@@ -2,7 +2,8 @@ import { describe, expect, it } from 'vitest';
 import { checkQueue, queue } from './queue.ts';
 import { type CallRecord, clausesOf, evidenceOf, historyOf } from './test-support/evidence.ts';
 
-const judge = (...calls: readonly CallRecord[]) => checkQueue(evidenceOf({ workload: 'queue', history: historyOf(calls) }));
+const judge = (...calls: readonly CallRecord[]) =>
+  checkQueue(evidenceOf({ workload: 'queue', history: historyOf(calls) }));
 const put = (value: unknown, from: number, outcome: 'ok' | 'fail' | 'info' = 'ok'): CallRecord => ({
   f: 'enqueue',
   value,
@@ -35,7 +36,9 @@ describe('queue', () => {
 
   it('is violated when a value came out that was never enqueued, or whose enqueue failed', () => {
     expect(clausesOf(judge(put('a', 10), take('a', 20), take('z', 30), empty))).toEqual(['unexpected']);
-    expect(clausesOf(judge(put('a', 10), take('a', 20), put('z', 25, 'fail'), take('z', 30), empty))).toEqual(['unexpected']);
+    expect(clausesOf(judge(put('a', 10), take('a', 20), put('z', 25, 'fail'), take('z', 30), empty))).toEqual([
+      'unexpected',
+    ]);
     expect(judge(put('a', 10), take('a', 20), put('z', 25, 'info'), take('z', 30), empty).verdict).toBe('valid');
   });
 
@@ -53,7 +56,13 @@ describe('queue', () => {
   });
 
   it('counts the values of a drain as dequeued, and the queue as empty afterwards', () => {
-    const drain = (result: unknown, outcome: 'ok' | 'info' = 'ok'): CallRecord => ({ f: 'drain', from: 500, to: 510, outcome, result });
+    const drain = (result: unknown, outcome: 'ok' | 'info' = 'ok'): CallRecord => ({
+      f: 'drain',
+      from: 500,
+      to: 510,
+      outcome,
+      result,
+    });
     expect(judge(put('a', 10), put('b', 20), drain(['b', 'a'])).verdict).toBe('valid');
     expect(clausesOf(judge(put('a', 10), put('b', 20), drain(['b'])))).toEqual(['lost']);
     expect(judge(put('a', 10), put('b', 20), drain(null, 'info'), empty).verdict).toBe('unknown');
@@ -78,7 +87,9 @@ describe('queue', () => {
 
   it('judges each key as a queue of its own, and is unknown when nothing was acknowledged', () => {
     const keyed = (key: string, call: CallRecord) => ({ ...call, key });
-    expect(clausesOf(judge(keyed('x', put('a', 10)), keyed('y', take('a', 20)), keyed('y', empty)))).toEqual(['unexpected']);
+    expect(clausesOf(judge(keyed('x', put('a', 10)), keyed('y', take('a', 20)), keyed('y', empty)))).toEqual([
+      'unexpected',
+    ]);
     expect(judge(put('a', 10, 'info'), empty).verdict).toBe('unknown');
     expect(queue.applies?.(evidenceOf({ history: historyOf([put('a', 10)]) }))).toBe(true);
     expect(queue.applies?.(evidenceOf())).toBe(false);

@@ -1,8 +1,9 @@
 /**
  * Queue: every enqueued value comes out exactly once.
  *
- * A value is a violation at once if it comes out twice (unless the target promises only at least once), was never enqueued, or comes out before its enqueue began. A value that never comes
- * out counts as lost only if the queue was drained (see `wasDrained`). Until then it may still be in the queue.
+ * A value is a violation at once if it comes out twice (unless the target promises only at least once), was never
+ * enqueued, or comes out before its enqueue began. A value that never comes out counts as lost only if the queue was
+ * drained (see `wasDrained`). Until then it may still be in the queue.
  *
  * This checker ignores the order in which values come out. The `linearizable` checker judges it.
  */
@@ -56,7 +57,8 @@ export function checkQueue(evidence: RunEvidence): CheckResult {
   const findings = collectFindings<Clause>();
   const examined: Examined = { acknowledged: 0, dequeued: 0, openDequeues: 0, undrained: 0 };
   const unexplained: string[] = [];
-  for (const [key, calls] of callsByKey(history, functions)) checkOne(key, calls, mayRepeat, findings, examined, unexplained);
+  for (const [key, calls] of callsByKey(history, functions))
+    checkOne(key, calls, mayRepeat, findings, examined, unexplained);
   if (findings.total > 0) return invalidResult(question, findings, { ...examined });
   const result = (verdict: CheckResult['verdict'], summary: string): CheckResult => ({
     verdict,
@@ -95,7 +97,8 @@ function checkOne(
     else for (const value of takenBy(call)) callsOf(value).dequeues.push(call);
   }
   const openDequeues = calls.filter(
-    ({ invocation, completion }) => invocation.f !== 'enqueue' && completion?.type !== 'ok' && completion?.type !== 'fail',
+    ({ invocation, completion }) =>
+      invocation.f !== 'enqueue' && completion?.type !== 'ok' && completion?.type !== 'fail',
   );
   examined.openDequeues += openDequeues.length;
   const missing: ValueCalls[] = [];
@@ -111,7 +114,9 @@ function checkOne(
     return;
   }
   // A drain with an unknown outcome may have taken every value, a dequeue only one.
-  const mayBeTaken = openDequeues.some(({ invocation }) => invocation.f === 'drain') ? Number.POSITIVE_INFINITY : openDequeues.length;
+  const mayBeTaken = openDequeues.some(({ invocation }) => invocation.f === 'drain')
+    ? Number.POSITIVE_INFINITY
+    : openDequeues.length;
   if (missing.length > mayBeTaken) reportLost(key, missing, mayBeTaken, findings);
   else if (missing.length > 0)
     unexplained.push(
@@ -127,7 +132,13 @@ function takenBy({ invocation, completion }: RecordedCall): readonly unknown[] {
   return value === null || value === undefined ? [] : [value];
 }
 
-function checkValue(key: string, value: string, { enqueues, dequeues }: ValueCalls, mayRepeat: boolean, findings: Findings<Clause>): void {
+function checkValue(
+  key: string,
+  value: string,
+  { enqueues, dequeues }: ValueCalls,
+  mayRepeat: boolean,
+  findings: Findings<Clause>,
+): void {
   if (dequeues.length === 0) return;
   const data = { value, enqueued: enqueues.length, dequeued: dequeues.length, ...(key === '' ? {} : { key }) };
   const possible = enqueues.filter(mayHaveHappened);
@@ -160,8 +171,8 @@ function checkValue(key: string, value: string, { enqueues, dequeues }: ValueCal
 }
 
 /**
- * Was the queue certainly empty in the end? It was if a drain, or a dequeue that found nothing, began after all acknowledged enqueues and all
- * dequeues that returned a value had ended.
+ * Was the queue certainly empty in the end? It was if a drain, or a dequeue that found nothing, began after all
+ * acknowledged enqueues and all dequeues that returned a value had ended.
  */
 function wasDrained(calls: readonly RecordedCall[]): boolean {
   let enqueuedUntil = Number.NEGATIVE_INFINITY;
@@ -170,7 +181,8 @@ function wasDrained(calls: readonly RecordedCall[]): boolean {
   for (const call of calls) {
     const { invocation, completion } = call;
     if (invocation.f === 'enqueue') {
-      // An enqueue with an unknown outcome may take effect at any time. Its value was never acknowledged, so it can't be lost.
+      // An enqueue with an unknown outcome may take effect at any time. Its value was never acknowledged, so it can't
+      // be lost.
       if (completion?.type === 'ok') enqueuedUntil = Math.max(enqueuedUntil, completion.time);
     } else if (completion?.type === 'ok') {
       if (invocation.f === 'drain' || takenBy(call).length === 0) emptyAt = Math.max(emptyAt, invocation.time);

@@ -1,4 +1,7 @@
-/** Stats: how the operations of each function ended. A run in which no operation succeeded shows nothing about the target. */
+/**
+ * Stats: how the operations of each function ended. A run in which no operation succeeded shows nothing about the
+ * target.
+ */
 
 import type { RunEvidence } from '../core/evidence/index.ts';
 import type { CheckResult, Evidence } from '../core/history/index.ts';
@@ -22,7 +25,8 @@ export function checkStats(evidence: RunEvidence): CheckResult {
     };
   });
   const examined = { operations: calls.length, ...totals };
-  if (calls.length === 0) return { verdict: 'unknown', question, summary: 'No operation was ever invoked.', examined, evidence: rows };
+  if (calls.length === 0)
+    return { verdict: 'unknown', question, summary: 'No operation was ever invoked.', examined, evidence: rows };
   const neverSucceeded = rows.filter(({ data }) => data?.['ok'] === 0).map(({ data }) => String(data?.['f']));
   if (totals.ok === 0) {
     return {

@@ -4,12 +4,16 @@ import { clausesOf, evidenceOf, historyOf } from './test-support/evidence.ts';
 import { placing } from './test-support/orders.ts';
 import { checkUniqueIds, uniqueIds } from './unique-ids.ts';
 
-const judge = (...calls: Parameters<typeof historyOf>[0]) => checkUniqueIds(evidenceOf({ history: historyOf(calls) }), [orderIds]);
+const judge = (...calls: Parameters<typeof historyOf>[0]) =>
+  checkUniqueIds(evidenceOf({ history: historyOf(calls) }), [orderIds]);
 const generate = (id: unknown, from: number) => ({ f: 'generate', from, outcome: 'ok' as const, result: id });
 
 describe('unique-ids', () => {
   it('is valid when all ids differ, even if only by type', () => {
-    expect(judge(generate(1, 10), generate('1', 20), generate([1], 30))).toMatchObject({ verdict: 'valid', examined: { generated: 3 } });
+    expect(judge(generate(1, 10), generate('1', 20), generate([1], 30))).toMatchObject({
+      verdict: 'valid',
+      examined: { generated: 3 },
+    });
   });
 
   it('is violated when an id was given out twice, even with its properties in another order', () => {
@@ -19,7 +23,9 @@ describe('unique-ids', () => {
   });
 
   it('ignores ids of operations that did not succeed', () => {
-    expect(judge(generate(1, 10), { ...generate(1, 20), outcome: 'info' }, { ...generate(1, 30), outcome: 'fail' }).verdict).toBe('valid');
+    expect(
+      judge(generate(1, 10), { ...generate(1, 20), outcome: 'info' }, { ...generate(1, 30), outcome: 'fail' }).verdict,
+    ).toBe('valid');
   });
 
   it('is violated when two placements got the same order, but not when one placement was repeated', () => {

@@ -1,9 +1,20 @@
-/** Unique ids: no id is given out twice. This holds for the ids that `generate` returns, and for other ids that a domain gives out. */
+/**
+ * Unique ids: no id is given out twice. This holds for the ids that `generate` returns, and for other ids that a domain
+ * gives out.
+ */
 
 import type { RunEvidence } from '../core/evidence/index.ts';
 import type { CheckResult, Operation } from '../core/history/index.ts';
 import type { Checker } from './checker.ts';
-import { collectFindings, type Findings, invalidResult, ofKey, operationIndexes, pairCalls, type RecordedCall } from './evidence/index.ts';
+import {
+  collectFindings,
+  type Findings,
+  invalidResult,
+  ofKey,
+  operationIndexes,
+  pairCalls,
+  type RecordedCall,
+} from './evidence/index.ts';
 import { canonical } from './models/canonical.ts';
 
 const question = 'Was every id given out once?';
@@ -34,7 +45,9 @@ function generates({ f }: Operation): boolean {
 
 export function checkUniqueIds({ history }: Pick<RunEvidence, 'history'>, others: readonly GivenIds[]): CheckResult {
   const findings = collectFindings<string>();
-  const generated = pairCalls(history).filter(({ invocation, completion }) => generates(invocation) && completion?.type === 'ok');
+  const generated = pairCalls(history).filter(
+    ({ invocation, completion }) => generates(invocation) && completion?.type === 'ok',
+  );
   checkGenerated(generated, findings);
   const given = Object.fromEntries(others.map(({ name, check }) => [name, check(history, findings)]));
   const examined = { generated: generated.length, ...given };

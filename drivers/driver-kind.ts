@@ -36,13 +36,16 @@ export interface DriverKind {
     /** Where they can't, the driver still gives each node an address of its own. */
     readonly hasSubstitute: boolean;
   };
-  /** Why faults can't break this part of the machines of nodes that have networks of their own; `undefined` when they can. Absent: it never can. */
+  /**
+   * Why faults can't break this part of the machines of nodes that have networks of their own; `undefined` when they
+   * can. Absent: it never can.
+   */
   readonly obstacleTo?: (part: MachinePart) => Obstacle | undefined;
   /** Its nodes can be started again with empty disks. */
   readonly renewsDisks?: true;
   /**
-   * Cleans up after a killed run. `made` holds what the driver wrote into the journal as `made` entries, such as containers. It need not
-   * end processes of this machine: `recoverRun` does that.
+   * Cleans up after a killed run. `made` holds what the driver wrote into the journal as `made` entries, such as
+   * containers. It need not end processes of this machine: `recoverRun` does that.
    */
   readonly recover?: (made: readonly unknown[]) => Promise<RecoveredElsewhere>;
 }

@@ -1,8 +1,9 @@
 /**
  * Carries out a command when the harness has ended without dismissing its guardian, for example because it was killed.
  *
- * The guardian is a shell that waits until a pipe from the harness closes, so it needs no CPU time meanwhile. It has a session of its own,
- * and so survives Ctrl-C and a signal to the harness's process group. It holds nothing of the caller open but its working directory.
+ * The guardian is a shell that waits until a pipe from the harness closes, so it needs no CPU time meanwhile. It has a
+ * session of its own, and so survives Ctrl-C and a signal to the harness's process group. It holds nothing of the
+ * caller open but its working directory.
  */
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
@@ -14,7 +15,10 @@ export interface ProcessIdentity {
 }
 
 export interface Guardian {
-  /** The command will have the same process id, because it replaces the shell. Absent if the guardian could not be started. */
+  /**
+   * The command will have the same process id, because it replaces the shell. Absent if the guardian could not be
+   * started.
+   */
   readonly process?: ProcessIdentity;
   /** Ends the guardian. Resolves once it is gone. */
   dismiss(): Promise<void>;
@@ -27,7 +31,10 @@ const waitThenRun = 'read -r nothing; exec "$@" </dev/null';
 const shownName = 'seamproof-guardian';
 
 export function startGuardian(command: readonly string[], onFailure: (reason: Error) => void): Guardian {
-  const child = spawn(shell, ['-c', waitThenRun, shownName, ...command], { detached: true, stdio: ['pipe', 'ignore', 'ignore'] });
+  const child = spawn(shell, ['-c', waitThenRun, shownName, ...command], {
+    detached: true,
+    stdio: ['pipe', 'ignore', 'ignore'],
+  });
   child.on('error', onFailure);
   child.unref();
   const { pid } = child;

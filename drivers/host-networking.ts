@@ -6,8 +6,17 @@ import { becoming } from './ordinary-user.ts';
 
 const loopback = '127.0.0.1';
 
-/** All nodes share the network of this machine, so each port has a number of its own; or each node an address, if its target names the numbers. */
-export function hostNetworking({ host = loopback, basePort }: { readonly host?: string; readonly basePort?: number }): Networking {
+/**
+ * All nodes share the network of this machine, so each port has a number of its own; or each node an address, if its
+ * target names the numbers.
+ */
+export function hostNetworking({
+  host = loopback,
+  basePort,
+}: {
+  readonly host?: string;
+  readonly basePort?: number;
+}): Networking {
   let own: LoopbackAddresses | undefined;
   return {
     get addresses() {

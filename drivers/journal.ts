@@ -1,8 +1,9 @@
 /**
- * Records on disk what a run is about to start. When the harness is killed, `harness recover` reads this journal and undoes the run.
+ * Records on disk what a run is about to start. When the harness is killed, `harness recover` reads this journal and
+ * undoes the run.
  *
- * The file is `journal.jsonl`, one entry a line. It is not fsynced, because it only has to survive the death of the harness. When the whole
- * machine dies, the processes that the journal names are gone, too.
+ * The file is `journal.jsonl`, one entry a line. It is not fsynced, because it only has to survive the death of the
+ * harness. When the whole machine dies, the processes that the journal names are gone, too.
  */
 import { randomUUID } from 'node:crypto';
 import { appendFileSync, existsSync, mkdirSync, readFileSync, truncateSync } from 'node:fs';
@@ -17,8 +18,8 @@ const processIdentity = { pid: z.int().positive(), startTime: z.string() };
 
 const entrySchema = z.discriminatedUnion('entry', [
   /**
-   * The first line. It names the harness's own process: as long as that lives, `harness recover` leaves the run alone. `guardian` is the process
-   * that recovers the run if the harness is killed.
+   * The first line. It names the harness's own process: as long as that lives, `harness recover` leaves the run alone.
+   * `guardian` is the process that recovers the run if the harness is killed.
    */
   z.object({
     entry: z.literal('run'),
@@ -31,13 +32,16 @@ const entrySchema = z.discriminatedUnion('entry', [
   z.object({ entry: z.literal('starting'), node: z.string() }),
   z.object({ entry: z.literal('started'), node: z.string(), ...processIdentity }),
   /**
-   * The driver is about to make something that isn't a process of this machine, or to change a container that the run didn't make. `thing`
-   * describes it in the driver's own format.
+   * The driver is about to make something that isn't a process of this machine, or to change a container that the run
+   * didn't make. `thing` describes it in the driver's own format.
    */
   z.object({ entry: z.literal('made'), driver: z.string(), thing: z.unknown() }),
   /** The driver has removed everything it made. */
   z.object({ entry: z.literal('disposed') }),
-  /** What was ended, removed and healed after the harness had been killed: by its guardian, or by a `harness recover` of the user. */
+  /**
+   * What was ended, removed and healed after the harness had been killed: by its guardian, or by a `harness recover` of
+   * the user.
+   */
   z.object({
     entry: z.literal('recovered'),
     by: z.literal('guardian').exactOptional(),
@@ -58,17 +62,23 @@ export interface Journal {
 export function openJournal(runDirectory: string, guardian?: ProcessIdentity): Journal {
   const file = path.join(runDirectory, journalFileName);
   if (existsSync(file))
-    throw new Error(`${file} exists: this directory belongs to another run. Use a new one, or \`harness recover\` to undo that run.`);
+    throw new Error(
+      `${file} exists: this directory belongs to another run. Use a new one, or \`harness recover\` to undo that run.`,
+    );
   mkdirSync(runDirectory, { recursive: true });
   const startTime = startTimeOf(process.pid);
-  if (startTime === undefined) throw new Error(`Cannot find the harness's own process ${process.pid} in the process table.`);
+  if (startTime === undefined)
+    throw new Error(`Cannot find the harness's own process ${process.pid} in the process table.`);
   const append = (entry: JournalEntry): void => appendFileSync(file, `${JSON.stringify(entry)}\n`);
   const runId = randomUUID();
   append({ entry: 'run', schemaVersion: 1, runId, pid: process.pid, startTime, ...defined({ guardian }) });
   return { runId, append };
 }
 
-/** Returns `undefined` when the directory has no journal. Throws on a line that isn't an entry, except a last one that was cut short. */
+/**
+ * Returns `undefined` when the directory has no journal. Throws on a line that isn't an entry, except a last one that
+ * was cut short.
+ */
 export function readJournal(runDirectory: string): readonly JournalEntry[] | undefined {
   const read = readWhatIsLeft(runDirectory);
   if (read?.damage !== undefined) throw read.damage;
@@ -76,7 +86,9 @@ export function readJournal(runDirectory: string): readonly JournalEntry[] | und
 }
 
 /** Like `readJournal`, but leaves out lines that aren't entries. `damage` describes the first of them. */
-export function readWhatIsLeft(runDirectory: string): { readonly entries: readonly JournalEntry[]; readonly damage?: Error } | undefined {
+export function readWhatIsLeft(
+  runDirectory: string,
+): { readonly entries: readonly JournalEntry[]; readonly damage?: Error } | undefined {
   const file = path.join(runDirectory, journalFileName);
   if (!existsSync(file)) return undefined;
   const lines = readFileSync(file, 'utf8').split('\n');
@@ -94,7 +106,10 @@ export function readWhatIsLeft(runDirectory: string): { readonly entries: readon
   return { entries, ...defined({ damage }) };
 }
 
-/** Adds to the journal of a run whose harness is gone. A last line that was cut short is removed first, or the entry would continue it. */
+/**
+ * Adds to the journal of a run whose harness is gone. A last line that was cut short is removed first, or the entry
+ * would continue it.
+ */
 export function appendToJournal(runDirectory: string, entry: JournalEntry): void {
   const file = path.join(runDirectory, journalFileName);
   truncateSync(file, readFileSync(file).lastIndexOf('\n') + 1);

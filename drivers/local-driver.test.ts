@@ -3,7 +3,15 @@ import path from 'node:path';
 import { describe, expect, onTestFinished, test, vi } from 'vitest';
 import type { NodeExit } from '../core/contracts/driver.ts';
 import { readJournal } from './journal.ts';
-import { eventually, openRun, processOf, runsForever, scriptNode, type TestRun, temporaryDirectory } from './test-support/index.ts';
+import {
+  eventually,
+  openRun,
+  processOf,
+  runsForever,
+  scriptNode,
+  type TestRun,
+  temporaryDirectory,
+} from './test-support/index.ts';
 
 /** The letter by which the kernel shows a process's state: T is stopped. */
 function kernelState(pid: number | undefined): string | undefined {
@@ -18,7 +26,10 @@ const parent = `
 `;
 const childOf = (log: string): number => Number(/child=(\d+);/.exec(log)?.[1]);
 
-/** Stops the node, with a grace period that lasts until `beforeItEnds` has resolved. A busy machine may not run a node at all within a real one. */
+/**
+ * Stops the node, with a grace period that lasts until `beforeItEnds` has resolved. A busy machine may not run a node
+ * at all within a real one.
+ */
 async function stopWithGrace({ driver }: TestRun, node: string, beforeItEnds: () => Promise<void>): Promise<void> {
   const clock = vi.spyOn(performance, 'now').mockReturnValue(performance.now());
   onTestFinished(() => clock.mockRestore());
@@ -40,7 +51,9 @@ describe('start', () => {
   test('runs the command with its environment, and writes stdout and stderr to the log in order', async () => {
     const run = openRun();
     await run.driver.start(
-      scriptNode('a', `console.log('out ' + process.env.PEER); console.error('err'); ${runsForever}`, { PEER: 'http://b' }),
+      scriptNode('a', `console.log('out ' + process.env.PEER); console.error('err'); ${runsForever}`, {
+        PEER: 'http://b',
+      }),
     );
     await run.printed('a', 'up');
     expect(run.log('a')).toBe('out http://b\nerr\nup\n');
@@ -109,7 +122,9 @@ describe('pause and resume', () => {
     const run = openRun();
     const options = `{ detached: true, stdio: 'ignore'${more} }`;
     const script = `const c = require('node:child_process').spawn(process.execPath, ['-e', 'setInterval(() => {}, 1000)'], ${options});`;
-    await run.driver.start(scriptNode('a', `${script} console.log('child=' + c.pid + ';'); setInterval(() => {}, 1000);`));
+    await run.driver.start(
+      scriptNode('a', `${script} console.log('child=' + c.pid + ';'); setInterval(() => {}, 1000);`),
+    );
     await run.printed('a', 'child=');
     const child = childOf(run.log('a'));
     await run.driver.pause('a');
@@ -144,7 +159,9 @@ describe('stop', () => {
     const run = openRun();
     const exits: NodeExit[] = [];
     run.driver.onExit((_, exit) => exits.push(exit));
-    await run.driver.start(scriptNode('a', `process.on('SIGTERM', () => { console.log('bye'); process.exit(3); }); ${runsForever}`));
+    await run.driver.start(
+      scriptNode('a', `process.on('SIGTERM', () => { console.log('bye'); process.exit(3); }); ${runsForever}`),
+    );
     await run.printed('a', 'up');
     await run.driver.stop('a');
     await run.driver.stop('a');
@@ -182,7 +199,9 @@ describe('stop', () => {
     );
     await run.printed('a', 'ignoring SIGTERM');
     const child = childOf(run.log('a'));
-    await stopWithGrace(run, 'a', () => eventually(async () => (await run.driver.status('a')).state === 'exited', 'the exit'));
+    await stopWithGrace(run, 'a', () =>
+      eventually(async () => (await run.driver.status('a')).state === 'exited', 'the exit'),
+    );
     expect(await run.driver.status('a')).toMatchObject({ exit: 'SIGTERM' });
     expect(await processOf(child)).toBeUndefined();
   });
@@ -266,7 +285,9 @@ describe('dispose', () => {
     await run.printed('escaping', 'child=');
     await run.driver.pause('paused');
     await run.driver.kill('killed');
-    const pids = await Promise.all(['running', 'paused', 'killed', 'escaping'].map(async (name) => (await run.driver.status(name)).pid));
+    const pids = await Promise.all(
+      ['running', 'paused', 'killed', 'escaping'].map(async (name) => (await run.driver.status(name)).pid),
+    );
     expect(await run.driver.dispose()).toEqual([]);
     expect(await run.driver.dispose()).toEqual([]);
     expect(await Promise.all([...pids, childOf(run.log('escaping'))].map(processOf))).toEqual(Array(5).fill(undefined));

@@ -195,7 +195,8 @@ class LocalProcesses implements RunDriver {
 
   async kill(name: string): Promise<void> {
     const node = this.#find(name);
-    // Sent without waiting for the queue: a stop may still be in its grace period. The queued verbs then find that the process is gone.
+    // Sent without waiting for the queue: a stop may still be in its grace period. The queued verbs then find that the
+    // process is gone.
     let killed: Promise<void> | undefined;
     if (isRunning(node)) {
       node.ending = true;
@@ -226,7 +227,8 @@ class LocalProcesses implements RunDriver {
     await enqueue(node, async () => {
       const group = node.process?.group;
       if (group === undefined) return;
-      const isContinued = async (): Promise<boolean> => (await group.members()).every(({ state }) => state !== 'stopped');
+      const isContinued = async (): Promise<boolean> =>
+        (await group.members()).every(({ state }) => state !== 'stopped');
       const continued = await signalUntil(group, 'SIGCONT', isContinued, signalShowsMs);
       if (!continued) throw new Error(`${name} got SIGCONT but is still stopped after ${signalShowsMs} ms.`);
     });
@@ -280,7 +282,9 @@ class LocalProcesses implements RunDriver {
 
   /** The first process of each node. */
   #leaders(): ReadonlyMap<number, string> {
-    return new Map([...this.#nodes].flatMap(([name, { process }]) => (process === undefined ? [] : [[process.pid, name] as const])));
+    return new Map(
+      [...this.#nodes].flatMap(([name, { process }]) => (process === undefined ? [] : [[process.pid, name] as const])),
+    );
   }
 
   async #losePower(name: string, disks: OwnDisks): Promise<PowerLoss> {
@@ -303,7 +307,14 @@ class LocalProcesses implements RunDriver {
     const { spec } = node;
     refuseMissingProgram(spec);
     const process = await startNodeProcess(
-      { ...spec, argv: this.#networking.commandIn(spec.name, this.clocks?.commandWith(spec.name, spec.argv) ?? spec.argv, this.#user) },
+      {
+        ...spec,
+        argv: this.#networking.commandIn(
+          spec.name,
+          this.clocks?.commandWith(spec.name, spec.argv) ?? spec.argv,
+          this.#user,
+        ),
+      },
       this.#runDirectory,
       this.#journal,
       this.#table,
@@ -314,7 +325,8 @@ class LocalProcesses implements RunDriver {
     void process.exited.then((exit) => {
       node.exit = exit;
       const expected = node.ending;
-      // When a node dies by itself, processes that it started may live on. They would keep its port and its files in use.
+      // When a node dies by itself, processes that it started may live on. They would keep its port and its files in
+      // use.
       if (!expected) node.remainderEnded = process.group.signal('SIGKILL').catch(() => undefined);
       for (const listener of this.#listeners) listener(node.spec.name, { pid: process.pid, exit, expected });
     });
@@ -325,14 +337,17 @@ class LocalProcesses implements RunDriver {
     const { process } = node;
     if (process === undefined) return;
     if (isRunning(node)) node.ending = true;
-    if (!(await endGroup(process.group))) throw new Error(`${node.spec.name} (process group ${process.pid}) is still there after SIGKILL.`);
+    if (!(await endGroup(process.group)))
+      throw new Error(`${node.spec.name} (process group ${process.pid}) is still there after SIGKILL.`);
     await process.exited;
   }
 
   #find(name: string): Node {
     const node = this.#nodes.get(name);
     if (node === undefined)
-      throw new Error(`There is no node ${name}; this driver has started: ${[...this.#nodes.keys()].join(', ') || 'none'}.`);
+      throw new Error(
+        `There is no node ${name}; this driver has started: ${[...this.#nodes.keys()].join(', ') || 'none'}.`,
+      );
     return node;
   }
 }
@@ -340,10 +355,12 @@ class LocalProcesses implements RunDriver {
 async function suspend(node: Node): Promise<void> {
   const { name } = node.spec;
   const group = isRunning(node) ? node.process?.group : undefined;
-  if (group === undefined) throw new Error(`Cannot pause ${name}: it isn't running (exit: ${node.exit ?? 'never started'}).`);
+  if (group === undefined)
+    throw new Error(`Cannot pause ${name}: it isn't running (exit: ${node.exit ?? 'never started'}).`);
   const isStopped = async (): Promise<boolean> => (await group.members()).every(({ state }) => state === 'stopped');
   const stopped = await signalUntil(group, 'SIGSTOP', isStopped, signalShowsMs);
-  if (!stopped || (await group.isGone())) throw new Error(`${name} got SIGSTOP but did not stop within ${signalShowsMs} ms.`);
+  if (!stopped || (await group.isGone()))
+    throw new Error(`${name} got SIGSTOP but did not stop within ${signalShowsMs} ms.`);
 }
 
 function isRunning(node: Node): boolean {

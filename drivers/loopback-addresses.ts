@@ -1,6 +1,6 @@
 /**
- * Gives each node an address of its own where it can't have a network: on the loopback interface of Linux. A node listens on one address, and its peers are
- * told another, where the harness answers.
+ * Gives each node an address of its own where it can't have a network: on the loopback interface of Linux. A node
+ * listens on one address, and its peers are told another, where the harness answers.
  */
 import { randomInt } from 'node:crypto';
 import type { Preparation } from '../core/contracts/driver.ts';
@@ -31,7 +31,8 @@ export async function openLoopbackAddresses(nodes: Preparation['nodes']): Promis
     const net = `127.${randomInt(2, 250)}`;
     const addressOf = (index: number, part: number): string => `${net}.${part}.${firstNode + index}`;
     try {
-      for (const [index, { ports = {} }] of nodes.entries()) await assertPortsFree(Object.values(ports), addressOf(index, 1));
+      for (const [index, { ports = {} }] of nodes.entries())
+        await assertPortsFree(Object.values(ports), addressOf(index, 1));
       const names = new Map(nodes.map(({ name }, index) => [name, addressOf(index, 2)]));
       return {
         bindings: new Map(nodes.map(({ name, ports = {} }, index) => [name, { host: addressOf(index, 1), ports }])),
@@ -39,7 +40,8 @@ export async function openLoopbackAddresses(nodes: Preparation['nodes']): Promis
       };
     } catch (error) {
       // A program that listens on all addresses has the port everywhere.
-      if (attempt === attempts) throw new InfrastructureError('deploy', String(error instanceof Error ? error.message : error));
+      if (attempt === attempts)
+        throw new InfrastructureError('deploy', String(error instanceof Error ? error.message : error));
     }
   }
 }

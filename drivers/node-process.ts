@@ -1,5 +1,6 @@
 /**
- * Starts a node's process. It has its own session and process group, and it writes its output straight into the node's log.
+ * Starts a node's process. It has its own session and process group, and it writes its output straight into the node's
+ * log.
  */
 import { closeSync, mkdirSync, openSync } from 'node:fs';
 import path from 'node:path';
@@ -20,13 +21,20 @@ export interface NodeProcess {
 type AnyDescriptor = 3;
 
 /** Throws when the process can't be started. The journal has a `starting` entry by then in any case. */
-export async function startNodeProcess(node: NodeSpec, runDirectory: string, journal: Journal, table: ProcessTable): Promise<NodeProcess> {
+export async function startNodeProcess(
+  node: NodeSpec,
+  runDirectory: string,
+  journal: Journal,
+  table: ProcessTable,
+): Promise<NodeProcess> {
   const [executable, ...args] = node.argv;
-  if (executable === undefined) throw new Error(`Cannot start ${node.name}: its argv is empty; the first element must be an executable.`);
+  if (executable === undefined)
+    throw new Error(`Cannot start ${node.name}: its argv is empty; the first element must be an executable.`);
   const { execa } = await import('execa');
   const logFile = path.join(runDirectory, 'logs', `${node.name}.log`);
   mkdirSync(path.dirname(logFile), { recursive: true });
-  // The node itself holds the file open. So its output needs no work by the harness, and reaches the log even when the harness has died.
+  // The node itself holds the file open. So its output needs no work by the harness, and reaches the log even when the
+  // harness has died.
   const log = openSync(logFile, 'a') as AnyDescriptor;
   try {
     journal.append({ entry: 'starting', node: node.name });
@@ -57,7 +65,9 @@ export async function startNodeProcess(node: NodeSpec, runDirectory: string, jou
   }
 }
 
-/** The harness's own environment without NODE_OPTIONS, which may name a debugger's port that two processes can't share. */
+/**
+ * The harness's own environment without NODE_OPTIONS, which may name a debugger's port that two processes can't share.
+ */
 function environmentOf(node: NodeSpec, runId: string): Record<string, string> {
   const inherited = Object.entries(process.env).filter(
     (pair): pair is [string, string] => pair[0] !== 'NODE_OPTIONS' && pair[1] !== undefined,

@@ -1,4 +1,7 @@
-/** Root starts the nodes of some targets as an ordinary user, because databases refuse to run as root. CI systems often run everything as root. */
+/**
+ * Root starts the nodes of some targets as an ordinary user, because databases refuse to run as root. CI systems often
+ * run everything as root.
+ */
 
 import { readFileSync } from 'node:fs';
 
@@ -10,14 +13,22 @@ export interface User {
 /** The id of the user `nobody` on Linux. */
 const nobody = 65_534;
 
-/** The user who called `sudo`; without `sudo`, the user `nobody`. `undefined` when the harness itself is an ordinary user, who then runs the nodes too. */
-export function ordinaryUser(environment: Readonly<Record<string, string | undefined>> = process.env): User | undefined {
+/**
+ * The user who called `sudo`; without `sudo`, the user `nobody`. `undefined` when the harness itself is an ordinary
+ * user, who then runs the nodes too.
+ */
+export function ordinaryUser(
+  environment: Readonly<Record<string, string | undefined>> = process.env,
+): User | undefined {
   if (process.getuid?.() !== 0) return undefined;
   const idOf = (name: string): number => Number(environment[name] ?? nobody) || nobody;
   return { uid: idOf('SUDO_UID'), gid: idOf('SUDO_GID') };
 }
 
-/** Starts the command that follows as this user. It may still read what root may, because root's directories are often closed to others. */
+/**
+ * Starts the command that follows as this user. It may still read what root may, because root's directories are often
+ * closed to others.
+ */
 export function becoming({ uid, gid }: User): readonly string[] {
   const capabilities = '-all,+dac_read_search';
   // Programs that ask `access` before they open a file, as Redis does, would lose that right for the question alone.

@@ -6,7 +6,10 @@ import { expect, it, onTestFinished } from 'vitest';
 import { lowerPriority, sessionNiceness } from './priority.ts';
 
 it('a node has a lower priority than the harness, also where Linux shares the CPU between sessions', async () => {
-  const child = spawn(process.execPath, ['-e', 'setInterval(() => undefined, 1000)'], { detached: true, stdio: 'ignore' });
+  const child = spawn(process.execPath, ['-e', 'setInterval(() => undefined, 1000)'], {
+    detached: true,
+    stdio: 'ignore',
+  });
   onTestFinished(() => void child.kill('SIGKILL'));
   await once(child, 'spawn');
   const pid = child.pid ?? 0;
@@ -14,7 +17,8 @@ it('a node has a lower priority than the harness, also where Linux shares the CP
   const expected = (own: number): number => Math.min(19, own + 5);
   expect(os.getPriority(pid)).toBe(expected(os.getPriority()));
   if (!existsSync('/proc/self/autogroup')) return;
-  const nicenessOf = (who: string): number => sessionNiceness(readFileSync(`/proc/${who}/autogroup`, 'utf8'), os.getPriority());
+  const nicenessOf = (who: string): number =>
+    sessionNiceness(readFileSync(`/proc/${who}/autogroup`, 'utf8'), os.getPriority());
   expect(nicenessOf(String(pid))).toBe(expected(nicenessOf('self')));
 });
 

@@ -1,5 +1,6 @@
 /**
- * A node's processes, and functions to end them: its process group, which can live longer than its first process, and processes that left it.
+ * A node's processes, and functions to end them: its process group, which can live longer than its first process, and
+ * processes that left it.
  */
 import { setTimeout as delay } from 'node:timers/promises';
 import { Outsiders } from './outsiders.ts';
@@ -38,8 +39,8 @@ export class ProcessGroup {
   }
 
   /**
-   * The living processes of the group. Once the first process is gone, the system may give the group's id to another group. So from then on
-   * only processes that carry the run's id count.
+   * The living processes of the group. Once the first process is gone, the system may give the group's id to another
+   * group. So from then on only processes that carry the run's id count.
    */
   async #ofGroup(): Promise<readonly ProcessView[]> {
     const { pid, runId } = this.#identity;
@@ -54,7 +55,10 @@ export class ProcessGroup {
     return (await this.leader()) === undefined && (await this.members()).length === 0;
   }
 
-  /** Signals every process of the node. Those that left the group are signalled one by one, and new ones may have begun meanwhile. */
+  /**
+   * Signals every process of the node. Those that left the group are signalled one by one, and new ones may have begun
+   * meanwhile.
+   */
   async signal(signal: NodeJS.Signals): Promise<void> {
     // Looked up first: once the process that started them is gone, they are harder to find.
     const outsiders = await this.#outsiders.living();
@@ -63,8 +67,8 @@ export class ProcessGroup {
   }
 
   /**
-   * Signals every process of the group at once, or does nothing if none is left. It can't hit another group: the system doesn't give a
-   * group's id to another one while a process is in the group.
+   * Signals every process of the group at once, or does nothing if none is left. It can't hit another group: the system
+   * doesn't give a group's id to another one while a process is in the group.
    */
   async signalGroup(signal: NodeJS.Signals): Promise<void> {
     if ((await this.leader()) !== undefined || (await this.#ofGroup()).length > 0) send(-this.#identity.pid, signal);
@@ -86,10 +90,11 @@ const disappearWithinMs = 5_000;
 const pollMs = 10;
 
 /**
- * Ends a group: SIGTERM, then SIGKILL if it is still there after the grace period. Resolves with whether the group is gone.
+ * Ends a group: SIGTERM, then SIGKILL if it is still there after the grace period. Resolves with whether the group is
+ * gone.
  *
- * A paused process doesn't receive SIGTERM, so it is resumed with SIGCONT. SIGTERM is sent first, so that the process handles it before it
- * does any more work.
+ * A paused process doesn't receive SIGTERM, so it is resumed with SIGCONT. SIGTERM is sent first, so that the process
+ * handles it before it does any more work.
  */
 export async function terminate(group: ProcessGroup, graceMs: number): Promise<boolean> {
   // Processes that left the group get no SIGTERM, because the node ends them in an order of its own.
@@ -104,7 +109,10 @@ export function kill(group: ProcessGroup): Promise<boolean> {
   return signalUntil(group, 'SIGKILL', () => group.isGone(), disappearWithinMs);
 }
 
-/** Sends the signal again until the condition holds, because a process may have begun another one just before it got the signal. */
+/**
+ * Sends the signal again until the condition holds, because a process may have begun another one just before it got the
+ * signal.
+ */
 export async function signalUntil(
   group: ProcessGroup,
   signal: NodeJS.Signals,

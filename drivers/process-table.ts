@@ -1,14 +1,17 @@
 /**
- * Lists the processes of this machine, from /proc if there is one and else from `ps`. While `ps` runs, this thread goes on
- * with other work, because it also runs the proxies: a request would be late, and the target would look slow.
+ * Lists the processes of this machine, from /proc if there is one and else from `ps`. While `ps` runs, this thread goes
+ * on with other work, because it also runs the proxies: a request would be late, and the target would look slow.
  *
- * A process id alone doesn't identify a process, because the system reuses ids. The id together with the start time does.
+ * A process id alone doesn't identify a process, because the system reuses ids. The id together with the start time
+ * does.
  */
 import { execFile, execFileSync } from 'node:child_process';
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { promisify } from 'node:util';
 
-/** Every node is started with this environment variable, and the processes it starts inherit it. It holds the run's id. */
+/**
+ * Every node is started with this environment variable, and the processes it starts inherit it. It holds the run's id.
+ */
 export const runIdVariable = 'SEAMPROOF_RUN_ID';
 /** The same for the node's name. */
 export const nodeVariable = 'SEAMPROOF_NODE';
@@ -36,18 +39,23 @@ export function systemProcessTable(): ProcessTable {
   return hasProc() ? procTable : psTable;
 }
 
-/** The start time of a process, in the format of `systemProcessTable`. It is read at once, so ask for it only before a run has begun. */
+/**
+ * The start time of a process, in the format of `systemProcessTable`. It is read at once, so ask for it only before a
+ * run has begun.
+ */
 export function startTimeOf(pid: number): string | undefined {
   if (hasProc()) return procView(pid)?.startTime;
-  return parsePs(execFileSync('ps', psArguments('eww', '-p', String(pid)), { ...psOptions(), stdio: ['ignore', 'pipe', 'ignore'] }))[0]
-    ?.startTime;
+  return parsePs(
+    execFileSync('ps', psArguments('eww', '-p', String(pid)), { ...psOptions(), stdio: ['ignore', 'pipe', 'ignore'] }),
+  )[0]?.startTime;
 }
 
 function hasProc(): boolean {
   return existsSync('/proc/self/stat');
 }
 
-// --- Linux: /proc ----------------------------------------------------------------------------------------------------------------
+// --- Linux: /proc
+// ----------------------------------------------------------------------------------------------------------------
 
 export const procTable: ProcessTable = {
   view: async (pid) => procView(pid),
@@ -61,8 +69,8 @@ export const procTable: ProcessTable = {
 function procView(pid: number): ProcessView | undefined {
   const stat = readIfThere(`/proc/${pid}/stat`);
   if (stat === undefined) return undefined;
-  // proc(5): the second field is the command's name in parentheses. The name may itself contain spaces and parentheses, so the other fields
-  // are counted from the last closing one.
+  // proc(5): the second field is the command's name in parentheses. The name may itself contain spaces and parentheses,
+  // so the other fields are counted from the last closing one.
   const fields = stat.slice(stat.lastIndexOf(')') + 2).split(' ');
   const [state = '', parent = '', group = ''] = fields;
   const startTicks = fields[19] ?? '';
@@ -71,22 +79,30 @@ function procView(pid: number): ProcessView | undefined {
     parent: Number(parent),
     group: Number(group),
     state: stateOf(state),
-    // The start time is in ticks since boot, so after a reboot another process can have the same. The boot id tells them apart.
+    // The start time is in ticks since boot, so after a reboot another process can have the same. The boot id tells
+    // them apart.
     startTime: `${bootId()}:${startTicks}`,
     belongsTo: (runId, node) =>
-      [`/proc/${pid}/environ`, `/proc/${pid}/cmdline`].some((file) => isMarked(readIfThere(file)?.split('\0') ?? [], runId, node)),
+      [`/proc/${pid}/environ`, `/proc/${pid}/cmdline`].some((file) =>
+        isMarked(readIfThere(file)?.split('\0') ?? [], runId, node),
+      ),
   };
 }
 
 function isMarked(words: readonly string[], runId: string, node: string | undefined): boolean {
-  return words.includes(`${runIdVariable}=${runId}`) && (node === undefined || words.includes(`${nodeVariable}=${node}`));
+  return (
+    words.includes(`${runIdVariable}=${runId}`) && (node === undefined || words.includes(`${nodeVariable}=${node}`))
+  );
 }
 
 function bootId(): string {
   return readIfThere('/proc/sys/kernel/random/boot_id')?.trim() ?? '';
 }
 
-/** Returns `undefined` for a process that has just exited, and for files of other users' processes, which we may not read. */
+/**
+ * Returns `undefined` for a process that has just exited, and for files of other users' processes, which we may not
+ * read.
+ */
 function readIfThere(file: string): string | undefined {
   try {
     return readFileSync(file, 'latin1');
@@ -95,7 +111,8 @@ function readIfThere(file: string): string | undefined {
   }
 }
 
-// --- Elsewhere: ps ---------------------------------------------------------------------------------------------------------------
+// --- Elsewhere: ps
+// ---------------------------------------------------------------------------------------------------------------
 
 const psDeadlineMs = 5_000;
 const psLine = /^\s*([0-9]+)\s+([0-9]+)\s+([0-9]+)\s+([A-Za-z]\S*)\s+(\S+\s+\S+\s+[0-9]+\s+[0-9:]+\s+[0-9]+)\s(.*)$/;
@@ -121,7 +138,12 @@ function psArguments(...selection: readonly string[]): readonly string[] {
 }
 
 function psOptions() {
-  return { encoding: 'latin1', env: { ...process.env, LC_ALL: 'C' }, maxBuffer: 256 * 1024 * 1024, timeout: psDeadlineMs } as const;
+  return {
+    encoding: 'latin1',
+    env: { ...process.env, LC_ALL: 'C' },
+    maxBuffer: 256 * 1024 * 1024,
+    timeout: psDeadlineMs,
+  } as const;
 }
 
 function parsePs(output: string): readonly ProcessView[] {

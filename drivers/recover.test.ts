@@ -9,7 +9,15 @@ import { type DriverKind, recoverAll } from './index.ts';
 import { type JournalEntry, openJournal, readJournal } from './journal.ts';
 import { procTable, psTable, runIdVariable, systemProcessTable } from './process-table.ts';
 import { recoverRun } from './recover.ts';
-import { eventually, openRun, processOf, readLog, runsForever, scriptNode, temporaryDirectory } from './test-support/index.ts';
+import {
+  eventually,
+  openRun,
+  processOf,
+  readLog,
+  runsForever,
+  scriptNode,
+  temporaryDirectory,
+} from './test-support/index.ts';
 
 interface Doomed {
   readonly runId: string;
@@ -38,7 +46,8 @@ async function startDoomedHarness(runDirectory: string): Promise<Doomed> {
   const doomed: Doomed = { ...JSON.parse(output), ...JSON.parse(readLog(runDirectory, 'family')), harness };
   // Ends the processes of the run even when the recovery under test fails to.
   onTestFinished(async () => {
-    for (const view of await systemProcessTable().all()) if (view.belongsTo(doomed.runId)) process.kill(view.pid, 'SIGKILL');
+    for (const view of await systemProcessTable().all())
+      if (view.belongsTo(doomed.runId)) process.kill(view.pid, 'SIGKILL');
   });
   return doomed;
 }
@@ -59,13 +68,17 @@ async function startProcess(env: NodeJS.ProcessEnv = {}, script = 'setInterval((
   if (child.pid === undefined) throw new Error('the process did not start');
   // `spawn` returns a moment before the system shows the environment of the new program.
   const runId = env[runIdVariable];
-  if (runId !== undefined) await eventually(async () => (await processOf(child.pid))?.belongsTo(runId) === true, 'its environment');
+  if (runId !== undefined)
+    await eventually(async () => (await processOf(child.pid))?.belongsTo(runId) === true, 'its environment');
   return child.pid;
 }
 
 function writeJournal(runDirectory: string, entries: readonly JournalEntry[]): void {
   mkdirSync(runDirectory, { recursive: true });
-  writeFileSync(path.join(runDirectory, 'journal.jsonl'), entries.map((entry) => `${JSON.stringify(entry)}\n`).join(''));
+  writeFileSync(
+    path.join(runDirectory, 'journal.jsonl'),
+    entries.map((entry) => `${JSON.stringify(entry)}\n`).join(''),
+  );
 }
 
 const deadHarness = { pid: 1, startTime: 'long ago' };
@@ -89,12 +102,18 @@ describe('recovering a run whose harness was killed', () => {
     const recovery = await recoverRun(runDirectory, { graceMs: 100 });
     expect(recovery).toMatchObject({ runDirectory, outcome: 'recovered', notOurs: [], left: [] });
     expect(recovery.ended.toSorted((a, b) => a.pid - b.pid)).toEqual(
-      [...Object.entries(doomed.pids).map(([node, pid]) => ({ node, pid })), { pid: doomed.stray }].toSorted((a, b) => a.pid - b.pid),
+      [...Object.entries(doomed.pids).map(([node, pid]) => ({ node, pid })), { pid: doomed.stray }].toSorted(
+        (a, b) => a.pid - b.pid,
+      ),
     );
     expect(await Promise.all(allPids.map(processOf))).toEqual(allPids.map(() => undefined));
     expect((await processOf(unrelated))?.state).toBe('running');
     expect(readJournal(runDirectory)?.at(-1)).toMatchObject({ entry: 'recovered' });
-    expect(await recoverRun(runDirectory, { graceMs: 100 })).toMatchObject({ outcome: 'nothing-left', ended: [], left: [] });
+    expect(await recoverRun(runDirectory, { graceMs: 100 })).toMatchObject({
+      outcome: 'nothing-left',
+      ended: [],
+      left: [],
+    });
   });
 
   test('ends a process that was started just before the harness died, whose pid is not in the journal', async () => {
@@ -105,7 +124,10 @@ describe('recovering a run whose harness was killed', () => {
       { entry: 'run', schemaVersion: 1, runId, ...deadHarness },
       { entry: 'starting', node: 'a' },
     ]);
-    expect(await recoverRun(runDirectory, { graceMs: 100 })).toMatchObject({ outcome: 'recovered', ended: [{ pid: unrecorded }] });
+    expect(await recoverRun(runDirectory, { graceMs: 100 })).toMatchObject({
+      outcome: 'recovered',
+      ended: [{ pid: unrecorded }],
+    });
     expect(await processOf(unrecorded)).toBeUndefined();
   });
 
@@ -132,9 +154,17 @@ describe('recovering a run whose harness was killed', () => {
         return results[requested.length - 1] ?? { removed: [], left: [] };
       },
     };
-    expect(await recoverRun(runDirectory, { kinds: [] })).toMatchObject({ elsewhere: { left: [expect.stringContaining('cloud')] } });
-    expect(await recoverRun(runDirectory, { kinds: [cloud] })).toMatchObject({ outcome: 'recovered', elsewhere: results[0] });
-    expect(await recoverRun(runDirectory, { kinds: [cloud] })).toMatchObject({ outcome: 'recovered', elsewhere: results[1] });
+    expect(await recoverRun(runDirectory, { kinds: [] })).toMatchObject({
+      elsewhere: { left: [expect.stringContaining('cloud')] },
+    });
+    expect(await recoverRun(runDirectory, { kinds: [cloud] })).toMatchObject({
+      outcome: 'recovered',
+      elsewhere: results[0],
+    });
+    expect(await recoverRun(runDirectory, { kinds: [cloud] })).toMatchObject({
+      outcome: 'recovered',
+      elsewhere: results[1],
+    });
     expect(await recoverRun(runDirectory, { kinds: [cloud] })).toMatchObject({ outcome: 'nothing-left' });
     expect(requested).toEqual([
       ['instance 1', 'instance 2'],
@@ -170,7 +200,12 @@ describe('recovering a run whose harness was killed', () => {
       { entry: 'run', schemaVersion: 1, runId: randomUUID(), ...deadHarness },
       { entry: 'started', node: 'a', pid: reused, startTime: `${(await processOf(reused))?.startTime}0` },
     ]);
-    expect(await recoverRun(runDirectory, { graceMs: 100 })).toMatchObject({ outcome: 'nothing-left', ended: [], notOurs: [], left: [] });
+    expect(await recoverRun(runDirectory, { graceMs: 100 })).toMatchObject({
+      outcome: 'nothing-left',
+      ended: [],
+      notOurs: [],
+      left: [],
+    });
     expect((await processOf(reused))?.state).toBe('running');
   });
 
@@ -195,7 +230,10 @@ describe('recovering a run whose harness was killed', () => {
     const left = await startProcess({ [runIdVariable]: runId });
     writeJournal(runDirectory, [{ entry: 'run', schemaVersion: 1, runId, ...deadHarness }]);
     appendFileSync(path.join(runDirectory, 'journal.jsonl'), '{"entry":"star');
-    expect(await recoverRun(runDirectory, { graceMs: 100 })).toMatchObject({ outcome: 'recovered', ended: [{ pid: left }] });
+    expect(await recoverRun(runDirectory, { graceMs: 100 })).toMatchObject({
+      outcome: 'recovered',
+      ended: [{ pid: left }],
+    });
     expect(readJournal(runDirectory)).toMatchObject([{ entry: 'run' }, { entry: 'recovered', pids: [left] }]);
   });
 
@@ -252,7 +290,11 @@ describe.each([
     const view = await table.view(pid);
     expect(view).toMatchObject({ pid, group: pid, state: 'running' });
     expect((await table.view(pid))?.startTime).toBe(view?.startTime);
-    expect([view?.belongsTo(runId), view?.belongsTo(randomUUID()), view?.belongsTo(runId.slice(0, -1))]).toEqual([true, false, false]);
+    expect([view?.belongsTo(runId), view?.belongsTo(randomUUID()), view?.belongsTo(runId.slice(0, -1))]).toEqual([
+      true,
+      false,
+      false,
+    ]);
     process.kill(pid, 'SIGSTOP');
     await eventually(async () => (await table.view(pid))?.state === 'stopped', 'the stop');
     expect((await table.all()).filter((it) => it.pid === pid)).toMatchObject([{ state: 'stopped' }]);

@@ -1,5 +1,6 @@
 /**
- * Undoes a run whose harness was killed. It ends the processes of the run that still live, also paused ones, and touches no other process.
+ * Undoes a run whose harness was killed. It ends the processes of the run that still live, also paused ones, and
+ * touches no other process.
  */
 import { readdirSync } from 'node:fs';
 import path from 'node:path';
@@ -19,8 +20,8 @@ export interface RecoveredProcess {
 export interface Recovery {
   readonly runDirectory: string;
   /**
-   * `harness-alive`: the run is still going, so it was left alone. `unreadable`: the journal is damaged. What its other lines name was recovered,
-   * but more may be left.
+   * `harness-alive`: the run is still going, so it was left alone. `unreadable`: the journal is damaged. What its other
+   * lines name was recovered, but more may be left.
    */
   readonly outcome: 'recovered' | 'nothing-left' | 'harness-alive' | 'no-journal' | 'unreadable';
   /** Why the journal is unreadable. */
@@ -42,7 +43,10 @@ export interface RecoverOptions {
 }
 
 const defaultGraceMs = 2_000;
-/** The pipe to the guardian closes before the harness's process is gone. The system may have to write its memory to a core file in between. */
+/**
+ * The pipe to the guardian closes before the harness's process is gone. The system may have to write its memory to a
+ * core file in between.
+ */
 const harnessEndsMs = 30_000;
 /** More time than a guardian needs, unless a host or a container engine doesn't respond. */
 const guardianEndsMs = 60_000;
@@ -65,7 +69,9 @@ export async function recoverRun(runDirectory: string, options: RecoverOptions =
   const left: RecoveredProcess[] = [];
   const started = startedNodes(entries);
   // Listed first: some of them end together with their node, and they must be named too.
-  const outsideGroups = (await findStrays(table, run.runId)).filter(({ group }) => !started.some(({ pid }) => pid === group));
+  const outsideGroups = (await findStrays(table, run.runId)).filter(
+    ({ group }) => !started.some(({ pid }) => pid === group),
+  );
   await Promise.all(
     started.map(async ({ node, pid, startTime }) => {
       const group = new ProcessGroup(table, { pid, startTime, runId: run.runId });
@@ -74,7 +80,10 @@ export async function recoverRun(runDirectory: string, options: RecoverOptions =
     }),
   );
   const strays = await killStrays(table, run.runId);
-  const endedOutside = new Set([...outsideGroups.map(({ pid }) => pid).filter((pid) => !strays.left.includes(pid)), ...strays.killed]);
+  const endedOutside = new Set([
+    ...outsideGroups.map(({ pid }) => pid).filter((pid) => !strays.left.includes(pid)),
+    ...strays.killed,
+  ]);
   ended.push(...[...endedOutside].map((pid) => ({ pid })));
   left.push(...strays.left.filter((pid) => !left.some((listed) => listed.pid === pid)).map((pid) => ({ pid })));
   const elsewhere = await recoverElsewhere(entries, kinds);
@@ -85,9 +94,18 @@ export async function recoverRun(runDirectory: string, options: RecoverOptions =
     appendToJournal(runDirectory, { entry: 'recovered', ...by, pids: ended.map(({ pid }) => pid), removed: undone });
   }
   // Nothing is left on engines and hosts, so a later `harness recover` need not ask them again.
-  if (undone.length > 0 && left.length + elsewhere.left.length === 0) appendToJournal(runDirectory, { entry: 'disposed' });
+  if (undone.length > 0 && left.length + elsewhere.left.length === 0)
+    appendToJournal(runDirectory, { entry: 'disposed' });
   const found = ended.length + left.length + undone.length + elsewhere.left.length;
-  return { runDirectory, outcome: found > 0 ? 'recovered' : 'nothing-left', ended, notOurs, left, elsewhere, ...unreadable };
+  return {
+    runDirectory,
+    outcome: found > 0 ? 'recovered' : 'nothing-left',
+    ended,
+    notOurs,
+    left,
+    elsewhere,
+    ...unreadable,
+  };
 }
 
 type Begun = Extract<JournalEntry, { readonly entry: 'run' }>;
@@ -102,18 +120,24 @@ function isGuardian({ guardian }: Begun): boolean {
 }
 
 /**
- * Resolves with false if the harness of the run lives. If its guardian is at work, this waits for it: two recoveries at the same time would
- * report each other's work as failures.
+ * Resolves with false if the harness of the run lives. If its guardian is at work, this waits for it: two recoveries at
+ * the same time would report each other's work as failures.
  */
 async function isAbandoned(table: ProcessTable, run: Begun): Promise<boolean> {
   const endsWithin = ({ pid, startTime }: Pick<Begun, 'pid' | 'startTime'>, ms: number): Promise<boolean> =>
-    becomes(async () => (await new ProcessGroup(table, { pid, startTime, runId: run.runId }).leader()) === undefined, ms);
+    becomes(
+      async () => (await new ProcessGroup(table, { pid, startTime, runId: run.runId }).leader()) === undefined,
+      ms,
+    );
   if (!(await endsWithin(run, isGuardian(run) ? harnessEndsMs : 0))) return false;
   if (run.guardian !== undefined && !isGuardian(run)) await endsWithin(run.guardian, guardianEndsMs);
   return true;
 }
 
-async function recoverElsewhere(entries: readonly JournalEntry[], kinds: readonly DriverKind[]): Promise<RecoveredElsewhere> {
+async function recoverElsewhere(
+  entries: readonly JournalEntry[],
+  kinds: readonly DriverKind[],
+): Promise<RecoveredElsewhere> {
   const made = entries.filter((entry) => entry.entry === 'made');
   if (entries.some(({ entry }) => entry === 'disposed')) return { removed: [], left: [] };
   const undone = await Promise.all(
@@ -132,7 +156,10 @@ async function recoverElsewhere(entries: readonly JournalEntry[], kinds: readonl
   };
 }
 
-/** Recovers every run below a directory. It doesn't follow links, because `latest` is a link to a run that it finds anyway. */
+/**
+ * Recovers every run below a directory. It doesn't follow links, because `latest` is a link to a run that it finds
+ * anyway.
+ */
 export async function recoverAll(runsDirectory: string, options: RecoverOptions = {}): Promise<readonly Recovery[]> {
   return Promise.all(runDirectories(runsDirectory, runDepth).map((directory) => recoverRun(directory, options)));
 }

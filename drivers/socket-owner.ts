@@ -34,7 +34,9 @@ function socketAt(port: number, connectedTo: { readonly address: string; readonl
 /** Does this process have the socket open? */
 function hasSocket(pid: number, inode: string): boolean {
   try {
-    return readdirSync(`/proc/${pid}/fd`).some((descriptor) => linkOf(`/proc/${pid}/fd/${descriptor}`) === `socket:[${inode}]`);
+    return readdirSync(`/proc/${pid}/fd`).some(
+      (descriptor) => linkOf(`/proc/${pid}/fd/${descriptor}`) === `socket:[${inode}]`,
+    );
   } catch {
     // The process has just ended.
     return false;

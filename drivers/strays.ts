@@ -1,6 +1,6 @@
 /**
- * Finds and kills strays: processes of a run that are in none of its known process groups. Either a node started them in a session of their
- * own, or the harness died before it wrote their process id into the journal.
+ * Finds and kills strays: processes of a run that are in none of its known process groups. Either a node started them
+ * in a session of their own, or the harness died before it wrote their process id into the journal.
  */
 import { becomes } from './process-group.ts';
 import type { ProcessTable, ProcessView } from './process-table.ts';
@@ -26,5 +26,7 @@ export async function killStrays(
 }
 
 export async function findStrays(table: ProcessTable, runId: string): Promise<readonly ProcessView[]> {
-  return (await table.all()).filter((view) => view.pid !== process.pid && view.state !== 'dead' && view.belongsTo(runId));
+  return (await table.all()).filter(
+    (view) => view.pid !== process.pid && view.state !== 'dead' && view.belongsTo(runId),
+  );
 }

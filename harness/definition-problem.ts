@@ -1,12 +1,19 @@
 /** Refuses a wrong definition when its file is loaded, so before anything starts. */
 import { z } from 'zod';
 
-export const functionSchema = z.custom<(...args: never) => unknown>((value) => typeof value === 'function', 'expected a function');
+export const functionSchema = z.custom<(...args: never) => unknown>(
+  (value) => typeof value === 'function',
+  'expected a function',
+);
 /** Names appear in commands, paths and file names. */
-export const nameSchema = z.string().regex(/^[A-Za-z][\w-]*$/, "expected a name such as 'seats': letters, digits, - and _");
+export const nameSchema = z
+  .string()
+  .regex(/^[A-Za-z][\w-]*$/, "expected a name such as 'seats': letters, digits, - and _");
 export const sentenceSchema = z.string().min(1, 'expected one sentence');
 
-/** Throws an error that says which property is wrong, what was expected there, and what a right definition looks like. */
+/**
+ * Throws an error that says which property is wrong, what was expected there, and what a right definition looks like.
+ */
 export function requireShape(define: string, schema: z.ZodType, definition: unknown, example: string): void {
   const issue = schema.safeParse(definition).error?.issues[0];
   if (issue === undefined) return;

@@ -28,9 +28,9 @@ async function load(file: string): Promise<unknown> {
 }
 
 /**
- * A CommonJS file exports what it assigns to `module.exports`. Node.js makes that the `default` of a module. jiti doesn't do so when it has
- * loaded the file itself, for example because the file requires this package. TypeScript and Babel compile `export default` to a property
- * `default` of `module.exports`, which they mark with `__esModule`.
+ * A CommonJS file exports what it assigns to `module.exports`. Node.js makes that the `default` of a module. jiti
+ * doesn't do so when it has loaded the file itself, for example because the file requires this package. TypeScript and
+ * Babel compile `export default` to a property `default` of `module.exports`, which they mark with `__esModule`.
  */
 function defaultExportOf(loaded: unknown): unknown {
   const isFromNode = types.isModuleNamespaceObject(loaded);

@@ -1,5 +1,6 @@
 /**
- * Everything that has a name, one line each, in the order that lists and reports show. Only this file and `exports/` know all domains.
+ * Everything that has a name, one line each, in the order that lists and reports show. Only this file and `exports/`
+ * know all domains.
  */
 
 import { withControlFigures } from '../checkers/retries/control.ts';
@@ -67,7 +68,11 @@ const reporters: readonly ReporterEntry[] = [
     description: 'the verdict for people, on standard output',
     load: async () => (await import('../reports/list.ts')).createListReporter(await loadRules()),
   },
-  { name: 'json', description: 'one JSON object on standard output', load: async () => (await import('../reports/json.ts')).jsonReporter },
+  {
+    name: 'json',
+    description: 'one JSON object on standard output',
+    load: async () => (await import('../reports/json.ts')).jsonReporter,
+  },
   {
     name: 'junit',
     description: 'junit.xml in the run directory, for CI',
@@ -86,7 +91,8 @@ const reporters: readonly ReporterEntry[] = [
   {
     name: 'html',
     description: 'report.html in the run directory, one file with charts',
-    load: async () => (await import('../reports/html/index.ts')).createHtmlReporter(await loadProofs(), await loadRules()),
+    load: async () =>
+      (await import('../reports/html/index.ts')).createHtmlReporter(await loadProofs(), await loadRules()),
   },
   {
     name: 'trend',
@@ -137,7 +143,10 @@ const faultsOfRequests: readonly Candidate[] = [
   { nemesis: lostResponse, options: { windowMs } },
   { nemesis: duplicate, options: { windowMs } },
   { nemesis: errorBurst, options: { share: 0.5, durationMs: windowMs } },
-  { nemesis: latencyFault, options: { kind: requestKinds.effect, requestMs: 300, jitterMs: 300, durationMs: windowMs } },
+  {
+    nemesis: latencyFault,
+    options: { kind: requestKinds.effect, requestMs: 300, jitterMs: 300, durationMs: windowMs },
+  },
 ];
 
 export const registry: Registry = {

@@ -29,7 +29,8 @@ function load(world: World, call: Partial<FakeCall> = {}): void {
   world.every(100, () => void saga(world, `key-${++started}`, call));
 }
 
-const deliveriesOf = (world: World, key: string) => world.records.filter(({ idempotencyKey }) => idempotencyKey === key);
+const deliveriesOf = (world: World, key: string) =>
+  world.records.filter(({ idempotencyKey }) => idempotencyKey === key);
 
 describe('lost-response', () => {
   test('drops one complete response to each of `count` effects, and proves that each was retried', async () => {
@@ -37,7 +38,10 @@ describe('lost-response', () => {
     let started = 0;
     world.every(
       100,
-      () => void saga(world, `key-${++started}`, { path: `/payments/${started}/${started % 2 === 0 ? 'refund' : 'capture'}` }),
+      () =>
+        void saga(world, `key-${++started}`, {
+          path: `/payments/${started}/${started % 2 === 0 ? 'refund' : 'capture'}`,
+        }),
     );
     const record = await world.inject(lostResponse, { count: 2 });
     expect(allHold(record)).toBe(true);
@@ -128,11 +132,16 @@ describe('lost-response', () => {
     world.every(100, () => {
       void world.call({ ...effect, kind: 'BEGIN' });
       // The first COMMIT fails, so its lost response proves nothing.
-      for (let client = 0; client < 2; client += 1) void world.call({ ...effect, kind: 'COMMIT', status: ++commits === 1 ? 500 : 200 });
+      for (let client = 0; client < 2; client += 1)
+        void world.call({ ...effect, kind: 'COMMIT', status: ++commits === 1 ? 500 : 200 });
     });
     const record = await world.inject(lostResponse, { count: 2, kind: 'COMMIT' });
     expect(record.proofs).toEqual([
-      { claim: 'the proxy received responses to requests and discarded them', holds: true, detail: '2 requests; expected 2' },
+      {
+        claim: 'the proxy received responses to requests and discarded them',
+        holds: true,
+        detail: '2 requests; expected 2',
+      },
     ]);
     const dropped = world.records.filter(({ outcome }) => outcome === 'dropped');
     expect(dropped.map(({ kind, status }) => [kind, status])).toEqual([
@@ -152,7 +161,10 @@ describe('lost-response', () => {
       void world.call({ from: 'order-1', to: 'payment-1' });
     });
     expect(allHold(await world.inject(lostResponse, { count: 2, kind: '' }))).toBe(true);
-    expect(world.records.filter(({ outcome }) => outcome === 'dropped').map(({ kind }) => kind)).toEqual(['Write', 'Write']);
+    expect(world.records.filter(({ outcome }) => outcome === 'dropped').map(({ kind }) => kind)).toEqual([
+      'Write',
+      'Write',
+    ]);
   });
 
   test('lets all requests pass again when the run is stopped', async () => {
@@ -180,13 +192,15 @@ describe('duplicate', () => {
   test('can mutate the second delivery, and then counts only deliveries with another body', async () => {
     const world = createWorld();
     load(world);
-    world.every(90, () => void world.call({ ...effect, idempotencyKey: `refund-${world.nowMs()}`, body: '{"cause":"x"}' }));
+    world.every(
+      90,
+      () => void world.call({ ...effect, idempotencyKey: `refund-${world.nowMs()}`, body: '{"cause":"x"}' }),
+    );
     const record = await world.inject(duplicate, { count: 2, mutate: true });
     expect(allHold(record)).toBe(true);
-    expect(world.records.filter(({ faults }) => faults.includes('copy')).map(({ requestDigest }) => requestDigest)).toEqual([
-      '{"amountCents":6}',
-      '{"amountCents":6}',
-    ]);
+    expect(
+      world.records.filter(({ faults }) => faults.includes('copy')).map(({ requestDigest }) => requestDigest),
+    ).toEqual(['{"amountCents":6}', '{"amountCents":6}']);
   });
 
   test('proves no mutation when both deliveries have the same body', async () => {
@@ -218,8 +232,11 @@ describe('duplicate', () => {
 });
 
 test('a mutated body differs in one number, and a body without a number is not mutated', () => {
-  expect(mutateJson(Buffer.from('{"sku":"a","quantity":1,"price":2}'))?.toString()).toBe('{"sku":"a","quantity":2,"price":2}');
-  for (const body of ['', '[1]', '5', '{"a":"b"}', '{broken', 'null']) expect(mutateJson(Buffer.from(body))).toBeUndefined();
+  expect(mutateJson(Buffer.from('{"sku":"a","quantity":1,"price":2}'))?.toString()).toBe(
+    '{"sku":"a","quantity":2,"price":2}',
+  );
+  for (const body of ['', '[1]', '5', '{"a":"b"}', '{broken', 'null'])
+    expect(mutateJson(Buffer.from(body))).toBeUndefined();
 });
 
 describe('error-burst', () => {
@@ -314,7 +331,9 @@ describe('latency', () => {
     });
     const record = await world.inject(latency, { key: 'stock/', requestMs: 300, durationMs: 1000 });
     expect(allHold(record)).toBe(true);
-    expect(new Set(world.records.filter(({ faults }) => faults.length > 0).map(({ key }) => key))).toEqual(new Set(['stock/sku-1']));
+    expect(new Set(world.records.filter(({ faults }) => faults.length > 0).map(({ key }) => key))).toEqual(
+      new Set(['stock/sku-1']),
+    );
   });
 
   test('can delay only the first requests', async () => {
@@ -357,7 +376,10 @@ describe('slow', () => {
     const { addRule } = unaffected.context.plane;
     Object.assign(unaffected.context.plane, {
       addRule: (rule: FaultRule) =>
-        addRule({ ...rule, decide: (request) => (rule.decide(request) === undefined ? undefined : { label: 'slowed', ...delay({}) }) }),
+        addRule({
+          ...rule,
+          decide: (request) => (rule.decide(request) === undefined ? undefined : { label: 'slowed', ...delay({}) }),
+        }),
     });
     unaffected.every(100, () => void unaffected.call(large));
     expect(allHold(await unaffected.inject(slow, { kilobytesPerSecond: 10 }))).toBe(false);
@@ -395,7 +417,8 @@ describe.each([
 describe('the option `targets` of faults on links', () => {
   test('limits them to links to one node, or to all', async () => {
     const world = createWorld();
-    for (const to of ['payment-1', 'payment-2', 'replica-1']) world.every(100, () => void world.call({ ...effect, to }));
+    for (const to of ['payment-1', 'payment-2', 'replica-1'])
+      world.every(100, () => void world.call({ ...effect, to }));
     const one = await world.inject(latency, { to: 'payment', targets: 'one', requestMs: 50 });
     expect(one.targets).toEqual(['order-1->payment-1']);
     const all = await world.inject(latency, { to: 'payment', targets: 'all', requestMs: 50 });

@@ -1,4 +1,6 @@
-/** Chooses the links that a fault hits: all links that match its options, or only those to a share of the called nodes. */
+/**
+ * Chooses the links that a fault hits: all links that match its options, or only those to a share of the called nodes.
+ */
 
 import type { NemesisContext, PlannedFault } from './nemesis.ts';
 import { type LinkSelector, linkOptions, selectLinks } from './select-links.ts';

@@ -1,5 +1,6 @@
 /**
- * Reads the clocks of a node and compares them with the harness's clock. A node reads its clocks at some time between request and response.
+ * Reads the clocks of a node and compares them with the harness's clock. A node reads its clocks at some time between
+ * request and response.
  */
 import type { NemesisContext } from './nemesis.ts';
 import type { NodeFaultSwitch } from './node-fault-switch.ts';
@@ -21,7 +22,9 @@ export interface Drift {
   readonly elapsedMs: number;
 }
 
-/** Each of the two readings is rounded to whole milliseconds, and the machine may be adjusting its own clock a little. */
+/**
+ * Each of the two readings is rounded to whole milliseconds, and the machine may be adjusting its own clock a little.
+ */
 const readingErrorMs = 5;
 
 export async function readClock(
@@ -35,7 +38,11 @@ export async function readClock(
   return state === undefined ? undefined : { ...state.clock, requestedMs, respondedMs: context.now() / 1e6 };
 }
 
-export function drift(from: ClockReading | undefined, to: ClockReading | undefined, clock: 'wallMs' | 'monotonicMs'): Drift | undefined {
+export function drift(
+  from: ClockReading | undefined,
+  to: ClockReading | undefined,
+  clock: 'wallMs' | 'monotonicMs',
+): Drift | undefined {
   if (from === undefined || to === undefined) return undefined;
   const leastMs = to.requestedMs - from.respondedMs;
   const mostMs = to.respondedMs - from.requestedMs;

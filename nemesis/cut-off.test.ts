@@ -24,23 +24,26 @@ it('a fault of your own cuts nodes off at the proxies until it ends, and proves 
   expect({ targets: record.targets, proven: allHold(record) }).toEqual({ targets: ['replica-1'], proven: true });
 });
 
-it.each([0, 5])('with packet filters, it heals the cut after an error too, and %i dropped packets decide the proof', async (dropped) => {
-  const world = createWorld();
-  const steps: string[] = [];
-  const heal = () => Promise.resolve(void steps.push('cut healed'));
-  Object.assign(world.context.driver, {
-    network: { cut: () => Promise.resolve({ heal, droppedPackets: () => Promise.resolve(dropped) }) },
-  });
-  const { proofs } = await world.inject(
-    nemesisFrom({
-      ...about,
-      inject: async (context) => {
-        context.heal(() => steps.push('own'));
-        await context.cutOff('replica');
-        throw new Error('the promotion failed');
-      },
-    }),
-  );
-  expect(steps).toEqual(['cut healed', 'own']);
-  expect(proofs.map(({ holds }) => holds)).toEqual([false, dropped > 0]);
-});
+it.each([0, 5])(
+  'with packet filters, it heals the cut after an error too, and %i dropped packets decide the proof',
+  async (dropped) => {
+    const world = createWorld();
+    const steps: string[] = [];
+    const heal = () => Promise.resolve(void steps.push('cut healed'));
+    Object.assign(world.context.driver, {
+      network: { cut: () => Promise.resolve({ heal, droppedPackets: () => Promise.resolve(dropped) }) },
+    });
+    const { proofs } = await world.inject(
+      nemesisFrom({
+        ...about,
+        inject: async (context) => {
+          context.heal(() => steps.push('own'));
+          await context.cutOff('replica');
+          throw new Error('the promotion failed');
+        },
+      }),
+    );
+    expect(steps).toEqual(['cut healed', 'own']);
+    expect(proofs.map(({ holds }) => holds)).toEqual([false, dropped > 0]);
+  },
+);

@@ -5,7 +5,10 @@ import type { NemesisContext } from './nemesis.ts';
 import { linksToCut } from './packet-cut.ts';
 import { nodesNamed } from './select-links.ts';
 
-/** Cuts with packet filters if the driver has them, otherwise at the proxies. Returns the function that heals the cut, and records its proof. */
+/**
+ * Cuts with packet filters if the driver has them, otherwise at the proxies. Returns the function that heals the cut,
+ * and records its proof.
+ */
 export async function cutOff(
   names: readonly string[],
   { driver, plane, target }: Pick<NemesisContext, 'driver' | 'plane' | 'target'>,
@@ -17,7 +20,11 @@ export async function cutOff(
     const links = plane.cut((edge) => (partition.cut(edge) === undefined ? [] : ['request', 'response']));
     return () => {
       const waiting = links.heal();
-      prove(`what was sent across the cut waited until it was healed: ${partition.description}`, waiting > 0, `on ${waiting} links`);
+      prove(
+        `what was sent across the cut waited until it was healed: ${partition.description}`,
+        waiting > 0,
+        `on ${waiting} links`,
+      );
       return Promise.resolve();
     };
   }

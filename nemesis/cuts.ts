@@ -14,7 +14,10 @@ export interface Cluster {
   readonly replicas: readonly string[];
 }
 
-/** Cuts the links between two sets of nodes. With `oneWay` only what the first set sends is lost: its requests and its responses. */
+/**
+ * Cuts the links between two sets of nodes. With `oneWay` only what the first set sends is lost: its requests and its
+ * responses.
+ */
 export function between(first: ReadonlySet<string>, second: ReadonlySet<string>, oneWay: boolean): Cut {
   return ({ from, to }) => {
     if (first.has(from) && second.has(to)) return 'request';
@@ -30,10 +33,16 @@ export function isolate(isolated: readonly string[], { nodes }: Cluster, oneWay:
   return { description: `${isolated.join(', ')} cut off from the rest`, cut: between(inside, outside, oneWay) };
 }
 
-/** Cuts the nodes into two halves. One half has a majority of the replicas; the nodes of other roles are spread over both. */
+/**
+ * Cuts the nodes into two halves. One half has a majority of the replicas; the nodes of other roles are spread over
+ * both.
+ */
 export function halves(cluster: Cluster, oneWay: boolean, random: () => number): Partition {
   const [first, second] = split(cluster, random);
-  return { description: `${first.join(', ')} cut off from ${second.join(', ')}`, cut: between(new Set(first), new Set(second), oneWay) };
+  return {
+    description: `${first.join(', ')} cut off from ${second.join(', ')}`,
+    cut: between(new Set(first), new Set(second), oneWay),
+  };
 }
 
 /** Cuts the nodes into two halves, except for one replica, the bridge, which is still connected to both. */
@@ -83,6 +92,9 @@ function split({ nodes, replicas }: Cluster, random: () => number): readonly [re
     random,
   );
   const minoritySize = Math.ceil(replicas.length / 2) - 1;
-  const first = [...shuffledReplicas.slice(0, Math.max(1, minoritySize)), ...others.slice(0, Math.floor(others.length / 2))];
+  const first = [
+    ...shuffledReplicas.slice(0, Math.max(1, minoritySize)),
+    ...others.slice(0, Math.floor(others.length / 2)),
+  ];
   return [first, nodes.filter((node) => !first.includes(node))];
 }

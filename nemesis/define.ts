@@ -1,4 +1,7 @@
-/** A nemesis as people write it: it says what it hit, proves its effect, and registers how to heal it before or right after it does harm. */
+/**
+ * A nemesis as people write it: it says what it hit, proves its effect, and registers how to heal it before or right
+ * after it does harm.
+ */
 import type { FaultRecord } from '../core/evidence/index.ts';
 import { defined } from '../core/util/defined.ts';
 import { cutOff } from './cut-off.ts';
@@ -15,11 +18,14 @@ export interface InjectContext extends Pick<NemesisContext, 'driver' | 'note' | 
   readonly signal: AbortSignal;
   /** Adds nodes to those that the fault hit. */
   hit(...nodes: readonly string[]): void;
-  /** Records a claim about the effect of the fault, and whether it holds. A fault without any counts as one that did nothing. */
+  /**
+   * Records a claim about the effect of the fault, and whether it holds. A fault without any counts as one that did
+   * nothing.
+   */
   prove(claim: string, holds: boolean, detail?: string): boolean;
   /**
-   * Registers how to undo something. All of them run when `inject` ends, the last one first, also after an error and after Ctrl-C. Register each before you
-   * do the harm.
+   * Registers how to undo something. All of them run when `inject` ends, the last one first, also after an error and
+   * after Ctrl-C. Register each before you do the harm.
    */
   heal(undo: () => unknown): void;
   /** Cuts these nodes off from all others until the fault ends, and proves it. Clients still reach them. */
@@ -45,8 +51,18 @@ export interface NemesisDefinition {
 
 const colour = '#0f766e';
 
-export function nemesisFrom({ name, description, provenBy, options = {}, typicalDurationMs, once, inject }: NemesisDefinition): Nemesis {
-  const defaults = Object.fromEntries(Object.entries(options).map(([option, definition]) => [option, definition.default]));
+export function nemesisFrom({
+  name,
+  description,
+  provenBy,
+  options = {},
+  typicalDurationMs,
+  once,
+  inject,
+}: NemesisDefinition): Nemesis {
+  const defaults = Object.fromEntries(
+    Object.entries(options).map(([option, definition]) => [option, definition.default]),
+  );
   return {
     name,
     description,
@@ -94,7 +110,10 @@ function usualDurationMs({ durationMs }: PlannedFault['options']): number {
 const attemptsMax = 30;
 const pauseMs = 500;
 
-/** The node may be down because of another fault, so each is tried again for a while. One that fails must not keep the others from healing. */
+/**
+ * The node may be down because of another fault, so each is tried again for a while. One that fails must not keep the
+ * others from healing.
+ */
 async function healAll(undos: readonly (() => unknown)[], context: Pick<NemesisContext, 'sleep'>): Promise<void> {
   const failures: string[] = [];
   for (const undo of undos) {
@@ -111,7 +130,8 @@ async function healAll(undos: readonly (() => unknown)[], context: Pick<NemesisC
       }
     }
   }
-  if (failures.length > 0) throw new Error(`it could not be healed in ${(attemptsMax * pauseMs) / 1000} s: ${failures.join('; ')}`);
+  if (failures.length > 0)
+    throw new Error(`it could not be healed in ${(attemptsMax * pauseMs) / 1000} s: ${failures.join('; ')}`);
 }
 
 /** Faults may not import this from the harness. */

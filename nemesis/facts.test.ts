@@ -9,6 +9,8 @@ const withoutFaults: ReadonlySet<string> = new Set(['none', 'random-pair']);
 
 it('every nemesis has a schema for the facts that it records, under its own name', () => {
   const kinds = [...generalFaults, pauseLeader, retryStorm].map(({ nemesis }) => nemesis);
-  expect(new Set(kinds)).toEqual(new Set(registry.nemeses.map(({ name }) => name).filter((name) => !withoutFaults.has(name))));
+  expect(new Set(kinds)).toEqual(
+    new Set(registry.nemeses.map(({ name }) => name).filter((name) => !withoutFaults.has(name))),
+  );
   expect(kinds).toHaveLength(new Set(kinds).size);
 });

@@ -8,7 +8,10 @@ export interface FaultRecorder {
   hit(...targets: readonly string[]): void;
   /** Records a claim and whether it holds. Returns `holds`. */
   prove(claim: string, holds: boolean, detail?: string): boolean;
-  /** Returns the finished record; the fault counts as healed now. Without facts if the nemesis gave up before it had them. */
+  /**
+   * Returns the finished record; the fault counts as healed now. Without facts if the nemesis gave up before it had
+   * them.
+   */
   close(): FaultRecord;
   close<Facts extends object>(kind: FaultKind<string, Facts>, facts: Facts): FaultRecord;
 }

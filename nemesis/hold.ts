@@ -22,7 +22,12 @@ export interface Hold {
   dispose(): void;
 }
 
-export function holdRequests(plane: FaultPlane, id: string, label: string, matches: (request: RequestView) => boolean): Hold {
+export function holdRequests(
+  plane: FaultPlane,
+  id: string,
+  label: string,
+  matches: (request: RequestView) => boolean,
+): Hold {
   const waiting: { readonly request: HeldRequest; readonly open: () => void }[] = [];
   const held: HeldRequest[] = [];
   const ended: TrafficRecord[] = [];

@@ -1,4 +1,7 @@
-/** Cuts links at the proxies: nothing passes, on open connections neither, and what waited arrives late. The alternative is `packet-cut.ts`. */
+/**
+ * Cuts links at the proxies: nothing passes, on open connections neither, and what waited arrives late. The alternative
+ * is `packet-cut.ts`.
+ */
 
 import type { Direction } from '../core/contracts/links.ts';
 import * as facts from '../core/evidence/facts.ts';
@@ -18,7 +21,14 @@ export interface ProxyCut {
 
 const bothWays: readonly Direction[] = ['request', 'response'];
 
-export async function cutLinks({ fault, context, signal, partition, oneWay, durationMs }: ProxyCut): Promise<FaultRecord> {
+export async function cutLinks({
+  fault,
+  context,
+  signal,
+  partition,
+  oneWay,
+  durationMs,
+}: ProxyCut): Promise<FaultRecord> {
   const recorder = startRecording(fault, context);
   const directionsOf = (edge: Parameters<Partition['cut']>[0]): readonly Direction[] => {
     const half = partition.cut(edge);
@@ -33,7 +43,8 @@ export async function cutLinks({ fault, context, signal, partition, oneWay, dura
   const stopListening = context.plane.onTraffic(({ from, to, forwardedAt, respondedAt }) => {
     const directions = directionsOf({ from, to });
     const hasCrossed =
-      (directions.includes('request') && duringCut(forwardedAt)) || (directions.includes('response') && duringCut(respondedAt));
+      (directions.includes('request') && duringCut(forwardedAt)) ||
+      (directions.includes('response') && duringCut(respondedAt));
     if (hasCrossed) through += 1;
   });
   let waiting = 0;
@@ -43,7 +54,11 @@ export async function cutLinks({ fault, context, signal, partition, oneWay, dura
     stopListening();
     waiting = cut.heal();
   }
-  recorder.prove(`what was sent across the cut waited until it was healed: ${partition.description}`, waiting > 0, `on ${waiting} links`);
+  recorder.prove(
+    `what was sent across the cut waited until it was healed: ${partition.description}`,
+    waiting > 0,
+    `on ${waiting} links`,
+  );
   recorder.prove('no request got across the cut', through === 0, `${through} requests`);
   return recorder.close(facts.partition, { partition: partition.description, waitingLinks: waiting });
 }

@@ -16,7 +16,11 @@ async function inject(options: PlannedFault['options'], ports: ReadonlyMap<strin
   const lasting = deferred();
   const world = createWorld({ target: { ports } });
   const context = { ...world.context, plane, now, sleep: () => lasting.promise };
-  const record = lostConnection.inject({ id: 'lost-connection-1', nemesis: 'lost-connection', atMs: 0, options }, context, world.signal);
+  const record = lostConnection.inject(
+    { id: 'lost-connection-1', nemesis: 'lost-connection', atMs: 0, options },
+    context,
+    world.signal,
+  );
   const healed = async () => {
     lasting.resolve();
     return record;

@@ -15,19 +15,30 @@ export interface TargetProbe {
   /** All nodes, by name. */
   readonly nodes: readonly string[];
   nodesOfRole(role: string): readonly string[];
-  /** The target definition. Nemeses for one domain read the properties of that domain, see `core/contracts/fencing.ts`. */
+  /**
+   * The target definition. Nemeses for one domain read the properties of that domain, see `core/contracts/fencing.ts`.
+   */
   readonly definition: object;
   /** Addresses of the nodes themselves, by node. Requests to them bypass the proxies. */
   readonly addresses: ReadonlyMap<string, string>;
-  /** What a node's own clock shows, in milliseconds since 1970. It can be a second behind. `undefined` if the node doesn't tell. */
+  /**
+   * What a node's own clock shows, in milliseconds since 1970. It can be a second behind. `undefined` if the node
+   * doesn't tell.
+   */
   clockOf(node: string, signal: AbortSignal): Promise<number | undefined>;
   /** Names of the versions that nodes can run, oldest first. Empty if there is only one. */
   readonly versions: readonly string[];
   /** Numbers of the ports that the target names, by name. Several roles can have a port with the same name. */
   readonly ports: ReadonlyMap<string, readonly number[]>;
-  /** Stops a node and starts it as another version. Resolves with whether that needed another command. Rejects if the harness didn't start the node. */
+  /**
+   * Stops a node and starts it as another version. Resolves with whether that needed another command. Rejects if the
+   * harness didn't start the node.
+   */
   runVersion(node: string, version: string): Promise<boolean>;
-  /** Lets nodes leave the system and join it again. Absent if the target doesn't say how, or if the harness didn't start the nodes. */
+  /**
+   * Lets nodes leave the system and join it again. Absent if the target doesn't say how, or if the harness didn't start
+   * the nodes.
+   */
   readonly membership?: ChangingMembers;
   /** Longest time the leader's lease can last, in milliseconds. */
   readonly leaseMs: number;
@@ -52,7 +63,10 @@ export interface Calibration {
   readonly role: string;
   /** μ: requests with an effect that all nodes of the role together carried out per second. */
   readonly capacityPerSecond: number;
-  /** λ: such requests that the load sends per second. Absent if the workload doesn't say how many requests an operation sends. */
+  /**
+   * λ: such requests that the load sends per second. Absent if the workload doesn't say how many requests an operation
+   * sends.
+   */
   readonly offeredPerSecond?: number;
 }
 
@@ -102,18 +116,24 @@ export interface Nemesis {
   /** What proves the effect of its faults, in one phrase. */
   readonly provenBy: string;
   /** Options with their defaults, for `--nemesis name:key=value`. */
-  readonly options: Readonly<Record<string, { readonly default: string | number | boolean; readonly description: string }>>;
+  readonly options: Readonly<
+    Record<string, { readonly default: string | number | boolean; readonly description: string }>
+  >;
   /** The nemesis breaks clocks or disks inside nodes, so the target's nodes must be able to do that. */
   readonly needsNodeFaults?: true;
-  /** The part of a node's machine that the nemesis breaks from outside. With `needsNodeFaults`, only if the target has no `nodeFaults`. Absent: none. */
+  /**
+   * The part of a node's machine that the nemesis breaks from outside. With `needsNodeFaults`, only if the target has
+   * no `nodeFaults`. Absent: none.
+   */
   readonly breaks?: MachinePart;
   /**
-   * With these options, does the nemesis change or watch requests between nodes? Then they must pass through the proxies. Absent: never.
+   * With these options, does the nemesis change or watch requests between nodes? Then they must pass through the
+   * proxies. Absent: never.
    */
   actsOnCalls?(options: PlannedFault['options']): boolean;
   /**
-   * Properties that the target must have so that the fault is possible, with these options, and can be judged. Absent: none. `hasCommands`: links of the
-   * target speak a protocol that names the kind of each request, such as `COMMIT`.
+   * Properties that the target must have so that the fault is possible, with these options, and can be judged. Absent:
+   * none. `hasCommands`: links of the target speak a protocol that names the kind of each request, such as `COMMIT`.
    */
   requires?(options: PlannedFault['options'], hasCommands?: boolean): readonly string[];
   /** What it does that is possible only with nodes that the harness starts itself, such as `loses packets`. */
@@ -125,7 +145,10 @@ export interface Nemesis {
   /** CSS colour of its faults in charts. */
   readonly colour: string;
   readonly needs?: NemesisNeeds;
-  /** For `--control`: runs the same fault against the same target with a seeded bug, to compare the two. Absent: no comparison. */
+  /**
+   * For `--control`: runs the same fault against the same target with a seeded bug, to compare the two. Absent: no
+   * comparison.
+   */
   readonly control?: {
     /** The seeded bug to turn on. `undefined` if the target names none. */
     bugOf(target: object): string | undefined;
@@ -133,12 +156,17 @@ export interface Nemesis {
     compare(fault: FaultRecord, control: RunEvidence): FaultRecord;
   };
   /**
-   * Only for a nemesis that combines others: plans faults of those. Pure except for `random`. Times are milliseconds after the beginning of
-   * the fault window; ids begin with the name of this nemesis.
+   * Only for a nemesis that combines others: plans faults of those. Pure except for `random`. Times are milliseconds
+   * after the beginning of the fault window; ids begin with the name of this nemesis.
    */
   plan?(window: PlanWindow): readonly PlannedFault[];
-  /** Roughly how long one fault takes until it is healed, in milliseconds. The schedule leaves that much time for it. */
+  /**
+   * Roughly how long one fault takes until it is healed, in milliseconds. The schedule leaves that much time for it.
+   */
   typicalDurationMs(target: Pick<TargetProbe, 'leaseMs'>, options: PlannedFault['options']): number;
-  /** Injects, proves and heals one fault. Heals in `finally`. If `signal` aborts, it heals at once and returns what it has recorded. */
+  /**
+   * Injects, proves and heals one fault. Heals in `finally`. If `signal` aborts, it heals at once and returns what it
+   * has recorded.
+   */
   inject(fault: PlannedFault, context: NemesisContext, signal: AbortSignal): Promise<FaultRecord>;
 }

@@ -1,6 +1,12 @@
-/** Tells a node to break its own clock or disk, and to repair them. The request goes to the node's own address, not through a proxy. */
+/**
+ * Tells a node to break its own clock or disk, and to repair them. The request goes to the node's own address, not
+ * through a proxy.
+ */
 
-/** Changes to the faults of a node. Properties that are absent stay as they are, so that several faults of one node can overlap. */
+/**
+ * Changes to the faults of a node. Properties that are absent stay as they are, so that several faults of one node can
+ * overlap.
+ */
 export interface NodeFaultChange {
   readonly clock?: { readonly offsetMs?: number; readonly wallRate?: number; readonly monotonicRate?: number };
   readonly disk?: { readonly full?: boolean; readonly syncDelayMs?: number; readonly holdSyncs?: boolean };
@@ -13,7 +19,10 @@ export interface NodeFaultState {
   };
   /** What the node's own clocks show. */
   readonly clock: { readonly wallMs: number; readonly monotonicMs: number };
-  /** Failed appends and delayed syncs since the node started, and the bytes that would be lost if the node were killed now. */
+  /**
+   * Failed appends and delayed syncs since the node started, and the bytes that would be lost if the node were killed
+   * now.
+   */
   readonly disk: { readonly refusedAppends: number; readonly delayedSyncs: number; readonly unsyncedBytes: number };
 }
 

@@ -6,8 +6,9 @@ import { diskSlow } from './faults/disk-slow.ts';
 import { loseUnsyncedWrites } from './faults/lose-unsynced-writes.ts';
 import { allHold, createWorld, type World, type WorldOptions } from './test-support/index.ts';
 
-const failedClaims = (record: { readonly proofs: readonly { readonly claim: string; readonly holds: boolean }[] }): readonly string[] =>
-  record.proofs.filter(({ holds }) => !holds).map(({ claim }) => claim);
+const failedClaims = (record: {
+  readonly proofs: readonly { readonly claim: string; readonly holds: boolean }[];
+}): readonly string[] => record.proofs.filter(({ holds }) => !holds).map(({ claim }) => claim);
 
 /** Writes to a replica every 50 ms. `response` decides the status, as the disk of the replica would. */
 function writes(world: World, response: { readonly status: () => number }): void {
@@ -47,7 +48,8 @@ describe.each([
     const { apply } = world.nodeFaults;
     let calls = 0;
     Object.assign(world.nodeFaults, {
-      apply: (node: string, ...rest: [never, never]) => (calls++ > 0 ? Promise.reject(new Error('no answer')) : apply(node, ...rest)),
+      apply: (node: string, ...rest: [never, never]) =>
+        calls++ > 0 ? Promise.reject(new Error('no answer')) : apply(node, ...rest),
     });
     // A restart would end the fault, so here `kill` and `restart` do nothing.
     Object.assign(world.context.driver, { kill: () => Promise.resolve(), restart: () => Promise.resolve() });
@@ -81,7 +83,12 @@ describe.each([
 describe('clock-skew', () => {
   test('proves the step, the rates and the healing by the clocks of the nodes', async () => {
     const world = createWorld();
-    const record = await world.inject(clockSkew, { targets: 'order-1', offsetMs: -20_000, wallRate: 0.5, monotonicRate: 1.5 });
+    const record = await world.inject(clockSkew, {
+      targets: 'order-1',
+      offsetMs: -20_000,
+      wallRate: 0.5,
+      monotonicRate: 1.5,
+    });
     expect(failedClaims(record)).toEqual([]);
     expect(record.proofs.map(({ claim }) => claim)).toEqual(
       expect.arrayContaining([
@@ -131,7 +138,9 @@ describe('disk-slow', () => {
     const world = createWorld();
     writes(world, { status: () => 200 });
     world.nodeFaults.count('replica-1', { delayedSyncs: 4 });
-    expect(failedClaims(await world.inject(diskSlow, { targets: 'replica-1' }))).toEqual(['no write was acknowledged in less than 250 ms']);
+    expect(failedClaims(await world.inject(diskSlow, { targets: 'replica-1' }))).toEqual([
+      'no write was acknowledged in less than 250 ms',
+    ]);
     expect(allHold(await world.inject(diskSlow, { targets: 'replica-1', syncMs: 1 }))).toBe(true);
   });
 });

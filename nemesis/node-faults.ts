@@ -1,4 +1,6 @@
-/** What all faults of clocks and disks share: switching them on and off inside the nodes, and checking that they are on. */
+/**
+ * What all faults of clocks and disks share: switching them on and off inside the nodes, and checking that they are on.
+ */
 
 import type { FaultRecorder } from './fault-recorder.ts';
 import type { NemesisContext, PlannedFault } from './nemesis.ts';
@@ -30,18 +32,30 @@ export function requireMachine<const Part extends 'disks' | 'clocks'>(
 }
 
 /** Throws unless all `nodes` are replicas: only replicas store data on disk. */
-export function requireDisks(fault: PlannedFault, nodes: readonly string[], { target }: Pick<NemesisContext, 'target'>): void {
+export function requireDisks(
+  fault: PlannedFault,
+  nodes: readonly string[],
+  { target }: Pick<NemesisContext, 'target'>,
+): void {
   const diskless = nodes.filter((node) => !target.replicas.includes(node));
   if (diskless.length > 0)
-    throw new Error(`${fault.nemesis}: no data on disk at ${diskless.join(', ')}; expected one of ${target.replicas.join(', ')}`);
+    throw new Error(
+      `${fault.nemesis}: no data on disk at ${diskless.join(', ')}; expected one of ${target.replicas.join(', ')}`,
+    );
 }
 
 /**
- * Switches a fault on in these nodes, runs `work`, and then always switches the fault off in all of them. A node that has exited needs no
- * healing: it starts without faults. Throws if a node had to be restarted because it did not switch the fault off.
+ * Switches a fault on in these nodes, runs `work`, and then always switches the fault off in all of them. A node that
+ * has exited needs no healing: it starts without faults. Throws if a node had to be restarted because it did not switch
+ * the fault off.
  */
 export async function whileBroken<Result>(
-  { fault, nodes, change, healing }: { fault: PlannedFault; nodes: readonly string[]; change: NodeFaultChange; healing: NodeFaultChange },
+  {
+    fault,
+    nodes,
+    change,
+    healing,
+  }: { fault: PlannedFault; nodes: readonly string[]; change: NodeFaultChange; healing: NodeFaultChange },
   context: NemesisContext,
   signal: AbortSignal,
   work: () => Promise<Result>,
@@ -60,9 +74,16 @@ export async function whileBroken<Result>(
   }
 }
 
-async function healAll(fault: PlannedFault, nodes: readonly string[], healing: NodeFaultChange, context: NemesisContext): Promise<void> {
+async function healAll(
+  fault: PlannedFault,
+  nodes: readonly string[],
+  healing: NodeFaultChange,
+  context: NemesisContext,
+): Promise<void> {
   const faults = requireSwitch(fault, context);
-  const outcomes = await Promise.all(nodes.map(async (node) => ({ node, healed: await heal(node, healing, faults, context) })));
+  const outcomes = await Promise.all(
+    nodes.map(async (node) => ({ node, healed: await heal(node, healing, faults, context) })),
+  );
   const unhealed = outcomes.flatMap(({ node, healed }) => (healed ? [] : [node]));
   if (unhealed.length === 0) return;
   // Without this, the target would be judged with a broken clock or disk. A restarted node has no faults.
@@ -72,7 +93,12 @@ async function healAll(fault: PlannedFault, nodes: readonly string[], healing: N
   );
 }
 
-async function heal(node: string, healing: NodeFaultChange, faults: NodeFaultSwitch, context: NemesisContext): Promise<boolean> {
+async function heal(
+  node: string,
+  healing: NodeFaultChange,
+  faults: NodeFaultSwitch,
+  context: NemesisContext,
+): Promise<boolean> {
   // Not the signal of the run: a run that is stopped must heal its nodes too.
   const { signal } = new AbortController();
   const healed = await waitFor(
@@ -88,7 +114,10 @@ async function heal(node: string, healing: NodeFaultChange, faults: NodeFaultSwi
   return healed === true;
 }
 
-/** Reads the state of each node, and records as a proof whether the fault is still on there. Nodes that don't respond are left out. */
+/**
+ * Reads the state of each node, and records as a proof whether the fault is still on there. Nodes that don't respond
+ * are left out.
+ */
 export async function statesOf(
   fault: PlannedFault,
   nodes: readonly string[],

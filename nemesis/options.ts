@@ -3,7 +3,9 @@ import type { Nemesis, PlannedFault } from './nemesis.ts';
 
 type Widened<Default> = Default extends string ? string : Default extends number ? number : boolean;
 
-type OptionValues<Definitions extends Nemesis['options']> = { readonly [Name in keyof Definitions]: Widened<Definitions[Name]['default']> };
+type OptionValues<Definitions extends Nemesis['options']> = {
+  readonly [Name in keyof Definitions]: Widened<Definitions[Name]['default']>;
+};
 
 /** Options that are absent get their default. Throws if a value has another type than its default. */
 export function readOptions<const Definitions extends Nemesis['options']>(
@@ -20,8 +22,15 @@ export function readOptions<const Definitions extends Nemesis['options']>(
   return Object.fromEntries(values) as OptionValues<Definitions>;
 }
 
-/** An option in milliseconds, or its default. For estimates: a value of a wrong type is ignored here and rejected by `readOptions`. */
-export function millisecondsOf(options: PlannedFault['options'], name: string, definition: { readonly default: number }): number {
+/**
+ * An option in milliseconds, or its default. For estimates: a value of a wrong type is ignored here and rejected by
+ * `readOptions`.
+ */
+export function millisecondsOf(
+  options: PlannedFault['options'],
+  name: string,
+  definition: { readonly default: number },
+): number {
   const value = options[name];
   return typeof value === 'number' ? value : definition.default;
 }

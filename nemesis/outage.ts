@@ -27,7 +27,12 @@ interface Outage extends Takedown {
   readonly kind: FaultKind<string, { nodes: string[]; downMs: number }>;
 }
 
-export async function takeDown(how: Outage, fault: PlannedFault, context: NemesisContext, signal: AbortSignal): Promise<FaultRecord> {
+export async function takeDown(
+  how: Outage,
+  fault: PlannedFault,
+  context: NemesisContext,
+  signal: AbortSignal,
+): Promise<FaultRecord> {
   const options = readOptions(fault, outageOptions);
   const recorder = startRecording(fault, context);
   const nodes = await chooseNodes(fault, options, context, signal);
@@ -58,7 +63,11 @@ export async function takeNodesDown(
         const before = await driver.status(node);
         const wasUp = before.state === 'running' || before.state === 'paused';
         // Noted before the node is taken down: if that fails halfway, the node is restarted all the same.
-        const nodeBefore: NodeBeforeOutage = { node, pid: before.pid, ...(wasUp ? {} : { alreadyDown: `it was already ${before.state}` }) };
+        const nodeBefore: NodeBeforeOutage = {
+          node,
+          pid: before.pid,
+          ...(wasUp ? {} : { alreadyDown: `it was already ${before.state}` }),
+        };
         affected.push(nodeBefore);
         if (wasUp) await (typeof how.verb === 'string' ? driver[how.verb](node) : how.verb(node));
       }),

@@ -38,7 +38,9 @@ describe.each([
     };
     Object.assign(world.context.driver, { [verb]: failForOne });
     await expect(world.inject(nemesis, { targets: 'all' })).rejects.toThrow('it would not go');
-    expect(world.verbs).toEqual(expect.arrayContaining(['restart replica-1', 'restart replica-2', 'restart replica-3']));
+    expect(world.verbs).toEqual(
+      expect.arrayContaining(['restart replica-1', 'restart replica-2', 'restart replica-3']),
+    );
   });
 
   test('fails when a node cannot be restarted', async () => {
@@ -71,7 +73,9 @@ describe.each([
     const world = createWorld();
     world.at(1000, () => void world.context.driver.restart('replica-1'));
     const record = await world.inject(nemesis, { targets: 'replica-1', downMs: 5000 });
-    expect(record.proofs.filter(({ holds }) => !holds).map(({ claim }) => claim)).toEqual(['replica-1 stayed down until it was restarted']);
+    expect(record.proofs.filter(({ holds }) => !holds).map(({ claim }) => claim)).toEqual([
+      'replica-1 stayed down until it was restarted',
+    ]);
   });
 
   test('is not proven when the same process keeps running', async () => {
@@ -113,7 +117,10 @@ describe('pause', () => {
 
   test('is not proven when the node did not pause, or was resumed too early', async () => {
     const unstoppable = createWorld({ driver: { pause: () => Promise.resolve() } });
-    expect((await unstoppable.inject(pause, { targets: 'replica-1' })).proofs[0]).toMatchObject({ holds: false, detail: 'state: running' });
+    expect((await unstoppable.inject(pause, { targets: 'replica-1' })).proofs[0]).toMatchObject({
+      holds: false,
+      detail: 'state: running',
+    });
     const woken = createWorld();
     woken.at(100, () => void woken.context.driver.resume('replica-1'));
     const { proofs } = await woken.inject(pause, { targets: 'replica-1' });

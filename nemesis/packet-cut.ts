@@ -1,4 +1,7 @@
-/** Cuts links with packet filters inside the nodes, if the driver can set them. The alternative is to cut at the proxies. */
+/**
+ * Cuts links with packet filters inside the nodes, if the driver can set them. The alternative is to cut at the
+ * proxies.
+ */
 import type { EdgeCut, NodeNetwork } from '../core/contracts/driver.ts';
 import * as facts from '../core/evidence/facts.ts';
 import type { FaultRecord } from '../core/evidence/index.ts';
@@ -17,13 +20,20 @@ export interface PacketCut {
 }
 
 /**
- * Requests that were sent before the cut may still arrive at the proxies. The cut counts as complete once no request has arrived for
- * `quietMs`, or after `settleMsMax`.
+ * Requests that were sent before the cut may still arrive at the proxies. The cut counts as complete once no request
+ * has arrived for `quietMs`, or after `settleMsMax`.
  */
 const quietMs = 300;
 const settleMsMax = 2_000;
 
-export async function cutPackets({ fault, context, signal, network, partition, durationMs }: PacketCut): Promise<FaultRecord> {
+export async function cutPackets({
+  fault,
+  context,
+  signal,
+  network,
+  partition,
+  durationMs,
+}: PacketCut): Promise<FaultRecord> {
   const recorder = startRecording(fault, context);
   const edges = linksToCut(partition, context.target.nodes);
   const lostOn = new Map(edges.map(({ from, to, half }) => [`${from}->${to}`, half]));
@@ -43,7 +53,8 @@ export async function cutPackets({ fault, context, signal, network, partition, d
       for (const { from, to } of edges) recorder.hit(`${from}->${to}`);
       context.note(`${partition.description}, by packet filters`);
       const filtersSetAt = context.now();
-      const isQuiet = (): true | undefined => (context.now() - Math.max(filtersSetAt, lastArrivalAt) >= quietMs * 1e6 ? true : undefined);
+      const isQuiet = (): true | undefined =>
+        context.now() - Math.max(filtersSetAt, lastArrivalAt) >= quietMs * 1e6 ? true : undefined;
       await waitFor(context, isQuiet, settleMsMax, signal);
       cutAt = context.now();
       await context.sleep(durationMs, signal).catch(() => undefined);

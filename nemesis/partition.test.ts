@@ -8,7 +8,10 @@ import { allHold, createWorld, type World } from './test-support/index.ts';
 const replicas = ['replica-1', 'replica-2', 'replica-3', 'replica-4', 'replica-5'];
 const otherNodes = ['order-1', 'order-2', 'order-3', 'payment-1', 'payment-2'];
 const cluster = { nodes: [...replicas, ...otherNodes], replicas };
-const randomNumbers = fc.array(fc.double({ min: 0, max: 1, maxExcluded: true, noNaN: true }), { minLength: 30, maxLength: 30 });
+const randomNumbers = fc.array(fc.double({ min: 0, max: 1, maxExcluded: true, noNaN: true }), {
+  minLength: 30,
+  maxLength: 30,
+});
 
 function randomFrom(values: readonly number[]): () => number {
   let next = 0;
@@ -39,7 +42,8 @@ describe('a cut', () => {
         const { cut } = halves(cluster, false, randomFrom(values));
         const seen = otherNodes.map((node) => reachable(cut, node).length);
         expect([...new Set(seen)].sort()).toEqual([2, 3]);
-        for (const from of cluster.nodes) for (const to of cluster.nodes) expect(reaches(cut, from, to)).toBe(reaches(cut, to, from));
+        for (const from of cluster.nodes)
+          for (const to of cluster.nodes) expect(reaches(cut, from, to)).toBe(reaches(cut, to, from));
       }),
     );
   });
@@ -72,7 +76,8 @@ describe('a cut', () => {
 function load(world: World): void {
   const { replicas: replicaNodes, nodes } = world.context.target;
   world.every(100, () => {
-    for (const from of nodes.filter((node) => !node.startsWith('replica'))) for (const to of replicaNodes) void world.call({ from, to });
+    for (const from of nodes.filter((node) => !node.startsWith('replica')))
+      for (const to of replicaNodes) void world.call({ from, to });
     void world.call({ from: 'order-1', to: 'payment-1', kind: 'effect' });
     void world.call({ from: 'client', to: 'order-2' });
   });
@@ -85,7 +90,9 @@ describe('partition', () => {
     const record = await world.inject(partition, { targets: 'replica-3', durationMs: 3000 });
     expect(allHold(record)).toBe(true);
     expect(record.targets).toContain('order-1->replica-3');
-    const arrivedMs = world.records.flatMap(({ to, forwardedAt = 0 }) => (to === 'replica-3' ? [forwardedAt / 1e6] : []));
+    const arrivedMs = world.records.flatMap(({ to, forwardedAt = 0 }) =>
+      to === 'replica-3' ? [forwardedAt / 1e6] : [],
+    );
     expect(Math.min(...arrivedMs.filter((ms) => ms > 0))).toBeGreaterThanOrEqual(3000);
     const { outcome } = await world.run(world.call({ from: 'order-1', to: 'replica-3' }));
     expect(outcome).toBe('completed');
@@ -110,7 +117,10 @@ describe('partition', () => {
     for (const atMs of [100, 2900]) {
       world.at(
         atMs,
-        () => void world.call({ from: 'order-1', to: 'replica-1' }).then(({ outcome }) => ends.push([outcome, world.nowMs()])),
+        () =>
+          void world
+            .call({ from: 'order-1', to: 'replica-1' })
+            .then(({ outcome }) => ends.push([outcome, world.nowMs()])),
       );
     }
     expect(allHold(await world.inject(partition, { targets: 'replica-1', durationMs: 3000 }))).toBe(true);
@@ -122,7 +132,10 @@ describe('partition', () => {
   });
 
   test('always isolates a replica if the target has no leader', async () => {
-    const world = createWorld({ random: () => 0, target: { leaderless: true, leader: () => Promise.resolve(undefined) } });
+    const world = createWorld({
+      random: () => 0,
+      target: { leaderless: true, leader: () => Promise.resolve(undefined) },
+    });
     load(world);
     expect((await world.inject(partition)).facts['partition']).toMatch(/^replica-\d cut off/);
   });
@@ -145,7 +158,13 @@ describe('partition', () => {
   test('of one link and one way delivers the requests and loses the responses', async () => {
     const world = createWorld();
     load(world);
-    const record = await world.inject(partition, { kind: 'edge', from: 'payment', to: 'order', oneWay: true, mode: 'refuse' });
+    const record = await world.inject(partition, {
+      kind: 'edge',
+      from: 'payment',
+      to: 'order',
+      oneWay: true,
+      mode: 'refuse',
+    });
     expect(allHold(record)).toBe(true);
     expect(world.records.filter(({ kind, faults }) => kind === 'effect' && faults.length > 0)[0]).toMatchObject({
       outcome: 'dropped',
@@ -179,7 +198,9 @@ describe('partition', () => {
     other.context.plane.addRule({
       id: 'first',
       decide: ({ kind }) =>
-        kind === 'effect' ? { label: 'error-injected', does: 'answer', response: { status: 503, headers: {}, body: '' } } : undefined,
+        kind === 'effect'
+          ? { label: 'error-injected', does: 'answer', response: { status: 503, headers: {}, body: '' } }
+          : undefined,
     });
     load(other);
     expect(allHold(await other.inject(partition, { targets: 'order-1', mode: 'refuse' }))).toBe(true);

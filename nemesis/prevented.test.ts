@@ -13,7 +13,8 @@ const doNothing = (): Promise<void> => Promise.resolve();
 const withoutFaults: ReadonlySet<string> = new Set(['none', 'random-pair']);
 
 describe.each(nemeses.filter(({ name }) => !withoutFaults.has(name)))('$name', (nemesis) => {
-  const verdictOf = (record: FaultRecord) => checkEfficacy(evidenceOf({ nemeses: [nemesis.name], faults: [record] })).verdict;
+  const verdictOf = (record: FaultRecord) =>
+    checkEfficacy(evidenceOf({ nemeses: [nemesis.name], faults: [record] })).verdict;
 
   test('makes the verdict unknown when signals have no effect, nodes ignore faults, and there are no requests', async () => {
     const world = createWorld({

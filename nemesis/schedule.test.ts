@@ -49,7 +49,8 @@ describe('a schedule', () => {
     const pause = nemeses.find(({ name }) => name === 'pause');
     if (pause === undefined) throw new Error('there is no pause');
     const choices = [{ nemesis: pause, options: { durationMs: 20_000 } }];
-    const long = planSchedule({ timeMs: 120_000, choices, target, intervalMs: 1000, random: () => random.float() }).faults[1];
+    const long = planSchedule({ timeMs: 120_000, choices, target, intervalMs: 1000, random: () => random.float() })
+      .faults[1];
     expect((long?.atMs ?? 0) - (short?.atMs ?? 0)).toBe(17_000);
   });
 
@@ -99,7 +100,9 @@ describe('random-pair', () => {
   test('injects no faults of its own', async () => {
     const own = nemeses.find(({ name }) => name === 'random-pair');
     await expect(
-      Promise.resolve().then(() => own?.inject({ id: 'x', nemesis: 'x', atMs: 0, options: {} }, {} as never, new AbortController().signal)),
+      Promise.resolve().then(() =>
+        own?.inject({ id: 'x', nemesis: 'x', atMs: 0, options: {} }, {} as never, new AbortController().signal),
+      ),
     ).rejects.toThrow('plans faults of other nemeses');
   });
 });

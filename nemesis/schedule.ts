@@ -1,6 +1,6 @@
 /**
- * Plans when faults happen. Pure: the same random numbers give the same schedule. There is a clean window before the first fault and after
- * the last.
+ * Plans when faults happen. Pure: the same random numbers give the same schedule. There is a clean window before the
+ * first fault and after the last.
  */
 import type { Nemesis, PlannedFault, PlanWindow, TargetProbe } from './nemesis.ts';
 
@@ -25,16 +25,31 @@ export interface ScheduleOptions {
 
 const defaultIntervalMs = 3000;
 
-export function planSchedule({ timeMs, choices, intervalMs = defaultIntervalMs, target, random }: ScheduleOptions): SchedulePlan {
+export function planSchedule({
+  timeMs,
+  choices,
+  intervalMs = defaultIntervalMs,
+  target,
+  random,
+}: ScheduleOptions): SchedulePlan {
   const warmUpMs = Math.min(2000, timeMs * 0.1);
   const active = choices.filter(({ nemesis }) => nemesis.name !== 'none');
-  if (active.length === 0) return { warmUpMs, cleanBeforeMs: timeMs - warmUpMs, faultsMs: 0, cleanAfterMs: 0, faults: [] };
+  if (active.length === 0)
+    return { warmUpMs, cleanBeforeMs: timeMs - warmUpMs, faultsMs: 0, cleanAfterMs: 0, faults: [] };
   const cleanMs = Math.min(10_000, timeMs * 0.15);
   const faultsMs = timeMs - warmUpMs - 2 * cleanMs;
   const window: PlanWindow = { faultsMs, intervalMs, target, random };
   // Each nemesis is planned by itself, so faults of different nemeses may overlap.
-  const faults = active.flatMap(({ nemesis, options }) => nemesis.plan?.(window) ?? planRepeatedly(nemesis, options, window));
-  return { warmUpMs, cleanBeforeMs: cleanMs, faultsMs, cleanAfterMs: cleanMs, faults: numbered(faults.sort((a, b) => a.atMs - b.atMs)) };
+  const faults = active.flatMap(
+    ({ nemesis, options }) => nemesis.plan?.(window) ?? planRepeatedly(nemesis, options, window),
+  );
+  return {
+    warmUpMs,
+    cleanBeforeMs: cleanMs,
+    faultsMs,
+    cleanAfterMs: cleanMs,
+    faults: numbered(faults.sort((a, b) => a.atMs - b.atMs)),
+  };
 }
 
 /** A nemesis that was chosen twice, with different options, would give two faults the same id. */
@@ -63,8 +78,8 @@ function planRepeatedly(
 }
 
 /**
- * Times at which faults of this length begin, one after the other, with random pauses. The first begins soon, and the last is healed before
- * the window ends. There is always at least one, even if the window is too short for it.
+ * Times at which faults of this length begin, one after the other, with random pauses. The first begins soon, and the
+ * last is healed before the window ends. There is always at least one, even if the window is too short for it.
  */
 export function startTimesMs(
   durationMs: number,

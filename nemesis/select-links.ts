@@ -1,6 +1,7 @@
 /**
- * Selects the requests that a fault hits. `from` and `to` each name a node or a role; empty means any node. `kind` is the kind of request,
- * as the target classifies it, or the command of a protocol that has commands. `key` is a prefix of the key of the object that the request is about.
+ * Selects the requests that a fault hits. `from` and `to` each name a node or a role; empty means any node. `kind` is
+ * the kind of request, as the target classifies it, or the command of a protocol that has commands. `key` is a prefix
+ * of the key of the object that the request is about.
  */
 
 import type { EdgeName, RequestView } from '../core/contracts/links.ts';
@@ -21,17 +22,21 @@ export const linkOptions = {
   to: { default: '', description: 'node or role that receives the requests; any node if empty' },
   kind: {
     default: '',
-    description: 'kind of request, as the target classifies it (effect, replica-write, …), or a command (COMMIT, SET); any kind if empty',
+    description:
+      'kind of request, as the target classifies it (effect, replica-write, …), or a command (COMMIT, SET); any kind if empty',
   },
-  key: { default: '', description: 'only requests about objects whose key begins with this (stock/, sku-7); any object if empty' },
+  key: {
+    default: '',
+    description: 'only requests about objects whose key begins with this (stock/, sku-7); any object if empty',
+  },
 } as const;
 
 /** The same options for faults that by default hit only requests with an effect in another service. */
 export const effectOptions = { ...linkOptions, kind: { ...linkOptions.kind, default: requestKinds.effect } } as const;
 
 /**
- * Properties that the target must have for these options: only its `classify` knows the kind and the key of a request. `hasCommands`: a protocol of its
- * links names them too.
+ * Properties that the target must have for these options: only its `classify` knows the kind and the key of a request.
+ * `hasCommands`: a protocol of its links names them too.
  */
 export function membersToSelect(options: PlannedFault['options'], hasCommands = false): readonly string[] {
   const { kind = '', key = '' } = options;
@@ -49,7 +54,8 @@ export function selectLinks(
   target: Pick<TargetProbe, 'nodes' | 'nodesOfRole'>,
   definitions: typeof linkOptions | typeof effectOptions = linkOptions,
 ): LinkSelector {
-  const wanted = (option: keyof typeof linkOptions): string => String(fault.options[option] ?? definitions[option].default);
+  const wanted = (option: keyof typeof linkOptions): string =>
+    String(fault.options[option] ?? definitions[option].default);
   const from = namesOf(fault, 'from', wanted('from'), target);
   const to = namesOf(fault, 'to', wanted('to'), target);
   const kind = wanted('kind');
@@ -58,7 +64,8 @@ export function selectLinks(
   const covers = (edge: EdgeName): boolean => (from?.has(edge.from) ?? true) && (to?.has(edge.to) ?? true);
   return {
     description: `${wanted('from') || 'any node'}->${wanted('to') || 'any node'}${about === '' ? '' : ` (${about})`}`,
-    matches: ({ edge, kind: requestKind, key = '' }) => covers(edge) && (kind === '' || kind === requestKind) && key.startsWith(prefix),
+    matches: ({ edge, kind: requestKind, key = '' }) =>
+      covers(edge) && (kind === '' || kind === requestKind) && key.startsWith(prefix),
     covers,
   };
 }
@@ -76,7 +83,11 @@ function namesOf(
 export const clients = 'client';
 
 /** Like `nodesNamed`, but links also begin at clients. A role of the target that has their name comes first. */
-export function callersNamed(origin: string, name: string, target: Pick<TargetProbe, 'nodes' | 'nodesOfRole'>): readonly string[] {
+export function callersNamed(
+  origin: string,
+  name: string,
+  target: Pick<TargetProbe, 'nodes' | 'nodesOfRole'>,
+): readonly string[] {
   return areClients(name, target) ? [clients] : nodesNamed(origin, name, target);
 }
 
@@ -84,8 +95,15 @@ export function areClients(name: string, target: Pick<TargetProbe, 'nodes' | 'no
   return name === clients && target.nodesOfRole(name).length === 0 && !target.nodes.includes(name);
 }
 
-/** The nodes of the role `name`, or the one node with that name. Throws if there is neither; `origin` names the option in the message. */
-export function nodesNamed(origin: string, name: string, target: Pick<TargetProbe, 'nodes' | 'nodesOfRole'>): readonly string[] {
+/**
+ * The nodes of the role `name`, or the one node with that name. Throws if there is neither; `origin` names the option
+ * in the message.
+ */
+export function nodesNamed(
+  origin: string,
+  name: string,
+  target: Pick<TargetProbe, 'nodes' | 'nodesOfRole'>,
+): readonly string[] {
   const ofRole = target.nodesOfRole(name);
   if (ofRole.length > 0) return ofRole;
   if (target.nodes.includes(name)) return [name];

@@ -5,7 +5,9 @@ import { createWorld, type WorldOptions } from './test-support/index.ts';
 
 function choose(targets: string, role = '', options: WorldOptions = {}): Promise<readonly string[]> {
   const world = createWorld(options);
-  return world.run(chooseNodes({ id: 'f-1', nemesis: 'f', atMs: 0, options: {} }, { targets, role }, world.context, world.signal));
+  return world.run(
+    chooseNodes({ id: 'f-1', nemesis: 'f', atMs: 0, options: {} }, { targets, role }, world.context, world.signal),
+  );
 }
 
 describe('targets', () => {
@@ -35,11 +37,15 @@ describe('targets', () => {
     let asked = 0;
     const leader = async () => ((asked += 1) < 5 ? undefined : { node: 'order-3', token: 2 });
     expect(await choose('leaders', '', { target: { leader } })).toEqual(['order-3']);
-    await expect(choose('leaders', '', { target: { leader: () => Promise.resolve(undefined) } })).rejects.toThrow('there was no leader');
+    await expect(choose('leaders', '', { target: { leader: () => Promise.resolve(undefined) } })).rejects.toThrow(
+      'there was no leader',
+    );
   });
 
   test('that name neither a node nor a role are rejected with the list of nodes', async () => {
-    await expect(choose('broker')).rejects.toThrow('f: targets=broker is neither a node nor a role; there are replica-1');
+    await expect(choose('broker')).rejects.toThrow(
+      'f: targets=broker is neither a node nor a role; there are replica-1',
+    );
     await expect(choose('one', 'broker')).rejects.toThrow('f: role=broker is neither');
   });
 

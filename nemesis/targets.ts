@@ -10,17 +10,21 @@ export const nodeChoices = ['any', 'one', 'first', 'minority', 'majority', 'all'
 export const targetOptions = {
   targets: {
     default: 'any',
-    description: 'any (one node of any role), one, first, minority, majority or all of `role`, leaders, a role, or a node',
+    description:
+      'any (one node of any role), one, first, minority, majority or all of `role`, leaders, a role, or a node',
   },
-  role: { default: '', description: 'role from which one, first, minority, majority or all are chosen; the replicas if empty' },
+  role: {
+    default: '',
+    description: 'role from which one, first, minority, majority or all are chosen; the replicas if empty',
+  },
 } as const;
 
 /** An election may leave the target without a leader for a while. After this time `targets=leaders` fails. */
 const leaderWaitInLeases = 3;
 
 /**
- * Throws if `targets` is no share, role or node, and if it is `leaders` and there is no leader. The choice depends only on the seed, except
- * for `leaders`, which depends on the run.
+ * Throws if `targets` is no share, role or node, and if it is `leaders` and there is no leader. The choice depends only
+ * on the seed, except for `leaders`, which depends on the run.
  */
 export async function chooseNodes(
   fault: PlannedFault,
@@ -58,6 +62,7 @@ export async function chooseNodes(
 export function draw<Item>(items: readonly Item[], count: number, random: () => number): readonly Item[] {
   const remaining = [...items];
   const drawn: Item[] = [];
-  while (drawn.length < count && remaining.length > 0) drawn.push(...remaining.splice(Math.floor(random() * remaining.length), 1));
+  while (drawn.length < count && remaining.length > 0)
+    drawn.push(...remaining.splice(Math.floor(random() * remaining.length), 1));
   return drawn;
 }

@@ -4,8 +4,8 @@ import type { NemesisContext } from './nemesis.ts';
 const pollMs = 25;
 
 /**
- * Calls `condition` again and again until it returns something other than `undefined`, and returns that. Returns `undefined` after
- * `timeoutMs`, or once `signal` aborts. A condition that throws counts as not met.
+ * Calls `condition` again and again until it returns something other than `undefined`, and returns that. Returns
+ * `undefined` after `timeoutMs`, or once `signal` aborts. A condition that throws counts as not met.
  */
 export async function waitFor<T>(
   context: Pick<NemesisContext, 'now' | 'sleep'>,

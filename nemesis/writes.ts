@@ -12,7 +12,10 @@ export interface WriteWatch {
   stop(): void;
 }
 
-export function watchWrites({ plane, now }: Pick<NemesisContext, 'plane' | 'now'>, replicas: readonly string[]): WriteWatch {
+export function watchWrites(
+  { plane, now }: Pick<NemesisContext, 'plane' | 'now'>,
+  replicas: readonly string[],
+): WriteWatch {
   const startedAt = now();
   const ended: TrafficRecord[] = [];
   const stop = plane.onTraffic((record) => {

@@ -1,4 +1,7 @@
-/** Hands the connections of one link to one port over to a protocol, and records them independently of what is spoken there. */
+/**
+ * Hands the connections of one link to one port over to a protocol, and records them independently of what is spoken
+ * there.
+ */
 import type { Socket } from 'node:net';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import type { Direction } from '../core/contracts/links.ts';

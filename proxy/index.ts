@@ -1,6 +1,6 @@
 /**
- * The proxies between nodes. Every connection between two nodes passes through one. So the proxies can inject network faults, and they
- * record every request independently of the nodes.
+ * The proxies between nodes. Every connection between two nodes passes through one. So the proxies can inject network
+ * faults, and they record every request independently of the nodes.
  *
  *     const plane = createProxyPlane({ protocol, now, onRecord: (record) => traffic.append(record) });
  *     const { url } = await plane.openEdge({ from: 'order-1', to: 'replica-2' }, { host: '127.0.0.1', port: 7002 });

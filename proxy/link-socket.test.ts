@@ -22,17 +22,20 @@ async function accepted(): Promise<{ readonly socket: LinkSocket; readonly peer:
   return { socket, peer };
 }
 
-test.each([10, 40_000, 300_000])('later reads leave the bytes of earlier ones alone, with messages of %i bytes', async (length) => {
-  const { socket, peer } = await accepted();
-  const messages = Array.from({ length: 5 }, () => randomBytes(length));
-  const kept: Buffer[] = [];
-  socket.on('data', (bytes: Buffer) => kept.push(bytes));
-  for (const [index, message] of messages.entries()) {
-    peer.write(message);
-    while (socket.bytesRead < (index + 1) * length) await once(socket, 'data');
-  }
-  expect(Buffer.concat(kept).equals(Buffer.concat(messages))).toBe(true);
-});
+test.each([10, 40_000, 300_000])(
+  'later reads leave the bytes of earlier ones alone, with messages of %i bytes',
+  async (length) => {
+    const { socket, peer } = await accepted();
+    const messages = Array.from({ length: 5 }, () => randomBytes(length));
+    const kept: Buffer[] = [];
+    socket.on('data', (bytes: Buffer) => kept.push(bytes));
+    for (const [index, message] of messages.entries()) {
+      peer.write(message);
+      while (socket.bytesRead < (index + 1) * length) await once(socket, 'data');
+    }
+    expect(Buffer.concat(kept).equals(Buffer.concat(messages))).toBe(true);
+  },
+);
 
 test('a socket whose handle Node.js does not show stays an ordinary one, and flows', () => {
   const plain = new Socket().pause();

@@ -1,6 +1,6 @@
 /**
- * A socket of a proxy. To its users it is an ordinary socket, but it takes less time for each read: Node.js allocates 64 kB for every read of an
- * ordinary one, and these all read into the same buffer.
+ * A socket of a proxy. To its users it is an ordinary socket, but it takes less time for each read: Node.js allocates
+ * 64 kB for every read of an ordinary one, and these all read into the same buffer.
  */
 import { writeSync } from 'node:fs';
 import { type OnReadOpts, Socket } from 'node:net';
@@ -8,16 +8,22 @@ import { Duplex } from 'node:stream';
 
 const bufferBytes = 64 * 1024;
 const shared = Buffer.allocUnsafeSlow(bufferBytes);
-/** From this length on, a copy takes longer than a new buffer. A socket that has read so much gets a buffer of its own for the next read. */
+/**
+ * From this length on, a copy takes longer than a new buffer. A socket that has read so much gets a buffer of its own
+ * for the next read.
+ */
 const largeReadBytes = bufferBytes / 2;
 
 /**
- * Gets the first `length` bytes of `buffer`, which the next read of any socket overwrites. So it must copy what it keeps. Returns `false` if it has not
- * taken them; they come as `data` then.
+ * Gets the first `length` bytes of `buffer`, which the next read of any socket overwrites. So it must copy what it
+ * keeps. Returns `false` if it has not taken them; they come as `data` then.
  */
 export type Borrower = (buffer: Buffer, length: number) => boolean;
 
-/** Node.js doesn't document a socket's handle. Where it is missing, or has no descriptor as on Windows, the sockets work in the ordinary way. */
+/**
+ * Node.js doesn't document a socket's handle. Where it is missing, or has no descriptor as on Windows, the sockets work
+ * in the ordinary way.
+ */
 interface WithHandle {
   _handle?: { readonly fd?: number } | null;
 }
@@ -34,13 +40,25 @@ export class LinkSocket extends Socket {
   constructor(handle?: object) {
     const next = { buffer: shared as Buffer };
     const onread: OnReadOpts = { buffer: () => next.buffer, callback: (length) => this.#onRead(length) };
-    // `Socket` sets the last three itself, on a copy of the options. To add them there takes V8 longer than the rest of the constructor.
-    const options = { allowHalfOpen: true, noDelay: true, onread, handle, emitClose: false, autoDestroy: true, decodeStrings: false };
+    // `Socket` sets the last three itself, on a copy of the options. To add them there takes V8 longer than the rest of
+    // the constructor.
+    const options = {
+      allowHalfOpen: true,
+      noDelay: true,
+      onread,
+      handle,
+      emitClose: false,
+      autoDestroy: true,
+      decodeStrings: false,
+    };
     super(options);
     this.#next = next;
   }
 
-  /** Takes the connection over from a socket that a server has accepted with `pauseOnConnect`. A server can't be told to use a buffer. */
+  /**
+   * Takes the connection over from a socket that a server has accepted with `pauseOnConnect`. A server can't be told to
+   * use a buffer.
+   */
   static takeOver(accepted: Socket): Socket {
     const handle = (accepted as WithHandle)._handle;
     if (handle === undefined || handle === null) return accepted.resume();
@@ -60,8 +78,9 @@ export class LinkSocket extends Socket {
   }
 
   /**
-   * Gives the operating system as many of the first `length` bytes as it takes now, and returns their number. Unlike `write`, it keeps no reference to
-   * the buffer. The caller must pass the rest to `write`, which waits and reports errors.
+   * Gives the operating system as many of the first `length` bytes as it takes now, and returns their number. Unlike
+   * `write`, it keeps no reference to the buffer. The caller must pass the rest to `write`, which waits and reports
+   * errors.
    */
   writeAtOnce(buffer: Buffer, length: number): number {
     // The descriptor of a closed socket may belong to another one by now.
@@ -77,7 +96,8 @@ export class LinkSocket extends Socket {
     }
   }
 
-  // With `onread`, a `Socket` stops reading as soon as it is paused, and would not notice a reset meanwhile. These three restore the ordinary behaviour.
+  // With `onread`, a `Socket` stops reading as soon as it is paused, and would not notice a reset meanwhile. These
+  // three restore the ordinary behaviour.
 
   override pause(): this {
     return Duplex.prototype.pause.call(this) as this;

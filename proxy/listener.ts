@@ -1,6 +1,7 @@
 /**
- * Where the callers of a link connect. While the callee refuses connections, the listener is closed, so that callers are refused too, as they would be
- * without a proxy. A link that is cut accepts callers whatever the callee does: they get silence.
+ * Where the callers of a link connect. While the callee refuses connections, the listener is closed, so that callers
+ * are refused too, as they would be without a proxy. A link that is cut accepts callers whatever the callee does: they
+ * get silence.
  */
 import { once } from 'node:events';
 import { type AddressInfo, createServer, type Server, type Socket } from 'node:net';

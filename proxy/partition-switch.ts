@@ -1,6 +1,6 @@
 /**
- * Cuts one direction of a link. While it is shut nothing passes: no bytes, no new connection, and no sign that a connection ended. What waits arrives late
- * and in order, as on a network that was cut and healed.
+ * Cuts one direction of a link. While it is shut nothing passes: no bytes, no new connection, and no sign that a
+ * connection ended. What waits arrives late and in order, as on a network that was cut and healed.
  */
 export class PartitionSwitch {
   #waiting: (() => void)[] = [];

@@ -4,7 +4,10 @@ import type { Socket } from 'node:net';
 /** A caller may send more. It waits in the buffers of the operating system. */
 const keptBytes = 1024 * 1024;
 
-/** Returns a function for when the link is healed. It calls `accept` if the caller is still there, and gives back what the caller has sent. */
+/**
+ * Returns a function for when the link is healed. It calls `accept` if the caller is still there, and gives back what
+ * the caller has sent.
+ */
 export function keepWaiting(caller: Socket): (accept: () => void) => void {
   const parts: Buffer[] = [];
   let bytes = 0;

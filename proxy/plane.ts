@@ -1,4 +1,7 @@
-/** The proxies of a run: one listener for each port that a caller may connect to. All of them use the same fault rules and write to one list of records. */
+/**
+ * The proxies of a run: one listener for each port that a caller may connect to. All of them use the same fault rules
+ * and write to one list of records.
+ */
 import type { Socket } from 'node:net';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { defaultHeaderNames, type HeaderNames } from '../core/contracts/headers.ts';
@@ -49,15 +52,20 @@ export interface ProxyPlane extends FaultPlane {
   /** Opens the route of a caller to one port of a node. Each can be opened once. */
   openEdge(edge: EdgeName, target: Address, listenOn?: ListenOn): Promise<OpenEdge>;
   /**
-   * Listens at one address for all callers of a port that have a route there already. `callerOf` tells who has connected; a caller that can't be found has
-   * gone by then.
+   * Listens at one address for all callers of a port that have a route there already. `callerOf` tells who has
+   * connected; a caller that can't be found has gone by then.
    */
   openFront(to: string, port: number, listenOn: { readonly host: string }, callerOf: CallerOf): Promise<void>;
-  /** Connects a caller of this process to an open link, without the operating system. Returns `undefined` while callers are refused. */
+  /**
+   * Connects a caller of this process to an open link, without the operating system. Returns `undefined` while callers
+   * are refused.
+   */
   connect(url: string): Socket | undefined;
   /** This node's process ended. Callers are refused until it accepts connections again. */
   nodeEnded(node: string): void;
-  /** Closes all listeners and connections. Requests in progress are recorded as `dropped`. A second call does nothing. */
+  /**
+   * Closes all listeners and connections. Requests in progress are recorded as `dropped`. A second call does nothing.
+   */
   close(): Promise<void>;
 }
 
@@ -101,7 +109,12 @@ export function createProxyPlane(options: ProxyPlaneOptions): ProxyPlane {
     return callee;
   };
 
-  const linkTo = (edge: EdgeName, target: Address, callee: Presence, protocol: LinkProtocol): Omit<Link, 'directions'> => ({
+  const linkTo = (
+    edge: EdgeName,
+    target: Address,
+    callee: Presence,
+    protocol: LinkProtocol,
+  ): Omit<Link, 'directions'> => ({
     edge,
     target,
     headerNames,
@@ -136,7 +149,9 @@ export function createProxyPlane(options: ProxyPlaneOptions): ProxyPlane {
       return {
         links: [...new Set(shut.map(({ name }) => name))],
         heal: () => {
-          const holding = new Set(shut.filter(({ partitionSwitch }) => partitionSwitch.isHolding).map(({ name }) => name));
+          const holding = new Set(
+            shut.filter(({ partitionSwitch }) => partitionSwitch.isHolding).map(({ name }) => name),
+          );
           for (const { open } of shut) open();
           for (const { listener } of routes.values()) listener.regulate();
           return holding.size;
@@ -166,7 +181,13 @@ export function createProxyPlane(options: ProxyPlaneOptions): ProxyPlane {
         breaks,
         onClosed: (record) => options.onConnection?.(record),
       });
-      const listener = new LinkListener({ host, port, requests: switches.request, callee, accept: (caller) => recorder.accept(caller) });
+      const listener = new LinkListener({
+        host,
+        port,
+        requests: switches.request,
+        callee,
+        accept: (caller) => recorder.accept(caller),
+      });
       routes.set(id, { name, edge, switches, listener, callee, recorder });
       try {
         const listening = await listener.open();
@@ -181,13 +202,16 @@ export function createProxyPlane(options: ProxyPlaneOptions): ProxyPlane {
     },
 
     async openFront(to, port, { host }, callerOf) {
-      const toPort = [...routes].filter(([id, { edge }]) => edge.to === to && id.endsWith(`:${port}`)).map(([, route]) => route);
+      const toPort = [...routes]
+        .filter(([id, { edge }]) => edge.to === to && id.endsWith(`:${port}`))
+        .map(([, route]) => route);
       const [first] = toPort;
       if (first === undefined) throw new Error(`no link leads to port ${port} of ${to}`);
       const accept = async (caller: Socket): Promise<void> => {
         const from = await callerOf(caller);
         const route = toPort.find(({ edge }) => edge.from === from);
-        // A caller that has gone already may have left a message. The proxy lets it pass unless a fault cuts off one of the callers.
+        // A caller that has gone already may have left a message. The proxy lets it pass unless a fault cuts off one of
+        // the callers.
         if (route !== undefined) route.listener.admit(caller);
         else if (toPort.every(({ switches }) => !switches.request.isShut)) first.listener.admit(caller);
         else caller.resetAndDestroy();

@@ -1,4 +1,7 @@
-/** Knows whether a callee accepts connections. All links to one port of a node share this, so that a node that is down is asked only once. */
+/**
+ * Knows whether a callee accepts connections. All links to one port of a node share this, so that a node that is down
+ * is asked only once.
+ */
 import { connect } from 'node:net';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Address } from '../core/contracts/links.ts';

@@ -1,10 +1,18 @@
 /**
- * A protocol reads the connections of a link, so that faults can hit single requests. Each has a folder in `proxy/protocols/` and a line in
- * `harness/registry.ts`.
+ * A protocol reads the connections of a link, so that faults can hit single requests. Each has a folder in
+ * `proxy/protocols/` and a line in `harness/registry.ts`.
  */
 import type { Socket } from 'node:net';
 import type { HeaderNames } from '../core/contracts/headers.ts';
-import type { Address, ByteAction, Classify, Direction, EdgeName, FaultAction, RequestView } from '../core/contracts/links.ts';
+import type {
+  Address,
+  ByteAction,
+  Classify,
+  Direction,
+  EdgeName,
+  FaultAction,
+  RequestView,
+} from '../core/contracts/links.ts';
 import type { TrafficRecord } from '../core/evidence/index.ts';
 import type { Flow } from './bytes/flow.ts';
 
@@ -16,15 +24,24 @@ export interface LinkConnection {
   abort(): void;
 }
 
-/** The connection of a caller, and the one to the callee that belongs to it. Faults break it in these ways, whatever is spoken. */
+/**
+ * The connection of a caller, and the one to the callee that belongs to it. Faults break it in these ways, whatever is
+ * spoken.
+ */
 export interface CallerConnection extends LinkConnection {
   /** Resets both sides. The callee may still carry out what it has received. */
   reset(): void;
-  /** Ends one direction. Its receiver learns that, and what the sender sends there from now on is lost. The other direction goes on. */
+  /**
+   * Ends one direction. Its receiver learns that, and what the sender sends there from now on is lost. The other
+   * direction goes on.
+   */
   end(direction: Direction): void;
 }
 
-/** What passes from the caller to the callee, and back. A protocol reads both sockets through them, so that faults reach every connection. */
+/**
+ * What passes from the caller to the callee, and back. A protocol reads both sockets through them, so that faults reach
+ * every connection.
+ */
 export interface Directions {
   readonly request: Flow;
   readonly response: Flow;

@@ -1,4 +1,7 @@
-/** Makes the harness's view of a request from its head. Fault rules decide by this view, and traffic records are made from it. */
+/**
+ * Makes the harness's view of a request from its head. Fault rules decide by this view, and traffic records are made
+ * from it.
+ */
 
 import type { HeaderNames } from '../core/contracts/headers.ts';
 import type { Classify, EdgeName, RequestView } from '../core/contracts/links.ts';
@@ -8,7 +11,10 @@ import type { UnnumberedRecord } from './protocol.ts';
 /** What a protocol reads of a request before its body. Headers have lower-case names. */
 export type ReadHead = Pick<RequestView, 'method' | 'path' | 'headers' | 'key'>;
 
-/** Header names are case-insensitive, and the proxy reads them in lower case. So the configured names must be in lower case too. */
+/**
+ * Header names are case-insensitive, and the proxy reads them in lower case. So the configured names must be in lower
+ * case too.
+ */
 export function inLowerCase(names: HeaderNames): HeaderNames {
   return {
     idempotencyKey: names.idempotencyKey.toLowerCase(),
@@ -87,8 +93,8 @@ export function trafficRecord(request: RequestView, result: Result): UnnumberedR
 }
 
 /**
- * Returns `undefined` if the text is not a whole number, or is too large to be exact. Otherwise checkers would compare meaningless fencing
- * tokens.
+ * Returns `undefined` if the text is not a whole number, or is too large to be exact. Otherwise checkers would compare
+ * meaningless fencing tokens.
  */
 function parseWholeNumber(text: string | undefined): number | undefined {
   if (text === undefined || !wholeNumber.test(text)) return undefined;

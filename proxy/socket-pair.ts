@@ -1,6 +1,7 @@
 /**
- * Two sockets that are connected within this process. A client of the harness and its proxy need no others, and the operating system takes longer for
- * the bytes between them than everything else does for an operation. They end, reset and stop reading like sockets of a network.
+ * Two sockets that are connected within this process. A client of the harness and its proxy need no others, and the
+ * operating system takes longer for the bytes between them than everything else does for an operation. They end, reset
+ * and stop reading like sockets of a network.
  */
 import { Socket } from 'node:net';
 
@@ -24,7 +25,10 @@ class End extends Socket {
   constructor(allowHalfOpen: boolean) {
     super({ allowHalfOpen });
     // The accessors of `Socket` ask the operating system.
-    Object.defineProperties(this, { bytesRead: { get: () => this.#received }, bytesWritten: { get: () => this.#sent } });
+    Object.defineProperties(this, {
+      bytesRead: { get: () => this.#received },
+      bytesWritten: { get: () => this.#sent },
+    });
   }
 
   join(peer: End): void {
@@ -56,8 +60,13 @@ class End extends Socket {
     else peer.#unread = callback;
   }
 
-  override _writev(chunks: readonly { readonly chunk: Buffer | string; readonly encoding: BufferEncoding }[], callback: Callback): void {
-    const parts = chunks.map(({ chunk, encoding }) => (typeof chunk === 'string' ? Buffer.from(chunk, encoding) : chunk));
+  override _writev(
+    chunks: readonly { readonly chunk: Buffer | string; readonly encoding: BufferEncoding }[],
+    callback: Callback,
+  ): void {
+    const parts = chunks.map(({ chunk, encoding }) =>
+      typeof chunk === 'string' ? Buffer.from(chunk, encoding) : chunk,
+    );
     this._write(Buffer.concat(parts), 'utf8', callback);
   }
 

@@ -10,7 +10,10 @@ export class Timers {
     this.#pending.add(timer);
   }
 
-  /** If the timers are cleared first, the promise never settles. That is intended: the owner is closed, so nothing must continue. */
+  /**
+   * If the timers are cleared first, the promise never settles. That is intended: the owner is closed, so nothing must
+   * continue.
+   */
   wait(milliseconds: number): Promise<void> {
     return new Promise((resolve) => this.after(milliseconds, resolve));
   }

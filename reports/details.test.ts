@@ -28,7 +28,9 @@ describe('the details of a run', () => {
   });
 
   it('show a violation with its operations and log lines', () => {
-    const history = historyOf(operation(3, 1e9, 2.5e9, 'info', { f: 'write', key: 'x', error: { code: 'timeout', message: 'no answer' } }));
+    const history = historyOf(
+      operation(3, 1e9, 2.5e9, 'info', { f: 'write', key: 'x', error: { code: 'timeout', message: 'no answer' } }),
+    );
     const text = detailedReport(smallInput({ fencing: invalid }, { evidence: { history } }), false);
     expect(text).toContain('✗ fencing: replica-2 accepted token 7 after token 8.');
     expect(text).toContain('#1 2.500 s process 3 info write x timeout: no answer');
@@ -58,7 +60,14 @@ describe('the details of a run', () => {
       smallInput({
         fencing: smallResult({
           ...invalid,
-          evidence: [{ kind: 'violation', summary: hostile, logLines: [{ node: hostile, line: hostile }], data: { [hostile]: hostile } }],
+          evidence: [
+            {
+              kind: 'violation',
+              summary: hostile,
+              logLines: [{ node: hostile, line: hostile }],
+              data: { [hostile]: hostile },
+            },
+          ],
         }),
       }),
       false,
@@ -71,7 +80,10 @@ describe('the details of a run', () => {
     const operations = Array.from({ length: 40 }, (_unused, index) => index);
     const history = historyOf(...operations.map((index) => operation(index, index, index + 0.5, 'ok')));
     const text = detailedReport(
-      smallInput({ fencing: { ...invalid, evidence: [{ kind: 'violation', summary: 'Many.', operations }] } }, { evidence: { history } }),
+      smallInput(
+        { fencing: { ...invalid, evidence: [{ kind: 'violation', summary: 'Many.', operations }] } },
+        { evidence: { history } },
+      ),
       false,
     );
     expect(text).toContain('and 32 more operations');

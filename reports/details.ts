@@ -1,6 +1,6 @@
 /**
- * What the `list` reporter prints with `--verbose`: every checker with its question, the violations with their evidence, and the facts of the
- * run. The short end of the run follows it.
+ * What the `list` reporter prints with `--verbose`: every checker with its question, the violations with their
+ * evidence, and the facts of the run. The short end of the run follows it.
  */
 
 import type { RunEvidence } from '../core/evidence/index.ts';
@@ -8,7 +8,15 @@ import type { CheckResult, Evidence, Operation } from '../core/history/index.ts'
 import { checkersByVerdict, evidenceByKind, resolveOperations, resolveTraffic } from './evidence.ts';
 import { type Paint, painter, verdictMark, verdictTone } from './text/colour.ts';
 import { escapeLine } from './text/escape.ts';
-import { formatCount, formatCounts, formatDuration, formatInstant, formatProperty, formatRate, formatValue } from './text/format.ts';
+import {
+  formatCount,
+  formatCounts,
+  formatDuration,
+  formatInstant,
+  formatProperty,
+  formatRate,
+  formatValue,
+} from './text/format.ts';
 import { describeThreshold } from './text/threshold.ts';
 import type { ReportInput } from './types.ts';
 
@@ -36,7 +44,9 @@ export function detailedReport(input: ReportInput, colour: boolean): string {
     '',
     ...factLines(input, paint),
     ...thresholdLines(run, paint),
-    ...(run.remarks.length === 0 ? [] : ['', paint('strong', 'Remarks'), ...run.remarks.map((remark) => `  ${escapeLine(remark)}`)]),
+    ...(run.remarks.length === 0
+      ? []
+      : ['', paint('strong', 'Remarks'), ...run.remarks.map((remark) => `  ${escapeLine(remark)}`)]),
   ];
   return `${lines.join('\n')}\n`;
 }
@@ -69,7 +79,9 @@ function evidenceLines(evidence: Evidence, run: RunEvidence, paint: Paint): read
     `  • ${escapeLine(evidence.summary)}`,
     ...logLines
       .slice(0, shownRecords)
-      .map(({ node, line }) => `      ${paint('quiet', `${escapeLine(node)} │`)} ${escapeLine(formatValue(line, 2_000))}`),
+      .map(
+        ({ node, line }) => `      ${paint('quiet', `${escapeLine(node)} │`)} ${escapeLine(formatValue(line, 2_000))}`,
+      ),
     ...omitted(logLines.length - shownRecords, 'log lines', paint),
     ...operations.records.map((operation) => `      ${operationLine(operation, paint)}`),
     ...omitted(operations.omitted, 'operations', paint),
@@ -99,14 +111,20 @@ function omitted(count: number, noun: string, paint: Paint): readonly string[] {
 function factLines({ run, verdict }: ReportInput, paint: Paint): readonly string[] {
   const notExercised = Object.keys(verdict.notExercised ?? {});
   const operations = Object.entries(run.stats.ops).map(
-    ([f, { ok, fail, info }]) => `${escapeLine(f)} ${formatCount(ok)} ok, ${formatCount(fail)} fail, ${formatCount(info)} info`,
+    ([f, { ok, fail, info }]) =>
+      `${escapeLine(f)} ${formatCount(ok)} ok, ${formatCount(fail)} fail, ${formatCount(info)} info`,
   );
   const facts = [
     ['Load', `${run.workload}, ${formatRate(run.stats.opsPerSecond)} for ${formatDuration(run.durationMs)}`],
     ['Operations', operations.length === 0 ? 'none' : operations.join('; ')],
     ...(run.stats.missed === 0
       ? []
-      : [['Not started', `${formatCount(run.stats.missed)} of the planned operations, because every client was busy`] as const]),
+      : [
+          [
+            'Not started',
+            `${formatCount(run.stats.missed)} of the planned operations, because every client was busy`,
+          ] as const,
+        ]),
     ['Faults', run.nemeses.length === 0 ? 'none' : run.nemeses.join(', ')],
     ...(run.bug === undefined ? [] : [['Seeded bug', run.bug] as const]),
     ...(notExercised.length === 0 ? [] : [['Not exercised', notExercised.join(', ')] as const]),

@@ -5,7 +5,11 @@ import { historyOf, operation, smallEvidence, smallInput, smallResult } from './
 describe('evidence', () => {
   it('finds operations by their position, even in a history with missing lines', () => {
     const history = historyOf(operation(0, 0, 1, 'ok'), operation(1, 2, 3, 'ok')).slice(1);
-    const found = resolveOperations({ kind: 'context', summary: '', operations: [3, 0, 1] }, smallEvidence({ history }), 10);
+    const found = resolveOperations(
+      { kind: 'context', summary: '', operations: [3, 0, 1] },
+      smallEvidence({ history }),
+      10,
+    );
     expect(found.records.map(({ index }) => index)).toEqual([3, 1]);
     expect(found.omitted).toBe(1);
   });

@@ -1,6 +1,6 @@
 /**
- * Looks up the records behind an `Evidence`, which names only their positions in the history and the traffic. Reports show the first few
- * and count the others, which stay in the run's files.
+ * Looks up the records behind an `Evidence`, which names only their positions in the history and the traffic. Reports
+ * show the first few and count the others, which stay in the run's files.
  */
 
 import type { RunEvidence, TrafficRecord } from '../core/evidence/index.ts';
@@ -20,12 +20,23 @@ export function resolveTraffic(evidence: Evidence, run: RunEvidence, limit: numb
   return resolve(evidence.traffic ?? [], run.traffic, (record) => record.id, limit);
 }
 
-/** In a complete file, `all[n]` is the record with position n. In a partial file it isn't, so the whole file is searched. */
-function resolve<T>(positions: readonly number[], all: readonly T[], positionOf: (record: T) => number, limit: number): Resolved<T> {
+/**
+ * In a complete file, `all[n]` is the record with position n. In a partial file it isn't, so the whole file is
+ * searched.
+ */
+function resolve<T>(
+  positions: readonly number[],
+  all: readonly T[],
+  positionOf: (record: T) => number,
+  limit: number,
+): Resolved<T> {
   const records: T[] = [];
   for (const position of positions.slice(0, limit)) {
     const direct = all[position];
-    const record = direct !== undefined && positionOf(direct) === position ? direct : all.find((one) => positionOf(one) === position);
+    const record =
+      direct !== undefined && positionOf(direct) === position
+        ? direct
+        : all.find((one) => positionOf(one) === position);
     if (record !== undefined) records.push(record);
   }
   return { records, omitted: positions.length - records.length };

@@ -93,7 +93,9 @@ describe('the markdown reporter', () => {
   });
 
   it('does not let text from a node become an element, a mention, a link or a row', () => {
-    const text = markdownReport(smallInput({ a: smallResult({ summary: `${hostile} @everyone [x](y) | z \n| forged | row |` }) }));
+    const text = markdownReport(
+      smallInput({ a: smallResult({ summary: `${hostile} @everyone [x](y) | z \n| forged | row |` }) }),
+    );
     expect(text).not.toMatch(/<|@everyone|[^\\]\[|^\| forged/m);
   });
 });

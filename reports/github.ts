@@ -1,6 +1,7 @@
 /**
- * `github`: for GitHub Actions. It writes an annotation for each invalid or unknown checker and each crossed threshold, and the Markdown
- * report as the step's summary. Another reporter may use standard output, so annotations go to standard error, which Actions reads too.
+ * `github`: for GitHub Actions. It writes an annotation for each invalid or unknown checker and each crossed threshold,
+ * and the Markdown report as the step's summary. Another reporter may use standard output, so annotations go to
+ * standard error, which Actions reads too.
  */
 import { appendFile } from 'node:fs/promises';
 import { checkersByVerdict } from './evidence.ts';
@@ -13,7 +14,10 @@ import type { Reporter, ReportInput } from './types.ts';
 /** GitHub Actions puts the path of the step's summary file into this variable. Elsewhere it isn't set. */
 const summaryVariable = 'GITHUB_STEP_SUMMARY';
 
-export function createGithubReporter(rules: Rules, environment: Readonly<Record<string, string | undefined>>): Reporter {
+export function createGithubReporter(
+  rules: Rules,
+  environment: Readonly<Record<string, string | undefined>>,
+): Reporter {
   return {
     name: 'github',
     async report(input, out) {
@@ -32,13 +36,23 @@ function annotations({ verdict, run }: ReportInput): readonly string[] {
     ...checkersByVerdict(verdict).flatMap(([name, result]) =>
       result.verdict === 'valid'
         ? []
-        : [annotation(result.verdict === 'invalid' ? 'error' : 'warning', `${name}: ${result.verdict}`, result.summary)],
+        : [
+            annotation(
+              result.verdict === 'invalid' ? 'error' : 'warning',
+              `${name}: ${result.verdict}`,
+              result.summary,
+            ),
+          ],
     ),
-    ...run.thresholds.filter(({ crossed }) => crossed).map((one) => annotation('error', 'threshold crossed', describeThreshold(one))),
+    ...run.thresholds
+      .filter(({ crossed }) => crossed)
+      .map((one) => annotation('error', 'threshold crossed', describeThreshold(one))),
   ];
 }
 
-/** Escapes text like the Actions toolkit does: https://github.com/actions/toolkit/blob/main/packages/core/src/command.ts */
+/**
+ * Escapes text like the Actions toolkit does: https://github.com/actions/toolkit/blob/main/packages/core/src/command.ts
+ */
 function escapeData(text: string): string {
   return text.replaceAll('%', '%25').replaceAll('\r', '%0D').replaceAll('\n', '%0A');
 }

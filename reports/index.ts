@@ -1,5 +1,6 @@
 /**
- * Writes reports about a finished run from its verdict, summary and evidence: `runReporters(reporters, ['list', 'html'], input, out)`.
+ * Writes reports about a finished run from its verdict, summary and evidence:
+ * `runReporters(reporters, ['list', 'html'], input, out)`.
  */
 export { type ComparedRun, compareRun, comparisonHtml, comparisonText, type Figure } from './compare/index.ts';
 export { loadReportClient } from './html/client.ts';

@@ -13,7 +13,15 @@ describe('the json reporter', () => {
       seed: 7,
       runDirectory: 'runs/register/1',
       stats: { ops: {}, opsPerSecond: 0 },
-      checkers: { fencing: { verdict: 'invalid', question: 'Does it hold?', examined: { things: 1 }, evidence: [], summary: hostile } },
+      checkers: {
+        fencing: {
+          verdict: 'invalid',
+          question: 'Does it hold?',
+          examined: { things: 1 },
+          evidence: [],
+          summary: hostile,
+        },
+      },
     });
   });
 });

@@ -4,7 +4,9 @@ import { hostile, smallInput, smallResult } from './test-support/small.ts';
 
 describe('junit.xml', () => {
   it('has a test case for each checker: invalid ones are failures, unknown ones are errors', () => {
-    const xml = junitXml(smallInput({ a: smallResult(), b: smallResult({ verdict: 'invalid' }), c: smallResult({ verdict: 'unknown' }) }));
+    const xml = junitXml(
+      smallInput({ a: smallResult(), b: smallResult({ verdict: 'invalid' }), c: smallResult({ verdict: 'unknown' }) }),
+    );
     expect(xml).toContain('tests="3" failures="1" errors="1"');
     expect(xml).toMatch(/name="a" time="0"\/>/);
     expect(xml).toMatch(/name="b" time="0"><failure type="invalid"/);
@@ -32,7 +34,14 @@ describe('junit.xml', () => {
     const result = smallResult({
       verdict: 'invalid',
       summary: hostile,
-      evidence: [{ kind: 'violation', summary: hostile, logLines: [{ node: hostile, line: hostile }], data: { [hostile]: hostile } }],
+      evidence: [
+        {
+          kind: 'violation',
+          summary: hostile,
+          logLines: [{ node: hostile, line: hostile }],
+          data: { [hostile]: hostile },
+        },
+      ],
     });
     const xml = junitXml(smallInput({ [hostile]: result }, { run: { name: hostile, replayCommand: hostile } }));
     expect(xml).not.toContain('<script');

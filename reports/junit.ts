@@ -1,6 +1,7 @@
 /**
- * `junit`: writes `junit.xml`, which most CI systems can display. Each checker is a test case: `failure` if it is invalid, `error` if it is
- * unknown, because that must not look like a pass. If the run accepts unknown checkers (exit code 0), they are `skipped`.
+ * `junit`: writes `junit.xml`, which most CI systems can display. Each checker is a test case: `failure` if it is
+ * invalid, `error` if it is unknown, because that must not look like a pass. If the run accepts unknown checkers (exit
+ * code 0), they are `skipped`.
  */
 import { writeFile } from 'node:fs/promises';
 import path from 'node:path';
@@ -58,7 +59,8 @@ function testCases({ verdict, run }: ReportInput): readonly TestCase[] {
     const outcome = outcomeOf(result, run.exitCode);
     return { name, outcome, message: result.summary, detail: detailOf(result, run.replayCommand) };
   });
-  // A run can fail although no checker did: a threshold was crossed, clean-up failed, the history is invalid, or there was no checker.
+  // A run can fail although no checker did: a threshold was crossed, clean-up failed, the history is invalid, or there
+  // was no checker.
   const hasFailure = cases.some(({ outcome }) => outcome === 'failure' || outcome === 'error');
   if (!hasFailure && (run.exitCode !== 0 || verdict.verdict !== 'valid')) {
     const outcome = verdict.verdict === 'invalid' ? 'failure' : run.exitCode === 0 ? 'skipped' : 'error';
@@ -119,7 +121,9 @@ const entities: Readonly<Record<string, string>> = {
   '\t': '&#9;',
 };
 
-/** Escapes text and attribute values. XML 1.0 can't contain most control characters, lone surrogates, U+FFFE or U+FFFF. */
+/**
+ * Escapes text and attribute values. XML 1.0 can't contain most control characters, lone surrogates, U+FFFE or U+FFFF.
+ */
 function escapeXml(text: string): string {
   return escapeUnseen(text)
     .replace(/[\uFFFE\uFFFF]/g, '\uFFFD')

@@ -6,7 +6,8 @@ import { historyOf, hostile, operation, smallInput, smallResult } from './test-s
 import type { ReportInput } from './types.ts';
 
 const rules = await loadRules();
-const end = (input: ReportInput, colour = false): string => listReport(input, rules, { colour, reporters: ['list', 'html'] });
+const end = (input: ReportInput, colour = false): string =>
+  listReport(input, rules, { colour, reporters: ['list', 'html'] });
 
 const fault = (number: number, from: number, to: number) => ({
   id: `kill-${number}`,
@@ -21,13 +22,20 @@ const history = historyOf(operation(0, 1e9, 2.5e9, 'ok'), operation(1, 4e9, 6e9,
 const lost = smallResult({
   verdict: 'invalid',
   summary: 'Two are lost.',
-  evidence: [{ kind: 'violation', summary: 'Order 7977d914a62aece79fc5 is gone.', operations: [0, 1], data: { clause: 'lost' } }],
+  evidence: [
+    { kind: 'violation', summary: 'Order 7977d914a62aece79fc5 is gone.', operations: [0, 1], data: { clause: 'lost' } },
+  ],
   violations: [{ clause: 'lost', count: 2, operations: [1, 3], traffic: [] }],
 });
 
 describe('the end of a run in the terminal', () => {
   it('says what was violated, when, and during which fault; then the verdict, the report and the command', () => {
-    const text = end(smallInput({ shop: lost, stock: smallResult() }, { evidence: { history, faults: [fault(1, 2, 3), fault(2, 8, 9)] } }));
+    const text = end(
+      smallInput(
+        { shop: lost, stock: smallResult() },
+        { evidence: { history, faults: [fault(1, 2, 3), fault(2, 8, 9)] } },
+      ),
+    );
     expect(text).toBe(
       [
         '',
@@ -56,8 +64,15 @@ describe('the end of a run in the terminal', () => {
     [[fault(1, 0, 1), fault(2, 3, 4)], '500 ms before kill on node-2'],
     [[fault(1, 1, 2), fault(2, 5, 6)], '500 ms after kill on node-1 had ended'],
   ])('places a loss at the operation whose effect is gone, beside the nearest fault: %#', (faults, cause) => {
-    const gone = { kind: 'violation', summary: 'It is gone.', operations: [0, 1, 2, 3], data: { clause: 'lost', originIndex: 1 } } as const;
-    const text = end(smallInput({ shop: smallResult({ ...lost, evidence: [gone] }) }, { evidence: { history, faults } }));
+    const gone = {
+      kind: 'violation',
+      summary: 'It is gone.',
+      operations: [0, 1, 2, 3],
+      data: { clause: 'lost', originIndex: 1 },
+    } as const;
+    const text = end(
+      smallInput({ shop: smallResult({ ...lost, evidence: [gone] }) }, { evidence: { history, faults } }),
+    );
     expect(text).toContain(`was acknowledged 2.5 s into the run, ${cause}\n`);
   });
 
@@ -86,7 +101,9 @@ describe('the end of a run in the terminal', () => {
         `checker-${number}`,
         smallResult({
           ...lost,
-          evidence: [{ kind: 'violation', summary: `${long} ${long}`, operations: [1], data: { clause: `c${number}` } }],
+          evidence: [
+            { kind: 'violation', summary: `${long} ${long}`, operations: [1], data: { clause: `c${number}` } },
+          ],
         }),
       ]),
     );
@@ -114,7 +131,9 @@ describe('the end of a run in the terminal', () => {
     const text = end({ ...input, verdict });
     expect(text).toContain('✗ replica-2 accepted a write from a replaced leader\n');
     expect(text).toMatch(/\d s into the run, during pause-leader on order-1/);
-    expect(text).toMatch(/order-2 had been the leader for [\d.]+ m?s\. replica-1 and replica-3 refused the same write\./);
+    expect(text).toMatch(
+      /order-2 had been the leader for [\d.]+ m?s\. replica-1 and replica-3 refused the same write\./,
+    );
   });
 
   it('says what a valid run showed, and what it could not tell', () => {
@@ -127,7 +146,9 @@ describe('the end of a run in the terminal', () => {
       ),
     );
     expect(text).toContain('✓ All 5 orders ended.\n    saga\n');
-    expect(text).toContain('? 50.0 % of operations failed before the first fault, so when customers noticed is unknown.');
+    expect(text).toContain(
+      '? 50.0 % of operations failed before the first fault, so when customers noticed is unknown.',
+    );
     expect(text).toMatch(/✓ VALID {2}.*, 1 fault, proven\./);
   });
 
@@ -140,7 +161,10 @@ describe('the end of a run in the terminal', () => {
 
   it('uses colours only if asked to, and never prints an escape sequence of a target', () => {
     const input = smallInput({
-      [hostile]: smallResult({ ...lost, evidence: [{ kind: 'violation', summary: hostile, data: { clause: hostile } }] }),
+      [hostile]: smallResult({
+        ...lost,
+        evidence: [{ kind: 'violation', summary: hostile, data: { clause: hostile } }],
+      }),
     });
     expect(end(input)).not.toMatch(/[\u0000-\u0009\u000b-\u001f\u202e]/);
     expect(end(input)).toContain('\\u001b[31m');

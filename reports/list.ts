@@ -1,6 +1,6 @@
 /**
- * `list`: the end of a run in the terminal, on one screen: the faults, what was violated, what held, the verdict, and how to go on. The
- * details are in the report, and printed before this with `--verbose`.
+ * `list`: the end of a run in the terminal, on one screen: the faults, what was violated, what held, the verdict, and
+ * how to go on. The details are in the report, and printed before this with `--verbose`.
  */
 import path from 'node:path';
 import { groupBy } from '../core/util/group-by.ts';
@@ -91,7 +91,8 @@ function worstViolation({ groups }: RunStory, { linesEach }: Limits, paint: Pain
   const [worst] = groups;
   if (worst === undefined) return [];
   const [first = '', ...rest] = wrapText(escapeLine(worst.headline), width - 4, linesEach);
-  const explanation = worst.explanation === undefined ? [] : wrapText(escapeLine(worst.explanation), width - 4, linesEach);
+  const explanation =
+    worst.explanation === undefined ? [] : wrapText(escapeLine(worst.explanation), width - 4, linesEach);
   return [
     `${paint('bad', verdictMark.invalid)} ${paint('strong', first)}`,
     ...rest.map((line) => `  ${paint('strong', line)}`),
@@ -118,10 +119,14 @@ function otherViolations({ groups }: RunStory, { checkers, linesEach }: Limits, 
       const when = escapeLine(worst.when);
       return [
         ...wrapText(escapeLine(worst.headline), width - 4, 1).map((line) => `${mark} ${line}`),
-        ...wrapText(`${when}. ${countsOf(checker, groups)}`, width - 4, linesEach).map((line) => paint('quiet', `  ${line}`)),
+        ...wrapText(`${when}. ${countsOf(checker, groups)}`, width - 4, linesEach).map((line) =>
+          paint('quiet', `  ${line}`),
+        ),
       ];
     }),
-    ...(more.length === 0 ? [] : wrapText(`also violated: ${escapeLine(more.join(', '))}`, width - 4, 1).map((line) => `${mark} ${line}`)),
+    ...(more.length === 0
+      ? []
+      : wrapText(`also violated: ${escapeLine(more.join(', '))}`, width - 4, 1).map((line) => `${mark} ${line}`)),
   ];
 }
 
@@ -144,18 +149,28 @@ function heldLines({ verdict }: ReportInput, { held, explanation }: RunStory, pa
 }
 
 function doubtLines({ run }: ReportInput, { doubts }: RunStory, limits: Limits, paint: Paint): readonly string[] {
-  const crossed = run.thresholds.filter((threshold) => threshold.crossed).map((threshold) => `threshold ${describeThreshold(threshold)}`);
+  const crossed = run.thresholds
+    .filter((threshold) => threshold.crossed)
+    .map((threshold) => `threshold ${describeThreshold(threshold)}`);
   const marked = (mark: string, text: string, lines: number): readonly string[] =>
-    wrapText(escapeLine(text), width - 4, lines).map((line, position) => (position === 0 ? `${mark} ${line}` : `  ${line}`));
+    wrapText(escapeLine(text), width - 4, lines).map((line, position) =>
+      position === 0 ? `${mark} ${line}` : `  ${line}`,
+    );
   const more = doubts.length - limits.doubts;
   return [
     ...crossed.flatMap((text) => marked(paint('bad', verdictMark.invalid), text, limits.linesEach)),
-    ...doubts.slice(0, limits.doubts).flatMap((text) => marked(paint('doubt', verdictMark.unknown), text, limits.linesEach)),
+    ...doubts
+      .slice(0, limits.doubts)
+      .flatMap((text) => marked(paint('doubt', verdictMark.unknown), text, limits.linesEach)),
     ...(more > 0 ? [paint('quiet', `  and ${plural(more, 'more remark')} in the report`)] : []),
   ];
 }
 
-function verdictLines({ verdict }: ReportInput, { violationCount, figures }: RunStory, paint: Paint): readonly string[] {
+function verdictLines(
+  { verdict }: ReportInput,
+  { violationCount, figures }: RunStory,
+  paint: Paint,
+): readonly string[] {
   const word = `${verdictMark[verdict.verdict]} ${verdict.verdict.toUpperCase()}`;
   const count = verdict.verdict === 'invalid' ? `${plural(violationCount, 'violation')}. ` : '';
   return [`${paint(verdictTone[verdict.verdict], paint('strong', word))}  ${count}${figures}`];

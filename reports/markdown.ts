@@ -1,6 +1,6 @@
 /**
- * `markdown`: writes `report.md` into the run directory, for a pull request comment or a wiki page. It has the verdict, the checkers, the
- * violations and the command that replays the run.
+ * `markdown`: writes `report.md` into the run directory, for a pull request comment or a wiki page. It has the verdict,
+ * the checkers, the violations and the command that replays the run.
  */
 import { writeFile } from 'node:fs/promises';
 import path from 'node:path';

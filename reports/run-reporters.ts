@@ -1,6 +1,6 @@
 /**
- * Runs the chosen reporters one after another, because two of them may write to standard output. If a reporter throws, only its own report
- * is missing: the others still run, and the verdict doesn't change.
+ * Runs the chosen reporters one after another, because two of them may write to standard output. If a reporter throws,
+ * only its own report is missing: the others still run, and the verdict doesn't change.
  */
 import type { ReporterEntry, ReportInput, ReportOutput } from './types.ts';
 
@@ -20,7 +20,8 @@ export async function runReporters(
   for (const name of names) {
     try {
       const entry = reporters.find((one) => one.name === name);
-      if (entry === undefined) throw new Error(`there is no such reporter; choose from ${reporters.map((one) => one.name).join(', ')}`);
+      if (entry === undefined)
+        throw new Error(`there is no such reporter; choose from ${reporters.map((one) => one.name).join(', ')}`);
       const reporter = await entry.load();
       await reporter.report(input, out);
     } catch (thrown) {

@@ -1,6 +1,6 @@
 /**
- * The interface of reporters. A reporter describes a finished run to people or programs. The verdict is final by then: a reporter can't
- * change it.
+ * The interface of reporters. A reporter describes a finished run to people or programs. The verdict is final by then:
+ * a reporter can't change it.
  */
 import type { RunEvidence } from '../core/evidence/index.ts';
 import type { RunVerdict } from '../core/history/index.ts';

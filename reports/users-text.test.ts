@@ -1,4 +1,7 @@
-/** Every reporter gets text that would harm a reader of a terminal, a CI log, a file or a page. A new reporter is tested here by itself. */
+/**
+ * Every reporter gets text that would harm a reader of a terminal, a CI log, a file or a page. A new reporter is tested
+ * here by itself.
+ */
 import { mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
@@ -18,9 +21,19 @@ function harmfulInput(): ReportInput {
     question: text,
     summary: text,
     examined: { [text]: 1 },
-    evidence: [{ kind: 'violation', summary: text, operations: [0, 1], logLines: [{ node: text, line: text }], data: { [text]: text } }],
+    evidence: [
+      {
+        kind: 'violation',
+        summary: text,
+        operations: [0, 1],
+        logLines: [{ node: text, line: text }],
+        data: { [text]: text },
+      },
+    ],
   });
-  const history = historyOf(operation(0, 1, 2, 'fail', { f: text, key: text, value: text, error: { code: 'timeout', message: text } }));
+  const history = historyOf(
+    operation(0, 1, 2, 'fail', { f: text, key: text, value: text, error: { code: 'timeout', message: text } }),
+  );
   const run = {
     name: text,
     argv: [text],
@@ -33,7 +46,10 @@ function harmfulInput(): ReportInput {
     thresholds: [{ text, value: 1, crossed: true }],
     remarks: [text],
   };
-  const input = smallInput({ [text]: result, unknown: smallResult({ ...result, verdict: 'unknown' }) }, { run, evidence: { history } });
+  const input = smallInput(
+    { [text]: result, unknown: smallResult({ ...result, verdict: 'unknown' }) },
+    { run, evidence: { history } },
+  );
   return { ...input, verdict: { ...input.verdict, summary: text, notExercised: { [text]: result } } };
 }
 
@@ -48,7 +64,10 @@ describe('users’ text', () => {
     const out = collectingOutput(directory);
     await (await load()).report(harmfulInput(), out);
     const printed = [...out.printed, ...out.errors].join('');
-    const files = readdirSync(directory).map((name) => ({ name, content: readFileSync(path.join(directory, name), 'utf8') }));
+    const files = readdirSync(directory).map((name) => ({
+      name,
+      content: readFileSync(path.join(directory, name), 'utf8'),
+    }));
 
     expect(printed + files.map(({ content }) => content).join('')).toContain('forged');
     expect(printed).not.toMatch(/^\s*::(?!error title=|warning title=)|##\w*\[/m);

@@ -1,6 +1,6 @@
-// Builds `dist/`: compiles TypeScript, and bundles the report's browser script, the reference pipeline, the agent for SSH hosts and the
-// command. It also makes the command executable, so that `npx harness` works in this directory.
-// It leaves out tests, and doesn't check types: `npm run typecheck` does that, for tests too.
+// Builds `dist/`: compiles TypeScript, and bundles the report's browser script, the reference pipeline, the agent for
+// SSH hosts and the command. It also makes the command executable, so that `npx harness` works in this directory. It
+// leaves out tests, and doesn't check types: `npm run typecheck` does that, for tests too.
 // Try it: node scripts/build.mjs
 import { spawnSync } from 'node:child_process';
 import { chmodSync, existsSync, lstatSync, mkdirSync, readlinkSync, rmSync, symlinkSync } from 'node:fs';
@@ -20,7 +20,10 @@ function tscPath() {
   }
 }
 
-/** Links the command into `node_modules/.bin`, as npm does for dependencies. Else `npx harness` would look for it in a registry. */
+/**
+ * Links the command into `node_modules/.bin`, as npm does for dependencies. Else `npx harness` would look for it in a
+ * registry.
+ */
 function linkCommand() {
   const bin = path.join(root, 'node_modules/.bin');
   const link = path.join(bin, 'harness');
@@ -36,7 +39,9 @@ function linkCommand() {
 const tsc = tscPath();
 if (tsc === undefined) {
   if (existsSync(command)) process.exit(0);
-  console.error('seamproof: cannot build, because the development dependencies are missing. Run `npm ci` without `--omit=dev`.');
+  console.error(
+    'seamproof: cannot build, because the development dependencies are missing. Run `npm ci` without `--omit=dev`.',
+  );
   process.exit(1);
 }
 

@@ -1,8 +1,10 @@
 /**
- * Bundles the command, the package's exports and the worker threads, because Node.js needs most of a second to load a thousand small files.
- * They are bundled together. So an error that a user's target throws has the same class as in the command.
+ * Bundles the command, the package's exports and the worker threads, because Node.js needs most of a second to load a
+ * thousand small files. They are bundled together. So an error that a user's target throws has the same class as in the
+ * command.
  *
- * The compiled files stay in `dist/`, since benchmarks and type declarations use them. Only the entry points are replaced.
+ * The compiled files stay in `dist/`, since benchmarks and type declarations use them. Only the entry points are
+ * replaced.
  */
 import { readdirSync, readFileSync, rmSync, statSync } from 'node:fs';
 import path from 'node:path';
@@ -15,14 +17,23 @@ const isEntry = (file) => /^harness[/]cli[/]main\.ts$|^harness[/]exports[/]\w+\.
 const chunks = 'chunks';
 /** A run that goes on during a build still loads its own files. */
 const keepMs = 24 * 3_600_000;
-/** Its function describes all commands and names. The bundle contains the result instead, so that `--help` needn't load them. */
+/**
+ * Its function describes all commands and names. The bundle contains the result instead, so that `--help` needn't load
+ * them.
+ */
 const known = 'harness/cli/known.ts';
 
-/** Code looks for workers and other files beside its own. In the bundle, `import.meta.url` is still the URL that the compiled file would have. */
+/**
+ * Code looks for workers and other files beside its own. In the bundle, `import.meta.url` is still the URL that the
+ * compiled file would have.
+ */
 function inOwnPlace(text, file, root) {
   if (/import\.meta(?!\.url\b)/.test(text)) throw new Error(`${file}: only import.meta.url works in the bundle`);
   const compiled = path.relative(root, file).split(path.sep).join('/').replace(/\.ts$/, '.js');
-  return text.replaceAll('import.meta.url', `import.meta.url.replace(/^(.*\\/dist\\/).*$/, ${JSON.stringify(`$1${compiled}`)})`);
+  return text.replaceAll(
+    'import.meta.url',
+    `import.meta.url.replace(/^(.*\\/dist\\/).*$/, ${JSON.stringify(`$1${compiled}`)})`,
+  );
 }
 
 const sources = (root) => ({
@@ -61,7 +72,9 @@ const options = (root) => ({
 
 function entryPoints(root) {
   const files = ['checkers', 'harness'].flatMap((folder) =>
-    readdirSync(path.join(root, folder), { recursive: true }).map((file) => path.posix.join(folder, file.split(path.sep).join('/'))),
+    readdirSync(path.join(root, folder), { recursive: true }).map((file) =>
+      path.posix.join(folder, file.split(path.sep).join('/')),
+    ),
   );
   return files.filter(isEntry);
 }
@@ -72,7 +85,8 @@ async function valueOfKnown(root) {
     await build({ ...options(root), entryPoints: [known], outfile: file, plugins: [sources(root)] });
     const { loadKnown } = await import(pathToFileURL(file).href);
     const value = await loadKnown();
-    if (!isDeepStrictEqual(JSON.parse(JSON.stringify(value)), value)) throw new Error(`${known} returns more than plain JSON`);
+    if (!isDeepStrictEqual(JSON.parse(JSON.stringify(value)), value))
+      throw new Error(`${known} returns more than plain JSON`);
     return value;
   } finally {
     rmSync(file, { force: true });
@@ -80,7 +94,12 @@ async function valueOfKnown(root) {
 }
 
 /** These answer within a few hundredths of a second, which a single package would double. */
-const quick = ['harness/cli/command-line.ts', 'harness/cli/help.ts', 'harness/cli/completion.ts', 'harness/cli/commands/check.ts'];
+const quick = [
+  'harness/cli/command-line.ts',
+  'harness/cli/help.ts',
+  'harness/cli/completion.ts',
+  'harness/cli/commands/check.ts',
+];
 
 /** Throws an error if a quick part of the command has to load a package first. */
 function refusePackages({ outputs }) {
@@ -91,7 +110,9 @@ function refusePackages({ outputs }) {
       for (const { path: imported, kind, external } of outputs[file].imports) {
         if (kind !== 'import-statement' || imported.startsWith('node:')) continue;
         if (external)
-          throw new Error(`${entry} loads the package ${imported} at once; import it where it is needed: await import('${imported}')`);
+          throw new Error(
+            `${entry} loads the package ${imported} at once; import it where it is needed: await import('${imported}')`,
+          );
         files.add(imported);
       }
     }
@@ -108,7 +129,8 @@ export async function bundleCommand(root) {
     outdir,
     chunkNames: `${chunks}/[name]-[hash]`,
     splitting: true,
-    // It puts the values of constants in their places. The bundle declares all with `var`, so Node.js would look each up whenever it is used.
+    // It puts the values of constants in their places. The bundle declares all with `var`, so Node.js would look each
+    // up whenever it is used.
     minifySyntax: true,
     metafile: true,
     plugins: [knownPlugin, sources(root)],

@@ -1,9 +1,10 @@
 /**
- * Bundles the programs that run on other hosts and in containers: the reference pipeline and the harness's agent. Each becomes a single
- * file that needs nothing but Node.js.
+ * Bundles the programs that run on other hosts and in containers: the reference pipeline and the harness's agent. Each
+ * becomes a single file that needs nothing but Node.js.
  *
- * The bundles have no source maps. Node.js would read the whole map at the first error whose stack is used, which can take a second. A
- * leader that hangs for so long when a fault begins would lose its lease. Names are not shortened, so stacks are readable without a map.
+ * The bundles have no source maps. Node.js would read the whole map at the first error whose stack is used, which can
+ * take a second. A leader that hangs for so long when a fault begins would lose its lease. Names are not shortened, so
+ * stacks are readable without a map.
  */
 import { readFile } from 'node:fs/promises';
 import path from 'node:path';
@@ -11,7 +12,10 @@ import { build } from 'esbuild';
 
 const ownRequire = 'const require = createRequire(import.meta.url);';
 
-/** Removes the line that creates a module's own `require`, since the bundler can't follow it. The bundle has a `require` already. */
+/**
+ * Removes the line that creates a module's own `require`, since the bundler can't follow it. The bundle has a `require`
+ * already.
+ */
 const plainRequire = {
   name: 'plain-require',
   setup(builder) {

@@ -1,5 +1,5 @@
-// Checks the rules for imports between folders (`.dependency-cruiser.cjs`). It also fails if a source file was not checked, because a check
-// that finds no files would always pass.
+// Checks the rules for imports between folders (`.dependency-cruiser.cjs`). It also fails if a source file was not
+// checked, because a check that finds no files would always pass.
 // Try it: node scripts/check-boundaries.mjs [root]
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import path from 'node:path';
@@ -36,7 +36,10 @@ const { output } = await cruise(present, { ...options, baseDir: root, validate: 
 const moduleBySource = new Map(output.modules.map((module) => [module.source, module]));
 const missed = expected.filter((file) => !moduleBySource.has(file));
 if (missed.length > 0)
-  fail([`${missed.length} of ${expected.length} source files were not checked:`, ...missed.slice(0, 10).map((file) => `  ${file}`)]);
+  fail([
+    `${missed.length} of ${expected.length} source files were not checked:`,
+    ...missed.slice(0, 10).map((file) => `  ${file}`),
+  ]);
 
 const imports = expected.reduce((sum, file) => sum + moduleBySource.get(file).dependencies.length, 0);
 if (imports === 0) fail([`${expected.length} source files and not one import were seen: the parser is not working`]);

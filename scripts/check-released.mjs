@@ -1,5 +1,6 @@
-// Runs the check that everything released still works: commands, flags, names, exports, programs and stored runs. It lives beside the project,
-// in ../shared/released, so that no change of the project can change what it is checked against.
+// Runs the check that everything released still works: commands, flags, names, exports, programs and stored runs. It
+// lives beside the project, in ../shared/released, so that no change of the project can change what it is checked
+// against.
 // Try it: npm run build && node scripts/check-released.mjs
 import { spawnSync } from 'node:child_process';
 import { existsSync } from 'node:fs';
@@ -13,6 +14,8 @@ if (existsSync(check)) {
 } else {
   // A fresh clone has no ../shared, and passes. Where there is one, the check must not be left out unnoticed.
   const required = existsSync(path.resolve(root, '../shared'));
-  console.error(`${required ? 'FAILED' : 'Skipped'} the check of released promises: there is no ../shared/released/check.mjs`);
+  console.error(
+    `${required ? 'FAILED' : 'Skipped'} the check of released promises: there is no ../shared/released/check.mjs`,
+  );
   process.exitCode = required ? 1 : 0;
 }

@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
-# Sets up a container engine and an image with Node.js, for example on a new machine or in CI. It needs no image registry.
+# Sets up a container engine and an image with Node.js, for example on a new machine or in CI. It needs no image
+# registry.
 # Try it: scripts/container-engine.sh up && npx harness test --driver docker --nemesis pause-leader; scripts/container-engine.sh down
 #
 #   up     installs (from Debian's packages) and starts an engine unless one is running, and makes the base image
@@ -10,7 +11,8 @@ set -euo pipefail
 readonly base_image=seamproof-base:latest
 readonly socket=/var/run/docker.sock
 readonly state=/run/seamproof-engine
-# These addresses are reserved for benchmarks (RFC 2544). Docker's default addresses may belong to real machines in this network.
+# These addresses are reserved for benchmarks (RFC 2544). Docker's default addresses may belong to real machines in this
+# network.
 readonly bridge_address=198.18.0.1/24
 readonly network_pool=base=198.19.0.0/16,size=24
 readonly start_within_seconds=30
@@ -44,7 +46,8 @@ start_engine() {
   # If the machine has a service manager, installing the package has started the engine already.
   answers && return 0
   mkdir -p "$state"
-  # Packet filters forward the published ports. The userland proxy would need a process for each port, and slow down a small machine.
+  # Packet filters forward the published ports. The userland proxy would need a process for each port, and slow down a
+  # small machine.
   setsid dockerd --userland-proxy=false --bip "$bridge_address" --default-address-pool "$network_pool" --pidfile "$state/dockerd.pid" \
     >"$state/dockerd.log" 2>&1 </dev/null &
   local deadline=$((SECONDS + start_within_seconds))

@@ -1,6 +1,6 @@
 /**
- * Rewrites imports from a folder's `index.ts` to the files that define the names. The bundler would otherwise load everything that an `index.ts`
- * mentions, and `harness --version` would wait for the parts that test databases.
+ * Rewrites imports from a folder's `index.ts` to the files that define the names. The bundler would otherwise load
+ * everything that an `index.ts` mentions, and `harness --version` would wait for the parts that test databases.
  */
 import { readFileSync } from 'node:fs';
 import path from 'node:path';
@@ -21,10 +21,14 @@ const namesIn = (list) =>
     .map((item) => item.split(/\s+as\s+/))
     .map(([there, here = there]) => ({ there, here }));
 
-/** Finds the file that defines what `file` exports as `name`. `undefined`: not found, so the import has to stay as it is. */
+/**
+ * Finds the file that defines what `file` exports as `name`. `undefined`: not found, so the import has to stay as it
+ * is.
+ */
 function definitionOf(file, name) {
   const text = textOf(file);
-  if (new RegExp(`^export (?:async )?(?:function\\*?|const|let|class) ${name}\\b`, 'm').test(text)) return { file, name };
+  if (new RegExp(`^export (?:async )?(?:function\\*?|const|let|class) ${name}\\b`, 'm').test(text))
+    return { file, name };
   for (const [, list, from] of text.matchAll(/^export (\*|\{[^}]*\}) from '(\.[^']*)';/gm)) {
     const next = path.resolve(path.dirname(file), from);
     const found = list === '*' ? { there: name } : namesIn(list.slice(1, -1)).find(({ here }) => here === name);
@@ -40,7 +44,9 @@ export function withDirectImports(text, importer) {
     const imports = namesIn(list).map(({ there, here }) => ({ here, definition: definitionOf(index, there) }));
     if (imports.some(({ definition }) => definition === undefined)) return whole;
     return imports
-      .map(({ here, definition }) => `import { ${definition.name} as ${here} } from ${JSON.stringify(definition.file)};`)
+      .map(
+        ({ here, definition }) => `import { ${definition.name} as ${here} } from ${JSON.stringify(definition.file)};`,
+      )
       .join(' ');
   });
 }

@@ -1,4 +1,5 @@
-// Runs the reference pipeline without the harness: ten nodes on 127.0.0.1, until Ctrl-C. BASE_PORT and DATA_DIRECTORY are optional.
+// Runs the reference pipeline without the harness: ten nodes on 127.0.0.1, until Ctrl-C. BASE_PORT and DATA_DIRECTORY
+// are optional.
 // Try it: npm run pipeline            (then: curl -s localhost:7201/leader)
 import { spawn } from 'node:child_process';
 import { mkdtempSync } from 'node:fs';
@@ -16,7 +17,11 @@ const topology = [
   { role: 'inventory', count: 2, offset: 301 },
 ];
 const nodes = topology.flatMap(({ role, count, offset }) =>
-  Array.from({ length: count }, (_, index) => ({ name: `${role}-${index + 1}`, role, port: basePort + offset + index })),
+  Array.from({ length: count }, (_, index) => ({
+    name: `${role}-${index + 1}`,
+    role,
+    port: basePort + offset + index,
+  })),
 );
 const urls = (role) =>
   nodes
@@ -33,7 +38,14 @@ const peers = {
 const children = nodes.map(({ name, role, port }) =>
   spawn(process.execPath, [entry], {
     stdio: ['ignore', 'inherit', 'inherit'],
-    env: { ...process.env, ...peers, NODE_NAME: name, ROLE: role, PORT: String(port), DATA_DIR: path.join(dataDirectory, name) },
+    env: {
+      ...process.env,
+      ...peers,
+      NODE_NAME: name,
+      ROLE: role,
+      PORT: String(port),
+      DATA_DIR: path.join(dataDirectory, name),
+    },
   }),
 );
 
@@ -43,4 +55,6 @@ function stop() {
 process.on('SIGINT', stop);
 process.on('SIGTERM', stop);
 for (const child of children) child.on('exit', (code) => code !== 0 && code !== null && stop());
-process.stderr.write(`Order API at http://127.0.0.1:${basePort + 101}; data in ${dataDirectory}; Ctrl-C stops everything.\n`);
+process.stderr.write(
+  `Order API at http://127.0.0.1:${basePort + 101}; data in ${dataDirectory}; Ctrl-C stops everything.\n`,
+);

@@ -1,11 +1,11 @@
 /**
- * Simulates SSH hosts on one Linux machine. Each host is a real sshd with its own network, process table and home directory. Needs root,
- * openssh-server, iproute2 and util-linux. When it ends, it removes the hosts.
+ * Simulates SSH hosts on one Linux machine. Each host is a real sshd with its own network, process table and home
+ * directory. Needs root, openssh-server, iproute2 and util-linux. When it ends, it removes the hosts.
  *
  * Try it: node scripts/ssh-hosts.mjs DIRECTORY [HOW_MANY]
  *
- * Once all hosts listen, it prints one line of JSON with the flags for `harness test --driver ssh`. It runs until a signal stops it or its
- * standard input ends.
+ * Once all hosts listen, it prints one line of JSON with the flags for `harness test --driver ssh`. It runs until a
+ * signal stops it or its standard input ends.
  */
 import { execFileSync, spawn } from 'node:child_process';
 import { once } from 'node:events';
@@ -29,7 +29,9 @@ function newKey(file) {
   return readFileSync(`${file}.pub`, 'utf8').trim();
 }
 
-/** Connects the host's network namespace to this machine by a pair of interfaces. No other machine can reach the host. */
+/**
+ * Connects the host's network namespace to this machine by a pair of interfaces. No other machine can reach the host.
+ */
 function makeNetwork(name, link, here, there) {
   run('ip', 'netns', 'add', name);
   cleanUpSteps.push(() => run('ip', 'netns', 'delete', name));
@@ -70,11 +72,25 @@ async function startHost(index) {
   const hostKey = newKey(path.join(host, 'host_key'));
   writeFileSync(path.join(host, 'sshd_config'), configuration(host, address));
   makeNetwork(name, `sp${set}x${index}`, here, address);
-  // sshd is the first process in the host's own process table. When it is killed, the kernel ends all other processes of the host.
+  // sshd is the first process in the host's own process table. When it is killed, the kernel ends all other processes
+  // of the host.
   const script = `mount --bind '${home}' "$HOME" && exec /usr/sbin/sshd -D -e -f '${host}/sshd_config'`;
   const sshd = spawn(
     'ip',
-    ['netns', 'exec', name, 'unshare', '--mount', '--pid', '--fork', '--kill-child', '--mount-proc', 'sh', '-c', script],
+    [
+      'netns',
+      'exec',
+      name,
+      'unshare',
+      '--mount',
+      '--pid',
+      '--fork',
+      '--kill-child',
+      '--mount-proc',
+      'sh',
+      '-c',
+      script,
+    ],
     {
       stdio: ['ignore', 'ignore', 'pipe'],
       env: { PATH: process.env.PATH, HOME: process.env.HOME },
@@ -108,7 +124,8 @@ async function listening(address, hasEnded, explain) {
     );
     socket.destroy();
     if (answered) return;
-    if (hasEnded() || performance.now() > giveUpAtMs) throw new Error(`the sshd at ${address} does not listen: ${explain()}`);
+    if (hasEnded() || performance.now() > giveUpAtMs)
+      throw new Error(`the sshd at ${address} does not listen: ${explain()}`);
     await delay(20);
   }
 }
@@ -144,7 +161,10 @@ try {
   const knownHosts = path.join(directory, 'known_hosts');
   const nodesFile = path.join(directory, 'nodes.txt');
   writeFileSync(knownHosts, `${known.join('\n')}\n`);
-  writeFileSync(nodesFile, `# one host a line: user@host:port\n${hosts.map(({ address }) => `root@${address}:22\n`).join('')}`);
+  writeFileSync(
+    nodesFile,
+    `# one host a line: user@host:port\n${hosts.map(({ address }) => `root@${address}:22\n`).join('')}`,
+  );
   const flags = `--driver ssh --nodes-file ${nodesFile} --ssh-key ${key} --ssh-known-hosts ${knownHosts}`;
   process.stdout.write(`${JSON.stringify({ flags, nodesFile, key, knownHosts, hosts })}\n`);
   process.stdin.on('end', () => void stop(0)).resume();

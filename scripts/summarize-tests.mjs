@@ -1,5 +1,5 @@
-// Sums up a run of CI: the 20 slowest test files, what was skipped or repeated, each failure once more, and at the end one line,
-// `N passed, N failed, N skipped`. It exits with 1 if anything failed.
+// Sums up a run of CI: the 20 slowest test files, what was skipped or repeated, each failure once more, and at the end
+// one line, `N passed, N failed, N skipped`. It exits with 1 if anything failed.
 // Try it: TEST_RESULTS=folder npm test; node scripts/summarize-tests.mjs folder
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import path from 'node:path';
@@ -19,7 +19,9 @@ const failedSteps = steps.filter((line) => !line.startsWith('0 '));
 console.log('\nThe slowest test files:');
 for (const { name, seconds } of files.toSorted((a, b) => b.seconds - a.seconds).slice(0, 20))
   console.log(`${seconds.toFixed(0).padStart(5)} s  ${name}`);
-console.log(`\n${notes.filter((line) => line.startsWith('Repeated')).length} runs were repeated because the harness had stalled.`);
+console.log(
+  `\n${notes.filter((line) => line.startsWith('Repeated')).length} runs were repeated because the harness had stalled.`,
+);
 for (const line of notes) console.log(line);
 
 // People often see only the last lines of a long log.
@@ -31,5 +33,7 @@ const failures = [
 for (const failure of failures) console.log(`FAILED ${failure.split('\n').slice(0, 30).join('\n').slice(0, 3000)}`);
 
 const sum = (field) => files.reduce((total, file) => total + file[field], 0);
-console.log(`${sum('passed') + steps.length - failedSteps.length} passed, ${failures.length} failed, ${sum('skipped')} skipped`);
+console.log(
+  `${sum('passed') + steps.length - failedSteps.length} passed, ${failures.length} failed, ${sum('skipped')} skipped`,
+);
 process.exitCode = failures.length === 0 ? 0 : 1;

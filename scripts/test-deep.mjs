@@ -1,5 +1,5 @@
-// Everything that is too slow for each commit, with a new seed each time: all tests with all their random cases, every seeded bug, every
-// example of a real system, and the shared cases that `tests/shared-cases.txt` names.
+// Everything that is too slow for each commit, with a new seed each time: all tests with all their random cases, every
+// seeded bug, every example of a real system, and the shared cases that `tests/shared-cases.txt` names.
 // Try it: npm run test:deep                    all parts
 //         TEST_SEED=7 npm run test:deep -- tests checkers/linearizable      one part, with its arguments, from a seed that failed
 import { spawnSync } from 'node:child_process';
@@ -18,7 +18,9 @@ function sharedCases(...given) {
   const runner = path.resolve(root, process.env.SEAMPROOF_CASES ?? '../shared/cases', 'runs/all.sh');
   if (names.length > 0 && existsSync(runner)) return succeeds('bash', runner, root, ...names);
   console.log(
-    names.length === 0 ? 'No shared case is listed.' : 'Skipped the shared cases: put them in ../shared/cases, or set SEAMPROOF_CASES',
+    names.length === 0
+      ? 'No shared case is listed.'
+      : 'Skipped the shared cases: put them in ../shared/cases, or set SEAMPROOF_CASES',
   );
   return true;
 }
@@ -32,13 +34,17 @@ const parts = {
 
 const [only, ...given] = process.argv.slice(2);
 if (only !== undefined && !Object.hasOwn(parts, only)) {
-  console.error(`There is no part ${JSON.stringify(only)}. Name one of ${Object.keys(parts).join(', ')}, or none for all.`);
+  console.error(
+    `There is no part ${JSON.stringify(only)}. Name one of ${Object.keys(parts).join(', ')}, or none for all.`,
+  );
   process.exit(64);
 }
 console.log(`TEST_SEED=${seed}`);
 if (!succeeds(process.execPath, 'scripts/build.mjs')) process.exit(1);
 const failed = (only === undefined ? Object.keys(parts) : [only]).filter((part) => !parts[part](...given));
 console.log(
-  failed.length === 0 ? `Passed, with TEST_SEED=${seed}.` : `FAILED: ${failed.join(', ')}. TEST_SEED=${seed} draws the same cases.`,
+  failed.length === 0
+    ? `Passed, with TEST_SEED=${seed}.`
+    : `FAILED: ${failed.join(', ')}. TEST_SEED=${seed} draws the same cases.`,
 );
 process.exitCode = failed.length === 0 ? 0 : 1;

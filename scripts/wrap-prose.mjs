@@ -39,7 +39,8 @@ function wrapParagraphs(lines, prefix) {
     const lead = (bullet.exec(line) ?? /^ */.exec(line))[0];
     const isProse = !isFence && !fenced && !fixed.test(line) && !line.startsWith('    ');
     const indent = ' '.repeat(lead.length);
-    const continues = (next) => next.search(/\S/) === lead.length && !fixed.test(next) && !bullet.test(next) && !/^\s*```/.test(next);
+    const continues = (next) =>
+      next.search(/\S/) === lead.length && !fixed.test(next) && !bullet.test(next) && !/^\s*```/.test(next);
     let end = at + 1;
     while (isProse && end < lines.length && continues(lines[end])) end += 1;
     const paragraph = lines.slice(at, end);

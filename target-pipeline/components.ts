@@ -1,20 +1,39 @@
 /**
- * The parts of a node that a seeded bug can replace. A bug is a function that takes these components and returns changed ones. It is
- * applied once, when the node starts, so the services contain no code for bugs.
+ * The parts of a node that a seeded bug can replace. A bug is a function that takes these components and returns
+ * changed ones. It is applied once, when the node starts, so the services contain no code for bugs.
  */
 
 import { type ElectionRules, electionRules } from './coordination/index.ts';
 import { acknowledgeAfterwards, type TakeBatch } from './events/consumer.ts';
 import { createHybridLogicalClock } from './events/hybrid-logical-clock.ts';
-import { type KeyGuard, type KeyOfAttempt, plannedKey, type RetryLayer, refuseWhileInFlight, retryLayer } from './resilience/index.ts';
+import {
+  type KeyGuard,
+  type KeyOfAttempt,
+  plannedKey,
+  type RetryLayer,
+  refuseWhileInFlight,
+  retryLayer,
+} from './resilience/index.ts';
 import type { Disk, Timers } from './runtime/port.ts';
 import { type ClassifyCall, classifyCall, type SagaRules, sagaRules } from './saga/index.ts';
-import { type ReleaseStock, type ReserveStock, releaseInOneChange, reserveInOneChange } from './services/inventory/holding.ts';
+import {
+  type ReleaseStock,
+  type ReserveStock,
+  releaseInOneChange,
+  reserveInOneChange,
+} from './services/inventory/holding.ts';
 import { commit, type Sell } from './services/inventory/stock.ts';
 import { type CustomerRules, customerRules } from './services/order/customer-rules.ts';
 import { type ReadOrder, readFromQuorum } from './services/order/reading.ts';
 import { type MoveMoney, moveInOneChange } from './services/payment/paying.ts';
-import { type AcceptorRules, acceptorRules, type ProposerRules, proposerRules, type QuorumSizes, quorumProblem } from './store/index.ts';
+import {
+  type AcceptorRules,
+  acceptorRules,
+  type ProposerRules,
+  proposerRules,
+  type QuorumSizes,
+  quorumProblem,
+} from './store/index.ts';
 
 export interface Components {
   /** Returns the disk on which a replica stores its log. The reference uses the node's disk as it is. */

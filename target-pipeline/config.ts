@@ -1,4 +1,7 @@
-/** Reads a node's configuration from environment variables. The name, the role, the port and some settings of each role have no default. */
+/**
+ * Reads a node's configuration from environment variables. The name, the role, the port and some settings of each role
+ * have no default.
+ */
 import { z } from 'zod';
 
 export const roles = ['replica', 'order', 'payment', 'inventory'] as const;
@@ -12,7 +15,10 @@ const peers = z
     for (const part of text.split(',').filter((one) => one !== '')) {
       const [name, url] = part.split(/=(.*)/s);
       if (name === undefined || url === undefined || !URL.canParse(url)) {
-        context.addIssue({ code: 'custom', message: `expected name=url pairs separated by commas, got ${JSON.stringify(part)}` });
+        context.addIssue({
+          code: 'custom',
+          message: `expected name=url pairs separated by commas, got ${JSON.stringify(part)}`,
+        });
         return z.NEVER;
       }
       found.set(name, url.replace(/\/$/, ''));
@@ -34,7 +40,9 @@ const catalogue = z.string().transform((text, context) => {
       return z.NEVER;
     }
     if (match.length === 3) found.set(match[1] ?? '', Number(match[2]));
-    else for (let number = Number(match[2]); number <= Number(match[3]); number += 1) found.set(`${match[1]}${number}`, Number(match[4]));
+    else
+      for (let number = Number(match[2]); number <= Number(match[3]); number += 1)
+        found.set(`${match[1]}${number}`, Number(match[4]));
   }
   return found as ReadonlyMap<string, number>;
 });
@@ -55,7 +63,10 @@ const schema = z.object({
   READ_QUORUM: positiveInt(2),
   WRITE_QUORUM: positiveInt(2),
   LEASE_MS: positiveInt(2000),
-  /** `linearizable` keeps the stock in quorum registers. `eventual` keeps it on the inventory nodes, which exchange their changes. */
+  /**
+   * `linearizable` keeps the stock in quorum registers. `eventual` keeps it on the inventory nodes, which exchange
+   * their changes.
+   */
   INVENTORY_CONSISTENCY: z.enum(['linearizable', 'eventual']).default('linearizable'),
   CATALOGUE: catalogue.default(new Map([...Array(50).keys()].map((index) => [`sku-${index + 1}`, 1_000_000]))),
   REQUEST_TIMEOUT_MS: positiveInt(4000),
@@ -105,9 +116,12 @@ export function readConfig(environment: Readonly<Record<string, string | undefin
     if (config.DATA_DIR === undefined)
       problems.push('DATA_DIR: an inventory node with INVENTORY_CONSISTENCY=eventual needs a directory for its log');
     if (config.ORDER_URLS.size === 0)
-      problems.push('ORDER_URLS: an inventory node with INVENTORY_CONSISTENCY=eventual needs the order nodes, to cancel oversold orders');
+      problems.push(
+        'ORDER_URLS: an inventory node with INVENTORY_CONSISTENCY=eventual needs the order nodes, to cancel oversold orders',
+      );
   }
-  if (config.ROLE === 'replica' && config.DATA_DIR === undefined) problems.push('DATA_DIR: a replica needs a directory for its log');
+  if (config.ROLE === 'replica' && config.DATA_DIR === undefined)
+    problems.push('DATA_DIR: a replica needs a directory for its log');
   if (problems.length > 0) throw new ConfigError(problems.join('\n'));
   return config;
 }

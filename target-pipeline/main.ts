@@ -1,7 +1,7 @@
 #!/usr/bin/env node
 /**
- * Starts one node of the pipeline. Environment variables configure it (see `config.ts`). On SIGTERM or SIGINT it finishes its work and
- * stops.
+ * Starts one node of the pipeline. Environment variables configure it (see `config.ts`). On SIGTERM or SIGINT it
+ * finishes its work and stops.
  *
  *     NODE_NAME=replica-1 ROLE=replica PORT=7001 DATA_DIR=/tmp/replica-1 node dist/target-pipeline/main.js
  */
@@ -18,7 +18,9 @@ function componentsFor(config: NodeConfig) {
   if (config.BUG === undefined) return components;
   const bug = bugs.find((candidate) => candidate.name === config.BUG);
   if (bug === undefined)
-    throw new ConfigError(`BUG: there is no seeded bug ${config.BUG}; there are ${bugs.map((known) => known.name).join(', ')}`);
+    throw new ConfigError(
+      `BUG: there is no seeded bug ${config.BUG}; there are ${bugs.map((known) => known.name).join(', ')}`,
+    );
   return bug.apply(components, config.NODE_NAME);
 }
 
@@ -52,7 +54,9 @@ async function main(): Promise<void> {
  */
 function exitCodeFor(error: unknown): number {
   if (error instanceof CorruptLogError) return 65;
-  return error instanceof ConfigError || error instanceof QuorumError || (error instanceof Error && 'code' in error) ? 64 : 70;
+  return error instanceof ConfigError || error instanceof QuorumError || (error instanceof Error && 'code' in error)
+    ? 64
+    : 70;
 }
 
 main().catch((error: unknown) => {

@@ -25,16 +25,23 @@ export async function startNode(
   const role = await createRole(runtime, config, components);
   const common = createRouter([...commonRoutes(runtime, role.notReady), ...extraRoutes]);
   const extraPaths = new Set(extraRoutes.map(({ path }) => path));
-  const seconds = runtime.metrics.histogram('http_server_seconds', 'Time to respond to a request.', ['method', 'status']);
+  const seconds = runtime.metrics.histogram('http_server_seconds', 'Time to respond to a request.', [
+    'method',
+    'status',
+  ]);
   const listener = await runtime.transport.listen({
     host: config.HOST,
     port: config.PORT,
     maxBodyBytes: role.maxBodyBytes,
     async handler(request) {
       const startedAtMs = runtime.clock.monotonicMs();
-      const isCommon = request.path === '/metrics' || request.path.startsWith('/health/') || extraPaths.has(request.path);
+      const isCommon =
+        request.path === '/metrics' || request.path.startsWith('/health/') || extraPaths.has(request.path);
       const response = await (isCommon ? common(request) : role.handler(request));
-      seconds.observe((runtime.clock.monotonicMs() - startedAtMs) / 1000, { method: request.method, status: String(response.status) });
+      seconds.observe((runtime.clock.monotonicMs() - startedAtMs) / 1000, {
+        method: request.method,
+        status: String(response.status),
+      });
       return response;
     },
   });
@@ -67,7 +74,11 @@ function commonRoutes(runtime: Runtime, notReady: Role['notReady']): readonly Ro
     {
       method: 'GET',
       path: '/metrics',
-      handle: async () => ({ status: 200, headers: { 'content-type': runtime.metrics.contentType }, body: await runtime.metrics.expose() }),
+      handle: async () => ({
+        status: 200,
+        headers: { 'content-type': runtime.metrics.contentType },
+        body: await runtime.metrics.expose(),
+      }),
     },
   ];
 }

@@ -1,4 +1,7 @@
-/** Wall clocks that are ahead for a while. The stamps that they made stay in orders and in the event log, and must do no harm later. */
+/**
+ * Wall clocks that are ahead for a while. The stamps that they made stay in orders and in the event log, and must do no
+ * harm later.
+ */
 import { describe, expect, it } from 'vitest';
 import { settleAndAudit } from './test-support/audit.ts';
 import { basket, cancelFor, placeFor } from './test-support/customer.ts';
@@ -31,8 +34,8 @@ describe('a wall clock that is ten minutes ahead for a while', () => {
     await pipeline.untilLed();
     await placeTwoOrders(pipeline, 'before');
     const wrongNodes = await chooseNodes(pipeline);
-    // `early` is placed while all clocks are right, and cancelled while some are wrong. `late` is placed while some clocks are wrong, and
-    // cancelled after they have been corrected.
+    // `early` is placed while all clocks are right, and cancelled while some are wrong. `late` is placed while some
+    // clocks are wrong, and cancelled after they have been corrected.
     const early = await world.until(placeFor(pipeline, 'early', basket));
     for (const node of wrongNodes) world.node(node).stepWallClock(aheadMs);
     await placeTwoOrders(pipeline, 'meanwhile');
@@ -46,6 +49,9 @@ describe('a wall clock that is ten minutes ahead for a while', () => {
     await placeTwoOrders(pipeline, 'under-the-next-leader');
     const audit = await settleAndAudit(pipeline, 10_000);
     expect(audit.violations).toEqual([]);
-    expect(audit.orders.map(({ status }) => status).sort()).toEqual([...Array(6).fill('CANCELLED'), ...Array(4).fill('CONFIRMED')]);
+    expect(audit.orders.map(({ status }) => status).sort()).toEqual([
+      ...Array(6).fill('CANCELLED'),
+      ...Array(4).fill('CONFIRMED'),
+    ]);
   });
 });

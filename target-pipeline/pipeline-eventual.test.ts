@@ -25,7 +25,12 @@ describe('eventually consistent stock', () => {
     await pipeline.world.until(cancelFor(pipeline, String(placed[1]?.body['orderId'])), 30_000);
     const audit = await settleAndAudit(pipeline);
     expect(audit.violations).toEqual([]);
-    expect(audit.orders.map(({ status }) => status).sort()).toEqual(['CANCELLED', 'CONFIRMED', 'CONFIRMED', 'CONFIRMED']);
+    expect(audit.orders.map(({ status }) => status).sort()).toEqual([
+      'CANCELLED',
+      'CONFIRMED',
+      'CONFIRMED',
+      'CONFIRMED',
+    ]);
     expect(audit.stock.find(({ sku }) => sku === 'apple')).toMatchObject({ initial: 100, available: 94, sold: 6 });
   });
 

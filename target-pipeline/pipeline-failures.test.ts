@@ -11,7 +11,10 @@ import { basket, cancelFor, isEffect, place, placeFor } from './test-support/cus
 import { type ApiResponse, namesOf, startPipeline } from './test-support/pipeline.ts';
 
 describe('a leader that crashes', () => {
-  /** Places an order (and cancels it, when told to), and crashes the leader right after its `nth` call since; was there an nth? */
+  /**
+   * Places an order (and cancels it, when told to), and crashes the leader right after its `nth` call since; was there
+   * an nth?
+   */
   async function crashAfterCall(nth: number, cancels: boolean): Promise<boolean> {
     const pipeline = await startPipeline({ seed: nth });
     const { world } = pipeline;
@@ -48,11 +51,14 @@ describe('a leader that crashes', () => {
   it.each([
     ['confirms', false],
     ['cancels', true],
-  ] as const)('after any of its calls leaves a successor that %s the order, doing nothing twice', async (_what, cancels) => {
-    let nth = 1;
-    while (await crashAfterCall(nth, cancels)) nth += 1;
-    expect(nth - 1).toBeGreaterThanOrEqual(cancels ? 39 : 30);
-  });
+  ] as const)(
+    'after any of its calls leaves a successor that %s the order, doing nothing twice',
+    async (_what, cancels) => {
+      let nth = 1;
+      while (await crashAfterCall(nth, cancels)) nth += 1;
+      expect(nth - 1).toBeGreaterThanOrEqual(cancels ? 39 : 30);
+    },
+  );
 
   it('leaves a backlog that its successor goes on with a few at a time, and finishes', async () => {
     const pipeline = await startPipeline({ seed: 14 });
@@ -60,14 +66,20 @@ describe('a leader that crashes', () => {
     const leader = await pipeline.untilLed();
     world.network.planCall = (call) => (isEffect(call) ? { fate: 'request-dropped' } : {});
     await world.until(
-      Promise.all(Array.from({ length: 40 }, (_, n) => place(pipeline, leader, `k${n}`, { ...basket, amountCents: n + 1 }, false))),
+      Promise.all(
+        Array.from({ length: 40 }, (_, n) =>
+          place(pipeline, leader, `k${n}`, { ...basket, amountCents: n + 1 }, false),
+        ),
+      ),
     );
     pipeline.crash(leader);
     const callMs = 100;
     world.network.planCall = (call) => (isEffect(call) ? { requestMs: callMs / 2, responseMs: callMs / 2 } : {});
     const successor = await pipeline.untilLed();
     await world.advance(3_000);
-    const sentAtMs = world.network.calls.filter((call) => call.from === successor && isEffect(call)).map(({ atMs }) => atMs);
+    const sentAtMs = world.network.calls
+      .filter((call) => call.from === successor && isEffect(call))
+      .map(({ atMs }) => atMs);
     const atOnce = sentAtMs.map((atMs) => sentAtMs.filter((other) => other >= atMs && other < atMs + callMs).length);
     expect(Math.max(...atOnce)).toBe(16);
     await pipeline.start(leader);
@@ -84,11 +96,16 @@ describe('a leader that crashes', () => {
     const { world } = pipeline;
     const leader = await pipeline.untilLed();
     const ids = await Promise.all(
-      Array.from({ length: 20 }, async (_, n) => String((await world.until(place(pipeline, leader, `k${n}`))).body['orderId'])),
+      Array.from({ length: 20 }, async (_, n) =>
+        String((await world.until(place(pipeline, leader, `k${n}`))).body['orderId']),
+      ),
     );
-    const noRelease = (call: { readonly path: string }): CallPlan => (call.path.endsWith('/release') ? { fate: 'request-dropped' } : {});
+    const noRelease = (call: { readonly path: string }): CallPlan =>
+      call.path.endsWith('/release') ? { fate: 'request-dropped' } : {};
     world.network.planCall = noRelease;
-    const cancels = ids.map((id) => pipeline.call(leader, 'POST', `/orders/${id}/cancel`, { key: `c-${id}`, deadlineMs: 1_000 }));
+    const cancels = ids.map((id) =>
+      pipeline.call(leader, 'POST', `/orders/${id}/cancel`, { key: `c-${id}`, deadlineMs: 1_000 }),
+    );
     await world.until(Promise.allSettled(cancels));
     world.network.planCall = (call) => (isEffect(call) ? { fate: 'request-dropped' } : {});
     const placed = await world.until(place(pipeline, leader, 'other', basket, false));
@@ -98,7 +115,10 @@ describe('a leader that crashes', () => {
     await world.advance(20_000);
     const status = async (id: string): Promise<unknown> =>
       (await world.until(pipeline.call(successor, 'GET', `/orders/${id}`))).body['status'];
-    expect([await status(String(placed.body['orderId'])), await status(ids[0] as string)]).toEqual(['CONFIRMED', 'CANCELLING']);
+    expect([await status(String(placed.body['orderId'])), await status(ids[0] as string)]).toEqual([
+      'CONFIRMED',
+      'CANCELLING',
+    ]);
     world.network.planCall = () => ({});
     await pipeline.start(leader);
     const audit = await settleAndAudit(pipeline);
@@ -134,7 +154,9 @@ describe('a leader that was stopped', () => {
     await world.until(placed);
     const audit = await settleAndAudit(pipeline);
     expect([audit.violations, audit.orders[0]?.status]).toEqual([[], 'CONFIRMED']);
-    expect(world.network.calls.filter((call) => call.from === leader && isEffect(call) && call.atMs >= wokenAtMs)).toEqual([]);
+    expect(
+      world.network.calls.filter((call) => call.from === leader && isEffect(call) && call.atMs >= wokenAtMs),
+    ).toEqual([]);
   });
 });
 
@@ -147,7 +169,9 @@ describe('effects', () => {
       const random = seededRandom(seed, 'losses');
       const fates = ['response-dropped', 'response-broken', 'duplicated', 'request-broken'] as const;
       world.network.planCall = (call): CallPlan =>
-        isEffect(call) && random.uniform() < 0.35 ? { fate: fates[Math.floor(random.uniform() * fates.length)] ?? 'duplicated' } : {};
+        isEffect(call) && random.uniform() < 0.35
+          ? { fate: fates[Math.floor(random.uniform() * fates.length)] ?? 'duplicated' }
+          : {};
       const customers = [0, 1, 2, 3].map(async (n) => {
         const placed = await placeFor(pipeline, `k${n}`, { ...basket, amountCents: n === 3 ? 100_001 : 500 });
         if (n === 1) await cancelFor(pipeline, String(placed.body['orderId']));
@@ -155,7 +179,12 @@ describe('effects', () => {
       await world.until(Promise.all(customers), 120_000);
       const audit = await settleAndAudit(pipeline);
       expect(audit.violations, `seed ${seed}`).toEqual([]);
-      expect(audit.orders.map(({ status }) => status).sort()).toEqual(['CANCELLED', 'CONFIRMED', 'CONFIRMED', 'REJECTED']);
+      expect(audit.orders.map(({ status }) => status).sort()).toEqual([
+        'CANCELLED',
+        'CONFIRMED',
+        'CONFIRMED',
+        'REJECTED',
+      ]);
     }
   });
 
@@ -234,7 +263,9 @@ describe('effects', () => {
       return String(body['hlc']);
     };
     expect(await capture('o1', 'ffffffff0000.0000.test')).toBe('ffffffff0000.0001.payment-1');
-    expect(parseStamp(await capture('o2', cause)).wallMs).toBeLessThanOrEqual(pipeline.world.node('payment-1').runtime.clock.wallMs());
+    expect(parseStamp(await capture('o2', cause)).wallMs).toBeLessThanOrEqual(
+      pipeline.world.node('payment-1').runtime.clock.wallMs(),
+    );
     expect(await pipeline.world.node('payment-1').runtime.metrics.expose()).toMatch(/^clock_far_ahead_total 1$/m);
     expect(pipeline.world.logs.filter(({ event }) => event === 'clock.far-ahead')).toHaveLength(1);
   });
@@ -285,11 +316,16 @@ describe('the consumer', () => {
   });
 
   it('catches up over many segments, and says how far it is behind until it has', async () => {
-    // Replicas compact their logs early: the disk copies a file with each append, and most of the time went into large ones.
-    const pipeline = await startPipeline({ seed: 31, environment: { CATALOGUE: 'apple=1000', COMPACT_BYTES: '65536' } });
+    // Replicas compact their logs early: the disk copies a file with each append, and most of the time went into large
+    // ones.
+    const pipeline = await startPipeline({
+      seed: 31,
+      environment: { CATALOGUE: 'apple=1000', COMPACT_BYTES: '65536' },
+    });
     const { world } = pipeline;
     const leader = await pipeline.untilLed();
-    world.network.planCall = ({ from, path }) => (from.startsWith('inventory') && path.includes('offset') ? { fate: 'refused' } : {});
+    world.network.planCall = ({ from, path }) =>
+      from.startsWith('inventory') && path.includes('offset') ? { fate: 'refused' } : {};
     const body = { ...basket, items: [{ sku: 'apple', quantity: 1 }] };
     for (let n = 0; n < 150; n += 10)
       await world.until(Promise.all(Array.from({ length: 10 }, (_, m) => place(pipeline, leader, `k${n + m}`, body))));

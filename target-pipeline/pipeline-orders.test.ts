@@ -10,7 +10,11 @@ describe('an order', () => {
     await pipeline.untilLed();
     await pipeline.world.advance(1_000);
     const { status, body, headers } = await pipeline.world.until(place(pipeline, node, 'k1'));
-    expect([status, body['status'], headers['location']]).toEqual([201, 'CONFIRMED', `/orders/${String(body['orderId'])}`]);
+    expect([status, body['status'], headers['location']]).toEqual([
+      201,
+      'CONFIRMED',
+      `/orders/${String(body['orderId'])}`,
+    ]);
     const audit = await settleAndAudit(pipeline);
     expect(audit.violations).toEqual([]);
     expect(audit.payments[0]?.records).toMatchObject([
@@ -36,11 +40,16 @@ describe('an order', () => {
     const leader = await pipeline.untilLed();
     world.network.planCall = (call) => (isEffect(call) ? { fate: 'request-dropped' } : {});
     const answers: ApiResponse[] = [];
-    for (const key of ['k1', 'k2', 'k3', 'k4']) answers.push(await world.until(place(pipeline, leader, key, basket, false)));
+    for (const key of ['k1', 'k2', 'k3', 'k4'])
+      answers.push(await world.until(place(pipeline, leader, key, basket, false)));
     expect(answers.map(({ status }) => status)).toEqual([201, 201, 201, 503]);
     expect([answers[3]?.body['title'], answers[3]?.headers['retry-after']]).toEqual(['overloaded', '1']);
     world.network.planCall = () => ({});
-    expect((await settleAndAudit(pipeline)).orders.map(({ status }) => status)).toEqual(['CONFIRMED', 'CONFIRMED', 'CONFIRMED']);
+    expect((await settleAndAudit(pipeline)).orders.map(({ status }) => status)).toEqual([
+      'CONFIRMED',
+      'CONFIRMED',
+      'CONFIRMED',
+    ]);
     expect((await world.until(place(pipeline, leader, 'k4'))).body['status']).toBe('CONFIRMED');
   });
 
@@ -79,7 +88,9 @@ describe('an order', () => {
     const pipeline = await startPipeline({ seed: 5 });
     const leader = await pipeline.untilLed();
     const body = { ...basket, items: [{ sku: 'scarce', quantity: 1 }] };
-    const answers = await pipeline.world.until(Promise.all(Array.from({ length: 8 }, (_, n) => place(pipeline, leader, `k${n}`, body))));
+    const answers = await pipeline.world.until(
+      Promise.all(Array.from({ length: 8 }, (_, n) => place(pipeline, leader, `k${n}`, body))),
+    );
     expect(answers.map((answer) => answer.body['status']).sort()).toEqual(['CONFIRMED', ...Array(7).fill('REJECTED')]);
     expect((await settleAndAudit(pipeline)).violations).toEqual([]);
   });
@@ -161,10 +172,14 @@ describe('an invalid request', () => {
   it('writes nothing to the replicas when it cancels an order that was never placed', async () => {
     const pipeline = await startPipeline({ seed: 11 });
     const leader = await pipeline.untilLed();
-    const cancelled = await pipeline.world.until(pipeline.call(leader, 'POST', '/orders/0123456789abcdef0123/cancel', { key: 'c' }));
+    const cancelled = await pipeline.world.until(
+      pipeline.call(leader, 'POST', '/orders/0123456789abcdef0123/cancel', { key: 'c' }),
+    );
     expect(cancelled.status).toBe(404);
     expect(
-      pipeline.world.network.calls.filter(({ method, path }) => method === 'POST' && path.includes('0123456789abcdef0123')),
+      pipeline.world.network.calls.filter(
+        ({ method, path }) => method === 'POST' && path.includes('0123456789abcdef0123'),
+      ),
     ).toHaveLength(1);
   });
 

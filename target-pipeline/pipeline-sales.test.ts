@@ -51,7 +51,10 @@ describe('a sale', () => {
   );
 
   it('is recorded by the consumer if the other node reaches no replica, and by the other node again later', async () => {
-    const pipeline = await startPipeline({ seed: 1, environment: { CATALOGUE: 'sku-1..2=100', REPLICA_TIMEOUT_MS: '2000' } });
+    const pipeline = await startPipeline({
+      seed: 1,
+      environment: { CATALOGUE: 'sku-1..2=100', REPLICA_TIMEOUT_MS: '2000' },
+    });
     const { world } = pipeline;
     let other: string | undefined;
     world.network.planCall = (call) => {

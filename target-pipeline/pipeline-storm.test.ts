@@ -8,7 +8,10 @@ import { settleAndAudit } from './test-support/audit.ts';
 import { basket, cancelFor, isEffect, place, placeFor } from './test-support/customer.ts';
 import { namesOf, startPipeline } from './test-support/pipeline.ts';
 
-/** Customers place and cancel orders during random faults. Returns the violations in the ledger after all faults have ended. */
+/**
+ * Customers place and cancel orders during random faults. Returns the violations in the ledger after all faults have
+ * ended.
+ */
 async function storm(seed: number): Promise<{ violations: readonly string[]; statuses: readonly string[] }> {
   const pipeline = await startPipeline({
     seed,
@@ -34,14 +37,27 @@ async function storm(seed: number): Promise<{ violations: readonly string[]; sta
     // Some requests arrive only after their caller has stopped waiting.
     return isEffect(call) && random.uniform() < 0.3
       ? { requestMs: 2_500 }
-      : { ...delays, fate: pick(['request-dropped', 'response-dropped', 'request-broken', 'response-broken', 'duplicated'] as const) };
+      : {
+          ...delays,
+          fate: pick([
+            'request-dropped',
+            'response-dropped',
+            'request-broken',
+            'response-broken',
+            'duplicated',
+          ] as const),
+        };
   };
   const acknowledged: { readonly orderId: string; readonly cancelled: boolean }[] = [];
   const customer = async (n: number): Promise<void> => {
     const { timers } = world.node('customer').runtime;
     for (let order = 0; order < 4; order += 1) {
       await timers.sleep(random.uniform() * 1_500);
-      const body = { ...basket, items: pick([basket.items, [{ sku: 'pear', quantity: 3 }]]), amountCents: pick([500, 900, 100_001]) };
+      const body = {
+        ...basket,
+        items: pick([basket.items, [{ sku: 'pear', quantity: 3 }]]),
+        amountCents: pick([500, 900, 100_001]),
+      };
       const placed = await placeFor(pipeline, `k${n}.${order}`, body);
       const orderId = String(placed.body['orderId']);
       const cancels = random.uniform() < 0.4;
@@ -70,7 +86,9 @@ async function storm(seed: number): Promise<{ violations: readonly string[]; sta
   const brokenPromises = acknowledged.flatMap(({ orderId, cancelled }) => {
     const status = statusOf.get(orderId);
     if (status === undefined) return [`order ${orderId} was acknowledged, but is lost`];
-    return cancelled && status !== 'CANCELLED' ? [`the cancellation of order ${orderId} was acknowledged, but the order is ${status}`] : [];
+    return cancelled && status !== 'CANCELLED'
+      ? [`the cancellation of order ${orderId} was acknowledged, but the order is ${status}`]
+      : [];
   });
   return { violations: [...audit.violations, ...brokenPromises], statuses: audit.orders.map(({ status }) => status) };
 }
@@ -92,7 +110,9 @@ describe('the ledger after a storm of faults', () => {
     const pipeline = await startPipeline({ seed: 5, bug: 'check-then-reserve' });
     const leader = await pipeline.untilLed();
     const body = { ...basket, items: [{ sku: 'scarce', quantity: 1 }] };
-    await pipeline.world.until(Promise.all(Array.from({ length: 8 }, (_, n) => place(pipeline, leader, `k${n}`, body))));
+    await pipeline.world.until(
+      Promise.all(Array.from({ length: 8 }, (_, n) => place(pipeline, leader, `k${n}`, body))),
+    );
     expect((await settleAndAudit(pipeline, 2_000)).violations.join('\n')).toContain('scarce is oversold');
   });
 });

@@ -20,5 +20,9 @@ describe.runIf(hasOwnNetworksAnd('faketime', 'etcd') && findPostgresql() !== und
       expectVerdicts(directory.path, skew('postgresql-pair/target', 'targets=service:offsetMs=-20000'), allValid));
 
   it('proves nothing for a program in Go, which does not see it', () =>
-    expectVerdicts(directory.path, skew('etcd/target', 'targets=one'), { verdict: 'unknown', linearizable: 'valid', efficacy: 'unknown' }));
+    expectVerdicts(directory.path, skew('etcd/target', 'targets=one'), {
+      verdict: 'unknown',
+      linearizable: 'valid',
+      efficacy: 'unknown',
+    }));
 });

@@ -1,4 +1,7 @@
-/** The harness tests containers that run already. However the run ends, it must leave them in the state in which it found them. */
+/**
+ * The harness tests containers that run already. However the run ends, it must leave them in the state in which it
+ * found them.
+ */
 
 import { spawnSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
@@ -26,12 +29,19 @@ describe.runIf(hasEngine())('a pipeline that runs in containers without the harn
   /** Containers that are not nodes: `metrics` belongs to the same compose project, `stranger` to none. */
   const strangers = ['metrics', 'stranger'];
   const inspectStrangers = () =>
-    strangers.map((name) => docker('inspect', '--format', '{{.Id}} {{.State.Status}} {{.State.StartedAt}}', pipeline.containerOf(name)));
+    strangers.map((name) =>
+      docker('inspect', '--format', '{{.Id}} {{.State.Status}} {{.State.StartedAt}}', pipeline.containerOf(name)),
+    );
   let strangersBefore: readonly string[];
 
   beforeAll(async () => {
     pipeline = await startPipeline();
-    const inProject = ['--label', `com.docker.compose.project=${pipeline.project}`, '--label', 'com.docker.compose.service=metrics'];
+    const inProject = [
+      '--label',
+      `com.docker.compose.project=${pipeline.project}`,
+      '--label',
+      'com.docker.compose.service=metrics',
+    ];
     for (const name of strangers) {
       const labels = name === 'metrics' ? inProject : ['--label', 'com.docker.compose.service=order-1'];
       docker('run', '--detach', '--name', pipeline.containerOf(name), ...labels, pipeline.image, 'sleep', '3600');
@@ -82,13 +92,19 @@ describe.runIf(hasEngine())('a pipeline that runs in containers without the harn
   });
 
   it('is judged only by what this run wrote, although an earlier run with the same seed left data in it', async () => {
-    const run = await runHarness(directory.path, attached('--workload registers --nemesis none --time 5 --seed 62 --json'));
+    const run = await runHarness(
+      directory.path,
+      attached('--workload registers --nemesis none --time 5 --seed 62 --json'),
+    );
     expect(run.report()).toMatchObject({ verdict: 'valid' });
   });
 
   if (deep)
     it('has no paused node left after a run is interrupted during a pause', async () => {
-      const harness = startHarness(directory.path, attached('--nemesis pause:durationMs=30000 --time 60 --seed 64 --json'));
+      const harness = startHarness(
+        directory.path,
+        attached('--nemesis pause:durationMs=30000 --time 60 --seed 64 --json'),
+      );
       await harness.seen(/pause-1: .* paused/);
       harness.child.kill('SIGINT');
       expect((await harness.finished).code).toBe(130);
@@ -103,7 +119,8 @@ describe.runIf(hasEngine())('a pipeline that runs in containers without the harn
       'partition:targets=inventory-1:durationMs=60000',
     ];
     const harness = startHarness(directory.path, attached(`--nemesis ${faults.join(',')} --time 120 --seed 65`));
-    for (const struck of [/pause-1: .* paused/, /kill-1: .* killed/, /partition-1: .* by packet filters/]) await harness.seen(struck);
+    for (const struck of [/pause-1: .* paused/, /kill-1: .* killed/, /partition-1: .* by packet filters/])
+      await harness.seen(struck);
     return harness;
   };
 
@@ -111,7 +128,10 @@ describe.runIf(hasEngine())('a pipeline that runs in containers without the harn
     const harness = await startWithThreeFaults();
     harness.child.kill('SIGKILL');
     await harness.finished;
-    await untilTrue('every container is as it was', async () => JSON.stringify(pipeline.look()) === JSON.stringify(before));
+    await untilTrue(
+      'every container is as it was',
+      async () => JSON.stringify(pipeline.look()) === JSON.stringify(before),
+    );
     expectUnchanged();
   });
 
@@ -122,7 +142,11 @@ describe.runIf(hasEngine())('a pipeline that runs in containers without the harn
       const recovered = await runHarness(directory.path, 'recover');
       expect(recovered.code).toBe(0);
       expect(recovered.stdout.split('\n').map((line) => line.replace(/^.*: /, ''))).toEqual(
-        expect.arrayContaining(['resumed order-2', 'started payment-1 again', 'removed the packet filters in inventory-1']),
+        expect.arrayContaining([
+          'resumed order-2',
+          'started payment-1 again',
+          'removed the packet filters in inventory-1',
+        ]),
       );
       expectUnchanged();
       expect((await runHarness(directory.path, 'recover')).stdout).toBe('nothing to recover\n');
@@ -162,7 +186,10 @@ describe.runIf(hasEngine())('a pipeline that runs in containers without the harn
     });
 });
 
-/** Two nodes that also listen on a port which isn't published, and reach each other on two networks, one of them with IPv6. */
+/**
+ * Two nodes that also listen on a port which isn't published, and reach each other on two networks, one of them with
+ * IPv6.
+ */
 describe.runIf(hasEngine())('containers that are cut off from each other', () => {
   const runDirectory = temporaryDirectory();
   const listen = `
@@ -239,7 +266,17 @@ describe.runIf(hasEngine())('containers that are cut off from each other', () =>
       const old = addressesOf('a');
       await driver.kill('a');
       // This container gets the addresses that are free now.
-      docker('run', '--detach', '--name', running.containerOf('filler'), '--network', running.project, 'seamproof-base', 'sleep', '600');
+      docker(
+        'run',
+        '--detach',
+        '--name',
+        running.containerOf('filler'),
+        '--network',
+        running.project,
+        'seamproof-base',
+        'sleep',
+        '600',
+      );
       docker('network', 'connect', `${running.project}-6`, running.containerOf('filler'));
       await driver.restart('a');
       expect(addressesOf('a').filter((address) => old.includes(address))).toEqual([]);
@@ -256,7 +293,8 @@ describe.runIf(hasEngine())('containers that are cut off from each other', () =>
       { from: 'a', to: 'b', half: 'request' },
       { from: 'b', to: 'a', half: 'response' },
     ]);
-    for (const node of ['a', 'b']) docker('exec', '--user', 'root', running.containerOf(node), 'ip', 'neigh', 'flush', 'all');
+    for (const node of ['a', 'b'])
+      docker('exec', '--user', 'root', running.containerOf(node), 'ip', 'neigh', 'flush', 'all');
     const send = (from: string, address: string): void =>
       void docker('exec', running.containerOf(from), 'bash', '-c', `echo "to ${address}" > /dev/udp/${address}/9000`);
     const printedBy = (node: string): string => docker('logs', running.containerOf(node));

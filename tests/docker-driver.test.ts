@@ -64,7 +64,9 @@ describe.runIf(hasEngine())('a container that calls the harness', () => {
     server.closeAllConnections();
     expect(await driver.dispose()).toEqual([]);
     expect(labelledThings()).toEqual([]);
-    expect(readFileSync(path.join(directory, 'logs/caller.log'), 'utf8')).toMatch(/answered\n(.*\n)*another version\nanswered/);
+    expect(readFileSync(path.join(directory, 'logs/caller.log'), 'utf8')).toMatch(
+      /answered\n(.*\n)*another version\nanswered/,
+    );
     rmSync(directory, { recursive: true });
   });
 
@@ -145,7 +147,18 @@ describe.runIf(hasEngine())('a container that calls the harness', () => {
 describe.runIf(hasEngine())('a container without a shell', () => {
   it('can have no faults that need one, and the message says so', async () => {
     const script = 'rm /bin/sh; exec sleep 60';
-    const id = docker('run', '--detach', '--rm', '--user', 'root', '--entrypoint', 'sh', 'seamproof-base', '-c', script);
+    const id = docker(
+      'run',
+      '--detach',
+      '--rm',
+      '--user',
+      'root',
+      '--entrypoint',
+      'sh',
+      'seamproof-base',
+      '-c',
+      script,
+    );
     onTestFinished(() => void docker('rm', '--force', id));
     const { docker: client, address } = await connectEngine();
     const nodes = new NodeContainers({ graceMs: 0, address: () => address, collectLog: async () => undefined });

@@ -24,7 +24,10 @@ describe.runIf(hasEngine())("somebody's own store", () => {
 
   it('is deployed in containers from an image that has what it needs, with a proxy on every edge', async () => {
     const target = file('test-support/store-target.ts');
-    const run = await runHarness(directory.path, `test --driver docker --docker-base ${image} --target ${target} --time 3 ${load}`);
+    const run = await runHarness(
+      directory.path,
+      `test --driver docker --docker-base ${image} --target ${target} --time 3 ${load}`,
+    );
     const { verdict, summary, runDirectory } = run.report();
     expect([run.code, verdict, summary], run.stderr).toEqual([0, 'valid', expect.stringContaining('linearizable')]);
     expect(new Set(readTrafficOf(runDirectory).map(({ edge }) => edge))).toContain('store-2->store-1');
@@ -61,9 +64,9 @@ describe.runIf(hasEngine())("somebody's own store", () => {
       expect(look()).toEqual(before);
       for (const node of ['store-1', 'store-2', 'store-3']) {
         const process = docker('inspect', '--format', '{{.State.Pid}}', containerOf(node));
-        expect(execFileSync('nsenter', ['--target', process, '--net', 'nft', 'list', 'tables'], { encoding: 'utf8' })).not.toContain(
-          'seamproof',
-        );
+        expect(
+          execFileSync('nsenter', ['--target', process, '--net', 'nft', 'list', 'tables'], { encoding: 'utf8' }),
+        ).not.toContain('seamproof');
       }
     },
   );

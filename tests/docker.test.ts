@@ -1,4 +1,7 @@
-/** Runs the nodes in containers. A stale write must be refused there too, and however a run ends, none of its containers may stay. */
+/**
+ * Runs the nodes in containers. A stale write must be refused there too, and however a run ends, none of its containers
+ * may stay.
+ */
 import { execFileSync } from 'node:child_process';
 import { existsSync, readFileSync } from 'node:fs';
 import path from 'node:path';
@@ -19,7 +22,9 @@ afterAll(() => directory.remove());
 
 describe('without an engine', () => {
   it('nothing is started, the exit code is 4, and the message says what to do', async () => {
-    const run = await runHarness(directory.path, 'test --driver docker --nemesis none --time 5', { DOCKER_HOST: 'unix:///nowhere.sock' });
+    const run = await runHarness(directory.path, 'test --driver docker --nemesis none --time 5', {
+      DOCKER_HOST: 'unix:///nowhere.sock',
+    });
     expect(run.code).toBe(4);
     expect(run.stderr).toContain('nobody answers at unix:///nowhere.sock');
     expect(run.stderr).toContain('start Docker');
@@ -28,13 +33,19 @@ describe('without an engine', () => {
 });
 
 describe.runIf(hasEngine())('with an engine', () => {
-  /** A container and a network of another program. Their name looks like one of the harness, which must not remove them. */
+  /**
+   * A container and a network of another program. Their name looks like one of the harness, which must not remove them.
+   */
   const stranger = 'seamproof-01234567-order-1';
 
   describe('pause-leader against the reference pipeline', () => {
     let run: FinishedRun;
     beforeAll(async () => {
-      run = await runExpecting('valid', directory.path, 'test --driver docker --nemesis pause-leader --time 20 --seed 51 --json');
+      run = await runExpecting(
+        'valid',
+        directory.path,
+        'test --driver docker --nemesis pause-leader --time 20 --seed 51 --json',
+      );
     }, 200_000);
 
     it('is valid, with the fence exercised', () => {
@@ -56,7 +67,9 @@ describe.runIf(hasEngine())('with an engine', () => {
 
     it('brings the logs and the data of every node out of its container', () => {
       const { runDirectory } = run.report();
-      expect(readFileSync(path.join(runDirectory, 'logs/order-2.log'), 'utf8')).toMatch(/"node.started".*\n(.*\n)*.*"node.stopped"/);
+      expect(readFileSync(path.join(runDirectory, 'logs/order-2.log'), 'utf8')).toMatch(
+        /"node.started".*\n(.*\n)*.*"node.stopped"/,
+      );
       const archive = execFileSync('tar', ['-tf', path.join(runDirectory, 'data/replica-1.tar')], { encoding: 'utf8' });
       expect(archive).toMatch(/wal/);
     });
@@ -95,7 +108,19 @@ describe.runIf(hasEngine())('with an engine', () => {
       // Ten nodes with a volume each, and the network.
       expect(labelledThings()).toHaveLength(21);
       const [image = ''] = docker('images', '--quiet', '--filter', 'label=seamproof.image=node').split('\n');
-      docker('run', '--detach', '--name', stranger, '--label', 'seamproof=no', '--label', 'seamproof.run=', image, 'sleep', '600');
+      docker(
+        'run',
+        '--detach',
+        '--name',
+        stranger,
+        '--label',
+        'seamproof=no',
+        '--label',
+        'seamproof.run=',
+        image,
+        'sleep',
+        '600',
+      );
       docker('network', 'create', '--label', 'seamproof.run', stranger);
       onTestFinished(() => {
         docker('rm', '--force', stranger);
@@ -113,7 +138,10 @@ describe.runIf(hasEngine())('with an engine', () => {
 
   describe('a node that needs more memory than it may use', () => {
     it('ends the run before the load, with exit code 4 and a message that names the limit', async () => {
-      const run = await runHarness(directory.path, 'test --driver docker --nemesis none --time 5 --node-memory-mb 12 --name small');
+      const run = await runHarness(
+        directory.path,
+        'test --driver docker --nemesis none --time 5 --node-memory-mb 12 --name small',
+      );
       expect(run.code).toBe(4);
       expect(run.stderr).toContain('out of memory: its limit is 12 MB');
       expect(existsSync(path.join(directory.path, 'runs/latest/logs'))).toBe(true);

@@ -13,13 +13,21 @@ const etcd = `--target ${exampleTarget('etcd/target')} ${load} --time 12`;
 
 describe.runIf(hasOwnNetworksAnd('etcd'))('etcd is valid', () => {
   it('while one node is cut off, without networks of their own: each then has an address on the loopback interface', async () => {
-    const run = await expectVerdicts(directory.path, `${etcd} --nemesis partition:targets=one --network shared`, allValid);
-    expect(edgesOf(run)).toEqual(expect.arrayContaining(['client->etcd-1', expect.stringMatching(/^etcd-\d->etcd-\d$/)]));
+    const run = await expectVerdicts(
+      directory.path,
+      `${etcd} --nemesis partition:targets=one --network shared`,
+      allValid,
+    );
+    expect(edgesOf(run)).toEqual(
+      expect.arrayContaining(['client->etcd-1', expect.stringMatching(/^etcd-\d->etcd-\d$/)]),
+    );
   });
 
   it('while one node is removed and joins again with an empty disk, and what the nodes tell each other is on record', async () => {
     const run = await expectVerdicts(directory.path, `${etcd} --nemesis membership`, allValid);
-    expect(edgesOf(run)).toEqual(expect.arrayContaining(['client->etcd-1', expect.stringMatching(/^etcd-\d->etcd-\d$/)]));
+    expect(edgesOf(run)).toEqual(
+      expect.arrayContaining(['client->etcd-1', expect.stringMatching(/^etcd-\d->etcd-\d$/)]),
+    );
   });
 
   it('while packets between its nodes are lost', () =>
@@ -27,7 +35,11 @@ describe.runIf(hasOwnNetworksAnd('etcd'))('etcd is valid', () => {
 
   it('while its nodes are upgraded one after the other', async () => {
     const target = path.join(import.meta.dirname, 'test-support/upgraded-etcd.ts');
-    const run = await expectVerdicts(directory.path, `--target ${target} ${load} --time 30 --nemesis upgrade`, allValid);
+    const run = await expectVerdicts(
+      directory.path,
+      `--target ${target} ${load} --time 30 --nemesis upgrade`,
+      allValid,
+    );
     for (const node of ['etcd-1', 'etcd-2', 'etcd-3']) {
       const lines = readFileSync(path.join(run.report().runDirectory, 'logs', `${node}.log`), 'utf8').split('\n');
       const isJson = lines.filter((line) => line !== '').map((line) => line.startsWith('{'));

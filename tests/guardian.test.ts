@@ -3,7 +3,14 @@ import { readFileSync, realpathSync } from 'node:fs';
 import path from 'node:path';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { untilTrue } from './test-support/pipeline-nodes.ts';
-import { processesOf, type RunningHarness, runHarness, startHarness, temporaryDirectory, threeNodes } from './test-support/whole-run.ts';
+import {
+  processesOf,
+  type RunningHarness,
+  runHarness,
+  startHarness,
+  temporaryDirectory,
+  threeNodes,
+} from './test-support/whole-run.ts';
 
 const directory = temporaryDirectory();
 afterAll(() => directory.remove());

@@ -59,7 +59,10 @@ describe('a run whose harness is killed together with its guardian', () => {
     await killWithGuardian(directory.path, harness);
     expect(await processesOf(latest)).toHaveLength(3);
     expect(readHistoryOf(latest).length).toBeGreaterThan(10);
-    expect(await recover()).toMatchObject({ code: 0, stdout: expect.stringMatching(/ended .*store-1 \(process \d+\)/) });
+    expect(await recover()).toMatchObject({
+      code: 0,
+      stdout: expect.stringMatching(/ended .*store-1 \(process \d+\)/),
+    });
     expect(await processesOf(latest)).toEqual([]);
     expect(await recover()).toMatchObject({ code: 0, stdout: 'nothing to recover\n' });
   });

@@ -15,7 +15,10 @@ interface Line {
 
 it('has an unknown outcome where it throws, hangs, blocks its thread, fills the memory or ends the thread, and goes on', async () => {
   const target = path.join(import.meta.dirname, 'test-support/misbehaving-target.ts');
-  const run = await runHarness(directory.path, `test --target ${target} --workload acts --time 20 --seed 1 --target-option given=2 --json`);
+  const run = await runHarness(
+    directory.path,
+    `test --target ${target} --workload acts --time 20 --seed 1 --target-option given=2 --json`,
+  );
   const report = run.report();
   expect({ code: run.code, summary: report.summary }, run.stderr).toEqual({
     code: 0,

@@ -1,7 +1,8 @@
 /**
- * A program that uses every type of the package, imported as users import it: through the entries of package.json, whatever file is behind
- * them. It is compiled and never run. `npm run typecheck` fails when a type or a field was renamed or removed, when a value needs a field
- * that it didn't need before, and when a field that was always there may now be absent.
+ * A program that uses every type of the package, imported as users import it: through the entries of package.json,
+ * whatever file is behind them. It is compiled and never run. `npm run typecheck` fails when a type or a field was
+ * renamed or removed, when a value needs a field that it didn't need before, and when a field that was always there may
+ * now be absent.
  */
 import type {
   AbortedRead,
@@ -110,7 +111,8 @@ interface Fields<T> {
 /** Every member of a union, each once: for unions that programs are expected to handle completely. */
 type Every<Member extends PropertyKey> = Readonly<Record<Member, true>>;
 
-// --- seamproof/history ------------------------------------------------------------------------------------------------------------
+// --- seamproof/history
+// ------------------------------------------------------------------------------------------------------------
 
 export const verdict: Every<Verdict> = { valid: true, invalid: true, unknown: true };
 export const completion: Every<CompletionType> = { ok: true, fail: true, info: true };
@@ -163,10 +165,21 @@ export const reading: Fields<HistoryReading> = {
   required: { format: 'jsonl', operations: [operation.required], lines: [1], warnings: [''] },
   optional: {},
 };
-export const recorded: Fields<RecordedHistory> = { required: { operations: [operation.required] }, optional: { torn: '{' } };
-export const jsonLines: Fields<JsonLines<Operation>> = { required: { values: [operation.required] }, optional: { torn: '{' } };
+export const recorded: Fields<RecordedHistory> = {
+  required: { operations: [operation.required] },
+  optional: { torn: '{' },
+};
+export const jsonLines: Fields<JsonLines<Operation>> = {
+  required: { values: [operation.required] },
+  optional: { torn: '{' },
+};
 export const jsonLinesFile: Fields<JsonLinesFile> = {
-  required: { path: '', append: (_value: unknown) => undefined, flush: async () => undefined, close: async () => undefined },
+  required: {
+    path: '',
+    append: (_value: unknown) => undefined,
+    flush: async () => undefined,
+    close: async () => undefined,
+  },
   optional: {},
 };
 export const recorder: Fields<Recorder> = {
@@ -179,7 +192,10 @@ export const recorder: Fields<Recorder> = {
   },
   optional: {},
 };
-export const recorderOptions: Fields<RecorderOptions> = { required: { now: () => 0 }, optional: { path: 'history.jsonl' } };
+export const recorderOptions: Fields<RecorderOptions> = {
+  required: { now: () => 0 },
+  optional: { path: 'history.jsonl' },
+};
 export const traffic: Fields<TrafficRecord> = {
   required: {
     id: 0,
@@ -222,12 +238,18 @@ export const log: Fields<LogRecord> = {
   required: { node: 'order-1', event: 'fence.rejected', fields: { token: 1 }, line: '' },
   optional: { wallMs: 0 },
 };
-export const complaint: Fields<Complaint> = { required: { meaning: '', line: '', lineNumber: 1, before: [''], after: [''] }, optional: {} };
+export const complaint: Fields<Complaint> = {
+  required: { meaning: '', line: '', lineNumber: 1, before: [''], after: [''] },
+  optional: {},
+};
 export const output: Fields<NodeOutput> = {
   required: { node: 'order-1', lines: 1, counts: { panic: 1 }, complaints: [complaint.required] },
   optional: {},
 };
-export const fenceRefusal: Fields<FenceRefusal> = { required: { status: 412, logged: true }, optional: { problem: 'fenced' } };
+export const fenceRefusal: Fields<FenceRefusal> = {
+  required: { status: 412, logged: true },
+  optional: { problem: 'fenced' },
+};
 export const signal: Fields<SignalSample> = {
   required: { time: 0, node: 'order-1', name: 'leader_changes_total' },
   optional: { answeredAt: 0, labels: { role: 'order' }, value: 1 },
@@ -266,7 +288,11 @@ export const order: Fields<LedgerOrder> = {
   optional: {},
 };
 export const payment: Fields<LedgerPayment> = {
-  required: { orderId: 'o-1', records: [{ kind: 'capture', idempotencyKey: '', amountCents: 1, hlc: '1' }], voided: false },
+  required: {
+    orderId: 'o-1',
+    records: [{ kind: 'capture', idempotencyKey: '', amountCents: 1, hlc: '1' }],
+    voided: false,
+  },
   optional: {},
 };
 export const stock: Fields<LedgerStock> = {
@@ -357,7 +383,8 @@ export const runVerdict: Fields<RunVerdict> = {
   optional: { notExercised: { saga: checked.required } },
 };
 
-// --- seamproof/checkers -----------------------------------------------------------------------------------------------------------
+// --- seamproof/checkers
+// -----------------------------------------------------------------------------------------------------------
 
 export const limits: Fields<CheckLimits> = { required: { timeMs: 10_000, memoryBytes: 1e9 }, optional: {} };
 export const checker: Fields<Checker> = {
@@ -413,18 +440,36 @@ export const unknownReasons: readonly UnknownReason[] = [
   { kind: 'invalid-history', message: '', index: 0, position: 0 },
   { kind: 'time-limit', message: '' },
 ];
-export const namedCall: Fields<NamedCall> = { required: { invocation: 0, process: 0, description: '' }, optional: { completion: 1 } };
-export const partial: Fields<PartialLinearization> = { required: { calls: [namedCall.required], state: '' }, optional: {} };
+export const namedCall: Fields<NamedCall> = {
+  required: { invocation: 0, process: 0, description: '' },
+  optional: { completion: 1 },
+};
+export const partial: Fields<PartialLinearization> = {
+  required: { calls: [namedCall.required], state: '' },
+  optional: {},
+};
 export const minimal: Fields<MinimalSubHistory> = {
   required: { core: [namedCall.required], context: [namedCall.required], verified: true, before: [''] },
   optional: {},
 };
-export const abortedRead: Fields<AbortedRead> = { required: { read: namedCall.required, write: namedCall.required }, optional: {} };
+export const abortedRead: Fields<AbortedRead> = {
+  required: { read: namedCall.required, write: namedCall.required },
+  optional: {},
+};
 export const result: Fields<LinearizabilityResult> = {
   required: {
     verdict: 'invalid',
     summary: '',
-    examined: { operations: 1, ok: 1, fail: 0, info: 0, constraining: 1, partitions: 1, configurations: 1, mostHeld: 1 },
+    examined: {
+      operations: 1,
+      ok: 1,
+      fail: 0,
+      info: 0,
+      constraining: 1,
+      partitions: 1,
+      configurations: 1,
+      mostHeld: 1,
+    },
   },
   optional: {
     reason: { kind: 'vacuous', message: '' },
@@ -441,7 +486,8 @@ export const online = (checking: OnlineLinearizability<number>): Linearizability
   return undecided.size === 0 ? (checking.append(operation.required) ?? checking.end()) : checking.end();
 };
 
-// --- seamproof/config -------------------------------------------------------------------------------------------------------------
+// --- seamproof/config
+// -------------------------------------------------------------------------------------------------------------
 
 export const optionValues: readonly NemesisOptionValue[] = ['', 1, true];
 export const catalogueEntry: Fields<CatalogueEntry> = { required: { name: '', description: '' }, optional: {} };
@@ -498,7 +544,10 @@ export const resolveOptions: Fields<ResolveOptions> = {
   },
   optional: { file: { path: '', config: {} }, targetFile: targetEntry.required },
 };
-export const nemesisChoice: Fields<NemesisChoice> = { required: { name: 'kill', options: { downMs: 1 } }, optional: {} };
+export const nemesisChoice: Fields<NemesisChoice> = {
+  required: { name: 'kill', options: { downMs: 1 } },
+  optional: {},
+};
 export const resolved: Fields<ResolvedConfig> = {
   required: {
     target: 'reference',
@@ -545,13 +594,23 @@ export const setting: Fields<Setting> = {
   required: { group: 'Faults', kind: 'value', description: '', schema: {} as Setting['schema'], expected: '' },
   optional: { placeholder: '', defaultText: '' },
 };
-export const userConfig: UserConfig = { target: './target.ts', workload: 'registers', nemesis: 'none', time: '3s', rate: 50 };
+export const userConfig: UserConfig = {
+  target: './target.ts',
+  workload: 'registers',
+  nemesis: 'none',
+  time: '3s',
+  rate: 50,
+};
 export const settingKeys: readonly SettingKey[] = ['target', 'workload', 'nemesis', 'time', 'rate'];
 export const usageErrorCodes: readonly UsageErrorCode[] = ['unknown-flag', 'invalid-value'];
-export const problem: Fields<UsageProblem> = { required: { code: 'unknown-flag', happened: '' }, optional: { expected: '', advice: '' } };
+export const problem: Fields<UsageProblem> = {
+  required: { code: 'unknown-flag', happened: '' },
+  optional: { expected: '', advice: '' },
+};
 export const problemOf = ({ problem: its, name }: UsageError): readonly [UsageProblem, 'UsageError'] => [its, name];
 
-// --- seamproof/target -------------------------------------------------------------------------------------------------------------
+// --- seamproof/target
+// -------------------------------------------------------------------------------------------------------------
 
 export const addresses: Addresses = new Map([['store-1', 'http://127.0.0.1:7101']]);
 export const deployment: Fields<DeploymentOptions> = {
@@ -585,7 +644,9 @@ export const request: Fields<Request> = {
     accept: ({ value }: Readonly<Record<string, unknown>>, status: number) => (status === 404 ? null : value),
   },
 };
-export const requests: Requests = { read: ({ f, key, value, process }) => ({ method: 'GET', path: `/${f}/${key}/${value}/${process}` }) };
+export const requests: Requests = {
+  read: ({ f, key, value, process }) => ({ method: 'GET', path: `/${f}/${key}/${value}/${process}` }),
+};
 export const targetErrorCodes: readonly TargetErrorCode[] = ['timeout'];
 export const target: Fields<TargetDefinition> = {
   required: {
@@ -619,7 +680,10 @@ export const target: Fields<TargetDefinition> = {
     replicaTokens: async (_addresses: Addresses) => new Map([['store-1', 1]]),
     unrest: async (_addresses: Addresses) => undefined,
     keysOfInterest: (records: readonly TargetTrafficRecord[]) => records.map(({ path }) => path),
-    finalReads: async (_addresses: Addresses, _keys: readonly string[], _options: DeploymentOptions): Promise<TargetLedger> =>
-      ledger.required,
+    finalReads: async (
+      _addresses: Addresses,
+      _keys: readonly string[],
+      _options: DeploymentOptions,
+    ): Promise<TargetLedger> => ledger.required,
   },
 };

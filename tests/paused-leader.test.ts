@@ -1,25 +1,44 @@
-/** Runs the most important fault with real processes: a paused leader's writes arrive late, and the verdict says if a replica accepted one. */
+/**
+ * Runs the most important fault with real processes: a paused leader's writes arrive late, and the verdict says if a
+ * replica accepted one.
+ */
 import { readFileSync } from 'node:fs';
 import path from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import type { SignalSample } from '../core/evidence/index.ts';
 import { readJsonLines } from '../core/history/index.ts';
 import { alertsFiring, hasPromtool, seriesOf } from './test-support/promtool.ts';
-import { type FinishedRun, nodesLeft, readTrafficOf, runExpecting, runHarness, temporaryDirectory } from './test-support/whole-run.ts';
+import {
+  type FinishedRun,
+  nodesLeft,
+  readTrafficOf,
+  runExpecting,
+  runHarness,
+  temporaryDirectory,
+} from './test-support/whole-run.ts';
 
 const directory = temporaryDirectory();
 afterAll(() => directory.remove());
 
-// CI also runs this fault without restarts. Here the replicas are restarted, so each must have stored the highest fencing token on its disk.
+// CI also runs this fault without restarts. Here the replicas are restarted, so each must have stored the highest
+// fencing token on its disk.
 describe('pause-leader against the reference pipeline, with a restart of every replica before the stale writes arrive', () => {
   let run: FinishedRun;
   beforeAll(async () => {
-    run = await runExpecting('valid', directory.path, 'test --nemesis pause-leader:restartReplicas=true --time 20 --seed 11 --json');
+    run = await runExpecting(
+      'valid',
+      directory.path,
+      'test --nemesis pause-leader:restartReplicas=true --time 20 --seed 11 --json',
+    );
   }, 240_000);
 
   it('is valid, and exercises every property that the fault is meant to test', () => {
     const { verdict, summary } = run.report();
-    expect({ code: run.code, verdict, summary }).toEqual({ code: 0, verdict: 'valid', summary: expect.stringMatching(/^Every property/) });
+    expect({ code: run.code, verdict, summary }).toEqual({
+      code: 0,
+      verdict: 'valid',
+      summary: expect.stringMatching(/^Every property/),
+    });
     expect(Object.keys(run.report().checkers)).toEqual(
       expect.arrayContaining(['fencing', 'saga', 'acknowledged-loss', 'efficacy', 'stats']),
     );
@@ -53,9 +72,12 @@ describe('pause-leader against the reference pipeline, with a restart of every r
       const firing = firingOn(samples);
       expect(firing).toEqual(expect.arrayContaining(['NodeSilent', 'StaleWritesRefused']));
       expect(firing).not.toContain('DuplicateEffects');
-      const isCount = ({ name, node }: SignalSample): boolean => name === 'duplicate_effects_total' && node === 'payment-1';
+      const isCount = ({ name, node }: SignalSample): boolean =>
+        name === 'duplicate_effects_total' && node === 'payment-1';
       const lastAt = samples.filter(isCount).at(-1)?.time;
-      const seeded = samples.map((sample) => (isCount(sample) && sample.time === lastAt ? { ...sample, value: 1 } : sample));
+      const seeded = samples.map((sample) =>
+        isCount(sample) && sample.time === lastAt ? { ...sample, value: 1 } : sample,
+      );
       expect(firingOn(seeded)).toContain('DuplicateEffects');
     },
   );
@@ -67,7 +89,10 @@ describe('pause-leader against the reference pipeline, with a restart of every r
 
 describe('pause-leader against a replica that skips the fence', () => {
   it('is invalid, and names the replica, the key and both tokens', async () => {
-    const run = await runHarness(directory.path, 'test --nemesis pause-leader --time 20 --seed 12 --bug fence-one-replica-skips --json');
+    const run = await runHarness(
+      directory.path,
+      'test --nemesis pause-leader --time 20 --seed 12 --bug fence-one-replica-skips --json',
+    );
     expect(run.code).toBe(1);
     const { fencing } = run.report().checkers;
     expect(fencing?.verdict).toBe('invalid');

@@ -7,7 +7,11 @@ const leaseMs = 5_000;
 
 let pipeline: RealPipeline;
 beforeAll(async () => {
-  pipeline = await startRealPipeline({ LEASE_MS: String(leaseMs), CATALOGUE: 'apple=1000,scarce=1', DECLINE_ABOVE_CENTS: '100000' });
+  pipeline = await startRealPipeline({
+    LEASE_MS: String(leaseMs),
+    CATALOGUE: 'apple=1000,scarce=1',
+    DECLINE_ABOVE_CENTS: '100000',
+  });
   await leader();
 }, 60_000);
 afterAll(() => pipeline.stop());
@@ -23,7 +27,11 @@ async function call(
   { method = 'GET', node = 'order-1', ...rest }: RequestInit & { readonly node?: string } = {},
 ): Promise<ApiResponse> {
   const response = await fetch(pipeline.node(node).url + path, { method, ...rest });
-  return { status: response.status, headers: response.headers, body: (await response.json()) as Record<string, unknown> };
+  return {
+    status: response.status,
+    headers: response.headers,
+    body: (await response.json()) as Record<string, unknown>,
+  };
 }
 
 const goodOrder = { customer: 'ada', items: [{ sku: 'apple', quantity: 2 }], amountCents: 500 };
@@ -35,21 +43,25 @@ const post = (path: string, body: unknown, key?: string, node = 'order-1'): Prom
     ...(key === undefined ? {} : { headers: { 'idempotency-key': key } }),
   });
 
-/** The orders, payments and stock that the pipeline has stored, once the events of all orders are published and consumed. */
+/**
+ * The orders, payments and stock that the pipeline has stored, once the events of all orders are published and
+ * consumed.
+ */
 async function state(): Promise<unknown> {
   for (;;) {
     const sections = await Promise.all(['orders', 'payments', 'stock'].map((section) => call(`/ledger/${section}`)));
     const orders = (sections[0]?.body['entries'] ?? []) as readonly { readonly unpublished: number }[];
     // The units of a confirmed order stay reserved until the inventory has read its event.
     const stock = (sections[2]?.body['entries'] ?? []) as readonly { readonly reserved: number }[];
-    const isSettled = orders.every(({ unpublished }) => unpublished === 0) && stock.every(({ reserved }) => reserved === 0);
+    const isSettled =
+      orders.every(({ unpublished }) => unpublished === 0) && stock.every(({ reserved }) => reserved === 0);
     if (isSettled) return sections.map(({ status, body }) => [status, body]);
   }
 }
 
 /**
- * Sends bytes that no HTTP library would send. Resolves with everything the node sent until it closed the connection. The client doesn't
- * close its side first, because a node doesn't respond to a client that has left.
+ * Sends bytes that no HTTP library would send. Resolves with everything the node sent until it closed the connection.
+ * The client doesn't close its side first, because a node doesn't respond to a client that has left.
  */
 function raw(node: string, text: string): Promise<string> {
   const { port } = new URL(pipeline.node(node).url);
@@ -79,7 +91,10 @@ async function leader(): Promise<string> {
 describe('the order API', () => {
   it('confirms an order, shows it and its stock, and gives the same response to the same key on every node', async () => {
     const placed = await post('/orders?wait=terminal', goodOrder, 'first');
-    expect([placed.status, placed.body]).toEqual([201, { orderId: placed.body['orderId'], status: 'CONFIRMED', ...goodOrder }]);
+    expect([placed.status, placed.body]).toEqual([
+      201,
+      { orderId: placed.body['orderId'], status: 'CONFIRMED', ...goodOrder },
+    ]);
     expect(placed.headers.get('location')).toBe(`/orders/${String(placed.body['orderId'])}`);
     for (const node of ['order-1', 'order-2', 'order-3']) {
       expect((await call(`/orders/${String(placed.body['orderId'])}`, { node })).body).toEqual(placed.body);
@@ -87,7 +102,13 @@ describe('the order API', () => {
       expect([again.status, again.body, again.headers.get('idempotent-replayed')]).toEqual([201, placed.body, 'true']);
     }
     await untilTrue('the sale is committed', async () => (await call('/stock/apple')).body['sold'] === 2);
-    expect((await call('/stock/apple')).body).toEqual({ sku: 'apple', initial: 1000, available: 998, reserved: 0, sold: 2 });
+    expect((await call('/stock/apple')).body).toEqual({
+      sku: 'apple',
+      initial: 1000,
+      available: 998,
+      reserved: 0,
+      sold: 2,
+    });
   });
 
   it('responds without wait=terminal as soon as the order is durable, and confirms it later', async () => {
@@ -100,7 +121,9 @@ describe('the order API', () => {
   });
 
   it('rejects an order without enough stock or with a declined payment, and cancels an order on request', async () => {
-    expect((await post('/orders?wait=terminal', { ...goodOrder, items: [{ sku: 'scarce', quantity: 2 }] }, 'short')).body).toMatchObject({
+    expect(
+      (await post('/orders?wait=terminal', { ...goodOrder, items: [{ sku: 'scarce', quantity: 2 }] }, 'short')).body,
+    ).toMatchObject({
       status: 'REJECTED',
       rejection: 'insufficient-stock',
     });
@@ -145,13 +168,18 @@ describe('the order API', () => {
 
   it('refuses a body of 10 MB with 413, and keeps running', async () => {
     const before = await state();
-    const response = await post('/orders', JSON.stringify({ ...goodOrder, customer: 'x'.repeat(10_000_000) }), 'large').catch(
-      (error: unknown) => error,
-    );
+    const response = await post(
+      '/orders',
+      JSON.stringify({ ...goodOrder, customer: 'x'.repeat(10_000_000) }),
+      'large',
+    ).catch((error: unknown) => error);
     // The node stops reading. So a client that is still sending may see the connection close instead of the response.
     if (!(response instanceof Error)) expect((response as ApiResponse).status).toBe(413);
     expect(
-      await raw('order-1', 'POST /orders HTTP/1.1\r\nhost: x\r\nidempotency-key: large\r\ncontent-length: 10000000\r\n\r\n{'),
+      await raw(
+        'order-1',
+        'POST /orders HTTP/1.1\r\nhost: x\r\nidempotency-key: large\r\ncontent-length: 10000000\r\n\r\n{',
+      ),
     ).toContain(' 413 ');
     expect(await state()).toEqual(before);
   });
@@ -159,7 +187,15 @@ describe('the order API', () => {
   it('responds to a wrong method with 405 and the allowed method, and to an unknown path with 404', async () => {
     const wrong = await call('/orders', { method: 'DELETE' });
     expect([wrong.status, wrong.headers.get('allow')]).toEqual([405, 'POST']);
-    for (const path of ['/', '/nothing', '/orders/nobody', '/stock/unicorn', '/ledger/secrets', '/ledger/__proto__', '/orders/'])
+    for (const path of [
+      '/',
+      '/nothing',
+      '/orders/nobody',
+      '/stock/unicorn',
+      '/ledger/secrets',
+      '/ledger/__proto__',
+      '/orders/',
+    ])
       expect([path, (await call(path)).status]).toEqual([path, 404]);
     expect((await post('/orders/nobody/cancel', '', 'c')).status).toBe(404);
     expect((await post('/orders/nobody/cancel', '')).status).toBe(400);
@@ -167,7 +203,9 @@ describe('the order API', () => {
 
   it('responds with 400 to bytes that are not HTTP, and keeps running', async () => {
     expect(await raw('order-1', 'hello\r\n\r\n')).toMatch(/^HTTP\/1\.1 400/);
-    expect(await raw('order-1', 'GET /%zz HTTP/1.1\r\nhost: x\r\nconnection: close\r\n\r\n')).toMatch(/^HTTP\/1\.1 400/);
+    expect(await raw('order-1', 'GET /%zz HTTP/1.1\r\nhost: x\r\nconnection: close\r\n\r\n')).toMatch(
+      /^HTTP\/1\.1 400/,
+    );
     expect((await call('/health/live')).body).toEqual({ live: true });
   });
 
@@ -205,7 +243,8 @@ describe('a node that is told to stop', () => {
     expect(pipeline.node(leaving).output()).toContain('"reason":"stopping"');
     await untilTrue(
       'the order is confirmed',
-      async () => (await call(`/orders/${String(placed.body['orderId'])}`, { node: successor })).body['status'] === 'CONFIRMED',
+      async () =>
+        (await call(`/orders/${String(placed.body['orderId'])}`, { node: successor })).body['status'] === 'CONFIRMED',
     );
   });
 
@@ -230,12 +269,20 @@ describe('a node that is started with invalid settings', () => {
   it.each<[string, Record<string, string>, string]>([
     ['quorums that do not intersect', { ...order, READ_QUORUM: '1', WRITE_QUORUM: '2' }, 'R + W must be more than N'],
     ['a quorum larger than the number of replicas', { ...order, READ_QUORUM: '4' }, 'the read quorum is 4'],
-    ['an unknown bug', { ...order, BUG: 'no-such-bug' }, 'there is no seeded bug no-such-bug; there are fence-one-replica-skips'],
+    [
+      'an unknown bug',
+      { ...order, BUG: 'no-such-bug' },
+      'there is no seeded bug no-such-bug; there are fence-one-replica-skips',
+    ],
     ['nothing at all', {}, 'NODE_NAME'],
     ['an unknown role', { ...order, ROLE: 'cook' }, 'ROLE'],
     ['no port', { ...order, PORT: 'http' }, 'PORT'],
     ['peers that are no URLs', { ...order, PAYMENT_URLS: 'payment-1' }, 'PAYMENT_URLS: expected name=url'],
-    ['an order node without the URLs of payment nodes', { ...order, PAYMENT_URLS: '' }, 'PAYMENT_URLS: a node with ROLE=order needs'],
+    [
+      'an order node without the URLs of payment nodes',
+      { ...order, PAYMENT_URLS: '' },
+      'PAYMENT_URLS: a node with ROLE=order needs',
+    ],
     ['a catalogue without stock levels', { ...order, CATALOGUE: 'apple' }, 'CATALOGUE: expected sku=units'],
     ['a lease of 0 ms', { ...order, LEASE_MS: '0' }, 'LEASE_MS'],
     ['a replica without a directory', { NODE_NAME: 'replica-1', ROLE: 'replica', PORT: '0' }, 'DATA_DIR'],

@@ -8,7 +8,14 @@ import { lostResponse } from '../nemesis/faults/lost-response.ts';
 import type { NemesisContext, TargetProbe } from '../nemesis/nemesis.ts';
 import { createProxyPlane, type ProxyPlane } from '../proxy/index.ts';
 import { postgres } from '../proxy/protocols/postgres/index.ts';
-import { ask, createDatabase, findPostgresql, freePort, postgresDirectory, serveDatabase } from './test-support/postgresql.ts';
+import {
+  ask,
+  createDatabase,
+  findPostgresql,
+  freePort,
+  postgresDirectory,
+  serveDatabase,
+} from './test-support/postgresql.ts';
 
 async function openDatabase() {
   const port = await freePort();
@@ -64,7 +71,10 @@ it.skipIf(findPostgresql() === undefined)(
       await expect(client.query(commit as string)).rejects.toThrow(/terminated|ECONNRESET/);
       expect(await ask(port, `select count(*) from paid where id = ${id}`)).toBe('1');
     }
-    expect(await fault).toMatchObject({ targets: ['shop->db'], proofs: [{ holds: true, detail: '2 requests; expected 2' }] });
+    expect(await fault).toMatchObject({
+      targets: ['shop->db'],
+      proofs: [{ holds: true, detail: '2 requests; expected 2' }],
+    });
     const commits = records.filter(({ kind }) => kind === 'COMMIT');
     expect(commits).toHaveLength(2);
     for (const commit of commits) expect(commit).toMatchObject({ edge: 'shop->db', outcome: 'dropped', status: 200 });
@@ -129,7 +139,12 @@ it.skipIf(findPostgresql() === undefined).each([false, true])(
     });
     await expect(copy(client, isExtended)).rejects.toThrow(/terminated|ECONNRESET/);
     expect(await ask(port, 'select count(*) from paid')).toBe('2');
-    expect(records.at(-1)).toMatchObject({ method: 'COPY', outcome: 'dropped', status: 200, faults: ['response-dropped'] });
+    expect(records.at(-1)).toMatchObject({
+      method: 'COPY',
+      outcome: 'dropped',
+      status: 200,
+      faults: ['response-dropped'],
+    });
   },
 );
 

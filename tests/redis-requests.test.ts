@@ -15,7 +15,12 @@ async function openStore() {
   const now = (): number => Math.round(performance.now() * 1e6);
   const plane = createProxyPlane({ protocol: redis, now, onRecord: (record) => records.push(record) });
   onTestFinished(() => plane.close());
-  return { port, plane, records, link: await plane.openEdge({ from: 'shop', to: 'store' }, { host: '127.0.0.1', port }) };
+  return {
+    port,
+    plane,
+    records,
+    link: await plane.openEdge({ from: 'shop', to: 'store' }, { host: '127.0.0.1', port }),
+  };
 }
 
 async function connect({ host, port }: OpenEdge, RESP: 2 | 3) {
@@ -37,7 +42,11 @@ it.skipIf(!hasRedis()).each([2, 3] as const)(
     const text = 'x'.repeat(3_000_000);
     await client.set('text', text);
     expect(await client.get('text')).toBe(text);
-    expect(await Promise.all([client.incr('paid'), client.incr('paid'), client.hGetAll('none')])).toMatchObject([1, 2, {}]);
+    expect(await Promise.all([client.incr('paid'), client.incr('paid'), client.hGetAll('none')])).toMatchObject([
+      1,
+      2,
+      {},
+    ]);
     await expect(client.incr('text')).rejects.toThrow('not an integer');
     plane.addRule({
       id: 'lost',
@@ -72,7 +81,10 @@ it.skipIf(!hasRedis())('subscriptions and replication pass as streams, which can
   await eventually(async () => (await askRedis(replica, 'GET', 'a')) === '1', 'the first value');
   await askRedis(port, 'PUBLISH', 'news', 'first');
   await eventually(() => news.length === 1, 'the first message');
-  expect(records.filter(({ method }) => ['SUBSCRIBE', 'PSYNC'].includes(method))).toMatchObject([{ status: 200 }, { status: 200 }]);
+  expect(records.filter(({ method }) => ['SUBSCRIBE', 'PSYNC'].includes(method))).toMatchObject([
+    { status: 200 },
+    { status: 200 },
+  ]);
 
   const cut = plane.cut(() => ['request', 'response']);
   await askRedis(port, 'SET', 'a', '2');

@@ -1,4 +1,7 @@
-/** A retry storm, sized for this machine: what the budget bounds, that goodput comes back, and what becomes of the same storm without it. */
+/**
+ * A retry storm, sized for this machine: what the budget bounds, that goodput comes back, and what becomes of the same
+ * storm without it.
+ */
 import { readFileSync } from 'node:fs';
 import path from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
@@ -18,7 +21,11 @@ describe('retry-storm against the reference pipeline, with its control', () => {
 
   it('is valid: retries stayed bounded, and goodput recovered', () => {
     const { verdict, summary } = run.report();
-    expect({ code: run.code, verdict, summary }).toEqual({ code: 0, verdict: 'valid', summary: expect.stringMatching(/^Every property/) });
+    expect({ code: run.code, verdict, summary }).toEqual({
+      code: 0,
+      verdict: 'valid',
+      summary: expect.stringMatching(/^Every property/),
+    });
     expect(judged).toMatchObject({ bounded: 'valid', recovered: 'valid' });
   });
 
@@ -27,14 +34,20 @@ describe('retry-storm against the reference pipeline, with its control', () => {
   });
 
   it('keeps beside it what the same storm did with unbounded retries: a bound broken, and twice the calls or no recovery', () => {
-    const control = judged?.['control'] as { readonly amplification: number; readonly bounded: boolean; readonly recovered: boolean };
+    const control = judged?.['control'] as {
+      readonly amplification: number;
+      readonly bounded: boolean;
+      readonly recovered: boolean;
+    };
     expect(control.bounded).toBe(false);
     expect(control.amplification > 2 || !control.recovered).toBe(true);
     expect(judged?.['amplification']).toBeLessThan(control.amplification);
   });
 
   it('draws both in one graph', () => {
-    expect(readFileSync(path.join(run.report().runDirectory, 'report.html'), 'utf8')).toContain('chart-storm-1-contrast');
+    expect(readFileSync(path.join(run.report().runDirectory, 'report.html'), 'utf8')).toContain(
+      'chart-storm-1-contrast',
+    );
   });
 
   it('leaves no process behind', () => {

@@ -1,4 +1,7 @@
-/** Seeded bugs in whole runs: each is caught by the checker it names, and the reference under the same faults is not accused. */
+/**
+ * Seeded bugs in whole runs: each is caught by the checker it names, and the reference under the same faults is not
+ * accused.
+ */
 
 import path from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
@@ -20,7 +23,10 @@ const shownIn: Readonly<Record<string, string>> = {
   linearizable: 'the last test below',
 };
 
-/** One for each other checker that a bug names: enough to see that every one of them notices in a whole run. `harness bugs` runs them all. */
+/**
+ * One for each other checker that a bug names: enough to see that every one of them notices in a whole run.
+ * `harness bugs` runs them all.
+ */
 const oneForEachChecker = [...new Set(bugs.map(({ caughtBy }) => caughtBy))]
   .filter((checker) => !(checker in shownIn))
   .flatMap((checker) => bugs.find((bug) => bug.caughtBy === checker) ?? []);
@@ -68,7 +74,9 @@ describe('read-no-write-back with --fail-fast', () => {
     const { checkers, runDirectory } = run.report();
     const named = checkers['linearizable']?.evidence.find(({ data }) => data?.['core'] !== undefined)?.operations ?? [];
     // Their number depends on chance. It is one if a read saw the value of a cas that failed in the end.
-    const operations = readHistoryOf(path.resolve(directory.path, runDirectory)).filter(({ index }) => named.includes(index));
+    const operations = readHistoryOf(path.resolve(directory.path, runDirectory)).filter(({ index }) =>
+      named.includes(index),
+    );
     expect(oracle(operations, casRegister)).toBe(false);
     expect(nodesLeft(directory.path)).toEqual([]);
   });

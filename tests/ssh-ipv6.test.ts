@@ -8,7 +8,8 @@ import { impossible } from './test-support/needs.ts';
 import { hasSshHosts } from './test-support/ssh-hosts.ts';
 import { runHarness, temporaryDirectory } from './test-support/whole-run.ts';
 
-const possible = hasSshHosts() && (existsSync('/proc/net/if_inet6') || impossible('tests with IPv6', 'this machine has none'));
+const possible =
+  hasSshHosts() && (existsSync('/proc/net/if_inet6') || impossible('tests with IPv6', 'this machine has none'));
 
 it.runIf(possible)('a host with an IPv6 address can run nodes that are reached directly', async () => {
   const directory = temporaryDirectory();
@@ -19,5 +20,7 @@ it.runIf(possible)('a host with an IPv6 address can run nodes that are reached d
   const load = '--workload registers --rate 20 --time 3 --seed 1 --json';
   const run = await runHarness(directory.path, `test ${sshd.flags} --ssh-network direct --target ${target} ${load}`);
   expect(run.code, run.stderr).toBe(0);
-  expect(readdirSync(path.join(directory.path, 'home/.cache/seamproof')).filter((name) => name.startsWith('run-'))).toEqual([]);
+  expect(
+    readdirSync(path.join(directory.path, 'home/.cache/seamproof')).filter((name) => name.startsWith('run-')),
+  ).toEqual([]);
 });

@@ -32,7 +32,10 @@ function opensshAccepts(): boolean {
     BatchMode: 'yes',
   };
   const flags = Object.entries(options).flatMap(([name, value]) => ['-o', `${name}=${value}`]);
-  return spawnSync('ssh', ['-F', 'none', '-i', file('key'), ...flags, '-p', String(sshd?.port), `root@127.0.0.1`, 'true']).status === 0;
+  return (
+    spawnSync('ssh', ['-F', 'none', '-i', file('key'), ...flags, '-p', String(sshd?.port), `root@127.0.0.1`, 'true'])
+      .status === 0
+  );
 }
 
 /** Resolves with `undefined` if the harness logs in, and else with its message. */

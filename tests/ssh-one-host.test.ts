@@ -1,4 +1,7 @@
-/** Runs on a single host. Its sshd has the default limits, and its user a login shell that prints something before each command. */
+/**
+ * Runs on a single host. Its sshd has the default limits, and its user a login shell that prints something before each
+ * command.
+ */
 import { execFileSync } from 'node:child_process';
 import { readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
@@ -34,7 +37,12 @@ function setLoginShell(shell: string): void {
 
 describe.runIf(possible).each([
   // The reference pipeline has ten nodes, and ten is sshd's default limit of sessions.
-  { shell: '/bin/bash', file: '.bashrc', text: 'echo "{}"; echo Welcome >&2; printf "no line feed"\n', target: '--rate 10' },
+  {
+    shell: '/bin/bash',
+    file: '.bashrc',
+    text: 'echo "{}"; echo Welcome >&2; printf "no line feed"\n',
+    target: '--rate 10',
+  },
   { shell: '/bin/csh', file: '.cshrc', text: 'echo "{}"\necho -n "no line feed"\n', target: threeNodes.idle },
 ])('a run on a single host whose login shell is $shell', ({ shell, file, text, target }) => {
   beforeAll(() => {

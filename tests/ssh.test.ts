@@ -36,9 +36,13 @@ beforeAll(async () => {
   lab = await startSshHosts(path.join(directory.path, 'hosts'), 3);
   strangers = lab.hosts.map(({ namespace, home }) => {
     mkdirSync(path.join(home, '.cache/seamproof/run-somebody-else'), { recursive: true });
-    return spawn('ip', ['netns', 'exec', namespace, process.execPath, '-e', 'setInterval(() => {}, 1000)', 'replica-1', 'bundle.cjs'], {
-      stdio: 'ignore',
-    });
+    return spawn(
+      'ip',
+      ['netns', 'exec', namespace, process.execPath, '-e', 'setInterval(() => {}, 1000)', 'replica-1', 'bundle.cjs'],
+      {
+        stdio: 'ignore',
+      },
+    );
   });
 });
 afterAll(async () => {
@@ -50,12 +54,20 @@ afterAll(async () => {
 describe.runIf(possible)('pause-leader on three hosts', () => {
   let run: FinishedRun;
   beforeAll(async () => {
-    run = await runExpecting('valid', directory.path, `test ${hosts().flags} --nemesis pause-leader --time 20 --rate 10 --seed 11 --json`);
+    run = await runExpecting(
+      'valid',
+      directory.path,
+      `test ${hosts().flags} --nemesis pause-leader --time 20 --rate 10 --seed 11 --json`,
+    );
   }, 200_000);
 
   it('is valid, with a stale write refused at every replica', () => {
     const { verdict, summary } = run.report();
-    expect({ code: run.code, verdict, summary }).toEqual({ code: 0, verdict: 'valid', summary: expect.stringMatching(/^Every property/) });
+    expect({ code: run.code, verdict, summary }).toEqual({
+      code: 0,
+      verdict: 'valid',
+      summary: expect.stringMatching(/^Every property/),
+    });
     const stale = readTrafficOf(run.report().runDirectory).filter(
       (record) => record.faults.includes('held') && record.status !== undefined,
     );

@@ -31,7 +31,8 @@ export default {
 
 it('shows text of nodes as text in notes and reports, and still writes annotations for GitHub', async () => {
   writeFileSync(path.join(directory.path, 'target.mjs'), target);
-  const line = 'test --target ./target.mjs --workload registers --nemesis none --time 1 --seed 1 --reporter list,github';
+  const line =
+    'test --target ./target.mjs --workload registers --nemesis none --time 1 --seed 1 --reporter list,github';
   const { stdout, stderr } = await runHarness(directory.path, line);
   expect(stderr).toContain('the final reads failed: \n\\u003a:error::forged\\u001b[2J\\u202e#\\u0023[error]\n');
   expect(stdout).toContain('forged\\u001b[2J');

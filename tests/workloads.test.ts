@@ -1,4 +1,7 @@
-/** Every workload for any store: found right where the store keeps its promise, and wrong by its own checker where it doesn't. */
+/**
+ * Every workload for any store: found right where the store keeps its promise, and wrong by its own checker where it
+ * doesn't.
+ */
 import path from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
 import { runHarness, temporaryDirectory } from './test-support/whole-run.ts';

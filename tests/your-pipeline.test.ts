@@ -1,4 +1,7 @@
-/** Somebody's own pipeline, in another language: the example store, found wrong where it is wrong, and right where it is right. */
+/**
+ * Somebody's own pipeline, in another language: the example store, found wrong where it is wrong, and right where it is
+ * right.
+ */
 import { copyFileSync } from 'node:fs';
 import path from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
@@ -23,7 +26,10 @@ describe.runIf(hasProgram('python3'))('a store whose followers lag', () => {
       verdict: 'invalid',
       summary: expect.stringMatching(/no order .* explains .*read\(\)/),
     });
-    expect(await runHarness(directory.path, 'check runs/latest')).toMatchObject({ code: 1, stdout: expect.stringContaining('read') });
+    expect(await runHarness(directory.path, 'check runs/latest')).toMatchObject({
+      code: 1,
+      stdout: expect.stringContaining('read'),
+    });
   });
 
   it('is valid where the primary answers them, through the proxies between the nodes', async () => {

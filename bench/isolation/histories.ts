@@ -1,6 +1,6 @@
 /**
- * Writes histories of transactions for the benchmark, as JSON lines. Clients use a correct database: each transaction takes effect at one
- * instant between its invocation and its completion. The seed determines the whole history.
+ * Writes histories of transactions for the benchmark, as JSON lines. Clients use a correct database: each transaction
+ * takes effect at one instant between its invocation and its completion. The seed determines the whole history.
  */
 import { once } from 'node:events';
 import { createWriteStream } from 'node:fs';
@@ -77,7 +77,10 @@ export function* historyLines(shape: TransactionsShape): Generator<string> {
 }
 
 /** Two transactions, each of which reads what the other one writes. */
-function* writeSkew(line: (process: number, type: string, value: unknown) => string, firstClient: number): Generator<string> {
+function* writeSkew(
+  line: (process: number, type: string, value: unknown) => string,
+  firstClient: number,
+): Generator<string> {
   const [one, other] = [100_000_000, 100_000_001];
   yield line(firstClient, 'invoke', [
     ['r', one, null],

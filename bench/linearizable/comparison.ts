@@ -1,4 +1,7 @@
-/** Compares two builds on one history. They take turns, because the speed of a shared machine changes from minute to minute. */
+/**
+ * Compares two builds on one history. They take turns, because the speed of a shared machine changes from minute to
+ * minute.
+ */
 import type { Measurement } from './measure.ts';
 
 /** Each figure of this build, divided by that of the other build in the same round. Median of the rounds. */
@@ -24,7 +27,8 @@ export function compare(ours: () => Measurement, theirs: () => Measurement, roun
   };
 }
 
-export const comparisonHead = '| history | verdict | on CPU | read + check | peak memory |\n| --- | --- | --: | --: | --: |';
+export const comparisonHead =
+  '| history | verdict | on CPU | read + check | peak memory |\n| --- | --- | --: | --: | --: |';
 
 export function comparisonRow(name: string, { verdict, check, endToEnd, memory }: Comparison): string {
   return `| ${[name, verdict, ...[check, endToEnd, memory].map((ratio) => ratio.toFixed(2))].join(' | ')} |`;

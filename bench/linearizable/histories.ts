@@ -1,7 +1,7 @@
 /**
- * Generates histories for benchmarks: clients perform operations on a correct object. At each step, a random client takes its next step: it
- * invokes an operation, the operation takes effect, or it completes. So about two thirds of the clients have an open operation at any time.
- * The seed determines the whole history.
+ * Generates histories for benchmarks: clients perform operations on a correct object. At each step, a random client
+ * takes its next step: it invokes an operation, the operation takes effect, or it completes. So about two thirds of the
+ * clients have an open operation at any time. The seed determines the whole history.
  */
 import { once } from 'node:events';
 import { createWriteStream } from 'node:fs';
@@ -145,11 +145,14 @@ const stores: Record<Workload, (shape: HistoryShape, below: Below) => Store> = {
     /** Key → index in `values` of the latest value whose write has completed. */
     const settled = new Int32Array(shape.keys);
     /**
-     * Key → index in `values` of the latest value that is certainly overwritten: another write began after its write completed, and is
-     * complete.
+     * Key → index in `values` of the latest value that is certainly overwritten: another write began after its write
+     * completed, and is complete.
      */
     const overwritten = new Int32Array(shape.keys);
-    /** Client → index in `values` of the value it wrote, and `settled` and `overwritten` of its key when it invoked its operation. */
+    /**
+     * Client → index in `values` of the value it wrote, and `settled` and `overwritten` of its key when it invoked its
+     * operation.
+     */
     const written = new Map<BusyClient, number>();
     const before = new Map<BusyClient, { readonly settled: number; readonly overwritten: number }>();
     let next = 0;
@@ -162,7 +165,10 @@ const stores: Record<Workload, (shape: HistoryShape, below: Below) => Store> = {
         return { type: 'ok', value: past.at(-1) };
       },
       invoked: (client) =>
-        void before.set(client, { settled: settled[client.key] as number, overwritten: overwritten[client.key] as number }),
+        void before.set(client, {
+          settled: settled[client.key] as number,
+          overwritten: overwritten[client.key] as number,
+        }),
       completed(client) {
         if (client.f !== 'write') return;
         const { key } = client;

@@ -1,6 +1,6 @@
 /**
- * Measures the check of some files in this process. It measures elapsed time and CPU time of the thread that checks. On an idle
- * machine both are the same. On a busy machine, only the CPU time is meaningful.
+ * Measures the check of some files in this process. It measures elapsed time and CPU time of the thread that checks. On
+ * an idle machine both are the same. On a busy machine, only the CPU time is meaningful.
  */
 import { readFileSync } from 'node:fs';
 import { checkLinearizable } from '../../checkers/linearizable/index.ts';
@@ -67,7 +67,10 @@ export async function measure({
   const medianOf = (part: (ms: RunMs) => number): number => median(runsMs.map(part));
   return {
     verdict: [...verdicts].map(([verdict, count]) => (files.length === 1 ? verdict : `${count} ${verdict}`)).join(', '),
-    operations: histories.reduce((sum, operations) => sum + operations.filter(({ type }) => type === 'invoke').length, 0),
+    operations: histories.reduce(
+      (sum, operations) => sum + operations.filter(({ type }) => type === 'invoke').length,
+      0,
+    ),
     checkMs: medianOf(({ clock }) => clock),
     processorMs: medianOf(({ cpu }) => cpu),
     slowestFileMs: medianOf(({ slowest }) => slowest),

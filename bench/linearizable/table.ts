@@ -2,7 +2,18 @@
 import type { Measurement } from './measure.ts';
 import type { Row } from './rows.ts';
 
-const columns = ['history', 'verdict', 'check ms', 'on CPU', 'bar', 'met', 'slowest file', 'read + check', 'evidence', 'peak MB'];
+const columns = [
+  'history',
+  'verdict',
+  'check ms',
+  'on CPU',
+  'bar',
+  'met',
+  'slowest file',
+  'read + check',
+  'evidence',
+  'peak MB',
+];
 const NAME_WIDTH = 74;
 
 export const head = (): string => `${line(columns)}\n${line(columns.map((_, at) => (at < 2 ? '---' : '--:')))}`;

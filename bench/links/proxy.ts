@@ -7,6 +7,10 @@ const [name, port] = process.argv.slice(2);
 const protocol = [redis, tcp].find((candidate) => candidate.name === name);
 if (protocol === undefined) throw new Error(`there is no protocol ${name}`);
 const startedAt = process.hrtime.bigint();
-const plane = createProxyPlane({ protocol, now: () => Number(process.hrtime.bigint() - startedAt), onRecord: () => undefined });
+const plane = createProxyPlane({
+  protocol,
+  now: () => Number(process.hrtime.bigint() - startedAt),
+  onRecord: () => undefined,
+});
 const link = await plane.openEdge({ from: 'load', to: 'echo' }, { host: '127.0.0.1', port: Number(port) });
 console.log(link.port);

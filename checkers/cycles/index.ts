@@ -73,7 +73,10 @@ function closeComponent(root: number, open: number[], isOpen: Uint8Array, of: In
   return isSingle ? 0 : 1;
 }
 
-/** Marks the nodes that remain when those without a predecessor are taken away again and again. `undefined`: none, so there is no cycle. */
+/**
+ * Marks the nodes that remain when those without a predecessor are taken away again and again. `undefined`: none, so
+ * there is no cycle.
+ */
 function withoutBeginnings({ nodes, start, to }: Successors): Uint8Array | undefined {
   const before = new Int32Array(nodes);
   for (const target of to) before[target] = (before[target] as number) + 1;

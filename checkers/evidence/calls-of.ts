@@ -1,8 +1,13 @@
 import type { Operation } from '../../core/history/index.ts';
 import { pairCalls, type RecordedCall } from './calls.ts';
 
-/** Groups the calls of these functions by key. In a history without keys, all calls are in one group with the key `''`. */
-export function callsByKey(history: readonly Operation[], functions: ReadonlySet<string>): ReadonlyMap<string, readonly RecordedCall[]> {
+/**
+ * Groups the calls of these functions by key. In a history without keys, all calls are in one group with the key `''`.
+ */
+export function callsByKey(
+  history: readonly Operation[],
+  functions: ReadonlySet<string>,
+): ReadonlyMap<string, readonly RecordedCall[]> {
   const byKey = new Map<string, RecordedCall[]>();
   for (const call of pairCalls(history)) {
     if (!functions.has(call.invocation.f)) continue;

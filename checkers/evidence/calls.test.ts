@@ -13,7 +13,12 @@ const operation = (index: number, process: Operation['process'], type: Operation
 
 describe('pairCalls', () => {
   it('joins interleaved calls by process, in order of invocation', () => {
-    const calls = pairCalls([operation(0, 0, 'invoke'), operation(1, 1, 'invoke'), operation(2, 1, 'ok'), operation(3, 0, 'fail')]);
+    const calls = pairCalls([
+      operation(0, 0, 'invoke'),
+      operation(1, 1, 'invoke'),
+      operation(2, 1, 'ok'),
+      operation(3, 0, 'fail'),
+    ]);
     expect(calls.map(({ invocation, completion }) => [invocation.index, completion?.index])).toEqual([
       [0, 3],
       [1, 2],
@@ -29,7 +34,9 @@ describe('pairCalls', () => {
   });
 
   it('refuses a history in which a process overlaps itself', () => {
-    expect(() => pairCalls([operation(0, 3, 'invoke'), operation(1, 3, 'invoke')])).toThrow(/operation 1 .*process 3 .*operation 0/);
+    expect(() => pairCalls([operation(0, 3, 'invoke'), operation(1, 3, 'invoke')])).toThrow(
+      /operation 1 .*process 3 .*operation 0/,
+    );
   });
 
   it('refuses a completion that nobody invoked', () => {

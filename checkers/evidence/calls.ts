@@ -7,8 +7,8 @@ export interface RecordedCall {
 }
 
 /**
- * Pairs the invocations of clients with their completions, in the order of the invocations. Throws an error that names the operation if that
- * is impossible, because an inconsistent history proves nothing.
+ * Pairs the invocations of clients with their completions, in the order of the invocations. Throws an error that names
+ * the operation if that is impossible, because an inconsistent history proves nothing.
  */
 export function pairCalls(history: readonly Operation[]): readonly RecordedCall[] {
   const calls: { invocation: Operation; completion?: Operation }[] = [];
@@ -28,10 +28,14 @@ export function pairCalls(history: readonly Operation[]): readonly RecordedCall[
       open.set(process, call);
     } else {
       if (pending === undefined) {
-        throw new Error(`invalid history: operation ${operation.index} completes a call of process ${process} that was never invoked`);
+        throw new Error(
+          `invalid history: operation ${operation.index} completes a call of process ${process} that was never invoked`,
+        );
       }
       if (operation.time < pending.invocation.time) {
-        throw new Error(`invalid history: operation ${operation.index} completes before operation ${pending.invocation.index} invoked it`);
+        throw new Error(
+          `invalid history: operation ${operation.index} completes before operation ${pending.invocation.index} invoked it`,
+        );
       }
       pending.completion = operation;
       open.delete(process);

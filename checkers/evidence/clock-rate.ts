@@ -5,9 +5,11 @@ import { type FaultRecord, isFault } from '../../core/evidence/index.ts';
 const driftAllowed = 0.01;
 
 /**
- * Can the fault have changed the rate of monotonic clocks? Then the nodes can't be held to promises about durations. A fault that broke off
- * did not record what it had done, so it counts too.
+ * Can the fault have changed the rate of monotonic clocks? Then the nodes can't be held to promises about durations. A
+ * fault that broke off did not record what it had done, so it counts too.
  */
 export function mayHaveChangedClockRate(fault: FaultRecord): boolean {
-  return isFault(fault, clockSkew) ? Math.abs(fault.facts.monotonicRate - 1) > driftAllowed : fault.nemesis === clockSkew.nemesis;
+  return isFault(fault, clockSkew)
+    ? Math.abs(fault.facts.monotonicRate - 1) > driftAllowed
+    : fault.nemesis === clockSkew.nemesis;
 }

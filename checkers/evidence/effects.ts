@@ -13,9 +13,14 @@ export function isCopy({ faults }: TrafficRecord): boolean {
   return faults.includes(copyLabel);
 }
 
-/** Keys of requests that a fault delivered an extra time. The response to the caller's own delivery doesn't show what the extra one did. */
+/**
+ * Keys of requests that a fault delivered an extra time. The response to the caller's own delivery doesn't show what
+ * the extra one did.
+ */
 export function copiedKeys(traffic: readonly TrafficRecord[]): ReadonlySet<string> {
-  return new Set(traffic.flatMap((record) => (isCopy(record) && mayHaveRun(record) ? (record.idempotencyKey ?? []) : [])));
+  return new Set(
+    traffic.flatMap((record) => (isCopy(record) && mayHaveRun(record) ? (record.idempotencyKey ?? []) : [])),
+  );
 }
 
 /** The callee received the complete request, and the response did not come from the harness. */
@@ -28,13 +33,20 @@ export function mayHaveRun(record: TrafficRecord): boolean {
   if (!wasDelivered(record)) {
     const { status, outcome, faults } = record;
     const answeredByTheHarness = status !== undefined;
-    return !(answeredByTheHarness || outcome === 'callee-refused' || (outcome === 'dropped' && !faults.includes(copyLabel)));
+    return !(
+      answeredByTheHarness ||
+      outcome === 'callee-refused' ||
+      (outcome === 'dropped' && !faults.includes(copyLabel))
+    );
   }
   const { status, problem } = record;
   return status === undefined || status < 400 || problem === undefined || !isDefinite(problem);
 }
 
-/** A complete answer that says it is done. In flight (409), fenced (412) and not now (503) are not answers to what was asked. */
+/**
+ * A complete answer that says it is done. In flight (409), fenced (412) and not now (503) are not answers to what was
+ * asked.
+ */
 export function isFinalAnswer(record: TrafficRecord): boolean {
   return wasDelivered(record) && saysDone(record.status) && record.responseDigest !== undefined;
 }

@@ -17,8 +17,8 @@ export interface Found {
 /** Takes violations of the clauses that a checker names, and of no others. */
 export interface Findings<Clause extends string> extends Found {
   /**
-   * `origin`: the operation whose effect was lost or doubled. A read shows that much later, often after all faults. So reports place the violation at its
-   * origin, where the fault is that caused it.
+   * `origin`: the operation whose effect was lost or doubled. A read shows that much later, often after all faults. So
+   * reports place the violation at its origin, where the fault is that caused it.
    */
   readonly violation: (clause: Clause, found: Omit<Evidence, 'kind'>, origin?: RecordedCall) => void;
 }
@@ -30,7 +30,10 @@ export function collectFindings<Clause extends string = never>(): Findings<Claus
   let total = 0;
   return {
     violation(clause, found, origin) {
-      const began = origin === undefined ? undefined : (origin.completion?.type === 'ok' ? origin.completion : origin.invocation).index;
+      const began =
+        origin === undefined
+          ? undefined
+          : (origin.completion?.type === 'ok' ? origin.completion : origin.invocation).index;
       const count = (countByClause.get(clause) ?? 0) + 1;
       countByClause.set(clause, count);
       total += 1;
@@ -44,7 +47,11 @@ export function collectFindings<Clause extends string = never>(): Findings<Claus
       }
       if (count > shownPerClause) return;
       const shown = origin === undefined ? found : { operations: operationIndexes(origin), ...found };
-      evidence.push({ ...shown, kind: 'violation', data: { clause, ...found.data, ...defined({ originIndex: began }) } });
+      evidence.push({
+        ...shown,
+        kind: 'violation',
+        data: { clause, ...found.data, ...defined({ originIndex: began }) },
+      });
     },
     get total() {
       return total;

@@ -1,4 +1,7 @@
-/** Functions that several checkers use: they pair operations to calls, read fields of untrusted values, and count violations by rule. */
+/**
+ * Functions that several checkers use: they pair operations to calls, read fields of untrusted values, and count
+ * violations by rule.
+ */
 
 export { groupBy } from '../../core/util/group-by.ts';
 export { operationIndexes, pairCalls, type RecordedCall } from './calls.ts';

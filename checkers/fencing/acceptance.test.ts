@@ -19,7 +19,13 @@ describe('fencing, what replicas accept', () => {
     const result = checkFencing(evidenceFrom({ calls }));
     expect(result.verdict).toBe('invalid');
     expect(clausesOf(result)).toEqual(['stale-write-accepted']);
-    expect(result.evidence[0]?.data).toMatchObject({ replica: 'replica-2', key, token: 5, higherToken: 6, from: 'order-1' });
+    expect(result.evidence[0]?.data).toMatchObject({
+      replica: 'replica-2',
+      key,
+      token: 5,
+      higherToken: 6,
+      from: 'order-1',
+    });
     expect(result.summary).toMatch(/replica-2 .*order\/a.*token 5.*token 6/);
   });
 
@@ -89,10 +95,18 @@ describe('fencing, what replicas accept', () => {
         status: 200,
       },
     ];
-    const logs = [...golden.logs, logOf('replica-1', 'fence.raised', { replica: 'replica-1', scope: 'orders', from: 0, to: 7 })];
+    const logs = [
+      ...golden.logs,
+      logOf('replica-1', 'fence.raised', { replica: 'replica-1', scope: 'orders', from: 0, to: 7 }),
+    ];
     const result = checkFencing(evidenceFrom({ calls, logs }));
     expect(clausesOf(result)).toEqual(['token-forgotten']);
-    expect(result.evidence[0]?.data).toMatchObject({ replica: 'replica-1', raisedFrom: 0, raisedTo: 7, higherToken: 6 });
+    expect(result.evidence[0]?.data).toMatchObject({
+      replica: 'replica-1',
+      raisedFrom: 0,
+      raisedTo: 7,
+      higherToken: 6,
+    });
   });
 
   it('allows a stale write that arrives before the fence', () => {
@@ -103,12 +117,20 @@ describe('fencing, what replicas accept', () => {
   });
 
   it('allows a write that was forwarded before the fence was acknowledged, even if its response came later', () => {
-    const calls = changeCalls(golden.calls, isStale, (call) => ({ ...acceptedNow(call), at: times.fenced - 1, answeredAt: 1500 }));
+    const calls = changeCalls(golden.calls, isStale, (call) => ({
+      ...acceptedNow(call),
+      at: times.fenced - 1,
+      answeredAt: 1500,
+    }));
     expect(checkFencing(evidenceFrom({ calls })).verdict).toBe('unknown');
   });
 
   it('treats equal times as concurrent', () => {
-    const calls = changeCalls(golden.calls, isStale, (call) => ({ ...acceptedNow(call), at: times.fenced, answeredAt: 1500 }));
+    const calls = changeCalls(golden.calls, isStale, (call) => ({
+      ...acceptedNow(call),
+      at: times.fenced,
+      answeredAt: 1500,
+    }));
     expect(checkFencing(evidenceFrom({ calls })).verdict).toBe('unknown');
   });
 
@@ -147,7 +169,10 @@ describe('fencing, what replicas accept', () => {
       return clausesOf(checkFencing(evidenceOf({ traffic: traffic.map(({ fenceScope: _, ...record }) => record) })));
     };
     expect(judge(...write('a', 33, 10), ...write('b', 12, 20))).toEqual([]);
-    expect(judge(...write('a', 33, 10), ...write('a', 12, 20))).toEqual(['stale-write-accepted', 'stale-write-acknowledged']);
+    expect(judge(...write('a', 33, 10), ...write('a', 12, 20))).toEqual([
+      'stale-write-accepted',
+      'stale-write-acknowledged',
+    ]);
   });
 
   it('ignores a token that a replica refused or never answered', () => {
@@ -156,13 +181,23 @@ describe('fencing, what replicas accept', () => {
       (call) => call.token === 6,
       (call) => ({ ...call, status: 503 }),
     );
-    expect(checkFencing(evidenceFrom({ calls: changeCalls(calls, isStale, acceptedNow), cells: [] })).verdict).toBe('unknown');
+    expect(checkFencing(evidenceFrom({ calls: changeCalls(calls, isStale, acceptedNow), cells: [] })).verdict).toBe(
+      'unknown',
+    );
   });
 
   it('allows writes without a token on a fenced key, because a read may repair what it found', () => {
     const calls = [
       ...golden.calls,
-      ...toEveryReplica({ kind: 'replica-write', from: 'order-3', key, digest: 'settle', at: 3000, answeredAt: 3010, status: 200 }),
+      ...toEveryReplica({
+        kind: 'replica-write',
+        from: 'order-3',
+        key,
+        digest: 'settle',
+        at: 3000,
+        answeredAt: 3010,
+        status: 200,
+      }),
     ];
     expect(checkFencing(evidenceFrom({ calls })).verdict).toBe('valid');
   });

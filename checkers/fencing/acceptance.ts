@@ -12,7 +12,10 @@ import { accepted, type ReplicaTraffic, type StaleArrival } from './replica-traf
 export function checkAcceptedWrites(traffic: ReplicaTraffic, quorum: number, findings: Findings<Clause>): void {
   const acceptedStale = traffic.staleWrites.filter((arrival) => accepted(arrival.record));
   for (const arrival of acceptedStale) {
-    findings.violation('stale-write-accepted', { ...describe(arrival), summary: `${sentence(arrival)} and accepted it.` });
+    findings.violation('stale-write-accepted', {
+      ...describe(arrival),
+      summary: `${sentence(arrival)} and accepted it.`,
+    });
   }
   for (const [sameWrite, replicas] of byLogicalWrite(acceptedStale)) {
     if (replicas.size < quorum) continue;
@@ -60,7 +63,9 @@ export function describe({ record, replica, scope, token, stored }: StaleArrival
 }
 
 /** Skips writes without a digest, so that two different writes are never counted as one. */
-function byLogicalWrite(arrivals: readonly StaleArrival[]): Iterable<readonly [StaleArrival, ReadonlyMap<string, StaleArrival>]> {
+function byLogicalWrite(
+  arrivals: readonly StaleArrival[],
+): Iterable<readonly [StaleArrival, ReadonlyMap<string, StaleArrival>]> {
   const groups = new Map<string, readonly [StaleArrival, Map<string, StaleArrival>]>();
   for (const arrival of arrivals) {
     const { from, key, requestDigest } = arrival.record;
@@ -74,14 +79,18 @@ function byLogicalWrite(arrivals: readonly StaleArrival[]): Iterable<readonly [S
 }
 
 /**
- * Finds replicas that forgot a token. When a replica raises its token from F to T, F is the highest token that it still knows. It raises the
- * token after the first request under T was sent to it. So if it had acknowledged a token above F before that request, it has forgotten that
- * token, usually in a restart.
+ * Finds replicas that forgot a token. When a replica raises its token from F to T, F is the highest token that it still
+ * knows. It raises the token after the first request under T was sent to it. So if it had acknowledged a token above F
+ * before that request, it has forgotten that token, usually in a restart.
  *
- * This needs neither the order of log lines nor the nodes' clocks. Losing a token that was raised but not yet *acknowledged* is no
- * violation.
+ * This needs neither the order of log lines nor the nodes' clocks. Losing a token that was raised but not yet
+ * *acknowledged* is no violation.
  */
-export function checkForgottenTokens(raises: readonly FenceRaise[], traffic: ReplicaTraffic, findings: Findings<Clause>): void {
+export function checkForgottenTokens(
+  raises: readonly FenceRaise[],
+  traffic: ReplicaTraffic,
+  findings: Findings<Clause>,
+): void {
   for (const { replica, scope, from, to, record } of raises) {
     const firstReceivedAt = traffic.firstReceivedAt(scope, replica, to);
     if (firstReceivedAt === undefined) continue;

@@ -1,7 +1,15 @@
 import { describe, expect, it } from 'vitest';
 import type { FenceRefusal } from '../../core/evidence/fencing.ts';
 import { type CallSketch, clausesOf } from '../test-support/evidence.ts';
-import { acceptedNow, changeCalls, evidenceFrom, faultWith, golden, isStale, staleAt } from '../test-support/leader-change.ts';
+import {
+  acceptedNow,
+  changeCalls,
+  evidenceFrom,
+  faultWith,
+  golden,
+  isStale,
+  staleAt,
+} from '../test-support/leader-change.ts';
 import { checkFencing } from './index.ts';
 
 describe('fencing, not exercised', () => {
@@ -42,20 +50,28 @@ describe('fencing, not exercised', () => {
   });
 
   it('is unknown when a replica responded with 412 for another reason than a stale token', () => {
-    const calls = changeCalls(golden.calls, staleAt('replica-1'), (call) => ({ ...call, problem: 'precondition-failed' }));
+    const calls = changeCalls(golden.calls, staleAt('replica-1'), (call) => ({
+      ...call,
+      problem: 'precondition-failed',
+    }));
     expect(reason({ calls })).toContain('answered 412 (precondition-failed)');
   });
 
   describe('on a target that defines its own response for refused writes', () => {
-    const refusing = (answer: Partial<CallSketch>) => changeCalls(golden.calls, isStale, (call) => ({ ...acceptedNow(call), ...answer }));
+    const refusing = (answer: Partial<CallSketch>) =>
+      changeCalls(golden.calls, isStale, (call) => ({ ...acceptedNow(call), ...answer }));
     const judged = (answer: Partial<CallSketch>, fenceRefusal: FenceRefusal) =>
       checkFencing({ ...evidenceFrom({ calls: refusing(answer), logs: [] }), target: { fenceRefusal } });
 
     it('is valid when every replica refused as the target defines it, without a log line', () => {
       const result = judged({ status: 409 }, { status: 409, logged: false });
       expect(result.verdict).toBe('valid');
-      expect(result.evidence.filter(({ kind, data }) => kind === 'proof' && data?.['replica'] !== undefined)).toHaveLength(3);
-      expect(judged({ status: 403, problem: 'stale-epoch' }, { status: 403, problem: 'stale-epoch', logged: false }).verdict).toBe('valid');
+      expect(
+        result.evidence.filter(({ kind, data }) => kind === 'proof' && data?.['replica'] !== undefined),
+      ).toHaveLength(3);
+      expect(
+        judged({ status: 403, problem: 'stale-epoch' }, { status: 403, problem: 'stale-epoch', logged: false }).verdict,
+      ).toBe('valid');
     });
 
     it('is unknown when the target says that refusals are logged, but there is no log line', () => {
@@ -64,7 +80,9 @@ describe('fencing, not exercised', () => {
 
     it('is unknown when the status or the problem type is not the one that the target defines', () => {
       expect(judged({ status: 412, problem: 'fenced' }, { status: 409, logged: false }).verdict).toBe('unknown');
-      expect(judged({ status: 403, problem: 'forbidden' }, { status: 403, problem: 'stale-epoch', logged: false }).verdict).toBe('unknown');
+      expect(
+        judged({ status: 403, problem: 'forbidden' }, { status: 403, problem: 'stale-epoch', logged: false }).verdict,
+      ).toBe('unknown');
     });
 
     it('is invalid when a stale write was accepted with any 2xx status', () => {
@@ -79,11 +97,17 @@ describe('fencing, not exercised', () => {
   });
 
   it('is unknown when one replica got no stale write, and names it', () => {
-    expect(reason({ calls: golden.calls.filter((call) => !staleAt('replica-3')(call)) })).toContain('no stale write reached replica-3');
+    expect(reason({ calls: golden.calls.filter((call) => !staleAt('replica-3')(call)) })).toContain(
+      'no stale write reached replica-3',
+    );
   });
 
   it('is unknown when the stale write was refused for another reason, and counts it', () => {
-    const calls = changeCalls(golden.calls, staleAt('replica-1'), (call) => ({ ...call, status: 409, problem: 'ballot-conflict' }));
+    const calls = changeCalls(golden.calls, staleAt('replica-1'), (call) => ({
+      ...call,
+      status: 409,
+      problem: 'ballot-conflict',
+    }));
     expect(reason({ calls })).toContain('answered 409 (ballot-conflict)');
     expect(checkFencing(evidenceFrom({ calls })).examined).toMatchObject({
       staleArrivalsRefusedByFence: 2,
@@ -92,7 +116,11 @@ describe('fencing, not exercised', () => {
   });
 
   it('is unknown when the response to the stale write was never seen', () => {
-    const calls = changeCalls(golden.calls, staleAt('replica-1'), ({ status: _s, problem: _p, answeredAt: _a, ...call }) => call);
+    const calls = changeCalls(
+      golden.calls,
+      staleAt('replica-1'),
+      ({ status: _s, problem: _p, answeredAt: _a, ...call }) => call,
+    );
     expect(reason({ calls })).toContain('its response was never seen');
   });
 

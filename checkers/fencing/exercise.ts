@@ -1,6 +1,7 @@
 /**
- * Did a leader change really test fencing? It did if the successor's write was acknowledged first, and then a write of the deposed leader
- * reached every replica. Each replica must have stored the higher token by then, and must have refused the write because of it.
+ * Did a leader change really test fencing? It did if the successor's write was acknowledged first, and then a write of
+ * the deposed leader reached every replica. Each replica must have stored the higher token by then, and must have
+ * refused the write because of it.
  */
 import type { Evidence } from '../../core/history/index.ts';
 import type { FinalReads } from './final-reads.ts';
@@ -32,14 +33,18 @@ export function exerciseOf(change: LeaderChange, input: ExerciseInput): Exercise
   const { scope, oldLeader, oldToken, newLeader, newToken } = change;
   const notProven = (...missing: readonly string[]): Exercise => ({ change, missing, proofs: [] });
   if (newToken === undefined || newLeader === undefined) return notProven(`no node took over from ${oldLeader}`);
-  if (newToken <= oldToken) return notProven(`the successor's token ${newToken} is not greater than the deposed leader's ${oldToken}`);
+  if (newToken <= oldToken)
+    return notProven(`the successor's token ${newToken} is not greater than the deposed leader's ${oldToken}`);
 
   const successorWrite = firstAcknowledged(input, scope, newToken);
-  if (successorWrite === undefined) return notProven(`no write of the successor ${newLeader} under token ${newToken} was acknowledged`);
+  if (successorWrite === undefined)
+    return notProven(`no write of the successor ${newLeader} under token ${newToken} was acknowledged`);
 
   const stale = input.traffic.staleWrites.filter((arrival) => arrival.scope === scope && arrival.token === oldToken);
   if (stale.length === 0) {
-    return notProven(`no write under the deposed leader's token ${oldToken} reached any replica after it had stored a higher one`);
+    return notProven(
+      `no write under the deposed leader's token ${oldToken} reached any replica after it had stored a higher one`,
+    );
   }
 
   const missing: string[] = [];
@@ -66,7 +71,13 @@ export function exerciseOf(change: LeaderChange, input: ExerciseInput): Exercise
           `${newLeader} took over from ${oldLeader} with token ${newToken} > ${oldToken}, and its write to ${successorWrite.round.key} was acknowledged by ` +
           `${successorWrite.round.acceptedBy.size} replicas before the deposed leader's write arrived.`,
         traffic: [...successorWrite.round.acceptedBy.values()].map(({ id }) => id),
-        data: { fault: change.faultId, scope, token: oldToken, higherToken: newToken, acknowledgedAt: successorWrite.at },
+        data: {
+          fault: change.faultId,
+          scope,
+          token: oldToken,
+          higherToken: newToken,
+          acknowledgedAt: successorWrite.at,
+        },
       },
       ...proofs,
       {
@@ -92,7 +103,10 @@ function firstAcknowledged(
   return first;
 }
 
-/** The refusal that proves the fence of one replica. If there is none, says what is missing, for the request that came closest. */
+/**
+ * The refusal that proves the fence of one replica. If there is none, says what is missing, for the request that came
+ * closest.
+ */
 function proofFor(
   replica: string,
   stale: readonly StaleArrival[],
@@ -101,14 +115,19 @@ function proofFor(
 ): { readonly proof: Evidence; readonly key: string } | string {
   const onReplica = stale.filter((arrival) => arrival.replica === replica);
   if (onReplica.length === 0) return `no stale write reached ${replica} after it had stored a higher token`;
-  const afterSuccessor = onReplica.filter(({ record }) => record.forwardedAt !== undefined && record.forwardedAt > successorWroteAt);
-  if (afterSuccessor.length === 0) return `the stale write reached ${replica} before a write of the successor was acknowledged`;
+  const afterSuccessor = onReplica.filter(
+    ({ record }) => record.forwardedAt !== undefined && record.forwardedAt > successorWroteAt,
+  );
+  if (afterSuccessor.length === 0)
+    return `the stale write reached ${replica} before a write of the successor was acknowledged`;
   const refusedHere = afterSuccessor.filter(({ record }) => traffic.refusedByFence(record));
   const [nearest] = afterSuccessor;
   if (refusedHere.length === 0) {
     const { status, problem } = nearest?.record ?? {};
     const answer =
-      status === undefined ? 'its response was never seen' : `it answered ${status}${problem === undefined ? '' : ` (${problem})`}`;
+      status === undefined
+        ? 'its response was never seen'
+        : `it answered ${status}${problem === undefined ? '' : ` (${problem})`}`;
     return `the stale write reached ${replica}, but was not refused because of its token: ${answer}`;
   }
   const logged = refusedHere.flatMap((arrival) => {
@@ -135,7 +154,14 @@ function proofFor(
         `it had acknowledged token ${arrival.stored.token} before the write arrived.`,
       traffic: [arrival.stored.witness.id, arrival.record.id],
       ...(line === undefined ? {} : { logLines: [{ node: line.node, line: line.line }] }),
-      data: { replica, key, scope: arrival.scope, token: arrival.token, higherToken: arrival.stored.token, from: arrival.record.from },
+      data: {
+        replica,
+        key,
+        scope: arrival.scope,
+        token: arrival.token,
+        higherToken: arrival.stored.token,
+        from: arrival.record.from,
+      },
     },
   };
 }

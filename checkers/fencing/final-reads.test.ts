@@ -1,7 +1,16 @@
 import { describe, expect, it } from 'vitest';
 import { defined } from '../../core/util/defined.ts';
 import { type CallSketch, clausesOf, finalReadsFrom } from '../test-support/evidence.ts';
-import { cell, changeCalls, evidenceFrom, golden, isStale, key, replicas, toEveryReplica } from '../test-support/leader-change.ts';
+import {
+  cell,
+  changeCalls,
+  evidenceFrom,
+  golden,
+  isStale,
+  key,
+  replicas,
+  toEveryReplica,
+} from '../test-support/leader-change.ts';
 import { checkFencing } from './index.ts';
 
 describe('fencing, final reads', () => {
@@ -21,7 +30,9 @@ describe('fencing, final reads', () => {
   it('compares with the newest acknowledged write, wherever it is in the file', () => {
     const cells = replicas.map((replica) => cell(replica, [5, 1, 'order-1'], 'first'));
     const result = checkFencing(evidenceFrom({ calls: [...golden.calls].reverse(), cells }));
-    expect(result.evidence.find(({ data }) => data?.['clause'] === 'final-read-hides-acknowledged-write')?.data).toMatchObject({
+    expect(
+      result.evidence.find(({ data }) => data?.['clause'] === 'final-read-hides-acknowledged-write')?.data,
+    ).toMatchObject({
       higherToken: 6,
     });
   });
@@ -75,7 +86,11 @@ describe('fencing, final reads', () => {
 
   it("does not blame the stale write for another proposer's version", () => {
     const calls = golden.calls.filter((call) => call.digest !== 'first' && call.digest !== 'second');
-    const cells = [cell('replica-1', [5, 9, 'order-3'], 'settled'), cell('replica-2', null, null), cell('replica-3', null, null)];
+    const cells = [
+      cell('replica-1', [5, 9, 'order-3'], 'settled'),
+      cell('replica-2', null, null),
+      cell('replica-3', null, null),
+    ];
     expect(checkFencing(evidenceFrom({ calls, cells })).verdict).toBe('unknown');
   });
 
@@ -88,7 +103,11 @@ describe('fencing, final reads', () => {
     const [first] = evidenceFrom({ calls: golden.calls.filter((call) => call.digest === 'first').slice(0, 1) }).traffic;
     const evidence = evidenceFrom({
       calls: golden.calls.filter((call) => call.digest !== 'first' && call.digest !== 'second'),
-      cells: [cell('replica-1', [5, 9, 'order-1'], 'first'), cell('replica-2', null, null), cell('replica-3', null, null)],
+      cells: [
+        cell('replica-1', [5, 9, 'order-1'], 'first'),
+        cell('replica-2', null, null),
+        cell('replica-3', null, null),
+      ],
     });
     const cutOff = (outcome: 'callee-closed' | 'callee-refused') => {
       if (first === undefined) return evidence;
@@ -114,12 +133,24 @@ describe('fencing, final reads', () => {
       isStale,
       (call) => ({ ...call, at: finalReadsFrom + 1, answeredAt: finalReadsFrom + 2 }),
     );
-    const cells = [cell('replica-1', [5, 9, 'order-1'], 'before'), cell('replica-2', null, null), cell('replica-3', null, null)];
+    const cells = [
+      cell('replica-1', [5, 9, 'order-1'], 'before'),
+      cell('replica-2', null, null),
+      cell('replica-3', null, null),
+    ];
     expect(checkFencing(evidenceFrom({ calls, cells })).verdict).toBe('unknown');
   });
 
   it('does not blame the stale write for a version that a write without a token may have written', () => {
-    const settle = toEveryReplica({ kind: 'replica-write', from: 'order-1', key, digest: 'settle', at: 500, answeredAt: 510, status: 200 });
+    const settle = toEveryReplica({
+      kind: 'replica-write',
+      from: 'order-1',
+      key,
+      digest: 'settle',
+      at: 500,
+      answeredAt: 510,
+      status: 200,
+    });
     const calls = [...golden.calls.filter((call) => call.digest !== 'first' && call.digest !== 'second'), ...settle];
     const cells = replicas.map((replica) => cell(replica, [5, 9, 'order-1'], 'first'));
     expect(checkFencing(evidenceFrom({ calls, cells })).verdict).toBe('unknown');
@@ -138,18 +169,40 @@ describe('fencing, final reads', () => {
   it('allows replicas to differ by a write that was never acknowledged', () => {
     const calls = [
       ...golden.calls,
-      { kind: 'replica-write', from: 'order-2', to: 'replica-1', token: 6, key, digest: 'open', at: 3000, answeredAt: 3010, status: 200 },
+      {
+        kind: 'replica-write',
+        from: 'order-2',
+        to: 'replica-1',
+        token: 6,
+        key,
+        digest: 'open',
+        at: 3000,
+        answeredAt: 3010,
+        status: 200,
+      },
     ];
     const cells = golden.cells.map((each, at) => (at === 0 ? cell('replica-1', [6, 2, 'order-2'], 'newer') : each));
     const result = checkFencing(evidenceFrom({ calls, cells }));
     expect(result.verdict).toBe('valid');
-    expect(result.evidence.some(({ kind, summary }) => kind === 'context' && summary.includes('never acknowledged'))).toBe(true);
+    expect(
+      result.evidence.some(({ kind, summary }) => kind === 'context' && summary.includes('never acknowledged')),
+    ).toBe(true);
   });
 
   it('does not explain a difference on one replica by an open write to another', () => {
     const calls = [
       ...golden.calls,
-      { kind: 'replica-write', from: 'order-2', to: 'replica-2', token: 6, key, digest: 'open', at: 3000, answeredAt: 3010, status: 200 },
+      {
+        kind: 'replica-write',
+        from: 'order-2',
+        to: 'replica-2',
+        token: 6,
+        key,
+        digest: 'open',
+        at: 3000,
+        answeredAt: 3010,
+        status: 200,
+      },
     ];
     const cells = golden.cells.map((each, at) => (at === 0 ? cell('replica-1', [6, 2, 'order-2'], 'newer') : each));
     expect(clausesOf(checkFencing(evidenceFrom({ calls, cells })))).toEqual(['final-reads-differ']);
@@ -158,7 +211,11 @@ describe('fencing, final reads', () => {
   it('is violated when only a stale write can have written what a replica holds, whatever the replica answered', () => {
     // The old leader's first write never happened here, so a version under token 5 can only come from the held one.
     const calls = golden.calls.filter((call) => call.digest !== 'first' && call.digest !== 'second');
-    const cells = [cell('replica-1', [5, 9, 'order-1'], 'stale'), cell('replica-2', null, null), cell('replica-3', null, null)];
+    const cells = [
+      cell('replica-1', [5, 9, 'order-1'], 'stale'),
+      cell('replica-2', null, null),
+      cell('replica-3', null, null),
+    ];
     const result = checkFencing(evidenceFrom({ calls, cells }));
     expect(clausesOf(result)).toContain('final-read-shows-stale-write');
     expect(result.evidence[0]?.data).toMatchObject({ replica: 'replica-1', key, token: 5, higherToken: 6 });
@@ -166,7 +223,9 @@ describe('fencing, final reads', () => {
 
   it('does not blame the stale write for a version that another replica got in time and may have copied', () => {
     // The deposed leader had reached only replica-1. No node has written since, and replicas copy what others miss.
-    const calls = golden.calls.filter((call) => call.digest !== 'second' && (call.digest !== 'first' || call.to === 'replica-1'));
+    const calls = golden.calls.filter(
+      (call) => call.digest !== 'second' && (call.digest !== 'first' || call.to === 'replica-1'),
+    );
     const cells = replicas.map((replica) => cell(replica, [5, 1, 'order-1'], 'first'));
     expect(checkFencing(evidenceFrom({ calls, cells })).verdict).toBe('unknown');
   });

@@ -1,13 +1,13 @@
 /**
  * Rule: a read through *any* R replicas shows the successor's last write.
  *
- * A read shows the newest version among the replicas it asks. Sort the N cells of a key from newest to oldest: only the first N − R + 1 can
- * be the newest of some R replicas, because any R replicas that include an older cell also include a newer one. So reads can show exactly
- * those cells.
+ * A read shows the newest version among the replicas it asks. Sort the N cells of a key from newest to oldest: only the
+ * first N − R + 1 can be the newest of some R replicas, because any R replicas that include an older cell also include
+ * a newer one. So reads can show exactly those cells.
  *
- * Replicas may legally differ in two cases. A write that reached one replica but was never acknowledged may be visible or not, until a read
- * settles it. And a register that is still being written to, such as a lease, changes between the reads of two replicas. A difference is a
- * violation only if neither case can explain it.
+ * Replicas may legally differ in two cases. A write that reached one replica but was never acknowledged may be visible
+ * or not, until a read settles it. And a register that is still being written to, such as a lease, changes between the
+ * reads of two replicas. A difference is a violation only if neither case can explain it.
  */
 import { isDeepStrictEqual } from 'node:util';
 import type { FencingLedger } from '../../core/evidence/fencing.ts';
@@ -23,14 +23,20 @@ export interface FinalReads {
   readonly subsets: number;
   /** Keys on which replicas differ legally: by a write that was not acknowledged, or by one made during the reads. */
   readonly openKeys: readonly string[];
-  /** Was this key read from every replica? `false` also if the replicas differ and the key was written to during the reads. */
+  /**
+   * Was this key read from every replica? `false` also if the replicas differ and the key was written to during the
+   * reads.
+   */
   readonly isFinal: (key: string) => boolean;
 }
 
 export interface FinalReadsInput {
   readonly cells: FencingLedger['cells'];
   readonly readQuorum: number;
-  /** The earliest time at which a cell can have been read. The reads must show every write that was acknowledged before it. */
+  /**
+   * The earliest time at which a cell can have been read. The reads must show every write that was acknowledged before
+   * it.
+   */
   readonly beganAt: number;
   readonly replicas: readonly string[];
   readonly traffic: ReplicaTraffic;
@@ -53,7 +59,8 @@ export function checkFinalReads(
   );
   const staleById = new Map(traffic.staleWrites.map((arrival) => [arrival.record.id, arrival]));
   const readFrom = new Map([...cellsByKey].map(([key, cells]) => [key, new Set(cells.map((cell) => cell.replica))]));
-  const isQuiet = (key: string): boolean => !(writesByKey.get(key) ?? []).some((write) => write.endedAt >= beganAt && !refused(write));
+  const isQuiet = (key: string): boolean =>
+    !(writesByKey.get(key) ?? []).some((write) => write.endedAt >= beganAt && !refused(write));
   const openKeys: string[] = [];
   const keysWrittenDuringReads = new Set<string>();
   let subsets = 0;
@@ -89,7 +96,8 @@ export function checkFinalReads(
     keys: cellsByKey.size,
     subsets,
     openKeys,
-    isFinal: (key) => !keysWrittenDuringReads.has(key) && replicas.every((replica) => readFrom.get(key)?.has(replica) === true),
+    isFinal: (key) =>
+      !keysWrittenDuringReads.has(key) && replicas.every((replica) => readFrom.get(key)?.has(replica) === true),
   };
 }
 
@@ -108,7 +116,8 @@ interface KeyReads {
 
 /** Tokens start at 1. A register without a version, or never written under a token, counts as 0. */
 const tokenOf = (cell: ReplicaCell): number => cell.version?.[0] ?? 0;
-const versionText = (cell: ReplicaCell): string => (cell.version === null ? 'nothing' : `version ${cell.version.join('.')}`);
+const versionText = (cell: ReplicaCell): string =>
+  cell.version === null ? 'nothing' : `version ${cell.version.join('.')}`;
 
 /** R replicas whose newest cell is this one. */
 function subsetShowing({ newestFirst, readQuorum }: KeyReads, cell: ReplicaCell): readonly string[] {
@@ -132,7 +141,10 @@ function checkOneValuePerVersion(read: KeyReads, findings: Findings<Clause>): vo
   }
 }
 
-/** Every read shows the newest write that a quorum acknowledged under a token, or a later write. It never shows a lower token. */
+/**
+ * Every read shows the newest write that a quorum acknowledged under a token, or a later write. It never shows a lower
+ * token.
+ */
 function checkAcknowledgedIsVisible(read: KeyReads, findings: Findings<Clause>): void {
   let newest: { readonly token: number; readonly round: Round } | undefined;
   for (const round of read.rounds) {
@@ -161,15 +173,17 @@ function checkAcknowledgedIsVisible(read: KeyReads, findings: Findings<Clause>):
 }
 
 /**
- * Finds cells that only a stale write can have written. Such a write took effect after the fence, whatever the replica answered.
+ * Finds cells that only a stale write can have written. Such a write took effect after the fence, whatever the replica
+ * answered.
  *
  * A cell is not reported if anything else may legally have written it:
  * - a write without a token, such as a read that repairs what it found;
  * - a write whose response was never seen;
  * - a write under the same token that reached another replica in time, because replicas may copy what others miss.
  *
- * The version must name the node that sent the stale write. Otherwise another node wrote the cell, and that write was not observed. A
- * version's token may be higher than the token of its request, because a ballot must be higher than every earlier promise.
+ * The version must name the node that sent the stale write. Otherwise another node wrote the cell, and that write was
+ * not observed. A version's token may be higher than the token of its request, because a ballot must be higher than
+ * every earlier promise.
  */
 function checkNoStaleWriteIsHeld(read: KeyReads, findings: Findings<Clause>): void {
   for (const cell of read.newestFirst) {
@@ -178,11 +192,15 @@ function checkNoStaleWriteIsHeld(read: KeyReads, findings: Findings<Clause>): vo
     const possible = read.writes.filter(
       (write) => write.to === cell.replica && (write.fencingToken === undefined || write.fencingToken <= token),
     );
-    const stale = possible.flatMap((write) => (write.endedAt < read.beganAt ? (read.staleById.get(write.id) ?? []) : []));
+    const stale = possible.flatMap((write) =>
+      write.endedAt < read.beganAt ? (read.staleById.get(write.id) ?? []) : [],
+    );
     const staleWrite = stale.at(-1);
-    if (staleWrite === undefined || staleWrite.token !== token || !proposedBy(cell.version, staleWrite.record.from)) continue;
+    if (staleWrite === undefined || staleWrite.token !== token || !proposedBy(cell.version, staleWrite.record.from))
+      continue;
     if (possible.some((write) => !stale.some(({ record }) => record.id === write.id) && !refused(write))) continue;
-    if (read.writes.some((write) => write.fencingToken === token && !read.staleById.has(write.id) && !refused(write))) continue;
+    if (read.writes.some((write) => write.fencingToken === token && !read.staleById.has(write.id) && !refused(write)))
+      continue;
     const shown = read.visible.includes(cell);
     findings.violation(shown ? 'final-read-shows-stale-write' : 'stale-write-held', {
       summary:
@@ -205,10 +223,10 @@ function checkNoStaleWriteIsHeld(read: KeyReads, findings: Findings<Clause>): vo
 /**
  * Do reads show different values when they ask different replicas? If so, is there a legal reason?
  *
- * Every read shows the oldest visible cell or a newer one. A newer cell with another value is legal if it may come from a write to that
- * replica that was never acknowledged. If the writes to the replica can't be told apart, or none from the version's proposer was observed,
- * the reason is unknown and no violation is reported. While a register is still being written to, replicas may differ because they are not
- * read at the same instant.
+ * Every read shows the oldest visible cell or a newer one. A newer cell with another value is legal if it may come from
+ * a write to that replica that was never acknowledged. If the writes to the replica can't be told apart, or none from
+ * the version's proposer was observed, the reason is unknown and no violation is reported. While a register is still
+ * being written to, replicas may differ because they are not read at the same instant.
  */
 function differences(read: KeyReads, isQuiet: boolean): 'none' | 'open' | 'moving' | ReplicaCell {
   const oldest = read.visible.at(-1);
@@ -225,7 +243,10 @@ function proposedBy(version: ReplicaCell['version'], node: string): boolean {
 
 function openWriteExplains({ rounds, writes, quorum }: KeyReads, cell: ReplicaCell): boolean {
   const deliveries = writes.filter((write) => write.to === cell.replica && !refused(write));
-  if (!deliveries.some((write) => proposedBy(cell.version, write.from)) || deliveries.some((write) => write.requestDigest === undefined))
+  if (
+    !deliveries.some((write) => proposedBy(cell.version, write.from)) ||
+    deliveries.some((write) => write.requestDigest === undefined)
+  )
     return true;
   return rounds.some((round) => round.possiblyHeldBy.has(cell.replica) && acknowledgedAt(round, quorum) === undefined);
 }
@@ -237,6 +258,12 @@ function reportDifference(read: KeyReads, newer: ReplicaCell, findings: Findings
     summary:
       `Reads of ${read.key} depend on which replicas they ask: through ${subsetShowing(read, newer).join(', ')} they show ${versionText(newer)}, ` +
       `through ${subsetShowing(read, oldest).join(', ')} ${versionText(oldest)}. No open write explains this: every write that ${newer.replica} may hold was acknowledged.`,
-    data: { key: read.key, replica: newer.replica, token: tokenOf(oldest), higherToken: tokenOf(newer), cells: cellTable(read) },
+    data: {
+      key: read.key,
+      replica: newer.replica,
+      token: tokenOf(oldest),
+      higherToken: tokenOf(newer),
+      cells: cellTable(read),
+    },
   });
 }

@@ -1,9 +1,10 @@
 /**
  * Fencing: a leader that was paused and replaced must not overwrite its successor's data when it wakes up.
  *
- * A linearizability checker can miss this: the late write belongs to an operation that never completed, so it may legally take effect late.
- * This checker therefore judges the physical writes, as the proxies and the replicas' logs recorded them. Kleppmann, "How to do distributed
- * locking" (2016), describes the failure: the storage has to refuse the write, because the lock can't.
+ * A linearizability checker can miss this: the late write belongs to an operation that never completed, so it may
+ * legally take effect late. This checker therefore judges the physical writes, as the proxies and the replicas' logs
+ * recorded them. Kleppmann, "How to do distributed locking" (2016), describes the failure: the storage has to refuse
+ * the write, because the lock can't.
  */
 
 import { fencingPart, pauseLeader } from '../../core/evidence/fencing.ts';
@@ -45,7 +46,8 @@ export function checkFencing(evidence: RunEvidence): CheckResult {
   const findings = collectFindings<Clause>();
   const quorum = writeQuorum(evidence);
   const log = readFenceLog(evidence.logs);
-  // An attached run records only some of the writes, and those can't explain what the replicas hold. So no traffic is judged.
+  // An attached run records only some of the writes, and those can't explain what the replicas hold. So no traffic is
+  // judged.
   const traffic = readReplicaTraffic(evidence.attached === true ? [] : evidence.traffic, fenceRefusal);
   const rounds = groupIntoRounds(traffic.writes);
   const changes = evidence.faults.flatMap((fault) => leaderChangeOf(fault) ?? []);
@@ -59,7 +61,15 @@ export function checkFencing(evidence: RunEvidence): CheckResult {
     ledger === undefined || readsBeganAt === undefined
       ? undefined
       : checkFinalReads(
-          { cells: ledger.cells, readQuorum: readQuorumOf(evidence), beganAt: readsBeganAt, replicas, traffic, rounds, quorum },
+          {
+            cells: ledger.cells,
+            readQuorum: readQuorumOf(evidence),
+            beganAt: readsBeganAt,
+            replicas,
+            traffic,
+            rounds,
+            quorum,
+          },
           findings,
         );
 
@@ -70,7 +80,9 @@ export function checkFencing(evidence: RunEvidence): CheckResult {
     fencedWrites: traffic.fencedWrites.length,
     staleArrivals: traffic.staleWrites.length,
     staleArrivalsRefusedByFence: traffic.staleWrites.filter(({ record }) => traffic.refusedByFence(record)).length,
-    staleArrivalsRefusedOtherwise: traffic.staleWrites.filter(({ record }) => !traffic.refusedByFence(record) && !accepted(record)).length,
+    staleArrivalsRefusedOtherwise: traffic.staleWrites.filter(
+      ({ record }) => !traffic.refusedByFence(record) && !accepted(record),
+    ).length,
     rejectionLogLines: log.rejectionCount,
     finalReadKeys: finalReads?.keys ?? 0,
     finalReadSubsets: finalReads?.subsets ?? 0,
@@ -90,7 +102,8 @@ export function checkFencing(evidence: RunEvidence): CheckResult {
     examined,
     evidence: [...proofs, ...context],
   });
-  if (replicas.length === 0) return result('unknown', 'The evidence names no replicas, so there is nothing to check.', []);
+  if (replicas.length === 0)
+    return result('unknown', 'The evidence names no replicas, so there is nothing to check.', []);
   if (proven.length === 0) return result('unknown', summaryWithoutProof(evidence, exercises), []);
   const refusals = examined.staleArrivalsRefusedByFence;
   return result(
@@ -114,7 +127,9 @@ function summaryWithoutProof(evidence: RunEvidence, exercises: readonly Exercise
 /** Events that are neither a violation nor a proof, but that a reader may ask about. */
 function contextOf(traffic: ReplicaTraffic, openKeys: readonly string[]): readonly Evidence[] {
   const shown = 10;
-  const notFenced = traffic.staleWrites.filter(({ record }) => !traffic.refusedByFence(record) && !accepted(record)).slice(0, shown);
+  const notFenced = traffic.staleWrites
+    .filter(({ record }) => !traffic.refusedByFence(record) && !accepted(record))
+    .slice(0, shown);
   return [
     ...notFenced.map(
       (arrival): Evidence => ({

@@ -1,6 +1,7 @@
 /**
- * Leadership: did a leader change only when a fault made it? A lease that is never renewed changes the leader again and again, and the target still
- * keeps every promise: some clients only wait longer. A machine that is too slow for the leases does the same, so the result is never `invalid`.
+ * Leadership: did a leader change only when a fault made it? A lease that is never renewed changes the leader again and
+ * again, and the target still keeps every promise: some clients only wait longer. A machine that is too slow for the
+ * leases does the same, so the result is never `invalid`.
  */
 import type { FaultRecord, RunEvidence, SignalSample } from '../../core/evidence/index.ts';
 import type { CheckResult } from '../../core/history/index.ts';
@@ -21,7 +22,9 @@ export const leadership: Checker = {
 const claimName = 'leading_token';
 /** A target may still change its leaders for so long after a fault. */
 const aftermathNs = 5e9;
-/** A busy machine causes a change now and then. More than this, and more often than once in `rareNs`, is no coincidence. */
+/**
+ * A busy machine causes a change now and then. More than this, and more often than once in `rareNs`, is no coincidence.
+ */
 const changesMax = 2;
 const rareNs = 10e9;
 
@@ -37,7 +40,9 @@ export function checkLeadership({ signals, faults }: Pick<RunEvidence, 'signals'
   );
   const scopes = [...groupBy(claims, ({ labels }) => labels?.['scope'] ?? '')].map(([scope, ofScope]) => {
     const changes = changesOf(ofScope);
-    const withoutFault = changes.filter((time) => !faults.some((fault) => time >= fault.startedAt && time <= endOf(fault)));
+    const withoutFault = changes.filter(
+      (time) => !faults.some((fault) => time >= fault.startedAt && time <= endOf(fault)),
+    );
     return { scope, changes: changes.length, withoutFault: withoutFault.length };
   });
   const sum = (counts: readonly number[]): number => counts.reduce((total, count) => total + count, 0);
@@ -50,7 +55,10 @@ export function checkLeadership({ signals, faults }: Pick<RunEvidence, 'signals'
   if (claims.length === 0) return result('unknown', 'No node said that it leads.');
   const restless = scopes.find(({ withoutFault }) => withoutFault > changesMax && withoutFault * rareNs > quietNs);
   if (restless === undefined)
-    return result('valid', `Leaders changed ${examined.changes} times, ${examined.changesWithoutFault} times without a fault.`);
+    return result(
+      'valid',
+      `Leaders changed ${examined.changes} times, ${examined.changesWithoutFault} times without a fault.`,
+    );
   const { scope, withoutFault } = restless;
   return result(
     'unknown',

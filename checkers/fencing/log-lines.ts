@@ -44,7 +44,8 @@ export function readFenceLog(logs: readonly LogRecord[]): FenceLog {
     switch (record.event) {
       case 'leader.elected': {
         if (token === undefined) break;
-        // The same line may be collected twice. Two elections on one node can't have both the same timestamp and the same text.
+        // The same line may be collected twice. Two elections on one node can't have both the same timestamp and the
+        // same text.
         const identity = JSON.stringify([record.node, record.wallMs, record.line]);
         if (record.wallMs !== undefined && electionLines.has(identity)) break;
         electionLines.add(identity);

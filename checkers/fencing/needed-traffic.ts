@@ -2,8 +2,8 @@
  * Leaves out the prepare requests that prove nothing new. They can be half of the traffic with a token, and a run
  * of an hour would fill the memory with them.
  *
- * A prepare request shows only when a token arrived at a replica and when the replica acknowledged it. So the earliest of each are enough, and
- * those under a token that may have been too low.
+ * A prepare request shows only when a token arrived at a replica and when the replica acknowledged it. So the earliest
+ * of each are enough, and those under a token that may have been too low.
  */
 import { requestKinds, type TrafficRecord } from '../../core/evidence/index.ts';
 import { accepted, fencedCall } from './replica-traffic.ts';

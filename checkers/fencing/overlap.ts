@@ -1,9 +1,10 @@
 /**
  * Rule: a node no longer leads once another node leads under a higher token.
  *
- * A node reads its own clock before it answers that it leads, so it did lead at some moment between the question and the answer. The rule
- * is broken if the successor *answered* that it leads before the old leader was even *asked*, and the old leader still answered that it
- * leads. Two leases then ran at once, even if nothing was written under them. Equal times are concurrent.
+ * A node reads its own clock before it answers that it leads, so it did lead at some moment between the question and
+ * the answer. The rule is broken if the successor *answered* that it leads before the old leader was even *asked*, and
+ * the old leader still answered that it leads. Two leases then ran at once, even if nothing was written under them.
+ * Equal times are concurrent.
  */
 import type { FaultRecord, SignalSample } from '../../core/evidence/index.ts';
 import { type Findings, groupBy, mayHaveChangedClockRate } from '../evidence/index.ts';
@@ -20,9 +21,13 @@ interface Claim {
 }
 
 /** Returns how many answers "I lead" were compared. */
-export function checkOverlap(samples: readonly SignalSample[], faults: readonly FaultRecord[], findings: Findings<Clause>): number {
-  // Leases rely on clocks that run at the right rate. If a fault changed the rate, two leases may overlap, and only fencing protects the
-  // data.
+export function checkOverlap(
+  samples: readonly SignalSample[],
+  faults: readonly FaultRecord[],
+  findings: Findings<Clause>,
+): number {
+  // Leases rely on clocks that run at the right rate. If a fault changed the rate, two leases may overlap, and only
+  // fencing protects the data.
   if (faults.some(mayHaveChangedClockRate)) return 0;
   let compared = 0;
   for (const [scope, samplesOfScope] of groupBy(samples.filter(isClaim), ({ labels }) => labels?.['scope'] ?? '')) {
@@ -56,7 +61,14 @@ function reportOverlaps(scope: string, claims: readonly Claim[], findings: Findi
       summary:
         `${claim.node} still led scope ${scope} under token ${claim.token} when it was asked, ${laterMs} ms after ${highest.node} had answered that it ` +
         `leads under token ${highest.token}: two leases ran at once.`,
-      data: { scope, node: claim.node, token: claim.token, askedAt: claim.askedAt, successor: highest.node, higherToken: highest.token },
+      data: {
+        scope,
+        node: claim.node,
+        token: claim.token,
+        askedAt: claim.askedAt,
+        successor: highest.node,
+        higherToken: highest.token,
+      },
     });
   }
 }

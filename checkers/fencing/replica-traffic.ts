@@ -1,17 +1,21 @@
 /**
- * What the proxies recorded about replicas: which token each replica had stored at which time, which physical writes arrived under a token
- * that was already too low, and which writes a quorum acknowledged.
+ * What the proxies recorded about replicas: which token each replica had stored at which time, which physical writes
+ * arrived under a token that was already too low, and which writes a quorum acknowledged.
  *
- * All times come from the one clock of the proxies. A replica stores a token before it acknowledges a request under it. So a complete 2xx
- * response at time t proves that the token was stored by t. A replica decides about a write once it has the whole request. So a write that
- * the proxy forwarded after t met the stored token. Equal times are concurrent.
+ * All times come from the one clock of the proxies. A replica stores a token before it acknowledges a request under it.
+ * So a complete 2xx response at time t proves that the token was stored by t. A replica decides about a write once it
+ * has the whole request. So a write that the proxy forwarded after t met the stored token. Equal times are concurrent.
  */
 import { type FenceRefusal, referenceRefusal } from '../../core/evidence/fencing.ts';
 import type { TrafficRecord } from '../../core/evidence/index.ts';
 import { requestKinds } from '../../core/evidence/index.ts';
 
 /** Requests that make a replica store the token they carry. */
-const storingKinds: ReadonlySet<string> = new Set([requestKinds.replicaWrite, requestKinds.replicaPrepare, requestKinds.replicaFence]);
+const storingKinds: ReadonlySet<string> = new Set([
+  requestKinds.replicaWrite,
+  requestKinds.replicaPrepare,
+  requestKinds.replicaFence,
+]);
 const writeKind = requestKinds.replicaWrite;
 
 /** A request with a fencing token. */
@@ -39,18 +43,23 @@ export interface ReplicaTraffic {
   readonly fencedWrites: readonly FencedCall[];
   readonly staleWrites: readonly StaleArrival[];
   /**
-   * Prepare requests that a replica answered although their token was too low. They write nothing, so they are context and no violation.
+   * Prepare requests that a replica answered although their token was too low. They write nothing, so they are context
+   * and no violation.
    */
   readonly stalePromises: readonly StaleArrival[];
   /** Did the replica refuse because it holds a higher token? */
   refusedByFence(record: TrafficRecord): boolean;
   storedBefore(scope: string, replica: string, time: number): StoredToken | undefined;
-  /** When the proxy received the first request under this token for the replica. Before that, the token can't have had any effect there. */
+  /**
+   * When the proxy received the first request under this token for the replica. Before that, the token can't have had
+   * any effect there.
+   */
   firstReceivedAt(scope: string, replica: string, token: number): number | undefined;
 }
 
 export function fencedCall(record: TrafficRecord): FencedCall | undefined {
-  if (record.fencingToken === undefined || record.kind === undefined || !storingKinds.has(record.kind)) return undefined;
+  if (record.fencingToken === undefined || record.kind === undefined || !storingKinds.has(record.kind))
+    return undefined;
   // A token without a scope may come from a lock on this one object, so the key serves as the scope.
   return { record, scope: record.fenceScope ?? record.key ?? '', token: record.fencingToken, replica: record.to };
 }
@@ -61,8 +70,9 @@ export function accepted(record: TrafficRecord): boolean {
 }
 
 /**
- * Is it certain that the replica did not carry out the request? That is so if it answered 4xx, or if it never got the request. After
- * anything else (no response, a 5xx, a connection that broke during the request) the replica may have carried it out.
+ * Is it certain that the replica did not carry out the request? That is so if it answered 4xx, or if it never got the
+ * request. After anything else (no response, a 5xx, a connection that broke during the request) the replica may have
+ * carried it out.
  */
 export function refused(record: TrafficRecord): boolean {
   if (record.status !== undefined) return record.status >= 400 && record.status < 500;
@@ -70,7 +80,9 @@ export function refused(record: TrafficRecord): boolean {
 }
 
 /** The times at which the highest token acknowledged by one replica in one scope increased. */
-function tokenIncreases(acknowledged: readonly FencedCall[]): readonly { readonly time: number; readonly stored: StoredToken }[] {
+function tokenIncreases(
+  acknowledged: readonly FencedCall[],
+): readonly { readonly time: number; readonly stored: StoredToken }[] {
   const inTime = acknowledged
     .flatMap((call) => (call.record.respondedAt === undefined ? [] : [{ time: call.record.respondedAt, call }]))
     .sort((a, b) => a.time - b.time);
@@ -96,7 +108,10 @@ function lastBefore<Step extends { readonly time: number }>(steps: readonly Step
   return steps[low - 1];
 }
 
-export function readReplicaTraffic(traffic: readonly TrafficRecord[], refusal: FenceRefusal = referenceRefusal): ReplicaTraffic {
+export function readReplicaTraffic(
+  traffic: readonly TrafficRecord[],
+  refusal: FenceRefusal = referenceRefusal,
+): ReplicaTraffic {
   const writes: TrafficRecord[] = [];
   const calls: FencedCall[] = [];
   const acknowledged = new Map<string, FencedCall[]>();
@@ -118,7 +133,9 @@ export function readReplicaTraffic(traffic: readonly TrafficRecord[], refusal: F
     else sameReplica.push(call);
   }
 
-  const steps = new Map([...acknowledged].map(([scopeAndReplica, sameReplica]) => [scopeAndReplica, tokenIncreases(sameReplica)]));
+  const steps = new Map(
+    [...acknowledged].map(([scopeAndReplica, sameReplica]) => [scopeAndReplica, tokenIncreases(sameReplica)]),
+  );
   const storedBefore = (scope: string, replica: string, time: number): StoredToken | undefined =>
     lastBefore(steps.get(scopeAndReplicaId(scope, replica)) ?? [], time)?.stored;
 
@@ -133,7 +150,8 @@ export function readReplicaTraffic(traffic: readonly TrafficRecord[], refusal: F
     fencedWrites: calls.filter((call) => call.record.kind === writeKind),
     staleWrites: stale.filter((call) => call.record.kind === writeKind),
     stalePromises: stale.filter((call) => call.record.kind === requestKinds.replicaPrepare && accepted(call.record)),
-    refusedByFence: ({ status, problem }) => status === refusal.status && (refusal.problem === undefined || problem === refusal.problem),
+    refusedByFence: ({ status, problem }) =>
+      status === refusal.status && (refusal.problem === undefined || problem === refusal.problem),
     storedBefore,
     firstReceivedAt: (scope, replica, token) => firstReceived.get(tokenUseId(scope, replica, token)),
   };

@@ -1,6 +1,7 @@
 /**
- * Groups physical writes into logical ones. A *round* is one request that one node sent to several replicas with identical bytes. A round
- * is acknowledged once a write quorum of replicas accepted it. Until then it is open, and reads may legally show it or not.
+ * Groups physical writes into logical ones. A *round* is one request that one node sent to several replicas with
+ * identical bytes. A round is acknowledged once a write quorum of replicas accepted it. Until then it is open, and
+ * reads may legally show it or not.
  */
 
 import { fencingPart } from '../../core/evidence/fencing.ts';
@@ -23,8 +24,8 @@ export interface Round {
 }
 
 /**
- * The smallest number of replicas that overlaps every read quorum. The target may require more, but a write on this many replicas is
- * already visible to every read.
+ * The smallest number of replicas that overlaps every read quorum. The target may require more, but a write on this
+ * many replicas is already visible to every read.
  */
 export function writeQuorum(evidence: RunEvidence): number {
   const replicas = evidence.replicas.length;
@@ -44,7 +45,10 @@ function majorityOf(replicas: number): number {
 
 /** Skips writes without a key or a digest, because they can't be matched with each other. */
 export function groupIntoRounds(writes: readonly TrafficRecord[]): readonly Round[] {
-  const rounds = new Map<string, Round & { readonly acceptedBy: Map<string, TrafficRecord>; readonly possiblyHeldBy: Set<string> }>();
+  const rounds = new Map<
+    string,
+    Round & { readonly acceptedBy: Map<string, TrafficRecord>; readonly possiblyHeldBy: Set<string> }
+  >();
   for (const record of writes) {
     const { key, requestDigest: digest, fencingToken: token, from, to } = record;
     if (key === undefined || digest === undefined || refused(record)) continue;

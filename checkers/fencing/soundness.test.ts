@@ -62,7 +62,9 @@ describe('fencing on simulated replicas', () => {
 
 describe('fencing, final reads through every possible read quorum', () => {
   const subsets = <Item>(items: readonly Item[], size: number): readonly (readonly Item[])[] =>
-    size === 0 ? [[]] : items.flatMap((item, at) => subsets(items.slice(at + 1), size - 1).map((rest) => [item, ...rest]));
+    size === 0
+      ? [[]]
+      : items.flatMap((item, at) => subsets(items.slice(at + 1), size - 1).map((rest) => [item, ...rest]));
 
   it('reports a hidden acknowledged write if, and only if, the newest value in some read quorum has a lower token', () => {
     fc.assert(

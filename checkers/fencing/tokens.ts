@@ -11,7 +11,11 @@ function isReportedByOther({ holder, record }: Election): boolean {
   return record.node !== holder;
 }
 
-export function checkTokens(elections: readonly Election[], changes: readonly LeaderChange[], findings: Findings<Clause>): void {
+export function checkTokens(
+  elections: readonly Election[],
+  changes: readonly LeaderChange[],
+  findings: Findings<Clause>,
+): void {
   const firstByToken = new Map<string, Election>();
   // One node's log lines are in order. Lines of different nodes can't be ordered, because their clocks differ.
   const lastByNode = new Map<string, Election>();
@@ -39,7 +43,8 @@ export function checkTokens(elections: readonly Election[], changes: readonly Le
     }
   }
   for (const { faultId, scope, oldLeader, oldToken, newLeader, newToken } of changes) {
-    // A follower may report an old leader late, so reports are not compared by time. But two leaders under one token are always wrong.
+    // A follower may report an old leader late, so reports are not compared by time. But two leaders under one token
+    // are always wrong.
     if (newLeader === undefined || newLeader === oldLeader || newToken !== oldToken) continue;
     findings.violation('token-unique', {
       summary: `${oldLeader} and its successor ${newLeader} led scope ${scope} under the same token ${oldToken} (${faultId}).`,

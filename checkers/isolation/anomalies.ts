@@ -4,7 +4,12 @@ import type { PhenomenonName } from './phenomena.ts';
 
 type CycleName = 'G0' | 'G1c' | 'G-single' | 'G-nonadjacent' | 'G2-item';
 /** `-process`: the order of a client is part of the cycle. `-realtime`: real time is. */
-export type AnomalyName = PhenomenonName | CycleName | `${CycleName}-${'process' | 'realtime'}` | 'write-conflict' | 'stale-read';
+export type AnomalyName =
+  | PhenomenonName
+  | CycleName
+  | `${CycleName}-${'process' | 'realtime'}`
+  | 'write-conflict'
+  | 'stale-read';
 
 const plain: Readonly<Record<CycleName | PhenomenonName | 'write-conflict' | 'stale-read', string>> = {
   G0: 'dirty write',
@@ -59,6 +64,14 @@ export function nameOfCycle(kinds: readonly number[]): AnomalyName {
   const count = isAnti.filter(Boolean).length;
   const adjacent = isAnti.some((anti, at) => anti && isAnti[(at + 1) % isAnti.length] === true);
   const base: CycleName =
-    count === 0 ? (steps.includes(WRITE_READ) ? 'G1c' : 'G0') : count === 1 ? 'G-single' : adjacent ? 'G2-item' : 'G-nonadjacent';
+    count === 0
+      ? steps.includes(WRITE_READ)
+        ? 'G1c'
+        : 'G0'
+      : count === 1
+        ? 'G-single'
+        : adjacent
+          ? 'G2-item'
+          : 'G-nonadjacent';
   return steps.includes(TIME) ? `${base}-realtime` : steps.includes(CLIENT) ? `${base}-process` : base;
 }

@@ -41,7 +41,12 @@ describe('an isolation check', () => {
 
   it('explains a write skew by who did not see what', () => {
     const [anomaly] = check(writeSkew).anomalies;
-    expect(anomaly).toMatchObject({ name: 'G2-item', title: 'write skew (G2-item)', transactions: 2, breaks: ['serializable'] });
+    expect(anomaly).toMatchObject({
+      name: 'G2-item',
+      title: 'write skew (G2-item)',
+      transactions: 2,
+      breaks: ['serializable'],
+    });
     expect(anomaly?.explanation.steps.map(({ reason }) => reason)).toEqual([
       'T1 read alice and got [], without the 2 that T2 appended.',
       'T2 read bob and got [], without the 1 that T1 appended.',
@@ -135,7 +140,9 @@ describe('an isolation check', () => {
       1 invoke [[:r :x nil]]
       1 ok [[:r :x [2 1]]]`);
     expect(verdict).toBe('valid');
-    expect(notes).toEqual([expect.stringMatching(/^line 2: process 0 began a transaction before its previous one \(line 1\) had ended/)]);
+    expect(notes).toEqual([
+      expect.stringMatching(/^line 2: process 0 began a transaction before its previous one \(line 1\) had ended/),
+    ]);
   });
 
   it('judges only one model where a file mixes two, and names the line', () => {

@@ -36,7 +36,10 @@ export function checkIsolation(table: TransactionTable, { promised, limits }: Is
   const broken = anomalies.find(({ breaks }) => breaks.some((one) => implies(level, one)));
   return {
     verdict,
-    summary: finding.state === 'unknown' ? `It is not known whether ${level} holds: ${finding.reason}.` : summaryOf(level, verdict, broken),
+    summary:
+      finding.state === 'unknown'
+        ? `It is not known whether ${level} holds: ${finding.reason}.`
+        : summaryOf(level, verdict, broken),
     model: table.model ?? 'list-append',
     promised: level,
     levels: findings,
@@ -103,7 +106,9 @@ function judged(table: TransactionTable, limits: SearchLimits): JudgedTable {
     notes: [
       ...problems,
       ...repeated(writers, transactionOf),
-      ...[...history.unwritten.values()].map(({ read, value }) => unwritten(read, table.values.textOf(value), transactionOf)),
+      ...[...history.unwritten.values()].map(({ read, value }) =>
+        unwritten(read, table.values.textOf(value), transactionOf),
+      ),
     ],
     teller: {
       table,
@@ -128,8 +133,11 @@ function firstOfKeys({ key }: TransactionTable, operations: readonly number[]): 
 /** Why no level can be said to hold. */
 function doubtOf(table: TransactionTable, committed: Uint8Array, notes: readonly string[]): string | undefined {
   if (notes.length > table.problems.length) return notes[table.problems.length];
-  if (table.problems.some(({ message }) => message.includes('were judged'))) return 'only a part of the operations was judged';
-  return haveMet(table, committed) ? undefined : 'no two transactions used the same key, so nothing was put to the test';
+  if (table.problems.some(({ message }) => message.includes('were judged')))
+    return 'only a part of the operations was judged';
+  return haveMet(table, committed)
+    ? undefined
+    : 'no two transactions used the same key, so nothing was put to the test';
 }
 
 /** Did two transactions use the same key, and one of them write it? */
@@ -152,7 +160,13 @@ function haveMet(table: TransactionTable, committed: Uint8Array): boolean {
   return false;
 }
 
-function examinedOf({ count, status, keys, firstOperation, operationCount }: TransactionTable): IsolationResult['examined'] {
+function examinedOf({
+  count,
+  status,
+  keys,
+  firstOperation,
+  operationCount,
+}: TransactionTable): IsolationResult['examined'] {
   const counts = [0, 0, 0];
   let operations = 0;
   for (let transaction = 0; transaction < count; transaction++) {

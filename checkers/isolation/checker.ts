@@ -19,7 +19,13 @@ export const isolation: Checker = {
     const transactions = new OperationTransactions();
     for (const operation of evidence.history) if (isTransaction(operation)) transactions.add(operation);
     if (transactions.table.count === 0)
-      return { verdict: 'unknown', question, summary: 'The run has no transactions.', examined: { transactions: 0 }, evidence: [] };
+      return {
+        verdict: 'unknown',
+        question,
+        summary: 'The run has no transactions.',
+        examined: { transactions: 0 },
+        evidence: [],
+      };
     return asCheckResult(checkIsolation(transactions.table, { promised: promisedBy(evidence), limits }));
   },
 };
@@ -39,7 +45,12 @@ function asCheckResult(result: IsolationResult): CheckResult {
     examined: { ...examined },
     evidence: [
       ...anomalies.map((anomaly) => evidenceOf(anomaly, promised)),
-      ...strongest.map((level): Evidence => ({ kind: 'proof', summary: `${level} holds: ${promises[level]}. Phantoms were not tested.` })),
+      ...strongest.map(
+        (level): Evidence => ({
+          kind: 'proof',
+          summary: `${level} holds: ${promises[level]}. Phantoms were not tested.`,
+        }),
+      ),
       ...notes.map((note): Evidence => ({ kind: 'context', summary: note })),
     ],
   };

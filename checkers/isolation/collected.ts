@@ -1,4 +1,7 @@
-/** Collects what was found while a history is judged: levels, phenomena and cycles. The explanations are made from it at the end. */
+/**
+ * Collects what was found while a history is judged: levels, phenomena and cycles. The explanations are made from it at
+ * the end.
+ */
 
 import { type Components, componentsOf } from '../cycles/index.ts';
 import { type AnomalyName, nameOfCycle } from './anomalies.ts';
@@ -65,13 +68,20 @@ export class Collected {
   }
 
   /**
-   * Names the cycles of a graph. Groups in which every transaction was counted before have nothing new to say. `isChosen`: the order of
-   * writes is one of several.
+   * Names the cycles of a graph. Groups in which every transaction was counted before have nothing new to say.
+   * `isChosen`: the order of writes is one of several.
    */
-  addCycles(level: Level, { transactions, original, edges }: Tangle, graph: Graph, components: Components, isChosen = false): void {
+  addCycles(
+    level: Level,
+    { transactions, original, edges }: Tangle,
+    graph: Graph,
+    components: Components,
+    isChosen = false,
+  ): void {
     const members: number[][] = Array.from({ length: components.count }, () => []);
     // A second node of a transaction, for its commit, comes after all others.
-    const transactionOf = (node: number): number => (node < transactions ? node : node >= edges.nodes ? node - edges.nodes : -1);
+    const transactionOf = (node: number): number =>
+      node < transactions ? node : node >= edges.nodes ? node - edges.nodes : -1;
     for (let node = 0; node < graph.nodes; node++) {
       const component = components.of[node] as number;
       const transaction = transactionOf(node);
@@ -104,7 +114,9 @@ export class Collected {
     return name === 'G-single' && length === 2 && this.isLostUpdate(one, other) ? 'lost-update' : name;
   }
 
-  /** Names a cycle in what follows from the order of clients and from reads. `implied` uses the numbers of `history`. */
+  /**
+   * Names a cycle in what follows from the order of clients and from reads. `implied` uses the numbers of `history`.
+   */
   addWeakCycle(level: Level, { count, original }: WeakHistory, edges: Edges, implied: readonly Implied[]): void {
     const graph = graphOf(edges);
     const components = componentsOf(graph);
@@ -126,16 +138,29 @@ export class Collected {
         const found = implied.find((one) => one.from === from && one.to === to);
         return found === undefined
           ? []
-          : [{ from: originalOf(found.from), to: originalOf(found.to), reader: originalOf(found.reader), key: found.key }];
+          : [
+              {
+                from: originalOf(found.from),
+                to: originalOf(found.to),
+                reader: originalOf(found.reader),
+                key: found.key,
+              },
+            ];
       }),
     });
   }
 
-  addConflict(level: Level, { original, transactions, edges }: Tangle, components: Components, choices: readonly Choice[]): void {
+  addConflict(
+    level: Level,
+    { original, transactions, edges }: Tangle,
+    components: Components,
+    choices: readonly Choice[],
+  ): void {
     const involved = new Set(choices.flatMap(({ second: [commit = 0, begin = 0] }) => [commit - edges.nodes, begin]));
     const component = components.of[[...involved][0] ?? 0];
     const all: number[] = [];
-    for (let node = 0; node < transactions; node++) if (components.of[node] === component) all.push(original[node] as number);
+    for (let node = 0; node < transactions; node++)
+      if (components.of[node] === component) all.push(original[node] as number);
     this.conflicts.push({ breaks: level, transactions: all });
   }
 }

@@ -37,7 +37,8 @@ export function grouped(items: Int32Array, groupOf: (item: number) => number, gr
     const next = groupOf(item) + 1;
     start[next] = (start[next] as number) + 1;
   }
-  for (let group = 0; group < groups; group++) start[group + 1] = (start[group + 1] as number) + (start[group] as number);
+  for (let group = 0; group < groups; group++)
+    start[group + 1] = (start[group + 1] as number) + (start[group] as number);
   const fill = start.slice(0, groups);
   const sorted = new Int32Array(items.length);
   for (const item of items) {

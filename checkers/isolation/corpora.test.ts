@@ -19,7 +19,10 @@ interface Expected {
 
 /** Judged as a whole, by other checkers. */
 const otherModels = ['bank', 'set'];
-const otherNames: Readonly<Record<string, string>> = { 'long-fork': 'G-nonadjacent', 'non-repeatable-read': 'G-single' };
+const otherNames: Readonly<Record<string, string>> = {
+  'long-fork': 'G-nonadjacent',
+  'non-repeatable-read': 'G-single',
+};
 
 describe.runIf(present)('known histories of transactions get their levels and anomalies', () => {
   it.each([
@@ -28,7 +31,10 @@ describe.runIf(present)('known histories of transactions get their levels and an
     ['awdit', 14],
     ['isovista', 18],
   ])('from %s', async (folder, count) => {
-    const verdicts = JSON.parse(readFileSync(path.join(corpora, folder, 'verdicts.json'), 'utf8')) as Record<string, Expected>;
+    const verdicts = JSON.parse(readFileSync(path.join(corpora, folder, 'verdicts.json'), 'utf8')) as Record<
+      string,
+      Expected
+    >;
     const judged = Object.entries(verdicts).filter(([, { model }]) => !otherModels.includes(model));
     expect(judged.length).toBeGreaterThanOrEqual(count);
     for (const [file, expected] of judged) {
@@ -37,7 +43,9 @@ describe.runIf(present)('known histories of transactions get their levels and an
       const { levels, anomalies } = checkIsolation(table, { limits });
       const known = Object.entries(expected.levels).filter(([, holds]) => holds !== null) as [Level, boolean][];
       const found = Object.fromEntries(known.map(([level]) => [level, levels[level].state]));
-      expect(found, file).toEqual(Object.fromEntries(known.map(([level, holds]) => [level, holds ? 'holds' : 'broken'])));
+      expect(found, file).toEqual(
+        Object.fromEntries(known.map(([level, holds]) => [level, holds ? 'holds' : 'broken'])),
+      );
       const names = anomalies.map(({ name }) => name);
       for (const name of expected.anomalies ?? []) expect(names, file).toContain(otherNames[name] ?? name);
       expect(expected.format.startsWith(format), `${file} is ${format}`).toBe(true);

@@ -1,4 +1,7 @@
-/** Finds a shortest cycle. Only transactions count as steps: barriers, hubs and the inside of a transaction cost nothing. */
+/**
+ * Finds a shortest cycle. Only transactions count as steps: barriers, hubs and the inside of a transaction cost
+ * nothing.
+ */
 
 import type { Components } from '../cycles/index.ts';
 import { IntList } from './columns.ts';

@@ -1,4 +1,7 @@
-/** Which transaction must come before which, and why. Edges are numbers in columns, since a long history has millions of them. */
+/**
+ * Which transaction must come before which, and why. Edges are numbers in columns, since a long history has millions of
+ * them.
+ */
 import { grown } from '../../core/history/transactions/staged.ts';
 
 /** Both wrote a key, one after the other. */
@@ -11,7 +14,10 @@ export const READ_WRITE = 4;
 export const CLIENT = 8;
 /** The first had ended before the second began. */
 export const TIME = 16;
-/** Both wrote a key, in an order that no read shows: it follows from the level in question and from what transactions had seen. */
+/**
+ * Both wrote a key, in an order that no read shows: it follows from the level in question and from what transactions
+ * had seen.
+ */
 export const IMPLIED = 32;
 /** From a hub that stands for many anti-dependencies to their ends. */
 export const FROM_HUB = 64;

@@ -15,7 +15,10 @@ export function reasonInRegisters(
   const keyOf = (operation: number): string => table.keys.nameOf(table.key[operation] as number);
   const wordOf = (operation: number): string => table.values.textOf(table.value[operation] as number);
   const operationsOf = (transaction: number): readonly number[] =>
-    Array.from({ length: table.operationCount[transaction] as number }, (_, at) => (table.firstOperation[transaction] as number) + at);
+    Array.from(
+      { length: table.operationCount[transaction] as number },
+      (_, at) => (table.firstOperation[transaction] as number) + at,
+    );
   const writesOf = (transaction: number): readonly number[] =>
     operationsOf(transaction).filter((operation) => table.kind[operation] === WRITE);
   if (kind === WRITE_READ) {
@@ -29,7 +32,8 @@ export function reasonInRegisters(
       if (table.kind[read] === WRITE || (source[read] as number) < INITIAL) continue;
       const write = writesOf(to).find((operation) => table.key[operation] === table.key[read]);
       if (write === undefined || table.value[write] === table.value[read]) continue;
-      const seen = source[read] === INITIAL ? `found no value of ${keyOf(read)}` : `read ${keyOf(read)} = ${wordOf(read)}`;
+      const seen =
+        source[read] === INITIAL ? `found no value of ${keyOf(read)}` : `read ${keyOf(read)} = ${wordOf(read)}`;
       return `${one} ${seen}, and not the ${wordOf(write)} that ${other} wrote.`;
     }
   }

@@ -78,7 +78,10 @@ function merged(anomalies: readonly Anomaly[]): Anomaly[] {
   const byName = new Map<string, Anomaly>();
   for (const anomaly of anomalies) {
     const known = byName.get(anomaly.name);
-    byName.set(anomaly.name, known === undefined ? anomaly : { ...known, transactions: known.transactions + anomaly.transactions });
+    byName.set(
+      anomaly.name,
+      known === undefined ? anomaly : { ...known, transactions: known.transactions + anomaly.transactions },
+    );
   }
   return [...byName.values()];
 }
@@ -89,18 +92,22 @@ class Cast {
 
   constructor(teller: Teller, transactions: readonly number[]) {
     this.#teller = teller;
-    for (const transaction of new Set(transactions)) if (transaction >= 0) this.#numbers.set(transaction, this.#numbers.size);
+    for (const transaction of new Set(transactions))
+      if (transaction >= 0) this.#numbers.set(transaction, this.#numbers.size);
   }
 
   numberOf(transaction: number): number {
     return this.#numbers.get(transaction) ?? 0;
   }
 
-  nameOf = (transaction: number): string => (transaction < 0 ? 'the initial state' : `T${this.numberOf(transaction) + 1}`);
+  nameOf = (transaction: number): string =>
+    transaction < 0 ? 'the initial state' : `T${this.numberOf(transaction) + 1}`;
 
   get named(): readonly NamedTransaction[] {
     const shared = this.#sharedKeys();
-    return [...this.#numbers.keys()].map((transaction) => named(this.#teller, transaction, this.nameOf(transaction), shared));
+    return [...this.#numbers.keys()].map((transaction) =>
+      named(this.#teller, transaction, this.nameOf(transaction), shared),
+    );
   }
 
   /** Keys that several of the transactions used: what they did to others doesn't matter here. */
@@ -117,15 +124,21 @@ class Cast {
 }
 
 function operationsOf({ firstOperation, operationCount }: TransactionTable, transaction: number): readonly number[] {
-  return Array.from({ length: operationCount[transaction] as number }, (_, at) => (firstOperation[transaction] as number) + at);
+  return Array.from(
+    { length: operationCount[transaction] as number },
+    (_, at) => (firstOperation[transaction] as number) + at,
+  );
 }
 
 function named(teller: Teller, transaction: number, name: string, shared: ReadonlySet<number>): NamedTransaction {
   const { table } = teller;
   const all = operationsOf(table, transaction);
-  const matter = all.length <= fewOperations ? all : all.filter((operation) => shared.has(table.key[operation] as number));
+  const matter =
+    all.length <= fewOperations ? all : all.filter((operation) => shared.has(table.key[operation] as number));
   const shown = matter.slice(0, mostOperations);
-  const places = [table.invocationPlace[transaction] as number, table.completionPlace[transaction] as number].filter((place) => place >= 0);
+  const places = [table.invocationPlace[transaction] as number, table.completionPlace[transaction] as number].filter(
+    (place) => place >= 0,
+  );
   const process = table.clients.nameOf(table.client[transaction] as number);
   const client = process === '' ? '' : `process ${process}`;
   return {
@@ -144,8 +157,12 @@ function operationWords(teller: Teller, operation: number): string {
   const key = table.keys.nameOf(table.key[operation] as number);
   const value = table.value[operation] as number;
   if (table.kind[operation] === WRITE)
-    return verb === 'append' ? `append ${table.values.textOf(value)} to ${key}` : `write ${key} = ${table.values.textOf(value)}`;
-  return value === UNSEEN ? `read ${key}` : `read ${key} → ${value === NIL && verb === 'write' ? 'nothing' : teller.result(operation)}`;
+    return verb === 'append'
+      ? `append ${table.values.textOf(value)} to ${key}`
+      : `write ${key} = ${table.values.textOf(value)}`;
+  return value === UNSEEN
+    ? `read ${key}`
+    : `read ${key} → ${value === NIL && verb === 'write' ? 'nothing' : teller.result(operation)}`;
 }
 
 const kindWords = new Map<number, Step['kind']>([
@@ -158,9 +175,13 @@ const kindWords = new Map<number, Step['kind']>([
 ]);
 
 /** A cycle without hubs, barriers and the inside of transactions: only the steps from one transaction to the next. */
-function stepsOf({ cycle: { nodes, kinds } }: FoundCycle): { readonly from: number; readonly to: number; readonly kind: number }[] {
+function stepsOf({
+  cycle: { nodes, kinds },
+}: FoundCycle): { readonly from: number; readonly to: number; readonly kind: number }[] {
   // Hubs and barriers are -1; so is the initial state, but only in cycles without them.
-  const stops = nodes.flatMap((node, at) => (node >= 0 && kinds[(at + nodes.length - 1) % nodes.length] !== INNER ? [at] : []));
+  const stops = nodes.flatMap((node, at) =>
+    node >= 0 && kinds[(at + nodes.length - 1) % nodes.length] !== INNER ? [at] : [],
+  );
   return stops.map((at, number) => {
     const next = stops[(number + 1) % stops.length] as number;
     const kindAt = kinds[at] === INNER ? (at + 1) % kinds.length : at;
@@ -187,7 +208,8 @@ function cycle(found: FoundCycle, teller: Teller): Explanation {
   const reasonFor = (from: number, to: number, kind: number): string => {
     const [one, other] = [cast.nameOf(from), cast.nameOf(to)];
     if (kind === TIME) return `${one} had ended before ${other} began.`;
-    if (kind === CLIENT) return `Client ${table.clients.nameOf(table.client[from] as number)} did ${one} before ${other}.`;
+    if (kind === CLIENT)
+      return `Client ${table.clients.nameOf(table.client[from] as number)} did ${one} before ${other}.`;
     const implied = found.implied?.find((read) => read.from === from && read.to === to);
     if (implied === undefined) return teller.reason(from, to, kind, cast.nameOf);
     const key = table.keys.nameOf(implied.key);
@@ -210,7 +232,10 @@ function cycle(found: FoundCycle, teller: Teller): Explanation {
   return {
     transactions: cast.named,
     steps: told,
-    conclusion: found.isChosen === true ? `${conclusion} Another order of their writes leads to a contradiction as well.` : conclusion,
+    conclusion:
+      found.isChosen === true
+        ? `${conclusion} Another order of their writes leads to a contradiction as well.`
+        : conclusion,
   };
 }
 
@@ -254,13 +279,21 @@ function phenomenon({ name, operation, other }: Phenomenon, teller: Teller): Exp
   return {
     transactions: cast.named,
     steps: [],
-    conclusion: phenomenonWords(name, { key, values, one, two, result, contradiction: contradictionOf(table, operation) }),
+    conclusion: phenomenonWords(name, {
+      key,
+      values,
+      one,
+      two,
+      result,
+      contradiction: contradictionOf(table, operation),
+    }),
   };
 }
 
 function contradictionOf({ versions, values, key }: TransactionTable, operation: number): readonly [string, string] {
   const found = versions.contradictions.get(key[operation] as number);
-  const words = (list: readonly number[] | undefined): string => `[${(list ?? []).map((value) => values.textOf(value)).join(', ')}]`;
+  const words = (list: readonly number[] | undefined): string =>
+    `[${(list ?? []).map((value) => values.textOf(value)).join(', ')}]`;
   return [words(found?.one), words(found?.other)];
 }
 
@@ -273,7 +306,10 @@ interface PhenomenonFacts {
   readonly contradiction: readonly [string, string];
 }
 
-function phenomenonWords(name: PhenomenonName, { key, values, one, two, result, contradiction: [first, second] }: PhenomenonFacts): string {
+function phenomenonWords(
+  name: PhenomenonName,
+  { key, values, one, two, result, contradiction: [first, second] }: PhenomenonFacts,
+): string {
   switch (name) {
     case 'incompatible-order':
       return `One read of ${key} returned ${first}, another one ${second}. Values are only ever appended, so one of the two lists can't have existed.`;

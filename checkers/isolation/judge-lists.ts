@@ -16,10 +16,20 @@ import { weakListHistory } from './weak-lists.ts';
 const data = WRITE_WRITE | WRITE_READ | READ_WRITE | IMPLIED | FROM_HUB;
 
 /** Each pair of levels, and the edges that count for it. */
-const flavours: readonly { readonly snapshot: Level; readonly serial: Level; readonly kinds: number; readonly needsTime?: true }[] = [
+const flavours: readonly {
+  readonly snapshot: Level;
+  readonly serial: Level;
+  readonly kinds: number;
+  readonly needsTime?: true;
+}[] = [
   { snapshot: 'snapshot-isolation', serial: 'serializable', kinds: data },
   { snapshot: 'strong-session-snapshot-isolation', serial: 'strong-session-serializable', kinds: data | CLIENT },
-  { snapshot: 'strong-snapshot-isolation', serial: 'strict-serializable', kinds: data | CLIENT | TIME, needsTime: true },
+  {
+    snapshot: 'strong-snapshot-isolation',
+    serial: 'strict-serializable',
+    kinds: data | CLIENT | TIME,
+    needsTime: true,
+  },
 ];
 
 /** More pairs of appends than this, in any order, are not searched. */
@@ -50,7 +60,11 @@ export function judgeLists(table: TransactionTable, limits: SearchLimits): Judge
   judgeCommitted(tangle, collected);
   for (const flavour of flavours)
     if (table.hasTimes || flavour.needsTime === undefined) judgeFlavour(tangle, flavour, open, collected, limits);
-  if (collected.levels.isOpen('causal') || collected.levels.isOpen('read-atomic') || collected.levels.isOpen('awdit-read-committed'))
+  if (
+    collected.levels.isOpen('causal') ||
+    collected.levels.isOpen('read-atomic') ||
+    collected.levels.isOpen('awdit-read-committed')
+  )
     judgeWeakLevels(weakListHistory(history, tangle, previous), collected);
   return { collected, history };
 }
@@ -117,8 +131,8 @@ function judgeFlavour(
 }
 
 /**
- * No known edge forbids snapshots. But transactions that wrote the same key must not overlap, and where no read shows their order, it is
- * open. Only those on a common cycle matter: all others can run one after the other.
+ * No known edge forbids snapshots. But transactions that wrote the same key must not overlap, and where no read shows
+ * their order, it is open. Only those on a common cycle matter: all others can run one after the other.
  */
 function searchSnapshots(
   tangle: Tangle,
@@ -137,7 +151,8 @@ function searchSnapshots(
       .filter((node) => node >= 0 && components.of[node] !== -1);
     for (const [at, one] of members.entries())
       for (const other of members.slice(at + 1))
-        if (components.of[one] === components.of[other]) choices.push({ first: [nodes + one, other], second: [nodes + other, one] });
+        if (components.of[one] === components.of[other])
+          choices.push({ first: [nodes + one, other], second: [nodes + other, one] });
     if (choices.length > mostChoices) {
       collected.leaveOpen(level, 'too many appends have no known order, because no read shows them');
       return;
@@ -146,7 +161,8 @@ function searchSnapshots(
   const certain = beginsAndCommits({ ...tangle, edges: only(tangle.edges, kinds) });
   const answer = choices.length === 0 ? 'yes' : new OrderSearch(certain, tangle.transactions).solve(choices, limits);
   if (answer === 'yes') collected.levels.holds(level);
-  else if (answer === 'unknown') collected.leaveOpen(level, 'the search for an order of the appends that no read shows took too long');
+  else if (answer === 'unknown')
+    collected.leaveOpen(level, 'the search for an order of the appends that no read shows took too long');
   else {
     collected.levels.breaks(level);
     collected.addConflict(level, tangle, components, choices);

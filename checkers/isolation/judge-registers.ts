@@ -1,6 +1,6 @@
 /**
- * Decides the levels for transactions on registers. Reads don't show the order of writes, so the strong levels need a search for one; where
- * it takes too long, they stay open. Read committed, read atomic and causal are decided exactly.
+ * Decides the levels for transactions on registers. Reads don't show the order of writes, so the strong levels need a
+ * search for one; where it takes too long, they stay open. Read committed, read atomic and causal are decided exactly.
  */
 import { type TransactionTable, WRITE } from '../../core/history/transactions/table.ts';
 import { componentsOf } from '../cycles/index.ts';
@@ -63,7 +63,11 @@ export function judgeRegisters(table: TransactionTable, limits: SearchLimits): J
     else {
       const found = findContradiction(history, strong, { ...share, until: performance.now() + (share.until - now) });
       if (found >= 0) contradicted.push({ strong, near: found });
-      else collected.leaveOpen(strong.level, "reads of registers don't show the order of writes, and the search for one took too long");
+      else
+        collected.leaveOpen(
+          strong.level,
+          "reads of registers don't show the order of writes, and the search for one took too long",
+        );
     }
   }
   for (const { strong } of contradicted) levels.breaks(strong.level);

@@ -63,7 +63,8 @@ export class LevelFindings {
   }
 
   holds(level: Level): void {
-    for (const other of levels) if (implies(level, other) && !this.isBroken(other)) this.#known.set(other, { state: 'holds' });
+    for (const other of levels)
+      if (implies(level, other) && !this.isBroken(other)) this.#known.set(other, { state: 'holds' });
   }
 
   isOpen(level: Level): boolean {

@@ -6,7 +6,9 @@ import { type ListHistory, NOT_SHOWN } from './lists.ts';
 import type { Phenomena } from './phenomena.ts';
 
 export interface ListEdges {
-  /** Key → transactions that appended what no read shows, and whose order is open. Only keys with two of them or more. */
+  /**
+   * Key → transactions that appended what no read shows, and whose order is open. Only keys with two of them or more.
+   */
   readonly open: readonly Int32Array[];
 }
 
@@ -20,7 +22,8 @@ export function addListEdges(edges: Edges, history: ListHistory, phenomena: Phen
 /** The last append before `position` in the longest list of a key, or -1. */
 export function appendBefore({ table, appendAt }: ListHistory, key: number, position: number): number {
   const start = table.versions.startOf(key);
-  for (let at = start + position - 1; at >= start; at--) if ((appendAt[at] as number) >= 0) return appendAt[at] as number;
+  for (let at = start + position - 1; at >= start; at--)
+    if ((appendAt[at] as number) >= 0) return appendAt[at] as number;
   return -1;
 }
 
@@ -55,7 +58,8 @@ function unseenAppends({ table, committed, position, transactionOf, unclear }: L
   for (let operation = 0; operation < table.operations; operation++) {
     if (table.kind[operation] !== WRITE || position[operation] !== NOT_SHOWN) continue;
     const transaction = transactionOf[operation] as number;
-    if (transaction >= 0 && committed[transaction] === 1 && !unclear.has(table.key[operation] as number)) found.push(operation);
+    if (transaction >= 0 && committed[transaction] === 1 && !unclear.has(table.key[operation] as number))
+      found.push(operation);
   }
   return grouped(found.view, (operation) => table.key[operation] as number, table.keys.count);
 }
@@ -116,7 +120,8 @@ function addReads(edges: Edges, history: ListHistory, phenomena: Phenomena, unse
       const key = keys[operation] as number;
       if (unclear.has(key)) continue;
       if (kind[operation] === WRITE) {
-        if (!own.append(key, transaction, position[operation] as number)) phenomena.add('future-read', transaction, operation);
+        if (!own.append(key, transaction, position[operation] as number))
+          phenomena.add('future-read', transaction, operation);
         continue;
       }
       const length = readLength(table, operation);
@@ -147,7 +152,8 @@ function addReads(edges: Edges, history: ListHistory, phenomena: Phenomena, unse
       const after = appendFrom(history, key, length);
       if (after >= 0) {
         if (transactionOf[after] !== transaction) edges.add(transaction, transactionOf[after] as number, READ_WRITE);
-      } else if (ownCount === 0 && contradiction === undefined && unseen.start[key] !== unseen.start[key + 1]) lastReads.push(operation);
+      } else if (ownCount === 0 && contradiction === undefined && unseen.start[key] !== unseen.start[key + 1])
+        lastReads.push(operation);
     }
   }
   return grouped(lastReads.view, (operation) => keys[operation] as number, table.keys.count);
@@ -160,7 +166,13 @@ export function readLength(table: TransactionTable, operation: number): number {
   return value === -1 ? 0 : value < 0 ? -1 : value;
 }
 
-function addUnseen(edges: Edges, history: ListHistory, phenomena: Phenomena, unseen: Groups, lastReads: Groups): ListEdges {
+function addUnseen(
+  edges: Edges,
+  history: ListHistory,
+  phenomena: Phenomena,
+  unseen: Groups,
+  lastReads: Groups,
+): ListEdges {
   const { table, transactionOf } = history;
   const open: Int32Array[] = [];
   /** Transaction → the last key + 1 of which it read the longest list. */
@@ -170,10 +182,14 @@ function addUnseen(edges: Edges, history: ListHistory, phenomena: Phenomena, uns
     const to = unseen.start[key + 1] as number;
     if (from === to) continue;
     const appenders = distinct(unseen.items.subarray(from, to), transactionOf);
-    const readers = distinct(lastReads.items.subarray(lastReads.start[key] as number, lastReads.start[key + 1] as number), transactionOf);
+    const readers = distinct(
+      lastReads.items.subarray(lastReads.start[key] as number, lastReads.start[key + 1] as number),
+      transactionOf,
+    );
     const last = appendBefore(history, key, table.versions.lengthOf(key));
     const writer = last < 0 ? -1 : (transactionOf[last] as number);
-    if (writer >= 0) for (const appender of appenders) if (appender !== writer) edges.add(writer, appender, WRITE_WRITE);
+    if (writer >= 0)
+      for (const appender of appenders) if (appender !== writer) edges.add(writer, appender, WRITE_WRITE);
     for (const reader of readers) readLast[reader] = key + 1;
     // Who read the longest list and then appended comes first: any other append before it would have been in that list.
     const firsts = appenders.filter((appender) => readLast[appender] === key + 1);
@@ -203,8 +219,14 @@ function addReadersBefore(edges: Edges, readers: Int32Array, appenders: Int32Arr
   for (const appender of appenders) edges.add(hub, appender, FROM_HUB);
 }
 
-function noteLostUpdate({ transactionOf }: ListHistory, phenomena: Phenomena, appends: Int32Array, firsts: Int32Array): void {
-  const appendOf = (transaction: number): number => appends.find((append) => transactionOf[append] === transaction) as number;
+function noteLostUpdate(
+  { transactionOf }: ListHistory,
+  phenomena: Phenomena,
+  appends: Int32Array,
+  firsts: Int32Array,
+): void {
+  const appendOf = (transaction: number): number =>
+    appends.find((append) => transactionOf[append] === transaction) as number;
   const [first = 0, second = 0] = firsts;
   for (const transaction of firsts) phenomena.add('lost-update', transaction, appendOf(first), appendOf(second));
 }

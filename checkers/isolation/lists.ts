@@ -79,7 +79,10 @@ export function readLists(table: TransactionTable, phenomena: Phenomena): ListHi
   };
 }
 
-export function passOverOperations(table: TransactionTable, writers: Writers): Pick<ListHistory, 'transactionOf' | 'isPassing'> {
+export function passOverOperations(
+  table: TransactionTable,
+  writers: Writers,
+): Pick<ListHistory, 'transactionOf' | 'isPassing'> {
   const { count, firstOperation, operationCount, kind, key } = table;
   const transactionOf = new Int32Array(table.operations).fill(-1);
   const isPassing = new Uint8Array(table.operations);

@@ -53,11 +53,16 @@ it('says nothing about a history that keeps the promise', () => {
 it('judges the transactions of a run by the level that the target promises, and leaves a story for the report', async () => {
   const evidence = evidenceOf({ history: writeSkew });
   const result = await isolation.check(evidence, noLimits);
-  expect(result).toMatchObject({ verdict: 'invalid', summary: 'The transactions break strict-serializable: write skew (G2-item).' });
+  expect(result).toMatchObject({
+    verdict: 'invalid',
+    summary: 'The transactions break strict-serializable: write skew (G2-item).',
+  });
   expect(result.evidence[0]).toMatchObject({
     kind: 'violation',
     operations: [0, 1, 2, 3],
     data: { anomaly: 'G2-item', story: { title: 'Write skew (G2-item)' } },
   });
-  expect(await isolation.check({ ...evidence, target: { isolation: 'snapshot-isolation' } }, noLimits)).toMatchObject({ verdict: 'valid' });
+  expect(await isolation.check({ ...evidence, target: { isolation: 'snapshot-isolation' } }, noLimits)).toMatchObject({
+    verdict: 'valid',
+  });
 });

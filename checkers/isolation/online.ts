@@ -10,9 +10,9 @@ import type { IsolationResult } from './result.ts';
 const rest = 4;
 
 /**
- * A check of a growing history of transactions. What contradicts a promise in the history so far also does so later, so the whole of it is
- * judged again and again: after every transaction in the beginning, less often as it grows. A check takes only about a second for 100,000
- * transactions.
+ * A check of a growing history of transactions. What contradicts a promise in the history so far also does so later, so
+ * the whole of it is judged again and again: after every transaction in the beginning, less often as it grows. A check
+ * takes only about a second for 100,000 transactions.
  *
  *     const online = new OnlineIsolation({ promised: 'serializable', limits: { timeMs: 5_000, memoryBytes: 1e9 } });
  *     for await (const operation of recorded) {

@@ -24,10 +24,13 @@ describe.each(['list-append', 'rw-register'] as const)('small histories of %s', 
           expect(finding.reason, `seed ${seed}, ${level}`).toContain('no two transactions used the same key');
           continue;
         }
-        expect(finding.state, `seed ${seed}, ${level}: ${JSON.stringify(history.transactions)}`).toBe(truth[level] ? 'holds' : 'broken');
+        expect(finding.state, `seed ${seed}, ${level}: ${JSON.stringify(history.transactions)}`).toBe(
+          truth[level] ? 'holds' : 'broken',
+        );
         (counts.get(level) as { holds: number; broken: number })[finding.state]++;
       }
-      if (result.verdict === 'invalid') expect(result.anomalies.length, `seed ${seed} has an explanation`).toBeGreaterThan(0);
+      if (result.verdict === 'invalid')
+        expect(result.anomalies.length, `seed ${seed} has an explanation`).toBeGreaterThan(0);
     }
     for (const [level, { holds, broken }] of counts) {
       expectOften(holds, seeds.length / 4, level);
@@ -42,7 +45,9 @@ describe('what a database with snapshots did', () => {
     let broken = 0;
     const seeds = cases(30);
     for (const seed of seeds) {
-      const { levels: found } = checkIsolation(tableOf(smallHistory(randomFrom(seed), 'list-append', 400, true)), { limits });
+      const { levels: found } = checkIsolation(tableOf(smallHistory(randomFrom(seed), 'list-append', 400, true)), {
+        limits,
+      });
       expect(found['strong-snapshot-isolation'].state, `seed ${seed}`).toBe('holds');
       if (found.serializable.state === 'broken') broken++;
     }

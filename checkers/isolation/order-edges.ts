@@ -3,8 +3,8 @@ import { NEVER, OK, type TransactionTable, UNRECORDED } from '../../core/history
 import { CLIENT, type Edges, TIME } from './edges.ts';
 
 /**
- * Transaction → the last one of its client that had ended with a known outcome when it began, or -1. A transaction with an unknown outcome
- * may take effect much later, so the next ones of its client don't come after it.
+ * Transaction → the last one of its client that had ended with a known outcome when it began, or -1. A transaction with
+ * an unknown outcome may take effect much later, so the next ones of its client don't come after it.
  */
 export function previousOfClient(table: TransactionTable, committed: Uint8Array): Int32Array {
   const previous = new Int32Array(table.count).fill(-1);
@@ -30,9 +30,9 @@ export function addClientOrder(edges: Edges, previous: Int32Array): void {
 }
 
 /**
- * A transaction comes before all that began after its end. One edge for each such pair would be far too many. So there is a chain of
- * barriers: one where a transaction begins after others have ended. Those lead to it, and it leads to the next barrier and to what begins
- * before that.
+ * A transaction comes before all that began after its end. One edge for each such pair would be far too many. So there
+ * is a chain of barriers: one where a transaction begins after others have ended. Those lead to it, and it leads to the
+ * next barrier and to what begins before that.
  */
 export function addRealTime(edges: Edges, table: TransactionTable, committed: Uint8Array): void {
   const { count, invokedAt, completedAt, status, events } = table;

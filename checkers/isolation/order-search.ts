@@ -1,7 +1,9 @@
 /**
- * Searches for an order of events. Some come before others for certain; of other pairs, either may come first, and each answer adds edges.
+ * Searches for an order of events. Some come before others for certain; of other pairs, either may come first, and each
+ * answer adds edges.
  *
- * It keeps a topological order while edges are added (Pearce and Kelly), so that most questions look at a few nodes only.
+ * It keeps a topological order while edges are added (Pearce and Kelly), so that most questions look at a few nodes
+ * only.
  */
 import { IntList } from './columns.ts';
 import type { Edges } from './edges.ts';
@@ -49,7 +51,10 @@ export class OrderSearch {
   /** False: the certain edges alone have a cycle. */
   readonly isPossible: boolean;
 
-  /** `patient`: nodes below this number come as late as possible. So snapshots begin right before they are needed, and few of them overlap. */
+  /**
+   * `patient`: nodes below this number come as late as possible. So snapshots begin right before they are needed, and
+   * few of them overlap.
+   */
   constructor({ nodes, count, from, to }: Edges, patient = 0) {
     this.#order = new Int32Array(nodes);
     this.#lastOut = new Int32Array(nodes).fill(none);
@@ -92,7 +97,13 @@ export class OrderSearch {
     const trail: number[] = [];
     const guesses: Guess[] = [];
     const decideAfter = (choice: number): boolean =>
-      this.#decideForced(choices, { from: choice, to: Math.min(choices.length, choice + lookAhead) }, decided, trail, limits);
+      this.#decideForced(
+        choices,
+        { from: choice, to: Math.min(choices.length, choice + lookAhead) },
+        decided,
+        trail,
+        limits,
+      );
     let consistent = this.#decideForced(choices, { from: 0, to: choices.length }, decided, trail, limits);
     let next = 0;
     for (;;) {
@@ -153,8 +164,8 @@ export class OrderSearch {
   }
 
   /**
-   * Would none of the edges close a cycle? Each is looked at alone: all lead to the same transaction, so no shortest cycle has two of them.
-   * Edges with the same end stand together.
+   * Would none of the edges close a cycle? Each is looked at alone: all lead to the same transaction, so no shortest
+   * cycle has two of them. Edges with the same end stand together.
    */
   #isAddable(pairs: readonly number[]): boolean {
     for (let at = 0; at < pairs.length; ) {
@@ -187,7 +198,11 @@ export class OrderSearch {
     found.push(origin);
     this.#seen[origin] = 1;
     for (let at = 0; at < found.length; at++) {
-      for (let edge = this.#lastOut[found.items[at] as number] as number; edge !== none; edge = this.#beforeOut.items[edge] as number) {
+      for (
+        let edge = this.#lastOut[found.items[at] as number] as number;
+        edge !== none;
+        edge = this.#beforeOut.items[edge] as number
+      ) {
         this.#steps++;
         const node = this.#to.items[edge] as number;
         if (this.#seen[node] === 1 || (this.#order[node] as number) > farthest) continue;
@@ -202,7 +217,8 @@ export class OrderSearch {
   }
 
   #addAll(pairs: readonly number[]): boolean {
-    for (let at = 0; at < pairs.length; at += 2) if (!this.#add(pairs[at] as number, pairs[at + 1] as number)) return false;
+    for (let at = 0; at < pairs.length; at += 2)
+      if (!this.#add(pairs[at] as number, pairs[at + 1] as number)) return false;
     return true;
   }
 
@@ -253,7 +269,11 @@ export class OrderSearch {
     found.push(origin);
     this.#seen[origin] = 1;
     for (let at = 0; at < found.length; at++) {
-      for (let edge = this.#lastIn[found.items[at] as number] as number; edge !== none; edge = this.#beforeIn.items[edge] as number) {
+      for (
+        let edge = this.#lastIn[found.items[at] as number] as number;
+        edge !== none;
+        edge = this.#beforeIn.items[edge] as number
+      ) {
         this.#steps++;
         const node = this.#from.items[edge] as number;
         if (this.#seen[node] === 1 || (this.#order[node] as number) < nearest) continue;

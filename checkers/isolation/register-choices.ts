@@ -19,7 +19,11 @@ export interface CertainOrder {
 }
 
 /** What holds in every order of the writes. Only transactions in `included` count. */
-export function certainEdges(history: RegisterHistory, included: Uint8Array, { byClient, byTime }: CertainOrder): Edges {
+export function certainEdges(
+  history: RegisterHistory,
+  included: Uint8Array,
+  { byClient, byTime }: CertainOrder,
+): Edges {
   const { table, source, transactionOf, writes } = history;
   const edges = new Edges(table.count);
   const initialReads = new IntList();
@@ -28,7 +32,8 @@ export function certainEdges(history: RegisterHistory, included: Uint8Array, { b
     const reader = transactionOf[read] as number;
     if (reader < 0 || included[reader] === 0) continue;
     if (write === INITIAL) initialReads.push(read);
-    if (write >= 0 && included[transactionOf[write] as number] === 1) edges.add(transactionOf[write] as number, reader, WRITE_READ);
+    if (write >= 0 && included[transactionOf[write] as number] === 1)
+      edges.add(transactionOf[write] as number, reader, WRITE_READ);
   }
   const ofKey = grouped(initialReads.view, (read) => table.key[read] as number, table.keys.count);
   for (let key = 0; key < table.keys.count; key++) {
@@ -46,7 +51,8 @@ function addInitialReaders(edges: Edges, readers: readonly number[], writers: re
   const isWriter = new Set(writers);
   const both = readers.filter((reader) => isWriter.has(reader));
   // Two of them already contradict each other, whoever else there is.
-  for (const reader of both.slice(0, 2)) for (const writer of writers) if (writer !== reader) edges.add(reader, writer, READ_WRITE);
+  for (const reader of both.slice(0, 2))
+    for (const writer of writers) if (writer !== reader) edges.add(reader, writer, READ_WRITE);
   const others = readers.filter((reader) => !isWriter.has(reader));
   if (others.length === 0) return;
   const hub = edges.nodes++;
@@ -54,7 +60,12 @@ function addInitialReaders(edges: Edges, readers: readonly number[], writers: re
   for (const writer of writers) edges.add(hub, writer, FROM_HUB);
 }
 
-function transactionsOf({ start, items }: Groups, key: number, transactionOf: Int32Array, included: Uint8Array): readonly number[] {
+function transactionsOf(
+  { start, items }: Groups,
+  key: number,
+  transactionOf: Int32Array,
+  included: Uint8Array,
+): readonly number[] {
   const found = new Set<number>();
   for (let at = start[key] as number; at < (start[key + 1] as number); at++) {
     const transaction = transactionOf[items[at] as number] as number;
@@ -69,13 +80,19 @@ export interface Choices {
   readonly decided: readonly number[];
 }
 
-/** The nodes of a transaction: its begin and its commit, which are the same where transactions take effect at one instant. */
+/**
+ * The nodes of a transaction: its begin and its commit, which are the same where transactions take effect at one
+ * instant.
+ */
 export interface Points {
   begin(transaction: number): number;
   commit(transaction: number): number;
 }
 
-/** `undefined`: there are more than `most` edges. With `trustTime`, writes that did not overlap have the order of their times. */
+/**
+ * `undefined`: there are more than `most` edges. With `trustTime`, writes that did not overlap have the order of their
+ * times.
+ */
 export function choicesOf(
   history: RegisterHistory,
   readers: Groups,
@@ -115,7 +132,12 @@ export function choicesOf(
         if (trustTime && endOf(table, transactionOf[write] as number) < (table.invokedAt[transaction] as number)) {
           decided.push(...before(write, other));
           nextEnd = Math.min(nextEnd, endOf(table, transaction));
-        } else choices.push({ first: before(write, other), second: before(other, write), at: table.invokedAt[transaction] as number });
+        } else
+          choices.push({
+            first: before(write, other),
+            second: before(other, write),
+            at: table.invokedAt[transaction] as number,
+          });
       }
     }
   }

@@ -1,5 +1,6 @@
 /**
- * Explains why no order of the writes to registers fits what transactions read: by a few transactions that already contradict each other.
+ * Explains why no order of the writes to registers fits what transactions read: by a few transactions that already
+ * contradict each other.
  */
 
 import { componentsOf } from '../cycles/index.ts';
@@ -39,7 +40,10 @@ export function explainContradiction(
   const members = [...core.keys()].filter((transaction) => core[transaction] === 1);
   const weakest = weakestBroken(history, core, strong, collected, limits);
   if (members.length <= mostExplained && addCoreCycle(excerpt, core, weakest, collected)) return;
-  collected.conflicts.push({ breaks: weakest.level, transactions: members.map((transaction) => original[transaction] as number) });
+  collected.conflicts.push({
+    breaks: weakest.level,
+    transactions: members.map((transaction) => original[transaction] as number),
+  });
 }
 
 /** So few transactions can be judged exactly, also for weaker levels that were too much work for the whole history. */
@@ -69,14 +73,17 @@ interface Excerpt {
 }
 
 /**
- * Looks for a contradiction among transactions that are close to each other, where a search through the whole history would take too long. Returns
- * one of them, or -1.
+ * Looks for a contradiction among transactions that are close to each other, where a search through the whole history
+ * would take too long. Returns one of them, or -1.
  */
 export function findContradiction(whole: RegisterHistory, strong: StrongLevel, limits: SearchLimits): number {
   const { table } = whole;
   for (let near = 0; near < table.count + span && performance.now() < limits.until; near += span) {
     const { history } = excerptOf(whole, near - span, near + span);
-    const { answer, isExact } = search(history, readersOf(history), history.committed, strong, { ...limits, steps: fewSteps });
+    const { answer, isExact } = search(history, readersOf(history), history.committed, strong, {
+      ...limits,
+      steps: fewSteps,
+    });
     if (answer === 'no' && isExact) return Math.min(near, table.count - 1);
   }
   return -1;
@@ -90,7 +97,12 @@ function excerptOf({ table, committed }: RegisterHistory, from: number, to: numb
 }
 
 /** A part of the history that can't be explained either: the smallest of several spans around a transaction. */
-function contradictionNear(whole: RegisterHistory, strong: StrongLevel, near: number, limits: SearchLimits): Excerpt | undefined {
+function contradictionNear(
+  whole: RegisterHistory,
+  strong: StrongLevel,
+  near: number,
+  limits: SearchLimits,
+): Excerpt | undefined {
   for (let reach = span; ; reach *= 10) {
     const excerpt = excerptOf(whole, near - reach, near + reach);
     const { history } = excerpt;
@@ -100,8 +112,8 @@ function contradictionNear(whole: RegisterHistory, strong: StrongLevel, near: nu
 }
 
 /**
- * A few transactions that already contradict each other: without any one of them, the others can be explained. Leaves out half of them at a
- * time, then smaller and smaller parts.
+ * A few transactions that already contradict each other: without any one of them, the others can be explained. Leaves
+ * out half of them at a time, then smaller and smaller parts.
  */
 function coreOf(history: RegisterHistory, strong: StrongLevel, limits: SearchLimits): Uint8Array {
   const core = Uint8Array.from(history.committed);
@@ -121,8 +133,16 @@ function coreOf(history: RegisterHistory, strong: StrongLevel, limits: SearchLim
   return core;
 }
 
-/** Explains the contradiction for one order of the writes that agrees with the reads. The other orders have been excluded as well. */
-function addCoreCycle({ history, original }: Excerpt, core: Uint8Array, strong: StrongLevel, collected: Collected): boolean {
+/**
+ * Explains the contradiction for one order of the writes that agrees with the reads. The other orders have been
+ * excluded as well.
+ */
+function addCoreCycle(
+  { history, original }: Excerpt,
+  core: Uint8Array,
+  strong: StrongLevel,
+  collected: Collected,
+): boolean {
   const { table } = history;
   const edges = certainEdges(history, core, strong);
   addOrderOfWrites(edges, history, core, new OrderSearch(edges).order);
@@ -144,7 +164,9 @@ function addOrderOfWrites(
 ): void {
   const isIncluded = (operation: number): boolean => included[transactionOf[operation] as number] === 1;
   for (let key = 0; key < table.keys.count; key++) {
-    const own = [...writes.items.subarray(writes.start[key] as number, writes.start[key + 1] as number)].filter(isIncluded);
+    const own = [...writes.items.subarray(writes.start[key] as number, writes.start[key + 1] as number)].filter(
+      isIncluded,
+    );
     const placeOf = (write: number): number => order[transactionOf[write] as number] as number;
     own.sort((a, b) => placeOf(a) - placeOf(b));
     for (const [at, write] of own.entries()) {

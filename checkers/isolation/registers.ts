@@ -51,7 +51,8 @@ export function readRegisters(table: TransactionTable, phenomena: Phenomena): Re
         continue;
       }
       const write = writerOf(operation);
-      if (write === NOTHING && (table.value[operation] as number) !== UNSEEN && !writers.repeated.has(key)) unwritten.push(operation);
+      if (write === NOTHING && (table.value[operation] as number) !== UNSEEN && !writers.repeated.has(key))
+        unwritten.push(operation);
       const own = lastWrite[key] as number;
       const wroteBefore = own >= first && own < end && transactionOf[own] === transaction;
       if (wroteBefore && write !== own && (table.value[operation] as number) !== UNSEEN && !writers.repeated.has(key))
@@ -84,7 +85,11 @@ export function readRegisters(table: TransactionTable, phenomena: Phenomena): Re
 }
 
 /** A transaction with an unknown outcome committed if a committed one read what it wrote. */
-function committedOf(table: TransactionTable, transactionOf: Int32Array, writerOf: (read: number) => number): Uint8Array {
+function committedOf(
+  table: TransactionTable,
+  transactionOf: Int32Array,
+  writerOf: (read: number) => number,
+): Uint8Array {
   const committed = new Uint8Array(table.count);
   const found = new IntList();
   for (let transaction = 0; transaction < table.count; transaction++) {
@@ -108,8 +113,8 @@ function committedOf(table: TransactionTable, transactionOf: Int32Array, writerO
 }
 
 /**
- * Gives each value that nobody wrote a transaction of its own, of which nothing else is known. So what the other transactions saw can still
- * be judged.
+ * Gives each value that nobody wrote a transaction of its own, of which nothing else is known. So what the other
+ * transactions saw can still be judged.
  */
 export function addUnrecorded(table: TransactionTable, reads: readonly number[]): void {
   const added = new Set<string>();

@@ -27,7 +27,9 @@ export interface Step {
 
 export interface Explanation {
   readonly transactions: readonly NamedTransaction[];
-  /** A cycle: the last one leads back to the first transaction. Empty if single operations already show what is wrong. */
+  /**
+   * A cycle: the last one leads back to the first transaction. Empty if single operations already show what is wrong.
+   */
   readonly steps: readonly Step[];
   readonly conclusion: string;
 }

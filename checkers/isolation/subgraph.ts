@@ -22,7 +22,8 @@ export function tangleOf(edges: Edges, components: Components, transactions: num
     if (node === transactions - 1) inTangle = nodes;
   }
   const original = new Int32Array(nodes);
-  for (let node = 0; node < edges.nodes; node++) if ((nodeOf[node] as number) >= 0) original[nodeOf[node] as number] = node;
+  for (let node = 0; node < edges.nodes; node++)
+    if ((nodeOf[node] as number) >= 0) original[nodeOf[node] as number] = node;
   const within = new Edges(nodes);
   for (let edge = 0; edge < edges.count; edge++) {
     const from = edges.from[edge] as number;
@@ -35,15 +36,16 @@ export function tangleOf(edges: Edges, components: Components, transactions: num
 }
 
 /**
- * The same graph with two nodes for each transaction: its begin, which keeps the number, and its commit. A dependency leads from a commit
- * to a begin. An anti-dependency only says that the first began before the second committed. So a cycle here is one that snapshot isolation
- * forbids: one without two anti-dependencies in a row.
+ * The same graph with two nodes for each transaction: its begin, which keeps the number, and its commit. A dependency
+ * leads from a commit to a begin. An anti-dependency only says that the first began before the second committed. So a
+ * cycle here is one that snapshot isolation forbids: one without two anti-dependencies in a row.
  */
 export function beginsAndCommits({ edges, transactions }: Pick<Tangle, 'edges' | 'transactions'>): Edges {
   const { count, from, to, kind, nodes } = edges;
   const points = new Edges(nodes + transactions, count + transactions);
   const commit = (node: number): number => (node < transactions ? nodes + node : node);
-  for (let transaction = 0; transaction < transactions; transaction++) points.add(transaction, commit(transaction), INNER);
+  for (let transaction = 0; transaction < transactions; transaction++)
+    points.add(transaction, commit(transaction), INNER);
   for (let edge = 0; edge < count; edge++) {
     const one = from[edge] as number;
     const other = to[edge] as number;

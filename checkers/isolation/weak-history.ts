@@ -1,4 +1,7 @@
-/** Reads and writes of transactions, for the levels in which a client's own order counts: AWDIT's read committed, read atomic, causal. */
+/**
+ * Reads and writes of transactions, for the levels in which a client's own order counts: AWDIT's read committed, read
+ * atomic, causal.
+ */
 import { OK, type TransactionTable } from '../../core/history/transactions/table.ts';
 import { type Groups, grouped, IntList } from './columns.ts';
 import type { Edges } from './edges.ts';
@@ -11,7 +14,9 @@ export interface WeakHistory {
   readonly count: number;
   /** Transaction → its number in the whole history. */
   readonly original: Int32Array;
-  /** What comes before what for certain: the order of each client, reads of writes, and writes whose order reads show. */
+  /**
+   * What comes before what for certain: the order of each client, reads of writes, and writes whose order reads show.
+   */
   readonly certain: Edges;
   /** The last transaction of the same client before it, or -1. */
   readonly previous: Int32Array;
@@ -88,8 +93,8 @@ export function writes({ written: { start, items } }: WeakHistory, transaction: 
 }
 
 /**
- * Chains of transactions that follow one another in the order of a client. `latest` finds the last writer of a key among the first ones of
- * a chain.
+ * Chains of transactions that follow one another in the order of a client. `latest` finds the last writer of a key
+ * among the first ones of a chain.
  */
 export class Chains {
   count = 0;
@@ -138,7 +143,10 @@ export class Chains {
     this.#writers = { start: places.start, items: places.items.map((at) => writers.items[at] as number) };
   }
 
-  /** Calls `found` with the last writer of the key in each chain, among the first `reach(chain)` transactions of that chain. */
+  /**
+   * Calls `found` with the last writer of the key in each chain, among the first `reach(chain)` transactions of that
+   * chain.
+   */
   latestWriters(key: number, reach: (chain: number) => number, found: (writer: number) => void): void {
     const { start, items } = this.#writers;
     const from = start[key] as number;

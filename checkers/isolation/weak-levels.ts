@@ -1,6 +1,7 @@
 /**
- * Decides AWDIT's read committed, read atomic and causal (Biswas and Enea's axioms). If a transaction read a key from one writer although
- * it knew of another one, that other one must have written earlier. A level holds if all that must be so has no cycle.
+ * Decides AWDIT's read committed, read atomic and causal (Biswas and Enea's axioms). If a transaction read a key from
+ * one writer although it knew of another one, that other one must have written earlier. A level holds if all that must
+ * be so has no cycle.
  */
 
 import { componentsOf } from '../cycles/index.ts';
@@ -25,7 +26,8 @@ export function judgeWeakLevels(history: WeakHistory, collected: Collected): voi
     return;
   }
   const chains = new Chains(history);
-  if (chains.count * history.count > mostClocks) collected.leaveOpen('causal', 'there are too many clients to follow what each one knew');
+  if (chains.count * history.count > mostClocks)
+    collected.leaveOpen('causal', 'there are too many clients to follow what each one knew');
   else if (decide('causal', history, collected, (add) => causal(history, chains, known, order, add))) return;
   if (decide('read-atomic', history, collected, (add) => readAtomic(history, chains, add))) return;
   decide('awdit-read-committed', history, collected, (add) => readCommitted(history, add));
@@ -92,7 +94,8 @@ function readCommitted(history: WeakHistory, add: Add): void {
   for (let reader = 0; reader < count; reader++) {
     const first = firstRead[reader] as number;
     const end = firstRead[reader + 1] as number;
-    for (let read = end - 1; read >= first; read--) if (readFrom[read] !== NO_MATTER) firstFrom[readFrom[read] as number] = read;
+    for (let read = end - 1; read >= first; read--)
+      if (readFrom[read] !== NO_MATTER) firstFrom[readFrom[read] as number] = read;
     for (let read = end - 1; read >= first; read--) {
       const writer = readFrom[read] as number;
       if (writer === NO_MATTER) continue;
@@ -110,7 +113,8 @@ function readCommitted(history: WeakHistory, add: Add): void {
             if (writes(history, writer, readKey[later] as number)) compare(readKey[later] as number);
       }
       const following = next[readKey[read] as number] as number;
-      if (following >= first) nextOther[read] = readFrom[following] === writer ? (nextOther[following] as number) : following;
+      if (following >= first)
+        nextOther[read] = readFrom[following] === writer ? (nextOther[following] as number) : following;
       next[readKey[read] as number] = read;
     }
   }
@@ -139,9 +143,15 @@ function readAtomic(history: WeakHistory, chains: Chains, add: Add): void {
       const to = written.start[writer + 1] as number;
       if (to - from <= end - first) {
         for (let at = from; at < to; at++)
-          for (let other = lastRead[written.items[at] as number] as number; other >= first; other = readBefore[other] as number)
+          for (
+            let other = lastRead[written.items[at] as number] as number;
+            other >= first;
+            other = readBefore[other] as number
+          )
             compare(writer, other);
-      } else for (let other = first; other < end; other++) if (writes(history, writer, readKey[other] as number)) compare(writer, other);
+      } else
+        for (let other = first; other < end; other++)
+          if (writes(history, writer, readKey[other] as number)) compare(writer, other);
     }
 
     function compare(writer: number, read: number): void {
@@ -175,7 +185,8 @@ function causal(history: WeakHistory, chains: Chains, known: Graph, order: Int32
     for (let edge = known.start[transaction] as number; edge < (known.start[transaction + 1] as number); edge++) {
       const target = (known.to[edge] as number) * width;
       for (let at = 0; at < width; at++)
-        if ((clocks[own + at] as number) > (clocks[target + at] as number)) clocks[target + at] = clocks[own + at] as number;
+        if ((clocks[own + at] as number) > (clocks[target + at] as number))
+          clocks[target + at] = clocks[own + at] as number;
       const position = chains.position[transaction] as number;
       if (position > (clocks[target + chain] as number)) clocks[target + chain] = position;
     }
@@ -189,7 +200,10 @@ function causal(history: WeakHistory, chains: Chains, known: Graph, order: Int32
       chains.latestWriters(key, reach, (writer) => {
         if (writer === from) return;
         // What the writer of the value knew of comes before it anyway.
-        if (from < count && (clocks[from * width + (chains.chain[writer] as number)] as number) >= (chains.position[writer] as number))
+        if (
+          from < count &&
+          (clocks[from * width + (chains.chain[writer] as number)] as number) >= (chains.position[writer] as number)
+        )
           return;
         add(writer, from, reader, key);
       });

@@ -15,8 +15,9 @@ interface ExternalRead {
 }
 
 /**
- * Only transactions on cycles can break these levels, and those whose writes they read. The others are left out: whoever reads an old state
- * although it knew of a newer one is on a cycle with the transaction that wrote the newer one.
+ * Only transactions on cycles can break these levels, and those whose writes they read. The others are left out:
+ * whoever reads an old state although it knew of a newer one is on a cycle with the transaction that wrote the newer
+ * one.
  */
 export function weakListHistory(history: ListHistory, tangle: Tangle, previousOfAll: Int32Array): WeakHistory {
   const { table, transactionOf, position } = history;
@@ -40,7 +41,8 @@ export function weakListHistory(history: ListHistory, tangle: Tangle, previousOf
         continue;
       }
       const length = readLength(table, operation);
-      if (length >= 0 && ownAppend[key] !== transaction) reads.push({ node, key, length, append: appendBefore(history, key, length) });
+      if (length >= 0 && ownAppend[key] !== transaction)
+        reads.push({ node, key, length, append: appendBefore(history, key, length) });
     }
   }
 
@@ -59,7 +61,8 @@ export function weakListHistory(history: ListHistory, tangle: Tangle, previousOf
   const certain = new Edges(count + 1);
   for (let edge = 0; edge < edges.count; edge++) {
     const kind = edges.kind[edge] as number;
-    if ((kind & (WRITE_WRITE | WRITE_READ | CLIENT)) !== 0) certain.add(edges.from[edge] as number, edges.to[edge] as number, kind);
+    if ((kind & (WRITE_WRITE | WRITE_READ | CLIENT)) !== 0)
+      certain.add(edges.from[edge] as number, edges.to[edge] as number, kind);
   }
   const builder = new WeakHistoryBuilder(count);
   const ended = new Set<number>();
@@ -70,10 +73,12 @@ export function weakListHistory(history: ListHistory, tangle: Tangle, previousOf
       const writer = writers[read] as number;
       if (writer === node) continue;
       builder.read(key, writer < 0 ? count : writer);
-      // The writer may be on another cycle or on none. Then its place in the order of writes is not among the edges above.
+      // The writer may be on another cycle or on none. Then its place in the order of writes is not among the edges
+      // above.
       if (writer < 0) continue;
       const next = appendFrom(history, key, length);
-      const later = next < 0 ? (ended.has(key) ? [] : (unseen.get(key) ?? [])) : [nodeOf[transactionOf[next] as number] as number];
+      const later =
+        next < 0 ? (ended.has(key) ? [] : (unseen.get(key) ?? [])) : [nodeOf[transactionOf[next] as number] as number];
       if (next < 0) ended.add(key);
       for (const one of later) if (one >= 0 && one !== writer) certain.add(writer, one, WRITE_WRITE);
     }

@@ -24,7 +24,8 @@ export class Writers {
     const place = this.#placeOf(key[operation] as number, value[operation] as number);
     const known = this.#places[place] as number;
     if (known === 0) this.#places[place] = operation + 1;
-    else if (!this.repeated.has(key[operation] as number)) this.repeated.set(key[operation] as number, [known - 1, operation]);
+    else if (!this.repeated.has(key[operation] as number))
+      this.repeated.set(key[operation] as number, [known - 1, operation]);
   }
 
   /** -1: nobody wrote it. */

@@ -17,8 +17,9 @@ export function budgetOf(limits: CheckLimits, now: () => number = () => performa
 }
 
 /**
- * One memory limit for several threads. Each thread reports the memory it holds in its own slot of `heldKilobytes`; the limit applies to
- * the sum. `deadline` is a time of `Date.now()`, because `performance.now()` has a different origin in each thread.
+ * One memory limit for several threads. Each thread reports the memory it holds in its own slot of `heldKilobytes`; the
+ * limit applies to the sum. `deadline` is a time of `Date.now()`, because `performance.now()` has a different origin in
+ * each thread.
  */
 export function sharedBudget(limits: SharedLimits, slot: number): Budget {
   const { deadline, memoryBytes, heldKilobytes } = limits;
@@ -41,8 +42,8 @@ export interface SharedLimits {
 }
 
 /**
- * A budget that counts calls of `exceeded` instead of time, so that the same history always gets the same evidence. The search calls
- * `exceeded` once every 512 steps.
+ * A budget that counts calls of `exceeded` instead of time, so that the same history always gets the same evidence. The
+ * search calls `exceeded` once every 512 steps.
  */
 export function countedBudget(checks: number): Budget {
   let left = checks;

@@ -13,7 +13,10 @@ import type { LinearizabilityOptions, LinearizabilityResult } from './result.ts'
 import { judgeTies } from './ties/index.ts';
 import { count, notAHistory, vacuous } from './verdicts.ts';
 
-export function checkLinearizable<S>(operations: readonly Operation[], options: LinearizabilityOptions<S>): LinearizabilityResult {
+export function checkLinearizable<S>(
+  operations: readonly Operation[],
+  options: LinearizabilityOptions<S>,
+): LinearizabilityResult {
   return checkWithin(operations, options, budgetOf);
 }
 
@@ -26,7 +29,9 @@ export function checkWithin<S>(
   const meanings = judgeMeanings(operations, options);
   let next = meanings.next();
   while (next.done !== true)
-    next = meanings.next(checkOneMeaning(next.value.operations, next.value.options, budgetFor(next.value.options.limits)));
+    next = meanings.next(
+      checkOneMeaning(next.value.operations, next.value.options, budgetFor(next.value.options.limits)),
+    );
   return next.value;
 }
 

@@ -28,7 +28,12 @@ const on = (key: string, process: number, f: string, input: unknown, output: unk
 
 it('a run with linearizable registers is valid, and the evidence says how many operations were judged', async () => {
   const result = await check(
-    history(...on('a', 0, 'write', 1), ...on('b', 0, 'read', null), ...on('a', 1, 'cas', [1, 2]), ...on('a', 1, 'read', null, 2)),
+    history(
+      ...on('a', 0, 'write', 1),
+      ...on('b', 0, 'read', null),
+      ...on('a', 1, 'cas', [1, 2]),
+      ...on('a', 1, 'read', null, 2),
+    ),
   );
   expect(result).toMatchObject({
     verdict: 'valid',
@@ -47,7 +52,11 @@ it('a violation describes the operations with their indexes, and lists the value
   expect(result.summary).toContain('on key "a"');
   const [first, contradiction] = result.evidence;
   expect(first).toMatchObject({ kind: 'violation', operations: [7, 8], data: { allowed: [2] } });
-  expect(contradiction).toMatchObject({ kind: 'violation', operations: [3, 4, 5, 6, 7, 8], data: { core: [5, 6, 7, 8], minimal: true } });
+  expect(contradiction).toMatchObject({
+    kind: 'violation',
+    operations: [3, 4, 5, 6, 7, 8],
+    data: { core: [5, 6, 7, 8], minimal: true },
+  });
   expect(contradiction?.summary).toMatch(/process 1 a: read\(\) → 1 \(index 7–8\)/);
 });
 
@@ -58,7 +67,10 @@ it('a read of a value that only a failed cas had offered is impossible by itself
   ];
   const { evidence } = await check(history(...refused, ...on('a', 1, 'read', null, 4), ...on('a', 0, 'write', 4)));
   expect(evidence.slice(1, 3)).toMatchObject([
-    { operations: [2, 3], summary: expect.stringMatching(/^This result is impossible, whatever the other operations did: process 1 /) },
+    {
+      operations: [2, 3],
+      summary: expect.stringMatching(/^This result is impossible, whatever the other operations did: process 1 /),
+    },
     { operations: [0, 1, 2, 3], summary: expect.stringContaining('an aborted read') },
   ]);
 });

@@ -8,7 +8,10 @@ import { checkLinearizableInParallel } from './parallel/index.ts';
 import type { LinearizabilityResult, NamedCall } from './result.ts';
 
 const question = 'Does one total order of the register operations, consistent with real time, explain every result?';
-/** Time limit for finding the results that would have been possible. They explain a violation; the verdict does not depend on them. */
+/**
+ * Time limit for finding the results that would have been possible. They explain a violation; the verdict does not
+ * depend on them.
+ */
 const explainMs = 5_000;
 const STEPS_SHOWN = 12;
 /** How many operations of a partial order the evidence lists for the report's diagram. */
@@ -34,7 +37,10 @@ export const linearizableChecker: Checker = {
     const options = { model: casRegister, limits, writeAnswers: 'ignore' as const };
     const result = await checkLinearizableInParallel(operations, options);
     const explained = { ...options, limits: { ...limits, timeMs: Math.min(explainMs, limits.timeMs) } };
-    return asCheckResult(result, result.verdict === 'invalid' ? allowedResults(operations, explained, result) : undefined);
+    return asCheckResult(
+      result,
+      result.verdict === 'invalid' ? allowedResults(operations, explained, result) : undefined,
+    );
   },
 };
 
@@ -50,7 +56,8 @@ function registerOperations(history: readonly Operation[]): readonly Operation[]
 }
 
 /**
- * Converts the result to the common form of all checkers. `allowed`: the results that the impossible operation could have had, if known.
+ * Converts the result to the common form of all checkers. `allowed`: the results that the impossible operation could
+ * have had, if known.
  */
 function asCheckResult(result: LinearizabilityResult, allowed: readonly unknown[] | undefined): CheckResult {
   const { verdict, summary, examined } = result;
@@ -74,7 +81,9 @@ function evidenceOf(result: LinearizabilityResult, allowed: readonly unknown[] |
   if (minimal !== undefined) {
     const shown = [...minimal.context, ...minimal.core].sort((a, b) => a.invocation - b.invocation);
     const claim =
-      shown.length === 1 ? 'This result is impossible, whatever the other operations did' : 'These operations contradict each other';
+      shown.length === 1
+        ? 'This result is impossible, whatever the other operations did'
+        : 'These operations contradict each other';
     evidence.push({
       kind: 'violation',
       summary: `${claim}: ${shown.slice(-STEPS_SHOWN).map(sentence).join('; ')}${shown.length > STEPS_SHOWN ? ` (the last ${STEPS_SHOWN} of ${shown.length})` : ''}.`,
@@ -113,7 +122,9 @@ const sentence = (call: NamedCall): string =>
 function steps(calls: readonly NamedCall[]): string {
   if (calls.length === 0) return 'nothing takes effect';
   const shown = calls.slice(-STEPS_SHOWN).map((call) => call.description);
-  return [...(calls.length > STEPS_SHOWN ? [`… ${calls.length - STEPS_SHOWN} operations`] : []), ...shown].join(', then ');
+  return [...(calls.length > STEPS_SHOWN ? [`… ${calls.length - STEPS_SHOWN} operations`] : []), ...shown].join(
+    ', then ',
+  );
 }
 
 function indexesOf(calls: readonly NamedCall[]): number[] {

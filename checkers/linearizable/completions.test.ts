@@ -22,7 +22,9 @@ const verdict = (model: ModelName, steps: readonly Step[], options: Options = {}
 
 /** The step at this position has an unknown outcome. The steps after it belong to another client. */
 const losing = (lost: number, steps: readonly Step[]): readonly Operation[] =>
-  sequential(...steps).map((one, at) => (at === 2 * lost + 1 ? { ...one, type: 'info' } : { ...one, process: at > 2 * lost ? 1 : 0 }));
+  sequential(...steps).map((one, at) =>
+    at === 2 * lost + 1 ? { ...one, type: 'info' } : { ...one, process: at > 2 * lost ? 1 : 0 },
+  );
 
 describe('the completion of a transaction', () => {
   const r = (value: unknown = null): unknown => ['r', 'x', value];
@@ -31,9 +33,12 @@ describe('the completion of a transaction', () => {
   const reads = (value: unknown): Step => txn([r()], [r(value)]);
   const of = (...steps: readonly Step[]): string => verdict('multi-register', steps);
 
-  it.each([[null], ['OK'], [true], [[]], [[w(null)]], [[w('OK')]], [[w(1)]]])('only confirms a write with %j', (answer) => {
-    expect([1, null].map((value) => of(txn([w(1)], answer), reads(value)))).toEqual(['valid', 'invalid']);
-  });
+  it.each([[null], ['OK'], [true], [[]], [[w(null)]], [[w('OK')]], [[w(1)]]])(
+    'only confirms a write with %j',
+    (answer) => {
+      expect([1, null].map((value) => of(txn([w(1)], answer), reads(value)))).toEqual(['valid', 'invalid']);
+    },
+  );
 
   it('may list only the reads, also in an online check', () => {
     const steps = [txn([w(1)]), txn([r(), w(2)], [r(1)])];
@@ -50,7 +55,9 @@ describe('the completion of a transaction', () => {
 
   it('names what the invocation left open', () => {
     expect(of(txn([w(null)], [w(1)]), txn(null, [r(1), w(2)]), reads(2))).toBe('valid');
-    expect(judge('multi-register', losing(1, [txn([w(null)], [w(1)]), txn([w(null)]), reads(2)])).verdict).toBe('unknown');
+    expect(judge('multi-register', losing(1, [txn([w(null)], [w(1)]), txn([w(null)]), reads(2)])).verdict).toBe(
+      'unknown',
+    );
   });
 
   it('has two meanings if a write has another value', () => {
@@ -71,8 +78,13 @@ describe('the completion of a transaction', () => {
   );
 
   it('may read null without saying anything', () => {
-    const any = (...steps: readonly Step[]): string => verdict('multi-register', [txn([w(1)]), ...steps], { nilReads: 'any' });
-    expect([any(reads(null)), any(reads(null), reads(1)), any(reads(null), reads(2))]).toEqual(['unknown', 'valid', 'invalid']);
+    const any = (...steps: readonly Step[]): string =>
+      verdict('multi-register', [txn([w(1)]), ...steps], { nilReads: 'any' });
+    expect([any(reads(null)), any(reads(null), reads(1)), any(reads(null), reads(2))]).toEqual([
+      'unknown',
+      'valid',
+      'invalid',
+    ]);
     expect(any(['read', null, { x: null }], ['read', null, null], reads(1))).toBe('valid');
   });
 });
@@ -98,7 +110,9 @@ describe('an operation answered with false', () => {
   it.each(Object.entries(examples))('may not have happened: %s', (_, [model, ...steps]) => {
     const options = model === 'stock' ? { initial: 1 } : {};
     expect(judge(model, sequential(...steps), options).unclearAnswer).toBeDefined();
-    const verdicts = (['ignore', 'value'] as const).map((writeAnswers) => verdict(model, steps, { ...options, writeAnswers }));
+    const verdicts = (['ignore', 'value'] as const).map((writeAnswers) =>
+      verdict(model, steps, { ...options, writeAnswers }),
+    );
     expect(verdicts.sort()).toEqual(['invalid', 'valid']);
   });
 
@@ -129,20 +143,29 @@ describe('an operation answered with false', () => {
     ).toBe('valid');
   });
 
-  it.each(Object.keys(models) as ModelName[])('in place of a failure never changes the verdict of brute force on a %s', (name) => {
-    const model = models[name] as Model<unknown>;
-    const { initial } = vocabularies[name];
-    for (const seed of cases(200)) {
-      const random = randomFrom(seed);
-      const happened = randomHistory(model, vocabularies[name], random, { calls: 3 + random.below(4), processes: 1 + random.below(3) });
-      const recorded = happened.map(
-        (one): Operation =>
-          one.type === 'fail' && !['read', 'get', 'contains', 'cas'].includes(one.f) ? { ...one, type: 'ok', value: false } : one,
-      );
-      const result = judge(name, recorded, { initial, evidence: 'none' });
-      if (result.verdict !== 'unknown') expect(result.verdict === 'valid', `seed ${seed}`).toBe(oracle(happened, model, initial));
-    }
-  });
+  it.each(Object.keys(models) as ModelName[])(
+    'in place of a failure never changes the verdict of brute force on a %s',
+    (name) => {
+      const model = models[name] as Model<unknown>;
+      const { initial } = vocabularies[name];
+      for (const seed of cases(200)) {
+        const random = randomFrom(seed);
+        const happened = randomHistory(model, vocabularies[name], random, {
+          calls: 3 + random.below(4),
+          processes: 1 + random.below(3),
+        });
+        const recorded = happened.map(
+          (one): Operation =>
+            one.type === 'fail' && !['read', 'get', 'contains', 'cas'].includes(one.f)
+              ? { ...one, type: 'ok', value: false }
+              : one,
+        );
+        const result = judge(name, recorded, { initial, evidence: 'none' });
+        if (result.verdict !== 'unknown')
+          expect(result.verdict === 'valid', `seed ${seed}`).toBe(oracle(happened, model, initial));
+      }
+    },
+  );
 });
 
 describe('the completion of a compare-and-set', () => {

@@ -17,11 +17,15 @@ function verdicts<T>(folder: string): Readonly<Record<string, T>> {
 
 type Options = Omit<LinearizabilityOptions<unknown>, 'limits'>;
 
-async function verdictOf(file: string, options: Options): Promise<{ readonly verdict: string; readonly reading: HistoryReading }> {
+async function verdictOf(
+  file: string,
+  options: Options,
+): Promise<{ readonly verdict: string; readonly reading: HistoryReading }> {
   const reading = await readHistoryFile(path.join(corpora, file));
   const result = checkLinearizable(reading.operations, { ...options, limits });
   if (result.verdict !== 'unknown') return { verdict: result.verdict, reading };
-  // The corpora call a history without completed operations valid. This checker says `unknown`, because such a history shows nothing.
+  // The corpora call a history without completed operations valid. This checker says `unknown`, because such a history
+  // shows nothing.
   return { verdict: result.reason?.kind === 'vacuous' ? 'vacuous' : `unknown: ${result.summary}`, reading };
 }
 
@@ -32,11 +36,17 @@ describe.runIf(present)('real histories get their known verdicts', () => {
     for (const file of Object.keys(expected))
       found[file] = (await verdictOf(`etcd/${file}`, { model: models['cas-register'] as Model<unknown> })).verdict;
     expect(found).toEqual(expected);
-    expect(Object.keys(found)).toHaveLength(readdirSync(path.join(corpora, 'etcd')).filter((file) => file.endsWith('.log')).length);
+    expect(Object.keys(found)).toHaveLength(
+      readdirSync(path.join(corpora, 'etcd')).filter((file) => file.endsWith('.log')).length,
+    );
   });
 
   it('for the histories of MongoDB, RethinkDB and others that are part of Knossos', async () => {
-    const initial: Readonly<Record<string, unknown>> = { 'cas-register': 0, 'multi-register': { x: 0, y: 0 }, mutex: undefined };
+    const initial: Readonly<Record<string, unknown>> = {
+      'cas-register': 0,
+      'multi-register': { x: 0, y: 0 },
+      mutex: undefined,
+    };
     const found: Record<string, string> = {};
     const expected: Record<string, string> = {};
     for (const [file, { model, verdict }] of Object.entries(verdicts<{ model: string; verdict: string }>('knossos'))) {
@@ -46,7 +56,9 @@ describe.runIf(present)('real histories get their known verdicts', () => {
         nilReads: 'any',
       });
       found[file] = result.verdict;
-      const hasResults = result.reading.operations.some((operation) => operation.process !== 'nemesis' && operation.type === 'ok');
+      const hasResults = result.reading.operations.some(
+        (operation) => operation.process !== 'nemesis' && operation.type === 'ok',
+      );
       expected[file] = hasResults ? verdict : 'vacuous';
     }
     expect(found).toEqual(expected);
@@ -56,7 +68,9 @@ describe.runIf(present)('real histories get their known verdicts', () => {
   it('for the key-value histories, with each key alone and with all keys in one state', async () => {
     const expected = verdicts<string>('kv');
     for (const [file, verdict] of Object.entries(expected)) {
-      expect((await verdictOf(`kv/${file}`, { model: models['key-value'] as Model<unknown> })).verdict, file).toBe(verdict);
+      expect((await verdictOf(`kv/${file}`, { model: models['key-value'] as Model<unknown> })).verdict, file).toBe(
+        verdict,
+      );
       if (file.startsWith('c50')) continue;
       expect(
         (await verdictOf(`kv/${file}`, { model: models['key-value-store'] as Model<unknown> })).verdict,

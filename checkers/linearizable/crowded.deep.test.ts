@@ -17,23 +17,31 @@ const phantomElement = inReads((values) => [...values, 'nobody wrote this']);
 const staleRead = inReads((values) => values.slice(0, values.length >> 1));
 const wrongOrder = inReads((values) => values.toReversed());
 
-const phantomValue = (f: string, output: unknown): unknown => (f === 'dequeue' || f === 'pop' ? 'nobody wrote this' : output);
+const phantomValue = (f: string, output: unknown): unknown =>
+  f === 'dequeue' || f === 'pop' ? 'nobody wrote this' : output;
 
 const queue = collection('enqueue', 'dequeue', (values) => values.shift());
 const stack = collection('push', 'pop', (values) => values.pop());
 const bag = collection('enqueue', 'dequeue', (values) => values.splice(values.length >> 1, 1)[0]);
 
-describe.each<[string, ModelName, () => LiveObject, Readonly<Record<string, (f: string, output: unknown) => unknown>>]>([
-  ['set that only grows', 'set', growingSet, { lostElement, phantomElement, staleRead }],
-  ['log', 'append-log', log, { lostElement, phantomElement, wrongOrder }],
-  ['queue', 'fifo-queue', queue, { phantomValue }],
-  ['stack', 'stack', stack, { phantomValue }],
-  ['bag', 'unordered-queue', bag, { phantomValue }],
-])('a %s with 30 clients', (_, name, create, faults) => {
+describe.each<[string, ModelName, () => LiveObject, Readonly<Record<string, (f: string, output: unknown) => unknown>>]>(
+  [
+    ['set that only grows', 'set', growingSet, { lostElement, phantomElement, staleRead }],
+    ['log', 'append-log', log, { lostElement, phantomElement, wrongOrder }],
+    ['queue', 'fifo-queue', queue, { phantomValue }],
+    ['stack', 'stack', stack, { phantomValue }],
+    ['bag', 'unordered-queue', bag, { phantomValue }],
+  ],
+)('a %s with 30 clients', (_, name, create, faults) => {
   const model = models[name] as Model<unknown>;
 
   it.each([undefined, 50])('is valid if one in %s results is lost', (oneLostIn) => {
-    const history = crowdedHistory(create, { seed: 1, clients: 30, operations: 1_500, ...(oneLostIn === undefined ? {} : { oneLostIn }) });
+    const history = crowdedHistory(create, {
+      seed: 1,
+      clients: 30,
+      operations: 1_500,
+      ...(oneLostIn === undefined ? {} : { oneLostIn }),
+    });
     expect(checkCounted(history, { model, limits }).verdict).toBe('valid');
   });
 
@@ -73,9 +81,17 @@ it('a transaction of one of 50 clients that does not read what it has just writt
 it('a transaction of one of 30 clients that reads an old value is found', () => {
   const nothingThere = (_: string, output: unknown): unknown => {
     const steps = output as [string, string, unknown][];
-    return steps.every(([f, , value]) => f === 'r' && value !== null) ? steps.map(([f, name]) => [f, name, null]) : output;
+    return steps.every(([f, , value]) => f === 'r' && value !== null)
+      ? steps.map(([f, name]) => [f, name, null])
+      : output;
   };
-  const history = crowdedHistory(registers, { seed: 1, clients: 30, operations: 1_000, oneLostIn: 100, fault: nothingThere });
+  const history = crowdedHistory(registers, {
+    seed: 1,
+    clients: 30,
+    operations: 1_000,
+    oneLostIn: 100,
+    fault: nothingThere,
+  });
   const model = models['multi-register'] as Model<unknown>;
   expect(checkCounted(history, { model, limits, evidence: 'none' }).verdict).toBe('invalid');
 });

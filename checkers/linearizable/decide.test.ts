@@ -1,4 +1,7 @@
-/** One small history of several clients for each decider and each verdict that it can prove. Deep runs have crowded ones. */
+/**
+ * One small history of several clients for each decider and each verdict that it can prove. Deep runs have crowded
+ * ones.
+ */
 import { expect, it } from 'vitest';
 import { type Model, type ModelName, models } from '../models/index.ts';
 import { countedBudget } from './budget.ts';
@@ -9,7 +12,15 @@ import type { PartitionedHistory } from './prepare/partitions.ts';
 import { RegisterTable } from './prepare/register-columns.ts';
 import { limits } from './test-support/budgets.ts';
 import { type Crowd, crowdedHistory, type LiveObject } from './test-support/crowded-history.ts';
-import { changingSet, collection, growingSet, log, otherValues, registers, withValues } from './test-support/crowded-workloads.ts';
+import {
+  changingSet,
+  collection,
+  growingSet,
+  log,
+  otherValues,
+  registers,
+  withValues,
+} from './test-support/crowded-workloads.ts';
 
 type Fault = NonNullable<Crowd['fault']>;
 
@@ -19,7 +30,12 @@ const bag = collection('enqueue', 'dequeue', (values) => values.splice(values.le
 
 /** An object with one number. `change` gives the next one. */
 const holding =
-  (f: string, inputOf: (call: number) => number, change: (held: number | null, input: number) => number, first: number | null) =>
+  (
+    f: string,
+    inputOf: (call: number) => number,
+    change: (held: number | null, input: number) => number,
+    first: number | null,
+  ) =>
   (): LiveObject => {
     let [held, calls] = [first, 0];
     return {
@@ -64,7 +80,10 @@ function decided(name: ModelName, create: () => LiveObject, crowd: Partial<Crowd
   const history = prepare(operations, { model, limits }) as PartitionedHistory;
   const budget = countedBudget(20_000);
   const table = model.asRegister && new RegisterTable(history, model.asRegister, model.init(undefined));
-  const input = new DeciderInput({ history, model, initial: undefined, budget, registers: table }, history.partition(0));
+  const input = new DeciderInput(
+    { history, model, initial: undefined, budget, registers: table },
+    history.partition(0),
+  );
   const { outcome } = decider(history, model, undefined, budget, { locates: false })(input.partition);
   for (const one of deciders[kindOf(model, undefined)]) {
     const proof = one.decide(input);

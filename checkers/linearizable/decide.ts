@@ -46,7 +46,10 @@ export type Decision = Proof | (Work & { readonly outcome: 'exhausted'; readonly
 export interface DeciderOptions {
   /** It affects the speed only, never a decision. */
   readonly firstWidth?: number;
-  /** False: if a conflict may not be the first, the search doesn't look for an earlier one. Among many clients it rarely finds one. */
+  /**
+   * False: if a conflict may not be the first, the search doesn't look for an earlier one. Among many clients it rarely
+   * finds one.
+   */
   readonly locates?: boolean;
 }
 

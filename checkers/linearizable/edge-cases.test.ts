@@ -1,6 +1,6 @@
 /**
- * Cases that a checker easily gets wrong: faulty and nondeterministic models, exceeded limits beside a violation, operations of zero
- * duration.
+ * Cases that a checker easily gets wrong: faulty and nondeterministic models, exceeded limits beside a violation,
+ * operations of zero duration.
  */
 import { describe, expect, it } from 'vitest';
 import { composeVerdict } from '../compose.ts';
@@ -47,22 +47,29 @@ describe('a nondeterministic model', () => {
     description: 'A die that may break.',
     functions: ['roll', 'read'],
     initSet: () => [1],
-    stepSet: (state, { f, output }) => (state === 0 ? [] : f === 'roll' ? [0, 1, 2, 3, 4, 5, 6] : output === state ? [state] : []),
+    stepSet: (state, { f, output }) =>
+      state === 0 ? [] : f === 'roll' ? [0, 1, 2, 3, 4, 5, 6] : output === state ? [state] : [],
     canonical: String,
     describeState: String,
     describeCall: ({ f, output }) => `${f} → ${String(output)}`,
   });
 
   it('accepts a result that one of the possible states explains', () => {
-    expect(checkLinearizable(sequential(['roll', null], ['read', null, 5], ['read', null, 5]), { model: die, limits }).verdict).toBe(
-      'valid',
-    );
+    expect(
+      checkLinearizable(sequential(['roll', null], ['read', null, 5], ['read', null, 5]), { model: die, limits })
+        .verdict,
+    ).toBe('valid');
   });
 
   it('rejects a result that no possible state explains', () => {
-    const result = checkLinearizable(sequential(['roll', null], ['read', null, 5], ['read', null, 4]), { model: die, limits });
+    const result = checkLinearizable(sequential(['roll', null], ['read', null, 5], ['read', null, 4]), {
+      model: die,
+      limits,
+    });
     expect(result).toMatchObject({ verdict: 'invalid', firstImpossible: { description: 'read → 4' } });
-    expect(checkLinearizable(sequential(['roll', null], ['read', null, 7]), { model: die, limits }).verdict).toBe('invalid');
+    expect(checkLinearizable(sequential(['roll', null], ['read', null, 7]), { model: die, limits }).verdict).toBe(
+      'invalid',
+    );
   });
 });
 
@@ -88,7 +95,10 @@ it('the verdict is invalid if one key has a violation and another is undecided a
   ];
   const at = (lines: readonly Line[]): Line[] => lines.map((line, index) => ({ ...line, time: index }));
   const short = { model: searchedStack, limits: { timeMs: 1, memoryBytes: 1e9 } };
-  expect(checkLinearizable(history(...at(undecided)), short)).toMatchObject({ verdict: 'unknown', reason: { kind: 'time-limit' } });
+  expect(checkLinearizable(history(...at(undecided)), short)).toMatchObject({
+    verdict: 'unknown',
+    reason: { kind: 'time-limit' },
+  });
   expect(checkLinearizable(history(...at([...undecided, ...violated])), short)).toMatchObject({
     verdict: 'invalid',
     key: 'b',
@@ -105,13 +115,18 @@ describe('operations of zero duration', () => {
   it('are ordered by time', () => {
     const write = instant(0, 10, 'write', 1);
     expect(checkLinearizable(history(...write, ...instant(1, 11, 'read', null, 1)), register).verdict).toBe('valid');
-    expect(checkLinearizable(history(...write, ...instant(1, 11, 'read', null, null)), register).verdict).toBe('invalid');
+    expect(checkLinearizable(history(...write, ...instant(1, 11, 'read', null, null)), register).verdict).toBe(
+      'invalid',
+    );
   });
 
   it('are concurrent at the same time', () => {
     const write = instant(0, 10, 'write', 1);
     for (const seen of [null, 1])
-      expect(checkLinearizable(history(...write, ...instant(1, 10, 'read', null, seen)), register).verdict, String(seen)).toBe('valid');
+      expect(
+        checkLinearizable(history(...write, ...instant(1, 10, 'read', null, seen)), register).verdict,
+        String(seen),
+      ).toBe('valid');
     expect(checkLinearizable(history(...write, ...instant(1, 10, 'read', null, 2)), register).verdict).toBe('invalid');
   });
 });
@@ -121,7 +136,9 @@ describe('a write to several registers', () => {
 
   it('takes effect as invoked, whatever confirmed it', () => {
     for (const result of ['OK', true, { version: 2 }])
-      expect(checkLinearizable(sequential(['write', { x: 1 }, result], ['read', null, { x: 1 }]), multiRegister).verdict).toBe('valid');
+      expect(
+        checkLinearizable(sequential(['write', { x: 1 }, result], ['read', null, { x: 1 }]), multiRegister).verdict,
+      ).toBe('valid');
   });
 
   it('is an input error if it names no registers', () => {

@@ -40,7 +40,13 @@ it('a million keys are judged one by one, and the result names the key with a vi
   const read = (key: number, value: number): void => {
     const common = { process: 0, f: 'read', key: `key ${key}` };
     for (const type of ['invoke', 'ok'] as const)
-      operations.push({ index: operations.length, time: operations.length, type, value: type === 'ok' ? value : null, ...common });
+      operations.push({
+        index: operations.length,
+        time: operations.length,
+        type,
+        value: type === 'ok' ? value : null,
+        ...common,
+      });
   };
   read(999_999, 999_999);
   expect(checkCounted(operations, { model: casRegister, limits })).toMatchObject({
@@ -48,7 +54,10 @@ it('a million keys are judged one by one, and the result names the key with a vi
     examined: { partitions: 1_000_000 },
   });
   read(777_777, 777_776);
-  expect(checkCounted(operations, { model: casRegister, limits })).toMatchObject({ verdict: 'invalid', key: 'key 777777' });
+  expect(checkCounted(operations, { model: casRegister, limits })).toMatchObject({
+    verdict: 'invalid',
+    key: 'key 777777',
+  });
 });
 
 it('a large set is judged element by element if no operation reads the whole set', () => {
@@ -70,7 +79,10 @@ it('a large set is judged element by element if no operation reads the whole set
       { index: answered, time: answered, type: 'ok', value: found, ...common },
     ];
   };
-  expect(checkCounted(ask(true), { model: models.set, limits })).toMatchObject({ verdict: 'valid', examined: { partitions: 20_000 } });
+  expect(checkCounted(ask(true), { model: models.set, limits })).toMatchObject({
+    verdict: 'valid',
+    examined: { partitions: 20_000 },
+  });
   expect(checkCounted(ask(false), { model: models.set, limits })).toMatchObject({
     verdict: 'invalid',
     summary: expect.stringContaining('777'),

@@ -1,4 +1,7 @@
-/** Histories that are hard for a checker. An inefficient search would far exceed its budget. Deep runs make them ten times as long. */
+/**
+ * Histories that are hard for a checker. An inefficient search would far exceed its budget. Deep runs make them ten
+ * times as long.
+ */
 import { describe, expect, it } from 'vitest';
 import type { Operation } from '../../core/history/index.ts';
 import { deep } from '../../tests/test-support/cases.ts';
@@ -44,8 +47,12 @@ describe('thirty operations that stay open for a long time', () => {
 it('thirty open compare-and-sets that can each take effect at many points get no wrong verdict', () => {
   const opened = Array.from({ length: 30 }, (_, at) => invoke(at + 1, 'cas', [at % 5, (at + 2) % 5]));
   const closed = Array.from({ length: 30 }, (_, at) => ok(at + 1, 'cas'));
-  const busy = Array.from({ length }, (_, at) => [...call(0, 'write', at % 5), ...call(0, 'read', null, at % 5)]).flat();
-  const within = (end: Line[]) => checkCounted(history(...opened, ...busy, ...end, ...closed), { model: casRegister, limits }, 100);
+  const busy = Array.from({ length }, (_, at) => [
+    ...call(0, 'write', at % 5),
+    ...call(0, 'read', null, at % 5),
+  ]).flat();
+  const within = (end: Line[]) =>
+    checkCounted(history(...opened, ...busy, ...end, ...closed), { model: casRegister, limits }, 100);
   expect(within([]).verdict).not.toBe('invalid');
   expect(within(call(0, 'read', null, 9)).verdict).not.toBe('valid');
 });
@@ -61,7 +68,14 @@ describe('many operations with an unknown outcome', () => {
     expect(verdictOf(history(...lines, ...call(0, 'read', null, 17)))).toBe('invalid');
     // A write with an unknown outcome takes effect at most once, so its value can't return after an overwrite.
     expect(
-      verdictOf(history(...lines, ...call(0, 'read', null, 'lost 17'), ...call(0, 'write', 3), ...call(1, 'read', null, 'lost 17'))),
+      verdictOf(
+        history(
+          ...lines,
+          ...call(0, 'read', null, 'lost 17'),
+          ...call(0, 'write', 3),
+          ...call(1, 'read', null, 'lost 17'),
+        ),
+      ),
     ).toBe('invalid');
   });
 
@@ -85,16 +99,34 @@ describe('many operations with an unknown outcome', () => {
 });
 
 describe('unusual keys and values', () => {
-  const keys = ['', '__proto__', 'constructor', 'hasOwnProperty', 'ключ', '🔑', 'e\u0301', '\u00e9', 'a\u0000b', '\ud800', '1', ' 1'];
+  const keys = [
+    '',
+    '__proto__',
+    'constructor',
+    'hasOwnProperty',
+    'ключ',
+    '🔑',
+    'e\u0301',
+    '\u00e9',
+    'a\u0000b',
+    '\ud800',
+    '1',
+    ' 1',
+  ];
 
   it('name different objects when they are keys', () => {
-    const lines = keys.flatMap((key, at) => [...call(0, 'write', at), ...call(0, 'read', null, at)].map((line) => ({ ...line, key })));
+    const lines = keys.flatMap((key, at) =>
+      [...call(0, 'write', at), ...call(0, 'read', null, at)].map((line) => ({ ...line, key })),
+    );
     const result = checkCounted(history(...lines), { model: casRegister, limits });
     expect(result).toMatchObject({ verdict: 'valid', examined: { partitions: keys.length } });
     // Each still holds its own value.
     for (const [at, key] of keys.entries()) {
       const other = call(0, 'read', null, (at + 1) % keys.length).map((line) => ({ ...line, key }));
-      expect(checkCounted(history(...lines, ...other), { model: casRegister, limits })).toMatchObject({ verdict: 'invalid', key });
+      expect(checkCounted(history(...lines, ...other), { model: casRegister, limits })).toMatchObject({
+        verdict: 'invalid',
+        key,
+      });
     }
   });
 
@@ -129,7 +161,11 @@ describe('unusual keys and values', () => {
       const wrong = [...call(0, f, input), ...call(0, 'write', value(json)), ...call(0, 'read', null, value(other))];
       expect(verdictOf(history(...wrong)), `${json} read as ${other}`).toBe('invalid');
     }
-    const reordered = [...call(0, f, input), ...call(0, 'write', { a: 1, b: 2 }), ...call(0, 'read', null, value('{"b": 2, "a": 1}'))];
+    const reordered = [
+      ...call(0, f, input),
+      ...call(0, 'write', { a: 1, b: 2 }),
+      ...call(0, 'read', null, value('{"b": 2, "a": 1}')),
+    ];
     expect(verdictOf(history(...reordered))).toBe('valid');
   });
 });

@@ -14,7 +14,10 @@ import { type Partition, type PartitionedHistory, partitionHistory } from './pre
 import type { LinearizabilityOptions, LinearizabilityResult, UnknownReason } from './result.ts';
 import { count, exhaustion, linearizable, nothingRead, notLinearizable, unknown } from './verdicts.ts';
 
-/** Finding the operation to blame may take this long: some time for a short history, and more for one that took long to decide. */
+/**
+ * Finding the operation to blame may take this long: some time for a short history, and more for one that took long to
+ * decide.
+ */
 export const blameMs = (decisionMs: number): number => Math.min(15_000, 4_000 + 3 * decisionMs);
 
 /** Splits the history into partitions that can be judged alone. */
@@ -78,13 +81,25 @@ export function hasAnswers<S>({ calls, placeOf, callOf }: PartitionedHistory, mo
   return false;
 }
 
-/** The key of the object. A partition by `finer` has a longer name (such as a key and an element), so the key comes from its first call. */
-export function objectOf<S>(history: PartitionedHistory, partition: Partition, { finer }: Model<S>): string | undefined {
+/**
+ * The key of the object. A partition by `finer` has a longer name (such as a key and an element), so the key comes from
+ * its first call.
+ */
+export function objectOf<S>(
+  history: PartitionedHistory,
+  partition: Partition,
+  { finer }: Model<S>,
+): string | undefined {
   return finer === undefined ? partition.key : history.callOf(partition.calls[0] as number).key;
 }
 
 /** The partitions of this object, from the one with the number `from` on. */
-function* partsOf<S>(history: PartitionedHistory, model: Model<S>, key: string | undefined, from: number): Generator<Partition> {
+function* partsOf<S>(
+  history: PartitionedHistory,
+  model: Model<S>,
+  key: string | undefined,
+  from: number,
+): Generator<Partition> {
   for (let number = from; number < history.partitionCount; number++) {
     const partition = history.partition(number);
     if (objectOf(history, partition, model) === key) yield partition;

@@ -9,7 +9,11 @@ import { history, type Line, sequential } from './test-support/write-history.ts'
 type Step = readonly [f: string, input: unknown, output?: unknown];
 
 function check(model: ModelName, steps: readonly Step[], writeAnswers?: 'ignore' | 'value') {
-  const options = { model: models[model] as Model<unknown>, limits, ...(writeAnswers === undefined ? {} : { writeAnswers }) };
+  const options = {
+    model: models[model] as Model<unknown>,
+    limits,
+    ...(writeAnswers === undefined ? {} : { writeAnswers }),
+  };
   return checkLinearizable(sequential(...steps), options);
 }
 
@@ -26,7 +30,11 @@ describe('a write answered with another value than it was given', () => {
     ['register', ['write', 3, false], ['read', null, 3]],
   ])('leaves the verdict on a %s open if it depends on the meaning: %j, %j', (model, write, read) => {
     const result = check(model, [write, read]);
-    expect(result).toMatchObject({ verdict: 'unknown', reason: { kind: 'vacuous' }, unclearAnswer: { invocation: 0, completion: 1 } });
+    expect(result).toMatchObject({
+      verdict: 'unknown',
+      reason: { kind: 'vacuous' },
+      unclearAnswer: { invocation: 0, completion: 1 },
+    });
     const verdicts = [check(model, [write, read], 'ignore').verdict, check(model, [write, read], 'value').verdict];
     expect(verdicts.sort()).toEqual(['invalid', 'valid']);
   });
@@ -73,11 +81,17 @@ describe('a write answered with another value than it was given', () => {
 
   it('reports a violation once, and only if there is one under both meanings', async () => {
     const found: string[] = [];
-    const options: LinearizabilityOptions<unknown> = { model: models.register, limits, onViolation: ({ summary }) => found.push(summary) };
+    const options: LinearizabilityOptions<unknown> = {
+      model: models.register,
+      limits,
+      onViolation: ({ summary }) => found.push(summary),
+    };
     const open = sequential(['write', 3, 4], ['read', null, 4]);
     expect((await checkLinearizableInParallel(open, options)).verdict).toBe('unknown');
     expect(found).toEqual([]);
-    expect((await checkLinearizableInParallel(sequential(['write', 3, 4], ['read', null, 7]), options)).verdict).toBe('invalid');
+    expect((await checkLinearizableInParallel(sequential(['write', 3, 4], ['read', null, 7]), options)).verdict).toBe(
+      'invalid',
+    );
     expect(found).toHaveLength(1);
   });
 
@@ -122,12 +136,15 @@ describe('a compare-and-set answered with a third value', () => {
   const options = { model: models['cas-register'], limits };
 
   it('may have found that value', () => {
-    expect(checkLinearizable(history(...cas(5)), options).summary).toContain('but valid if 5 is the value that it found');
+    expect(checkLinearizable(history(...cas(5)), options).summary).toContain(
+      'but valid if 5 is the value that it found',
+    );
     expect(checkLinearizable(history(...cas(7)), options).verdict).toBe('invalid');
   });
 
   it('may tell how many rows it changed, where 0 means that it did not happen', () => {
-    const rows = (...last: Step[]) => check('cas-register', [['write', 0, 1], ['cas', [0, 2], 1], ['cas', [0, 3], 0], ...last]);
+    const rows = (...last: Step[]) =>
+      check('cas-register', [['write', 0, 1], ['cas', [0, 2], 1], ['cas', [0, 3], 0], ...last]);
     expect(rows(['read', null, 2]).summary).toContain('but valid if it did not happen');
     expect(rows(['read', null, 0]).verdict).toBe('invalid');
     expect(

@@ -8,7 +8,13 @@ import { repeatsWrites } from '../models/micro-operations.ts';
 import { isDenial, observing, writing } from './prepare/answers.ts';
 import { clientOf } from './prepare/calls.ts';
 import { isOpenWrite, type OpenValues, openValues } from './prepare/open-values.ts';
-import { isEqual, type OtherMeaning, type OtherValues, otherValues, withoutRefusedLocks } from './prepare/other-values.ts';
+import {
+  isEqual,
+  type OtherMeaning,
+  type OtherValues,
+  otherValues,
+  withoutRefusedLocks,
+} from './prepare/other-values.ts';
 import { roundedAmount } from './prepare/rounded-sums.ts';
 import type { LinearizabilityOptions, LinearizabilityResult } from './result.ts';
 
@@ -19,8 +25,8 @@ export interface Question<O> {
 }
 
 /**
- * Yields each history to check, and expects its result. Returns the final result. So the same code serves a check that blocks and one that
- * uses threads.
+ * Yields each history to check, and expects its result. Returns the final result. So the same code serves a check that
+ * blocks and one that uses threads.
  */
 export function* judgeMeanings<S, O extends LinearizabilityOptions<S>>(
   operations: readonly Operation[],
@@ -31,7 +37,8 @@ export function* judgeMeanings<S, O extends LinearizabilityOptions<S>>(
   const result = yield* judgeValues(operations, quiet(options));
   if (result.verdict !== 'invalid') return result;
   const onKey = operations.filter(({ key }) => key === undefined || key === result.key);
-  if (result.key !== undefined && roundedAmount(onKey, options) === undefined) return yield* judgeValues(operations, options);
+  if (result.key !== undefined && roundedAmount(onKey, options) === undefined)
+    return yield* judgeValues(operations, options);
   const message =
     `Undecided: sums with ${rounded} are rounded, so a read may differ from the count without being wrong. ` +
     'Record whole numbers, such as cents instead of euros.';
@@ -46,9 +53,13 @@ function* judgeValues<S, O extends LinearizabilityOptions<S>>(
   const open = openValues(operations, options.model);
   if (open === undefined) return yield* judgeAnswers(operations, options);
   const deadline = performance.now() + options.limits.timeMs;
-  const within = (given: O): O => ({ ...given, limits: { ...given.limits, timeMs: Math.max(1, deadline - performance.now()) } });
+  const within = (given: O): O => ({
+    ...given,
+    limits: { ...given.limits, timeMs: Math.max(1, deadline - performance.now()) },
+  });
   const guessed = yield* judgeAnswers(open.guessed, within(quiet(options)));
-  const literal = guessed.verdict === 'valid' && open.mayBeNull ? yield* judgeAnswers(operations, within(quiet(options))) : guessed;
+  const literal =
+    guessed.verdict === 'valid' && open.mayBeNull ? yield* judgeAnswers(operations, within(quiet(options))) : guessed;
   if (guessed.verdict !== 'invalid') return literal.verdict === 'invalid' ? unrecorded(open, guessed) : literal;
   const loose = open.loose && (yield* judgeAnswers(open.loose, within(quiet(options))));
   if (loose?.verdict === 'unknown') return loose;
@@ -60,8 +71,15 @@ function* judgeValues<S, O extends LinearizabilityOptions<S>>(
 
 export type MeaningOptions<S> = Pick<LinearizabilityOptions<S>, 'model' | 'initial' | 'writeAnswers'>;
 
-/** For a check that can't go back to try another meaning. False: a violation on the object of this operation may be none. */
-export function hasOneMeaning<S>(invocation: Operation, completion: Operation | undefined, options: MeaningOptions<S>): boolean {
+/**
+ * For a check that can't go back to try another meaning. False: a violation on the object of this operation may be
+ * none.
+ */
+export function hasOneMeaning<S>(
+  invocation: Operation,
+  completion: Operation | undefined,
+  options: MeaningOptions<S>,
+): boolean {
   const { model, writeAnswers } = options;
   if (invocation.f === 'read' && model.counting === undefined) return true;
   const operations = completion === undefined ? [invocation] : [invocation, completion];
@@ -71,7 +89,10 @@ export function hasOneMeaning<S>(invocation: Operation, completion: Operation | 
   return completion?.type === 'ok' ? otherValues(operations, model).length === 0 : !isOpenWrite(invocation);
 }
 
-/** In most histories each write names its value at once, and its answer is empty or repeats it. One pass shows that, instead of two. */
+/**
+ * In most histories each write names its value at once, and its answer is empty or repeats it. One pass shows that,
+ * instead of two.
+ */
 function onlyRepeatsArguments(operations: readonly Operation[]): boolean {
   // An empty list would change its kind with the first values, and the engine would compile the loop again.
   const inputs = new Array<unknown>(64).fill(null);
@@ -109,7 +130,10 @@ function* judgeAnswers<S, O extends LinearizabilityOptions<S>>(
   if (first === undefined) return yield { operations, options };
   if (writeAnswers === 'value') return yield { operations: first.operations, options };
   const deadline = performance.now() + limits.timeMs;
-  const within = (given: O): O => ({ ...given, limits: { ...limits, timeMs: Math.max(1, deadline - performance.now()) } });
+  const within = (given: O): O => ({
+    ...given,
+    limits: { ...limits, timeMs: Math.max(1, deadline - performance.now()) },
+  });
   const confirmed = yield { operations, options: within(quiet(options)) };
   if (confirmed.verdict === 'unknown') return confirmed;
   for (const other of others) {
@@ -135,7 +159,11 @@ const conditions: Readonly<Record<OtherMeaning, (value: string) => string>> = {
   refused: () => 'if it did not happen',
 };
 
-function unclear({ first }: OtherValues, ifConfirmed: LinearizabilityResult, ifOther: LinearizabilityResult): LinearizabilityResult {
+function unclear(
+  { first }: OtherValues,
+  ifConfirmed: LinearizabilityResult,
+  ifOther: LinearizabilityResult,
+): LinearizabilityResult {
   const { invocation, completion, meaning } = first;
   const answer = shortValue(completion.value);
   const description = `${invocation.f}(${shortValue(invocation.value)})`;

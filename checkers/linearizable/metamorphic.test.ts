@@ -13,7 +13,10 @@ function verdict(operations: readonly Operation[], model: Model<unknown> = regis
   return checkCounted(operations, { model, initial, limits }).verdict;
 }
 
-/** Random histories of a cas-register. Each depends only on its seed, so a failing test prints the number that reproduces it. */
+/**
+ * Random histories of a cas-register. Each depends only on its seed, so a failing test prints the number that
+ * reproduces it.
+ */
 const histories = fc.integer({ min: 1, max: 1 << 30 }).map((seed) => {
   const random = randomFrom(seed);
   return randomHistory(register, vocabularies['cas-register'], random, {
@@ -25,13 +28,17 @@ const histories = fc.integer({ min: 1, max: 1 << 30 }).map((seed) => {
 
 const runs = { numRuns: cases(200).length };
 
-const reindexed = (operations: readonly Operation[]): Operation[] => operations.map((operation, index) => ({ ...operation, index }));
+const reindexed = (operations: readonly Operation[]): Operation[] =>
+  operations.map((operation, index) => ({ ...operation, index }));
 
 describe('the verdict', () => {
   it('does not depend on the process numbers', () => {
     fc.assert(
       fc.property(histories, (operations) => {
-        const renamed = operations.map((operation) => ({ ...operation, process: 1_000_000 - Number(operation.process) }));
+        const renamed = operations.map((operation) => ({
+          ...operation,
+          process: 1_000_000 - Number(operation.process),
+        }));
         expect(verdict(renamed)).toBe(verdict(operations));
       }),
       runs,
@@ -40,22 +47,33 @@ describe('the verdict', () => {
 
   it('does not depend on the unit of time or on the start time', () => {
     fc.assert(
-      fc.property(histories, fc.integer({ min: 1, max: 1000 }), fc.integer({ min: -1e6, max: 1e6 }), (operations, factor, shift) => {
-        expect(verdict(operations.map((operation) => ({ ...operation, time: operation.time * factor + shift })))).toBe(verdict(operations));
-      }),
+      fc.property(
+        histories,
+        fc.integer({ min: 1, max: 1000 }),
+        fc.integer({ min: -1e6, max: 1e6 }),
+        (operations, factor, shift) => {
+          expect(
+            verdict(operations.map((operation) => ({ ...operation, time: operation.time * factor + shift }))),
+          ).toBe(verdict(operations));
+        },
+      ),
       runs,
     );
   });
 
   it('stays the same if each value is replaced by another one, and different values stay different', () => {
-    const rename = (value: unknown): unknown => (Array.isArray(value) ? value.map(rename) : { value: `значение ${String(value)}` });
+    const rename = (value: unknown): unknown =>
+      Array.isArray(value) ? value.map(rename) : { value: `значение ${String(value)}` };
     fc.assert(
       fc.property(histories, (operations) => {
         const renamed = operations.map((operation) => {
           const isReadInvocation = operation.type === 'invoke' && operation.f === 'read';
           return {
             ...operation,
-            value: isReadInvocation || (operation.f !== 'read' && operation.type !== 'invoke') ? operation.value : rename(operation.value),
+            value:
+              isReadInvocation || (operation.f !== 'read' && operation.type !== 'invoke')
+                ? operation.value
+                : rename(operation.value),
           };
         });
         expect(verdict(renamed, register, rename(null))).toBe(verdict(operations));
@@ -68,7 +86,11 @@ describe('the verdict', () => {
     fc.assert(
       fc.property(fc.tuple(histories, histories), ([a, b]) => {
         const keyed = [a, b].flatMap((operations, key) =>
-          operations.map((operation) => ({ ...operation, key: `key-${key}`, process: 2 * Number(operation.process) + key })),
+          operations.map((operation) => ({
+            ...operation,
+            key: `key-${key}`,
+            process: 2 * Number(operation.process) + key,
+          })),
         );
         const merged = reindexed(keyed.sort((x, y) => x.time - y.time));
         const expected = [verdict(a), verdict(b)];
@@ -91,7 +113,9 @@ describe('the verdict', () => {
         const forgotten = operations
           .filter((operation) => operation !== chosen)
           .map((operation) =>
-            operation.process === chosen.process && operation.index > chosen.index ? { ...operation, process: 1_000 } : operation,
+            operation.process === chosen.process && operation.index > chosen.index
+              ? { ...operation, process: 1_000 }
+              : operation,
           );
         expect(['valid', 'unknown']).toContain(verdict(reindexed(forgotten)));
       }),
@@ -105,7 +129,11 @@ describe('the verdict', () => {
         fc.pre(verdict(operations) === 'invalid');
         // One unit later: operations at the same time would be concurrent.
         const end = (operations.at(-1)?.time ?? 0) + 1;
-        const later = more.map((operation) => ({ ...operation, process: Number(operation.process) + 1_000, time: operation.time + end }));
+        const later = more.map((operation) => ({
+          ...operation,
+          process: Number(operation.process) + 1_000,
+          time: operation.time + end,
+        }));
         expect(verdict(reindexed([...operations, ...later]))).toBe('invalid');
       }),
       runs,
@@ -121,7 +149,12 @@ describe('a correct object', () => {
       fc.assert(
         fc.property(fc.integer({ min: 1, max: 1 << 30 }), (seed) => {
           const random = randomFrom(seed);
-          const shape = { calls: 10 + random.below(40), processes: 1 + random.below(5), oneWrongIn: 1 << 30, oneLostIn: 20 };
+          const shape = {
+            calls: 10 + random.below(40),
+            processes: 1 + random.below(5),
+            oneWrongIn: 1 << 30,
+            oneLostIn: 20,
+          };
           const operations = randomHistory(model, vocabularies[name], random, shape);
           const result = checkCounted(operations, { model, initial: vocabularies[name].initial, limits }, 100);
           expect(result.verdict).not.toBe('invalid');

@@ -16,7 +16,10 @@ import { sequential } from './test-support/write-history.ts';
 
 /** All lists of up to three of these values. */
 const lists = (values: readonly unknown[]): unknown[][] =>
-  [0, 1, 2].reduce<unknown[][]>((shorter) => [[], ...shorter.flatMap((list) => values.map((value) => [...list, value]))], [[]]);
+  [0, 1, 2].reduce<unknown[][]>(
+    (shorter) => [[], ...shorter.flatMap((list) => values.map((value) => [...list, value]))],
+    [[]],
+  );
 
 /** How many verdicts were compared with an oracle. */
 let compared = 0;
@@ -40,7 +43,8 @@ describe('the checker agrees with a brute-force oracle', () => {
       }
       compared++;
       const expected = oracle(history, model, vocabulary.initial) ? 'valid' : 'invalid';
-      if (result.verdict !== expected) expect(result.verdict, `seed ${seed}: ${JSON.stringify(history)}`).toBe(expected);
+      if (result.verdict !== expected)
+        expect(result.verdict, `seed ${seed}: ${JSON.stringify(history)}`).toBe(expected);
     }
     expectOften(seen.valid, seeds.length / 30);
     expectOften(seen.invalid, seeds.length / 150);
@@ -72,7 +76,8 @@ describe('monitors of distinct values', () => {
   const log = (): Vocabulary => {
     let next = 0;
     return {
-      invent: (random) => (random.below(2) === 0 ? { f: 'read', input: random.pick([null, null, 1, 2]) } : { f: 'append', input: next++ }),
+      invent: (random) =>
+        random.below(2) === 0 ? { f: 'read', input: random.pick([null, null, 1, 2]) } : { f: 'append', input: next++ },
       outputs: (f) => (f === 'read' ? lists([0, 1, 2, 3, 9]) : [null, null, 0, 1, 2, 3, 4]),
       initial: [9],
     };
@@ -163,8 +168,12 @@ describe('monitors of distinct values', () => {
         const evidence = monitored.growing?.order === 'log' ? 'full' : 'none';
         const bySearch = checkCounted(history, { model: searchedModel, initial, limits, evidence });
         const found = [result.verdict, result.firstImpossible?.completion];
-        const expected = [oracle(history, monitored, initial) ? 'valid' : 'invalid', bySearch.firstImpossible?.completion];
-        if (found.join() !== expected.join()) expect(found, `seed ${seed}: ${JSON.stringify(history)}`).toEqual(expected);
+        const expected = [
+          oracle(history, monitored, initial) ? 'valid' : 'invalid',
+          bySearch.firstImpossible?.completion,
+        ];
+        if (found.join() !== expected.join())
+          expect(found, `seed ${seed}: ${JSON.stringify(history)}`).toEqual(expected);
       }
       expectOften(byMonitor, seeds.length / 4);
       expectOften(seen.valid, seeds.length / 16);
@@ -174,7 +183,9 @@ describe('monitors of distinct values', () => {
 });
 
 describe('the checker agrees with a search without optimisations', () => {
-  const names = (Object.keys(models) as ModelName[]).filter((name) => !['register', 'key-value', 'key-value-store'].includes(name));
+  const names = (Object.keys(models) as ModelName[]).filter(
+    (name) => !['register', 'key-value', 'key-value-store'].includes(name),
+  );
 
   it.each(names)('on longer histories of a %s with many concurrent operations', (name) => {
     const model = models[name] as Model<unknown>;
@@ -186,7 +197,13 @@ describe('the checker agrees with a search without optimisations', () => {
     const seeds = cases(name === 'cas-register' ? 8_000 : 500);
     for (const seed of seeds) {
       const random = randomFrom(seed);
-      const shape = { calls: 8 + random.below(most), processes: 2 + random.below(4), distinctTimes: true, oneWrongIn: 20, oneLostIn: 40 };
+      const shape = {
+        calls: 8 + random.below(most),
+        processes: 2 + random.below(4),
+        distinctTimes: true,
+        oneWrongIn: 20,
+        oneLostIn: 40,
+      };
       const history = randomHistory(model, vocabulary, random, shape);
       const result = checkCounted(history, { model, initial: vocabulary.initial, limits });
       // A history without a read is rightly unknown.
@@ -195,7 +212,8 @@ describe('the checker agrees with a search without optimisations', () => {
       if (result.verdict === 'unknown') continue;
       compared++;
       const expected = naiveSearch(history, model, vocabulary.initial) ? 'valid' : 'invalid';
-      if (result.verdict !== expected) expect(result.verdict, `seed ${seed}: ${JSON.stringify(history)}`).toBe(expected);
+      if (result.verdict !== expected)
+        expect(result.verdict, `seed ${seed}: ${JSON.stringify(history)}`).toBe(expected);
     }
     expectOften(seen.valid, seeds.length / 10);
     expectOften(seen.invalid, seeds.length / 25);
@@ -215,18 +233,27 @@ describe('the number of configurations that the first search keeps', () => {
       const seeds = [102, 129, ...cases(1_000)];
       for (const seed of seeds) {
         const random = randomFrom(seed);
-        const shape = { calls: 20 + random.below(40), processes: 6 + random.below(6), distinctTimes: true, oneWrongIn: 60, oneLostIn: 60 };
+        const shape = {
+          calls: 20 + random.below(40),
+          processes: 6 + random.below(6),
+          distinctTimes: true,
+          oneWrongIn: 60,
+          oneLostIn: 60,
+        };
         const history = prepare(randomHistory(model, vocabulary, random, shape), { model, limits });
         if ('problem' in history || history.constraining === 0) continue;
-        const decideWith = (width: number) => decider(history, model, vocabulary.initial, unlimited, { firstWidth: width });
+        const decideWith = (width: number) =>
+          decider(history, model, vocabulary.initial, unlimited, { firstWidth: width });
         const [all, one] = [decideWith(Number.POSITIVE_INFINITY), decideWith(1)];
         for (let number = 0; number < history.partitionCount; number++) {
           const expected = all(history.partition(number));
           const found = one(history.partition(number));
           seen[expected.outcome]++;
           if (found.mostHeld > 1) widened++;
-          const outcomeOf = ({ configurations: _, mostHeld: __, ...decision }: typeof found) => JSON.stringify(decision);
-          if (outcomeOf(found) !== outcomeOf(expected)) expect(outcomeOf(found), `seed ${seed}`).toBe(outcomeOf(expected));
+          const outcomeOf = ({ configurations: _, mostHeld: __, ...decision }: typeof found) =>
+            JSON.stringify(decision);
+          if (outcomeOf(found) !== outcomeOf(expected))
+            expect(outcomeOf(found), `seed ${seed}`).toBe(outcomeOf(expected));
         }
       }
       expect(widened).toBeGreaterThan(0);
@@ -276,7 +303,10 @@ describe('a correct cas-register always gets the verdict valid', () => {
   });
 });
 
-it('at least 50,000 random histories were compared with an oracle, or a tenth of that outside a deep run', ({ skip, task }) => {
+it('at least 50,000 random histories were compared with an oracle, or a tenth of that outside a deep run', ({
+  skip,
+  task,
+}) => {
   // Skip this test if only some of the tests above have run.
   if (task.file.tasks.some(({ mode }) => mode === 'skip')) skip();
   expect(compared).toBeGreaterThan(cases(50_000).length);

@@ -5,7 +5,11 @@ import type { HistoryProblem } from './prepare/calls.ts';
 import type { PartitionedHistory } from './prepare/partitions.ts';
 import type { LinearizabilityResult, NamedCall, UnknownReason } from './result.ts';
 
-export function notLinearizable(key: string | undefined, firstImpossible: NamedCall, examined: Examined): LinearizabilityResult {
+export function notLinearizable(
+  key: string | undefined,
+  firstImpossible: NamedCall,
+  examined: Examined,
+): LinearizabilityResult {
   const { description, completion } = firstImpossible;
   return {
     verdict: 'invalid',
@@ -59,7 +63,13 @@ export function count(history: PartitionedHistory): Examined {
 
 export function notAHistory({ position, index, message }: HistoryProblem): LinearizabilityResult {
   return unknown(
-    { kind: 'invalid-history', message: `Not a history: at index ${index}, ${message}.`, problem: message, index, position },
+    {
+      kind: 'invalid-history',
+      message: `Not a history: at index ${index}, ${message}.`,
+      problem: message,
+      index,
+      position,
+    },
     nothingExamined,
   );
 }

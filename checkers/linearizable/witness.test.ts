@@ -1,6 +1,6 @@
 /**
- * Tests verdicts by their reasons. For `valid`, the search found an order of the operations: the test replays it through the model. For
- * `invalid`, the test itself inserts the violation into a correct history.
+ * Tests verdicts by their reasons. For `valid`, the search found an order of the operations: the test replays it
+ * through the model. For `invalid`, the test itself inserts the violation into a correct history.
  */
 import { describe, expect, it } from 'vitest';
 import type { Operation } from '../../core/history/index.ts';
@@ -19,7 +19,13 @@ import { randomFrom, randomHistory } from './test-support/random-history.ts';
 import { vocabularies } from './test-support/vocabularies.ts';
 
 /** Why this order does not explain the partition, or `undefined` if it does. */
-function flawOf(order: readonly number[], history: PartitionedHistory, partition: Partition, model: Model<unknown>, initial: unknown) {
+function flawOf(
+  order: readonly number[],
+  history: PartitionedHistory,
+  partition: Partition,
+  model: Model<unknown>,
+  initial: unknown,
+) {
   const invokedAt = invocationPositions(partition);
   const place = new Map(order.map((local, at) => [local, at]));
   if (place.size !== order.length) return 'an operation takes effect twice';
@@ -39,7 +45,14 @@ function flawOf(order: readonly number[], history: PartitionedHistory, partition
 }
 
 describe('the order behind a valid verdict', () => {
-  it.each(['cas-register', 'multi-register', 'counter', 'append-log', 'stock', 'fifo-queue'] as const satisfies readonly ModelName[])(
+  it.each([
+    'cas-register',
+    'multi-register',
+    'counter',
+    'append-log',
+    'stock',
+    'fifo-queue',
+  ] as const satisfies readonly ModelName[])(
     'of a %s has every completed operation, respects real time, and is accepted by the model',
     (name) => {
       const model = models[name] as Model<unknown>;
@@ -48,16 +61,28 @@ describe('the order behind a valid verdict', () => {
       const seeds = cases(600);
       for (const seed of seeds) {
         const random = randomFrom(seed);
-        const shape = { calls: 4 + random.below(16), processes: 1 + random.below(4), distinctTimes: true, oneWrongIn: 40, oneLostIn: 30 };
+        const shape = {
+          calls: 4 + random.below(16),
+          processes: 1 + random.below(4),
+          distinctTimes: true,
+          oneWrongIn: 40,
+          oneLostIn: 30,
+        };
         const history = prepare(randomHistory(model, vocabulary, random, shape), { model, limits });
         if ('problem' in history) continue;
         for (let number = 0; number < history.partitionCount; number++) {
           const partition = history.partition(number);
-          const found = search(modelProblem(history, partition, model, vocabulary.initial), { budget: unlimited, traced: true });
+          const found = search(modelProblem(history, partition, model, vocabulary.initial), {
+            budget: unlimited,
+            traced: true,
+          });
           if (found.outcome !== 'linearizable') continue;
           replayed++;
           for (const { trace } of found.partials)
-            expect(flawOf(linearization(trace), history, partition, model, vocabulary.initial), `seed ${seed}`).toBeUndefined();
+            expect(
+              flawOf(linearization(trace), history, partition, model, vocabulary.initial),
+              `seed ${seed}`,
+            ).toBeUndefined();
         }
       }
       expectOften(replayed, seeds.length / 6);
@@ -71,7 +96,13 @@ it('a stale read is found at any position of a long history', () => {
   const [stale, newer] = ['stale', 'newer'];
   for (const seed of cases(60)) {
     const random = randomFrom(seed);
-    const shape = { calls: 1_000, processes: 2 + random.below(9), distinctTimes: true, oneWrongIn: 1 << 30, oneLostIn: 200 };
+    const shape = {
+      calls: 1_000,
+      processes: 2 + random.below(9),
+      distinctTimes: true,
+      oneWrongIn: 1 << 30,
+      oneLostIn: 200,
+    };
     const valid = randomHistory(model, vocabularies['cas-register'], random, shape);
     const seededAt = 1 + random.below(valid.length - 1);
     const seeded = [
@@ -87,6 +118,9 @@ it('a stale read is found at any position of a long history', () => {
     );
     expect(checkCounted(valid, { model, limits, evidence: 'none' }).verdict, `seed ${seed}, untouched`).toBe('valid');
     const { verdict, firstImpossible } = checkCounted(operations, { model, limits, evidence: 'none' });
-    expect({ verdict, completion: firstImpossible?.completion }, `seed ${seed}`).toEqual({ verdict: 'invalid', completion: seededAt + 5 });
+    expect({ verdict, completion: firstImpossible?.completion }, `seed ${seed}`).toEqual({
+      verdict: 'invalid',
+      completion: seededAt + 5,
+    });
   }
 });

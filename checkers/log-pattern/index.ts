@@ -1,6 +1,7 @@
 /**
- * Log pattern: did a node print that its own state is impossible? The program knows its state better than any outside observer, so the checker
- * quotes its lines. The absence of such lines doesn't show that the target is correct, so this checker alone never makes a run valid.
+ * Log pattern: did a node print that its own state is impossible? The program knows its state better than any outside
+ * observer, so the checker quotes its lines. The absence of such lines doesn't show that the target is correct, so this
+ * checker alone never makes a run valid.
  */
 
 import type { Complaint, RunEvidence } from '../../core/evidence/index.ts';
@@ -49,11 +50,16 @@ export function checkLogPattern(evidence: RunEvidence): CheckResult {
     return { verdict: 'invalid', question, summary, examined, evidence: findings.evidence };
   }
   const summary =
-    lines === 0 ? 'There are no log lines.' : `The nodes printed ${lines} lines, and none of them matches a forbidden pattern.`;
+    lines === 0
+      ? 'There are no log lines.'
+      : `The nodes printed ${lines} lines, and none of them matches a forbidden pattern.`;
   return { verdict: lines === 0 ? 'unknown' : 'valid', question, summary, examined, evidence: [] };
 }
 
 /** The line and its stack trace, in the order of the log. */
-function quotation(node: string, { before, line, after }: Complaint): readonly { readonly node: string; readonly line: string }[] {
+function quotation(
+  node: string,
+  { before, line, after }: Complaint,
+): readonly { readonly node: string; readonly line: string }[] {
   return [...before, line, ...after].map((quoted) => ({ node, line: quoted }));
 }

@@ -22,7 +22,10 @@ describe('log-pattern', () => {
     ['an exception nobody caught', '[UnhandledPromiseRejection: boom]'],
     ['an exception nobody caught', 'Exception in thread "main" java.lang.IllegalStateException'],
     ['an exception nobody caught', 'Node.js v20.20.0'],
-    ['memory that ran out or was damaged', 'FATAL ERROR: Reached heap limit Allocation failed - JavaScript heap out of memory'],
+    [
+      'memory that ran out or was damaged',
+      'FATAL ERROR: Reached heap limit Allocation failed - JavaScript heap out of memory',
+    ],
     ['memory that ran out or was damaged', 'Segmentation fault (core dumped)'],
   ])('is violated by %s, and quotes the line: %s', (meaning, line) => {
     const result = checkLogPattern(printed('{"event":"all is well"}', line));
@@ -45,18 +48,24 @@ describe('log-pattern', () => {
   });
 
   it('quotes the stack trace below a panic, but not the lines after it', () => {
-    const { evidence } = checkLogPattern(printed('earlier', 'panic: x', '\tmain.go:3', '  main.go:9', 'afterwards', '  elsewhere'));
+    const { evidence } = checkLogPattern(
+      printed('earlier', 'panic: x', '\tmain.go:3', '  main.go:9', 'afterwards', '  elsewhere'),
+    );
     expect(evidence[0]?.logLines?.map(({ line }) => line)).toEqual(['panic: x', '\tmain.go:3', '  main.go:9']);
   });
 
   it('quotes the stack trace above the last line of Node.js, but no structured lines', () => {
     const trace = ['Error: boom', '    at main.js:1:1'];
-    const { evidence } = checkLogPattern(printed('before', '{"event":"x"}', ...trace, '', 'Node.js v22.1.0', '  later'));
+    const { evidence } = checkLogPattern(
+      printed('before', '{"event":"x"}', ...trace, '', 'Node.js v22.1.0', '  later'),
+    );
     expect(evidence[0]?.logLines?.map(({ line }) => line)).toEqual([...trace, 'Node.js v22.1.0', '  later']);
   });
 
   it('keeps a few of a hundred thousand matches, and counts all of them', () => {
-    const result = checkLogPattern(printed(...Array.from({ length: 100_000 }, (_, at) => `panic: ${at} ${'x'.repeat(100)}`)));
+    const result = checkLogPattern(
+      printed(...Array.from({ length: 100_000 }, (_, at) => `panic: ${at} ${'x'.repeat(100)}`)),
+    );
     expect(result.examined).toEqual({ lines: 100_000, complaints: 100_000 });
     expect(result.evidence.length).toBeLessThanOrEqual(20);
     expect(result.summary).toContain('(100000 such lines: a panic: 100000)');

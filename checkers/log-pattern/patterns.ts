@@ -19,7 +19,10 @@ export const defaultLogPatterns: readonly LogPattern[] = [
   { meaning: 'a failed assertion', pattern: /\bassert(?:ion)? (?:failed|failure)\b|\bAssertionError\b/i },
   { meaning: 'a broken invariant', pattern: /\binvariant (?:is |was )?(?:violated|broken)\b|\binvariant violation\b/i },
   // `checked for corrupt data` and `no data corruption` don't match, because they report no damage.
-  { meaning: 'corrupted data', pattern: /(?<!\b(?:no|without|for) )(?:\bdata corruption\b|\bcorrupt(?:ed)? (?:data|record|page|log)\b)/i },
+  {
+    meaning: 'corrupted data',
+    pattern: /(?<!\b(?:no|without|for) )(?:\bdata corruption\b|\bcorrupt(?:ed)? (?:data|record|page|log)\b)/i,
+  },
   {
     meaning: 'an exception nobody caught',
     pattern:

@@ -1,5 +1,6 @@
 /**
- * Checks the lines that a node prints, one by one, and keeps only those to quote, because a node may print more than fits in memory.
+ * Checks the lines that a node prints, one by one, and keeps only those to quote, because a node may print more than
+ * fits in memory.
  *
  *     const scan = scanOutput('order-1');
  *     for await (const line of lines) scan.line(line);
@@ -39,7 +40,13 @@ export function scanOutput(node: string, patterns: readonly LogPattern[] = defau
         after = undefined;
         if (count <= keptPerMeaning) {
           after = [];
-          complaints.push({ meaning: found.meaning, line: quoted, lineNumber: lines, before: found.endsTrace ? before : [], after });
+          complaints.push({
+            meaning: found.meaning,
+            line: quoted,
+            lineNumber: lines,
+            before: found.endsTrace ? before : [],
+            after,
+          });
         }
         before = [];
         return;

@@ -1,12 +1,23 @@
 /**
- * A log. `append` returns the offset of the new value, or nothing if the log does not report offsets. `read` returns the values from the
- * offset in its input (default 0) to the end.
+ * A log. `append` returns the offset of the new value, or nothing if the log does not report offsets. `read` returns
+ * the values from the offset in its input (default 0) to the end.
  */
 import { shortValue } from '../../core/history/index.ts';
 import { canonical } from './canonical.ts';
-import { type Call, describe, type GrowingAction, initialForms, type Model, REJECTED, UNKNOWN_OUTPUT } from './model.ts';
+import {
+  type Call,
+  describe,
+  type GrowingAction,
+  initialForms,
+  type Model,
+  REJECTED,
+  UNKNOWN_OUTPUT,
+} from './model.ts';
 
-/** `values` are canonical. They are absent when no read of the history can return this log, or a longer log that begins with it. */
+/**
+ * `values` are canonical. They are absent when no read of the history can return this log, or a longer log that begins
+ * with it.
+ */
 export interface Log {
   readonly length: number;
   readonly values?: readonly string[];
@@ -26,7 +37,9 @@ function step(log: Log, call: Call): Log | typeof REJECTED {
     return log.values === undefined ? { length: log.length + 1 } : logOf([...log.values, canonical(call.input)]);
   }
   if (call.output === UNKNOWN_OUTPUT) return log;
-  return log.values !== undefined && canonical(call.output) === `[${log.values.slice(offset(call.input)).join(',')}]` ? log : REJECTED;
+  return log.values !== undefined && canonical(call.output) === `[${log.values.slice(offset(call.input)).join(',')}]`
+    ? log
+    : REJECTED;
 }
 
 const describeLog = ({ length, values }: Log): string =>

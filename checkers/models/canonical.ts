@@ -1,7 +1,7 @@
 /**
- * Canonical strings: two plain JSON values have the same string exactly when they are equal.
- * Checkers compare and look up values by this string. `{a, b}` and `{b, a}` are then the same value, and a key such as `__proto__` is
- * safe, as it would not be in a plain object used as a dictionary.
+ * Canonical strings: two plain JSON values have the same string exactly when they are equal. Checkers compare and look
+ * up values by this string. `{a, b}` and `{b, a}` are then the same value, and a key such as `__proto__` is safe, as it
+ * would not be in a plain object used as a dictionary.
  */
 
 /** The order of an object's properties does not matter. Types do: `1` and `"1"` differ, `0` and `-0` do not. */
@@ -58,7 +58,8 @@ export class Interner {
   }
 
   intern(value: unknown): number {
-    if (typeof value === 'number' && Number.isInteger(value) && value >= 0 && this.#fitsTable(value)) return this.#internSmall(value);
+    if (typeof value === 'number' && Number.isInteger(value) && value >= 0 && this.#fitsTable(value))
+      return this.#internSmall(value);
     const key = value === undefined ? null : value;
     const structured = typeof key === 'object' && key !== null;
     const known = structured ? this.#objects.get(canonical(key)) : this.#primitives.get(key);

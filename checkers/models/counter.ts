@@ -1,4 +1,7 @@
-/** A counter. `add` and `inc` add their input, `dec` subtracts it, `read` returns the count. Without an input, `inc` and `dec` count by one. */
+/**
+ * A counter. `add` and `inc` add their input, `dec` subtracts it, `read` returns the count. Without an input, `inc` and
+ * `dec` count by one.
+ */
 import { shortValue } from '../../core/history/index.ts';
 import { type Call, describe, initialForms, type Model, REJECTED, UNKNOWN_OUTPUT } from './model.ts';
 

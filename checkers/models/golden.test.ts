@@ -61,7 +61,10 @@ const golden: Readonly<Record<ModelName, Golden>> = {
       ),
     },
     bad: {
-      'a read sees one of the two writes of a transaction': sequential(['write', { x: 1, y: 1 }], ['read', null, { x: 1, y: 0 }]),
+      'a read sees one of the two writes of a transaction': sequential(
+        ['write', { x: 1, y: 1 }],
+        ['read', null, { x: 1, y: 0 }],
+      ),
       'two readers disagree on the order of writes': history(
         { process: 0, type: 'invoke', f: 'write', value: { x: 1 } },
         { process: 1, type: 'invoke', f: 'write', value: { y: 1 } },
@@ -73,7 +76,9 @@ const golden: Readonly<Record<ModelName, Golden>> = {
     },
   },
   mutex: {
-    good: { 'acquisitions alternate with releases': concurrent(['acquire', null], ['acquire', null], ['release', null]) },
+    good: {
+      'acquisitions alternate with releases': concurrent(['acquire', null], ['acquire', null], ['release', null]),
+    },
     bad: {
       'it is acquired while held': sequential(['acquire', null], ['acquire', null]),
       'it is released while free': sequential(['release', null]),
@@ -87,7 +92,12 @@ const golden: Readonly<Record<ModelName, Golden>> = {
     good: { 'tokens grow': sequential(['acquire', null, 1], ['release', 1], ['acquire', null, 3]) },
     bad: {
       'two acquisitions return the same token': sequential(['acquire', null, 1], ['release', 1], ['acquire', null, 1]),
-      'a release carries an old token': sequential(['acquire', null, 1], ['release', 1], ['acquire', null, 2], ['release', 1]),
+      'a release carries an old token': sequential(
+        ['acquire', null, 1],
+        ['release', 1],
+        ['acquire', null, 2],
+        ['release', 1],
+      ),
     },
   },
   counter: {
@@ -133,18 +143,42 @@ const golden: Readonly<Record<ModelName, Golden>> = {
     },
   },
   'unordered-queue': {
-    good: { 'any value may leave': sequential(['enqueue', 1], ['enqueue', 2], ['dequeue', null, 2], ['dequeue', null, 1]) },
-    bad: { 'a value leaves twice': sequential(['enqueue', 1], ['enqueue', 2], ['dequeue', null, 2], ['dequeue', null, 2]) },
+    good: {
+      'any value may leave': sequential(['enqueue', 1], ['enqueue', 2], ['dequeue', null, 2], ['dequeue', null, 1]),
+    },
+    bad: {
+      'a value leaves twice': sequential(['enqueue', 1], ['enqueue', 2], ['dequeue', null, 2], ['dequeue', null, 2]),
+    },
   },
   stack: {
-    good: { 'the newest leaves first': sequential(['push', 1], ['push', 2], ['pop', null, 2], ['pop', null, 1], ['pop', null, null]) },
+    good: {
+      'the newest leaves first': sequential(
+        ['push', 1],
+        ['push', 2],
+        ['pop', null, 2],
+        ['pop', null, 1],
+        ['pop', null, null],
+      ),
+    },
     bad: {
       'an older value leaves before a newer one': sequential(['push', 1], ['push', 2], ['pop', null, 1]),
-      'two leave in the wrong order, one right after the other': sequential(['push', 1], ['push', 2], ['pop', null, 1], ['pop', null, 2]),
+      'two leave in the wrong order, one right after the other': sequential(
+        ['push', 1],
+        ['push', 2],
+        ['pop', null, 1],
+        ['pop', null, 2],
+      ),
     },
   },
   'append-log': {
-    good: { 'offsets and reads agree': sequential(['append', 'a', 0], ['append', 'b', 1], ['read', 1, ['b']], ['read', null, ['a', 'b']]) },
+    good: {
+      'offsets and reads agree': sequential(
+        ['append', 'a', 0],
+        ['append', 'b', 1],
+        ['read', 1, ['b']],
+        ['read', null, ['a', 'b']],
+      ),
+    },
     bad: {
       'two appends return the same offset': sequential(['append', 'a', 0], ['append', 'b', 0]),
       'a value is inserted before an older one': sequential(
@@ -195,7 +229,11 @@ const golden: Readonly<Record<ModelName, Golden>> = {
     },
     bad: {
       'more is reserved than there is': concurrent(['reserve', order('p', 2)], ['reserve', order('q')]),
-      'a reservation is committed and released': concurrent(['reserve', order('p')], ['commit', order('p')], ['release', order('p')]),
+      'a reservation is committed and released': concurrent(
+        ['reserve', order('p')],
+        ['commit', order('p')],
+        ['release', order('p')],
+      ),
       'a released quantity is lost': sequential(
         ['reserve', order('p')],
         ['release', order('p')],
@@ -208,7 +246,11 @@ const golden: Readonly<Record<ModelName, Golden>> = {
 describe.each(Object.keys(golden) as ModelName[])('a %s', (name) => {
   const { good, bad, initial } = golden[name];
   const verdictOf = (operations: readonly Operation[]) =>
-    checkLinearizable(operations, { model: models[name] as Model<unknown>, initial, limits: { timeMs: 10_000, memoryBytes: 1e9 } });
+    checkLinearizable(operations, {
+      model: models[name] as Model<unknown>,
+      initial,
+      limits: { timeMs: 10_000, memoryBytes: 1e9 },
+    });
 
   it.each(Object.entries(good))('accepts that %s', (_, operations) => {
     expect(verdictOf(operations)).toMatchObject({ verdict: 'valid' });

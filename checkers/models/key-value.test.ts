@@ -24,7 +24,9 @@ describe('a store that is specialized for its calls', () => {
 
   it('has another name if any key differs', () => {
     const values = ['', 'a', 'b', 'never read'];
-    const names = values.flatMap((x) => values.flatMap((y) => values.map((z) => nameAfter(put('x', x), put('y', y), put('z', z)))));
+    const names = values.flatMap((x) =>
+      values.flatMap((y) => values.map((z) => nameAfter(put('x', x), put('y', y), put('z', z)))),
+    );
     expect(new Set(names).size).toBe(values.length ** 3);
   });
 

@@ -1,8 +1,8 @@
 /**
- * A key-value store of strings: `get`, `put` and `append`, with the key on the operation. At first every key is missing. The model does not
- * distinguish a missing key from an empty string: a get may return `null` or `''`, because stores differ here.
- * `keyValue` judges each key alone. That gives the same verdict (linearizability is local) and is much faster. `keyValueStore` keeps all
- * keys in one state, for histories that must be judged without partitions.
+ * A key-value store of strings: `get`, `put` and `append`, with the key on the operation. At first every key is
+ * missing. The model does not distinguish a missing key from an empty string: a get may return `null` or `''`, because
+ * stores differ here. `keyValue` judges each key alone. That gives the same verdict (linearizability is local) and is
+ * much faster. `keyValueStore` keeps all keys in one state, for histories that must be judged without partitions.
  */
 import { shortValue } from '../../core/history/index.ts';
 import { canonical } from './canonical.ts';
@@ -53,12 +53,14 @@ function problem(call: Call): string | undefined {
 }
 
 /**
- * Replaces a value by `UNSEEN` if no get returned a string that begins with it. Appends only make a value longer, so no later get can
- * return it either.
+ * Replaces a value by `UNSEEN` if no get returned a string that begins with it. Appends only make a value longer, so no
+ * later get can return it either.
  */
 function seenBy(calls: readonly Call[]): (value: Value) => Value {
   const results = calls
-    .flatMap(({ f, output }) => (f === 'get' && typeof contentOf(output) === 'string' ? [String(contentOf(output))] : []))
+    .flatMap(({ f, output }) =>
+      f === 'get' && typeof contentOf(output) === 'string' ? [String(contentOf(output))] : [],
+    )
     .sort();
   return (value) => {
     if (value === UNSEEN) return UNSEEN;
@@ -97,7 +99,9 @@ export const keyValue: Model<Value> = {
   },
   asRegister(call): RegisterAction | undefined {
     if (call.f === 'put') return { kind: 'write', value: call.input };
-    return call.f === 'get' && call.output !== UNKNOWN_OUTPUT ? { kind: 'read', value: contentOf(call.output) } : undefined;
+    return call.f === 'get' && call.output !== UNKNOWN_OUTPUT
+      ? { kind: 'read', value: contentOf(call.output) }
+      : undefined;
   },
 };
 
@@ -140,7 +144,11 @@ function initialStore(initial: unknown): Store {
 }
 
 /** The new value of the call's key. `undefined`: it stays the same. */
-function changedValue(store: Store, call: Call, valueFor: (key: string, value: Value) => Value): Value | typeof REJECTED | undefined {
+function changedValue(
+  store: Store,
+  call: Call,
+  valueFor: (key: string, value: Value) => Value,
+): Value | typeof REJECTED | undefined {
   const key = call.key ?? '';
   const before = store.get(key) ?? valueFor(key, '');
   const stepped = stepValue(before, call);
@@ -154,7 +162,10 @@ function stepStore(store: Store, call: Call): Store | typeof REJECTED {
   return after === undefined || after === REJECTED ? (after ?? store) : new Map(store).set(call.key ?? '', after);
 }
 
-/** A store that carries its canonical string, because the search needs that after every step. It has two characters for each key. */
+/**
+ * A store that carries its canonical string, because the search needs that after every step. It has two characters for
+ * each key.
+ */
 class NamedStore extends Map<string, Value> {
   name = '';
 }
@@ -174,7 +185,8 @@ function specializeStore(calls: readonly Call[]): Specialization<Store> {
     codes.set(value, code);
     return code;
   };
-  const nameOf = (store: Store): string => [...keys.keys()].map((key) => codeOf(store.get(key) ?? valueFor(key, ''))).join('');
+  const nameOf = (store: Store): string =>
+    [...keys.keys()].map((key) => codeOf(store.get(key) ?? valueFor(key, ''))).join('');
   const canonicalOf = (store: Store): string => (store instanceof NamedStore ? store.name : nameOf(store));
   const step = (store: Store, call: Call): Store | typeof REJECTED => {
     const key = call.key ?? '';

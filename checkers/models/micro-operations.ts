@@ -12,7 +12,8 @@ function isMicroOperation(value: unknown): value is MicroOperation {
   return Array.isArray(value) && value.length === 3 && (value[0] === 'r' || value[0] === 'read' || isWrite(value[0]));
 }
 
-export const isTransaction = (value: unknown): value is readonly MicroOperation[] => Array.isArray(value) && value.every(isMicroOperation);
+export const isTransaction = (value: unknown): value is readonly MicroOperation[] =>
+  Array.isArray(value) && value.every(isMicroOperation);
 
 /** The usual completion: it lists the same micro-operations as the invocation, and its writes have the same values. */
 export function repeatsWrites(input: unknown, output: unknown): boolean {
@@ -20,7 +21,8 @@ export function repeatsWrites(input: unknown, output: unknown): boolean {
   for (let at = 0; at < input.length; at++) {
     const asked: unknown = input[at];
     const answer: unknown = output[at];
-    if (!Array.isArray(asked) || !Array.isArray(answer) || asked[0] !== answer[0] || asked[1] !== answer[1]) return false;
+    if (!Array.isArray(asked) || !Array.isArray(answer) || asked[0] !== answer[0] || asked[1] !== answer[1])
+      return false;
     if (asked[2] !== answer[2] && isWrite(asked[0])) return false;
   }
   return true;
@@ -28,11 +30,12 @@ export function repeatsWrites(input: unknown, output: unknown): boolean {
 
 /** Does the invocation leave the value of a write, or all micro-operations, to the completion? */
 export const isOpenTransaction = (input: unknown): boolean =>
-  isNothing(input) || (Array.isArray(input) && input.some((one) => Array.isArray(one) && isWrite(one[0]) && isOpen(one[2])));
+  isNothing(input) ||
+  (Array.isArray(input) && input.some((one) => Array.isArray(one) && isWrite(one[0]) && isOpen(one[2])));
 
 /**
- * What a successful transaction did: the micro-operations of its invocation, filled in from its completion. A read without an answer is left
- * out. `undefined`: the completion doesn't fit the invocation.
+ * What a successful transaction did: the micro-operations of its invocation, filled in from its completion. A read
+ * without an answer is left out. `undefined`: the completion doesn't fit the invocation.
  */
 export function completedTransaction(input: unknown, output: unknown): readonly MicroOperation[] | undefined {
   if (isNothing(input) || repeatsWrites(input, output)) return isTransaction(output) ? output : undefined;
@@ -46,18 +49,29 @@ export function completedTransaction(input: unknown, output: unknown): readonly 
   });
 }
 
-/** True if the completion has the invocation in it, in its order, and further reads. A client may read a register before it writes it. */
+/**
+ * True if the completion has the invocation in it, in its order, and further reads. A client may read a register before
+ * it writes it.
+ */
 function onlyAddsReads(input: readonly MicroOperation[], output: readonly MicroOperation[]): boolean {
   let matched = 0;
   for (const answer of output) {
     const asked = input[matched];
-    if (asked !== undefined && accessOf(asked) === accessOf(answer) && (!isWrite(asked[0]) || sameValue(asked[2], answer[2]))) matched++;
+    if (
+      asked !== undefined &&
+      accessOf(asked) === accessOf(answer) &&
+      (!isWrite(asked[0]) || sameValue(asked[2], answer[2]))
+    )
+      matched++;
     else if (isWrite(answer[0])) return false;
   }
   return matched === input.length && output.length > input.length;
 }
 
-/** The invocation with the values that the completion names for its writes. `undefined`: it names no value that contradicts the invocation. */
+/**
+ * The invocation with the values that the completion names for its writes. `undefined`: it names no value that
+ * contradicts the invocation.
+ */
 export function withAnsweredWrites(input: unknown, output: unknown): readonly MicroOperation[] | undefined {
   if (repeatsWrites(input, output) || !isTransaction(input)) return undefined;
   const answered = answersTo(input, output)?.map((answer, at): MicroOperation => {
@@ -65,7 +79,9 @@ export function withAnsweredWrites(input: unknown, output: unknown): readonly Mi
     const [f, register, value] = asked;
     const named = answer?.[2];
     const confirms = isNothing(named) || (isAcknowledgement(named) && named !== false && typeof value !== 'boolean');
-    return !isWrite(f) || confirms || sameValue(value, named) || fillIn(value, named) !== undefined ? asked : [f, register, named];
+    return !isWrite(f) || confirms || sameValue(value, named) || fillIn(value, named) !== undefined
+      ? asked
+      : [f, register, named];
   });
   return answered?.some((one, at) => one !== input[at]) === true ? answered : undefined;
 }
@@ -73,10 +89,14 @@ export function withAnsweredWrites(input: unknown, output: unknown): readonly Mi
 const accessOf = ([f, register]: MicroOperation): string => `${isWrite(f) ? 'w' : 'r'}${nameOf(register)}`;
 
 /**
- * Micro-operation of the invocation → the one of the completion that answers it. A completion may leave some out. But if it has only one of
- * two reads of a register, nothing tells which. Then the result is `undefined`, as for a micro-operation that was never invoked.
+ * Micro-operation of the invocation → the one of the completion that answers it. A completion may leave some out. But
+ * if it has only one of two reads of a register, nothing tells which. Then the result is `undefined`, as for a
+ * micro-operation that was never invoked.
  */
-function answersTo(input: readonly MicroOperation[], output: unknown): readonly (MicroOperation | undefined)[] | undefined {
+function answersTo(
+  input: readonly MicroOperation[],
+  output: unknown,
+): readonly (MicroOperation | undefined)[] | undefined {
   if (!isTransaction(output)) {
     // Any other value may hold the results of the reads in an unknown form.
     const confirms = isNothing(output) || isAcknowledgement(output) || input.every(([f]) => isWrite(f));

@@ -56,10 +56,13 @@ export type GrowingAction =
   | { readonly kind: 'read'; readonly values: readonly unknown[]; readonly from: number };
 
 /** An operation described as an action on a counter. */
-export type CountingAction = { readonly kind: 'add'; readonly amount: number } | { readonly kind: 'read'; readonly total: number };
+export type CountingAction =
+  | { readonly kind: 'add'; readonly amount: number }
+  | { readonly kind: 'read'; readonly total: number };
 
 /**
- * An operation described by the registers (*cells*) that it accesses, each with the value. It reads first and then writes, all at one moment.
+ * An operation described by the registers (*cells*) that it accesses, each with the value. It reads first and then
+ * writes, all at one moment.
  */
 export interface CellActions {
   readonly reads: readonly (readonly [cell: string, value: unknown])[];
@@ -84,7 +87,10 @@ export interface Model<S> {
   readonly functions: readonly string[];
   /** The initial state. `null` and `undefined` give the model's default. */
   init(initial: unknown): S;
-  /** Which values `init` accepts: in words, and as a test. `init` ignores any other value. Absent: `init` accepts every value. */
+  /**
+   * Which values `init` accepts: in words, and as a test. `init` ignores any other value. Absent: `init` accepts every
+   * value.
+   */
   readonly initially?: { readonly form: string; fits(initial: unknown): boolean };
   step(state: S, call: Call): S | typeof REJECTED;
   /** Two states have the same canonical string exactly when they are equal. */
@@ -92,35 +98,47 @@ export interface Model<S> {
   describeState(state: S): string;
   describeCall(call: Call): string;
   /**
-   * Turns a recorded operation into the one that the other functions of the model receive. Only for models whose results have parts that the
-   * completion may leave out. `nilReads: 'any'`: a part that was read as `null` says nothing.
+   * Turns a recorded operation into the one that the other functions of the model receive. Only for models whose
+   * results have parts that the completion may leave out. `nilReads: 'any'`: a part that was read as `null` says
+   * nothing.
    */
   interpret?(call: Call, nilReads: 'any' | 'value'): Call;
-  /** Why this operation is malformed, for example a cas without a pair. A wrong result does not make an operation malformed. */
+  /**
+   * Why this operation is malformed, for example a cas without a pair. A wrong result does not make an operation
+   * malformed.
+   */
   problem?(call: Call): string | undefined;
   /** Absent: every operation is an `update`. */
   nature?(call: Call): Nature;
   /**
-   * True if every state accepts this operation with this result. Such an operation can't be wrong, so a history of nothing else proves
-   * nothing. Absent: true for every `overwrite`.
+   * True if every state accepts this operation with this result. Such an operation can't be wrong, so a history of
+   * nothing else proves nothing. Absent: true for every `overwrite`.
    */
   alwaysFits?(call: Call): boolean;
-  /** The partition of an operation. Operations with different partitions are independent. Absent: each key is a partition. */
+  /**
+   * The partition of an operation. Operations with different partitions are independent. Absent: each key is a
+   * partition.
+   */
   partition?(call: Call): string | undefined;
   /** A finer partition, for histories that contain none of the functions in `without`. */
   readonly finer?: { readonly without: readonly string[]; partition(call: Call): string };
   /**
-   * Only for objects of independent elements. `of` names the elements that an operation is about. `only` reduces an operation to what it says
-   * about one of them, and returns `undefined` if that is nothing.
+   * Only for objects of independent elements. `of` names the elements that an operation is about. `only` reduces an
+   * operation to what it says about one of them, and returns `undefined` if that is nothing.
    */
   readonly elements?: { of(call: Call): readonly unknown[]; only(call: Call, element: unknown): Call | undefined };
-  /** A model with fewer states that accepts and rejects every sequence of these operations exactly as this model does. */
+  /**
+   * A model with fewer states that accepts and rejects every sequence of these operations exactly as this model does.
+   */
   specialize?(calls: readonly Call[]): Specialization<S>;
   /** Only for models of a single register. `undefined`: this operation can't be described as a register action. */
   asRegister?(call: Call): RegisterAction | undefined;
   /** Only for models of a collection. `order` selects the monitor that decides histories of distinct values. */
   readonly collection?: { readonly order: CollectionOrder; as(call: Call): CollectionAction | undefined };
-  /** Only for models of several registers. `as` returns `undefined` if the operation contradicts itself. `initial`: the first value of a cell. */
+  /**
+   * Only for models of several registers. `as` returns `undefined` if the operation contradicts itself. `initial`: the
+   * first value of a cell.
+   */
   readonly cells?: { as(call: Call): CellActions | undefined; initial(state: S, cell: string): unknown };
   /** Only for models whose state is a number. `as` returns `undefined` for an operation that says nothing. */
   readonly counting?: { as(call: Call): CountingAction | undefined };
@@ -128,7 +146,10 @@ export interface Model<S> {
   readonly growing?: { readonly order: 'set' | 'log'; as(call: Call): GrowingAction | undefined };
 }
 
-/** A specification in which one operation can lead to several next states. No next state means that the operation is rejected. */
+/**
+ * A specification in which one operation can lead to several next states. No next state means that the operation is
+ * rejected.
+ */
 export interface NondeterministicModel<S> {
   readonly name: string;
   readonly description: string;
@@ -175,7 +196,9 @@ export const initialForms = {
   list: { form: 'a list of values', fits: (initial: unknown) => Array.isArray(initial) },
 } as const;
 
-/** `f(input) → output`, the default description of an operation. An output that only confirms the operation is left out. */
+/**
+ * `f(input) → output`, the default description of an operation. An output that only confirms the operation is left out.
+ */
 export function describe(call: Call): string {
   const returnsValue = call.f === 'read' || call.f === 'get' || call.f === 'dequeue' || call.f === 'pop';
   const isNothing = (value: unknown): boolean => value === null || value === undefined;

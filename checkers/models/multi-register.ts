@@ -1,10 +1,18 @@
 /**
  * Several registers in one object. `read` and `write` take `{ name: value }`. `txn` takes a list of micro-operations
- * `['read' | 'write', name, value]` that take effect together. The initial state is `{ name: value }`; a register that it omits is `null`.
+ * `['read' | 'write', name, value]` that take effect together. The initial state is `{ name: value }`; a register that
+ * it omits is `null`.
  */
 import { shortValue } from '../../core/history/index.ts';
 import { canonical, sameValue } from './canonical.ts';
-import { completedTransaction, isTransaction, isWrite, type MicroOperation, nameOf, repeatsWrites } from './micro-operations.ts';
+import {
+  completedTransaction,
+  isTransaction,
+  isWrite,
+  type MicroOperation,
+  nameOf,
+  repeatsWrites,
+} from './micro-operations.ts';
 import { type Call, type CellActions, describe, type Model, REJECTED, UNKNOWN_OUTPUT } from './model.ts';
 
 type Registers = ReadonlyMap<string, unknown>;
@@ -90,7 +98,8 @@ function asCells(call: Call): CellActions {
     if (isWrite(f)) writes.set(name, value);
     else if (call.output !== UNKNOWN_OUTPUT) {
       const seen = writes.has(name) ? writes : reads;
-      // It read two values of one register, or not what it had just written. No order explains that, as none explains reading both at once.
+      // It read two values of one register, or not what it had just written. No order explains that, as none explains
+      // reading both at once.
       if (!seen.has(name)) seen.set(name, value);
       else if (!sameValue(seen.get(name), value)) contradictions.push([name, seen.get(name)], [name, value]);
     }
@@ -100,6 +109,8 @@ function asCells(call: Call): CellActions {
 
 function describeRegisters(state: Registers): string {
   // A register that holds null equals one that was never written.
-  const present = [...state].filter(([, value]) => value !== null && value !== undefined).sort(([a], [b]) => (a < b ? -1 : 1));
+  const present = [...state]
+    .filter(([, value]) => value !== null && value !== undefined)
+    .sort(([a], [b]) => (a < b ? -1 : 1));
   return `{${present.map(([name, value]) => `${JSON.stringify(name)}: ${canonical(value)}`).join(', ')}}`;
 }

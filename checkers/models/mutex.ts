@@ -1,6 +1,7 @@
 /**
- * Locks. A plain `mutex` does not know its holder: acquisitions and releases must alternate. Only the holder of an `owner-mutex` can
- * release it. A `fenced-mutex` returns a fencing token with each acquisition, always greater than the token before.
+ * Locks. A plain `mutex` does not know its holder: acquisitions and releases must alternate. Only the holder of an
+ * `owner-mutex` can release it. A `fenced-mutex` returns a fencing token with each acquisition, always greater than the
+ * token before.
  */
 import { shortValue } from '../../core/history/index.ts';
 import { canonical } from './canonical.ts';
@@ -15,14 +16,20 @@ export const mutex: Model<boolean> = {
   description: 'A lock that is acquired when free and released when held.',
   functions: ['acquire', 'release'],
   init: initiallyHeld,
-  initially: { form: 'true (held) or false (free)', fits: (initial) => [true, false, 'held', 'free'].includes(initial as boolean) },
+  initially: {
+    form: 'true (held) or false (free)',
+    fits: (initial) => [true, false, 'held', 'free'].includes(initial as boolean),
+  },
   step: (held, call) => ((call.f === 'acquire') === held ? REJECTED : !held),
   canonical: lockState,
   describeState: lockState,
   describeCall: describe,
 };
 
-/** The input of `acquire` and `release` names the caller. The state is the owner's name, or `null` while the lock is free. */
+/**
+ * The input of `acquire` and `release` names the caller. The state is the owner's name, or `null` while the lock is
+ * free.
+ */
 export const ownerMutex: Model<string | null> = {
   name: 'owner-mutex',
   description: 'A lock that only its holder may release; the input of each call names the caller.',
@@ -37,11 +44,16 @@ export const ownerMutex: Model<string | null> = {
   describeState: (owner) => (owner === null ? 'free' : `held by ${owner}`),
   describeCall: describe,
   problem: (call) =>
-    call.input === null || call.input === undefined ? `expected the input of ${call.f} to name its caller, got null` : undefined,
+    call.input === null || call.input === undefined
+      ? `expected the input of ${call.f} to name its caller, got null`
+      : undefined,
 };
 
 export interface FencedLock {
-  /** `known`: held under `token`. `unknown`: held under a greater, unknown token, because the acquisition has an unknown outcome. */
+  /**
+   * `known`: held under `token`. `unknown`: held under a greater, unknown token, because the acquisition has an unknown
+   * outcome.
+   */
   readonly holder: 'none' | 'known' | 'unknown';
   /** The greatest known token so far. */
   readonly token: number;
@@ -57,8 +69,8 @@ export const fencedMutex: Model<FencedLock> = {
   step(lock, call) {
     if (call.f === 'release') return release(lock, call.input);
     if (lock.holder !== 'none') return REJECTED;
-    // The token of this acquisition is unknown, but greater than the old one. The state keeps the old token as the lower limit, so that the
-    // model accepts every later token that is possible.
+    // The token of this acquisition is unknown, but greater than the old one. The state keeps the old token as the
+    // lower limit, so that the model accepts every later token that is possible.
     if (call.output === UNKNOWN_OUTPUT) return { holder: 'unknown', token: lock.token };
     const token = Number(call.output);
     return token > lock.token ? { holder: 'known', token } : REJECTED;

@@ -1,9 +1,17 @@
 /**
- * The FIFO queue and the stack. `enqueue` and `push` take a value. `dequeue` and `pop` return one, or `null` if the collection was empty.
- * A removal with an unknown outcome may have removed the next value.
+ * The FIFO queue and the stack. `enqueue` and `push` take a value. `dequeue` and `pop` return one, or `null` if the
+ * collection was empty. A removal with an unknown outcome may have removed the next value.
  */
 import { canonical } from './canonical.ts';
-import { type Call, type CollectionAction, describe, initialForms, type Model, REJECTED, UNKNOWN_OUTPUT } from './model.ts';
+import {
+  type Call,
+  type CollectionAction,
+  describe,
+  initialForms,
+  type Model,
+  REJECTED,
+  UNKNOWN_OUTPUT,
+} from './model.ts';
 
 /** Canonical values in order; the first is the oldest. */
 type Values = readonly string[];
@@ -50,7 +58,8 @@ export const fifoQueue: Model<Values> = {
   name: 'fifo-queue',
   description: 'A queue: the oldest value leaves first.',
   functions: ['enqueue', 'dequeue'],
-  step: (values, call) => (call.f === 'enqueue' ? [...values, canonical(call.input)] : removeAt(values, 0, call.output)),
+  step: (values, call) =>
+    call.f === 'enqueue' ? [...values, canonical(call.input)] : removeAt(values, 0, call.output),
   alwaysFits: ({ f }) => f === 'enqueue',
   problem: nullInserted('enqueue'),
   collection: { order: 'fifo', as: asCollection('enqueue', 'dequeue') },
@@ -61,7 +70,8 @@ export const stack: Model<Values> = {
   name: 'stack',
   description: 'A stack: the newest value leaves first.',
   functions: ['push', 'pop'],
-  step: (values, call) => (call.f === 'push' ? [...values, canonical(call.input)] : removeAt(values, values.length - 1, call.output)),
+  step: (values, call) =>
+    call.f === 'push' ? [...values, canonical(call.input)] : removeAt(values, values.length - 1, call.output),
   alwaysFits: ({ f }) => f === 'push',
   problem: nullInserted('push'),
   collection: { order: 'lifo', as: asCollection('push', 'pop') },

@@ -4,7 +4,15 @@
  */
 import { shortText, shortValue } from '../../core/history/index.ts';
 import { canonical, sameValue } from './canonical.ts';
-import { type Call, describe, type Model, type Nature, REJECTED, type RegisterAction, UNKNOWN_OUTPUT } from './model.ts';
+import {
+  type Call,
+  describe,
+  type Model,
+  type Nature,
+  REJECTED,
+  type RegisterAction,
+  UNKNOWN_OUTPUT,
+} from './model.ts';
 
 /** Output of a failed compare-and-set that did not report the value it found. */
 export const MISMATCH: unique symbol = Symbol('cas mismatch');
@@ -55,7 +63,8 @@ function nature(call: Call): Nature {
 
 function describeCall(call: Call): string {
   if (call.f === 'read') return describe({ ...call, input: null });
-  if (call.f !== 'cas' || !isPair(call.input)) return describe({ ...call, output: call.output === UNKNOWN_OUTPUT ? UNKNOWN_OUTPUT : null });
+  if (call.f !== 'cas' || !isPair(call.input))
+    return describe({ ...call, output: call.output === UNKNOWN_OUTPUT ? UNKNOWN_OUTPUT : null });
   const outcome = call.output === UNKNOWN_OUTPUT ? ' → ?' : call.output === MISMATCH ? ' → found another value' : '';
   return `${call.key === undefined ? '' : `${shortText(call.key)}: `}cas(${shortValue(call.input[0])} → ${shortValue(call.input[1])})${outcome}`;
 }

@@ -1,7 +1,15 @@
 /** A set: `add`, `remove`, `contains` (true or false) and `read` (a list of all elements). */
 import { shortValue } from '../../core/history/index.ts';
 import { canonical } from './canonical.ts';
-import { type Call, describe, type GrowingAction, initialForms, type Model, REJECTED, UNKNOWN_OUTPUT } from './model.ts';
+import {
+  type Call,
+  describe,
+  type GrowingAction,
+  initialForms,
+  type Model,
+  REJECTED,
+  UNKNOWN_OUTPUT,
+} from './model.ts';
 
 /** Canonical elements, sorted, so that two equal sets have equal lists. */
 type Elements = readonly string[];
@@ -22,10 +30,14 @@ export const set: Model<Elements> = {
       case 'remove':
         return elements.filter((element) => element !== canonical(call.input));
       case 'contains':
-        return call.output === UNKNOWN_OUTPUT || call.output === elements.includes(canonical(call.input)) ? elements : REJECTED;
+        return call.output === UNKNOWN_OUTPUT || call.output === elements.includes(canonical(call.input))
+          ? elements
+          : REJECTED;
       default: {
         if (call.output === UNKNOWN_OUTPUT) return elements;
-        return JSON.stringify(sorted(list(call.output).map(canonical))) === JSON.stringify(elements) ? elements : REJECTED;
+        return JSON.stringify(sorted(list(call.output).map(canonical))) === JSON.stringify(elements)
+          ? elements
+          : REJECTED;
       }
     }
   },
@@ -46,7 +58,12 @@ export const set: Model<Elements> = {
       const name = canonical(element);
       if (call.f !== 'read') return canonical(call.input) === name ? call : undefined;
       if (call.output === UNKNOWN_OUTPUT) return undefined;
-      return { ...call, f: 'contains', input: element, output: list(call.output).some((one) => canonical(one) === name) };
+      return {
+        ...call,
+        f: 'contains',
+        input: element,
+        output: list(call.output).some((one) => canonical(one) === name),
+      };
     },
   },
   problem(call) {

@@ -1,6 +1,16 @@
-/** A bag. `enqueue` adds a value, `dequeue` removes and returns any one of the values, or returns `null` if the bag is empty. */
+/**
+ * A bag. `enqueue` adds a value, `dequeue` removes and returns any one of the values, or returns `null` if the bag is
+ * empty.
+ */
 import { canonical } from './canonical.ts';
-import { describe, determinize, initialForms, type Model, type NondeterministicModel, UNKNOWN_OUTPUT } from './model.ts';
+import {
+  describe,
+  determinize,
+  initialForms,
+  type Model,
+  type NondeterministicModel,
+  UNKNOWN_OUTPUT,
+} from './model.ts';
 import { asCollection } from './queue.ts';
 
 /** Canonical values, sorted, because their order has no meaning. */
@@ -13,7 +23,8 @@ const bag: NondeterministicModel<Bag> = {
   initSet: (initial) => [Array.isArray(initial) ? initial.map(canonical).sort() : []],
   stepSet(values, call) {
     if (call.f === 'enqueue') return [[...values, canonical(call.input)].sort()];
-    if (call.output === UNKNOWN_OUTPUT) return values.length === 0 ? [values] : values.map((_, position) => values.toSpliced(position, 1));
+    if (call.output === UNKNOWN_OUTPUT)
+      return values.length === 0 ? [values] : values.map((_, position) => values.toSpliced(position, 1));
     if (call.output === null || call.output === undefined) return values.length === 0 ? [values] : [];
     const position = values.indexOf(canonical(call.output));
     return position === -1 ? [] : [values.toSpliced(position, 1)];

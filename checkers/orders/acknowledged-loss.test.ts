@@ -3,7 +3,16 @@ import type { TrafficRecord } from '../../core/evidence/index.ts';
 import { defined } from '../../core/util/defined.ts';
 import { effectsOf } from '../test-support/effects.ts';
 import { clausesOf, evidenceOf, historyOf } from '../test-support/evidence.ts';
-import { confirmed, goldenCalls, goldenLedger, order, orderRun, reading, stock, withoutLedger } from '../test-support/orders.ts';
+import {
+  confirmed,
+  goldenCalls,
+  goldenLedger,
+  order,
+  orderRun,
+  reading,
+  stock,
+  withoutLedger,
+} from '../test-support/orders.ts';
 import { acknowledgedLoss, checkAcknowledgedLoss } from './acknowledged-loss.ts';
 
 describe('acknowledged-loss', () => {
@@ -23,7 +32,9 @@ describe('acknowledged-loss', () => {
 
   it('is violated when an order that a customer only read is missing', () => {
     const calls = goldenCalls.slice(1);
-    expect(clausesOf(checkAcknowledgedLoss(orderRun({ orders: goldenLedger.orders.slice(1) }, calls)))).toEqual(['order-lost']);
+    expect(clausesOf(checkAcknowledgedLoss(orderRun({ orders: goldenLedger.orders.slice(1) }, calls)))).toEqual([
+      'order-lost',
+    ]);
   });
 
   it('is violated when an acknowledged order has another amount or other items', () => {
@@ -36,7 +47,9 @@ describe('acknowledged-loss', () => {
   });
 
   it('is violated when an acknowledged cancellation was undone', () => {
-    const orders = goldenLedger.orders.map((each) => (each.orderId === 'b' ? order('b', 200, 3, confirmed, 200) : each));
+    const orders = goldenLedger.orders.map((each) =>
+      each.orderId === 'b' ? order('b', 200, 3, confirmed, 200) : each,
+    );
     const result = checkAcknowledgedLoss(orderRun({ orders }));
     expect(clausesOf(result)).toEqual(['status-lost']);
     expect(result.evidence[0]?.data).toMatchObject({ orderId: 'b', acknowledged: 'CANCELLED', status: 'CONFIRMED' });
@@ -52,7 +65,9 @@ describe('acknowledged-loss', () => {
       call.f === 'cancel-order' ? { ...call, outcome: 'info' as const, result: null, code: 'timeout' } : call,
     );
     expect(checkAcknowledgedLoss(orderRun({}, calls)).verdict).toBe('valid');
-    const orders = goldenLedger.orders.map((each) => (each.orderId === 'b' ? order('b', 200, 3, confirmed, 200) : each));
+    const orders = goldenLedger.orders.map((each) =>
+      each.orderId === 'b' ? order('b', 200, 3, confirmed, 200) : each,
+    );
     expect(checkAcknowledgedLoss(orderRun({ orders }, calls)).verdict).toBe('valid');
   });
 
@@ -85,13 +100,21 @@ describe('acknowledged-loss', () => {
   it('allows a failed cancellation to take effect through a copy that a fault delivered', () => {
     const calls = goldenCalls.map((call) =>
       call.f === 'cancel-order'
-        ? { ...call, value: { orderId: 'b', cancelKey: 'cancel-b' }, outcome: 'fail' as const, result: null, code: 'not-leader' }
+        ? {
+            ...call,
+            value: { orderId: 'b', cancelKey: 'cancel-b' },
+            outcome: 'fail' as const,
+            result: null,
+            code: 'not-leader',
+          }
         : call,
     );
     const copyOf = (idempotencyKey: string) =>
       effectsOf([{ orderId: 'b', step: 'cancel', at: 1, idempotencyKey, faults: ['duplicated', 'copy'] }]);
     expect(checkAcknowledgedLoss({ ...orderRun({}, calls), traffic: copyOf('cancel-b') }).verdict).toBe('valid');
-    expect(clausesOf(checkAcknowledgedLoss({ ...orderRun({}, calls), traffic: copyOf('cancel-a') }))).toEqual(['status-lost']);
+    expect(clausesOf(checkAcknowledgedLoss({ ...orderRun({}, calls), traffic: copyOf('cancel-a') }))).toEqual([
+      'status-lost',
+    ]);
   });
 
   it('is violated when a cancellation failed but the confirmed order is cancelled', () => {
@@ -102,13 +125,22 @@ describe('acknowledged-loss', () => {
   });
 
   it('is violated when a later read does not find an acknowledged order, but not when it overlaps the placement', () => {
-    const missing = (from: number) => ({ f: 'read-order', key: 'a', from, to: from + 5, outcome: 'fail' as const, code: 'not-found' });
+    const missing = (from: number) => ({
+      f: 'read-order',
+      key: 'a',
+      from,
+      to: from + 5,
+      outcome: 'fail' as const,
+      code: 'not-found',
+    });
     expect(clausesOf(checkAcknowledgedLoss(orderRun({}, [...goldenCalls, missing(111)])))).toEqual(['order-not-found']);
     expect(checkAcknowledgedLoss(orderRun({}, [...goldenCalls, missing(110)])).verdict).toBe('valid');
   });
 
   it('does not require orders whose placement failed or has an unknown outcome', () => {
-    const calls = goldenCalls.map((call, at) => (at === 2 ? { ...call, outcome: 'info' as const, result: null, code: 'timeout' } : call));
+    const calls = goldenCalls.map((call, at) =>
+      at === 2 ? { ...call, outcome: 'info' as const, result: null, code: 'timeout' } : call,
+    );
     expect(checkAcknowledgedLoss(orderRun({ orders: goldenLedger.orders.slice(0, 2) }, calls)).verdict).toBe('valid');
   });
 
@@ -141,6 +173,8 @@ describe('orders without items in the final state', () => {
   it('are altered if it keeps stock, or shows the items of other orders', () => {
     expect(clausesOf(checkAcknowledgedLoss(orderRun({ orders })))).toEqual(['order-altered']);
     const mixed = [...orders.slice(0, 1), ...goldenLedger.orders.slice(1)];
-    expect(clausesOf(checkAcknowledgedLoss({ ...orderRun(), ledger: { ...withoutStock, orders: mixed } }))).toEqual(['order-altered']);
+    expect(clausesOf(checkAcknowledgedLoss({ ...orderRun(), ledger: { ...withoutStock, orders: mixed } }))).toEqual([
+      'order-altered',
+    ]);
   });
 });

@@ -70,14 +70,22 @@ export function checkAcknowledgedLoss(evidence: RunEvidence): CheckResult {
     const order = orders.get(orderId);
     if (order !== undefined) {
       if (placement !== undefined) checkContents(order, placement, hasItems, findings);
-      checkStatuses(order, callsOfOrder, withdrawn.has(orderId) || callsOfOrder.some((call) => mayHaveCancelled(call, copied)), findings);
+      checkStatuses(
+        order,
+        callsOfOrder,
+        withdrawn.has(orderId) || callsOfOrder.some((call) => mayHaveCancelled(call, copied)),
+        findings,
+      );
     } else reportMissing(orderId, placement, callsOfOrder, findings);
   }
 
   if (findings.total > 0) return invalidResult(question, findings, examined);
   const result = resultMaker(question, examined);
   if (orders === undefined)
-    return result('unknown', 'The run has no final state, so it is unknown whether the acknowledged orders still exist.');
+    return result(
+      'unknown',
+      'The run has no final state, so it is unknown whether the acknowledged orders still exist.',
+    );
   if (examined.acknowledgedOrders === 0) return result('unknown', 'No order was acknowledged, so none could be lost.');
   return result(
     'valid',
@@ -85,10 +93,16 @@ export function checkAcknowledgedLoss(evidence: RunEvidence): CheckResult {
   );
 }
 
-function reportMissing(orderId: string, placement: OrderCall | undefined, calls: readonly OrderCall[], findings: Findings<Clause>): void {
+function reportMissing(
+  orderId: string,
+  placement: OrderCall | undefined,
+  calls: readonly OrderCall[],
+  findings: Findings<Clause>,
+): void {
   const reported = placement ?? calls.find(({ status }) => status !== undefined);
   if (reported === undefined) return;
-  const evidenceOfOrder = placement === undefined ? `was reported as ${reported.status ?? 'existing'} (${reported.f})` : 'was acknowledged';
+  const evidenceOfOrder =
+    placement === undefined ? `was reported as ${reported.status ?? 'existing'} (${reported.f})` : 'was acknowledged';
   findings.violation('order-lost', {
     summary: `Order ${orderId} ${evidenceOfOrder}, but is not in the final state.`,
     operations: operationIndexes(reported),
@@ -97,11 +111,21 @@ function reportMissing(orderId: string, placement: OrderCall | undefined, calls:
 }
 
 /** A read that began after the acknowledgement must find the order. Equal times are concurrent. */
-function checkLaterReads(orderId: string, placement: OrderCall, calls: readonly OrderCall[], findings: Findings<Clause>): void {
+function checkLaterReads(
+  orderId: string,
+  placement: OrderCall,
+  calls: readonly OrderCall[],
+  findings: Findings<Clause>,
+): void {
   const acknowledgedAt = placement.completion?.time;
   if (acknowledgedAt === undefined) return;
   for (const read of calls) {
-    if (read.f !== 'read-order' || read.completion?.error?.code !== 'not-found' || read.invocation.time <= acknowledgedAt) continue;
+    if (
+      read.f !== 'read-order' ||
+      read.completion?.error?.code !== 'not-found' ||
+      read.invocation.time <= acknowledgedAt
+    )
+      continue;
     findings.violation('order-not-found', {
       summary: `Order ${orderId} was acknowledged, but a later read did not find it.`,
       operations: operationIndexes(placement, read),
@@ -112,7 +136,8 @@ function checkLaterReads(orderId: string, placement: OrderCall, calls: readonly 
 
 function checkContents(order: LedgerOrder, placement: OrderCall, hasItems: boolean, findings: Findings<Clause>): void {
   const { orderId } = order;
-  const acknowledged = numberField(placement.completion?.value, 'amountCents') ?? numberField(placement.invocation.value, 'amountCents');
+  const acknowledged =
+    numberField(placement.completion?.value, 'amountCents') ?? numberField(placement.invocation.value, 'amountCents');
   if (acknowledged !== undefined && acknowledged !== order.amountCents) {
     findings.violation('order-altered', {
       summary: `Order ${orderId} was acknowledged for ${acknowledged} cents, but the final state has it with ${order.amountCents}.`,
@@ -133,16 +158,18 @@ function checkContents(order: LedgerOrder, placement: OrderCall, hasItems: boole
 }
 
 /**
- * Orders that a pipeline with eventual stock took back because it had sold the same units twice. Such an order contains an oversold SKU,
- * and the traffic shows the request that withdrew it. An attached run doesn't see that traffic, so there any order with an oversold SKU may
- * be withdrawn.
+ * Orders that a pipeline with eventual stock took back because it had sold the same units twice. Such an order contains
+ * an oversold SKU, and the traffic shows the request that withdrew it. An attached run doesn't see that traffic, so
+ * there any order with an oversold SKU may be withdrawn.
  */
 function withdrawnOrders(evidence: RunEvidence): ReadonlySet<string> {
   const { traffic, attached } = evidence;
   const { ledger } = partOf(evidence, ordersPart);
   const oversold = new Set(ledger?.stock?.flatMap(({ sku, oversoldUnits = 0 }) => (oversoldUnits > 0 ? [sku] : [])));
   if (oversold.size === 0) return oversold;
-  const ofOversold = new Set(ledger?.orders.flatMap(({ orderId, items }) => (items.some(({ sku }) => oversold.has(sku)) ? [orderId] : [])));
+  const ofOversold = new Set(
+    ledger?.orders.flatMap(({ orderId, items }) => (items.some(({ sku }) => oversold.has(sku)) ? [orderId] : [])),
+  );
   if (attached === true) return ofOversold;
   return new Set(
     traffic.flatMap(({ kind, key, forwardedAt }) =>
@@ -152,10 +179,15 @@ function withdrawnOrders(evidence: RunEvidence): ReadonlySet<string> {
 }
 
 /**
- * After a customer was told a status, the order may only move forward. It leaves CONFIRMED only if a customer or the shop may have
- * cancelled it.
+ * After a customer was told a status, the order may only move forward. It leaves CONFIRMED only if a customer or the
+ * shop may have cancelled it.
  */
-function checkStatuses(order: LedgerOrder, calls: readonly OrderCall[], mayBeCancelled: boolean, findings: Findings<Clause>): void {
+function checkStatuses(
+  order: LedgerOrder,
+  calls: readonly OrderCall[],
+  mayBeCancelled: boolean,
+  findings: Findings<Clause>,
+): void {
   for (const call of calls) {
     if (call.status === undefined) continue;
     const wentBack = !reachable(call.status, order.status);

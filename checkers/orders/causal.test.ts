@@ -21,7 +21,10 @@ describe('causal', () => {
   });
 
   it('does not compare effects without a stamp', () => {
-    expect(judge({ payments: barePayments })).toMatchObject({ verdict: 'valid', examined: { effectsWithTheirCause: 0 } });
+    expect(judge({ payments: barePayments })).toMatchObject({
+      verdict: 'valid',
+      examined: { effectsWithTheirCause: 0 },
+    });
   });
 
   it('is violated by an event that is stamped before the state it announces', () => {
@@ -37,7 +40,10 @@ describe('causal', () => {
     const reserved = [order('a', 100, 2, ['PENDING', 'RESERVED'], 100), ...goldenLedger.orders.slice(1)];
     expect(judge({ orders: reserved }).verdict).toBe('valid');
     expect(
-      eventsAs({ orderId: 'a', type: 'order-confirmed', hlc: stamp(120) }, { orderId: 'a', type: 'order-cancelled', hlc: stamp(500) }),
+      eventsAs(
+        { orderId: 'a', type: 'order-confirmed', hlc: stamp(120) },
+        { orderId: 'a', type: 'order-cancelled', hlc: stamp(500) },
+      ),
     ).toEqual([]);
   });
 
@@ -51,7 +57,8 @@ describe('causal', () => {
 
   it('skips copies of an event and events of other orders', () => {
     const [a, confirmation, cancellation] = events;
-    if (a === undefined || confirmation === undefined || cancellation === undefined) throw new Error('the golden events are gone');
+    if (a === undefined || confirmation === undefined || cancellation === undefined)
+      throw new Error('the golden events are gone');
     expect(judge({ events: [confirmation, cancellation, a, confirmation, cancellation] }).verdict).toBe('valid');
   });
 
@@ -62,12 +69,14 @@ describe('causal', () => {
   });
 
   it('is violated by an effect that is not after the step which caused it', () => {
-    const early = (at: number) => clausesOf(judge({ payments: [payment('a', ['capture', 100, at]), ...goldenLedger.payments.slice(1)] }));
+    const early = (at: number) =>
+      clausesOf(judge({ payments: [payment('a', ['capture', 100, at]), ...goldenLedger.payments.slice(1)] }));
     expect(early(110)).toEqual(['effect-before-its-cause']);
     expect(early(111)).toEqual([]);
     expect(early(119)).toEqual([]);
     expect(early(120)).toEqual(['state-before-its-cause']);
-    const refund = (at: number) => clausesOf(judge({ payments: [payment('b', ['capture', 200, 215], ['refund', 200, at])] }));
+    const refund = (at: number) =>
+      clausesOf(judge({ payments: [payment('b', ['capture', 200, 215], ['refund', 200, at])] }));
     expect(refund(230)).toEqual(['effect-before-its-cause']);
     expect(refund(240)).toEqual(['state-before-its-cause']);
   });

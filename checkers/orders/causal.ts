@@ -1,8 +1,9 @@
 /**
  * Causal order: no event or effect comes before the step that caused it, and the events of one order stay in order.
  *
- * The checker compares stamps of hybrid logical clocks. A node that acts on an event has received its stamp, and its own next stamp is
- * higher (Kulkarni and others, "Logical Physical Clocks", OPODIS 2014). The saga checker judges the stamps of an order's own states.
+ * The checker compares stamps of hybrid logical clocks. A node that acts on an event has received its stamp, and its
+ * own next stamp is higher (Kulkarni and others, "Logical Physical Clocks", OPODIS 2014). The saga checker judges the
+ * stamps of an order's own states.
  */
 
 import type { RunEvidence } from '../../core/evidence/index.ts';
@@ -26,11 +27,16 @@ const clauses = [
 ] as const;
 type Clause = (typeof clauses)[number];
 
-/** A consumer logs this when it receives an event whose stamp is not after its cause. It does not handle such an event. */
+/**
+ * A consumer logs this when it receives an event whose stamp is not after its cause. It does not handle such an event.
+ */
 const eventBeforeCause = 'event.before-its-cause';
 
 /** The state that an event announces. Events of other types are compared by their stamps only. */
-const announcedStatus: Readonly<Record<string, OrderStatus>> = { 'order-confirmed': 'CONFIRMED', 'order-cancelled': 'CANCELLED' };
+const announcedStatus: Readonly<Record<string, OrderStatus>> = {
+  'order-confirmed': 'CONFIRMED',
+  'order-cancelled': 'CANCELLED',
+};
 
 export const causal: Checker = {
   name: 'causal',
@@ -42,14 +48,17 @@ export const causal: Checker = {
 
 /** Without recorded states or events there are no stamps to compare. */
 function hasStamps(ledger: OrderLedger | undefined): boolean {
-  return ledger === undefined || ledger.events.length > 0 || ledger.orders.some(({ transitions }) => transitions.length > 0);
+  return (
+    ledger === undefined || ledger.events.length > 0 || ledger.orders.some(({ transitions }) => transitions.length > 0)
+  );
 }
 
 export function checkCausal(evidence: RunEvidence): CheckResult {
   const { logs } = evidence;
   const { ledger, target } = partOf(evidence, ordersPart);
   const findings = collectFindings<Clause>();
-  if (ledger !== undefined && target.orders.announcesEnds === true && ledger.unrest === undefined) checkAnnounced(ledger, findings);
+  if (ledger !== undefined && target.orders.announcesEnds === true && ledger.unrest === undefined)
+    checkAnnounced(ledger, findings);
   for (const { node, line } of logs.filter(({ event }) => event === eventBeforeCause)) {
     findings.violation('stamped-before-its-cause', {
       summary: `${node} received an event whose stamp is not after the stamps that the event depends on.`,
@@ -66,7 +75,8 @@ export function checkCausal(evidence: RunEvidence): CheckResult {
   const pairs = examined.eventsWithTheirCause + examined.eventsInOrder + examined.effectsWithTheirCause;
   const result = resultMaker(question, examined);
   if (ledger === undefined) return result('unknown', 'The run has no final state, so there are no stamps to compare.');
-  if (pairs === 0) return result('unknown', 'There was no event, capture or refund that could be compared with its cause.');
+  if (pairs === 0)
+    return result('unknown', 'There was no event, capture or refund that could be compared with its cause.');
   return result(
     'valid',
     `All ${pairs} events and effects that could be compared came after their causes, and each order's events stayed in order.`,
@@ -106,7 +116,11 @@ function checkAnnounced({ orders, events }: OrderLedger, findings: Findings<Clau
   const announced = new Set(events.map(({ orderId, type }) => `${type} ${orderId}`));
   for (const { orderId, status, transitions } of orders) {
     for (const [type, reached] of Object.entries(announcedStatus)) {
-      if (announced.has(`${type} ${orderId}`) || (status !== reached && !transitions.some((step) => step.status === reached))) continue;
+      if (
+        announced.has(`${type} ${orderId}`) ||
+        (status !== reached && !transitions.some((step) => step.status === reached))
+      )
+        continue;
       findings.violation('state-without-event', {
         summary: `Order ${orderId} became ${reached}, but the log has no event ${type} for it, so other services never learn of it.`,
         data: { orderId, type, status, transitions },
@@ -119,7 +133,10 @@ function stampOf({ transitions }: LedgerOrder, status: OrderStatus): string | un
   return transitions.find((transition) => transition.status === status)?.hlc;
 }
 
-/** In the log, the events of one order follow their stamps and the order of the states they announce. Copies of an event are skipped. */
+/**
+ * In the log, the events of one order follow their stamps and the order of the states they announce. Copies of an event
+ * are skipped.
+ */
 function checkEventOrder({ events }: OrderLedger, findings: Findings<Clause>): number {
   let compared = 0;
   for (const [orderId, eventsOfOrder] of groupBy(events, (event) => event.orderId)) {

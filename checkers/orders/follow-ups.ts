@@ -1,10 +1,17 @@
 /**
- * Follow-ups: what another service does when it hears of an order, such as writing an invoice, happens once for each order.
+ * Follow-ups: what another service does when it hears of an order, such as writing an invoice, happens once for each
+ * order.
  *
  * The checker counts effects, not messages: an outbox sends twice by design, and the receiver must notice that.
  */
 import { partOf, type RunEvidence } from '../../core/evidence/index.ts';
-import { type LedgerFollowUp, type OrderLedger, type OrderStatus, ordersPart, ordersWaitingFor } from '../../core/evidence/orders.ts';
+import {
+  type LedgerFollowUp,
+  type OrderLedger,
+  type OrderStatus,
+  ordersPart,
+  ordersWaitingFor,
+} from '../../core/evidence/orders.ts';
 import type { CheckResult } from '../../core/history/index.ts';
 import type { Checker } from '../checker.ts';
 import { collectFindings, type Findings, groupBy, invalidResult, resultMaker } from '../evidence/index.ts';
@@ -29,19 +36,31 @@ export const followUps: Checker = {
 function checkFollowUps(evidence: RunEvidence): CheckResult {
   const { ledger } = partOf(evidence, ordersPart);
   const kinds = ledger?.followUps ?? [];
-  const examined = { orders: ledger?.orders.length ?? 0, followUps: kinds.reduce((sum, { orderIds }) => sum + orderIds.length, 0) };
+  const examined = {
+    orders: ledger?.orders.length ?? 0,
+    followUps: kinds.reduce((sum, { orderIds }) => sum + orderIds.length, 0),
+  };
   const result = resultMaker(question, examined);
   if (ledger === undefined || kinds.length === 0) return result('unknown', 'The final state names no follow-ups.');
   const findings = collectFindings<Clause>();
   const waiting = kinds.flatMap((kind) =>
     ordersWaitingFor(kind, ledger.orders).map((order) => ({ ...order, name: kind.name, after: kind.after })),
   );
-  // A follow-up may be on its way, also if the target says that it is quiet. It is missing only after the target had its time.
-  const progress = progressOf(evidence, waiting.length === 0 ? ledger : { unrest: `${waiting.length} follow-ups are missing`, ...ledger });
+  // A follow-up may be on its way, also if the target says that it is quiet. It is missing only after the target had
+  // its time.
+  const progress = progressOf(
+    evidence,
+    waiting.length === 0 ? ledger : { unrest: `${waiting.length} follow-ups are missing`, ...ledger },
+  );
   const calls = orderCalls(evidence.history);
-  const [placements, cancellations] = [firstCallsByOrder('place-order', calls, ledger), firstCallsByOrder('cancel-order', calls, ledger)];
-  const originsOf = (after: OrderStatus): Origins => (after === 'CANCELLING' || after === 'CANCELLED' ? cancellations : placements);
-  for (const kind of kinds) checkExisting(kind, ledger, { isSettled: progress.settled, origins: originsOf(kind.after) }, findings);
+  const [placements, cancellations] = [
+    firstCallsByOrder('place-order', calls, ledger),
+    firstCallsByOrder('cancel-order', calls, ledger),
+  ];
+  const originsOf = (after: OrderStatus): Origins =>
+    after === 'CANCELLING' || after === 'CANCELLED' ? cancellations : placements;
+  for (const kind of kinds)
+    checkExisting(kind, ledger, { isSettled: progress.settled, origins: originsOf(kind.after) }, findings);
   for (const { orderId, status, name, after } of progress.settled ? waiting : []) {
     findings.violation(
       'follow-up-missing',
@@ -56,7 +75,10 @@ function checkFollowUps(evidence: RunEvidence): CheckResult {
   if (!progress.settled) return result('unknown', progress.reason);
   const unused = kinds.find(({ orderIds }) => orderIds.length === 0);
   if (unused !== undefined) return result('unknown', `No order came far enough to get its ${unused.name}.`);
-  return result('valid', `Each order that had to got its ${kinds.map(({ name }) => name).join(' and its ')}, and none got one twice.`);
+  return result(
+    'valid',
+    `Each order that had to got its ${kinds.map(({ name }) => name).join(' and its ')}, and none got one twice.`,
+  );
 }
 
 function checkExisting(

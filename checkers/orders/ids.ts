@@ -1,5 +1,6 @@
 /**
- * Ids of orders: two customers must not get the same order id. One customer who repeats a request with the same key must get the same id.
+ * Ids of orders: two customers must not get the same order id. One customer who repeats a request with the same key
+ * must get the same id.
  */
 import type { Operation } from '../../core/history/index.ts';
 import { type Findings, operationIndexes } from '../evidence/index.ts';
@@ -14,7 +15,8 @@ function checkOrders(history: readonly Operation[], findings: Findings<string>):
   const firstCalls = new Map<string, ReturnType<typeof orderCalls>[number]>();
   for (const call of orderCalls(history)) {
     const { f, orderId, idempotencyKey, completion } = call;
-    if (f !== 'place-order' || completion?.type !== 'ok' || orderId === undefined || idempotencyKey === undefined) continue;
+    if (f !== 'place-order' || completion?.type !== 'ok' || orderId === undefined || idempotencyKey === undefined)
+      continue;
     const first = firstCalls.get(orderId);
     if (first === undefined) firstCalls.set(orderId, call);
     else if (first.idempotencyKey !== idempotencyKey) {

@@ -8,14 +8,16 @@ export interface Attempt {
   readonly record: TrafficRecord;
   readonly operation: string;
   /**
-   * The caller, as one process in one term of leadership. A fault that hits the process may end it, so a new caller begins then. A
-   * successor that repeats an operation after a takeover is a new caller too, with its own retry budget.
+   * The caller, as one process in one term of leadership. A fault that hits the process may end it, so a new caller
+   * begins then. A successor that repeats an operation after a takeover is a new caller too, with its own retry budget.
    */
   readonly asker: string;
   readonly atMs: number;
   /** According to the caller: a later attempt, or any attempt in a later round. */
   readonly isRetry: boolean;
-  /** According to the proxy: this caller had not requested the operation before, whatever the request says about itself. */
+  /**
+   * According to the proxy: this caller had not requested the operation before, whatever the request says about itself.
+   */
   readonly isFirstSeen: boolean;
 }
 
@@ -26,7 +28,9 @@ export function attemptsOn(
     traffic,
     faults,
     nodes,
-  }: Pick<RunEvidence, 'traffic' | 'nodes'> & { readonly faults: readonly Pick<FaultRecord, 'targets' | 'startedAt'>[] },
+  }: Pick<RunEvidence, 'traffic' | 'nodes'> & {
+    readonly faults: readonly Pick<FaultRecord, 'targets' | 'startedAt'>[];
+  },
 ): readonly Attempt[] {
   const [callers, callees] = [nodesOfRole({ nodes }, edge.fromRole), nodesOfRole({ nodes }, edge.toRole)];
   const onEdge = traffic.filter((record) => callers.has(record.from) && callees.has(record.to) && !isCopy(record));
@@ -34,19 +38,25 @@ export function attemptsOn(
   const askedBy = new Map<string, Set<string>>();
   return effects.map((record) => {
     const operation = operationOf(record) ?? `${record.path} ${record.requestDigest ?? ''}`;
-    const hits = faults.filter(({ targets, startedAt }) => startedAt <= record.receivedAt && targets.includes(record.from)).length;
+    const hits = faults.filter(
+      ({ targets, startedAt }) => startedAt <= record.receivedAt && targets.includes(record.from),
+    ).length;
     const asker = `${record.from} ${record.fencingToken ?? ''} ${hits}`;
     const asked = askedBy.get(asker) ?? new Set<string>();
     askedBy.set(asker, asked);
     const isFirstSeen = !asked.has(operation);
     asked.add(operation);
     const { attempt, round } = record;
-    const isRetry = attempt === undefined && round === undefined ? !isFirstSeen : (attempt ?? 1) > 1 || (round ?? 0) > 0;
+    const isRetry =
+      attempt === undefined && round === undefined ? !isFirstSeen : (attempt ?? 1) > 1 || (round ?? 0) > 0;
     return { record, operation, asker, atMs: record.receivedAt / 1e6, isRetry, isFirstSeen };
   });
 }
 
-/** When operations succeeded within `onTimeMs` of their first attempt by any caller. Sorted milliseconds; each operation counts once. */
+/**
+ * When operations succeeded within `onTimeMs` of their first attempt by any caller. Sorted milliseconds; each operation
+ * counts once.
+ */
 export function onTimeSuccesses(attempts: readonly Attempt[], onTimeMs: number): readonly number[] {
   const firstAt = new Map<string, number>();
   const succeededAt = new Map<string, number>();

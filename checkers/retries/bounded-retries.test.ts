@@ -2,7 +2,17 @@ import { describe, expect, it } from 'vitest';
 import { defined } from '../../core/util/defined.ts';
 import { composeVerdict } from '../compose.ts';
 import { clausesOf, noLimits } from '../test-support/evidence.ts';
-import { millisecond, second, spread, stallFrom, stallTo, storm, stormFault, stormRun, stormTraffic } from '../test-support/storm.ts';
+import {
+  millisecond,
+  second,
+  spread,
+  stallFrom,
+  stallTo,
+  storm,
+  stormFault,
+  stormRun,
+  stormTraffic,
+} from '../test-support/storm.ts';
 import { controlFigures } from './control.ts';
 import { boundedRetries, checkBoundedRetries } from './index.ts';
 
@@ -11,8 +21,14 @@ const judge = (...plan: Parameters<typeof storm>) => checkBoundedRetries(storm(.
 describe('bounded-retries, with a correct target', () => {
   it('is valid when retries stayed within the budget and goodput came back', () => {
     const result = judge();
-    expect(result).toMatchObject({ verdict: 'valid', examined: { storms: 1, retries: 20, stormsBounded: 1, stormsRecovered: 1 } });
-    expect(result.evidence[0]).toMatchObject({ kind: 'proof', data: { bounded: 'valid', recovered: 'valid', mostAttempts: 2, waves: 0 } });
+    expect(result).toMatchObject({
+      verdict: 'valid',
+      examined: { storms: 1, retries: 20, stormsBounded: 1, stormsRecovered: 1 },
+    });
+    expect(result.evidence[0]).toMatchObject({
+      kind: 'proof',
+      data: { bounded: 'valid', recovered: 'valid', mostAttempts: 2, waves: 0 },
+    });
   });
 
   it('measures the effect of the storm: requests for each operation, and the time to recover', () => {
@@ -24,7 +40,8 @@ describe('bounded-retries, with a correct target', () => {
   });
 
   it('is valid when a later round of an operation makes new attempts within the budget', () => {
-    const retry = (attempt: number, operation: number) => (attempt < 5 && operation % 25 === 0 ? spread(operation) : undefined);
+    const retry = (attempt: number, operation: number) =>
+      attempt < 5 && operation % 25 === 0 ? spread(operation) : undefined;
     const record = (attempt: number) => ({ attempt: ((attempt - 1) % 3) + 1, round: Math.floor((attempt - 1) / 3) });
     expect(judge({ retry, record })).toMatchObject({ verdict: 'valid', evidence: [{ data: { mostAttempts: 3 } }] });
   });
@@ -45,7 +62,9 @@ describe('bounded-retries, with a correct target', () => {
 
   it('does not count the copies that a fault delivered as attempts of the caller', () => {
     const traffic = stormTraffic();
-    const copies = traffic.flatMap((record) => Array.from({ length: 4 }, () => ({ ...record, faults: ['duplicated', 'copy'] })));
+    const copies = traffic.flatMap((record) =>
+      Array.from({ length: 4 }, () => ({ ...record, faults: ['duplicated', 'copy'] })),
+    );
     expect(checkBoundedRetries({ ...stormRun(), traffic: [...traffic, ...copies] }).verdict).toBe('valid');
   });
 });
@@ -80,7 +99,9 @@ describe('bounded-retries, without proof', () => {
 
   it('is unknown when there was no storm, or its fault did not record the necessary facts', () => {
     expect(reasonOf(checkBoundedRetries({ ...stormRun(), faults: [] }))).toContain('No retry storm');
-    expect(reasonOf(checkBoundedRetries({ ...stormRun(), faults: [stormFault({}, { facts: {} })] }))).toContain('does not say edge');
+    expect(reasonOf(checkBoundedRetries({ ...stormRun(), faults: [stormFault({}, { facts: {} })] }))).toContain(
+      'does not say edge',
+    );
     expect(reasonOf(judge({}, { capacityPerSecond: Number.NaN }))).toContain('capacityPerSecond');
     expect(reasonOf(judge({}, { stallEndedAt: stallFrom }))).toContain('ended before it began');
   });
@@ -106,14 +127,19 @@ describe('bounded-retries, without proof', () => {
 
   it('is unknown without a clean window before the storm, or with too little load after it', () => {
     const run = stormRun();
-    expect(reasonOf(checkBoundedRetries({ ...run, windows: run.windows.filter(({ name }) => name !== 'clean-before') }))).toContain(
-      'no clean window',
-    );
-    const short = { ...run, windows: run.windows.map((window) => (window.name === 'quiesce' ? { ...window, from: 20 * second } : window)) };
+    expect(
+      reasonOf(checkBoundedRetries({ ...run, windows: run.windows.filter(({ name }) => name !== 'clean-before') })),
+    ).toContain('no clean window');
+    const short = {
+      ...run,
+      windows: run.windows.map((window) => (window.name === 'quiesce' ? { ...window, from: 20 * second } : window)),
+    };
     expect(reasonOf(checkBoundedRetries(short))).toContain('recovery may take');
     const brief = {
       ...run,
-      windows: run.windows.map((window) => (window.name === 'clean-before' ? { ...window, from: 13.5 * second } : window)),
+      windows: run.windows.map((window) =>
+        window.name === 'clean-before' ? { ...window, from: 13.5 * second } : window,
+      ),
     };
     expect(reasonOf(checkBoundedRetries(brief))).toContain('too few to tell a third');
   });

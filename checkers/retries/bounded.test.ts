@@ -20,8 +20,8 @@ import { checkBoundedRetries } from './index.ts';
 const judge = (...plan: Parameters<typeof storm>) => checkBoundedRetries(storm(...plan));
 
 /**
- * Thirty operations a second. Each operation in a stall of 8 s needs two retries, which the caller sends as soon as a sliding budget allows. The
- * proxy that records the requests often stands still.
+ * Thirty operations a second. Each operation in a stall of 8 s needs two retries, which the caller sends as soon as a
+ * sliding budget allows. The proxy that records the requests often stands still.
  */
 function greedyTraffic(share: number, random: Random): ReturnType<typeof effectsOf> {
   const standstills = Array.from({ length: 25 }, (_, at) => {
@@ -29,7 +29,8 @@ function greedyTraffic(share: number, random: Random): ReturnType<typeof effects
     return { fromMs, toMs: fromMs + random.float() * 900 };
   });
   const seenAt = (atMs: number): number =>
-    ((standstills.find(({ fromMs, toMs }) => atMs > fromMs && atMs < toMs)?.toMs ?? atMs) + random.float() * 3) * millisecond;
+    ((standstills.find(({ fromMs, toMs }) => atMs > fromMs && atMs < toMs)?.toMs ?? atMs) + random.float() * 3) *
+    millisecond;
   const sent: { readonly atMs: number; readonly attempt: number; readonly operation: number }[] = [];
   const wanted: { readonly attempt: number; readonly operation: number }[] = [];
   for (let atMs = 2000; atMs < 60_000; atMs += 5) {
@@ -40,15 +41,24 @@ function greedyTraffic(share: number, random: Random): ReturnType<typeof effects
     }
     const recent = sent.filter((one) => one.atMs > atMs - 10_000);
     const retries = recent.filter(({ attempt }) => attempt > 1).length;
-    const next = retries + 1 <= share * (recent.length - retries) + 20 && random.chance(0.3) ? wanted.shift() : undefined;
+    const next =
+      retries + 1 <= share * (recent.length - retries) + 20 && random.chance(0.3) ? wanted.shift() : undefined;
     if (next !== undefined) sent.push({ atMs, ...next });
   }
-  return effectsOf(sent.map(({ atMs, attempt, operation }) => ({ orderId: `o${operation}`, step: 'capture', at: seenAt(atMs), attempt })));
+  return effectsOf(
+    sent.map(({ atMs, attempt, operation }) => ({
+      orderId: `o${operation}`,
+      step: 'capture',
+      at: seenAt(atMs),
+      attempt,
+    })),
+  );
 }
 
 describe('bounded-retries, bounded', () => {
   it('D1 is violated by one attempt too many in one round of an operation', () => {
-    const retry = (attempt: number, operation: number) => (operation === 600 && attempt < 4 ? 100 * millisecond : undefined);
+    const retry = (attempt: number, operation: number) =>
+      operation === 600 && attempt < 4 ? 100 * millisecond : undefined;
     const result = judge({ retry });
     expect(clausesOf(result)).toEqual(['D1-attempts']);
     expect(result.evidence[0]).toMatchObject({ data: { operation: 'o600 capture', attempt: 4, attemptsMax: 3 } });
@@ -57,11 +67,15 @@ describe('bounded-retries, bounded', () => {
 
   it('does not judge the budget of a process whose clock ran too fast', () => {
     // If its clock runs at twice the normal rate, a process has its budget for ten seconds again after five.
-    const everyThird = (attempt: number, operation: number) => (attempt === 1 && operation % 3 === 0 ? spread(operation) : undefined);
+    const everyThird = (attempt: number, operation: number) =>
+      attempt === 1 && operation % 3 === 0 ? spread(operation) : undefined;
     const facts = { budgetShare: 0, budgetFloorPerSecond: 2 };
     const rightClock = { nodes: ['order-1'], durationMs: 1000, offsetMs: 0, wallRate: 1 };
     const skew = (monotonicRate: number) =>
-      stormFault({}, { id: 'clock-skew-1', nemesis: 'clock-skew', targets: ['order-1'], facts: { ...rightClock, monotonicRate } });
+      stormFault(
+        {},
+        { id: 'clock-skew-1', nemesis: 'clock-skew', targets: ['order-1'], facts: { ...rightClock, monotonicRate } },
+      );
     const judged = (monotonicRate: number) =>
       checkBoundedRetries(stormRun({ retry: everyThird }, { faults: [stormFault(facts), skew(monotonicRate)] }));
     expect(clausesOf(judged(1))).toEqual(['D2-budget']);
@@ -69,7 +83,8 @@ describe('bounded-retries, bounded', () => {
   });
 
   it('D2 is violated when a window holds more retries than its first attempts and the floor allow', () => {
-    const everySecond = (attempt: number, operation: number) => (attempt === 1 && operation % 2 === 0 ? spread(operation) : undefined);
+    const everySecond = (attempt: number, operation: number) =>
+      attempt === 1 && operation % 2 === 0 ? spread(operation) : undefined;
     expect(judge({ retry: everySecond }, { budgetShare: 0.2 }).verdict).toBe('valid');
     const all = (attempt: number, operation: number) => (attempt < 3 ? spread(operation) : undefined);
     const result = judge({ retry: all });
@@ -89,7 +104,9 @@ describe('bounded-retries, bounded', () => {
   it('D2 compares the retries of a process only with its own first attempts, in its own windows', () => {
     const firsts = stormTraffic({ retry: () => undefined }).filter(({ receivedAt }) => receivedAt < 12 * second);
     const burst = (from: string, at: number, size: number, before: number) =>
-      firsts.slice(0, size).map((record, one) => ({ ...movedTo(at + one * millisecond, record), id: before + one, from, attempt: 2 }));
+      firsts
+        .slice(0, size)
+        .map((record, one) => ({ ...movedTo(at + one * millisecond, record), id: before + one, from, attempt: 2 }));
     const run = (byFirst: number) => {
       const retries = burst('order-1', 12.1 * second, byFirst, firsts.length);
       const traffic = [...firsts, ...retries, ...burst('order-2', 21.9 * second, 20, firsts.length + byFirst)];
@@ -100,9 +117,11 @@ describe('bounded-retries, bounded', () => {
     expect(run(140)).toContain('D2-budget');
     // A process can't use the unspent budget of another one either.
     const lent = [...firsts, ...burst('order-2', 11 * second, 30, firsts.length)];
-    expect(clausesOf(checkBoundedRetries({ ...stormRun(), traffic: lent, faults: [stormFault({ budgetFloorPerSecond: 2 })] }))).toContain(
-      'D2-budget',
-    );
+    expect(
+      clausesOf(
+        checkBoundedRetries({ ...stormRun(), traffic: lent, faults: [stormFault({ budgetFloorPerSecond: 2 })] }),
+      ),
+    ).toContain('D2-budget');
   });
 
   it('D2 allows a process a new budget after it was killed', () => {
@@ -139,21 +158,26 @@ describe('bounded-retries, bounded', () => {
     const facts = { budgetShare: 0, budgetFloorPerSecond: 2 };
     const firsts = stormTraffic({ retry: () => undefined });
     const stalled = firsts.filter(({ receivedAt }) => receivedAt >= stallFrom && receivedAt < stallTo);
-    // Twenty retries use up the budget. Each of the next twenty follows as soon as one of the first twenty has left the window.
+    // Twenty retries use up the budget. Each of the next twenty follows as soon as one of the first twenty has left the
+    // window.
     const retries = stalled.slice(0, 40).map((record, at) => ({
       ...movedTo(15 * second + (at % 20) * 20 * millisecond + (at < 20 ? 0 : 10 * second + millisecond), record),
       id: firsts.length + at,
       attempt: 2,
     }));
-    const run = (traffic: typeof firsts) => clausesOf(checkBoundedRetries({ ...stormRun(), faults: [stormFault(facts)], traffic }));
+    const run = (traffic: typeof firsts) =>
+      clausesOf(checkBoundedRetries({ ...stormRun(), faults: [stormFault(facts)], traffic }));
     const [from, to] = [15 * second, 15.4 * second];
     const seenLate = [...firsts, ...retries].map((record) =>
       record.receivedAt > from && record.receivedAt < to ? { ...record, receivedAt: to } : record,
     );
     expect(run([...firsts, ...retries])).toEqual([]);
     expect(run(seenLate)).toEqual([]);
-    // On a busy machine, some requests wait for a connection while others get through. Their callers still give up at the usual time.
-    const waited = retries.map((record, at) => (at < 20 ? { ...record, receivedAt: record.receivedAt + 400 * millisecond } : record));
+    // On a busy machine, some requests wait for a connection while others get through. Their callers still give up at
+    // the usual time.
+    const waited = retries.map((record, at) =>
+      at < 20 ? { ...record, receivedAt: record.receivedAt + 400 * millisecond } : record,
+    );
     expect(run([...firsts, ...waited])).toEqual([]);
     const tooSoon = retries.map((record, at) => (at < 20 ? record : movedTo(record.receivedAt - 2 * second, record)));
     expect(run([...firsts, ...tooSoon])).toEqual(['D2-budget']);
@@ -166,9 +190,9 @@ describe('bounded-retries, bounded', () => {
   it('D2 finds a budget that is 50 % too large, and never accuses a correct one, even if the proxy often stands still', () => {
     const convicts = (share: number, seed: number): boolean => {
       const traffic = greedyTraffic(share, createRandom(seed, 'greedy'));
-      return clausesOf(checkBoundedRetries({ ...stormRun(), traffic, faults: [stormFault({ budgetFloorPerSecond: 2 })] })).includes(
-        'D2-budget',
-      );
+      return clausesOf(
+        checkBoundedRetries({ ...stormRun(), traffic, faults: [stormFault({ budgetFloorPerSecond: 2 })] }),
+      ).includes('D2-budget');
     };
     const seeds = [1, 2, 3, 4, 5];
     expect(seeds.filter((seed) => convicts(0.2, seed))).toEqual([]);
@@ -185,7 +209,9 @@ describe('bounded-retries, bounded', () => {
       outcome: 'caller-closed' as const,
       endedAt: (first?.receivedAt ?? 0) + 40 * second,
     } as TrafficRecord;
-    expect(clausesOf(checkBoundedRetries({ ...stormRun(), traffic: [...traffic.slice(1), hung] }))).toContain('D2-budget');
+    expect(clausesOf(checkBoundedRetries({ ...stormRun(), traffic: [...traffic.slice(1), hung] }))).toContain(
+      'D2-budget',
+    );
   });
 
   it('D3 is violated by layers that multiply their retries, even if every request claims to be a first attempt', () => {
@@ -195,7 +221,10 @@ describe('bounded-retries, bounded', () => {
 
   it('D3 finds repeated requests even if every attempt has a new idempotency key', () => {
     const retry = (attempt: number, operation: number) => (attempt < 9 ? spread(operation) : undefined);
-    const record = (attempt: number, operation: number) => ({ attempt: 1, idempotencyKey: `fresh-${operation}-${attempt}` });
+    const record = (attempt: number, operation: number) => ({
+      attempt: 1,
+      idempotencyKey: `fresh-${operation}-${attempt}`,
+    });
     expect(clausesOf(judge({ retry, record }))).toEqual(['D3-end-to-end']);
   });
 
@@ -213,7 +242,11 @@ describe('bounded-retries, bounded', () => {
           })),
         );
     const run = (from: number, capacityPerSecond: number) =>
-      checkBoundedRetries({ ...stormRun(), faults: [stormFault({ capacityPerSecond })], traffic: [...traffic, ...burst(from)] });
+      checkBoundedRetries({
+        ...stormRun(),
+        faults: [stormFault({ capacityPerSecond })],
+        traffic: [...traffic, ...burst(from)],
+      });
     expect(clausesOf(run(40 * second, 100))).toEqual(['D4-capacity']);
     expect(run(40 * second, 149).verdict).toBe('valid');
   });

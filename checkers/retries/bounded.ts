@@ -1,11 +1,14 @@
 /**
  * Bounded: retries add only a limited load, whatever fails.
  * - D1: a caller makes at most A attempts in one round of an operation;
- * - D2: whenever a process retries, at time s, R(s−τ, s] ≤ β·F(s−τ, s] + m·τ + 1 holds for it. R and F are its retries and first attempts,
- *   as it labels them. The rule holds for each process alone, because the windows of different processes need not align;
- * - D3: over all layers, repeated requests ≤ β for each operation and layer, plus the floors. The proxy counts them, whatever the callers
- *   say. This finds layers that each stay within their own limit but multiply each other's retries;
- * - D4: after the stall, after any fault that outlasted it, and after the grace, the requests in every window stay below the capacity.
+ * - D2: whenever a process retries, at time s, R(s−τ, s] ≤ β·F(s−τ, s] + m·τ + 1 holds for it. R and F are its retries
+ *   and first attempts, as it labels them. The rule holds for each process alone, because the windows of different
+ *   processes need not align;
+ * - D3: over all layers, repeated requests ≤ β for each operation and layer, plus the floors. The proxy counts them,
+ *   whatever the callers say. This finds layers that each stay within their own limit but multiply each other's
+ *   retries;
+ * - D4: after the stall, after any fault that outlasted it, and after the grace, the requests in every window stay
+ *   below the capacity.
  */
 import type { TrafficRecord } from '../../core/evidence/index.ts';
 import { type Findings, groupBy } from '../evidence/index.ts';
@@ -26,8 +29,8 @@ export interface BoundedFigures {
 }
 
 /**
- * A budget counts a retry when it is sent, but the proxy sees it when it arrives. A request delayed by this much may be seen in a later
- * window than it was sent in. The delay can be longer if the proxy or the caller stood still.
+ * A budget counts a retry when it is sent, but the proxy sees it when it arrives. A request delayed by this much may be
+ * seen in a later window than it was sent in. The delay can be longer if the proxy or the caller stood still.
  */
 const witnessSkewMs = 100;
 
@@ -53,8 +56,8 @@ export function checkBounded(
 }
 
 /**
- * D1. Attempts are numbered within one round. A saga may request an operation again in a later round; D2 and D3 count those requests. They
- * also catch callers that number their attempts wrongly.
+ * D1. Attempts are numbered within one round. A saga may request an operation again in a later round; D2 and D3 count
+ * those requests. They also catch callers that number their attempts wrongly.
  */
 function checkAttempts({ faultId, facts }: Storm, attempts: readonly Attempt[], findings: Findings<Clause>): number {
   const tooMany = attempts.filter(({ record }) => (record.attempt ?? 0) > facts.attemptsMax);
@@ -66,7 +69,14 @@ function checkAttempts({ faultId, facts }: Storm, attempts: readonly Attempt[], 
     findings.violation('D1-attempts', {
       summary: `${record.from} made attempt ${record.attempt ?? 0} of ${operation}, but at most ${facts.attemptsMax} are allowed.`,
       traffic: [record.id],
-      data: { storm: faultId, bounded: false, operation, from: record.from, attempt: record.attempt, attemptsMax: facts.attemptsMax },
+      data: {
+        storm: faultId,
+        bounded: false,
+        operation,
+        from: record.from,
+        attempt: record.attempt,
+        attemptsMax: facts.attemptsMax,
+      },
     });
   }
   return attempts.reduce((most, { record }) => Math.max(most, record.attempt ?? 0), 0);
@@ -78,9 +88,16 @@ function checkBudget({ faultId, facts }: Storm, sent: readonly Sent[], findings:
   const floor = (budgetFloorPerSecond * budgetWindowMs) / 1000 + 1;
   let instants = 0;
   let worst:
-    | { readonly from: string; readonly atMs: number; readonly retries: number; readonly firsts: number; readonly allowed: number }
+    | {
+        readonly from: string;
+        readonly atMs: number;
+        readonly retries: number;
+        readonly firsts: number;
+        readonly allowed: number;
+      }
     | undefined;
-  // First attempts of all terms count for one budget. Retries are counted within one term, because after it the process may be a new one.
+  // First attempts of all terms count for one budget. Retries are counted within one term, because after it the process
+  // may be a new one.
   for (const [from, ofProcess] of groupBy(sent, ({ from }) => from)) {
     const firsts = ofProcess.filter(({ isRetry }) => !isRetry);
     const [firstsSince, firstsBy] = [sorted(firsts, 'sinceMs'), sorted(firsts, 'byMs')];
@@ -120,11 +137,13 @@ interface Sent {
 }
 
 /**
- * The latest time is when the proxy saw the attempt. The earliest time is when the proxy last saw any request of this caller, less the
- * skew: the caller or the proxy may have stood still since. A silence of more than half a window is ignored.
+ * The latest time is when the proxy saw the attempt. The earliest time is when the proxy last saw any request of this
+ * caller, less the skew: the caller or the proxy may have stood still since. A silence of more than half a window is
+ * ignored.
  *
- * On a busy machine, one request may wait for a connection or for the proxy while others pass. It is then only certain that the caller had
- * not yet given up when the request ended. Requests that did time out show how late callers give up.
+ * On a busy machine, one request may wait for a connection or for the proxy while others pass. It is then only certain
+ * that the caller had not yet given up when the request ended. Requests that did time out show how late callers give
+ * up.
  */
 function sentWhen({ facts }: Storm, attempts: readonly Attempt[], traffic: readonly TrafficRecord[]): readonly Sent[] {
   const seenMsByCaller = new Map(
@@ -143,7 +162,13 @@ function sentWhen({ facts }: Storm, attempts: readonly Attempt[], traffic: reado
     const seenMs = seenMsByCaller.get(record.from) ?? [];
     const lastSeenMs = seenMs[countUpTo(seenMs, atMs - witnessSkewMs) - 1] ?? Number.NEGATIVE_INFINITY;
     const silentSinceMs = lastSeenMs > atMs - facts.budgetWindowMs / 2 ? lastSeenMs : atMs - witnessSkewMs;
-    return { from: record.from, asker, isRetry, sinceMs: Math.min(silentSinceMs, record.endedAt / 1e6 - longestWaitMs), byMs: atMs };
+    return {
+      from: record.from,
+      asker,
+      isRetry,
+      sinceMs: Math.min(silentSinceMs, record.endedAt / 1e6 - longestWaitMs),
+      byMs: atMs,
+    };
   });
 }
 
@@ -152,8 +177,8 @@ function sorted(sent: readonly Sent[], which: 'sinceMs' | 'byMs'): readonly numb
 }
 
 /**
- * Counts each term of a process as a caller with its own budget, because it may be a new process. This can only allow more retries, never
- * fewer.
+ * Counts each term of a process as a caller with its own budget, because it may be a new process. This can only allow
+ * more retries, never fewer.
  */
 function askersIn(attempts: readonly Attempt[], afterMs: number, upToMs: number): number {
   return new Set(attempts.filter(({ atMs }) => atMs > afterMs && atMs <= upToMs).map(({ asker }) => asker)).size;
@@ -166,7 +191,9 @@ function checkEndToEnd({ faultId, facts }: Storm, attempts: readonly Attempt[], 
   const toMs = facts.stallEndedAt / 1e6 + graceMs;
   const within = attempts.filter(({ atMs }) => atMs >= fromMs && atMs < toMs);
   const operations = new Set(within.map(({ operation }) => operation)).size;
-  const firsts = attempts.filter(({ atMs, isFirstSeen }) => isFirstSeen && atMs >= fromMs - budgetWindowMs && atMs < toMs).length;
+  const firsts = attempts.filter(
+    ({ atMs, isFirstSeen }) => isFirstSeen && atMs >= fromMs - budgetWindowMs && atMs < toMs,
+  ).length;
   const repeated = within.filter(({ isFirstSeen }) => !isFirstSeen).length;
   const windows = Math.floor((toMs - fromMs) / budgetWindowMs) + 1;
   const processes = Math.max(clientProcesses, askersIn(attempts, fromMs - budgetWindowMs, toMs));
@@ -184,7 +211,12 @@ function checkEndToEnd({ faultId, facts }: Storm, attempts: readonly Attempt[], 
 }
 
 /** D4. Allows for the random variation of a load below the capacity. */
-function checkCapacity({ faultId, facts }: Storm, attempts: readonly Attempt[], horizon: Horizon, findings: Findings<Clause>): number {
+function checkCapacity(
+  { faultId, facts }: Storm,
+  attempts: readonly Attempt[],
+  horizon: Horizon,
+  findings: Findings<Clause>,
+): number {
   const callsMs = attempts.map(({ atMs }) => atMs);
   const capacity = (facts.capacityPerSecond * horizon.windowMs) / 1000;
   const fromMs = horizon.healedMs + facts.graceMs;

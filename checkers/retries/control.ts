@@ -1,4 +1,7 @@
-/** Measures the same storm on a target with its retry budget switched off. The difference shows what the budget achieves. */
+/**
+ * Measures the same storm on a target with its retry budget switched off. The difference shows what the budget
+ * achieves.
+ */
 
 import type { RunEvidence } from '../../core/evidence/index.ts';
 import { type FaultRecord, isFault } from '../../core/evidence/index.ts';
@@ -8,7 +11,9 @@ import { defined } from '../../core/util/defined.ts';
 import { field, numberField } from '../evidence/index.ts';
 import { checkBoundedRetries } from './index.ts';
 
-/** Figures of the first storm that has them. An unknown result counts as bounded or recovered, because it shows no harm. */
+/**
+ * Figures of the first storm that has them. An unknown result counts as bounded or recovered, because it shows no harm.
+ */
 export function controlFigures(evidence: RunEvidence): RetryStormFacts['control'] {
   for (const { data } of checkBoundedRetries(evidence).evidence) {
     const amplification = numberField(data, 'amplification');

@@ -26,12 +26,16 @@ export function countUpTo(sorted: readonly number[], value: number): number {
   return low;
 }
 
-/** Chance does not explain a difference of more standard deviations than this. It would cause one only once in 30,000 windows. */
+/**
+ * Chance does not explain a difference of more standard deviations than this. It would cause one only once in 30,000
+ * windows.
+ */
 export const beyondChance = 4;
 
 /**
- * By how many standard deviations a count is below `share` of the baseline count. Both counts are of independent arrivals, so each has a
- * random error of its square root. A short baseline therefore makes the result less certain, not worse for the target.
+ * By how many standard deviations a count is below `share` of the baseline count. Both counts are of independent
+ * arrivals, so each has a random error of its square root. A short baseline therefore makes the result less certain,
+ * not worse for the target.
  *
  * `scale` is the length of the window divided by the length of the baseline.
  */

@@ -10,7 +10,8 @@ export interface Storm {
 /** Returns a message if the fault did not record what the checker needs. */
 export function stormOf({ id, facts }: FaultRecord): Storm | string {
   const { data, error } = retryStorm.facts.safeParse(facts);
-  if (data === undefined) return `${id} does not say ${[...new Set(error.issues.map(({ path }) => path.join('.')))].join(', ')}`;
+  if (data === undefined)
+    return `${id} does not say ${[...new Set(error.issues.map(({ path }) => path.join('.')))].join(', ')}`;
   const { capacityPerSecond, offeredPerSecond } = data;
   if (capacityPerSecond === undefined || offeredPerSecond === undefined)
     return `${id} does not say ${capacityPerSecond === undefined ? 'capacityPerSecond' : 'offeredPerSecond'}`;
@@ -19,15 +20,24 @@ export function stormOf({ id, facts }: FaultRecord): Storm | string {
 }
 
 /** λ' = λ(1+β) + n·m: the callee's load when all callers retry as much as their budgets allow. */
-export function budgetedLoadPerSecond({ offeredPerSecond, budgetShare, clientProcesses, budgetFloorPerSecond }: RetryStormFacts): number {
+export function budgetedLoadPerSecond({
+  offeredPerSecond,
+  budgetShare,
+  clientProcesses,
+  budgetFloorPerSecond,
+}: RetryStormFacts): number {
   return offeredPerSecond * (1 + budgetShare) + clientProcesses * budgetFloorPerSecond;
 }
 
 /**
- * T_max = 2·pause·λ'/(μ − λ') + timeout + longest back-off: the time to work off what a pause left, with the spare capacity, doubled for
- * safety. `undefined` when there is no spare capacity. The pause is the storm's own stall unless the caller gives a longer one.
+ * T_max = 2·pause·λ'/(μ − λ') + timeout + longest back-off: the time to work off what a pause left, with the spare
+ * capacity, doubled for safety. `undefined` when there is no spare capacity. The pause is the storm's own stall unless
+ * the caller gives a longer one.
  */
-export function longestRecoveryMs(facts: RetryStormFacts, pauseMs = (facts.stallEndedAt - facts.stallStartedAt) / 1e6): number | undefined {
+export function longestRecoveryMs(
+  facts: RetryStormFacts,
+  pauseMs = (facts.stallEndedAt - facts.stallStartedAt) / 1e6,
+): number | undefined {
   const load = budgetedLoadPerSecond(facts);
   const spare = facts.capacityPerSecond - load;
   if (spare <= 0) return undefined;

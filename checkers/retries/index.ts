@@ -1,9 +1,10 @@
 /**
- * Bounded retries: when a service fails, its load grows only by a limited amount, and the service recovers once the failure is over.
+ * Bounded retries: when a service fails, its load grows only by a limited amount, and the service recovers once the
+ * failure is over.
  *
- * There are two verdicts, *bounded* and *recovered*, because each can hold without the other. A client that gives up for ever is bounded,
- * but does not recover. A client that retries without limit may recover if the callee has spare capacity. The run is valid when both hold.
- * `bounded.ts`, `recovery.ts` and `jitter.ts` define the rules D1 to D7.
+ * There are two verdicts, *bounded* and *recovered*, because each can hold without the other. A client that gives up
+ * for ever is bounded, but does not recover. A client that retries without limit may recover if the callee has spare
+ * capacity. The run is valid when both hold. `bounded.ts`, `recovery.ts` and `jitter.ts` define the rules D1 to D7.
  */
 
 import type { RunEvidence } from '../../core/evidence/index.ts';
@@ -49,7 +50,9 @@ interface JudgedStorm {
 
 export function checkBoundedRetries(evidence: RunEvidence): CheckResult {
   const findings = collectFindings<Clause>();
-  const read = evidence.faults.filter((fault) => fault.nemesis === nemesis).map((fault) => withRightClocks(stormOf(fault), evidence));
+  const read = evidence.faults
+    .filter((fault) => fault.nemesis === nemesis)
+    .map((fault) => withRightClocks(stormOf(fault), evidence));
   const unreadable = read.filter((storm) => typeof storm === 'string');
   const judged = read.flatMap((storm) => (typeof storm === 'string' ? [] : [judge(storm, evidence, findings)]));
   const proven = judged.filter(({ bounded, recovered }) => bounded === 'valid' && recovered === 'valid');
@@ -62,7 +65,13 @@ export function checkBoundedRetries(evidence: RunEvidence): CheckResult {
   };
   const told = judged.map(asEvidence);
   if (findings.total > 0) return invalidResult(question, findings, examined, told);
-  const result = (verdict: Verdict, summary: string): CheckResult => ({ verdict, question, summary, examined, evidence: told });
+  const result = (verdict: Verdict, summary: string): CheckResult => ({
+    verdict,
+    question,
+    summary,
+    examined,
+    evidence: told,
+  });
   if (read.length === 0) return result('unknown', 'No retry storm was made, so no retry budget was needed.');
   if (proven.length === 0) {
     const nearest = judged.reduce<JudgedStorm | undefined>(
@@ -83,11 +92,16 @@ export function checkBoundedRetries(evidence: RunEvidence): CheckResult {
   );
 }
 
-/** Rejects a storm if a fault changed the callers' clock rates, because callers measure budgets, waits and timeouts by their own clocks. */
+/**
+ * Rejects a storm if a fault changed the callers' clock rates, because callers measure budgets, waits and timeouts by
+ * their own clocks.
+ */
 function withRightClocks(storm: Storm | string, { faults, nodes }: RunEvidence): Storm | string {
   if (typeof storm === 'string') return storm;
   const callers = nodesOfRole({ nodes }, storm.facts.edge.fromRole);
-  const skew = faults.find((fault) => mayHaveChangedClockRate(fault) && fault.targets.some((node) => callers.has(node)));
+  const skew = faults.find(
+    (fault) => mayHaveChangedClockRate(fault) && fault.targets.some((node) => callers.has(node)),
+  );
   return skew === undefined
     ? storm
     : `${storm.faultId} cannot be judged: ${skew.id} had changed the clock rate of its callers, and so their retry budgets`;
@@ -98,7 +112,10 @@ function judge(storm: Storm, evidence: RunEvidence, findings: Findings<Clause>):
   const load = loadOf(storm, attempts, evidence);
   const doubt = doubtOfBaseline(evidence);
   const baseline = doubt === undefined ? baselineOf(load, evidence.windows) : undefined;
-  const horizon = baseline === undefined ? (doubt ?? 'there was no clean window before it') : horizonOf(storm, evidence, load, baseline);
+  const horizon =
+    baseline === undefined
+      ? (doubt ?? 'there was no clean window before it')
+      : horizonOf(storm, evidence, load, baseline);
   const after = typeof horizon === 'string' ? undefined : horizon;
 
   const beforeBounded = findings.total;
@@ -106,7 +123,8 @@ function judge(storm: Storm, evidence: RunEvidence, findings: Findings<Clause>):
   const jitter = checkJitter(storm, attempts, evidence.traffic, findings);
   const boundBroken = findings.total > beforeBounded;
   const beforeRecovered = findings.total;
-  const recovery = after === undefined || baseline === undefined ? undefined : checkRecovered(storm, load, baseline, after, findings);
+  const recovery =
+    after === undefined || baseline === undefined ? undefined : checkRecovered(storm, load, baseline, after, findings);
   const recoveryBroken = findings.total > beforeRecovered;
 
   const { stallStartedAt, stallEndedAt, graceMs } = storm.facts;
@@ -115,7 +133,9 @@ function judge(storm: Storm, evidence: RunEvidence, findings: Findings<Clause>):
   const weak = baseline === undefined ? [] : weaknessesOf(storm, load, baseline, stormRetries);
   const missing = [
     ...(typeof horizon === 'string' ? [horizon] : []),
-    ...(after !== undefined && bounded.capacityWindows === 0 ? ['no window is left after the grace to compare with the capacity'] : []),
+    ...(after !== undefined && bounded.capacityWindows === 0
+      ? ['no window is left after the grace to compare with the capacity']
+      : []),
     ...((recovery?.windowsWithoutLeader ?? 0) > 0
       ? ['goodput was low after it while nobody was seen to lead, so nothing tells whether it was back']
       : []),
@@ -137,7 +157,8 @@ function asEvidence({ storm, bounded, recovered, missing, figures }: JudgedStorm
   const why = missing.length === 0 ? '' : ` (${missing.join('; ')})`;
   const isProof = bounded === 'valid' && recovered === 'valid';
   const { amplification, recoveryMs } = figures as Readonly<Record<string, number | undefined>>;
-  const without = storm.facts.control === undefined ? '' : `, ${storm.facts.control.amplification.toFixed(2)} without a budget`;
+  const without =
+    storm.facts.control === undefined ? '' : `, ${storm.facts.control.amplification.toFixed(2)} without a budget`;
   const sentence = isProof
     ? `retries stayed bounded (${(amplification ?? 0).toFixed(2)} calls for each operation${without}), and goodput was back ${((recoveryMs ?? 0) / 1000).toFixed(1)} s after healing`
     : `bounded: ${words[bounded]}; recovered: ${words[recovered]}${why}`;

@@ -1,13 +1,13 @@
 /**
  * D7: callers whose requests failed together must not all retry at the same moment.
  *
- * The checker always reports the peak-to-mean ratio of retries in bins of 50 ms. It is a violation only if jitter is clearly missing:
- * requests failed at one instant without a response (so no `Retry-After` set the wait), and their next attempts came after the same wait.
- * Random waits, uniform up to a bound, have a standard deviation of 58 % of their mean. Equal waits differ only by the noise of the
- * machine.
+ * The checker always reports the peak-to-mean ratio of retries in bins of 50 ms. It is a violation only if jitter is
+ * clearly missing: requests failed at one instant without a response (so no `Retry-After` set the wait), and their next
+ * attempts came after the same wait. Random waits, uniform up to a bound, have a standard deviation of 58 % of their
+ * mean. Equal waits differ only by the noise of the machine.
  *
- * A caller that stood still sends everything at once when it continues, whatever its waits were. So a wave counts only if its caller was
- * seen to send other requests while it waited.
+ * A caller that stood still sends everything at once when it continues, whatever its waits were. So a wave counts only
+ * if its caller was seen to send other requests while it waited.
  */
 import type { TrafficRecord } from '../../core/evidence/index.ts';
 import type { Findings } from '../evidence/index.ts';
@@ -49,7 +49,9 @@ export function checkJitter(
   const { facts, faultId } = storm;
   const fromMs = facts.stallStartedAt / 1e6;
   const toMs = facts.stallEndedAt / 1e6 + facts.graceMs;
-  const retriesMs = attempts.filter(({ isRetry, atMs }) => isRetry && atMs >= fromMs && atMs < toMs).map(({ atMs }) => atMs);
+  const retriesMs = attempts
+    .filter(({ isRetry, atMs }) => isRetry && atMs >= fromMs && atMs < toMs)
+    .map(({ atMs }) => atMs);
   const returns = returnsOf(attempts.filter(({ atMs }) => atMs >= fromMs && atMs < toMs));
   let waves = 0;
   for (const wave of wavesOf(returns)) {
@@ -82,19 +84,32 @@ function returnsOf(attempts: readonly Attempt[]): readonly Return[] {
     if (before.record.status !== undefined) continue;
     const failedAtMs = before.record.endedAt / 1e6;
     if (atMs > failedAtMs)
-      returns.push({ failedAtMs, waitMs: atMs - failedAtMs, attempt: record.attempt, id: record.id, from: record.from });
+      returns.push({
+        failedAtMs,
+        waitMs: atMs - failedAtMs,
+        attempt: record.attempt,
+        id: record.id,
+        from: record.from,
+      });
   }
   return returns;
 }
 
 /** Groups retries with the same attempt number and the same caller whose failures lie within one bin. */
 function wavesOf(returns: readonly Return[]): readonly (readonly Return[])[] {
-  const sorted = [...returns].sort((a, b) => a.attempt - b.attempt || a.from.localeCompare(b.from) || a.failedAtMs - b.failedAtMs);
+  const sorted = [...returns].sort(
+    (a, b) => a.attempt - b.attempt || a.from.localeCompare(b.from) || a.failedAtMs - b.failedAtMs,
+  );
   const waves: Return[][] = [];
   for (const one of sorted) {
     const wave = waves.at(-1);
     const first = wave?.[0];
-    if (wave !== undefined && first?.attempt === one.attempt && first.from === one.from && one.failedAtMs < first.failedAtMs + binMs)
+    if (
+      wave !== undefined &&
+      first?.attempt === one.attempt &&
+      first.from === one.from &&
+      one.failedAtMs < first.failedAtMs + binMs
+    )
       wave.push(one);
     else waves.push([one]);
   }
@@ -107,7 +122,10 @@ function longestSilenceMs(traffic: readonly TrafficRecord[], wave: readonly Retu
   if (first === undefined) return 0;
   const untilMs = first.failedAtMs + waitMs;
   const sentMs = traffic
-    .filter(({ from, receivedAt }) => from === first.from && receivedAt / 1e6 > first.failedAtMs && receivedAt / 1e6 < untilMs)
+    .filter(
+      ({ from, receivedAt }) =>
+        from === first.from && receivedAt / 1e6 > first.failedAtMs && receivedAt / 1e6 < untilMs,
+    )
     .map(({ receivedAt }) => receivedAt / 1e6)
     .sort((a, b) => a - b);
   const moments = [first.failedAtMs, ...sentMs, untilMs];

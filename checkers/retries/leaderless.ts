@@ -1,6 +1,6 @@
 /**
- * Finds the times without a leader. Customers are refused then, whatever the retries do, so low goodput says nothing about retries. On a
- * machine that is too busy for its leases, this can last long.
+ * Finds the times without a leader. Customers are refused then, whatever the retries do, so low goodput says nothing
+ * about retries. On a machine that is too busy for its leases, this can last long.
  */
 
 import type { SignalSample } from '../../core/evidence/index.ts';

@@ -39,7 +39,9 @@ describe('bounded-retries, recovered', () => {
   it('is independent of bounded: each can hold without the other', () => {
     const stuck = judge({ answers: neverBack }).evidence.at(-1)?.data;
     expect(stuck).toMatchObject({ bounded: 'valid', recovered: 'invalid' });
-    const unbounded = judge({ retry: (attempt, operation) => (attempt < 9 ? spread(operation) : undefined) }).evidence.at(-1)?.data;
+    const unbounded = judge({
+      retry: (attempt, operation) => (attempt < 9 ? spread(operation) : undefined),
+    }).evidence.at(-1)?.data;
     expect(unbounded).toMatchObject({ bounded: 'invalid', recovered: 'valid' });
   });
 
@@ -49,8 +51,11 @@ describe('bounded-retries, recovered', () => {
     const early = judge({ answers: backAt(stallTo + 0.9 * limitNs), retry: () => undefined });
     expect(clausesOf(early)).toEqual([]);
     expect(Number(early.evidence[0]?.data?.['recoveryMs'])).toBeGreaterThan(1000);
-    // Not metastable, because goodput was low for less than 3·T_max. Windows that cover only a part of that time count as low too.
-    expect(clausesOf(judge({ answers: backAt(stallTo + limitNs + 10 * second), retry: () => undefined }))).toEqual(['D5-recovery']);
+    // Not metastable, because goodput was low for less than 3·T_max. Windows that cover only a part of that time count
+    // as low too.
+    expect(clausesOf(judge({ answers: backAt(stallTo + limitNs + 10 * second), retry: () => undefined }))).toEqual([
+      'D5-recovery',
+    ]);
     expect(clausesOf(judge({ answers: backAt(stallTo + 3.7 * limitNs), retry: () => undefined }))).toEqual([
       'D5-recovery',
       'D6-metastable',
@@ -90,27 +95,42 @@ describe('bounded-retries, recovered', () => {
     expect(clausesOf(checkBoundedRetries(quieter))).toEqual([]);
     const overlapping = {
       ...run,
-      faults: [...run.faults, stormFault({}, { id: 'pause-1', nemesis: 'pause', startedAt: 15 * second, healedAt: loadTo })],
+      faults: [
+        ...run.faults,
+        stormFault({}, { id: 'pause-1', nemesis: 'pause', startedAt: 15 * second, healedAt: loadTo }),
+      ],
     };
     expect(checkBoundedRetries(overlapping).verdict).toBe('unknown');
   });
 
   it('expects the usual goodput when customers made fewer requests only because all of them were waiting', () => {
-    // From the stall on, each of a hundred customers waits ten seconds for every operation. So there are only a fifth as many operations as
-    // before, and all of them succeed.
-    const served = (at: number): boolean => at < stallFrom || (at >= stallTo && Math.floor(at / (second / 50)) % 5 === 0);
+    // From the stall on, each of a hundred customers waits ten seconds for every operation. So there are only a fifth
+    // as many operations as before, and all of them succeed.
+    const served = (at: number): boolean =>
+      at < stallFrom || (at >= stallTo && Math.floor(at / (second / 50)) % 5 === 0);
     const run = stormRun({ answers: outsideStall, sends: served });
     const calls = Array.from({ length: 66 * 50 }, (_, at) => 2 * second + (at * second) / 50)
       .filter((from) => from < stallFrom || Math.floor(from / (second / 50)) % 5 === 0)
-      .map((from) => ({ f: 'place-order', from, to: from + (from < stallFrom ? 20 * millisecond : 10 * second), outcome: 'ok' as const }));
+      .map((from) => ({
+        f: 'place-order',
+        from,
+        to: from + (from < stallFrom ? 20 * millisecond : 10 * second),
+        outcome: 'ok' as const,
+      }));
     expect(clausesOf(checkBoundedRetries({ ...run, history: historyOf(calls) }))).toContain('D5-recovery');
   });
 
   it('counts the full length of a pause that another fault made longer', () => {
     const wellAt = 22 * second;
-    const outlasting = stormFault({}, { id: 'partition-1', nemesis: 'partition', startedAt: 15 * second, healedAt: wellAt });
+    const outlasting = stormFault(
+      {},
+      { id: 'partition-1', nemesis: 'partition', startedAt: 15 * second, healedAt: wellAt },
+    );
     const backAfter = (wait: number) =>
-      stormRun({ answers: (at) => at < stallFrom || at >= wellAt + wait, retry: () => undefined }, { faults: [stormFault(), outlasting] });
+      stormRun(
+        { answers: (at) => at < stallFrom || at >= wellAt + wait, retry: () => undefined },
+        { faults: [stormFault(), outlasting] },
+      );
     expect(clausesOf(checkBoundedRetries(backAfter(20 * second)))).toEqual([]);
     expect(clausesOf(checkBoundedRetries(backAfter(40 * second)))).toContain('D5-recovery');
   });
@@ -121,9 +141,14 @@ describe('bounded-retries, recovered', () => {
     const run = stormRun({ answers: () => true });
     // A circuit breaker held these requests back, and releases them once all faults are healed.
     const traffic = run.traffic.map((record, at) =>
-      record.receivedAt >= stallFrom && record.receivedAt < wellAt ? movedTo(wellAt + (at % 600) * 3 * millisecond, record) : record,
+      record.receivedAt >= stallFrom && record.receivedAt < wellAt
+        ? movedTo(wellAt + (at % 600) * 3 * millisecond, record)
+        : record,
     );
-    const outlasting = stormFault({}, { id: 'partition-1', nemesis: 'partition', startedAt: 15 * second, healedAt: wellAt });
+    const outlasting = stormFault(
+      {},
+      { id: 'partition-1', nemesis: 'partition', startedAt: 15 * second, healedAt: wellAt },
+    );
     const evidence = {
       ...run,
       traffic,
@@ -148,7 +173,10 @@ describe('bounded-retries, recovered', () => {
       );
     const ledBy = (signals: ReturnType<typeof claims>) => checkBoundedRetries({ ...run, signals });
     const withoutLeader = (at: number): boolean => at < from || at >= to;
-    expect(ledBy(claims(withoutLeader))).toMatchObject({ verdict: 'unknown', summary: expect.stringContaining('nobody was seen to lead') });
+    expect(ledBy(claims(withoutLeader))).toMatchObject({
+      verdict: 'unknown',
+      summary: expect.stringContaining('nobody was seen to lead'),
+    });
     expect(ledBy(claims((at) => at < from)).verdict).toBe('unknown');
     for (const always of [claims(() => true), claims(() => true).filter(({ time }) => time < from)])
       expect(clausesOf(ledBy(always))).toEqual(['D5-recovery']);

@@ -1,11 +1,13 @@
 /**
  * Recovered: once the failure is over, goodput returns by itself.
  * - D5: from T_max after healing, every window has G ≥ 0.9·G₀;
- * - D6: if goodput stays lower for 3·T_max under the same load as before, this is a metastable failure (Bronson and others, "Metastable
- *   Failures in Distributed Systems", HotOS 2021): the cause is gone, but the retries keep the service down.
+ * - D6: if goodput stays lower for 3·T_max under the same load as before, this is a metastable failure (Bronson and
+ *   others, "Metastable Failures in Distributed Systems", HotOS 2021): the cause is gone, but the retries keep the
+ *   service down.
  *
- * A window is long enough that chance alone does not remove a tenth of its goodput: λW ≥ 9/(1−0.9)². A short run gets a shorter window,
- * which can only find less: a window counts as too low only if chance in its own count and in the baseline's can't explain it.
+ * A window is long enough that chance alone does not remove a tenth of its goodput: λW ≥ 9/(1−0.9)². A short run gets a
+ * shorter window, which can only find less: a window counts as too low only if chance in its own count and in the
+ * baseline's can't explain it.
  */
 
 import type { FaultRecord, RunEvidence, RunWindow } from '../../core/evidence/index.ts';
@@ -57,9 +59,15 @@ export interface Load {
   readonly allWaiting: readonly Span[];
 }
 
-export function loadOf(storm: Storm, attempts: readonly Attempt[], { history, signals, windows, nodes }: RunEvidence): Load {
+export function loadOf(
+  storm: Storm,
+  attempts: readonly Attempt[],
+  { history, signals, windows, nodes }: RunEvidence,
+): Load {
   return {
-    invocationsMs: history.filter(({ type, process }) => type === 'invoke' && process !== NEMESIS).map(({ time }) => time / 1e6),
+    invocationsMs: history
+      .filter(({ type, process }) => type === 'invoke' && process !== NEMESIS)
+      .map(({ time }) => time / 1e6),
     successesMs: onTimeSuccesses(attempts, storm.facts.onTimeMs),
     firstsMs: attempts.filter(({ isFirstSeen }) => isFirstSeen).map(({ atMs }) => atMs),
     leaderless: leaderlessSpans(signals, nodesOfRole({ nodes }, storm.facts.edge.fromRole)),
@@ -82,8 +90,8 @@ export function baselineOf(load: Load, windows: readonly RunWindow[]): Baseline 
 }
 
 /**
- * The time in which only the storm can be the cause of low goodput: until the load ends or another fault begins. Returns a message if there
- * is none.
+ * The time in which only the storm can be the cause of low goodput: until the load ends or another fault begins.
+ * Returns a message if there is none.
  */
 export function horizonOf(storm: Storm, evidence: RunEvidence, load: Load, baseline: Baseline): Horizon | string {
   const { facts, faultId } = storm;
@@ -91,7 +99,8 @@ export function horizonOf(storm: Storm, evidence: RunEvidence, load: Load, basel
   const loadEndMs = endOfLoad(evidence, load);
   const pause = pauseAround({ fromMs: facts.stallStartedAt / 1e6, toMs: facts.stallEndedAt / 1e6 }, others);
   const healedMs = pause.toMs;
-  if (!Number.isFinite(healedMs)) return `another fault was active when ${faultId} was healed, and was never healed itself`;
+  if (!Number.isFinite(healedMs))
+    return `another fault was active when ${faultId} was healed, and was never healed itself`;
   const recoveryMs = longestRecoveryMs(facts, healedMs - pause.fromMs);
   if (recoveryMs === undefined)
     return `${faultId} leaves no capacity to recover with: ${facts.capacityPerSecond}/s is not above the load with its budgeted retries`;
@@ -106,18 +115,23 @@ export function horizonOf(storm: Storm, evidence: RunEvidence, load: Load, basel
     );
   }
   const scale = windowMs / (baseline.toMs - baseline.fromMs);
-  if (shortfall(noticeableShare * baseline.successes * scale, baseline.successes, scale, recoveredShare) < beyondChance) {
+  if (
+    shortfall(noticeableShare * baseline.successes * scale, baseline.successes, scale, recoveredShare) < beyondChance
+  ) {
     return `${baseline.successes} successes in the clean window and ${(windowMs / 1000).toFixed(1)} s after ${faultId} are too few to tell a third of the goodput from chance`;
   }
   return { healedMs, recoveryMs, endMs, windowMs, stepMs: windowMs / 8 };
 }
 
 /**
- * The time covered by the storm, by faults that overlap it, and by faults that overlap those. The backlog of all of them is worked off
- * together.
+ * The time covered by the storm, by faults that overlap it, and by faults that overlap those. The backlog of all of
+ * them is worked off together.
  */
 function pauseAround(storm: Span, others: readonly FaultRecord[]): Span {
-  const spans = others.map(({ startedAt, healedAt = Number.POSITIVE_INFINITY }) => ({ fromMs: startedAt / 1e6, toMs: healedAt / 1e6 }));
+  const spans = others.map(({ startedAt, healedAt = Number.POSITIVE_INFINITY }) => ({
+    fromMs: startedAt / 1e6,
+    toMs: healedAt / 1e6,
+  }));
   let pause = storm;
   for (;;) {
     const { fromMs, toMs } = pause;
@@ -152,17 +166,26 @@ export function checkRecovered(
   findings: Findings<Clause>,
 ): RecoveryFigures {
   const { healedMs, recoveryMs: limitMs, endMs, windowMs, stepMs } = horizon;
-  const windows: { readonly startMs: number; readonly successes: number; readonly below: boolean; readonly askedAsBefore: boolean }[] = [];
+  const windows: {
+    readonly startMs: number;
+    readonly successes: number;
+    readonly below: boolean;
+    readonly askedAsBefore: boolean;
+  }[] = [];
   for (let startMs = healedMs; startMs + windowMs <= endMs + 1e-6; startMs += stepMs)
     windows.push(judgeWindow(load, baseline, startMs, windowMs));
-  // The steps may not reach the end of the load. The last window must be checked, because in a short run it is the one that shows recovery.
+  // The steps may not reach the end of the load. The last window must be checked, because in a short run it is the one
+  // that shows recovery.
   const lastMs = endMs - windowMs;
-  if ((windows.at(-1)?.startMs ?? Number.NEGATIVE_INFINITY) < lastMs) windows.push(judgeWindow(load, baseline, lastMs, windowMs));
+  if ((windows.at(-1)?.startMs ?? Number.NEGATIVE_INFINITY) < lastMs)
+    windows.push(judgeWindow(load, baseline, lastMs, windowMs));
   const lastBelow = windows.findLastIndex(({ below }) => below);
   const recovered = windows[lastBelow + 1];
   const due = windows.filter(({ startMs }) => startMs >= healedMs + limitMs - 1e-6);
   const below = due.filter((window) => window.below);
-  const missed = below.filter(({ startMs }) => !load.leaderless.some(({ fromMs, toMs }) => fromMs < startMs + windowMs && toMs > startMs));
+  const missed = below.filter(
+    ({ startMs }) => !load.leaderless.some(({ fromMs, toMs }) => fromMs < startMs + windowMs && toMs > startMs),
+  );
   const perSecond = (count: number): number => (count / windowMs) * 1000;
   const figures = {
     windows: due.length,
@@ -194,7 +217,10 @@ export function checkRecovered(
   return figures;
 }
 
-/** Expects less goodput when customers made fewer requests, unless they made fewer because all of them were still waiting. */
+/**
+ * Expects less goodput when customers made fewer requests, unless they made fewer because all of them were still
+ * waiting.
+ */
 function judgeWindow(
   load: Load,
   baseline: Baseline,
@@ -204,13 +230,15 @@ function judgeWindow(
   const endMs = startMs + windowMs;
   const scale = windowMs / (baseline.toMs - baseline.fromMs);
   const successes = countIn(load.successesMs, startMs, endMs);
-  const invoked = baseline.invocations === 0 ? 1 : countIn(load.invocationsMs, startMs, endMs) / (baseline.invocations * scale);
+  const invoked =
+    baseline.invocations === 0 ? 1 : countIn(load.invocationsMs, startMs, endMs) / (baseline.invocations * scale);
   const asked = Math.max(invoked, shareCovered(load.allWaiting, startMs, endMs));
   return {
     startMs,
     successes,
     below: shortfall(successes, baseline.successes, scale, recoveredShare * Math.min(1, asked)) > beyondChance,
-    askedAsBefore: shortfall(countIn(load.firstsMs, startMs, endMs), baseline.firsts, scale, recoveredShare) <= beyondChance,
+    askedAsBefore:
+      shortfall(countIn(load.firstsMs, startMs, endMs), baseline.firsts, scale, recoveredShare) <= beyondChance,
   };
 }
 
@@ -231,8 +259,8 @@ function longestRun(
 }
 
 /**
- * A window counts as low even if goodput was down in only a part of it. To find how long goodput really stayed down, this looks at short
- * pieces: it returns the longest time within `run` in which every piece was low.
+ * A window counts as low even if goodput was down in only a part of it. To find how long goodput really stayed down,
+ * this looks at short pieces: it returns the longest time within `run` in which every piece was low.
  */
 function longestLow({ successesMs }: Load, baseline: Baseline, run: Span): Span | undefined {
   const wantedPerMs = (recoveredShare * baseline.successes) / (baseline.toMs - baseline.fromMs);

@@ -1,13 +1,17 @@
 /**
- * Finds the times when all customers were waiting for a response. Their number is limited, and a waiting customer makes no new request. So
- * fewer requests do not mean less demand then. They are themselves a sign that the service is kept down.
+ * Finds the times when all customers were waiting for a response. Their number is limited, and a waiting customer makes
+ * no new request. So fewer requests do not mean less demand then. They are themselves a sign that the service is kept
+ * down.
  */
 
 import type { RunEvidence } from '../../core/evidence/index.ts';
 import { NEMESIS } from '../../core/history/index.ts';
 import type { Span } from './leaderless.ts';
 
-/** Share of the highest number of open operations that counts as all. When one ends, its customer needs a moment to begin the next. */
+/**
+ * Share of the highest number of open operations that counts as all. When one ends, its customer needs a moment to
+ * begin the next.
+ */
 const allButShare = 0.9;
 
 export function waitingSpans({ history, windows }: Pick<RunEvidence, 'history' | 'windows'>): readonly Span[] {
@@ -26,12 +30,17 @@ export function waitingSpans({ history, windows }: Pick<RunEvidence, 'history' |
     moments.push({ atMs, open });
   }
   return moments.flatMap((moment, at) =>
-    moment.open > usual && moment.open >= allButShare * most ? [{ fromMs: moment.atMs, toMs: moments[at + 1]?.atMs ?? moment.atMs }] : [],
+    moment.open > usual && moment.open >= allButShare * most
+      ? [{ fromMs: moment.atMs, toMs: moments[at + 1]?.atMs ?? moment.atMs }]
+      : [],
   );
 }
 
 /** The part of a window that these spans cover. */
 export function shareCovered(spans: readonly Span[], fromMs: number, toMs: number): number {
-  const coveredMs = spans.reduce((sum, span) => sum + Math.max(0, Math.min(span.toMs, toMs) - Math.max(span.fromMs, fromMs)), 0);
+  const coveredMs = spans.reduce(
+    (sum, span) => sum + Math.max(0, Math.min(span.toMs, toMs) - Math.max(span.fromMs, fromMs)),
+    0,
+  );
   return coveredMs / (toMs - fromMs);
 }

@@ -1,9 +1,9 @@
 /**
  * Finds for each element of a set when it was first known, the last read that shows it and the last read that doesn't.
  *
- * `findLastAbsent` goes through the reads from the last to the first. An element stays a candidate while every read so far shows it. The first
- * read that doesn't show it is the one wanted. Each read costs its own length plus the number of candidates it removes, so the total time is
- * linear in the number of values read.
+ * `findLastAbsent` goes through the reads from the last to the first. An element stays a candidate while every read so
+ * far shows it. The first read that doesn't show it is the one wanted. Each read costs its own length plus the number
+ * of candidates it removes, so the total time is linear in the number of values read.
  */
 
 import { defined } from '../../core/util/defined.ts';

@@ -1,9 +1,10 @@
 /**
  * Set: an element that was added is in the set, and stays there.
  *
- * An element is known once its addition was acknowledged or a read showed it. It is *lost* if a read doesn't show it that began after the
- * element was known, and after every read that shows it had ended. An element that was missing for a while and came back is only late. The
- * checker reports how late elements were, but sets no limit: the reader judges that. (Jepsen's set-full asks the same questions.)
+ * An element is known once its addition was acknowledged or a read showed it. It is *lost* if a read doesn't show it
+ * that began after the element was known, and after every read that shows it had ended. An element that was missing for
+ * a while and came back is only late. The checker reports how late elements were, but sets no limit: the reader judges
+ * that. (Jepsen's set-full asks the same questions.)
  */
 
 import type { RunEvidence } from '../../core/evidence/index.ts';
@@ -28,7 +29,13 @@ import { type Element, elementsOf, type SetRead } from './elements.ts';
 const question = 'Is every element that was added there, from when on, and nothing else?';
 const functions: ReadonlySet<string> = new Set(['add', 'remove', 'read']);
 
-export const set: Checker = { name: 'set', question, clauses, applies: ({ history }) => isSet(history), check: checkSet };
+export const set: Checker = {
+  name: 'set',
+  question,
+  clauses,
+  applies: ({ history }) => isSet(history),
+  check: checkSet,
+};
 
 /** Only a set has both `add` operations and reads that return a list. */
 function isSet(history: readonly Operation[]): boolean {
@@ -73,7 +80,10 @@ export function checkSet({ history }: RunEvidence): CheckResult {
   const result = resultMaker(question, examined, visibility);
   if (examined.judged === 0) return result('unknown', 'No set was both added to and read afterwards.');
   if (examined.neverRead > 0)
-    return result('unknown', `${examined.neverRead} acknowledged elements were never looked for: no read began after their addition.`);
+    return result(
+      'unknown',
+      `${examined.neverRead} acknowledged elements were never looked for: no read began after their addition.`,
+    );
   return result('valid', `All ${examined.judged} elements stayed in the set; ${late.length} of them appeared late.`);
 }
 
@@ -106,7 +116,10 @@ function checkElement(key: string, element: Element, findings: Findings<Clause>)
     });
   }
   const lost =
-    !removed && knownAt !== undefined && lastAbsent !== undefined && lastAbsent.beganAt > Math.max(knownAt, lastPresent?.endedAt ?? 0);
+    !removed &&
+    knownAt !== undefined &&
+    lastAbsent !== undefined &&
+    lastAbsent.beganAt > Math.max(knownAt, lastPresent?.endedAt ?? 0);
   if (!lost) return;
   const shown = additions.filter(({ completion }) => completion?.type === 'ok').slice(0, 1);
   findings.violation(

@@ -12,7 +12,13 @@ const add = (value: unknown, from: number, outcome: 'ok' | 'fail' | 'info' = 'ok
   to: from + 5,
   outcome,
 });
-const read = (result: readonly unknown[], from: number, to = from + 5): CallRecord => ({ f: 'read', from, to, outcome: 'ok', result });
+const read = (result: readonly unknown[], from: number, to = from + 5): CallRecord => ({
+  f: 'read',
+  from,
+  to,
+  outcome: 'ok',
+  result,
+});
 
 describe('set', () => {
   it('is valid when added elements stay in the set', () => {
@@ -42,7 +48,10 @@ describe('set', () => {
   });
 
   it('does not expect an element in reads that overlap its addition, or the last read that shows it', () => {
-    expect(judge(add(1, 10), read([], 15, 25), read([1], 30))).toMatchObject({ verdict: 'valid', examined: { late: 0 } });
+    expect(judge(add(1, 10), read([], 15, 25), read([1], 30))).toMatchObject({
+      verdict: 'valid',
+      examined: { late: 0 },
+    });
     expect(judge(add(1, 10), read([], 15, 100)).verdict).not.toBe('invalid');
     expect(judge(add(1, 10), read([1], 20, 40), read([], 30, 35)).verdict).toBe('valid');
     expect(judge(add(1, 10), read([1], 20, 29), read([], 30, 35)).verdict).toBe('invalid');
@@ -65,7 +74,13 @@ describe('set', () => {
   });
 
   it('concludes nothing from the absence of an element that may have been removed', () => {
-    const remove = (outcome: 'ok' | 'fail' | 'info'): CallRecord => ({ f: 'remove', value: 1, from: 25, to: 28, outcome });
+    const remove = (outcome: 'ok' | 'fail' | 'info'): CallRecord => ({
+      f: 'remove',
+      value: 1,
+      from: 25,
+      to: 28,
+      outcome,
+    });
     for (const outcome of ['ok', 'info'] as const)
       expect(judge(add(1, 10), add(2, 12), remove(outcome), read([2], 30)).verdict).toBe('valid');
     expect(judge(add(1, 10), add(2, 12), remove('fail'), read([2], 30)).verdict).toBe('invalid');
@@ -73,9 +88,10 @@ describe('set', () => {
 
   it('judges each key as a set of its own', () => {
     const keyed = (key: string, call: CallRecord) => ({ ...call, key });
-    expect(judge(keyed('x', add(1, 10)), keyed('y', add(2, 10)), keyed('x', read([1], 20)), keyed('y', read([2], 20))).verdict).toBe(
-      'valid',
-    );
+    expect(
+      judge(keyed('x', add(1, 10)), keyed('y', add(2, 10)), keyed('x', read([1], 20)), keyed('y', read([2], 20)))
+        .verdict,
+    ).toBe('valid');
     expect(judge(keyed('x', add(1, 10)), keyed('y', read([1], 20))).summary).toContain('of y');
   });
 
@@ -104,7 +120,9 @@ describe('set', () => {
           return reads.some(({ from: at, shows }) => !shows.includes(value) && at > since) ? [value] : [];
         });
         const result = judge(...calls);
-        const found = result.evidence.filter(({ data }) => data?.['clause'] === 'lost').map(({ data }) => data?.['value']);
+        const found = result.evidence
+          .filter(({ data }) => data?.['clause'] === 'lost')
+          .map(({ data }) => data?.['value']);
         expect([...found].sort()).toEqual(lost);
       }),
     );

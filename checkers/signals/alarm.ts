@@ -1,7 +1,7 @@
 /**
- * When a signal would have raised an alarm: after two readings in a row that differ from the clean mean by more than four standard
- * deviations. A counter that never rose in the clean window raises it at its first increment, and a node that does not answer raises it at
- * once.
+ * When a signal would have raised an alarm: after two readings in a row that differ from the clean mean by more than
+ * four standard deviations. A counter that never rose in the clean window raises it at its first increment, and a node
+ * that does not answer raises it at once.
  */
 
 import type { FaultRecord, RunWindow } from '../../core/evidence/index.ts';
@@ -36,8 +36,8 @@ function readingsIn({ readings }: Signal, windows: readonly RunWindow[]): readon
 }
 
 /**
- * The baseline of a signal, from the clean window before the first fault. If that window is too short, the clean window after the faults is
- * used too, although the effects of faults may reach into it.
+ * The baseline of a signal, from the clean window before the first fault. If that window is too short, the clean window
+ * after the faults is used too, although the effects of faults may reach into it.
  */
 export function normalOf(signal: Signal, windows: readonly RunWindow[]): Baseline | undefined {
   const clean = cleanWindows(windows);
@@ -69,7 +69,8 @@ export function alarmsIn(signal: Signal, readings: readonly Reading[], baseline:
   const threshold = thresholdOf(signal, baseline);
   // The mean of equal numbers may differ from them by a rounding error.
   const slack = 1e-9 * Math.abs(threshold);
-  const isBeyond = ({ value }: Reading): boolean => (signal.kind === 'low' ? value < threshold - slack : value > threshold + slack);
+  const isBeyond = ({ value }: Reading): boolean =>
+    signal.kind === 'low' ? value < threshold - slack : value > threshold + slack;
   const atOnce = signal.kind === 'gap' || (signal.kind === 'counter' && baseline.mean === 0);
   const alarms: Mutable<Alarm>[] = [];
   let running = 0;
@@ -87,15 +88,22 @@ export function alarmsIn(signal: Signal, readings: readonly Reading[], baseline:
 type Mutable<T> = { -readonly [Key in keyof T]: T[Key] };
 
 /**
- * An alarm this soon after a fault, or after another alarm that the fault caused, is an after-effect: retry budgets and circuit breakers
- * remember.
+ * An alarm this soon after a fault, or after another alarm that the fault caused, is an after-effect: retry budgets and
+ * circuit breakers remember.
  */
 const echoNs = 10e9;
 
 /** Counts false alarms: those raised without an active fault that are not the after-effect of one. */
-export function cleanAlarms(signal: Signal, windows: readonly RunWindow[], baseline: Baseline, faults: readonly FaultRecord[]): number {
+export function cleanAlarms(
+  signal: Signal,
+  windows: readonly RunWindow[],
+  baseline: Baseline,
+  faults: readonly FaultRecord[],
+): number {
   return cleanWindows(windows).reduce((sum, window) => {
-    const healedAt = faults.flatMap(({ startedAt, healedAt = startedAt }) => (startedAt < window.from ? [healedAt] : []));
+    const healedAt = faults.flatMap(({ startedAt, healedAt = startedAt }) =>
+      startedAt < window.from ? [healedAt] : [],
+    );
     let echoUntil = maxOf(healedAt) + echoNs;
     const unexplained = alarmsIn(signal, readingsIn(signal, [window]), baseline).filter(({ beganAt, endedAt }) => {
       if (beganAt >= echoUntil) return true;

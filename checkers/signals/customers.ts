@@ -1,6 +1,6 @@
 /**
- * When a customer would have noticed a fault: at the first operation that was not served, or that took longer than every operation of its
- * kind in the clean windows. A slow operation is noticed at the moment it exceeds that time.
+ * When a customer would have noticed a fault: at the first operation that was not served, or that took longer than
+ * every operation of its kind in the clean windows. A slow operation is noticed at the moment it exceeds that time.
  */
 
 import type { RunWindow } from '../../core/evidence/index.ts';

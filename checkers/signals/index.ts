@@ -1,8 +1,9 @@
 /**
- * Signals: which of the target's own metrics would have detected each fault, how fast, and how long before a customer noticed.
+ * Signals: which of the target's own metrics would have detected each fault, how fast, and how long before a customer
+ * noticed.
  *
- * This judges the metrics, not the target, so it is never `invalid`. A signal that also raised an alarm without a fault is not trusted:
- * an operator would have silenced it.
+ * This judges the metrics, not the target, so it is never `invalid`. A signal that also raised an alarm without a fault
+ * is not trusted: an operator would have silenced it.
  */
 
 import type { FaultRecord, RunEvidence } from '../../core/evidence/index.ts';
@@ -68,7 +69,10 @@ export function checkSignals(evidence: RunEvidence): CheckResult {
   });
   if (evidence.signals.length === 0) return result('unknown', 'No signal was sampled.');
   if (judged.length === 0)
-    return result('unknown', 'No signal was sampled often enough in a clean window, so there is no baseline to compare with.');
+    return result(
+      'unknown',
+      'No signal was sampled often enough in a clean window, so there is no baseline to compare with.',
+    );
   if (faults.length === 0) return result('unknown', 'There was no fault to catch.');
   return result(
     'valid',
@@ -136,9 +140,15 @@ function storyOf(
   };
 }
 
-function sentenceOf(faultId: string, first: readonly string[], soonestMs: number, customerMs: number | undefined): string {
+function sentenceOf(
+  faultId: string,
+  first: readonly string[],
+  soonestMs: number,
+  customerMs: number | undefined,
+): string {
   const seconds = (ms: number): string => `${(ms / 1000).toFixed(2)} s`;
-  const customers = customerMs === undefined ? 'no customer noticed' : `a customer would have noticed after ${seconds(customerMs)}`;
+  const customers =
+    customerMs === undefined ? 'no customer noticed' : `a customer would have noticed after ${seconds(customerMs)}`;
   if (first.length === 0) return `${faultId} was caught by no signal that is free of false alarms; ${customers}.`;
   const who = first.map((name) => (name === 'up' ? 'up (a node did not answer)' : name)).join(' and ');
   const lead =

@@ -1,19 +1,25 @@
 /**
- * Turns samples into readings, as on a dashboard: one line for each signal, one reading for each round of scrapes. A gauge gives its worst
- * value of all nodes, a counter its increase over all nodes, and a histogram the 99th percentile since the last round.
+ * Turns samples into readings, as on a dashboard: one line for each signal, one reading for each round of scrapes. A
+ * gauge gives its worst value of all nodes, a counter its increase over all nodes, and a histogram the 99th percentile
+ * since the last round.
  */
 import type { SignalSample } from '../../core/evidence/index.ts';
 import { groupBy } from '../evidence/index.ts';
 
 export interface Reading {
-  /** When the last sample of the reading was available. For a node that does not answer, that is when the scrape timed out. */
+  /**
+   * When the last sample of the reading was available. For a node that does not answer, that is when the scrape timed
+   * out.
+   */
   readonly time: number;
   readonly value: number;
 }
 
 export interface Signal {
   readonly name: string;
-  /** `gap`: 1 where a node did not answer. `counter`: its increase. `high`, `low`: a gauge, and which direction is bad. */
+  /**
+   * `gap`: 1 where a node did not answer. `counter`: its increase. `high`, `low`: a gauge, and which direction is bad.
+   */
   readonly kind: 'gap' | 'counter' | 'high' | 'low';
   readonly readings: readonly Reading[];
 }
@@ -47,9 +53,14 @@ export function readSignals(samples: readonly SignalSample[]): Scrapes {
       return { name, kind: 'gap', readings: merge(placed, ({ value }) => (value === undefined ? 1 : 0), Math.max) };
     if (name.endsWith(bucketSuffix))
       return { name: `${name.slice(0, -bucketSuffix.length)} p99`, kind: 'high', readings: percentiles(placed) };
-    if (name.endsWith('_total') || risingGauges.has(name)) return { name, kind: 'counter', readings: increments(placed, rounds) };
+    if (name.endsWith('_total') || risingGauges.has(name))
+      return { name, kind: 'counter', readings: increments(placed, rounds) };
     const scarce = scarceGauges.has(name);
-    return { name, kind: scarce ? 'low' : 'high', readings: merge(placed, ({ value }) => value, scarce ? Math.min : Math.max) };
+    return {
+      name,
+      kind: scarce ? 'low' : 'high',
+      readings: merge(placed, ({ value }) => value, scarce ? Math.min : Math.max),
+    };
   });
   return { signals, interval };
 }
@@ -112,7 +123,12 @@ function merge(
     if (value === undefined || !Number.isFinite(value)) continue;
     const before = readings.get(round);
     const time = knownAt(sample);
-    readings.set(round, before === undefined ? { time, value } : { time: Math.max(before.time, time), value: better(before.value, value) });
+    readings.set(
+      round,
+      before === undefined
+        ? { time, value }
+        : { time: Math.max(before.time, time), value: better(before.value, value) },
+    );
   }
   return [...readings.values()];
 }
@@ -126,8 +142,8 @@ class Increments {
   readonly #last = new Map<string, number>();
 
   /**
-   * `present`: is the sample from a later round than the first? Then the first value of a new series counts as an increase. In the first round
-   * it does not, because it dates from before the samples.
+   * `present`: is the sample from a later round than the first? Then the first value of a new series counts as an
+   * increase. In the first round it does not, because it dates from before the samples.
    */
   next(series: string, value: number, present: boolean): number {
     const before = this.#last.get(series);
@@ -152,7 +168,10 @@ function increments(placed: readonly Placed[], { ends }: Rounds): readonly Readi
 
 const percentile = 0.99;
 
-/** The upper bound of the bucket with the percentile, or the largest finite bound. Rounds without observations give no reading. */
+/**
+ * The upper bound of the bucket with the percentile, or the largest finite bound. Rounds without observations give no
+ * reading.
+ */
 function percentiles(placed: readonly Placed[]): readonly Reading[] {
   const counted = new Increments();
   const byRound = new Map<number, { time: number; readonly atMost: Map<number, number> }>();

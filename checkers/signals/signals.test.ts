@@ -23,7 +23,11 @@ const fault = (from = 20, to = 25, id = 'pause-1'): FaultRecord => ({
 });
 
 /** One sample every half second. There is none where `valueAt` returns `undefined`. */
-function line(name: string, valueAt: (at: number) => number | undefined, more: Partial<SignalSample> = {}): readonly SignalSample[] {
+function line(
+  name: string,
+  valueAt: (at: number) => number | undefined,
+  more: Partial<SignalSample> = {},
+): readonly SignalSample[] {
   const samples: SignalSample[] = [];
   for (let at = 0.25; at < 45; at += interval) {
     const value = valueAt(at);
@@ -111,7 +115,10 @@ describe('signals, an alarm', () => {
       answeredAt: sample.time + (sample.value === undefined ? 0.5 : 0.01) * second,
     }));
     expect(storyOf({ samples: [asked] })).toMatchObject({ first: ['up'], firstMs: 250 });
-    const late = line('lag', during(21, 24, 20)).map((sample) => ({ ...sample, answeredAt: sample.time + 0.2 * second }));
+    const late = line('lag', during(21, 24, 20)).map((sample) => ({
+      ...sample,
+      answeredAt: sample.time + 0.2 * second,
+    }));
     expect(storyOf({ samples: [asked, late] }).detectedMs['lag']).toBe(1950);
   });
 
@@ -122,7 +129,9 @@ describe('signals, an alarm', () => {
 
   it('is raised when a retry budget is too low, not when it is high', () => {
     const budget = (value: number) =>
-      storyOf({ samples: [up, line('retry_budget_available', during(21, 24, value))] }).detectedMs['retry_budget_available'];
+      storyOf({ samples: [up, line('retry_budget_available', during(21, 24, value))] }).detectedMs[
+        'retry_budget_available'
+      ];
     expect(budget(0)).toBe(1750);
     expect(budget(20)).toBeNull();
   });
@@ -152,10 +161,14 @@ describe('signals, an alarm', () => {
 
   it('depends on the worst gauge of all nodes, and on the sum of the increments of their counters', () => {
     const other = { node: 'order-2' };
-    expect(storyOf({ samples: [up, line('lag', calm), line('lag', during(21, 24, 20), other)] }).detectedMs['lag']).toBe(1750);
+    expect(
+      storyOf({ samples: [up, line('lag', calm), line('lag', during(21, 24, 20), other)] }).detectedMs['lag'],
+    ).toBe(1750);
     const slowly = (at: number): number => Math.floor(at / 5);
     expect(
-      storyOf({ samples: [up, line('retries_total', () => 0), line('retries_total', slowly, other)] }).detectedMs['retries_total'],
+      storyOf({ samples: [up, line('retries_total', () => 0), line('retries_total', slowly, other)] }).detectedMs[
+        'retries_total'
+      ],
     ).toBeNull();
   });
 });
@@ -165,7 +178,10 @@ describe('signals, the first to detect a fault', () => {
 
   it('is the earliest one, or several if they are less than a sampling interval apart', () => {
     expect(storyOf({ samples: [up, lag, line('age', during(22, 24, 20))] }).first).toEqual(['lag']);
-    expect(storyOf({ samples: [up, lag, line('age', during(21, 24, 20), { node: 'order-2' })] }).first.sort()).toEqual(['age', 'lag']);
+    expect(storyOf({ samples: [up, lag, line('age', during(21, 24, 20), { node: 'order-2' })] }).first.sort()).toEqual([
+      'age',
+      'lag',
+    ]);
     expect(storyOf({ samples: [up, lag, line('age', during(21.5, 24, 20))] }).first).toEqual(['lag']);
   });
 
@@ -173,7 +189,11 @@ describe('signals, the first to detect a fault', () => {
     const nervous = line('nervous', (at) => ((at > 20 && at < 24) || (at > 40 && at < 42) ? 20 : calm(at)));
     const run = { samples: [up, nervous, lag] };
     expect(storyOf(run)).toMatchObject({ first: ['lag'], detectedMs: { nervous: 750, lag: 1750 } });
-    expect(tableOf(run).find(({ signal }) => signal === 'nervous')).toMatchObject({ cleanAlarms: 1, detected: 1, first: 0 });
+    expect(tableOf(run).find(({ signal }) => signal === 'nervous')).toMatchObject({
+      cleanAlarms: 1,
+      detected: 1,
+      first: 0,
+    });
     expect(judge(run).evidence.at(-1)?.summary).toContain('nervous');
   });
 
@@ -206,7 +226,8 @@ describe('signals, a customer', () => {
   });
   const calm = [call(2, 0.1), call(5, 0.2)];
   const lag = line('lag', during(21, 24, 20));
-  const noticed = (...calls: readonly CallRecord[]) => storyOf({ samples: [up, lag], calls: [...calm, ...calls] }).customerMs;
+  const noticed = (...calls: readonly CallRecord[]) =>
+    storyOf({ samples: [up, lag], calls: [...calm, ...calls] }).customerMs;
 
   it('notices an operation at the moment when it has taken longer than any of its kind before', () => {
     expect(noticed(call(22, 5))).toBeCloseTo(2200, 3);

@@ -1,6 +1,6 @@
 /**
- * The golden orders with the requests between services that made them. The refund of `b` was requested twice, because its first response was
- * lost. Everything else was requested once.
+ * The golden orders with the requests between services that made them. The refund of `b` was requested twice, because
+ * its first response was lost. Everything else was requested once.
  */
 
 import { effectsOf } from './effects.ts';

@@ -11,8 +11,8 @@ export interface EffectSketch extends Partial<TrafficRecord> {
 }
 
 /**
- * By default, each request is delivered and gets a response with status 200 two ticks after it was received. A field given as `undefined` is
- * removed from the record. Ids are positions.
+ * By default, each request is delivered and gets a response with status 200 two ticks after it was received. A field
+ * given as `undefined` is removed from the record. Ids are positions.
  */
 export function effectsOf(sketches: readonly (EffectSketch | WithoutFields)[]): readonly TrafficRecord[] {
   return sketches.map((sketch, id) => {
@@ -45,7 +45,9 @@ export function effectsOf(sketches: readonly (EffectSketch | WithoutFields)[]): 
       ...given,
     };
     const record = { ...sent, step: sent.kind === 'effect' ? stepOf(sent.path ?? '', sent.idempotencyKey) : undefined };
-    return Object.fromEntries(Object.entries(record).filter(([, value]) => value !== undefined)) as unknown as TrafficRecord;
+    return Object.fromEntries(
+      Object.entries(record).filter(([, value]) => value !== undefined),
+    ) as unknown as TrafficRecord;
   });
 }
 
@@ -55,7 +57,12 @@ type WithoutFields = Pick<EffectSketch, 'orderId' | 'step' | 'at'> & {
 };
 
 /** The request got no response. */
-export const unanswered = { status: undefined, responseDigest: undefined, respondedAt: undefined, outcome: 'callee-closed' } as const;
+export const unanswered = {
+  status: undefined,
+  responseDigest: undefined,
+  respondedAt: undefined,
+  outcome: 'callee-closed',
+} as const;
 
 /** The request never reached the callee. */
 export const undelivered = { ...unanswered, forwardedAt: undefined, outcome: 'callee-refused' } as const;

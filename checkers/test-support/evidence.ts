@@ -17,9 +17,12 @@ export interface GoldenEvidence extends RunEvidence {
   readonly ledger?: Ledger;
 }
 
-export const goldenNodes: RunEvidence['nodes'] = Object.entries({ order: 3, payment: 2, inventory: 2, replica: 3 }).flatMap(
-  ([role, count]) => Array.from({ length: count }, (_, index) => ({ name: `${role}-${index + 1}`, role })),
-);
+export const goldenNodes: RunEvidence['nodes'] = Object.entries({
+  order: 3,
+  payment: 2,
+  inventory: 2,
+  replica: 3,
+}).flatMap(([role, count]) => Array.from({ length: count }, (_, index) => ({ name: `${role}-${index + 1}`, role })));
 
 export function evidenceOf(parts: Partial<GoldenEvidence> = {}): GoldenEvidence {
   return {
@@ -44,7 +47,10 @@ export function ledgerOf(parts: Partial<Ledger> = {}): Ledger {
   return { orders: [], payments: [], stock: [], events: [], cells: [], readQuorum: 2, ...parts };
 }
 
-/** One request. The proxy forwarded it at `at` and had its complete response at `answeredAt`, which is absent if no response came. */
+/**
+ * One request. The proxy forwarded it at `at` and had its complete response at `answeredAt`, which is absent if no
+ * response came.
+ */
 export interface CallSketch {
   readonly kind: string;
   readonly from: string;
@@ -85,7 +91,12 @@ export function trafficOf(sketches: readonly CallSketch[]): readonly TrafficReco
   }));
 }
 
-export function logOf(node: string, event: string, fields: Readonly<Record<string, unknown>>, wallMs?: number): LogRecord {
+export function logOf(
+  node: string,
+  event: string,
+  fields: Readonly<Record<string, unknown>>,
+  wallMs?: number,
+): LogRecord {
   return { node, event, fields, line: JSON.stringify({ event, ...fields }), ...defined({ wallMs }) };
 }
 
@@ -108,7 +119,10 @@ export function historyOf(calls: readonly CallRecord[]): readonly Operation[] {
     const invocation = { ...both, type: 'invoke' as const, time: call.from, value: call.value ?? null };
     if (call.outcome === undefined) return [invocation];
     const error = call.code === undefined ? {} : { error: { code: call.code, message: call.code } };
-    return [invocation, { ...both, type: call.outcome, time: call.to ?? call.from + 1, value: call.result ?? null, ...error }];
+    return [
+      invocation,
+      { ...both, type: call.outcome, time: call.to ?? call.from + 1, value: call.result ?? null, ...error },
+    ];
   });
   return halves
     .map((half, position) => ({ half, position }))
@@ -120,11 +134,17 @@ export function historyOf(calls: readonly CallRecord[]): readonly Operation[] {
 export function clausesOf(result: {
   readonly evidence: readonly { readonly kind: string; readonly data?: Readonly<Record<string, unknown>> }[];
 }): readonly string[] {
-  return [...new Set(result.evidence.filter(({ kind }) => kind === 'violation').map(({ data }) => String(data?.['clause'])))].sort();
+  return [
+    ...new Set(result.evidence.filter(({ kind }) => kind === 'violation').map(({ data }) => String(data?.['clause']))),
+  ].sort();
 }
 
-/** Leaves out the operations that began in this time, with their completions. Each process must have one operation only. */
+/**
+ * Leaves out the operations that began in this time, with their completions. Each process must have one operation only.
+ */
 export function withoutOperations(history: readonly Operation[], from: number, to: number): readonly Operation[] {
-  const left = new Set(history.filter(({ type, time }) => type === 'invoke' && time >= from && time <= to).map(({ process }) => process));
+  const left = new Set(
+    history.filter(({ type, time }) => type === 'invoke' && time >= from && time <= to).map(({ process }) => process),
+  );
   return history.filter(({ process }) => !left.has(process));
 }

@@ -1,7 +1,7 @@
 /**
- * A golden leader change with three replicas. order-1 leads with token 5 and writes `order/a`. It is paused while another write is in flight.
- * order-2 takes over with token 6, fences every replica and writes `order/a` itself. Only then does the held write of order-1 arrive, and every
- * replica refuses it.
+ * A golden leader change with three replicas. order-1 leads with token 5 and writes `order/a`. It is paused while
+ * another write is in flight. order-2 takes over with token 6, fences every replica and writes `order/a` itself. Only
+ * then does the held write of order-1 arrive, and every replica refuses it.
  */
 
 import type { ReplicaCell } from '../../core/evidence/fencing.ts';
@@ -35,9 +35,33 @@ export const golden: Scenario = {
   nemeses: ['pause-leader'],
   calls: [
     ...toEveryReplica({ kind: 'replica-fence', from: 'order-1', token: 5, at: 10, answeredAt: 20, status: 200 }),
-    ...toEveryReplica({ kind: 'replica-write', from: 'order-1', token: 5, key, digest: 'first', at: 100, answeredAt: 110, status: 200 }),
-    ...toEveryReplica({ kind: 'replica-fence', from: 'order-2', token: 6, at: 1090, answeredAt: times.fenced, status: 200 }),
-    ...toEveryReplica({ kind: 'replica-prepare', from: 'order-2', token: 6, key, at: 1150, answeredAt: 1160, status: 200 }),
+    ...toEveryReplica({
+      kind: 'replica-write',
+      from: 'order-1',
+      token: 5,
+      key,
+      digest: 'first',
+      at: 100,
+      answeredAt: 110,
+      status: 200,
+    }),
+    ...toEveryReplica({
+      kind: 'replica-fence',
+      from: 'order-2',
+      token: 6,
+      at: 1090,
+      answeredAt: times.fenced,
+      status: 200,
+    }),
+    ...toEveryReplica({
+      kind: 'replica-prepare',
+      from: 'order-2',
+      token: 6,
+      key,
+      at: 1150,
+      answeredAt: 1160,
+      status: 200,
+    }),
     ...toEveryReplica({
       kind: 'replica-write',
       from: 'order-2',

@@ -1,6 +1,6 @@
 /**
- * A golden order run with one SKU, of which there are ten pieces. `a` was confirmed, `b` was confirmed and then cancelled, and `c` was rejected
- * because the stock was too low.
+ * A golden order run with one SKU, of which there are ten pieces. `a` was confirmed, `b` was confirmed and then
+ * cancelled, and `c` was rejected because the stock was too low.
  */
 
 import type { LedgerOrder, LedgerPayment, LedgerStock, OrderStatus } from '../../core/evidence/orders.ts';
@@ -16,7 +16,13 @@ export function stamp(count: number): string {
 }
 
 /** An order that went through the states of `path`, one every ten ticks from `since` on. */
-export function order(orderId: string, amountCents: number, quantity: number, path: readonly OrderStatus[], since: number): LedgerOrder {
+export function order(
+  orderId: string,
+  amountCents: number,
+  quantity: number,
+  path: readonly OrderStatus[],
+  since: number,
+): LedgerOrder {
   return {
     orderId,
     status: path.at(-1) ?? 'PENDING',
@@ -29,11 +35,19 @@ export function order(orderId: string, amountCents: number, quantity: number, pa
 }
 
 /** A payment with a refund is voided, so that nothing can be captured afterwards. */
-export function payment(orderId: string, ...records: readonly (readonly ['capture' | 'refund', number, number])[]): LedgerPayment {
+export function payment(
+  orderId: string,
+  ...records: readonly (readonly ['capture' | 'refund', number, number])[]
+): LedgerPayment {
   return {
     orderId,
     voided: records.some(([kind]) => kind === 'refund'),
-    records: records.map(([kind, amountCents, at]) => ({ kind, amountCents, hlc: stamp(at), idempotencyKey: `${orderId}:${kind}:0` })),
+    records: records.map(([kind, amountCents, at]) => ({
+      kind,
+      amountCents,
+      hlc: stamp(at),
+      idempotencyKey: `${orderId}:${kind}:0`,
+    })),
   };
 }
 
@@ -60,7 +74,13 @@ export const goldenLedger: Ledger = ledgerOf({
   events: [{ orderId: 'a', type: 'order-confirmed', hlc: stamp(120) }],
 });
 
-export function placing(orderId: string, amountCents: number, quantity: number, from: number, status: OrderStatus = 'PENDING'): CallRecord {
+export function placing(
+  orderId: string,
+  amountCents: number,
+  quantity: number,
+  from: number,
+  status: OrderStatus = 'PENDING',
+): CallRecord {
   return {
     f: 'place-order',
     value: { idempotencyKey: `key-${orderId}`, items: [{ sku, quantity }], amountCents },
@@ -83,11 +103,25 @@ export const goldenCalls: readonly CallRecord[] = [
   reading('a', 'CONFIRMED', 400),
   reading('b', 'CONFIRMED', 410),
   { f: 'cancel-order', key: 'b', from: 500, to: 510, outcome: 'ok', result: { orderId: 'b', status: 'CANCELLED' } },
-  { f: 'read-stock', key: sku, from: 520, to: 530, outcome: 'ok', result: { initial: 10, available: 8, reserved: 0, sold: 2 } },
+  {
+    f: 'read-stock',
+    key: sku,
+    from: 520,
+    to: 530,
+    outcome: 'ok',
+    result: { initial: 10, available: 8, reserved: 0, sold: 2 },
+  },
 ];
 
 export function readingStock(available: number, reserved: number, sold: number): CallRecord {
-  return { f: 'read-stock', key: sku, from: 600, to: 610, outcome: 'ok', result: { initial: 10, available, reserved, sold } };
+  return {
+    f: 'read-stock',
+    key: sku,
+    from: 600,
+    to: 610,
+    outcome: 'ok',
+    result: { initial: 10, available, reserved, sold },
+  };
 }
 
 /** The golden payments as reported by a target that keeps neither their idempotency keys nor their timestamps. */

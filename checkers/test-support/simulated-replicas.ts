@@ -1,13 +1,16 @@
 /**
- * Simulates correct replicas on a virtual clock. The network may delay or lose requests, and replicas may restart, but the evidence always shows
- * correct behaviour. A checker that reports a violation is wrong.
+ * Simulates correct replicas on a virtual clock. The network may delay or lose requests, and replicas may restart, but
+ * the evidence always shows correct behaviour. A checker that reports a violation is wrong.
  */
 import { compareVersions, type ReplicaCell } from '../../core/evidence/fencing.ts';
 import type { LogRecord, RunEvidence, TrafficRecord } from '../../core/evidence/index.ts';
 import { defined } from '../../core/util/defined.ts';
 import { evidenceOf, ledgerOf, logOf } from './evidence.ts';
 
-/** What happens to a call at one replica. The delays add up: until it is forwarded, until the replica decides, and until it responds. */
+/**
+ * What happens to a call at one replica. The delays add up: until it is forwarded, until the replica decides, and until
+ * it responds.
+ */
 export interface Delivery {
   readonly fate: 'answered' | 'answer-lost' | 'never-sent';
   readonly handOverDelay: number;
@@ -37,12 +40,22 @@ export interface Simulation {
 
 type Step =
   | { readonly type: 'restart'; readonly at: number }
-  | { readonly type: 'call'; readonly at: number; readonly call: LeaderCall; readonly sequence: number; readonly delivery: Delivery };
+  | {
+      readonly type: 'call';
+      readonly at: number;
+      readonly call: LeaderCall;
+      readonly sequence: number;
+      readonly delivery: Delivery;
+    };
 
 interface Durable {
   readonly until: number;
   readonly token: number;
-  readonly cell?: { readonly key: string; readonly version: NonNullable<ReplicaCell['version']>; readonly value: unknown };
+  readonly cell?: {
+    readonly key: string;
+    readonly version: NonNullable<ReplicaCell['version']>;
+    readonly value: unknown;
+  };
 }
 
 export function simulate({ replicas, readQuorum, calls, restarts, unfenced }: Simulation): RunEvidence {
@@ -79,14 +92,19 @@ export function simulate({ replicas, readQuorum, calls, restarts, unfenced }: Si
       const highest = done.reduce((most, { token }) => Math.max(most, token), 0);
       const answer = decide(call, sequence, highest, done, unfenced.has(index));
       if (answer.status !== 412) {
-        if (call.token > highest) logs.push(logOf(replica, 'fence.raised', { replica, scope: 'orders', from: highest, to: call.token }));
+        if (call.token > highest)
+          logs.push(logOf(replica, 'fence.raised', { replica, scope: 'orders', from: highest, to: call.token }));
         const until = delivery.durableEarly ? Number.NEGATIVE_INFINITY : cutOff ? Number.POSITIVE_INFINITY : answeredAt;
         done.push({ until, token: call.token, ...defined({ cell: answer.cell }) });
-      } else logs.push(logOf(replica, 'fence.rejected', { replica, scope: 'orders', key: call.key, token: call.token, highest }));
+      } else
+        logs.push(
+          logOf(replica, 'fence.rejected', { replica, scope: 'orders', key: call.key, token: call.token, highest }),
+        );
       if (delivery.fate === 'answer-lost' || cutOff)
         traffic.push({ ...record, forwardedAt, endedAt: answeredAt, outcome: 'callee-closed' });
       else {
-        const problem = answer.status === 412 ? { problem: 'fenced' } : answer.status === 409 ? { problem: 'ballot-conflict' } : {};
+        const problem =
+          answer.status === 412 ? { problem: 'fenced' } : answer.status === 409 ? { problem: 'ballot-conflict' } : {};
         traffic.push({
           ...record,
           forwardedAt,
@@ -114,7 +132,8 @@ export function simulate({ replicas, readQuorum, calls, restarts, unfenced }: Si
 
 function newestCell(done: readonly Durable[], key: string): Durable['cell'] {
   return done.reduce<Durable['cell']>(
-    (newest, { cell }) => (cell?.key === key && compareVersions(cell.version, newest?.version ?? null) > 0 ? cell : newest),
+    (newest, { cell }) =>
+      cell?.key === key && compareVersions(cell.version, newest?.version ?? null) > 0 ? cell : newest,
     undefined,
   );
 }
@@ -133,7 +152,11 @@ function decide(
   return { status: 200, cell: { key: call.key, version, value: `value-${sequence}` } };
 }
 
-function recordOf(call: LeaderCall, replica: string, sequence: number): Omit<TrafficRecord, 'id' | 'endedAt' | 'outcome'> {
+function recordOf(
+  call: LeaderCall,
+  replica: string,
+  sequence: number,
+): Omit<TrafficRecord, 'id' | 'endedAt' | 'outcome'> {
   const from = `order-${call.token}`;
   return {
     edge: `${from}->${replica}`,

@@ -1,7 +1,10 @@
 import fc from 'fast-check';
 import type { Delivery, LeaderCall, Simulation } from './simulated-replicas.ts';
 
-/** Only a few different delays. So events often happen at the same time, and requests often arrive long after later ones. */
+/**
+ * Only a few different delays. So events often happen at the same time, and requests often arrive long after later
+ * ones.
+ */
 const delay = fc.constantFrom(0, 1, 2, 5, 20, 60);
 const delivery: fc.Arbitrary<Delivery> = fc.record({
   fate: fc.constantFrom('answered', 'answered', 'answered', 'answer-lost', 'never-sent'),
@@ -27,8 +30,11 @@ export const simulation = (unfenced: ReadonlySet<number>): fc.Arbitrary<Simulati
         }),
         { maxLength: 14 },
       ),
-      restarts: fc.array(fc.record({ replica: fc.integer({ min: 0, max: replicas - 1 }), at: fc.integer({ min: 0, max: 150 }) }), {
-        maxLength: 3,
-      }),
+      restarts: fc.array(
+        fc.record({ replica: fc.integer({ min: 0, max: replicas - 1 }), at: fc.integer({ min: 0, max: 150 }) }),
+        {
+          maxLength: 3,
+        },
+      ),
     }),
   );

@@ -1,6 +1,6 @@
 /**
- * A golden retry storm on the link from order to payment. There are fifty captures a second and a stall of two seconds without responses. Retries
- * stay within their budget, and goodput recovers at once.
+ * A golden retry storm on the link from order to payment. There are fifty captures a second and a stall of two seconds
+ * without responses. Retries stay within their budget, and goodput recovers at once.
  */
 import type { FaultRecord, TrafficRecord } from '../../core/evidence/index.ts';
 import type { RetryStormFacts } from '../../core/evidence/retries.ts';
@@ -50,7 +50,10 @@ export function stormFault(facts: Partial<RetryStormFacts> = {}, parts: Partial<
 export interface StormPlan {
   /** Does a request at this time get a response? */
   readonly answers?: (at: number) => boolean;
-  /** How long the caller waits after an attempt without a response before the next one, nanoseconds. `undefined`: it gives up. */
+  /**
+   * How long the caller waits after an attempt without a response before the next one, nanoseconds. `undefined`: it
+   * gives up.
+   */
   readonly retry?: (attempt: number, operation: number, failedAt: number) => number | undefined;
   /** Fields to replace in the record of an attempt. */
   readonly record?: (attempt: number, operation: number) => Partial<TrafficRecord>;
@@ -85,7 +88,13 @@ export function stormTraffic({
         sketches.push({ ...call, respondedAt: at + answerNs, endedAt: at + answerNs, ...record(attempt, operation) });
         break;
       }
-      sketches.push({ ...call, ...unanswered, endedAt: at + timeoutNs, outcome: 'caller-closed', ...record(attempt, operation) });
+      sketches.push({
+        ...call,
+        ...unanswered,
+        endedAt: at + timeoutNs,
+        outcome: 'caller-closed',
+        ...record(attempt, operation),
+      });
       const wait = retry(attempt, operation, at + timeoutNs);
       if (wait === undefined) break;
       at += timeoutNs + wait;

@@ -1,6 +1,6 @@
 /**
- * What a driver can do. The verbs (start, stop, pause and so on) are the same for processes, containers and SSH hosts. Repeating a verb
- * does no harm, and each verb gives up after a deadline of its own.
+ * What a driver can do. The verbs (start, stop, pause and so on) are the same for processes, containers and SSH hosts.
+ * Repeating a verb does no harm, and each verb gives up after a deadline of its own.
  */
 
 export interface NodeSpec {
@@ -59,7 +59,10 @@ export interface PacketLoss {
 /** A part of a node's machine that faults can break, whatever program the node runs. */
 export type MachinePart = 'disk' | 'disk-speed' | 'clock' | 'network';
 
-/** What the harness saw on a node's disk after a power failure. It had written one file and synced it, and another without syncing it. */
+/**
+ * What the harness saw on a node's disk after a power failure. It had written one file and synced it, and another
+ * without syncing it.
+ */
 export interface PowerLoss {
   readonly keptSynced: boolean;
   readonly lostUnsynced: boolean;
@@ -113,7 +116,10 @@ export interface Driver {
   readonly disks?: NodeDisks | undefined;
   /** Present only in runs with a fault that breaks the clocks of any program. */
   readonly clocks?: NodeClocks | undefined;
-  /** Stops every node this driver started, and removes or undoes everything it made or changed. Returns what it could not clean up. */
+  /**
+   * Stops every node this driver started, and removes or undoes everything it made or changed. Returns what it could
+   * not clean up.
+   */
   dispose(): Promise<readonly string[]>;
 }
 
@@ -133,7 +139,10 @@ export interface Preparation {
   readonly asOrdinaryUser?: boolean;
 }
 
-/** Where a node will run. It is known before the first node starts, because each node is started with the URLs of the others. */
+/**
+ * Where a node will run. It is known before the first node starts, because each node is started with the URLs of the
+ * others.
+ */
 export interface NodePlace {
   /** The address the node listens on, as seen on its own host. */
   readonly host: string;
@@ -167,13 +176,14 @@ export interface NodeExit {
 /** A driver that also reports when a node exits, and when it can't reach its nodes any more. */
 export interface WatchedDriver extends Driver {
   /**
-   * Calls the listener whenever a node's process has exited. If the exit was unexpected, the node's log is in the run directory by then.
-   * Returns a function that removes the listener.
+   * Calls the listener whenever a node's process has exited. If the exit was unexpected, the node's log is in the run
+   * directory by then. Returns a function that removes the listener.
    */
   onExit(listener: (node: string, exit: NodeExit) => void): () => void;
   /**
-   * Calls the listener when the driver can't reach the container engine or host that runs the nodes. What the harness observes after that
-   * says nothing about the target, so the run must not get a verdict. Returns a function that removes the listener.
+   * Calls the listener when the driver can't reach the container engine or host that runs the nodes. What the harness
+   * observes after that says nothing about the target, so the run must not get a verdict. Returns a function that
+   * removes the listener.
    */
   onLost(listener: (reason: Error) => void): () => void;
 }
@@ -189,12 +199,13 @@ export interface NatRedirects {
 }
 
 /**
- * A driver for nodes that run already. It starts none of them, and they keep running after the run. They reach each other directly, unless a fault acts on
- * what they send.
+ * A driver for nodes that run already. It starts none of them, and they keep running after the run. They reach each
+ * other directly, unless a fault acts on what they send.
  */
 export interface AttachedDriver extends WatchedDriver {
   /**
-   * Is called once. If the running nodes are not exactly these, changes nothing and throws an `InfrastructureError` that says what to do.
+   * Is called once. If the running nodes are not exactly these, changes nothing and throws an `InfrastructureError`
+   * that says what to do.
    */
   attach(nodes: Preparation['nodes']): Promise<ReadonlyMap<string, NodeAddress>>;
   /** Is called after `attach`. Throws an `InfrastructureError` that says what to do when this is impossible. */
@@ -215,7 +226,10 @@ export interface OwnAddresses {
   nameOf(node: string): string;
   /** The address from which a proxy calls on behalf of a node. Absent: that of the harness. */
   calledFrom?(node: string): string;
-  /** Redirects callers to their proxies. Is called once, before any node starts. Absent: the harness must listen at the address of each node itself. */
+  /**
+   * Redirects callers to their proxies. Is called once, before any node starts. Absent: the harness must listen at the
+   * address of each node itself.
+   */
   redirect?(routes: readonly ProxyRoute[]): Promise<void>;
   /** The node that has opened this connection, given as the harness sees it; `undefined` if it is gone already. */
   callerAt(connection: AcceptedConnection): Promise<string | undefined>;
@@ -229,7 +243,10 @@ export interface AcceptedConnection {
 
 /** A driver that deploys the target: it decides where nodes run, and starts them. */
 export interface RunDriver extends WatchedDriver {
-  /** Is called once, before any node starts. Throws an `InfrastructureError` that says what to do when the nodes can't run there. */
+  /**
+   * Is called once, before any node starts. Throws an `InfrastructureError` that says what to do when the nodes can't
+   * run there.
+   */
   prepare(wanted: Preparation): Promise<ReadonlyMap<string, NodePlace>>;
   /** The address of this machine on which proxies listen for requests from this node. */
   listenHost(node: string): string;
@@ -239,7 +256,9 @@ export interface RunDriver extends WatchedDriver {
   readonly givesAddresses?: true | undefined;
   /** Known once the nodes have their places. Absent: each node is told other addresses, those of its own proxies. */
   readonly addresses?: OwnAddresses | undefined;
-  /** Creates the node if need be, and starts it. Resolves once its process runs, which can be before the node is ready. */
+  /**
+   * Creates the node if need be, and starts it. Resolves once its process runs, which can be before the node is ready.
+   */
   start(node: NodeSpec): Promise<void>;
   /** Deletes everything in the data directory of a node that is down. Absent: not possible there. */
   emptyDisk?(node: string): Promise<void>;

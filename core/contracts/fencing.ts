@@ -8,7 +8,10 @@ export interface FencingTarget {
   readonly leaderScope?: string;
   /** Key of the leader's lease, in the form that `classify` returns. */
   readonly leaseKey?: string;
-  /** How a replica refuses a write with an old token. Absent: like the reference, with status 412, the problem `fenced`, and a log line. */
+  /**
+   * How a replica refuses a write with an old token. Absent: like the reference, with status 412, the problem `fenced`,
+   * and a log line.
+   */
   readonly fenceRefusal?: FenceRefusal;
   /** The highest token that each replica has stored for `leaderScope`. Replicas that don't respond are left out. */
   replicaTokens?(addresses: Addresses, signal: AbortSignal): Promise<ReadonlyMap<string, number>>;

@@ -15,8 +15,8 @@ export interface EdgeName {
 }
 
 /**
- * What a fault does to bytes that belong to no request that the proxy knows: another protocol, an upgraded connection, a message that it doesn't
- * understand.
+ * What a fault does to bytes that belong to no request that the proxy knows: another protocol, an upgraded connection,
+ * a message that it doesn't understand.
  */
 export type ByteAction =
   | {
@@ -77,7 +77,10 @@ interface Hold {
   readonly until: Promise<void>;
 }
 
-/** Waits before the request is forwarded, and before the response is returned. Once `until` settles, nothing waits any longer. */
+/**
+ * Waits before the request is forwarded, and before the response is returned. Once `until` settles, nothing waits any
+ * longer.
+ */
 interface Delay {
   readonly does: 'delay';
   readonly requestMs: number;
@@ -86,8 +89,8 @@ interface Delay {
 }
 
 /**
- * Delays bytes for as long as a slow link needs for them. The proxy calls `transferMs` for each part that it passes on. In HTTP/1 the request is one
- * part: it waits until all of it has arrived, or until it is too large to keep.
+ * Delays bytes for as long as a slow link needs for them. The proxy calls `transferMs` for each part that it passes on.
+ * In HTTP/1 the request is one part: it waits until all of it has arrived, or until it is too large to keep.
  */
 interface Slow {
   readonly does: 'slow';
@@ -95,19 +98,23 @@ interface Slow {
   readonly until: Promise<void>;
 }
 
-/** The proxy doesn't forward the request. The caller gets no response until it gives up, or until `until` settles and the proxy resets it. */
+/**
+ * The proxy doesn't forward the request. The caller gets no response until it gives up, or until `until` settles and
+ * the proxy resets it.
+ */
 interface Silence {
   readonly does: 'silence';
   readonly until: Promise<void>;
 }
 
 /**
- * Delivers the request a second time, over a new connection: after the first delivery has ended, or while it is in progress. The second
- * response is dropped. The second delivery has its own traffic record with the faults `[label, 'copy']`, because the caller did not send
- * it.
+ * Delivers the request a second time, over a new connection: after the first delivery has ended, or while it is in
+ * progress. The second response is dropped. The second delivery has its own traffic record with the faults
+ * `[label, 'copy']`, because the caller did not send it.
  *
- * A changed body is delivered only after the first delivery got a 2xx response. Otherwise the receiver could connect the idempotency key
- * with the changed body, and refuse the caller's own. If `change` returns `undefined`, there is no second delivery.
+ * A changed body is delivered only after the first delivery got a 2xx response. Otherwise the receiver could connect
+ * the idempotency key with the changed body, and refuse the caller's own. If `change` returns `undefined`, there is no
+ * second delivery.
  */
 type Repeat =
   | { readonly does: 'repeat'; readonly when: 'afterwards' | 'meanwhile' }
@@ -120,7 +127,10 @@ export interface InjectedResponse {
   readonly body: string;
 }
 
-/** Tells what a request means; only the target knows this. Headers have lower-case names. For the properties see `TrafficRecord`. */
+/**
+ * Tells what a request means; only the target knows this. Headers have lower-case names. For the properties see
+ * `TrafficRecord`.
+ */
 export type Classify = (
   method: string,
   path: string,
@@ -128,17 +138,24 @@ export type Classify = (
 ) => { readonly kind?: string; readonly key?: string; readonly step?: string };
 
 /**
- * A proxy calls `decide` once the head of a request is complete, so that requests without a fault can stream. The first rule that returns
- * an action decides. A held request is read to its end, and delivered on release even if its caller has gone by then.
+ * A proxy calls `decide` once the head of a request is complete, so that requests without a fault can stream. The first
+ * rule that returns an action decides. A held request is read to its end, and delivered on release even if its caller
+ * has gone by then.
  */
 export interface FaultRule {
   readonly id: string;
   decide(request: RequestView): FaultAction | undefined;
   /** The same for bytes without a request. Absent: the fault is aimed at requests, and lets them pass. */
   decideBytes?(edge: EdgeName, direction: Direction, bytes: number): ByteAction | undefined;
-  /** What `decide` returns, for a fault that does just one thing. It is then asked only where the protocol of the link can do that. */
+  /**
+   * What `decide` returns, for a fault that does just one thing. It is then asked only where the protocol of the link
+   * can do that.
+   */
   readonly does?: FaultAction['does'];
-  /** Called instead of `decide` and `decideBytes` for what the fault can't be aimed at. `spoken` is the name of the protocol, or says that it is another. */
+  /**
+   * Called instead of `decide` and `decideBytes` for what the fault can't be aimed at. `spoken` is the name of the
+   * protocol, or says that it is another.
+   */
   passedOver?(edge: EdgeName, spoken: string): void;
 }
 
@@ -165,7 +182,10 @@ export interface OpenConnection {
 export interface ConnectionFault {
   /** The direction that ends, or whose bytes are counted. */
   readonly direction: Direction;
-  /** So many bytes still pass in this direction. With 0, a connection breaks at once, and a new one never reaches the callee. */
+  /**
+   * So many bytes still pass in this direction. With 0, a connection breaks at once, and a new one never reaches the
+   * callee.
+   */
   readonly afterBytes: number;
   /** The other direction goes on. Otherwise both sides are reset. */
   readonly oneWay: boolean;
@@ -178,13 +198,17 @@ export interface ConnectionFault {
 /** The proxies as nemeses see them. */
 export interface FaultPlane {
   /**
-   * Lets nothing pass in these directions of each link, whatever is spoken there. Callers can still connect, and get silence. What they send arrives
-   * after healing; but a caller that connected during the cut and has left by then never reached the callee.
+   * Lets nothing pass in these directions of each link, whatever is spoken there. Callers can still connect, and get
+   * silence. What they send arrives after healing; but a caller that connected during the cut and has left by then
+   * never reached the callee.
    */
   cut(directionsOf: (edge: EdgeName) => readonly Direction[]): LinkCut;
   /** Returns a function that ends this. Connections that are broken by then stay so. */
   breakConnections(fault: ConnectionFault): () => void;
-  /** Adds a rule for requests that arrive from now on. Returns a function that removes the rule; calling it twice does nothing more. */
+  /**
+   * Adds a rule for requests that arrive from now on. Returns a function that removes the rule; calling it twice does
+   * nothing more.
+   */
   addRule(rule: FaultRule): () => void;
   /** Calls `listener` for every request that has ended. Returns a function that stops this. */
   onTraffic(listener: (record: TrafficRecord) => void): () => void;

@@ -1,6 +1,6 @@
 /**
- * Assertions that nodes and clients print, one JSON object a line: `{"assert":"always","that":"stock is never negative","holds":false}`. Programs in any
- * language can print them.
+ * Assertions that nodes and clients print, one JSON object a line:
+ * `{"assert":"always","that":"stock is never negative","holds":false}`. Programs in any language can print them.
  */
 import type { LogRecord } from './logs.ts';
 
@@ -36,7 +36,8 @@ function fieldsOf(line: string): (AssertionFields & { readonly event: string }) 
     // Programs often print a time or a level before the object.
     const read = JSON.parse(line.slice(line.indexOf('{'))) as Readonly<Record<string, unknown>>;
     const { assert, that, holds = true, details } = read;
-    if ((assert !== 'always' && assert !== 'sometimes') || typeof that !== 'string' || typeof holds !== 'boolean') return undefined;
+    if ((assert !== 'always' && assert !== 'sometimes') || typeof that !== 'string' || typeof holds !== 'boolean')
+      return undefined;
     return { event: assertionEvents[assert], that, holds, ...(details === undefined ? {} : { details }) };
   } catch {
     return undefined;

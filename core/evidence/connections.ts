@@ -1,4 +1,7 @@
-/** One connection through a proxy, whatever was spoken on it. Each is a line of `connections.jsonl`. Times are those of the history. */
+/**
+ * One connection through a proxy, whatever was spoken on it. Each is a line of `connections.jsonl`. Times are those of
+ * the history.
+ */
 export interface ConnectionRecord {
   /** `from->to`, for example `order-1->database-1`. */
   readonly edge: string;

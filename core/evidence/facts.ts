@@ -30,7 +30,10 @@ export const duplicate = faultKind(
 );
 export const errorBurst = faultKind('error-burst', z.object({ status: z.string(), failedCalls: count }));
 export const latency = faultKind('latency', z.object({ edges: z.string(), delayedCalls: count }));
-export const slow = faultKind('slow', z.object({ edges: z.string(), slowedCalls: count, kilobytesPerSecond: z.number() }));
+export const slow = faultKind(
+  'slow',
+  z.object({ edges: z.string(), slowedCalls: count, kilobytesPerSecond: z.number() }),
+);
 /** Proxies count calls, packet filters count packets. */
 export const partition = faultKind(
   'partition',
@@ -50,7 +53,10 @@ export const lostConnection = faultKind(
     brokenConnections: count,
   }),
 );
-export const packetLoss = faultKind('packet-loss', z.object({ nodes, durationMs: ms, share: z.number(), droppedPackets: count }));
+export const packetLoss = faultKind(
+  'packet-loss',
+  z.object({ nodes, durationMs: ms, share: z.number(), droppedPackets: count }),
+);
 export const upgrade = faultKind('upgrade', z.object({ nodes, version: z.string() }));
 export const membership = faultKind('membership', z.object({ nodes, awayMs: ms }));
 export const clockSkew = faultKind(

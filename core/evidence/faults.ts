@@ -11,13 +11,16 @@ export interface FaultRecord {
   readonly healedAt?: number;
   /** Did the fault have its effect? Each proof is a claim and whether it holds. */
   readonly proofs: readonly { readonly claim: string; readonly holds: boolean; readonly detail?: string }[];
-  /** What only this kind of fault has to tell, for example the deposed leader and both tokens. Read them with `isFault` or `factsOf`. */
+  /**
+   * What only this kind of fault has to tell, for example the deposed leader and both tokens. Read them with `isFault`
+   * or `factsOf`.
+   */
   readonly facts: Readonly<Record<string, unknown>>;
 }
 
 /**
- * Joins the name of a nemesis with the schema of its facts. The fault writes its facts through it, and checkers and reports read them
- * through it, so that a misspelt fact is a compile error on both sides.
+ * Joins the name of a nemesis with the schema of its facts. The fault writes its facts through it, and checkers and
+ * reports read them through it, so that a misspelt fact is a compile error on both sides.
  *
  *     export const pause = faultKind('pause', z.object({ nodes: z.array(z.string()), durationMs: z.number() }));
  *     account.close(pause, { nodes, durationMs });           // in the fault
@@ -35,7 +38,10 @@ export type FaultOf<Kind> =
     ? Omit<FaultRecord, 'nemesis' | 'facts'> & { readonly nemesis: Name; readonly facts: Facts }
     : never;
 
-export function faultKind<const Name extends string, Facts>(nemesis: Name, facts: z.ZodType<Facts>): FaultKind<Name, Facts> {
+export function faultKind<const Name extends string, Facts>(
+  nemesis: Name,
+  facts: z.ZodType<Facts>,
+): FaultKind<Name, Facts> {
   return { nemesis, facts };
 }
 
@@ -47,7 +53,13 @@ export function isFault<Name extends string, Facts>(
   return fault.nemesis === kind.nemesis && factsOf(fault, kind) !== undefined;
 }
 
-/** The facts of a fault, if they match this kind. The nemesis name doesn't matter, so a user's own fault can record the same facts. */
-export function factsOf<Facts>({ facts }: Pick<FaultRecord, 'facts'>, kind: FaultKind<string, Facts>): Facts | undefined {
+/**
+ * The facts of a fault, if they match this kind. The nemesis name doesn't matter, so a user's own fault can record the
+ * same facts.
+ */
+export function factsOf<Facts>(
+  { facts }: Pick<FaultRecord, 'facts'>,
+  kind: FaultKind<string, Facts>,
+): Facts | undefined {
   return kind.facts.safeParse(facts).data;
 }

@@ -4,8 +4,8 @@ import { faultKind } from './faults.ts';
 import type { EvidencePart } from './part.ts';
 
 /**
- * How a replica says that it refused a write because it holds a higher fencing token. Any other answer may mean anything: an error of the
- * caller's, an overload, a conflict.
+ * How a replica says that it refused a write because it holds a higher fencing token. Any other answer may mean
+ * anything: an error of the caller's, an overload, a conflict.
  */
 export interface FenceRefusal {
   /** A 4xx: anything else may have been carried out. */
@@ -13,8 +13,8 @@ export interface FenceRefusal {
   /** The `type` of the problem document in the answer, without its prefix. Absent: the status alone says it. */
   readonly problem?: string;
   /**
-   * The replica also logs each refusal as the event `fence.rejected` with `scope`, `key` and `token`. A refusal without that line doesn't
-   * count.
+   * The replica also logs each refusal as the event `fence.rejected` with `scope`, `key` and `token`. A refusal without
+   * that line doesn't count.
    */
   readonly logged: boolean;
 }
@@ -27,8 +27,8 @@ export interface ReplicaCell {
   readonly replica: string;
   readonly key: string;
   /**
-   * Totally ordered version, compare with `compareVersions`: fencing token, counter, proposer. The proposer is a node's name, with `~` and
-   * whatever makes the attempt unique behind it.
+   * Totally ordered version, compare with `compareVersions`: fencing token, counter, proposer. The proposer is a node's
+   * name, with `~` and whatever makes the attempt unique behind it.
    */
   readonly version: readonly [token: number, counter: number, proposer: string] | null;
   readonly value: unknown;
@@ -54,7 +54,9 @@ const version = z.tuple([z.number(), z.number(), z.string()]);
 
 const ledger = z.object({
   cells: z
-    .array(z.object({ replica: z.string(), key: z.string(), version: version.nullable().default(null), value: z.unknown() }))
+    .array(
+      z.object({ replica: z.string(), key: z.string(), version: version.nullable().default(null), value: z.unknown() }),
+    )
     .default([]),
   readQuorum: z.number().exactOptional(),
 }) satisfies z.ZodType<FencingLedger>;
@@ -76,7 +78,10 @@ export const fencingPart: EvidencePart<{
   }),
 };
 
-/** A leader that was paused past its lease, with its writes held until a successor led. Times are nanoseconds since the run began. */
+/**
+ * A leader that was paused past its lease, with its writes held until a successor led. Times are nanoseconds since the
+ * run began.
+ */
 export const pauseLeader = faultKind(
   'pause-leader',
   z.object({

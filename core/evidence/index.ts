@@ -1,6 +1,6 @@
 /**
- * What a run leaves beside its history: traffic, faults, logs, signals, windows. `orders.ts`, `fencing.ts` and `retries.ts` add what single domains
- * record; import them directly.
+ * What a run leaves beside its history: traffic, faults, logs, signals, windows. `orders.ts`, `fencing.ts` and
+ * `retries.ts` add what single domains record; import them directly.
  */
 
 export { type AssertionFields, assertionEvents, assertionReader } from './assertions.ts';

@@ -1,4 +1,7 @@
-/** The orders, payments and stock that a run reads from the target at its end. Only targets of the order domain have them. */
+/**
+ * The orders, payments and stock that a run reads from the target at its end. Only targets of the order domain have
+ * them.
+ */
 import { z } from 'zod';
 import type { EvidencePart } from './part.ts';
 
@@ -10,12 +13,13 @@ export interface LedgerOrder {
   readonly amountCents: number;
   readonly items: readonly { readonly sku: string; readonly quantity: number }[];
   /**
-   * Every status that the order has had, in order, as the target recorded them. Leave the list empty if the target doesn't record them, if it
-   * has no stamps for them, or if its orders take other steps than those of the reference pipeline. An example is an order that is confirmed
-   * without having been reserved.
+   * Every status that the order has had, in order, as the target recorded them. Leave the list empty if the target
+   * doesn't record them, if it has no stamps for them, or if its orders take other steps than those of the reference
+   * pipeline. An example is an order that is confirmed without having been reserved.
    *
-   * A stamp (`hlc`) is a string, for example from a hybrid logical clock. It must be greater than the stamps of everything that the step depends
-   * on. A time of day is no stamp, because the clocks of two nodes differ, and two steps may happen at the same time.
+   * A stamp (`hlc`) is a string, for example from a hybrid logical clock. It must be greater than the stamps of
+   * everything that the step depends on. A time of day is no stamp, because the clocks of two nodes differ, and two
+   * steps may happen at the same time.
    */
   readonly transitions: readonly { readonly status: OrderStatus; readonly hlc: string }[];
   /** Milliseconds since its last transition. */
@@ -46,11 +50,14 @@ export interface LedgerStock {
   readonly reserved: number;
   readonly sold: number;
   /**
-   * The highest number of units that were oversold at one time. Only a target with eventually consistent stock reports it: it may promise more
-   * units than there are for a while, and must take them back.
+   * The highest number of units that were oversold at one time. Only a target with eventually consistent stock reports
+   * it: it may promise more units than there are for a while, and must take them back.
    */
   readonly oversoldUnits?: number;
-  /** The reservations that the target still stores. It may have removed old finished ones and kept only their sum in the counters. */
+  /**
+   * The reservations that the target still stores. It may have removed old finished ones and kept only their sum in the
+   * counters.
+   */
   readonly reservations: readonly {
     readonly orderId: string;
     readonly quantity: number;
@@ -74,13 +81,16 @@ export interface OrderLedger {
   readonly payments: readonly LedgerPayment[];
   /** Absent: the pipeline keeps no stock. An empty list means an inventory without any SKU. */
   readonly stock?: readonly LedgerStock[];
-  /** The events in the target's event log, in the order of the log. Empty if there is no log, or if its events have no stamps. */
+  /**
+   * The events in the target's event log, in the order of the log. Empty if there is no log, or if its events have no
+   * stamps.
+   */
   readonly events: readonly { readonly orderId: string; readonly type: string; readonly hlc: string }[];
   /** Absent: the target names none. */
   readonly followUps?: readonly LedgerFollowUp[];
   /**
-   * How long the ledger had not changed when it was read, in milliseconds. Unfinished work is slow if the ledger still changes, and stuck
-   * if not.
+   * How long the ledger had not changed when it was read, in milliseconds. Unfinished work is slow if the ledger still
+   * changes, and stuck if not.
    */
   readonly unchangedForMs?: number;
   /** The work that was still in progress when the ledger was read; absent when the pipeline was quiet. */
@@ -96,8 +106,8 @@ export interface OrderPromises {
   /** A placement with `wait: 'terminal'` is answered once its order has ended, or after this time at the earliest. */
   readonly waitsForEndMs?: number;
   /**
-   * Once nothing is unfinished, `events` has an `order-confirmed` for each order that was ever confirmed, and an `order-cancelled` for each
-   * that was cancelled.
+   * Once nothing is unfinished, `events` has an `order-confirmed` for each order that was ever confirmed, and an
+   * `order-cancelled` for each that was cancelled.
    */
   readonly announcesEnds?: boolean;
 }
@@ -122,11 +132,17 @@ const endOf: Readonly<Partial<Record<OrderStatus, OrderStatus>>> = {
   REJECTING: 'REJECTED',
 };
 
-/** Orders that should have this follow-up by now, and don't. An order that was cancelled afterwards need not have one. */
-export function ordersWaitingFor({ after, orderIds }: LedgerFollowUp, orders: readonly LedgerOrder[]): readonly LedgerOrder[] {
+/**
+ * Orders that should have this follow-up by now, and don't. An order that was cancelled afterwards need not have one.
+ */
+export function ordersWaitingFor(
+  { after, orderIds }: LedgerFollowUp,
+  orders: readonly LedgerOrder[],
+): readonly LedgerOrder[] {
   const served = new Set(orderIds);
   return orders.filter(
-    ({ orderId, status }) => (after === 'PENDING' || status === after || status === endOf[after]) && !served.has(orderId),
+    ({ orderId, status }) =>
+      (after === 'PENDING' || status === after || status === endOf[after]) && !served.has(orderId),
   );
 }
 
@@ -151,7 +167,9 @@ const ledger = z.object({
   payments: list(
     z.object({
       orderId: z.string(),
-      records: list(z.object({ kind: z.enum(['capture', 'refund']), idempotencyKey: text, amountCents: z.number(), hlc: text })),
+      records: list(
+        z.object({ kind: z.enum(['capture', 'refund']), idempotencyKey: text, amountCents: z.number(), hlc: text }),
+      ),
       voided: z.boolean().default(false),
     }),
   ),
@@ -164,7 +182,9 @@ const ledger = z.object({
         reserved: z.number(),
         sold: z.number(),
         oversoldUnits: z.number().exactOptional(),
-        reservations: list(z.object({ orderId: z.string(), quantity: z.number(), state: z.enum(['reserved', 'committed', 'released']) })),
+        reservations: list(
+          z.object({ orderId: z.string(), quantity: z.number(), state: z.enum(['reserved', 'committed', 'released']) }),
+        ),
       }),
     )
     .exactOptional(),

@@ -1,6 +1,6 @@
 /**
- * What one domain (orders, fencing, a user's own) reads from the final state and from the target definition. The core carries both as plain
- * objects, so that it need not know any domain.
+ * What one domain (orders, fencing, a user's own) reads from the final state and from the target definition. The core
+ * carries both as plain objects, so that it need not know any domain.
  *
  *     const cells = partOf(evidence, fencing)?.ledger?.cells ?? [];
  */

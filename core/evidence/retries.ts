@@ -3,12 +3,13 @@ import { z } from 'zod';
 import { faultKind } from './faults.ts';
 
 /**
- * What a `retry-storm` fault records in `FaultRecord.facts`. The fault stalls all nodes of one role (the callees) for a short time, or makes
- * their requests fail, while the load continues. So every caller retries. The checker then decides two questions: did the number of retries
- * stay within its limit, and did requests succeed in time again after the stall?
+ * What a `retry-storm` fault records in `FaultRecord.facts`. The fault stalls all nodes of one role (the callees) for a
+ * short time, or makes their requests fail, while the load continues. So every caller retries. The checker then decides
+ * two questions: did the number of retries stay within its limit, and did requests succeed in time again after the
+ * stall?
  *
- * The run tests this only if λ·(1+β) < μ < λ·A: the callees can keep up with the retries that a budget allows, but not with unlimited ones
- * (λ `offeredPerSecond`, β `budgetShare`, μ `capacityPerSecond`, A `attemptsMax`).
+ * The run tests this only if λ·(1+β) < μ < λ·A: the callees can keep up with the retries that a budget allows, but not
+ * with unlimited ones (λ `offeredPerSecond`, β `budgetShare`, μ `capacityPerSecond`, A `attemptsMax`).
  */
 export interface RetryStormFacts {
   /** Callers and callees, by role. */
@@ -41,7 +42,10 @@ export interface RetryStormFacts {
   readonly control?: {
     /** Attempts for each operation, from the stall until the end of the grace. */
     readonly amplification: number;
-    /** Did the number of retries stay within the limit that applies to the run itself? Absent in runs of earlier versions. */
+    /**
+     * Did the number of retries stay within the limit that applies to the run itself? Absent in runs of earlier
+     * versions.
+     */
     readonly bounded?: boolean;
     readonly recovered: boolean;
     /** How long recovery took. Absent if there was none, or if it had to wait for a new leader. */
@@ -52,13 +56,23 @@ export interface RetryStormFacts {
 /** The limits that a target promises for its retries on one edge. They don't depend on the load or the machine. */
 export type RetryPromise = Pick<
   RetryStormFacts,
-  'edge' | 'attemptsMax' | 'budgetShare' | 'budgetFloorPerSecond' | 'budgetWindowMs' | 'timeoutMs' | 'longestBackoffMs' | 'onTimeMs'
+  | 'edge'
+  | 'attemptsMax'
+  | 'budgetShare'
+  | 'budgetFloorPerSecond'
+  | 'budgetWindowMs'
+  | 'timeoutMs'
+  | 'longestBackoffMs'
+  | 'onTimeMs'
 >;
 
 const positive = z.number().positive();
 const notNegative = z.number().min(0);
 
-/** Capacity and load are absent if they were not measured. Reports can then draw the storm, but the checker can't judge it. */
+/**
+ * Capacity and load are absent if they were not measured. Reports can then draw the storm, but the checker can't judge
+ * it.
+ */
 export const retryStorm = faultKind(
   'retry-storm',
   z.object({

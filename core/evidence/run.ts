@@ -1,4 +1,7 @@
-/** What a run leaves for its checkers and reports: plain data, the same whether it is read from memory or from the files of a run. */
+/**
+ * What a run leaves for its checkers and reports: plain data, the same whether it is read from memory or from the files
+ * of a run.
+ */
 import type { Operation } from '../history/index.ts';
 import type { FaultRecord } from './faults.ts';
 import type { LogRecord, NodeOutput } from './logs.ts';
@@ -29,8 +32,8 @@ export interface RunEvidence {
   readonly history: readonly Operation[];
   readonly traffic: readonly TrafficRecord[];
   /**
-   * The pipeline ran before the harness came. Its nodes reach each other without a proxy, so `traffic` has only the calls of clients: a missing call
-   * proves nothing. And the final state also shows what others did earlier.
+   * The pipeline ran before the harness came. Its nodes reach each other without a proxy, so `traffic` has only the
+   * calls of clients: a missing call proves nothing. And the final state also shows what others did earlier.
    */
   readonly attached?: true;
   readonly logs: readonly LogRecord[];
@@ -45,7 +48,10 @@ export interface RunEvidence {
   readonly replicas: readonly string[];
   /** Plain data of the target definition that some domain needs. Each domain reads its own part of it, see `partOf`. */
   readonly target?: object;
-  /** What the target answered once it was quiet. Absent when the final reads failed, or when there were none. Read like `target`. */
+  /**
+   * What the target answered once it was quiet. Absent when the final reads failed, or when there were none. Read like
+   * `target`.
+   */
   readonly ledger?: object;
   readonly workload: string;
   /** What the workload expected to be there before its first operation. Absent: nothing. */

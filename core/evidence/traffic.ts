@@ -13,15 +13,18 @@ export interface TrafficRecord {
   /** Path with query, as sent. */
   readonly path: string;
   /**
-   * What the request means to the target. Its `classify` decides that, for example by the path: `replica-write`, `replica-prepare`, `effect`,
-   * `withdrawal` (the shop takes back an order that it oversold), …
+   * What the request means to the target. Its `classify` decides that, for example by the path: `replica-write`,
+   * `replica-prepare`, `effect`, `withdrawal` (the shop takes back an order that it oversold), …
    */
   readonly kind?: string;
-  /** The object that the request reads or changes, as `classify` of the target returned it. For requests to replicas, the key of a register. */
+  /**
+   * The object that the request reads or changes, as `classify` of the target returned it. For requests to replicas,
+   * the key of a register.
+   */
   readonly key?: string;
   /**
-   * The logical step that the request carries out, for example `order-17 refund`. It is the same for all attempts of one step, even if their
-   * idempotency keys differ. `classify` of the target returns it.
+   * The logical step that the request carries out, for example `order-17 refund`. It is the same for all attempts of
+   * one step, even if their idempotency keys differ. `classify` of the target returns it.
    */
   readonly step?: string;
   readonly idempotencyKey?: string;
@@ -31,11 +34,14 @@ export interface TrafficRecord {
   /** The caller's number for this attempt: 1 for the first. */
   readonly attempt?: number;
   /**
-   * How often the caller had already given up this operation and started it again. In each round, `attempt` begins at 1 again. So from round 1
-   * on, even the first attempt is a retry.
+   * How often the caller had already given up this operation and started it again. In each round, `attempt` begins at 1
+   * again. So from round 1 on, even the first attempt is a retry.
    */
   readonly round?: number;
-  /** A digest of the request body (first 16 hex digits of SHA-256). It shows if a request was repeated with another body. */
+  /**
+   * A digest of the request body (first 16 hex digits of SHA-256). It shows if a request was repeated with another
+   * body.
+   */
   readonly requestDigest?: string;
   /** A digest of the response body, so that two responses can be compared. */
   readonly responseDigest?: string;
@@ -59,7 +65,10 @@ export interface TrafficRecord {
   readonly faults: readonly string[];
 }
 
-/** Kinds of requests that the checkers know. `classify` of a target may also return other kinds, so that faults can be aimed at them. */
+/**
+ * Kinds of requests that the checkers know. `classify` of a target may also return other kinds, so that faults can be
+ * aimed at them.
+ */
 export const requestKinds = {
   /** The request has an effect in another service. */
   effect: 'effect',
@@ -68,7 +77,10 @@ export const requestKinds = {
   replicaFence: 'replica-fence',
 } as const;
 
-/** `TrafficRecord.faults` contains this label if a fault, and not the caller, sent the request: it is a copy of an earlier one. */
+/**
+ * `TrafficRecord.faults` contains this label if a fault, and not the caller, sent the request: it is a copy of an
+ * earlier one.
+ */
 export const copyLabel = 'copy';
 
 /** Does this status say that the request was carried out? 202 doesn't: it says that it will be. */

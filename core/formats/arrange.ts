@@ -1,4 +1,7 @@
-/** Turns the operations that were read from a file into a history: in the order in which they happened, with a number for each client. */
+/**
+ * Turns the operations that were read from a file into a history: in the order in which they happened, with a number
+ * for each client.
+ */
 
 import type { Operation } from '../history/operation.ts';
 import { defined } from '../util/defined.ts';
@@ -26,16 +29,26 @@ export function arrange(
   const events = { operations, lines, indexes, hasTimes, isInOrder: sequence.isInOrder };
   refuseIndexRestart(events);
   const ordered: OrderedHistory =
-    clientsOfWholes === undefined ? orderEvents(events) : orderWhole(events, clientsOfWholes === 'known', indexesOfWholes);
+    clientsOfWholes === undefined
+      ? orderEvents(events)
+      : orderWhole(events, clientsOfWholes === 'known', indexesOfWholes);
   const { abandonedAt, ...recorded } = separated(ordered);
-  const expanded = (events: EventList): EventList => (sequence.hasDrains && drains === 'expanded' ? expandDrains(events) : events);
+  const expanded = (events: EventList): EventList =>
+    sequence.hasDrains && drains === 'expanded' ? expandDrains(events) : events;
   const line = abandonedAt === undefined ? undefined : ordered.lines[abandonedAt];
   return {
     ...ordered,
     ...expanded(recorded),
-    ...(sequence.hasDrains ? defined({ openDrainLine: openDrainLine(recorded), drainLines: drainLines(recorded) }) : {}),
+    ...(sequence.hasDrains
+      ? defined({ openDrainLine: openDrainLine(recorded), drainLines: drainLines(recorded) })
+      : {}),
     ...(ordered.byTimes === undefined ? {} : { byTimes: expanded(separated(ordered.byTimes)) }),
-    warnings: [...(line === undefined ? [] : [abandoned(line)]), ...namesGiven(clientNames), ...unitWarnings, ...ordered.warnings],
+    warnings: [
+      ...(line === undefined ? [] : [abandoned(line)]),
+      ...namesGiven(clientNames),
+      ...unitWarnings,
+      ...ordered.warnings,
+    ],
   };
 }
 

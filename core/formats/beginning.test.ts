@@ -5,12 +5,15 @@ import { parseHistory, readHistoryFile } from './read.ts';
 const json = '{"process":0,"type":"invoke","f":"read"}\n';
 const edn = '{:process 0, :type :invoke, :f :read}\n';
 
-it.each(['## Run 5', '#run5', 'INFO starting recorder', 'History (ERROR case)'])('the title %j may stand above any format', (title) => {
-  expect(parseHistory(`${title}\n${json}`)).toMatchObject({ format: 'jsonl', lines: [2] });
-  expect(parseHistory(`${title}\n[${json}]`)).toMatchObject({ format: 'jsonl', lines: [2] });
-  expect(parseHistory(`${title}\n${edn}`).lines).toHaveLength(1);
-  expect(parseHistory(`${title}\nprocess,type,f\n0,invoke,read\n`).lines).toEqual([3]);
-});
+it.each(['## Run 5', '#run5', 'INFO starting recorder', 'History (ERROR case)'])(
+  'the title %j may stand above any format',
+  (title) => {
+    expect(parseHistory(`${title}\n${json}`)).toMatchObject({ format: 'jsonl', lines: [2] });
+    expect(parseHistory(`${title}\n[${json}]`)).toMatchObject({ format: 'jsonl', lines: [2] });
+    expect(parseHistory(`${title}\n${edn}`).lines).toHaveLength(1);
+    expect(parseHistory(`${title}\nprocess,type,f\n0,invoke,read\n`).lines).toEqual([3]);
+  },
+);
 
 it('a log stays a log if its set-up shows an operation as a map', () => {
   const log = `INFO  jepsen.core - Example:\n${edn}INFO  jepsen.util - 0\t:invoke\t:read\tnil\n`;

@@ -1,4 +1,6 @@
-/** Finds the first operation of a file, and its format. People put titles, comments or the log of the set-up before it. */
+/**
+ * Finds the first operation of a file, and its format. People put titles, comments or the log of the set-up before it.
+ */
 
 import { meaningOf } from './infer/spelling.ts';
 import { HistoryFormatError, show } from './raw-operation.ts';
@@ -8,7 +10,10 @@ export type HistoryFormat = 'jsonl' | 'edn' | 'jepsen-log';
 
 export interface Beginning {
   readonly format: HistoryFormat;
-  /** Except for a log, the text with blank lines in place of what comes before the first operation, so that line numbers stay right. */
+  /**
+   * Except for a log, the text with blank lines in place of what comes before the first operation, so that line numbers
+   * stay right.
+   */
   readonly text: string;
   /** Lines before the first operation that are neither blank nor comments. */
   readonly skipped: readonly number[];
@@ -48,9 +53,15 @@ const wrapper = /^\s*\{\s*"(?:[^[\]{}]*,\s*")?(?:history|operations|ops|events|e
 export function findBeginning(text: string, given?: HistoryFormat): Beginning | undefined {
   const [before = ''] = given === undefined || given === 'jsonl' ? (wrapper.exec(text) ?? []) : [];
   if (before !== '')
-    return { format: 'jsonl', text: before.replace(/[^\n]/g, '') + text.slice(before.length), skipped: [], isWrapped: true };
+    return {
+      format: 'jsonl',
+      text: before.replace(/[^\n]/g, '') + text.slice(before.length),
+      skipped: [],
+      isWrapped: true,
+    };
   const found = search(text, given, true);
-  if (given === undefined && found?.format === 'edn' && isLogBelowMap(found.text)) return search(text, 'jepsen-log', true);
+  if (given === undefined && found?.format === 'edn' && isLogBelowMap(found.text))
+    return search(text, 'jepsen-log', true);
   if (found !== undefined || given !== undefined) return found;
   // A title such as `INFO starting` only looks like a log.
   const belowTitle = search(text, undefined, false);
@@ -67,7 +78,9 @@ function isLogBelowMap(text: string): boolean {
 function beginsWithOperation(text: string): boolean {
   const [entry = ''] = text.trimStart().slice(0, 2_000).split('}', 1);
   const fields = new Set(entry.match(/"[^"]*"(?=\s*:)|:[\w-]+/g)?.map((name) => meaningOf(name)?.field));
-  return (fields.has('f') || fields.has('input')) && (fields.has('call') || (fields.has('type') && fields.has('process')));
+  return (
+    (fields.has('f') || fields.has('input')) && (fields.has('call') || (fields.has('type') && fields.has('process')))
+  );
 }
 
 /** `expectsLog`: after a line of a log, only a logged operation counts. */
@@ -83,7 +96,8 @@ function search(text: string, given: HistoryFormat | undefined, expectsLog: bool
       const format = firstEntry.find(([name, pattern]) => (wanted ?? name) === name && pattern.test(rest))?.[0];
       // The reader of logs skips other lines itself, and notices a damaged operation among them.
       if (format === 'jepsen-log') return { format, text, skipped };
-      if (format !== undefined && !isAboutHistory(own)) return { format, text: '\n'.repeat(line - 1) + text.slice(from), skipped };
+      if (format !== undefined && !isAboutHistory(own))
+        return { format, text: '\n'.repeat(line - 1) + text.slice(from), skipped };
       if ((wanted ?? 'jsonl') === 'jsonl' && readTitleRow(own) !== undefined)
         return { format: 'jsonl', text: '\n'.repeat(line - 1) + text.slice(from), skipped, isTable: true };
       if (expectsLog && wanted === undefined && logLine.test(own)) wanted = 'jepsen-log';
@@ -95,7 +109,9 @@ function search(text: string, given: HistoryFormat | undefined, expectsLog: bool
   return undefined;
 }
 
-/** Detects the format from the beginning of a file. Throws a `HistoryFormatError` if it is none of the known formats. */
+/**
+ * Detects the format from the beginning of a file. Throws a `HistoryFormatError` if it is none of the known formats.
+ */
 export function detectFormat(beginning: string): HistoryFormat {
   const text = beginning.replace(/^\uFEFF/, '').trimStart();
   if (/^\{\s*"/.test(text)) return 'jsonl';

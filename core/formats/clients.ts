@@ -1,6 +1,6 @@
 /**
- * Gives each client a number that has one open operation at a time. An operation without a known outcome may still take effect much later, so
- * the next one of its client doesn't come after it: from there on the client has another number.
+ * Gives each client a number that has one open operation at a time. An operation without a known outcome may still take
+ * effect much later, so the next one of its client doesn't come after it: from there on the client has another number.
  */
 import { NEMESIS, type Operation } from '../history/operation.ts';
 
@@ -43,7 +43,9 @@ export function separateClients(operations: readonly Operation[]): SeparatedClie
     else large.set(process, after);
     if (separated === undefined) continue;
     const current = renamed.get(process);
-    separated.push(current === undefined ? operation : { ...operation, process: current, client: operation.client ?? process });
+    separated.push(
+      current === undefined ? operation : { ...operation, process: current, client: operation.client ?? process },
+    );
   }
   return { operations: separated ?? operations, ...(abandonedAt === undefined ? {} : { abandonedAt }) };
 }

@@ -2,7 +2,13 @@
 import { expect, it } from 'vitest';
 import { checkLinearizable } from '../../checkers/linearizable/index.ts';
 import { randomFrom, randomHistory, type Vocabulary } from '../../checkers/linearizable/test-support/random-history.ts';
-import { determinize, type Model, models, type NondeterministicModel, UNKNOWN_OUTPUT } from '../../checkers/models/index.ts';
+import {
+  determinize,
+  type Model,
+  models,
+  type NondeterministicModel,
+  UNKNOWN_OUTPUT,
+} from '../../checkers/models/index.ts';
 import { expandDrains } from './drains.ts';
 
 type Values = readonly number[];
@@ -14,9 +20,12 @@ const drained: NondeterministicModel<Values> = {
   initSet: () => [[]],
   stepSet(values, { f, input, output }) {
     if (f === 'enqueue') return [[...values, input as number].sort()];
-    if (f === 'drain') return output === UNKNOWN_OUTPUT || JSON.stringify(output) === JSON.stringify(values) ? [[]] : [];
+    if (f === 'drain')
+      return output === UNKNOWN_OUTPUT || JSON.stringify(output) === JSON.stringify(values) ? [[]] : [];
     if (values.length === 0) return output === null || output === UNKNOWN_OUTPUT ? [values] : [];
-    return values.flatMap((value, at) => (output === UNKNOWN_OUTPUT || output === value ? [values.toSpliced(at, 1)] : []));
+    return values.flatMap((value, at) =>
+      output === UNKNOWN_OUTPUT || output === value ? [values.toSpliced(at, 1)] : [],
+    );
   },
   canonical: (values) => JSON.stringify(values),
   describeState: (values) => JSON.stringify(values),
@@ -37,7 +46,12 @@ it('a drained queue is never invalid if it was emptied at one instant, and mostl
   const model = determinize(drained);
   const counts = { valid: 0, invalid: 0, found: 0 };
   for (let seed = 0; seed < 200; seed++) {
-    const operations = randomHistory(model, vocabulary, randomFrom(seed), { calls: 8, processes: 3, distinctTimes: true, oneLostIn: 6 });
+    const operations = randomHistory(model, vocabulary, randomFrom(seed), {
+      calls: 8,
+      processes: 3,
+      distinctTimes: true,
+      oneLostIn: 6,
+    });
     const lines = operations.map((_, position) => position + 1);
     const truth = checkLinearizable(operations, { model, limits }).verdict;
     const expanded = expandDrains({ operations, lines }).operations;

@@ -38,7 +38,11 @@ describe.each(['unordered-queue', 'fifo-queue'] as const)('a drained %s', (name)
       'an unfinished drain may have taken the value that is missing',
       [enqueue(1), enqueue(2), drain('info', '[1]'), drain('ok', '[]')],
     ],
-    ['valid', 'a drain that never ended may have taken all', [enqueue(1), enqueue(2), drain('info').slice(0, 1), drain('ok', '[]')]],
+    [
+      'valid',
+      'a drain that never ended may have taken all',
+      [enqueue(1), enqueue(2), drain('info').slice(0, 1), drain('ok', '[]')],
+    ],
     [
       'invalid',
       'an unfinished drain leaves no value that was put in later',
@@ -54,7 +58,11 @@ describe.each(['unordered-queue', 'fifo-queue'] as const)('a drained %s', (name)
       'such a dequeue would have had to take two values',
       [enqueue(1), enqueue(2), [[2, 'invoke', 'dequeue']], drain('ok', '[]'), drain('info')],
     ],
-    ['invalid', 'a value was lost before the unfinished drain began', [enqueue(1), drain('ok', 'nil'), drain('info', '[1]')]],
+    [
+      'invalid',
+      'a value was lost before the unfinished drain began',
+      [enqueue(1), drain('ok', 'nil'), drain('info', '[1]')],
+    ],
     ['invalid', 'a failed drain took nothing', [enqueue(1), drain('fail'), drain('ok', '[]')]],
   ])('is %s if %s', (verdict, _, parts) => {
     expect(verdictOn(...parts)).toBe(verdict);

@@ -1,10 +1,12 @@
 /**
- * Replaces each `drain`, which empties a queue, by the dequeues that it stands for. They overlap, because the recorder does not say in which order the values came out.
+ * Replaces each `drain`, which empties a queue, by the dequeues that it stands for. They overlap, because the recorder
+ * does not say in which order the values came out.
  *
- * - A drain that ended as `ok` names all values that it took out, and found the queue empty. So it also is a dequeue of `null`: no value that was
- *   there when it began can be left.
- * - A drain without a known outcome may have taken any value that came out nowhere else. A value that stayed in the queue could as well leave it at
- *   the end of the history. So each such value has a dequeue that begins with the drain and ends with the history.
+ * - A drain that ended as `ok` names all values that it took out, and found the queue empty. So it also is a dequeue of
+ *   `null`: no value that was there when it began can be left.
+ * - A drain without a known outcome may have taken any value that came out nowhere else. A value that stayed in the
+ *   queue could as well leave it at the end of the history. So each such value has a dequeue that begins with the drain
+ *   and ends with the history.
  */
 import { NEMESIS, type Operation, type Process } from '../history/operation.ts';
 import { byKeys, looksIndependent } from './independent.ts';
@@ -28,13 +30,17 @@ export function openDrainLine({ operations, lines }: EventList): number | undefi
 /** The lines on which the drains begin that ended as `ok`. */
 export function drainLines({ operations, lines }: EventList): readonly number[] {
   return findDrains(operations).flatMap(({ invokedAt, completedAt }) =>
-    completedAt !== undefined && (operations[completedAt] as Operation).type === 'ok' ? [lines[invokedAt] as number] : [],
+    completedAt !== undefined && (operations[completedAt] as Operation).type === 'ok'
+      ? [lines[invokedAt] as number]
+      : [],
   );
 }
 
 export function expandDrains(events: EventList): EventList {
   // Only a drain of one of several queues is invoked with a value: `[key nil]`.
-  const hasPairs = events.operations.some(({ type, f, value }) => type === 'invoke' && f === 'drain' && Array.isArray(value));
+  const hasPairs = events.operations.some(
+    ({ type, f, value }) => type === 'invoke' && f === 'drain' && Array.isArray(value),
+  );
   return hasPairs && looksIndependent(events.operations) ? byKeys(events, expandByKey) : expandByKey(events);
 }
 
@@ -51,7 +57,11 @@ function expandByKey(events: EventList): EventList {
     if (completion?.type === 'ok') {
       const values = completion.value ?? [];
       if (!Array.isArray(values))
-        throw new HistoryFormatError(lines[completedAt as number] as number, 'a list of the drained values', show(values));
+        throw new HistoryFormatError(
+          lines[completedAt as number] as number,
+          'a list of the drained values',
+          show(values),
+        );
       for (const value of values) added.dequeue(invokedAt, { at: completedAt as number, value });
       continue;
     }
@@ -69,7 +79,8 @@ function expandByKey(events: EventList): EventList {
     }
     // If a single dequeue may have taken one of the values, it is open which one.
     const isOpen = hasUnfinishedDequeue(ofKey);
-    for (const value of valuesNotTaken(ofKey)) added.dequeue(invokedAt, isOpen ? undefined : { at: operations.length, value });
+    for (const value of valuesNotTaken(ofKey))
+      added.dequeue(invokedAt, isOpen ? undefined : { at: operations.length, value });
   }
   const isTimed = operations.some(({ time }, position) => time !== position);
   const expanded = operations.flatMap((operation, position) => {
@@ -173,7 +184,13 @@ class AddedOperations {
   #add(position: number, drain: Operation, fields: Pick<Operation, 'process' | 'type' | 'value'>): void {
     const { error: _, ...common } = drain;
     const added = this.#byPosition.get(position) ?? [];
-    added.push({ ...common, client: drain.client ?? Number(drain.process), f: 'dequeue', index: this.#index++, ...fields });
+    added.push({
+      ...common,
+      client: drain.client ?? Number(drain.process),
+      f: 'dequeue',
+      index: this.#index++,
+      ...fields,
+    });
     this.#byPosition.set(position, added);
   }
 }

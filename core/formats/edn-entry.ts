@@ -10,7 +10,8 @@ import { HistoryFormatError, type RawOperation, show } from './raw-operation.ts'
 export function parseEdnEntry({ text, line }: Form): RawOperation | undefined {
   if (text.startsWith('#_')) {
     // `#_#_` also discards the next entry, which comes here on its own.
-    if (/^#_\s*(?:#_|$)/.test(text)) throw new HistoryFormatError(line, 'one #_ before each discarded entry', show(text));
+    if (/^#_\s*(?:#_|$)/.test(text))
+      throw new HistoryFormatError(line, 'one #_ before each discarded entry', show(text));
     return undefined;
   }
   let form: unknown;
@@ -29,14 +30,32 @@ export function parseEdnEntry({ text, line }: Form): RawOperation | undefined {
   if (form.has('time')) raw['time'] = withAllDigits(form.get('time'), text);
   const names = (): Iterable<unknown> => form.keys();
   const isPlain = isUsual(raw, names);
-  return withOthers(isPlain ? raw : respell({ ...(plain(form) as object), ...raw }), !isPlain, names, (name) => plain(form.get(name)));
+  return withOthers(isPlain ? raw : respell({ ...(plain(form) as object), ...raw }), !isPlain, names, (name) =>
+    plain(form.get(name)),
+  );
 }
 
-/** Seconds since 1970 with nanoseconds have more digits than a double. Rounding would make different times equal, so they stay text. */
+/**
+ * Seconds since 1970 with nanoseconds have more digits than a double. Rounding would make different times equal, so
+ * they stay text.
+ */
 function withAllDigits(time: unknown, entry: string): unknown {
   if (typeof time !== 'number' || time < 1e8) return time;
   const [, digits] = /:time[\s,]+(\d{9,1000}\.\d{7,1000})M?[\s,}]/.exec(entry) ?? [];
   return Number(digits) === time ? digits : time;
 }
 
-const fields = ['index', 'process', 'type', 'f', 'value', 'error', 'node', 'key', 'output', 'result', 'ok', 'success'] as const;
+const fields = [
+  'index',
+  'process',
+  'type',
+  'f',
+  'value',
+  'error',
+  'node',
+  'key',
+  'output',
+  'result',
+  'ok',
+  'success',
+] as const;

@@ -1,6 +1,6 @@
 /**
- * Splits a stream of EDN into its operations. These are the top-level maps, or the maps in a top-level vector or list. It works chunk by
- * chunk, so a history may be larger than the longest possible string.
+ * Splits a stream of EDN into its operations. These are the top-level maps, or the maps in a top-level vector or list.
+ * It works chunk by chunk, so a history may be larger than the longest possible string.
  */
 import { commentEnd } from './edn.ts';
 import type { FastEntryReader } from './fast/entries.ts';
@@ -26,7 +26,10 @@ export class EdnForms {
   /** The lines on which the top-level vectors begin. */
   readonly vectorLines: number[] = [];
   #hasLongForms = false;
-  /** The next search for the end of an incomplete form begins when there is this much text. Each search reads the whole form. */
+  /**
+   * The next search for the end of an incomplete form begins when there is this much text. Each search reads the whole
+   * form.
+   */
   #searchAt = 0;
 
   readonly #endsWithVector: boolean;

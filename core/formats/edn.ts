@@ -1,8 +1,8 @@
 /**
- * Reads the part of EDN (Clojure's data notation) that Jepsen and Knossos use in histories. Keywords become their names (`:read` →
- * `"read"`), maps become objects, and lists, vectors and sets become arrays. Tags are dropped. An integer that is too large for a double
- * becomes a string of its digits, so that different values stay different. The members of a set are sorted, so that equal sets stay equal
- * whatever order they were printed in.
+ * Reads the part of EDN (Clojure's data notation) that Jepsen and Knossos use in histories. Keywords become their names
+ * (`:read` → `"read"`), maps become objects, and lists, vectors and sets become arrays. Tags are dropped. An integer
+ * that is too large for a double becomes a string of its digits, so that different values stay different. The members
+ * of a set are sorted, so that equal sets stay equal whatever order they were printed in.
  */
 import { maxDigits, maxNesting } from './limits.ts';
 import { textOf } from './text-of.ts';
@@ -25,7 +25,10 @@ export class EdnError extends Error {
 /** The text has no mistake, but ends within a form. */
 class EarlyEnd extends EdnError {}
 
-/** A keyword. It is not a plain string, because the meaning can differ: the keyword `:timed-out` in place of a value is an error. */
+/**
+ * A keyword. It is not a plain string, because the meaning can differ: the keyword `:timed-out` in place of a value is
+ * an error.
+ */
 export class Keyword {
   readonly name: string;
 
@@ -40,7 +43,11 @@ export function parseEdn(text: string): unknown {
   const form = reader.form();
   reader.skip();
   if (reader.at < text.length)
-    throw new EdnError('one form', reader.at, `more after it: ${JSON.stringify(text.slice(reader.at, reader.at + 20))}`);
+    throw new EdnError(
+      'one form',
+      reader.at,
+      `more after it: ${JSON.stringify(text.slice(reader.at, reader.at + 20))}`,
+    );
   return form;
 }
 
@@ -98,12 +105,24 @@ const characters: Readonly<Record<string, string>> = {
   backspace: '\b',
   formfeed: '\f',
 };
-const escapes: Readonly<Record<string, string>> = { n: '\n', t: '\t', r: '\r', b: '\b', f: '\f', '"': '"', '\\': '\\', '/': '/' };
+const escapes: Readonly<Record<string, string>> = {
+  n: '\n',
+  t: '\t',
+  r: '\r',
+  b: '\b',
+  f: '\f',
+  '"': '"',
+  '\\': '\\',
+  '/': '/',
+};
 const delimiter = /[\s,;"()[\]{}]/;
 const endOfPlainText = /["\\]/g;
 const lineBreak = /[\n\r]/g;
 
-/** The end of a comment that begins at `from`: the next `\n` or `\r`, as in Clojure's reader. `undefined`: the text ends first. */
+/**
+ * The end of a comment that begins at `from`: the next `\n` or `\r`, as in Clojure's reader. `undefined`: the text ends
+ * first.
+ */
 export function commentEnd(text: string, from: number): number | undefined {
   lineBreak.lastIndex = from;
   return lineBreak.exec(text)?.index;
@@ -174,7 +193,11 @@ class EdnReader {
     if (/^[+-]?\d+N?$/.test(token)) {
       const digits = token.replace('N', '').replace('+', '');
       if (digits.length > maxDigits)
-        throw new EdnError(`a number with at most ${maxDigits} digits`, this.at, `a number with ${digits.length} digits`);
+        throw new EdnError(
+          `a number with at most ${maxDigits} digits`,
+          this.at,
+          `a number with ${digits.length} digits`,
+        );
       const number = Number(digits);
       return Number.isSafeInteger(number) ? number : BigInt(digits);
     }
@@ -204,7 +227,8 @@ class EdnReader {
   #map(): Map<unknown, unknown> {
     const start = this.at;
     const forms = this.#sequence('}');
-    if (forms.length % 2 === 1) throw new EdnError('a map to have a value for each key', start, 'an odd number of forms');
+    if (forms.length % 2 === 1)
+      throw new EdnError('a map to have a value for each key', start, 'an odd number of forms');
     const map = new Map<unknown, unknown>();
     for (let at = 0; at < forms.length; at += 2) map.set(plain(forms[at]), forms[at + 1]);
     return map;
@@ -227,7 +251,10 @@ class EdnReader {
     const token = this.#token();
     const name = token.slice(1);
     if (name === '') return this.#text[this.at++] ?? '';
-    return characters[name] ?? (/^u[0-9a-fA-F]{4}$/.test(name) ? String.fromCharCode(Number.parseInt(name.slice(1), 16)) : name);
+    return (
+      characters[name] ??
+      (/^u[0-9a-fA-F]{4}$/.test(name) ? String.fromCharCode(Number.parseInt(name.slice(1), 16)) : name)
+    );
   }
 
   #string(): string {
@@ -250,7 +277,8 @@ class EdnReader {
     const letter = this.#text[this.at++] ?? '';
     if (letter === 'u') {
       const code = this.#text.slice(this.at, this.at + 4);
-      if (!/^[0-9a-fA-F]{4}$/.test(code)) throw new EdnError('four hexadecimal digits after \\u', this.at, JSON.stringify(code));
+      if (!/^[0-9a-fA-F]{4}$/.test(code))
+        throw new EdnError('four hexadecimal digits after \\u', this.at, JSON.stringify(code));
       this.at += 4;
       return String.fromCharCode(Number.parseInt(code, 16));
     }

@@ -3,15 +3,28 @@ import { parseHistory } from './read.ts';
 
 const json = '{"process":0,"type":"invoke","f":"read"}';
 const edn = '{:process 0, :type :invoke, :f :read}';
-const logged = (text: string): string => `2031-05-04 11:00:00,000\tINFO\t[worker 0] jepsen.util: ${text.replaceAll(' ', '\t')}`;
+const logged = (text: string): string =>
+  `2031-05-04 11:00:00,000\tINFO\t[worker 0] jepsen.util: ${text.replaceAll(' ', '\t')}`;
 const titles = 'process,type,f,value';
 
 describe('a last entry that is cut at any character is left out, and the first warning says so', () => {
   it.each([
-    ['JSON lines', `${json}\n`, String.raw`{"process":0, "type":"ok","f":"read","value":[-1.5e3,true,null,{"a":"\u00e9\""}]}`],
-    ['a JSON array', `[${json},\n`, JSON.stringify({ process: 0, type: 'ok', f: 'read', value: [1, 'a'] }, undefined, 1)],
+    [
+      'JSON lines',
+      `${json}\n`,
+      String.raw`{"process":0, "type":"ok","f":"read","value":[-1.5e3,true,null,{"a":"\u00e9\""}]}`,
+    ],
+    [
+      'a JSON array',
+      `[${json},\n`,
+      JSON.stringify({ process: 0, type: 'ok', f: 'read', value: [1, 'a'] }, undefined, 1),
+    ],
     ['EDN', `${edn}\n`, String.raw`#op{:process 0, :type :ok, :f :read, :value [#{1} "\u00e9\"" {:a nil} #_2 \a]}`],
-    ['EDN over several lines', `[${edn.replace(',', '\n')} `, '{:process 0,\n :type :ok,\n :f :read,\n :value\n {:a 1}}'],
+    [
+      'EDN over several lines',
+      `[${edn.replace(',', '\n')} `,
+      '{:process 0,\n :type :ok,\n :f :read,\n :value\n {:a 1}}',
+    ],
     ['a log', `${logged('0 :invoke :read nil')}\n`, logged('0 :ok :read nil')],
     ['a log with a pair', `${logged('0 :invoke :read nil')}\n`, logged('0 :ok :read [1 "a"]')],
     ['a table', 'process,value,type,f,error\n', '0,"a,b",invoke,write,'],
@@ -21,7 +34,11 @@ describe('a last entry that is cut at any character is left out, and the first w
       // Without its last line end, this is a comment.
       if (last.slice(0, length) === '#') continue;
       const { operations, tornLine, warnings } = parseHistory(`Title\n${before}${last.slice(0, length)}`);
-      expect([operations.length, tornLine, warnings[0]], last.slice(0, length)).toEqual([count, 3, expect.stringMatching(/line 3/i)]);
+      expect([operations.length, tornLine, warnings[0]], last.slice(0, length)).toEqual([
+        count,
+        3,
+        expect.stringMatching(/line 3/i),
+      ]);
     }
     expect(parseHistory(before + last).operations).toHaveLength(count + 1);
   });
@@ -41,7 +58,8 @@ describe('an entry that lacks a bracket or a quote is refused', () => {
   ])('before other entries of EDN: %s', (broken) => {
     for (const first of [edn, edn.replace(', ', '\n')])
       for (const gap of ['\n', ' '])
-        for (const end of ['', '\n']) expect(() => parseHistory(`${first}\n${broken}${gap}${edn}${end}`)).toThrow(/Line [23]: /);
+        for (const end of ['', '\n'])
+          expect(() => parseHistory(`${first}\n${broken}${gap}${edn}${end}`)).toThrow(/Line [23]: /);
   });
 
   it.each([
@@ -68,7 +86,8 @@ describe('a value at the very end of a log or a table', () => {
     ['foo', 'bar'],
     ['n', 'n'],
   ])('counts: %s was written, and %s is read', (written, read) => {
-    for (const text of texts(written, read)) expect(parseHistory(text)).toMatchObject({ operations: [{}, { value: read }], warnings: [] });
+    for (const text of texts(written, read))
+      expect(parseHistory(text)).toMatchObject({ operations: [{}, { value: read }], warnings: [] });
   });
 
   it.each([
@@ -106,12 +125,19 @@ describe('a last row without its last cells and without a line end', () => {
 
 it('an entry that breaks off within an exception of Jepsen is torn', () => {
   const invoked = '{:type :invoke, :f :write, :value 2, :process 0}';
-  expect(parseHistory(`${invoked}\n{:type :info, :f :write, :process 0, :exception {:via [{:type java.io.IOException, :me`).tornLine).toBe(
-    2,
-  );
+  expect(
+    parseHistory(`${invoked}\n{:type :info, :f :write, :process 0, :exception {:via [{:type java.io.IOException, :me`)
+      .tornLine,
+  ).toBe(2);
 });
 
 it('a value is whole if another cell follows it', () => {
-  const rows = ['process,type,f,value,time', '0,invoke,write,21,5', '0,ok,write,21,6', '1,invoke,read,,7', '1,ok,read,2,12'];
+  const rows = [
+    'process,type,f,value,time',
+    '0,invoke,write,21,5',
+    '0,ok,write,21,6',
+    '1,invoke,read,,7',
+    '1,ok,read,2,12',
+  ];
   expect(parseHistory(rows.join('\n')).operations).toHaveLength(4);
 });

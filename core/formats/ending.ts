@@ -1,6 +1,7 @@
 /**
- * Tells whether a text goes on after its end, because a recorder was killed while it wrote, or because an entry has several lines. An entry that
- * breaks off is left out. So it must be the flawless beginning of one entry: a mistake in it could hide whole operations.
+ * Tells whether a text goes on after its end, because a recorder was killed while it wrote, or because an entry has
+ * several lines. An entry that breaks off is left out. So it must be the flawless beginning of one entry: a mistake in
+ * it could hide whole operations.
  */
 import type { Operation } from '../history/operation.ts';
 import { endsEarly } from './edn.ts';
@@ -40,7 +41,9 @@ export function isTornEdn(given: string): boolean {
   return ![firstName === ':type' ? ':f' : firstName, ':f', ':process'].some(isRepeated) && endsEarly(text);
 }
 
-/** An entry that ends with its closing bracket was written to its end, even if that bracket seems to be within a string. */
+/**
+ * An entry that ends with its closing bracket was written to its end, even if that bracket seems to be within a string.
+ */
 const lacksOnlyQuote = (text: string): boolean => /\}[\s,\])]*$/.test(text.slice(-20)) && nestingOf(text).endsInString;
 
 export function neverEnds({ text, line }: Form): HistoryFormatError {
@@ -51,8 +54,9 @@ export function neverEnds({ text, line }: Form): HistoryFormatError {
 const words = ['nil', 'null', 'true', 'false'];
 
 /**
- * In logs and tables, no bracket shows that a value is whole. `value` stands at the very end of the file, and `earlier` are the operations before
- * it. True: it is a part of a word such as `nil`, or of a number. Throws an error if it is more likely the part of another value than a value of its own.
+ * In logs and tables, no bracket shows that a value is whole. `value` stands at the very end of the file, and `earlier`
+ * are the operations before it. True: it is a part of a word such as `nil`, or of a number. Throws an error if it is
+ * more likely the part of another value than a value of its own.
  */
 export function isValueCutOff({ value, type }: RawOperation, earlier: readonly Operation[], last: Form): boolean {
   if (typeof value === 'number' && /\d\.$/.test(last.text.slice(-2))) return true;
@@ -62,7 +66,8 @@ export function isValueCutOff({ value, type }: RawOperation, earlier: readonly O
   for (const operation of earlier) {
     for (const known of Array.isArray(operation.value) ? operation.value : [operation.value]) {
       if (known === value) return false;
-      if (typeof known === typeof value && String(known).length > text.length && String(known).startsWith(text)) longer = String(known);
+      if (typeof known === typeof value && String(known).length > text.length && String(known).startsWith(text))
+        longer = String(known);
     }
   }
   if (words.some((word) => word.startsWith(text.toLowerCase())) || /^(?:[-+:]|[-+]?\d+\.)$/.test(text)) return true;

@@ -54,7 +54,8 @@ export class EntryParser {
   /** For a last line without a line end, before it is parsed. */
   endingOf(last: Form): LineEnding {
     if (this.#table !== undefined) return this.#table.endingOf(last);
-    const isTorn = this.#format === 'jepsen-log' ? this.#log.breaksOff(last.text) : !this.#isClosed && isTornJson(last.text);
+    const isTorn =
+      this.#format === 'jepsen-log' ? this.#log.breaksOff(last.text) : !this.#isClosed && isTornJson(last.text);
     return isTorn ? 'torn' : 'whole';
   }
 
@@ -79,7 +80,11 @@ export class EntryParser {
       case 'jsonl':
         this.#isClosed ||= /^\s*```/.test(text);
         if (this.#isClosed && /^\{\s*"/.test(text) && !isAboutHistory(text))
-          throw new HistoryFormatError(line, 'all operations in one code block', 'more below it. Check each block on its own');
+          throw new HistoryFormatError(
+            line,
+            'all operations in one code block',
+            'more below it. Check each block on its own',
+          );
         return this.#isClosed || (!text.startsWith('{') && isComment(text)) ? undefined : parseJsonLine(text, line);
       case 'jepsen-log':
         return this.#log.parse(text, line);
@@ -103,7 +108,9 @@ export class EntryParser {
     const { invocation, completion } = splitWhole(raw, line);
     this.indexesOfWholes.push(raw.index);
     const client = this.#clientsOfWholes === 'unknown' && raw.process === undefined ? { process: 0 } : {};
-    return [invocation, completion].flatMap((event) => (event === undefined ? [] : [located({ ...event, ...client }, raw, line)]));
+    return [invocation, completion].flatMap((event) =>
+      event === undefined ? [] : [located({ ...event, ...client }, raw, line)],
+    );
   }
 }
 

@@ -24,7 +24,8 @@ function errorOf(read: () => unknown): HistoryFormatError {
 
 describe('a history.jsonl', () => {
   const whole =
-    jsonLine({ key: 'a', node: 'n1' }) + jsonLine({ index: 1, time: 2, type: 'fail', error: { code: 'timeout', message: 'late' } });
+    jsonLine({ key: 'a', node: 'n1' }) +
+    jsonLine({ index: 1, time: 2, type: 'fail', error: { code: 'timeout', message: 'late' } });
 
   it('gives the same operations that were written', () => {
     expect(parseHistory(whole)).toEqual({
@@ -32,7 +33,15 @@ describe('a history.jsonl', () => {
       order: 'index',
       operations: [
         { index: 0, time: 1, process: 0, type: 'invoke', f: 'read', value: null, key: 'a', node: 'n1' },
-        { index: 1, time: 2, process: 0, type: 'fail', f: 'read', value: null, error: { code: 'timeout', message: 'late' } },
+        {
+          index: 1,
+          time: 2,
+          process: 0,
+          type: 'fail',
+          f: 'read',
+          value: null,
+          error: { code: 'timeout', message: 'late' },
+        },
       ],
       lines: [1, 2],
       warnings: [],
@@ -62,11 +71,15 @@ describe('a history.jsonl', () => {
   });
 
   it('is rejected if only some operations have a time', () => {
-    expect(errorOf(() => parseHistory(jsonLine({}) + jsonLine({ time: null }))).message).toMatch(/Line 2: expected a time/);
+    expect(errorOf(() => parseHistory(jsonLine({}) + jsonLine({ time: null }))).message).toMatch(
+      /Line 2: expected a time/,
+    );
   });
 
   it('needs no times and indexes: without them, the order of the lines counts', () => {
-    const lines = ['{"process":0,"type":"invoke","f":"read"}', '{"process":0,"type":"ok","f":"read","value":1}'].join('\n');
+    const lines = ['{"process":0,"type":"invoke","f":"read"}', '{"process":0,"type":"ok","f":"read","value":1}'].join(
+      '\n',
+    );
     expect(parseHistory(lines).operations.map(({ index, time }) => [index, time])).toEqual([
       [0, 0],
       [1, 1],
@@ -75,26 +88,34 @@ describe('a history.jsonl', () => {
 
   it('keeps different times in nanoseconds since 1970 different, although a double would round them', () => {
     const at = (time: string): string => `{"process":0,"type":"info","f":"x","time":${time}}\n`;
-    const { operations } = parseHistory(at('1732294800000000001') + at('1732294800000000002') + at('1732294800000000257'));
+    const { operations } = parseHistory(
+      at('1732294800000000001') + at('1732294800000000002') + at('1732294800000000257'),
+    );
     expect(operations.map(({ time }) => time)).toEqual([0, 1, 256]);
   });
 
   it('keeps different large numbers different, although a double would round them', () => {
-    const writes = (value: string): string => `{"process":0,"type":"info","f":"write","value":[${value},"a 9007199254740993 b"]}\n`;
+    const writes = (value: string): string =>
+      `{"process":0,"type":"info","f":"write","value":[${value},"a 9007199254740993 b"]}\n`;
     const [first, second] = parseHistory(writes('9007199254740992') + writes('9007199254740993')).operations;
     expect(first?.value).not.toEqual(second?.value);
     expect(second?.value).toEqual(['9007199254740993', 'a 9007199254740993 b']);
   });
 
   it('accepts __proto__ as an ordinary key', () => {
-    const [operation] = parseHistory('{"process":0,"type":"invoke","f":"write","key":"__proto__","value":{"__proto__":1}}').operations;
+    const [operation] = parseHistory(
+      '{"process":0,"type":"invoke","f":"write","key":"__proto__","value":{"__proto__":1}}',
+    ).operations;
     expect(operation?.key).toBe('__proto__');
     expect(Object.keys(operation?.value as object)).toEqual(['__proto__']);
   });
 
   it('takes objects with the same members as the same key, in any order of the members', () => {
     const on = (key: string): string => `{"process":0,"type":"invoke","f":"read","key":${key}}\n`;
-    const text = on('{"table":"t","id":{"a":1,"b":2}}') + on('{"id":{"b":2,"a":1},"table":"t"}') + on('{"id":{"b":1,"a":2},"table":"t"}');
+    const text =
+      on('{"table":"t","id":{"a":1,"b":2}}') +
+      on('{"id":{"b":2,"a":1},"table":"t"}') +
+      on('{"id":{"b":1,"a":2},"table":"t"}');
     const [one, same, other] = parseHistory(text).operations.map(({ key }) => key);
     expect(same).toBe(one);
     expect(other).not.toBe(one);
@@ -116,7 +137,8 @@ describe('a history.jsonl', () => {
 
   it('is refused if its last line is whole but wrong, with or without a line end', () => {
     const misspelt = '{"process":0,"type":"invoke","f":"read"}\n{"process":0,"type":"okay","f":"read"}';
-    for (const text of [misspelt, `${misspelt}\n`]) expect(errorOf(() => parseHistory(text)).message).toMatch(/Line 2: expected type/);
+    for (const text of [misspelt, `${misspelt}\n`])
+      expect(errorOf(() => parseHistory(text)).message).toMatch(/Line 2: expected type/);
   });
 });
 
@@ -132,7 +154,15 @@ describe('EDN', () => {
     expect(operations).toEqual([
       { index: 0, time: 0, process: 0, type: 'invoke', f: 'cas', value: [1, 2], key: 'a }' },
       { index: 1, time: 1, process: 'nemesis', type: 'info', f: 'start', value: 'cut; [ off' },
-      { index: 2, time: 2, process: 0, type: 'fail', f: 'cas', value: [1, 2], error: { code: 'no-conns', message: '["no-conns",null]' } },
+      {
+        index: 2,
+        time: 2,
+        process: 0,
+        type: 'fail',
+        f: 'cas',
+        value: [1, 2],
+        error: { code: 'no-conns', message: '["no-conns",null]' },
+      },
     ]);
     expect(lines).toEqual([2, 3, 4]);
   });
@@ -158,7 +188,9 @@ describe('EDN', () => {
 
   it('counts times from the first one if they are too large for a double', () => {
     const at = (time: string): string => `{:process 0 :type :info :f :x :time ${time}}\n`;
-    expect(parseHistory(at('1732294800000000001') + at('1732294800000000004')).operations.map(({ time }) => time)).toEqual([0, 3]);
+    expect(
+      parseHistory(at('1732294800000000001') + at('1732294800000000004')).operations.map(({ time }) => time),
+    ).toEqual([0, 3]);
   });
 
   it('is rejected with the line number of a broken form', () => {
@@ -168,7 +200,9 @@ describe('EDN', () => {
     expect(errorOf(() => parseHistory('{:process 0 :type :invoke :f :read}\n:oops\n')).message).toMatch(
       /Line 2: expected an operation, that is a map, got "oops"/,
     );
-    expect(errorOf(() => parseHistory('{:process 0 :type :invoke :f :read}\n)\n')).message).toMatch(/Line 2: .*unmatched \)/);
+    expect(errorOf(() => parseHistory('{:process 0 :type :invoke :f :read}\n)\n')).message).toMatch(
+      /Line 2: .*unmatched \)/,
+    );
   });
 
   it('is read up to the last complete form if the end is missing', () => {
@@ -224,7 +258,15 @@ describe('a Jepsen log', () => {
     expect(operations).toEqual([
       { index: 0, time: 0, process: 3, type: 'invoke', f: 'cas', value: [3, 0] },
       { index: 1, time: 1, process: 0, type: 'ok', f: 'read', value: null },
-      { index: 2, time: 2, process: 3, type: 'info', f: 'cas', value: null, error: { code: 'timed-out', message: 'timed-out' } },
+      {
+        index: 2,
+        time: 2,
+        process: 3,
+        type: 'info',
+        f: 'cas',
+        value: null,
+        error: { code: 'timed-out', message: 'timed-out' },
+      },
       { index: 3, time: 3, process: 'nemesis', type: 'info', f: 'start', value: 'Cut off {:n1 #{:n2}}' },
     ]);
     expect(lines).toEqual([2, 3, 4, 5]);
@@ -246,7 +288,9 @@ describe('a Jepsen log', () => {
   });
 
   it.each(['ni', '[1', '"a', ''])('is read without its last line if that breaks off within its value: "%s"', (cut) => {
-    const reading = parseHistory(`INFO  jepsen.util - 0\t:invoke\t:read\tnil\nINFO  jepsen.util - 0\t:ok\t:read\t${cut}`);
+    const reading = parseHistory(
+      `INFO  jepsen.util - 0\t:invoke\t:read\tnil\nINFO  jepsen.util - 0\t:ok\t:read\t${cut}`,
+    );
     expect(reading.operations).toHaveLength(1);
     expect(reading.warnings).toEqual([expect.stringContaining('Line 2, the last, breaks off')]);
   });
@@ -271,7 +315,9 @@ describe('the format', () => {
   });
 
   it('is rejected if it is unknown, and the message lists the known formats', () => {
-    expect(errorOf(() => parseHistory('index,time\n0,1\n')).message).toMatch(/expected JSON lines, EDN or Jepsen log lines/);
+    expect(errorOf(() => parseHistory('index,time\n0,1\n')).message).toMatch(
+      /expected JSON lines, EDN or Jepsen log lines/,
+    );
   });
 
   it('does not matter for an empty file, which is an empty history', () => {

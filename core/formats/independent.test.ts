@@ -31,7 +31,8 @@ describe('a history of independent keys', () => {
   });
 
   it('is recognised if its values have versions', () => {
-    const text = '{:process 0, :type :invoke, :f :write, :value [:x [nil 3]]} {:process 1, :type :invoke, :f :read, :value [:x [nil nil]]}';
+    const text =
+      '{:process 0, :type :invoke, :f :write, :value [:x [nil 3]]} {:process 1, :type :invoke, :f :read, :value [:x [nil nil]]}';
     expect(looksIndependent(parseHistory(text).operations)).toBe(true);
   });
 
@@ -40,10 +41,16 @@ describe('a history of independent keys', () => {
       'a read names no key',
       '{:process 0, :type :invoke, :f :write, :value [nil 3]} {:process 1, :type :invoke, :f :read, :value [nil nil]}',
     ],
-    ['reads have no input', '{:process 0, :type :invoke, :f :cas, :value [1 2]} {:process 1, :type :invoke, :f :read, :value nil}'],
+    [
+      'reads have no input',
+      '{:process 0, :type :invoke, :f :cas, :value [1 2]} {:process 1, :type :invoke, :f :read, :value nil}',
+    ],
     ['there are no reads', '{:process 0, :type :invoke, :f :cas, :value [1 2]}'],
     ['a read is invoked with a value', '{:process 0, :type :invoke, :f :read, :value [1 2]}'],
-    ['a value is not a pair', '{:process 0, :type :invoke, :f :read, :value [1 nil]} {:process 1, :type :invoke, :f :write, :value 2}'],
+    [
+      'a value is not a pair',
+      '{:process 0, :type :invoke, :f :read, :value [1 nil]} {:process 1, :type :invoke, :f :write, :value 2}',
+    ],
     ['operations already have keys', '{:process 0, :type :invoke, :f :read, :value [1 nil], :key "a"}'],
     ['there are no client operations', '{:process :nemesis, :type :info, :f :start, :value nil}'],
   ])('is not recognised if %s', (_, text) => {
@@ -60,7 +67,8 @@ describe('a history of independent keys', () => {
   });
 
   it('is rejected with the line number of an invocation without a key', () => {
-    const text = '{:process 0, :type :invoke, :f :read, :value [1 nil]}\n{:process 1, :type :invoke, :f :write, :value 2}';
+    const text =
+      '{:process 0, :type :invoke, :f :read, :value [1 nil]}\n{:process 1, :type :invoke, :f :write, :value 2}';
     expect(() => splitIndependent(parseHistory(text))).toThrow(HistoryFormatError);
     expect(() => splitIndependent(parseHistory(text))).toThrow('Line 2: expected a value [key value], got 2');
   });

@@ -1,5 +1,6 @@
 /**
- * Reads recorded histories in several formats: `history.jsonl` of this tool, EDN of Jepsen and Knossos, and Jepsen log lines.
+ * Reads recorded histories in several formats: `history.jsonl` of this tool, EDN of Jepsen and Knossos, and Jepsen log
+ * lines.
  *
  *     const { operations } = await readHistoryFile('runs/latest/history.jsonl')
  */

@@ -34,7 +34,12 @@ export function columnsOf(line: string): LogColumns | undefined {
   const first = named.exec(text) ?? numbered.exec(text);
   if (first === null) return undefined;
   const [, process = '', type = '', f = '', rest = ''] = first;
-  return { process: /^\d+$/.test(process) ? Number(process) : process.replace(/^:|"/g, ''), type: type.toLowerCase(), f, rest };
+  return {
+    process: /^\d+$/.test(process) ? Number(process) : process.replace(/^:|"/g, ''),
+    type: type.toLowerCase(),
+    f,
+    rest,
+  };
 }
 
 /** `undefined`: the line has no operation. */
@@ -51,7 +56,10 @@ export function parseLogLine(text: string, line: number): RawOperation | undefin
 
 const mayHaveFailed = (type: string): boolean => type === 'info' || type === 'fail';
 
-/** The error of an operation that succeeded, such as `:not-found`. Other text there may be the rest of a value without quotes. */
+/**
+ * The error of an operation that succeeded, such as `:not-found`. Other text there may be the rest of a value without
+ * quotes.
+ */
 const errorColumn = /^(?:\s+:\S+|\t\[:.*\])$/s;
 
 function loggedValue({ process, type, rest }: LogColumns, line: number): ReturnType<typeof parseFirstEdn> {

@@ -20,12 +20,17 @@ export function parseJsonLine(text: string, line: number): RawOperation {
   const names = (): readonly string[] => Object.keys(parsed);
   // A field of the file that is called `others` must not pass for the reader's own.
   const isPlain = isUsual(parsed, names) && !('others' in parsed);
-  return withOthers(isPlain ? parsed : respell(parsed), !isPlain, names, (name) => (parsed as Record<string, unknown>)[name]);
+  return withOthers(
+    isPlain ? parsed : respell(parsed),
+    !isPlain,
+    names,
+    (name) => (parsed as Record<string, unknown>)[name],
+  );
 }
 
 /**
- * Parses JSON, but turns integers that are too large for a double into strings. `JSON.parse` would round them, and different values could
- * become equal.
+ * Parses JSON, but turns integers that are too large for a double into strings. `JSON.parse` would round them, and
+ * different values could become equal.
  */
 export function parseExactly(text: string): unknown {
   return JSON.parse(holdsLargeNumber.test(text) ? quoteLargeNumbers(text) : text) as unknown;
@@ -47,15 +52,23 @@ function quoteLargeNumbers(text: string): string {
 
 const number = /-?\d+(?:\.\d+)?(?:[eE][+-]?\d+)?/g;
 
-const quoteIfLarge = (token: string): string => (/^-?\d+$/.test(token) && !Number.isSafeInteger(Number(token)) ? `"${token}"` : token);
+const quoteIfLarge = (token: string): string =>
+  /^-?\d+$/.test(token) && !Number.isSafeInteger(Number(token)) ? `"${token}"` : token;
 
 /** Seconds since 1970 with nanoseconds, for example. */
 const holdsLongFraction = /\d{9}\.\d{7}/;
 
-/** Turns times with more digits than a double has into strings, because `JSON.parse` would make different times equal. */
+/**
+ * Turns times with more digits than a double has into strings, because `JSON.parse` would make different times equal.
+ */
 function quoteLongTimes(text: string): string {
-  return text.replace(/"([^"\\]*)"(\s*:\s*)(\d{9,}\.\d{7,})(?=\s*[,}])/g, (whole, name: string, colon: string, digits: string) => {
-    const field = meaningOf(name)?.field;
-    return field === 'time' || field === 'call' || field === 'return' ? `${JSON.stringify(name)}${colon}"${digits}"` : whole;
-  });
+  return text.replace(
+    /"([^"\\]*)"(\s*:\s*)(\d{9,}\.\d{7,})(?=\s*[,}])/g,
+    (whole, name: string, colon: string, digits: string) => {
+      const field = meaningOf(name)?.field;
+      return field === 'time' || field === 'call' || field === 'return'
+        ? `${JSON.stringify(name)}${colon}"${digits}"`
+        : whole;
+    },
+  );
 }

@@ -10,7 +10,9 @@ describe('a value', () => {
     expect(parseHistory(withValue(nested(499))).operations).toHaveLength(2);
     for (const depth of [500, 5_000, 200_000])
       expect(() => parseHistory(withValue(nested(depth)))).toThrow(/Line 2: .*nested at most 500 deep/);
-    expect(() => parseHistory(`{:process 0 :type :invoke :f :write :value ${nested(5_000)}}`)).toThrow(/Line 1: .*nested/);
+    expect(() => parseHistory(`{:process 0 :type :invoke :f :write :value ${nested(5_000)}}`)).toThrow(
+      /Line 1: .*nested/,
+    );
     expect(() => parseHistory(`0 :invoke :write 1\n0 :ok :write ${nested(5_000)}`)).toThrow(/Line 2: .*nested/);
   });
 
@@ -44,7 +46,10 @@ describe('a number', () => {
   const edn = (fields: string): string => `{:process 0 :type :invoke :f :write ${fields}}\n`;
 
   it('may have 1000 digits, and a text may have more', () => {
-    expect(parseHistory(edn(`:value [${digits(1000)} "${digits(5000)}"]`)).operations[0]?.value).toEqual([digits(1000), digits(5000)]);
+    expect(parseHistory(edn(`:value [${digits(1000)} "${digits(5000)}"]`)).operations[0]?.value).toEqual([
+      digits(1000),
+      digits(5000),
+    ]);
   });
 
   it.each([
@@ -62,5 +67,7 @@ it.each([
   ['discarded forms', `${'#_'.repeat(50_000)}${'1 '.repeat(50_001)}`],
   ['brackets after a comment with closing ones', `; ${']'.repeat(50_000)}\n${nested(50_000)}`],
 ])('EDN is refused before the stack runs out: %s', (_, value) => {
-  expect(() => parseHistory(`{:process 0 :type :invoke :f :write :value ${value}}\n`)).toThrow(/nested at most 500 deep/);
+  expect(() => parseHistory(`{:process 0 :type :invoke :f :write :value ${value}}\n`)).toThrow(
+    /nested at most 500 deep/,
+  );
 });

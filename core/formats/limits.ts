@@ -1,4 +1,7 @@
-/** How large an entry of a history may be. The limits are far above what recorders write, and keep a broken file from using all memory. */
+/**
+ * How large an entry of a history may be. The limits are far above what recorders write, and keep a broken file from
+ * using all memory.
+ */
 
 import { meaningOf } from './infer/spelling.ts';
 import { nestingOf } from './nesting.ts';
@@ -12,7 +15,11 @@ export const maxDigits = 1000;
 /** `length`: of the entry that begins on `line`, as far as it is known. */
 export function refuseTooLong(length: number, line: number): void {
   if (length <= maxCharacters) return;
-  throw new HistoryFormatError(line, 'at most 64 MB for one operation', 'more: its end is missing, or this is no history');
+  throw new HistoryFormatError(
+    line,
+    'at most 64 MB for one operation',
+    'more: its end is missing, or this is no history',
+  );
 }
 
 /** Parsers and checkers call themselves for each level, so they would run out of stack. */
@@ -29,6 +36,10 @@ export function refuseLongTimes(entry: object, line: number): void {
     if (typeof value !== 'string' || value.length <= maxDigits) continue;
     const field = meaningOf(name)?.field;
     if (field === 'time' || field === 'call' || field === 'return')
-      throw new HistoryFormatError(line, `a time with at most ${maxDigits} digits`, `a time of ${value.length} characters`);
+      throw new HistoryFormatError(
+        line,
+        `a time with at most ${maxDigits} digits`,
+        `a time of ${value.length} characters`,
+      );
   }
 }

@@ -11,11 +11,19 @@ const prefixes = [
 describe.each(prefixes.flatMap((prefix) => ['\t', '  '].map((gap) => [prefix, gap] as const)))(
   'after %j, with %j between columns,',
   (prefix, gap) => {
-    const log = (...lines: readonly string[]): string => lines.map((line) => `${prefix}${line.replaceAll(' ', gap)}\n`).join('');
+    const log = (...lines: readonly string[]): string =>
+      lines.map((line) => `${prefix}${line.replaceAll(' ', gap)}\n`).join('');
     const before = log('0 :invoke :write 1', '0 :ok :write 1', '1 :invoke :read nil');
 
     it('a damaged operation is refused, with or without a line end', () => {
-      for (const damaged of ['1 :okk :read 2', '1 ok :read 2', '1 :ok read 2', '-1 :ok :read 2', 'reader :okk :read 2', '2 :invok :add 2'])
+      for (const damaged of [
+        '1 :okk :read 2',
+        '1 ok :read 2',
+        '1 :ok read 2',
+        '-1 :ok :read 2',
+        'reader :okk :read 2',
+        '2 :invok :add 2',
+      ])
         for (const text of [before + log(damaged), before + log(damaged).trimEnd()])
           expect(() => parseHistory(text), damaged).toThrow(/Line 4: .*damaged operation/);
       expect(() => parseHistory(log('2 :invok :write 2') + before)).toThrow(/Line 1: .*damaged operation/);
@@ -30,16 +38,22 @@ describe.each(prefixes.flatMap((prefix) => ['\t', '  '].map((gap) => [prefix, ga
 
     it('an operation in a comment is left out', () => {
       for (const mark of ['# ', '#', '  ; ', '// '])
-        expect(parseHistory(`${before}${mark}${log('1 :ok :read 2')}${log('1 :ok :read 1')}`).lines).toEqual([1, 2, 3, 5]);
+        expect(parseHistory(`${before}${mark}${log('1 :ok :read 2')}${log('1 :ok :read 1')}`).lines).toEqual([
+          1, 2, 3, 5,
+        ]);
     });
 
     it('an operation that succeeded may have an error, but no second value', () => {
-      expect(parseHistory(before + log('1 :ok :read nil :not-found')).operations.at(-1)).toMatchObject({ error: { code: 'not-found' } });
+      expect(parseHistory(before + log('1 :ok :read nil :not-found')).operations.at(-1)).toMatchObject({
+        error: { code: 'not-found' },
+      });
       expect(() => parseHistory(before + log('1 :ok :read x 5'))).toThrow(/Line 4: expected a value/);
     });
 
     it('the nemesis may log any text, and a line may have colours', () => {
-      const { operations } = parseHistory(before + log(':nemesis :info :start {:n1 #{', '1 \u001B[32m:ok\u001B[0m :read 2'));
+      const { operations } = parseHistory(
+        before + log(':nemesis :info :start {:n1 #{', '1 \u001B[32m:ok\u001B[0m :read 2'),
+      );
       expect(operations.map(({ process }) => process)).toEqual([0, 0, 1, 'nemesis', 1]);
     });
   },
@@ -82,7 +96,9 @@ describe('a log with other messages', () => {
     'jepsen.util :clock-nemesis\t:info\t:bump\t5',
     'jepsen.util nil\t:info\t:sleep\t5',
   ])('is read without %j', (other) => {
-    expect(parseHistory(`${invoked}\n${line(other)}\n${line('jepsen.util 1\t:ok\t:read\t1')}\n`).operations).toHaveLength(2);
+    expect(
+      parseHistory(`${invoked}\n${line(other)}\n${line('jepsen.util 1\t:ok\t:read\t1')}\n`).operations,
+    ).toHaveLength(2);
   });
 
   it.each(['-', ':', '1.'])('is torn if it ends in the value %s', (value) => {

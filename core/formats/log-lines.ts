@@ -84,6 +84,11 @@ function withoutBeginning({ text, line }: Form): HistoryFormatError {
 }
 
 function damaged(text: string, line: number): HistoryFormatError {
-  const expected = 'a client, one of :invoke, :ok, :fail or :info, and a function such as :read. Correct the line, or put # before it';
-  return new HistoryFormatError(line, expected, `a damaged operation: ${show(text.replace(/^.*?jepsen\.\w+:?[\s-]*/, ''))}`);
+  const expected =
+    'a client, one of :invoke, :ok, :fail or :info, and a function such as :read. Correct the line, or put # before it';
+  return new HistoryFormatError(
+    line,
+    expected,
+    `a damaged operation: ${show(text.replace(/^.*?jepsen\.\w+:?[\s-]*/, ''))}`,
+  );
 }

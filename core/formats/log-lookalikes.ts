@@ -1,6 +1,6 @@
 /**
- * Tells a damaged operation from the other lines of a Jepsen log. The reader skips other lines. If it also skipped an operation with a misspelt
- * column, it would judge another history than the recorded one.
+ * Tells a damaged operation from the other lines of a Jepsen log. The reader skips other lines. If it also skipped an
+ * operation with a misspelt column, it would judge another history than the recorded one.
  */
 
 /** The columns of an operation come early in its line. */
@@ -12,7 +12,8 @@ const isKeyword = (word: string): boolean => word.startsWith(':');
 
 /** For a line that isn't a proper operation. `functions`: those of the operations before it. */
 export function resemblesOperation(line: string, functions: ReadonlySet<unknown>): boolean {
-  // Words and the white space between them take turns. Maps and lists in reports and messages have the same keywords as operations.
+  // Words and the white space between them take turns. Maps and lists in reports and messages have the same keywords as
+  // operations.
   const [beforeMaps = ''] = line.slice(0, sampleCharacters).split(/(?:^|\s)(?:[[(#]*\{|[[(]+:)/, 1);
   const parts = beforeMaps.trim().split(/(\s+)/);
   const isOfOperationLogger = /\bjepsen\.(?:util|print)\b/.test(beforeMaps);
@@ -30,7 +31,8 @@ export function resemblesOperation(line: string, functions: ReadonlySet<unknown>
     // Other messages name functions too: `Sending :invoke :read to n1`.
     const mayBeOperation = hasTab || (beginsMessage && (isNumber || before === undefined || isOfOperationLogger));
     if (mayBeOperation && isFunction(f) && !isFunction(type) && (isKeyword(type) || isType)) return true;
-    if (hasTab && (isKeyword(type) ? isNumber || isType : isNumber && beginsMessage && (isKeyword(f) || isType))) return true;
+    if (hasTab && (isKeyword(type) ? isNumber || isType : isNumber && beginsMessage && (isKeyword(f) || isType)))
+      return true;
     if (beginsMessage && isNumber && (isKeyword(type) ? isKeyword(f) || isType : isType && isKeyword(f))) return true;
   }
   return false;

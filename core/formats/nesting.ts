@@ -1,6 +1,12 @@
-/** Finds strings and brackets in JSON and EDN without a parser. Regular expressions would run out of stack on a long string. */
+/**
+ * Finds strings and brackets in JSON and EDN without a parser. Regular expressions would run out of stack on a long
+ * string.
+ */
 
-/** The position of the quote that ends the string that begins at `from`. `undefined`: the string goes on after the end of the text. */
+/**
+ * The position of the quote that ends the string that begins at `from`. `undefined`: the string goes on after the end
+ * of the text.
+ */
 export function stringEnd(text: string, from: number): number | undefined {
   for (let at = text.indexOf('"', from + 1); at !== -1; at = text.indexOf('"', at + 1)) {
     let backslashes = 0;

@@ -21,7 +21,11 @@ const read = (...events: readonly Event[]) => {
 describe('the order of the events', () => {
   it('is that of the lines if there are no times and no indexes, or if all times are equal', () => {
     expect(read([0, 'a'], [1, 'b'])).toMatchObject({ order: 'lines', names: 'ab', times: [0, 1] });
-    expect(read([0, 'a', { time: 7 }], [1, 'b', { time: 7 }])).toMatchObject({ order: 'lines', names: 'ab', times: [0, 1] });
+    expect(read([0, 'a', { time: 7 }], [1, 'b', { time: 7 }])).toMatchObject({
+      order: 'lines',
+      names: 'ab',
+      times: [0, 1],
+    });
   });
 
   it('is that of the index, even if the lines have another order', () => {
@@ -34,28 +38,45 @@ describe('the order of the events', () => {
   });
 
   it('is that of the index if some times are equal, and these times are made different', () => {
-    const events = [0, 1, 2, 3].map((index) => [index, 'abcd'[index] ?? '', { index, time: [5, 9, 9, 9][index] ?? 0 }] as const);
+    const events = [0, 1, 2, 3].map(
+      (index) => [index, 'abcd'[index] ?? '', { index, time: [5, 9, 9, 9][index] ?? 0 }] as const,
+    );
     expect(read(...events)).toMatchObject({ order: 'index', times: [5, 9, 10, 11] });
   });
 
   it('is that of the times if there is no index, and equal times stay equal', () => {
-    expect(read([0, 'a', { time: 5 }], [1, 'b', { time: 9 }], [2, 'c', { time: 9 }])).toMatchObject({ order: 'times', times: [5, 9, 9] });
+    expect(read([0, 'a', { time: 5 }], [1, 'b', { time: 9 }], [2, 'c', { time: 9 }])).toMatchObject({
+      order: 'times',
+      times: [5, 9, 9],
+    });
   });
 
   it('is that of the times if the lines of each client stand together', () => {
-    const { warnings, ...found } = read([0, 'a', { time: 1 }], [0, 'c', { time: 8 }], [1, 'b', { time: 3 }], [1, 'd', { time: 9 }]);
+    const { warnings, ...found } = read(
+      [0, 'a', { time: 1 }],
+      [0, 'c', { time: 8 }],
+      [1, 'b', { time: 3 }],
+      [1, 'd', { time: 9 }],
+    );
     expect(found).toMatchObject({ order: 'times', names: 'abcd', places: [1, 3, 2, 4], byTimes: undefined });
     expect(warnings).toEqual([expect.stringContaining('from their times alone')]);
   });
 
   it('is unknown if times go backwards, so the result has both possible orders', () => {
-    const { warnings, ...found } = read([0, 'a', { time: 4 }], [1, 'b', { time: 9 }], [0, 'c', { time: 8 }], [1, 'd', { time: 9 }]);
+    const { warnings, ...found } = read(
+      [0, 'a', { time: 4 }],
+      [1, 'b', { time: 9 }],
+      [0, 'c', { time: 8 }],
+      [1, 'd', { time: 9 }],
+    );
     expect(found).toMatchObject({ order: 'lines', names: 'abcd', times: [0, 1, 2, 3], byTimes: 'acbd' });
     expect(warnings).toEqual([expect.stringContaining('Times go backwards on line 3')]);
   });
 
   it('keeps the events of a client in their order if its clock steps back', () => {
-    expect(read([0, 'a', { time: 9 }], [1, 'b', { time: 10 }], [0, 'c', { time: 2 }], [1, 'd', { time: 12 }]).byTimes).toBe('acbd');
+    expect(
+      read([0, 'a', { time: 9 }], [1, 'b', { time: 10 }], [0, 'c', { time: 2 }], [1, 'd', { time: 12 }]).byTimes,
+    ).toBe('acbd');
   });
 
   it('ignores the times of the nemesis', () => {

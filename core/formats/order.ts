@@ -1,11 +1,14 @@
 /**
- * Finds the order in which recorded events happened. Recorders give an `index`, times, both or neither, and clocks are coarse or step back.
+ * Finds the order in which recorded events happened. Recorders give an `index`, times, both or neither, and clocks are
+ * coarse or step back.
  *
- * - If there is an `index`, and times never go backwards in its order, the index decides. It also decides if there are no times.
- * - If there is no `index`, times decide if they never go backwards from line to line. Equal times of different clients overlap.
- * - If times go backwards, the file has two orders. If all lines of one client stand together, followed by those of the next, the order of the
- *   lines says nothing about different clients, and only the times count. Otherwise both orders are possible, and the verdict must be the same
- *   under both.
+ * - If there is an `index`, and times never go backwards in its order, the index decides. It also decides if there are
+ *   no times.
+ * - If there is no `index`, times decide if they never go backwards from line to line. Equal times of different clients
+ *   overlap.
+ * - If times go backwards, the file has two orders. If all lines of one client stand together, followed by those of the
+ *   next, the order of the lines says nothing about different clients, and only the times count. Otherwise both orders
+ *   are possible, and the verdict must be the same under both.
  */
 import { NEMESIS, type Operation, type Process } from '../history/operation.ts';
 
@@ -53,7 +56,11 @@ function inOrder({ hasTimes, indexes, operations, lines, isInOrder }: RecordedEv
   const { fallsAt, ties, differs } = describeTimes(recorded.operations);
   if (!hasTimes || !differs) {
     const isTied = hasTimes && ties;
-    return { ...timesByPosition(recorded), order, warnings: isTied ? [`All times are equal, so the ${order} decided the order.`] : [] };
+    return {
+      ...timesByPosition(recorded),
+      order,
+      warnings: isTied ? [`All times are equal, so the ${order} decided the order.`] : [],
+    };
   }
   if (fallsAt === undefined) {
     if (byIndex === undefined) return { ...recorded, order: 'times', warnings: [] };
@@ -72,7 +79,9 @@ function inOrder({ hasTimes, indexes, operations, lines, isInOrder }: RecordedEv
 
 /** Returns `undefined` if two events have the same index, because the index then gives no order. */
 function sortByIndex({ operations, lines }: EventList): EventList | undefined {
-  const isAscending = operations.every(({ index }, position) => position === 0 || index > (operations[position - 1] as Operation).index);
+  const isAscending = operations.every(
+    ({ index }, position) => position === 0 || index > (operations[position - 1] as Operation).index,
+  );
   if (isAscending) return { operations, lines };
   if (new Set(operations.map(({ index }) => index)).size < operations.length) return undefined;
   return sorted({ operations, lines }, (a, b) => a.index - b.index);
@@ -84,8 +93,13 @@ function renumber({ operations, lines }: EventList): EventList {
 }
 
 function sorted({ operations, lines }: EventList, compare: (a: Operation, b: Operation) => number): EventList {
-  const positions = [...operations.keys()].sort((a, b) => compare(operations[a] as Operation, operations[b] as Operation) || a - b);
-  return { operations: positions.map((at) => operations[at] as Operation), lines: positions.map((at) => lines[at] as number) };
+  const positions = [...operations.keys()].sort(
+    (a, b) => compare(operations[a] as Operation, operations[b] as Operation) || a - b,
+  );
+  return {
+    operations: positions.map((at) => operations[at] as Operation),
+    lines: positions.map((at) => lines[at] as number),
+  };
 }
 
 interface Times {
@@ -117,7 +131,10 @@ const timesByPosition = ({ operations, lines }: EventList): EventList => ({
   lines,
 });
 
-/** Equal times count as concurrent, but here the order is known. So each event is at least a nanosecond after the previous one. */
+/**
+ * Equal times count as concurrent, but here the order is known. So each event is at least a nanosecond after the
+ * previous one.
+ */
 function withDistinctTimes({ operations, lines }: EventList): EventList {
   let previous = Number.NEGATIVE_INFINITY;
   const distinct = operations.map((operation) => {

@@ -27,7 +27,10 @@ export class HistoryFormatError extends Error {
   }
 }
 
-/** The fields of an entry before validation. A time with more digits than a double has is a bigint, or text if it has a fraction. */
+/**
+ * The fields of an entry before validation. A time with more digits than a double has is a bigint, or text if it has a
+ * fraction.
+ */
 export interface RawOperation {
   readonly index?: unknown;
   readonly time?: unknown;
@@ -45,9 +48,14 @@ export interface RawOperation {
   /** The times at which a whole operation began and ended, if the entry describes both. */
   readonly call?: unknown;
   readonly return?: unknown;
-  /** The word or the HTTP status that says how the operation ended, if `type` says something else: the function, or only that it returned. */
+  /**
+   * The word or the HTTP status that says how the operation ended, if `type` says something else: the function, or only
+   * that it returned.
+   */
   readonly status?: unknown;
-  /** The type comes from a word such as `error`. Unlike `fail` and `info`, recorders also use that for a missing key. */
+  /**
+   * The type comes from a word such as `error`. Unlike `fail` and `info`, recorders also use that for a missing key.
+   */
   readonly isTypeVague?: true;
   /** `true` or `false`, from a field such as `ok`. */
   readonly succeeded?: unknown;
@@ -89,8 +97,8 @@ type Mutable<T> = { -readonly [Name in keyof T]: T[Name] };
 const types: ReadonlySet<unknown> = new Set<OperationType>(['invoke', 'ok', 'fail', 'info']);
 
 /**
- * Converts raw operations to `Operation` objects. If indexes or times are missing, it uses the position. Times that are too large for a
- * double (nanoseconds since 1970) are counted from the first one.
+ * Converts raw operations to `Operation` objects. If indexes or times are missing, it uses the position. Times that are
+ * too large for a double (nanoseconds since 1970) are counted from the first one.
  */
 export class OperationBuilder {
   readonly operations: Operation[] = [];
@@ -110,13 +118,17 @@ export class OperationBuilder {
   #beforeClients: LocatedOperation[] | undefined = [];
   #clientsHave = { time: false, index: false };
 
-  /** An entry of the nemesis is left out if it differs from those of the clients in having a time or an index. It must not change their order. */
+  /**
+   * An entry of the nemesis is left out if it differs from those of the clients in having a time or an index. It must
+   * not change their order.
+   */
   add(raw: RawOperation, line: number): void {
     if (raw.process !== NEMESIS) {
       if (this.#beforeClients !== undefined) this.#beginWith(raw);
       this.#append(raw, line);
     } else if (this.#beforeClients !== undefined) this.#beforeClients.push({ raw, line });
-    else if (hasTime(raw) === this.#clientsHave.time && hasIndex(raw) === this.#clientsHave.index) this.#append(raw, line);
+    else if (hasTime(raw) === this.#clientsHave.time && hasIndex(raw) === this.#clientsHave.index)
+      this.#append(raw, line);
   }
 
   /** Call this after the last entry. */
@@ -186,7 +198,8 @@ export class OperationBuilder {
     const first = this.operations.reduce((largest, { process }) => Math.max(largest, Number(process) || 0), -1) + 1;
     for (const [position, operation] of this.operations.entries()) {
       const { process } = operation;
-      if (process !== NEMESIS && process < 0) this.operations[position] = { ...operation, process: first - process - 1 };
+      if (process !== NEMESIS && process < 0)
+        this.operations[position] = { ...operation, process: first - process - 1 };
     }
   }
 
@@ -213,7 +226,9 @@ export class OperationBuilder {
     if (given !== this.#timed) {
       throw new HistoryFormatError(
         line,
-        given ? 'expected no time, since operations before it have none' : 'expected a time, since operations before it have one',
+        given
+          ? 'expected no time, since operations before it have none'
+          : 'expected a time, since operations before it have one',
       );
     }
     if (!given) return position;

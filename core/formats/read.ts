@@ -30,7 +30,10 @@ export interface HistoryReading {
   readonly lines: readonly number[];
   /** What decided the order of the operations. */
   readonly order?: OrderSource;
-  /** The same operations by their times, if these contradict `order` and neither is known to be wrong. A verdict has to hold under both. */
+  /**
+   * The same operations by their times, if these contradict `order` and neither is known to be wrong. A verdict has to
+   * hold under both.
+   */
   readonly byTimes?: EventList;
   /** Present if the reader guessed the outcomes of some operations. It has the other readings of the file. */
   readonly guesses?: Guesses<OtherReading>;
@@ -53,15 +56,23 @@ export interface HistoryReading {
 type OtherReading = Pick<HistoryReading, 'operations' | 'lines' | 'byTimes' | 'openDrainLine' | 'drainLines'>;
 
 /**
- * Reads a history from a file, chunk by chunk, so the whole text is never in memory. By default it detects the format from the beginning of
- * the file. Throws a `HistoryFormatError` with the line number if the file is malformed. An incomplete last line only gives a warning.
+ * Reads a history from a file, chunk by chunk, so the whole text is never in memory. By default it detects the format
+ * from the beginning of the file. Throws a `HistoryFormatError` with the line number if the file is malformed. An
+ * incomplete last line only gives a warning.
  */
 export async function readHistoryFile(path: string, format?: HistoryFormat): Promise<HistoryReading> {
   return readHistoryChunks(readText(path), format);
 }
 
-/** Like `readHistoryFile`, but from any source of text. Models need each drain as dequeues; checkers of runs know it as it is. */
-export async function readHistoryChunks(chunks: AsyncIterable<string>, format?: HistoryFormat, drains?: 'kept'): Promise<HistoryReading> {
+/**
+ * Like `readHistoryFile`, but from any source of text. Models need each drain as dequeues; checkers of runs know it as
+ * it is.
+ */
+export async function readHistoryChunks(
+  chunks: AsyncIterable<string>,
+  format?: HistoryFormat,
+  drains?: 'kept',
+): Promise<HistoryReading> {
   const reader = new HistoryReader(format);
   for await (const chunk of chunks) reader.push(chunk);
   return reader.end(drains);
@@ -74,7 +85,10 @@ export function parseHistory(text: string, format?: HistoryFormat): HistoryReadi
   return reader.end();
 }
 
-/** The first operation may come after a long log of the set-up. So the search for it is repeated with more text, up to a limit. */
+/**
+ * The first operation may come after a long log of the set-up. So the search for it is repeated with more text, up to a
+ * limit.
+ */
 const detectFirstAt = 4096;
 const detectLastAt = 4 ** 12;
 
@@ -111,7 +125,8 @@ class HistoryReader {
 
   end(drains?: 'kept'): HistoryReading {
     if (this.#format === undefined) {
-      if (this.#undetected.trim() === '') return { format: this.#wanted ?? 'jsonl', operations: [], lines: [], warnings: [] };
+      if (this.#undetected.trim() === '')
+        return { format: this.#wanted ?? 'jsonl', operations: [], lines: [], warnings: [] };
       this.#detectAt = detectLastAt;
       this.#detect();
     }
@@ -161,7 +176,9 @@ class HistoryReader {
       isWrapped = false,
     } = found ?? { format: this.#wanted ?? detectFormat(text), skipped: [], text };
     if (format !== 'jepsen-log' && skipped.length > 0)
-      this.#warnings.push(`The first operation is on line ${(skipped.at(-1) ?? 0) + 1}; what stands before it was left out.`);
+      this.#warnings.push(
+        `The first operation is on line ${(skipped.at(-1) ?? 0) + 1}; what stands before it was left out.`,
+      );
     this.#format = format;
     this.#hasOpenEnds = isTable || format === 'jepsen-log';
     this.#entries = new EntryParser(format, isTable, (process, line) => this.#builder.invokedBy(process, line)?.value);
@@ -187,19 +204,25 @@ class HistoryReader {
     refuseSecondArray(forms.vectorLines, this.#builder.indexes);
     const { rest, openVectorLine } = next.value;
     if (openVectorLine !== undefined)
-      this.#warnings.unshift(`The array that begins on line ${openVectorLine} is never closed, so its last entries may be missing.`);
+      this.#warnings.unshift(
+        `The array that begins on line ${openVectorLine} is never closed, so its last entries may be missing.`,
+      );
     if (rest === undefined) return;
     const text = withoutZeros(rest.text);
     refuseTooDeep(text, rest.line);
     // Where each entry has one line, a line end shows that the recorder finished this one.
-    const isTorn = this.#format === 'edn' ? (forms.hasLongForms || !text.includes('\n')) && isTornEdn(text) : isTornJson(text);
+    const isTorn =
+      this.#format === 'edn' ? (forms.hasLongForms || !text.includes('\n')) && isTornEdn(text) : isTornJson(text);
     if (!isTorn) throw neverEnds(rest);
-    this.#leaveOut(rest.line, `The file ends within the entry that begins on line ${rest.line}; that entry was left out.`);
+    this.#leaveOut(
+      rest.line,
+      `The file ends within the entry that begins on line ${rest.line}; that entry was left out.`,
+    );
   }
 
   /**
-   * Takes the last line, which counts like any other. Only if it breaks off, because the recorder was killed while it wrote, is it left out: the
-   * rest of the history still counts.
+   * Takes the last line, which counts like any other. Only if it breaks off, because the recorder was killed while it
+   * wrote, is it left out: the rest of the history still counts.
    */
   #endLines(lines: LineSplitter): void {
     const rest = lines.rest();
@@ -214,15 +237,22 @@ class HistoryReader {
     const ending = hasOnlyZeros ? 'torn' : isWhole ? 'whole' : entries.endingOf(last);
     const events = ending === 'torn' ? [] : entries.parse(last);
     const mayEndInValue = this.#hasOpenEnds && !isWhole;
-    if (ending === 'torn' || (mayEndInValue && events.some(({ raw }) => isValueCutOff(raw, this.#builder.operations, last)))) {
+    if (
+      ending === 'torn' ||
+      (mayEndInValue && events.some(({ raw }) => isValueCutOff(raw, this.#builder.operations, last)))
+    ) {
       this.#leaveOut(line, `Line ${line}, the last, breaks off after ${text.length} characters, so it was left out.`);
       return;
     }
     for (const event of events) this.#add(event);
     if (ending === 'without-return')
-      this.#warnings.unshift(`Line ${line}, the last, ends before the time of the return, so its operation has no known outcome.`);
+      this.#warnings.unshift(
+        `Line ${line}, the last, ends before the time of the return, so its operation has no known outcome.`,
+      );
     if (ending === 'empty-value')
-      this.#warnings.unshift(`Line ${line}, the last, has no value and no line end. It counts as whole; remove it if it was cut off.`);
+      this.#warnings.unshift(
+        `Line ${line}, the last, has no value and no line end. It counts as whole; remove it if it was cut off.`,
+      );
   }
 
   #leaveOut(line: number, warning: string): void {

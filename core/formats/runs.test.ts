@@ -12,7 +12,9 @@ describe('a second run in the same file', () => {
     '2031-05-04 11:30:00,000{GMT}\tINFO\t[jepsen test runner] jepsen.core: Relative time begins now',
     'INFO [2031-05-04 11:30:00,000] jepsen test runner - jepsen.core Running test:',
   ])('is refused in a log if this stands between them: %s', (boundary) => {
-    expect(() => parseHistory([...write, boundary, ...read].join('\n'))).toThrow(/Line 4: .*second one.*begins on line 1\. .*head -n 3/);
+    expect(() => parseHistory([...write, boundary, ...read].join('\n'))).toThrow(
+      /Line 4: .*second one.*begins on line 1\. .*head -n 3/,
+    );
     expect(parseHistory([boundary, ...write, ...read, boundary].join('\n')).operations).toHaveLength(4);
   });
 
@@ -29,8 +31,16 @@ describe('a second run in the same file', () => {
   });
 
   it.each([
-    ['jsonl', (index: number, process: number, type: string) => `{"index":${index},"process":${process},"type":"${type}","f":"read"}`],
-    ['EDN', (index: number, process: number, type: string) => `{:index ${index}, :process ${process}, :type :${type}, :f :read}`],
+    [
+      'jsonl',
+      (index: number, process: number, type: string) =>
+        `{"index":${index},"process":${process},"type":"${type}","f":"read"}`,
+    ],
+    [
+      'EDN',
+      (index: number, process: number, type: string) =>
+        `{:index ${index}, :process ${process}, :type :${type}, :f :read}`,
+    ],
   ])('is refused in %s if the index begins anew', (_, line) => {
     const run = [line(0, 0, 'invoke'), line(1, 1, 'invoke'), line(2, 0, 'ok'), line(3, 1, 'ok')];
     expect(() => parseHistory([...run, ...run].join('\n'))).toThrow(/Line 5: .*second one.*begins on line 1/);
@@ -38,7 +48,8 @@ describe('a second run in the same file', () => {
   });
 
   it('is not seen where each client has an index of its own, or a completion has that of its invocation', () => {
-    const line = ([index, process, type]: readonly [number, number, string]) => JSON.stringify({ index, process, type, f: 'read' });
+    const line = ([index, process, type]: readonly [number, number, string]) =>
+      JSON.stringify({ index, process, type, f: 'read' });
     const own = [
       [0, 0, 'invoke'],
       [1, 0, 'ok'],
@@ -54,7 +65,8 @@ describe('a second run in the same file', () => {
       [1, 1, 'ok'],
       [2, 0, 'invoke'],
     ] as const;
-    for (const events of [own, shared]) expect(parseHistory(events.map(line).join('\n')).operations).toHaveLength(events.length);
+    for (const events of [own, shared])
+      expect(parseHistory(events.map(line).join('\n')).operations).toHaveLength(events.length);
   });
 });
 
@@ -64,7 +76,8 @@ describe('a second list of operations', () => {
   const vector = '[{:process 0 :type :invoke :f :read} {:process 0 :type :ok :f :read}]\n';
 
   it('is refused as a second array, unless the index goes on', () => {
-    for (const text of [`${JSON.stringify(run())}\n`, vector]) expect(() => parseHistory(text + text)).toThrow(/Line 2: .*second array/);
+    for (const text of [`${JSON.stringify(run())}\n`, vector])
+      expect(() => parseHistory(text + text)).toThrow(/Line 2: .*second array/);
     expect(parseHistory(JSON.stringify(run(0, 1)) + JSON.stringify(run(2, 3))).operations).toHaveLength(4);
   });
 

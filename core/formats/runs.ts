@@ -1,6 +1,6 @@
 /**
- * Refuses a file that holds several runs, one after another. Each run has its own state, so no verdict on all of them together means anything.
- * A recorder that appends to its file leaves such files.
+ * Refuses a file that holds several runs, one after another. Each run has its own state, so no verdict on all of them
+ * together means anything. A recorder that appends to its file leaves such files.
  */
 import { NEMESIS, type Operation, type Process } from '../history/operation.ts';
 import type { RecordedEvents } from './order.ts';
@@ -14,7 +14,10 @@ function secondRun(first: number, second: number): HistoryFormatError {
 /** Each run counts its operations anew. So an index comes back, and for the same client it is smaller than before. */
 export function refuseIndexRestart({ operations, lines, indexes, isInOrder }: RecordedEvents): void {
   if (indexes !== 'all' || isInOrder) return;
-  if (operations.every(({ index }, position) => position === 0 || index > (operations[position - 1] as Operation).index)) return;
+  if (
+    operations.every(({ index }, position) => position === 0 || index > (operations[position - 1] as Operation).index)
+  )
+    return;
   const seen = new Set<number>();
   const latest = new Map<Process, number>();
   let fellAt = 0;
@@ -45,7 +48,10 @@ export class LoggedRuns {
   #isOver = false;
   readonly #seen = new Set<number>();
   #clients: number | undefined;
-  /** Clients whose operation had no known outcome. Jepsen gives such a client the next free number, and never uses the old one again. */
+  /**
+   * Clients whose operation had no known outcome. Jepsen gives such a client the next free number, and never uses the
+   * old one again.
+   */
   readonly #retired = new Map<number, { hasSuccessor: boolean }>();
 
   /** For each line that has no operation. */
@@ -54,7 +60,8 @@ export class LoggedRuns {
   }
 
   operation({ process, type }: RawOperation, line: number): void {
-    const isRestart = typeof process === 'number' && type === 'invoke' && this.#retired.get(process)?.hasSuccessor === true;
+    const isRestart =
+      typeof process === 'number' && type === 'invoke' && this.#retired.get(process)?.hasSuccessor === true;
     if (this.#isOver || isRestart) throw secondRun(this.#first as number, line);
     this.#first ??= line;
     if (typeof process !== 'number') return;

@@ -1,4 +1,6 @@
-/** Random histories get the same verdict in every form in which recorders write them, so no operation is lost or moved. */
+/**
+ * Random histories get the same verdict in every form in which recorders write them, so no operation is lost or moved.
+ */
 import { describe, expect, it } from 'vitest';
 import { checkLinearizable } from '../../checkers/linearizable/index.ts';
 import { type Random, randomFrom, randomHistory } from '../../checkers/linearizable/test-support/random-history.ts';
@@ -13,7 +15,11 @@ const verdictOn = (operations: readonly Operation[]): string =>
 
 const seeds = Array.from({ length: 150 }, (_, seed) => seed);
 const historyOf = (random: Random): readonly Operation[] =>
-  randomHistory(models['cas-register'], vocabularies['cas-register'], random, { calls: 8, processes: 3, distinctTimes: true });
+  randomHistory(models['cas-register'], vocabularies['cas-register'], random, {
+    calls: 8,
+    processes: 3,
+    distinctTimes: true,
+  });
 
 const lines = (entries: readonly object[]): string => entries.map((entry) => JSON.stringify(entry)).join('\n');
 
@@ -35,7 +41,9 @@ function wholes(operations: readonly Operation[], random: Random): readonly obje
 
 function table(operations: readonly Operation[], delimiter: string): string {
   const cell = (value: unknown): string => (value === null ? '' : `"${JSON.stringify(value).replaceAll('"', '""')}"`);
-  const rows = operations.map(({ time, process, type, f, value }) => [time, process, type, f, cell(value)].join(delimiter));
+  const rows = operations.map(({ time, process, type, f, value }) =>
+    [time, process, type, f, cell(value)].join(delimiter),
+  );
   return [['time', 'process', 'type', 'f', 'value'].join(delimiter), ...rows].join('\r\n');
 }
 
@@ -44,7 +52,9 @@ const forms: Readonly<Record<string, (operations: readonly Operation[], random: 
   'a table with commas': (operations) => table(operations, ','),
   'a table with semicolons': (operations) => table(operations, ';'),
   'seconds with fractions': (operations) =>
-    lines(operations.map(({ index: _, ...operation }) => ({ ...operation, time: 1_935_833_400 + operation.time / 1024 }))),
+    lines(
+      operations.map(({ index: _, ...operation }) => ({ ...operation, time: 1_935_833_400 + operation.time / 1024 })),
+    ),
 };
 
 describe.each(Object.entries(forms))('a history in %s', (_, write) => {

@@ -9,11 +9,15 @@ describe('a table', () => {
       { index: 0, time: 0, process: 0, type: 'invoke', f: 'write', value: { a: 1 } },
       { index: 1, time: 10, process: 1, type: 'invoke', f: 'read', value: null },
     ];
-    expect(read('\uFEFFtime,process,type,f,value', '0,0,invoke,write,"{""a"":1}"', ',,,,', '10,1,invoke,read,').operations).toEqual(
-      expected,
-    );
-    expect(read('"Time";"Client";"Type";"Op";"Value"', '0;0;Invoke;write;{"a":1}', '10;1;Invoke;read', '').operations).toEqual(expected);
-    expect(read('f\ttype\tprocess\tvalue\ttime', 'write\tinvoke\t0\t{"a":1}\t0', 'read\tinvoke\t1\t\t10').operations).toEqual(expected);
+    expect(
+      read('\uFEFFtime,process,type,f,value', '0,0,invoke,write,"{""a"":1}"', ',,,,', '10,1,invoke,read,').operations,
+    ).toEqual(expected);
+    expect(
+      read('"Time";"Client";"Type";"Op";"Value"', '0;0;Invoke;write;{"a":1}', '10;1;Invoke;read', '').operations,
+    ).toEqual(expected);
+    expect(
+      read('f\ttype\tprocess\tvalue\ttime', 'write\tinvoke\t0\t{"a":1}\t0', 'read\tinvoke\t1\t\t10').operations,
+    ).toEqual(expected);
   });
 
   it.each<[string, unknown]>([
@@ -52,7 +56,9 @@ describe('a table', () => {
   });
 
   it('is refused if a spreadsheet left out digits of a value, because different values may then look the same', () => {
-    expect(() => read('type,f,process,value', 'ok,read,0,1.23457E+11')).toThrow(/Line 2: expected the whole value, got 1.23457E\+11/);
+    expect(() => read('type,f,process,value', 'ok,read,0,1.23457E+11')).toThrow(
+      /Line 2: expected the whole value, got 1.23457E\+11/,
+    );
   });
 
   it('is refused with the line of a row that has too many cells, or of a quote that never ends', () => {

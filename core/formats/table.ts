@@ -1,6 +1,6 @@
 /**
- * Reads a table with a title row, as spreadsheets save it: with commas, semicolons or tabs between the cells. Each row becomes a line of JSON, so
- * the rest of the reader treats it like any other.
+ * Reads a table with a title row, as spreadsheets save it: with commas, semicolons or tabs between the cells. Each row
+ * becomes a line of JSON, so the rest of the reader treats it like any other.
  */
 import { EdnError, parseEdn, plain } from './edn.ts';
 import type { Form } from './form.ts';
@@ -25,8 +25,8 @@ export function readTitleRow(line: string): TitleRow | undefined {
 }
 
 /**
- * What a last line without a line end is. `without-return`: a whole operation up to the time of its return. `empty-value`: it may be whole, or
- * end just before its value.
+ * What a last line without a line end is. `without-return`: a whole operation up to the time of its return.
+ * `empty-value`: it may be whole, or end just before its value.
  */
 export type LineEnding = 'whole' | 'torn' | 'without-return' | 'empty-value';
 
@@ -58,7 +58,11 @@ export class TableRows {
     if (cells === undefined || cells.every((cell) => cell.trim() === '')) return undefined;
     if (cells.length > titles.length && cells.slice(titles.length).some((cell) => cell.trim() !== '')) {
       const expected = `${titles.length} cells, as in the title row`;
-      throw new HistoryFormatError(from, expected, `${cells.length}; a cell that contains ${JSON.stringify(delimiter)} needs quotes`);
+      throw new HistoryFormatError(
+        from,
+        expected,
+        `${cells.length}; a cell that contains ${JSON.stringify(delimiter)} needs quotes`,
+      );
     }
     if (cells.length < titles.length) this.#shortKinds.add(this.#kindOf(cells));
     const members = titles.flatMap((title, column) => {
@@ -66,7 +70,11 @@ export class TableRows {
       if (title === '' || cell === '') return [];
       const field = this.#fields[column];
       if (shortened.test(cell) && (field === 'value' || field === 'key' || field === 'input' || field === 'output'))
-        throw new HistoryFormatError(from, `the whole ${title}`, `${cell}: the spreadsheet left out digits. Format the column as text`);
+        throw new HistoryFormatError(
+          from,
+          `the whole ${title}`,
+          `${cell}: the spreadsheet left out digits. Format the column as text`,
+        );
       return [`${JSON.stringify(title)}:${jsonOf(cell, field, delimiter)}`];
     });
     return { text: `{${members.join(',')}}`, line: from };
@@ -84,7 +92,9 @@ export class TableRows {
     const type = typeOf(cells[this.#fields.indexOf('type')] ?? '');
     if (missing.length === 0) {
       const field = this.#fields.at(-1);
-      return last === '' && (field === 'value' || field === 'output') && (type ?? 'ok') === 'ok' ? 'empty-value' : 'whole';
+      return last === '' && (field === 'value' || field === 'output') && (type ?? 'ok') === 'ok'
+        ? 'empty-value'
+        : 'whole';
     }
     if (this.#shortKinds.has(this.#kindOf(cells))) return 'whole';
     // Without this row, a read of the value that it wrote would have no explanation.

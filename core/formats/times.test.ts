@@ -44,14 +44,18 @@ describe('times', () => {
   });
 
   it('stay different and in their order, however close they are', () => {
-    expect(read('time', '1935833400.123456789', '1935833400.123456790', '1935833400.1234567901').times).toEqual([0, 1, 2]);
-    expect(read('time', '0.5', '0.50000000000001', '0.50000000000002', '0.50000000000002').times.map((time) => time - 5e8)).toEqual([
-      0, 1, 2, 2,
+    expect(read('time', '1935833400.123456789', '1935833400.123456790', '1935833400.1234567901').times).toEqual([
+      0, 1, 2,
     ]);
+    expect(
+      read('time', '0.5', '0.50000000000001', '0.50000000000002', '0.50000000000002').times.map((time) => time - 5e8),
+    ).toEqual([0, 1, 2, 2]);
   });
 });
 
 it('seconds since 1970 keep their nanoseconds in EDN', () => {
-  const lines = ['1935833400.000000001', '1935833400.000000004'].map((time) => `{:process 0, :type :info, :f :x, :time ${time}}`);
+  const lines = ['1935833400.000000001', '1935833400.000000004'].map(
+    (time) => `{:process 0, :type :info, :f :x, :time ${time}}`,
+  );
   expect(parseHistory(lines.join('\n')).operations.map(({ time }) => time)).toEqual([0, 3]);
 });

@@ -1,6 +1,6 @@
 /**
- * Turns the times of a file into nanoseconds. Recorders also write dates, and seconds, milliseconds or microseconds, with or without fractions.
- * The conversion never changes the order of two times, and different times stay different.
+ * Turns the times of a file into nanoseconds. Recorders also write dates, and seconds, milliseconds or microseconds,
+ * with or without fractions. The conversion never changes the order of two times, and different times stay different.
  */
 import { NEMESIS, type Operation } from '../history/operation.ts';
 import type { TimeSpan } from './sequence.ts';
@@ -25,11 +25,19 @@ const spreadsheetTime =
   /^(?:(?<first>\d{1,2})(?<separator>[/.])(?<second>\d{1,2})\2(?<year>\d{4}),? )?(?<hour>\d{1,2}):(?<rest>\d\d(?::\d\d(?:[.,]\d+)?)?)(?: ?(?<half>[AP])M)?$/i;
 
 /**
- * Spreadsheets write `4/5/2031 11:30:00 PM`, `04.05.2031 23:30` or only the time of day. Which of the first two numbers is the month matters only
- * in a history that lasts longer than a month.
+ * Spreadsheets write `4/5/2031 11:30:00 PM`, `04.05.2031 23:30` or only the time of day. Which of the first two numbers
+ * is the month matters only in a history that lasts longer than a month.
  */
 function withIsoDate(text: string): string {
-  const { first = '', separator, second = '', year, hour = '', rest = '', half } = spreadsheetTime.exec(text)?.groups ?? {};
+  const {
+    first = '',
+    separator,
+    second = '',
+    year,
+    hour = '',
+    rest = '',
+    half,
+  } = spreadsheetTime.exec(text)?.groups ?? {};
   if (hour === '') return text;
   const [month, day] = separator === '.' || Number(first) > 12 ? [second, first] : [first, second];
   const date = year === undefined ? '1970-01-01' : `${year}-${month.padStart(2, '0')}-${day.padStart(2, '0')}`;
@@ -68,7 +76,8 @@ export function toNanoseconds({ operations, span, exact, unit: named }: WrittenT
   const times = convert(texts, placesOf[unit], (position) => operations[position]?.process !== NEMESIS);
   return {
     operations: operations.map((operation, position) => ({ ...operation, time: times[position] as number })),
-    warnings: guess === undefined ? [] : [`The file names no unit for its times. They were taken as ${unit}${guess.since}.`],
+    warnings:
+      guess === undefined ? [] : [`The file names no unit for its times. They were taken as ${unit}${guess.since}.`],
   };
 }
 
@@ -83,7 +92,11 @@ const longRunSeconds = 10_000;
 export const areNanoseconds = (span: TimeSpan): boolean => guessUnit(span) === undefined;
 
 /** `undefined`: the times are nanoseconds, as documented. */
-function guessUnit({ first, last, hasFractions }: TimeSpan): { readonly unit: TimeUnit; readonly since: string } | undefined {
+function guessUnit({
+  first,
+  last,
+  hasFractions,
+}: TimeSpan): { readonly unit: TimeUnit; readonly since: string } | undefined {
   for (const [unit, perSecond] of [
     ['seconds', 1],
     ['milliseconds', 1e3],
@@ -97,8 +110,8 @@ function guessUnit({ first, last, hasFractions }: TimeSpan): { readonly unit: Ti
 }
 
 /**
- * Times in a unit of which a nanosecond has `places` decimal places → nanoseconds. If they count from 1970, the result counts from the first
- * event of a client, because a double can't hold nanoseconds since 1970.
+ * Times in a unit of which a nanosecond has `places` decimal places → nanoseconds. If they count from 1970, the result
+ * counts from the first event of a client, because a double can't hold nanoseconds since 1970.
  */
 function convert(texts: readonly string[], places: number, isOfClient: (position: number) => boolean): Float64Array {
   const decimals = texts.map(decimalOf);
@@ -116,7 +129,10 @@ function convert(texts: readonly string[], places: number, isOfClient: (position
     const rounded = Number(time / perNanosecond - base);
     // Different times within one nanosecond stay different.
     if (previous === undefined) nanoseconds[position] = rounded;
-    else nanoseconds[position] = isSame ? (nanoseconds[previous] as number) : Math.max(rounded, (nanoseconds[previous] as number) + 1);
+    else
+      nanoseconds[position] = isSame
+        ? (nanoseconds[previous] as number)
+        : Math.max(rounded, (nanoseconds[previous] as number) + 1);
     previous = position;
   }
   return nanoseconds;

@@ -10,9 +10,14 @@ const events = [
 ];
 const lines = events.map((event) => JSON.stringify(event));
 const usual = parseHistory(`${lines.join('\n')}\n`).operations;
-const renamed = (name: (field: string) => string, value: (value: unknown, field: string) => unknown = (same) => same): string =>
+const renamed = (
+  name: (field: string) => string,
+  value: (value: unknown, field: string) => unknown = (same) => same,
+): string =>
   events
-    .map((event) => JSON.stringify(Object.fromEntries(Object.entries(event).map(([field, one]) => [name(field), value(one, field)]))))
+    .map((event) =>
+      JSON.stringify(Object.fromEntries(Object.entries(event).map(([field, one]) => [name(field), value(one, field)]))),
+    )
     .join('\n');
 const same = (field: string): string => field;
 
@@ -27,7 +32,10 @@ describe('the same history is read from', () => {
     ['completions that do not repeat the function', lines.join('\n').replaceAll(/("ok"),"f":"\w+"/g, '$1')],
     ['a JSON array', JSON.stringify(events)],
     ['a JSON array in an object', JSON.stringify({ name: 'run 5', history: events, valid: [true] })],
-    ['a JSON array in an object over several lines', JSON.stringify({ name: 'run 5', history: events, valid: [true] }, undefined, 2)],
+    [
+      'a JSON array in an object over several lines',
+      JSON.stringify({ name: 'run 5', history: events, valid: [true] }, undefined, 2),
+    ],
     ['a JSON array over several lines', JSON.stringify(events, undefined, 2)],
     ['objects over several lines', events.map((event) => JSON.stringify(event, undefined, 2)).join('\n')],
     ['fields with capitals', renamed((field) => field.toUpperCase())],
@@ -39,7 +47,10 @@ describe('the same history is read from', () => {
       ),
     ],
     ['types with capitals', renamed(same, (value, field) => (field === 'type' ? String(value).toUpperCase() : value))],
-    ['numbers as text', renamed(same, (value, field) => (field === 'time' || field === 'process' ? String(value) : value))],
+    [
+      'numbers as text',
+      renamed(same, (value, field) => (field === 'time' || field === 'process' ? String(value) : value)),
+    ],
     [
       'lines in another order, with an index as text',
       lines
@@ -47,7 +58,10 @@ describe('the same history is read from', () => {
         .reverse()
         .join('\n'),
     ],
-    ['dates as times', renamed(same, (value, field) => (field === 'time' ? `2031-05-04T11:30:00.00000${Number(value) / 1000}Z` : value))],
+    [
+      'dates as times',
+      renamed(same, (value, field) => (field === 'time' ? `2031-05-04T11:30:00.00000${Number(value) / 1000}Z` : value)),
+    ],
     ['clients with names', renamed(same, (value, field) => (field === 'process' ? `client ${String(value)}` : value))],
   ])('%s', (_, text) => {
     expect(parseHistory(text).operations).toEqual(usual);
@@ -66,7 +80,10 @@ it('lines of a log in brackets are no operations', () => {
 });
 
 it('the log of a long set-up may come before the first operation, and a report after the last', () => {
-  const setUp = Array.from({ length: 2_000 }, (_, at) => `2031-05-04 11:00:00,000\tINFO\t[node n${at % 5}] jepsen.db - waiting`);
+  const setUp = Array.from(
+    { length: 2_000 },
+    (_, at) => `2031-05-04 11:00:00,000\tINFO\t[node n${at % 5}] jepsen.db - waiting`,
+  );
   const logged = ['0\t:invoke\t:read\tnil', '0\t:ok\t:read\t1'].map(
     (line) => `2031-05-04 11:30:00,000\tINFO\t[worker 0] jepsen.util: ${line}`,
   );

@@ -4,7 +4,9 @@ import { type HistoryReading, parseHistory } from './read.ts';
 const entry = { client: 0, op: 'write', value: 1 };
 const read = (...entries: readonly object[]) => parseHistory(entries.map((one) => JSON.stringify(one)).join('\n'));
 const events = (...entries: readonly object[]): readonly string[] =>
-  read(...entries).operations.map(({ time, process, type, f, value }) => `${time} ${process} ${type} ${f} ${JSON.stringify(value)}`);
+  read(...entries).operations.map(
+    ({ time, process, type, f, value }) => `${time} ${process} ${type} ${f} ${JSON.stringify(value)}`,
+  );
 
 describe('an entry for a whole operation', () => {
   it.each([
@@ -27,8 +29,16 @@ describe('an entry for a whole operation', () => {
   });
 
   it('takes its place by its times, whatever the order of the lines', () => {
-    const { operations, lines, order } = read({ ...entry, call: 30, return: 40 }, { ...entry, op: 'read', client: 1, call: 5, return: 35 });
-    expect(operations.map(({ f, type }) => `${f} ${type}`)).toEqual(['read invoke', 'write invoke', 'read ok', 'write ok']);
+    const { operations, lines, order } = read(
+      { ...entry, call: 30, return: 40 },
+      { ...entry, op: 'read', client: 1, call: 5, return: 35 },
+    );
+    expect(operations.map(({ f, type }) => `${f} ${type}`)).toEqual([
+      'read invoke',
+      'write invoke',
+      'read ok',
+      'write ok',
+    ]);
     expect([lines, order]).toEqual([[2, 1, 2, 1], 'times']);
   });
 
@@ -67,8 +77,15 @@ describe('an entry for a whole operation', () => {
 });
 
 describe('whole operations that overlap', () => {
-  const at = (call: number, end: number | undefined, client?: number) => ({ client, op: 'write', value: 1, call, return: end });
-  const processes = (...entries: readonly object[]) => read(...entries).operations.map(({ process, type }) => `${process} ${type}`);
+  const at = (call: number, end: number | undefined, client?: number) => ({
+    client,
+    op: 'write',
+    value: 1,
+    call,
+    return: end,
+  });
+  const processes = (...entries: readonly object[]) =>
+    read(...entries).operations.map(({ process, type }) => `${process} ${type}`);
 
   it('get different clients if they name the same one or none', () => {
     const expected = ['0 invoke', '1 invoke', '0 ok', '1 ok'];
@@ -87,7 +104,14 @@ describe('whole operations that overlap', () => {
 });
 
 describe('whole operations whose times are all equal', () => {
-  const at = (index: number | undefined, client: number, value: number) => ({ index, client, op: 'write', value, call: 0, return: 0 });
+  const at = (index: number | undefined, client: number, value: number) => ({
+    index,
+    client,
+    op: 'write',
+    value,
+    call: 0,
+    return: 0,
+  });
   const timed = (list: Pick<HistoryReading, 'operations'> | undefined) =>
     list?.operations.map(({ time, value }) => [time, value].join(' '));
 

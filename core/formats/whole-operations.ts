@@ -1,6 +1,7 @@
 /**
- * Reads files that have one entry for a whole operation, with the time of its call and that of its return. Each becomes an invocation and a
- * completion. Such files don't say in which order the events happened, so the times order them, unless all are equal.
+ * Reads files that have one entry for a whole operation, with the time of its call and that of its return. Each becomes
+ * an invocation and a completion. Such files don't say in which order the events happened, so the times order them,
+ * unless all are equal.
  */
 import { NEMESIS, type Operation, type Process } from '../history/operation.ts';
 import { completionOf, readsFrom } from './infer/outcomes.ts';
@@ -9,7 +10,8 @@ import type { EventList, OrderedHistory } from './order.ts';
 import { HistoryFormatError, type RawOperation } from './raw-operation.ts';
 
 /** True for an entry that describes a whole operation. An invocation may have a time named `start`, too. */
-export const isWhole = ({ type, call }: RawOperation): boolean => call !== undefined && call !== null && type !== 'invoke';
+export const isWhole = ({ type, call }: RawOperation): boolean =>
+  call !== undefined && call !== null && type !== 'invoke';
 
 export interface Split {
   readonly invocation: RawOperation;
@@ -37,13 +39,14 @@ export function orderWhole(events: EventList, areClientsKnown: boolean, indexes:
   const byIndex = sortByIndex(paired, indexes);
   const wholes = byIndex ?? paired;
   const byTimes = eventsOf(wholes, areClientsKnown);
-  if (wholes.every(({ completion }) => completion === undefined)) return { ...byTimes, order: 'times', warnings: [withoutReturns] };
+  if (wholes.every(({ completion }) => completion === undefined))
+    return { ...byTimes, order: 'times', warnings: [withoutReturns] };
   const [first] = byTimes.operations;
   const isOneClient = areClientsKnown && wholes.every(({ invocation }) => invocation.process === first?.process);
   if (first?.time !== byTimes.operations.at(-1)?.time || isOneClient || wholes.length === 1)
     return { ...byTimes, order: 'times', warnings: [] };
-  // One place in a list can't show that two operations overlapped. Taking the list as the order could invent a violation, and ignoring it could
-  // hide one. So the verdict has to hold under both.
+  // One place in a list can't show that two operations overlapped. Taking the list as the order could invent a
+  // violation, and ignoring it could hide one. So the verdict has to hold under both.
   const order = byIndex === undefined ? 'lines' : 'index';
   const warning =
     `All times are equal, and the ${order} can't show which operations overlapped. ` +
@@ -51,7 +54,8 @@ export function orderWhole(events: EventList, areClientsKnown: boolean, indexes:
   return { ...eventsOf(wholes.map(atItsPlace), areClientsKnown), order, byTimes, warnings: [warning] };
 }
 
-const withoutReturns = 'No entry has a time of return, so no outcome is known. A duration is not enough: add a field such as "end".';
+const withoutReturns =
+  'No entry has a time of return, so no outcome is known. A duration is not enough: add a field such as "end".';
 
 /** `undefined`: not every operation has an index of its own. */
 function sortByIndex(wholes: readonly Whole[], indexes: readonly unknown[]): readonly Whole[] | undefined {
@@ -66,8 +70,8 @@ const atItsPlace = ({ invocation, completion, line }: Whole, place: number): Who
 });
 
 /**
- * Orders the events of whole operations by their times. Each invocation stands before its completion, if it has one. Operations of one client
- * that overlap are given to several clients, because a client does one at a time.
+ * Orders the events of whole operations by their times. Each invocation stands before its completion, if it has one.
+ * Operations of one client that overlap are given to several clients, because a client does one at a time.
  */
 function eventsOf(recorded: readonly Whole[], areClientsKnown: boolean): EventList {
   const wholes = recorded.toSorted((a, b) => a.invocation.time - b.invocation.time || certainEnd(a) - certainEnd(b));
@@ -88,8 +92,12 @@ interface Whole {
   readonly line: number;
 }
 
-/** The client may have given up an operation without a known outcome at once, and have begun the next one at the same time. */
-const certainEnd = (whole: Whole): number => (staysOpen(whole) ? whole.invocation : (whole.completion as Operation)).time;
+/**
+ * The client may have given up an operation without a known outcome at once, and have begun the next one at the same
+ * time.
+ */
+const certainEnd = (whole: Whole): number =>
+  (staysOpen(whole) ? whole.invocation : (whole.completion as Operation)).time;
 
 const staysOpen = ({ completion }: Whole): boolean => completion === undefined || completion.type === 'info';
 
@@ -103,7 +111,8 @@ function pairUp({ operations, lines }: EventList): Whole[] {
       wholes.push({ invocation, line });
       continue;
     }
-    if (next.time < invocation.time) throw new HistoryFormatError(line, 'the operation to return after its call', 'a return before it');
+    if (next.time < invocation.time)
+      throw new HistoryFormatError(line, 'the operation to return after its call', 'a return before it');
     wholes.push({ invocation, completion: next, line });
     position++;
   }
@@ -129,7 +138,8 @@ function separateOverlapping(wholes: readonly Whole[], areClientsKnown: boolean)
     const { process, time } = invocation;
     const lanes = lanesOf.get(process) ?? [];
     lanesOf.set(process, lanes);
-    // One client's operations follow one another, also at equal times. Not so if it is unknown, or does several things at once elsewhere.
+    // One client's operations follow one another, also at equal times. Not so if it is unknown, or does several things
+    // at once elsewhere.
     const isSequential = areClientsKnown && !concurrent.has(process);
     let lane = lanes.slice(-maxTried).find(({ freeAt }) => freeAt < time || (isSequential && freeAt === time));
     if (lane === undefined) {
@@ -141,7 +151,11 @@ function separateOverlapping(wholes: readonly Whole[], areClientsKnown: boolean)
     if (lane.process === process) return whole;
     const names = { process: lane.process, ...(isSequential ? { client: Number(process) } : {}) };
     const numbered = (operation: Operation): Operation => ({ ...operation, ...names });
-    return { ...whole, invocation: numbered(invocation), ...(completion === undefined ? {} : { completion: numbered(completion) }) };
+    return {
+      ...whole,
+      invocation: numbered(invocation),
+      ...(completion === undefined ? {} : { completion: numbered(completion) }),
+    };
   });
 }
 

@@ -11,7 +11,9 @@ export interface Decoder {
 /** `beginning`: the first bytes of the file. */
 export function decoderFor(beginning: Buffer): Decoder {
   const order = utf16Order(beginning);
-  return order === undefined ? new InPieces(utf8Length, decodeUtf8) : new InPieces(utf16Length(order), decodeUtf16(order));
+  return order === undefined
+    ? new InPieces(utf8Length, decodeUtf8)
+    : new InPieces(utf16Length(order), decodeUtf16(order));
 }
 
 type ByteOrder = 'little' | 'big';
@@ -19,7 +21,10 @@ type ByteOrder = 'little' | 'big';
 /** How many bytes show whether every second one is 0. */
 const sampleBytes = 64;
 
-/** Without a byte-order mark, UTF-16 shows by its zeros: in most languages, half of the bytes or nearly so are 0, and always the same half. */
+/**
+ * Without a byte-order mark, UTF-16 shows by its zeros: in most languages, half of the bytes or nearly so are 0, and
+ * always the same half.
+ */
 function utf16Order(beginning: Buffer): ByteOrder | undefined {
   if (beginning[0] === 0xff && beginning[1] === 0xfe) return 'little';
   if (beginning[0] === 0xfe && beginning[1] === 0xff) return 'big';

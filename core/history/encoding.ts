@@ -16,12 +16,16 @@ const header = Buffer.from([0x1f, 0x8b, 8, 0, 0, 0, 0, 0, 0, 0xff]);
 const lastBlock = Buffer.from([3, 0]);
 /** How far back compressed data can refer to earlier text. */
 const windowBytes = 32 * 1024;
-/** Lines of traffic are full of digests and times, in which short matches only cost room. This level and strategy make them 7 % smaller. */
+/**
+ * Lines of traffic are full of digests and times, in which short matches only cost room. This level and strategy make
+ * them 7 % smaller.
+ */
 const tuning = { level: 7, strategy: constants.Z_FILTERED, finishFlush: constants.Z_SYNC_FLUSH };
 
 /**
- * Writes a gzip file in pieces that end at whole bytes. The text before a piece serves as its dictionary, so many short pieces compress nearly as
- * well as one long text. Unlike a stream, this can also write the rest synchronously when the process exits.
+ * Writes a gzip file in pieces that end at whole bytes. The text before a piece serves as its dictionary, so many short
+ * pieces compress nearly as well as one long text. Unlike a stream, this can also write the rest synchronously when the
+ * process exits.
  */
 export class GzipEncoder implements Encoder {
   #window: Buffer = nothing;

@@ -1,6 +1,6 @@
 /**
- * All error codes of operations. `definite` means that the operation did not happen and never will, so the history can record it as `fail`.
- * After any other error, an operation that can change data is recorded as `info`.
+ * All error codes of operations. `definite` means that the operation did not happen and never will, so the history can
+ * record it as `fail`. After any other error, an operation that can change data is recorded as `info`.
  */
 export interface ErrorDefinition {
   readonly definite: boolean;
@@ -8,10 +8,16 @@ export interface ErrorDefinition {
 }
 
 export const errorRegistry = {
-  'invalid-request': { definite: true, description: 'The request was refused by validation (4xx) and changed nothing.' },
+  'invalid-request': {
+    definite: true,
+    description: 'The request was refused by validation (4xx) and changed nothing.',
+  },
   'missing-idempotency-key': { definite: true, description: 'A request with an effect had no Idempotency-Key header.' },
   'idempotency-key-reused': { definite: true, description: 'The same idempotency key was used with another body.' },
-  'idempotency-key-in-flight': { definite: false, description: 'A request with this key is in progress; its outcome is not known yet.' },
+  'idempotency-key-in-flight': {
+    definite: false,
+    description: 'A request with this key is in progress; its outcome is not known yet.',
+  },
   'not-found': { definite: true, description: 'The object does not exist.' },
   'cas-mismatch': { definite: true, description: 'Compare-and-set found another value.' },
   'insufficient-stock': { definite: true, description: 'There was not enough stock to reserve.' },

@@ -1,6 +1,6 @@
 /**
- * Histories: operations, their files, the verdicts on them, and the error codes. Every folder can import this one. It imports no other
- * folder.
+ * Histories: operations, their files, the verdicts on them, and the error codes. Every folder can import this one. It
+ * imports no other folder.
  */
 
 export * from './errors.ts';

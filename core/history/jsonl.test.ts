@@ -47,10 +47,12 @@ describe('a file of JSON lines', () => {
     await file.close();
   });
 
-  test.each(['lines.jsonl', 'lines.jsonl.gz'])('loses no line of %s when the process exits or ends with an exception', async (name) => {
-    path = join(directory, name);
-    for (const ending of ['process.exit(3)', 'throw new Error("bug")']) {
-      const script = `
+  test.each(['lines.jsonl', 'lines.jsonl.gz'])(
+    'loses no line of %s when the process exits or ends with an exception',
+    async (name) => {
+      path = join(directory, name);
+      for (const ending of ['process.exit(3)', 'throw new Error("bug")']) {
+        const script = `
         import { openJsonLines } from './jsonl.ts';
         const file = openJsonLines(${JSON.stringify(path)});
         for (let n = 0; n < 10000; n++) file.append({ n });
@@ -58,20 +60,21 @@ describe('a file of JSON lines', () => {
         // Enough lines that the process ends during a write.
         for (let n = 10000; n < 20000; n++) file.append({ n });
         ${ending};`;
-      const outfile = join(directory, 'child.mjs');
-      buildSync({
-        stdin: { contents: script, resolveDir: import.meta.dirname, loader: 'ts' },
-        outfile,
-        bundle: true,
-        platform: 'node',
-        format: 'esm',
-      });
-      await expect(promisify(execFile)(process.execPath, [outfile])).rejects.toThrow('Command failed');
-      const { values, torn } = await readJsonLines(path, asIs);
-      expect(torn).toBeUndefined();
-      expect(values).toEqual(Array.from({ length: 20000 }, (_, n) => ({ n })));
-    }
-  });
+        const outfile = join(directory, 'child.mjs');
+        buildSync({
+          stdin: { contents: script, resolveDir: import.meta.dirname, loader: 'ts' },
+          outfile,
+          bundle: true,
+          platform: 'node',
+          format: 'esm',
+        });
+        await expect(promisify(execFile)(process.execPath, [outfile])).rejects.toThrow('Command failed');
+        const { values, torn } = await readJsonLines(path, asIs);
+        expect(torn).toBeUndefined();
+        expect(values).toEqual(Array.from({ length: 20000 }, (_, n) => ({ n })));
+      }
+    },
+  );
 
   test('throws on every call after the disk was full', async () => {
     const file = openJsonLines('/dev/full');

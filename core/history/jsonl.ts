@@ -14,7 +14,10 @@ import { uncompressed } from './text-file.ts';
 
 /** The longest time before a line is written to the file. */
 const flushIntervalMs = 50;
-/** When more text than this waits in memory, it is written at once. In UTF-16 units, which are almost the same as bytes for JSON. */
+/**
+ * When more text than this waits in memory, it is written at once. In UTF-16 units, which are almost the same as bytes
+ * for JSON.
+ */
 const flushThreshold = 64 * 1024;
 
 const writeAt = promisify(write);
@@ -37,8 +40,9 @@ export function openJsonLines(path: string): JsonLinesFile {
 }
 
 /**
- * Writes one block at a time, each to an explicit position. If the process ends during a write, the exit handler writes the same bytes to
- * the same position again, and then the remaining lines. So no line is lost, repeated or out of order.
+ * Writes one block at a time, each to an explicit position. If the process ends during a write, the exit handler writes
+ * the same bytes to the same position again, and then the remaining lines. So no line is lost, repeated or out of
+ * order.
  */
 class BufferedLines implements JsonLinesFile {
   readonly path: string;
@@ -109,8 +113,8 @@ class BufferedLines implements JsonLinesFile {
     } catch (cause) {
       this.#failure = new Error(`${this.path} could not be written: ${String(cause)}`, { cause });
     } finally {
-      // Cleared here, not in a later `then`. An append between the two would take the finished write for a running one. So it would not
-      // start a new write, and its line would stay in memory.
+      // Cleared here, not in a later `then`. An append between the two would take the finished write for a running one.
+      // So it would not start a new write, and its line would stay in memory.
       this.#writing = undefined;
     }
   }
@@ -126,7 +130,11 @@ class BufferedLines implements JsonLinesFile {
   }
 
   #flushSync(): void {
-    const bytes = Buffer.concat([this.#inFlight ?? Buffer.alloc(0), this.#encoder.encode(this.#lines), this.#encoder.end()]);
+    const bytes = Buffer.concat([
+      this.#inFlight ?? Buffer.alloc(0),
+      this.#encoder.encode(this.#lines),
+      this.#encoder.end(),
+    ]);
     try {
       for (let written = 0; written < bytes.length; ) {
         written += writeSync(this.#descriptor, bytes, written, bytes.length - written, this.#position + written);
@@ -134,7 +142,8 @@ class BufferedLines implements JsonLinesFile {
       fdatasyncSync(this.#descriptor);
     } catch (error) {
       // An exception here would prevent the exit handlers of other files. An earlier failure has been reported already.
-      if (this.#failure === undefined) process.stderr.write(`${this.path} could not be written completely: ${String(error)}\n`);
+      if (this.#failure === undefined)
+        process.stderr.write(`${this.path} could not be written completely: ${String(error)}\n`);
     }
   }
 
@@ -150,10 +159,14 @@ export interface JsonLines<T> {
 }
 
 /**
- * Reads a whole file, also a compressed one. `parse` converts the value of each line, and throws if it is invalid. If the last line has no line break and isn't
- * JSON, a crash cut it off; it is returned as `torn`. Any other invalid line throws an error with path and line number.
+ * Reads a whole file, also a compressed one. `parse` converts the value of each line, and throws if it is invalid. If
+ * the last line has no line break and isn't JSON, a crash cut it off; it is returned as `torn`. Any other invalid line
+ * throws an error with path and line number.
  */
-export async function readJsonLines<T>(path: string, parse: (value: unknown, line: number) => T): Promise<JsonLines<T>> {
+export async function readJsonLines<T>(
+  path: string,
+  parse: (value: unknown, line: number) => T,
+): Promise<JsonLines<T>> {
   const values: T[] = [];
   const add = (text: string): void => {
     const line = values.length + 1;

@@ -1,6 +1,12 @@
-/** The lines of `history.jsonl`. Each operation of a client has two of them: its invocation and its completion. Faults are recorded too. */
+/**
+ * The lines of `history.jsonl`. Each operation of a client has two of them: its invocation and its completion. Faults
+ * are recorded too.
+ */
 
-/** `ok`: it happened. `fail`: it did not happen and never will. `info`: unknown; it may have happened, or may still happen later. */
+/**
+ * `ok`: it happened. `fail`: it did not happen and never will. `info`: unknown; it may have happened, or may still
+ * happen later.
+ */
 export type CompletionType = 'ok' | 'fail' | 'info';
 export type OperationType = 'invoke' | CompletionType;
 
@@ -21,8 +27,8 @@ export interface Operation {
   readonly time: number;
   readonly process: Process;
   /**
-   * The process that the file names, if the reader gave the operation another one. It does so if an earlier operation of the client stays open.
-   * At equal times, the operation still comes after those that this client has finished.
+   * The process that the file names, if the reader gave the operation another one. It does so if an earlier operation
+   * of the client stays open. At equal times, the operation still comes after those that this client has finished.
    */
   readonly client?: number;
   readonly type: OperationType;

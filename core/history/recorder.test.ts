@@ -69,7 +69,10 @@ describe('the recorder', () => {
     ['a second completion', [read, { ...read, type: 'ok' }, { ...read, type: 'ok' }]],
     ['a completion of another function', [read, { ...read, type: 'ok', f: 'write' }]],
     ['a completion for another key', [read, { ...read, type: 'ok', key: 'r-2' }]],
-    ['a new operation of a retired process', [read, { ...read, type: 'info', error: { code: 'timeout', message: '' } }, read]],
+    [
+      'a new operation of a retired process',
+      [read, { ...read, type: 'info', error: { code: 'timeout', message: '' } }, read],
+    ],
   ])('refuses %s', (_, entries) => {
     const recorder = inMemory();
     for (const entry of entries.slice(0, -1)) recorder.append(entry);

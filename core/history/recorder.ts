@@ -1,6 +1,7 @@
 /**
- * Records the history of a run: gives each entry an index and a time, writes it to the file, and keeps it in memory for the checkers. It
- * throws on entries that are impossible in a history. Otherwise a bug in the harness could later look like a violation.
+ * Records the history of a run: gives each entry an index and a time, writes it to the file, and keeps it in memory for
+ * the checkers. It throws on entries that are impossible in a history. Otherwise a bug in the harness could later look
+ * like a violation.
  *
  *     const recorder = createRecorder({ path: 'history.jsonl', now });
  *     recorder.append({ process: 0, type: 'invoke', f: 'read', value: null, key: 'r-1' });
@@ -19,7 +20,10 @@ export interface Recorder {
   append(entry: OperationEntry): Operation;
   /** The history so far. This array grows; copy it if you need the present state. */
   readonly operations: readonly Operation[];
-  /** Completes every open client operation as `info` with the code `interrupted`. Their outcome stays unknown, because the run stops. */
+  /**
+   * Completes every open client operation as `info` with the code `interrupted`. Their outcome stays unknown, because
+   * the run stops.
+   */
   interrupt(message: string): void;
   /** Passes all entries to the operating system, so that they survive the end of this process. */
   flush(): Promise<void>;
@@ -44,7 +48,9 @@ export function createRecorder(options: RecorderOptions): Recorder {
 
   const check = (entry: OperationEntry, time: number): void => {
     if (!Number.isSafeInteger(time) || time < lastTime) {
-      throw new Error(`the clock of the history must give whole nanoseconds and never go back: it was ${lastTime} and is ${time}`);
+      throw new Error(
+        `the clock of the history must give whole nanoseconds and never go back: it was ${lastTime} and is ${time}`,
+      );
     }
     const { process, type } = entry;
     if (process === NEMESIS) return;
@@ -78,7 +84,14 @@ export function createRecorder(options: RecorderOptions): Recorder {
 
   const interrupt = (message: string): void => {
     for (const { process, f, value, key } of [...open.values()]) {
-      append({ process, type: 'info', f, value, error: { code: 'interrupted', message }, ...(key === undefined ? {} : { key }) });
+      append({
+        process,
+        type: 'info',
+        f,
+        value,
+        error: { code: 'interrupted', message },
+        ...(key === undefined ? {} : { key }),
+      });
     }
   };
 

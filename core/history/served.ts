@@ -1,6 +1,7 @@
 /**
- * Was an operation served? It was if it succeeded, or if it was refused for a reason that lies in the request: no stock, a declined payment, a
- * lost compare-and-set. A target that gives such a reason works. Checkers and reports both count by this rule, so that their figures agree.
+ * Was an operation served? It was if it succeeded, or if it was refused for a reason that lies in the request: no
+ * stock, a declined payment, a lost compare-and-set. A target that gives such a reason works. Checkers and reports both
+ * count by this rule, so that their figures agree.
  */
 import type { Operation } from './operation.ts';
 

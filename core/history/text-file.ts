@@ -1,4 +1,7 @@
-/** Reads text files in UTF-8 or UTF-16, also compressed ones. PowerShell writes UTF-16 when output is redirected to a file. */
+/**
+ * Reads text files in UTF-8 or UTF-16, also compressed ones. PowerShell writes UTF-16 when output is redirected to a
+ * file.
+ */
 
 import { closeSync, createReadStream, constants as fileFlags, fstatSync, openSync, readSync, statSync } from 'node:fs';
 import { pipeline, Readable } from 'node:stream';
@@ -38,8 +41,9 @@ const gzipBreaksOff =
   'the gzip data breaks off. Copy the file again, or unpack the part that is there with gzip -dc FILE > part, and check that';
 
 /**
- * The bytes of a file or of standard input. Pipes and terminals are not read like files. Such a read blocks a thread until data comes, and the process couldn't end at its time limit.
- * Their modules load only when they are needed, to keep the start short.
+ * The bytes of a file or of standard input. Pipes and terminals are not read like files. Such a read blocks a thread
+ * until data comes, and the process couldn't end at its time limit. Their modules load only when they are needed, to
+ * keep the start short.
  */
 async function bytesOf(path: string, highWaterMark: number): Promise<AsyncIterable<Buffer>> {
   const isStandardInput = path === standardInput;
@@ -49,7 +53,8 @@ async function bytesOf(path: string, highWaterMark: number): Promise<AsyncIterab
     const fd = isStandardInput ? 0 : openSync(path, fileFlags.O_RDONLY | fileFlags.O_NONBLOCK);
     return new Socket({ fd, readable: true, writable: false });
   }
-  if (!isStandardInput) return stats?.isFile() === true ? partsOf(path, highWaterMark) : createReadStream(path, { highWaterMark });
+  if (!isStandardInput)
+    return stats?.isFile() === true ? partsOf(path, highWaterMark) : createReadStream(path, { highWaterMark });
   const { isatty, ReadStream } = await import('node:tty');
   return isatty(0) ? new ReadStream(0) : createReadStream('', { highWaterMark, fd: 0, autoClose: false });
 }
@@ -71,8 +76,14 @@ async function* partsOf(path: string, partBytes: number): AsyncGenerator<Buffer>
   }
 }
 
-/** The bytes of a file, unpacked if it is a gzip file. A compressed file that breaks off is an error, unless `end` allows that. */
-export async function* uncompressed(file: AsyncIterable<Buffer>, end: 'complete' | 'may-be-cut-off' = 'complete'): AsyncGenerator<Buffer> {
+/**
+ * The bytes of a file, unpacked if it is a gzip file. A compressed file that breaks off is an error, unless `end`
+ * allows that.
+ */
+export async function* uncompressed(
+  file: AsyncIterable<Buffer>,
+  end: 'complete' | 'may-be-cut-off' = 'complete',
+): AsyncGenerator<Buffer> {
   const chunks = file[Symbol.asyncIterator]();
   const first = await chunks.next();
   if (first.done) return;

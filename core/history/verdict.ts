@@ -3,7 +3,10 @@ export type Verdict = 'valid' | 'invalid' | 'unknown';
 
 const severity: Record<Verdict, number> = { valid: 0, unknown: 1, invalid: 2 };
 
-/** Returns the most severe verdict: `invalid` before `unknown` before `valid`. Without any verdict the result is `unknown`. */
+/**
+ * Returns the most severe verdict: `invalid` before `unknown` before `valid`. Without any verdict the result is
+ * `unknown`.
+ */
 export function mergeVerdicts(verdicts: readonly Verdict[]): Verdict {
   if (verdicts.length === 0) return 'unknown';
   return verdicts.reduce((worst, next) => (severity[next] > severity[worst] ? next : worst));
@@ -39,11 +42,17 @@ export interface CheckResult {
   readonly violations?: readonly RuleViolations[];
 }
 
-/** How often a rule was violated, and by what. A report finds the times of the violations with it, and so the faults that were active. */
+/**
+ * How often a rule was violated, and by what. A report finds the times of the violations with it, and so the faults
+ * that were active.
+ */
 export interface RuleViolations {
   readonly clause: string;
   readonly count: number;
-  /** For each violation, the last operation or request that shows it. The first 1,000; none for a violation that only the final state shows. */
+  /**
+   * For each violation, the last operation or request that shows it. The first 1,000; none for a violation that only
+   * the final state shows.
+   */
   readonly operations: readonly number[];
   readonly traffic: readonly number[];
 }

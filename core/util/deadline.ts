@@ -1,13 +1,21 @@
 /**
- * Runs asynchronous work under a deadline. `AbortSignal.any([signal, AbortSignal.timeout(ms)])` would be shorter, but Node 20 may
- * garbage-collect the timeout signal before it fires. A request to a paused process would then never end.
+ * Runs asynchronous work under a deadline. `AbortSignal.any([signal, AbortSignal.timeout(ms)])` would be shorter, but
+ * Node 20 may garbage-collect the timeout signal before it fires. A request to a paused process would then never end.
  */
 import { setMaxListeners } from 'node:events';
 
-/** Runs `work` with a signal that aborts after `timeoutMs`, or as soon as `signal` aborts. The timer is cleared when `work` settles. */
-export async function withDeadline<T>(signal: AbortSignal, timeoutMs: number, work: (signal: AbortSignal) => Promise<T>): Promise<T> {
+/**
+ * Runs `work` with a signal that aborts after `timeoutMs`, or as soon as `signal` aborts. The timer is cleared when
+ * `work` settles.
+ */
+export async function withDeadline<T>(
+  signal: AbortSignal,
+  timeoutMs: number,
+  work: (signal: AbortSignal) => Promise<T>,
+): Promise<T> {
   signal.throwIfAborted();
-  // Many calls may listen to one signal at once. Node.js would warn of a leak, but each call removes its listener when it ends.
+  // Many calls may listen to one signal at once. Node.js would warn of a leak, but each call removes its listener when
+  // it ends.
   setMaxListeners(0, signal);
   const controller = new AbortController();
   const timer = setTimeout(

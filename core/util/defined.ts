@@ -1,6 +1,7 @@
 /**
- * Returns only the properties that are not `undefined`. An optional property must be absent instead of `undefined`: an `undefined` would
- * overwrite a default when objects are merged, and the property would still exist for `in` and for tests.
+ * Returns only the properties that are not `undefined`. An optional property must be absent instead of `undefined`: an
+ * `undefined` would overwrite a default when objects are merged, and the property would still exist for `in` and for
+ * tests.
  *
  *     return { node, event, ...defined({ wallMs }) };
  */
@@ -11,7 +12,9 @@ export function defined<Properties extends object>(properties: Properties): Defi
   return kept as Defined<Properties>;
 }
 
-type Optional<Properties> = { [Name in keyof Properties]-?: undefined extends Properties[Name] ? Name : never }[keyof Properties];
+type Optional<Properties> = {
+  [Name in keyof Properties]-?: undefined extends Properties[Name] ? Name : never;
+}[keyof Properties];
 
 export type Defined<Properties> = Omit<Properties, Optional<Properties>> & {
   [Name in Optional<Properties>]?: Exclude<Properties[Name], undefined>;

@@ -1,4 +1,7 @@
-/** `Math.min` and `Math.max` for lists of any length. Spreading a list into a call overflows the stack from about 120,000 numbers on. */
+/**
+ * `Math.min` and `Math.max` for lists of any length. Spreading a list into a call overflows the stack from about
+ * 120,000 numbers on.
+ */
 
 export function minOf(numbers: Iterable<number>): number {
   let least = Number.POSITIVE_INFINITY;

@@ -1,6 +1,6 @@
 /**
- * The environment of a run failed: for example, a port is taken or a node never became healthy. This is neither a violation nor a bug in
- * the harness, so the command shows no stack trace.
+ * The environment of a run failed: for example, a port is taken or a node never became healthy. This is neither a
+ * violation nor a bug in the harness, so the command shows no stack trace.
  */
 export type InfrastructureFailure = 'deploy' | 'leftovers' | 'machine';
 

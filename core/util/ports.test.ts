@@ -17,7 +17,9 @@ test('the error about a port that is in use names the port and says what to do',
   const server = createServer().listen(busy, '127.0.0.1');
   onTestFinished(() => void server.close());
   await once(server, 'listening');
-  await expect(assertPortsFree([free, busy])).rejects.toThrow(`Cannot listen on 127.0.0.1, port ${busy} (in use). Stop what uses it`);
+  await expect(assertPortsFree([free, busy])).rejects.toThrow(
+    `Cannot listen on 127.0.0.1, port ${busy} (in use). Stop what uses it`,
+  );
   await expect(assertPortsFree([free])).resolves.toBeUndefined();
 });
 

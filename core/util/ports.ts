@@ -11,15 +11,16 @@ const lowestPort = 10_240;
 const usualEphemeralStart = 32_768;
 const attemptsPerPort = 50;
 /**
- * The ports that this process has chosen for nodes. They look free until their node has started, and while it is down, so a proxy could take one.
- * The oldest are forgotten, because one process can do many runs.
+ * The ports that this process has chosen for nodes. They look free until their node has started, and while it is down,
+ * so a proxy could take one. The oldest are forgotten, because one process can do many runs.
  */
 const promised = new Set<number>();
 const mostPromised = 2_000;
 
 /**
- * Finds `count` different free ports. They lie below the range from which the system takes ports for outgoing connections. Otherwise an
- * outgoing connection of another program could take a node's port while the node is down between a kill and its restart.
+ * Finds `count` different free ports. They lie below the range from which the system takes ports for outgoing
+ * connections. Otherwise an outgoing connection of another program could take a node's port while the node is down
+ * between a kill and its restart.
  */
 export async function freePorts(count: number, host: string = loopback): Promise<readonly number[]> {
   const limit = ephemeralStart();
@@ -31,14 +32,19 @@ export async function freePorts(count: number, host: string = loopback): Promise
       if (server.listening) taken.push(server);
     }
     if (taken.length < count)
-      throw new Error(`Found only ${taken.length} free ports of ${count} on ${host} below ${limit}. Free some, or choose ports yourself.`);
+      throw new Error(
+        `Found only ${taken.length} free ports of ${count} on ${host} below ${limit}. Free some, or choose ports yourself.`,
+      );
     return promise(taken.map((server) => (server.address() as AddressInfo).port));
   } finally {
     await Promise.all(taken.map((server) => close(server)));
   }
 }
 
-/** A port below the range for outgoing connections. It may be in use, but isn't meant for a node. 0, for any port, where there is no such range. */
+/**
+ * A port below the range for outgoing connections. It may be in use, but isn't meant for a node. 0, for any port, where
+ * there is no such range.
+ */
 export function randomPort(): number {
   const limit = ephemeralStart();
   for (let attempt = 0; limit > lowestPort && attempt < attemptsPerPort; attempt += 1) {
@@ -60,7 +66,8 @@ function promise(ports: readonly number[]): readonly number[] {
 /** Rejects if nodes can't listen on all of these ports. The message names each port that is not free. */
 export async function assertPortsFree(ports: readonly number[], host: string = loopback): Promise<void> {
   const repeated = ports.filter((port, index) => ports.indexOf(port) !== index);
-  if (repeated.length > 0) throw new Error(`Port ${repeated.join(', ')} is wanted by more than one node; each needs a port of its own.`);
+  if (repeated.length > 0)
+    throw new Error(`Port ${repeated.join(', ')} is wanted by more than one node; each needs a port of its own.`);
   const busy: string[] = [];
   for (const port of ports) {
     const server = await listen(port, host);
@@ -75,7 +82,11 @@ export async function assertPortsFree(ports: readonly number[], host: string = l
 }
 
 /** Finds free ports, or takes those from `basePort` on. Throws an `InfrastructureError` when that fails. */
-export async function choosePorts(count: number, basePort: number | undefined, host: string = loopback): Promise<readonly number[]> {
+export async function choosePorts(
+  count: number,
+  basePort: number | undefined,
+  host: string = loopback,
+): Promise<readonly number[]> {
   try {
     if (basePort === undefined) return await freePorts(count, host);
     const ports = Array.from({ length: count }, (_, index) => basePort + index);
@@ -83,7 +94,9 @@ export async function choosePorts(count: number, basePort: number | undefined, h
     return promise(ports);
   } catch (error) {
     const advice = basePort === undefined ? undefined : 'leave out --base-port, so that the harness finds free ports';
-    throw new InfrastructureError('deploy', error instanceof Error ? error.message : String(error), advice, { cause: error });
+    throw new InfrastructureError('deploy', error instanceof Error ? error.message : String(error), advice, {
+      cause: error,
+    });
   }
 }
 

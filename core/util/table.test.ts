@@ -2,7 +2,11 @@ import { expect, test } from 'vitest';
 import { table, tableText } from './table.ts';
 
 test('columns are as wide as their longest cell, and lines end without spaces', () => {
-  expect(table([['a', 'long', 'x'], ['bbb', 'c', ''], ['d']], { indent: ' ' })).toEqual([' a    long  x', ' bbb  c', ' d']);
+  expect(table([['a', 'long', 'x'], ['bbb', 'c', ''], ['d']], { indent: ' ' })).toEqual([
+    ' a    long  x',
+    ' bbb  c',
+    ' d',
+  ]);
 });
 
 test('columns can be aligned to the right', () => {

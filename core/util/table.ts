@@ -10,7 +10,8 @@ export interface TableOptions {
 /** Returns one line for each row, with two spaces between columns and none at the end. */
 export function table(rows: readonly (readonly string[])[], { indent = '', alignsRight }: TableOptions = {}): string[] {
   const widths: number[] = [];
-  for (const row of rows) for (const [column, cell] of row.entries()) widths[column] = Math.max(widths[column] ?? 0, cell.length);
+  for (const row of rows)
+    for (const [column, cell] of row.entries()) widths[column] = Math.max(widths[column] ?? 0, cell.length);
   const padded = (cell: string, column: number): string =>
     alignsRight?.(column) === true ? cell.padStart(widths[column] ?? 0) : cell.padEnd(widths[column] ?? 0);
   return rows.map((row) => `${indent}${row.map(padded).join('  ')}`.trimEnd());

@@ -1,6 +1,6 @@
 /**
- * A network of the engine that belongs to the run. Its containers can reach the harness's proxies, but not each other. The harness reaches them through
- * ports published on 127.0.0.1.
+ * A network of the engine that belongs to the run. Its containers can reach the harness's proxies, but not each other.
+ * The harness reaches them through ports published on 127.0.0.1.
  */
 import { once } from 'node:events';
 import { createServer } from 'node:net';
@@ -31,16 +31,24 @@ export function bridgeNetwork({ runId, basePort, run }: BridgeNetworkOptions): R
   const publishedPorts = new Map<string, number>();
   /** Where the requests on each link go. */
   const proxies = new Map<string, { readonly host: string; readonly port: number }>();
-  /** This machine's address on the network. Absent if the engine runs in a virtual machine or is rootless, and so has its networks elsewhere. */
+  /**
+   * This machine's address on the network. Absent if the engine runs in a virtual machine or is rootless, and so has
+   * its networks elsewhere.
+   */
   let gateway: string | undefined;
   let hostSeenByContainers = loopback;
 
   /** A container sends all requests on a link to its proxy, so its own filter is enough to cut the link. */
   const rulesFor = ({ from, to, half }: EdgeCut): readonly FilterRule[] => {
     const proxy = proxies.get(`${from}->${to}`);
-    return proxy === undefined ? [] : [{ host: proxy.host, port: proxy.port, drops: half === 'request' ? 'both' : 'received' }];
+    return proxy === undefined
+      ? []
+      : [{ host: proxy.host, port: proxy.port, drops: half === 'request' ? 'both' : 'received' }];
   };
-  const filters = new NodeNetworks({ rulesOf: (node, edges) => edges.filter(({ from }) => from === node).flatMap(rulesFor), run });
+  const filters = new NodeNetworks({
+    rulesOf: (node, edges) => edges.filter(({ from }) => from === node).flatMap(rulesFor),
+    run,
+  });
 
   return {
     async open(engine, _image, nodes) {
@@ -49,7 +57,10 @@ export function bridgeNetwork({ runId, basePort, run }: BridgeNetworkOptions): R
       hostSeenByContainers = engine.hostSeenByContainers;
       gateway = await createNetwork(engine, name, runId);
       return new Map(
-        [...publishedPorts].map(([node, port]) => [node, { host: '0.0.0.0', port: nodePort, reachedAt: { host: loopback, port } }]),
+        [...publishedPorts].map(([node, port]) => [
+          node,
+          { host: '0.0.0.0', port: nodePort, reachedAt: { host: loopback, port } },
+        ]),
       );
     },
     connectionOf: (node) => ({ network: name, publishedPort: publishedPorts.get(node) ?? 0 }),
@@ -60,7 +71,10 @@ export function bridgeNetwork({ runId, basePort, run }: BridgeNetworkOptions): R
       proxies.set(`${node}->${callee}`, listener);
       return httpUrl({ host: listener.host === loopback ? hostSeenByContainers : listener.host, port: listener.port });
     },
-    /** Absent if the engine runs in a virtual machine, since the proxies then have no address that a packet filter could name. */
+    /**
+     * Absent if the engine runs in a virtual machine, since the proxies then have no address that a packet filter could
+     * name.
+     */
     get faults() {
       return gateway === undefined ? undefined : filters;
     },
@@ -88,7 +102,10 @@ async function createNetwork({ docker, address }: Engine, name: string, runId: s
   }
 }
 
-/** Finds out by trying. The list of network interfaces doesn't help: a bridge is missing from it until a container is connected. */
+/**
+ * Finds out by trying. The list of network interfaces doesn't help: a bridge is missing from it until a container is
+ * connected.
+ */
 export async function canListenOn(host: string): Promise<boolean> {
   const server = createServer().listen(0, host);
   try {

@@ -5,7 +5,8 @@ import { describe, expect, it } from 'vitest';
 
 const root = path.resolve(import.meta.dirname, '../..');
 const read = (file: string): string => readFileSync(path.join(root, file), 'utf8');
-const all = (text: string, pattern: RegExp): readonly string[] => [...text.matchAll(pattern)].map((match) => match[1] ?? '');
+const all = (text: string, pattern: RegExp): readonly string[] =>
+  [...text.matchAll(pattern)].map((match) => match[1] ?? '');
 
 const compose = read('docker/compose.yaml');
 const alerts = read('docker/alerts.yml');
@@ -17,7 +18,9 @@ interface Panel {
   readonly gridPos: { readonly x: number; readonly y: number; readonly w: number; readonly h: number };
   readonly targets: readonly { readonly expr: string; readonly datasource: { readonly uid: string } }[];
 }
-const { panels } = JSON.parse(read('docker/grafana/dashboards/seam-signals.json')) as { readonly panels: readonly Panel[] };
+const { panels } = JSON.parse(read('docker/grafana/dashboards/seam-signals.json')) as {
+  readonly panels: readonly Panel[];
+};
 
 const rules = all(alerts, /^ {8}expr: (.+)$/gm);
 const queries = panels.flatMap(({ targets }) => targets.map(({ expr }) => expr));
@@ -25,7 +28,9 @@ const queries = panels.flatMap(({ targets }) => targets.map(({ expr }) => expr))
 /** The metrics that the source code of the reference pipeline declares. */
 function signals(): ReadonlySet<string> {
   const files = readdirSync(path.join(root, 'target-pipeline'), { recursive: true, encoding: 'utf8' });
-  const sources = files.filter((file) => file.endsWith('.ts') && !file.endsWith('.test.ts')).map((file) => read(`target-pipeline/${file}`));
+  const sources = files
+    .filter((file) => file.endsWith('.ts') && !file.endsWith('.test.ts'))
+    .map((file) => read(`target-pipeline/${file}`));
   const declared = sources.flatMap((source) => [...source.matchAll(/(counter|gauge|histogram)\(\s*'([a-z_]+)'/g)]);
   return new Set(declared.map(([, kind, name]) => (kind === 'histogram' ? `${name}_bucket` : (name ?? ''))));
 }
@@ -57,7 +62,9 @@ describe('the dashboard', () => {
 
   it('uses the provisioned data source', () => {
     const [uid] = all(read('docker/grafana/provisioning/datasources/prometheus.yml'), /^ {4}uid: (\w+)$/gm);
-    expect(new Set(panels.flatMap(({ targets }) => targets.map(({ datasource }) => datasource.uid)))).toEqual(new Set([uid]));
+    expect(new Set(panels.flatMap(({ targets }) => targets.map(({ datasource }) => datasource.uid)))).toEqual(
+      new Set([uid]),
+    );
   });
 });
 
@@ -90,6 +97,7 @@ describe('docker/compose.yaml', () => {
   it('mounts only files that exist', () => {
     const mounted = all(compose, /^ {6}- \.\/([\w/.-]+):\//gm);
     expect(mounted.length).toBe(4);
-    for (const file of mounted) expect(readdirSync(path.join(root, 'docker', path.dirname(file)))).toContain(path.basename(file));
+    for (const file of mounted)
+      expect(readdirSync(path.join(root, 'docker', path.dirname(file)))).toContain(path.basename(file));
   });
 });

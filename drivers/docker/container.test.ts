@@ -37,11 +37,18 @@ describe("a node's container", () => {
   });
 
   it('has limits on memory and CPUs, and no swap', () => {
-    expect(container.HostConfig).toMatchObject({ Memory: 64 * 1024 * 1024, MemorySwap: 64 * 1024 * 1024, NanoCpus: 5e8 });
+    expect(container.HostConfig).toMatchObject({
+      Memory: 64 * 1024 * 1024,
+      MemorySwap: 64 * 1024 * 1024,
+      NanoCpus: 5e8,
+    });
   });
 
   it('has a lower CPU share than the harness when it is in the top control group', () => {
-    expect(containerFor(spec, { ...settings, cgroupParent: '/' }).HostConfig).toMatchObject({ CgroupParent: '/', CpuShares: 335 });
+    expect(containerFor(spec, { ...settings, cgroupParent: '/' }).HostConfig).toMatchObject({
+      CgroupParent: '/',
+      CpuShares: 335,
+    });
     expect(container.HostConfig).not.toHaveProperty('CpuShares');
   });
 
@@ -83,11 +90,15 @@ describe("a container's log", () => {
   };
 
   it('has the output of both streams, in order', () => {
-    expect(unframe(Buffer.concat([frameOf(1, 'one\n'), frameOf(2, 'zwei ü\n'), frameOf(1, '')])).toString()).toBe('one\nzwei ü\n');
+    expect(unframe(Buffer.concat([frameOf(1, 'one\n'), frameOf(2, 'zwei ü\n'), frameOf(1, '')])).toString()).toBe(
+      'one\nzwei ü\n',
+    );
   });
 
   it('is kept up to the point where it was cut off', () => {
-    expect(unframe(Buffer.concat([frameOf(1, 'one\n'), frameOf(1, 'two\n').subarray(0, 10)])).toString()).toBe('one\ntw');
+    expect(unframe(Buffer.concat([frameOf(1, 'one\n'), frameOf(1, 'two\n').subarray(0, 10)])).toString()).toBe(
+      'one\ntw',
+    );
     expect(unframe(Buffer.from([1, 0, 0])).toString()).toBe('');
   });
 });

@@ -1,4 +1,6 @@
-/** Describes the container of a node to the engine. A pure function, so that tests can check what the container may do. */
+/**
+ * Describes the container of a node to the engine. A pure function, so that tests can check what the container may do.
+ */
 import type Docker from 'dockerode';
 import type { NodeSpec } from '../../core/contracts/driver.ts';
 import { weightOfNodes } from '../priority.ts';
@@ -47,8 +49,8 @@ export function containerFor(spec: NodeSpec, settings: ContainerSettings): Docke
     Healthcheck: { Test: ['NONE'] },
     HostConfig: {
       ...connected,
-      // The first process of a container ignores SIGTERM unless it has a handler. With this, that is the engine's own program, which passes
-      // signals on to the node and cleans up after its children.
+      // The first process of a container ignores SIGTERM unless it has a handler. With this, that is the engine's own
+      // program, which passes signals on to the node and cleans up after its children.
       Init: hasInit,
       CapDrop: ['ALL'],
       ReadonlyRootfs: true,
@@ -62,7 +64,8 @@ export function containerFor(spec: NodeSpec, settings: ContainerSettings): Docke
         },
       ],
       Memory: memory,
-      // The same value as `Memory` means no swap. With swap, a node that runs out of memory would get slow without any error.
+      // The same value as `Memory` means no swap. With swap, a node that runs out of memory would get slow without any
+      // error.
       MemorySwap: memory,
       NanoCpus: Math.round(limits.cpus * 1e9),
       ...(cgroupParent === undefined ? {} : { CgroupParent: cgroupParent, CpuShares: weightOfNodes }),
@@ -82,8 +85,8 @@ function connectedBy(connection: Connection, { name, port }: NodeSpec): Docker.C
     HostConfig: {
       NetworkMode: connection.network,
       PortBindings: { [inside]: [{ HostIp: loopback, HostPort: String(connection.publishedPort) }] },
-      // Faults need NET_ADMIN: the harness runs `iptables` in the container as root. The node's own user can't use it, because the image
-      // has no setuid programs. (`no-new-privileges` would take the right from root, too.)
+      // Faults need NET_ADMIN: the harness runs `iptables` in the container as root. The node's own user can't use it,
+      // because the image has no setuid programs. (`no-new-privileges` would take the right from root, too.)
       CapAdd: ['NET_ADMIN'],
     },
   };

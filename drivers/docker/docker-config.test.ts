@@ -30,14 +30,20 @@ describe('the engine', () => {
       mkdirSync(context, { recursive: true });
       writeFileSync(
         path.join(context, 'meta.json'),
-        JSON.stringify({ Name: name, Metadata: {}, Endpoints: { docker: { Host: `unix:///${name}.sock`, SkipTLSVerify: false } } }),
+        JSON.stringify({
+          Name: name,
+          Metadata: {},
+          Endpoints: { docker: { Host: `unix:///${name}.sock`, SkipTLSVerify: false } },
+        }),
       );
     }
   });
 
   it('is the one of DOCKER_HOST, else of DOCKER_CONTEXT, else of `docker context use`', () => {
     configure({ currentContext: 'one' });
-    expect(engineAddress({ ...environment, DOCKER_HOST: 'tcp://127.0.0.1:2375', DOCKER_CONTEXT: 'two' })).toBe('tcp://127.0.0.1:2375');
+    expect(engineAddress({ ...environment, DOCKER_HOST: 'tcp://127.0.0.1:2375', DOCKER_CONTEXT: 'two' })).toBe(
+      'tcp://127.0.0.1:2375',
+    );
     expect(engineAddress({ ...environment, DOCKER_CONTEXT: 'two' })).toBe('unix:///two.sock');
     expect(engineAddress(environment)).toBe('unix:///one.sock');
     expect(engineAddress({ ...environment, DOCKER_CONTEXT: 'default' })).toMatch(/docker\.sock$/);
@@ -48,7 +54,9 @@ describe('the engine', () => {
   });
 
   it('is not guessed when the context does not exist', () => {
-    expect(() => engineAddress({ ...environment, DOCKER_CONTEXT: 'three' })).toThrow('the docker context three does not exist');
+    expect(() => engineAddress({ ...environment, DOCKER_CONTEXT: 'three' })).toThrow(
+      'the docker context three does not exist',
+    );
   });
 });
 
@@ -99,16 +107,21 @@ esac
     const logins: unknown[] = [];
     const engine = createServer((request, response) => {
       const { 'x-registry-auth': header } = request.headers;
-      if (request.url?.startsWith('/images/create')) logins.push(JSON.parse(Buffer.from(String(header), 'base64').toString()));
+      if (request.url?.startsWith('/images/create'))
+        logins.push(JSON.parse(Buffer.from(String(header), 'base64').toString()));
       const answers = { '/version': { Version: '28.0.0', ApiVersion: '1.50', Os: 'linux' }, '/info': {} };
       const answer = Object.entries(answers).find(([end]) => request.url?.endsWith(end))?.[1];
-      response.writeHead(answer === undefined ? 404 : 200, { 'content-type': 'application/json' }).end(JSON.stringify(answer ?? {}));
+      response
+        .writeHead(answer === undefined ? 404 : 200, { 'content-type': 'application/json' })
+        .end(JSON.stringify(answer ?? {}));
     });
     const socket = path.join(directory, 'engine.sock');
     await new Promise<void>((resolve) => engine.listen(socket, resolve));
     onTestFinished(() => void engine.close());
     const options = { files: [], base: 'registry.example.org/node:22', note: () => undefined };
-    await expect(ensureNodeImage(await connectEngine(`unix://${socket}`), options)).rejects.toThrow('could not be pulled');
+    await expect(ensureNodeImage(await connectEngine(`unix://${socket}`), options)).rejects.toThrow(
+      'could not be pulled',
+    );
     expect(logins).toEqual([login]);
   });
 });

@@ -11,7 +11,9 @@ export type Environment = Readonly<Record<string, string | undefined>>;
 const configSchema = z.object({
   currentContext: z.string().exactOptional(),
   /** Logins by registry. With a credential helper, the entries are empty. */
-  auths: z.record(z.string(), z.object({ auth: z.string().exactOptional(), identitytoken: z.string().exactOptional() })).exactOptional(),
+  auths: z
+    .record(z.string(), z.object({ auth: z.string().exactOptional(), identitytoken: z.string().exactOptional() }))
+    .exactOptional(),
   /** The credential helper for all registries, and those for some of them. */
   credsStore: z.string().exactOptional(),
   credHelpers: z.record(z.string(), z.string()).exactOptional(),
@@ -19,7 +21,10 @@ const configSchema = z.object({
 
 export type DockerConfig = z.infer<typeof configSchema>;
 
-export function readDockerConfig(environment: Environment): { readonly directory: string; readonly config: DockerConfig } {
+export function readDockerConfig(environment: Environment): {
+  readonly directory: string;
+  readonly config: DockerConfig;
+} {
   const { DOCKER_CONFIG: named = '' } = environment;
   const directory = named === '' ? path.join(homedir(), '.docker') : named;
   const file = path.join(directory, 'config.json');
@@ -33,8 +38,13 @@ export function readDockerConfig(environment: Environment): { readonly directory
   try {
     return { directory, config: configSchema.parse(JSON.parse(text)) };
   } catch (error) {
-    throw new InfrastructureError('deploy', `${file} is not a configuration of docker: ${messageOf(error)}`, 'repair or remove the file', {
-      cause: error,
-    });
+    throw new InfrastructureError(
+      'deploy',
+      `${file} is not a configuration of docker: ${messageOf(error)}`,
+      'repair or remove the file',
+      {
+        cause: error,
+      },
+    );
   }
 }

@@ -34,7 +34,10 @@ export interface DockerDriverOptions {
   readonly limits: ContainerLimits;
   /** The harness is where nodes can have networks of their own. */
   readonly ownNetworks?: boolean;
-  /** An image with Node.js. When absent: the image of `scripts/container-engine.sh` if it exists, else Node.js's official one. */
+  /**
+   * An image with Node.js. When absent: the image of `scripts/container-engine.sh` if it exists, else Node.js's
+   * official one.
+   */
   readonly base?: string;
   /** The first of consecutive ports on which nodes are published. When absent, the driver looks for free ports. */
   readonly basePort?: number;
@@ -47,7 +50,10 @@ interface Prepared {
   readonly image: NodeImage;
 }
 
-/** The containers of a node, in their order: the one that prepared it, then one for each command that it was started with. */
+/**
+ * The containers of a node, in their order: the one that prepared it, then one for each command that it was started
+ * with.
+ */
 interface Life {
   readonly containers: Docker.Container[];
   /** The command of the latest container. */
@@ -198,7 +204,8 @@ class DockerContainers implements RunDriver {
       ]),
     );
     const missing = collected.find((result) => result.status === 'rejected');
-    if (missing !== undefined) this.#containers.lose(missing.reason, 'the logs and data of the nodes could not be collected');
+    if (missing !== undefined)
+      this.#containers.lose(missing.reason, 'the logs and data of the nodes could not be collected');
     try {
       const { left } = await removeRun(engine.docker, journal.runId);
       await this.#network.close();
@@ -232,7 +239,10 @@ class DockerContainers implements RunDriver {
       hasInit: engine.hasInit,
     });
     const number = containers.length === 0 ? '' : `-${containers.length + 1}`;
-    const container = await engine.docker.createContainer({ ...settings, name: nameOf(runId, `${spec.name}${number}`) });
+    const container = await engine.docker.createContainer({
+      ...settings,
+      name: nameOf(runId, `${spec.name}${number}`),
+    });
     containers.push(container);
     return container;
   }

@@ -17,8 +17,9 @@ const defaultContext = 'default';
 const contextSchema = z.object({ Endpoints: z.object({ docker: z.object({ Host: z.string().min(1) }) }) });
 
 /**
- * In the order of the command `docker`: `DOCKER_HOST`, the context that `DOCKER_CONTEXT` names, the one that `docker context use` has chosen.
- * If there is none of these, the first socket that this user may use: the system's engine, a rootless engine, Docker Desktop.
+ * In the order of the command `docker`: `DOCKER_HOST`, the context that `DOCKER_CONTEXT` names, the one that
+ * `docker context use` has chosen. If there is none of these, the first socket that this user may use: the system's
+ * engine, a rootless engine, Docker Desktop.
  */
 export function engineAddress(environment: Environment = process.env): EngineAddress {
   const { DOCKER_HOST: host = '', DOCKER_CONTEXT: named = '' } = environment;

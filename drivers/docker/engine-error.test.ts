@@ -20,12 +20,17 @@ describe('an error of the engine', () => {
     ],
     [
       'a port is taken',
-      response(500, 'driver failed programming external connectivity: Bind for 127.0.0.1:9 failed: port is already allocated'),
+      response(
+        500,
+        'driver failed programming external connectivity: Bind for 127.0.0.1:9 failed: port is already allocated',
+      ),
       '--base-port',
     ],
     [
       'cap_add: [NET_ADMIN]',
-      new Error('the script ended with 4: iptables v1.8.9 (nf_tables): Could not fetch rule set generation id: Permission denied'),
+      new Error(
+        'the script ended with 4: iptables v1.8.9 (nf_tables): Could not fetch rule set generation id: Permission denied',
+      ),
       'pause or end nodes',
     ],
     ['the image lacks', response(400, 'exec: "node": executable file not found in $PATH: unknown'), '--docker-base'],
@@ -43,7 +48,9 @@ describe('an error of the engine', () => {
   });
 
   it('is quoted when there is no explanation for it', () => {
-    expect(explainEngineError(response(403, 'denied by policy'), 'no container', '').message).toBe('no container: denied by policy');
+    expect(explainEngineError(response(403, 'denied by policy'), 'no container', '').message).toBe(
+      'no container: denied by policy',
+    );
   });
 
   it('is explained only once when it passes through several functions', () => {
@@ -52,23 +59,25 @@ describe('an error of the engine', () => {
   });
 
   it('has a status only if the engine sent a response', () => {
-    expect([statusOf(response(404, 'no such container')), statusOf(connection('ENOENT')), statusOf(undefined)]).toEqual([
-      404,
-      undefined,
-      undefined,
-    ]);
+    expect([statusOf(response(404, 'no such container')), statusOf(connection('ENOENT')), statusOf(undefined)]).toEqual(
+      [404, undefined, undefined],
+    );
   });
 });
 
 describe('the engine', () => {
   it('is refused when it is older than 20.10', () => {
-    expect(() => refuseUnsuitable({ Version: '19.03.15', ApiVersion: '1.40', Os: 'linux' })).toThrow(/too old: version 19\.03\.15.*20\.10/);
+    expect(() => refuseUnsuitable({ Version: '19.03.15', ApiVersion: '1.40', Os: 'linux' })).toThrow(
+      /too old: version 19\.03\.15.*20\.10/,
+    );
     expect(() => refuseUnsuitable({ Version: '20.10.24', ApiVersion: '1.41', Os: 'linux' })).not.toThrow();
     expect(() => refuseUnsuitable({ Version: '30.0.0', ApiVersion: '2.0', Os: 'linux' })).not.toThrow();
   });
 
   it('is refused when its containers are not Linux', () => {
-    expect(() => refuseUnsuitable({ Version: '28.0.0', ApiVersion: '1.50', Os: 'windows' })).toThrow('windows containers');
+    expect(() => refuseUnsuitable({ Version: '28.0.0', ApiVersion: '1.50', Os: 'windows' })).toThrow(
+      'windows containers',
+    );
   });
 
   it('is refused on another machine, whose ports cannot be reached here', async () => {
@@ -77,11 +86,15 @@ describe('the engine', () => {
   });
 
   it('causes an error with its address if it does not respond', async () => {
-    await expect(connectEngine('unix:///nowhere/docker.sock')).rejects.toThrow('nobody answers at unix:///nowhere/docker.sock');
+    await expect(connectEngine('unix:///nowhere/docker.sock')).rejects.toThrow(
+      'nobody answers at unix:///nowhere/docker.sock',
+    );
   });
 
   it('has another way back to this machine when it is rootless', () => {
-    expect(hostSeenByContainers({ SecurityOptions: ['name=seccomp,profile=default', 'name=rootless'] })).toBe('10.0.2.2');
+    expect(hostSeenByContainers({ SecurityOptions: ['name=seccomp,profile=default', 'name=rootless'] })).toBe(
+      '10.0.2.2',
+    );
     expect(hostSeenByContainers({ SecurityOptions: ['name=seccomp,profile=default'] })).toBe('host.docker.internal');
   });
 

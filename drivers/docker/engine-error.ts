@@ -1,4 +1,7 @@
-/** Turns an error of the container engine, or of the connection to it, into a message that says what happened and what to do. */
+/**
+ * Turns an error of the container engine, or of the connection to it, into a message that says what happened and what
+ * to do.
+ */
 import { InfrastructureError } from '../../core/util/infrastructure-error.ts';
 
 interface Explanation {
@@ -62,7 +65,8 @@ const explanations: readonly Explanation[] = [
   {
     matches: ({ message }) => /executable file not found|no such file or directory: unknown/i.test(message),
     cause: () => 'the image lacks the program that the node is started with',
-    advice: 'the base image (--docker-base) must have every program that the nodes start; `node` must be Node.js 20.19 or newer',
+    advice:
+      'the base image (--docker-base) must have every program that the nodes start; `node` must be Node.js 20.19 or newer',
   },
 ];
 
@@ -72,13 +76,23 @@ export function explainEngineError(error: unknown, happened: string, address: st
   const explanation = explanations.find(({ matches }) => matches(facts));
   const message = facts.message.trim();
   if (explanation === undefined) {
-    return new InfrastructureError('deploy', `${happened}: ${message}`, '`docker info` and the log of the engine may say more', {
-      cause: error,
-    });
+    return new InfrastructureError(
+      'deploy',
+      `${happened}: ${message}`,
+      '`docker info` and the log of the engine may say more',
+      {
+        cause: error,
+      },
+    );
   }
-  return new InfrastructureError('deploy', `${happened}: ${explanation.cause(address)} (${message})`, explanation.advice, {
-    cause: error,
-  });
+  return new InfrastructureError(
+    'deploy',
+    `${happened}: ${explanation.cause(address)} (${message})`,
+    explanation.advice,
+    {
+      cause: error,
+    },
+  );
 }
 
 export function statusOf(error: unknown): number | undefined {
@@ -86,11 +100,21 @@ export function statusOf(error: unknown): number | undefined {
 }
 
 function factsOf(error: unknown): Facts {
-  const fields: { readonly code?: unknown; readonly statusCode?: unknown; readonly json?: unknown; readonly message?: unknown } =
-    typeof error === 'object' && error !== null ? error : {};
+  const fields: {
+    readonly code?: unknown;
+    readonly statusCode?: unknown;
+    readonly json?: unknown;
+    readonly message?: unknown;
+  } = typeof error === 'object' && error !== null ? error : {};
   // The engine's own message, without the text that the client library puts before it.
-  const body: { readonly message?: unknown } = typeof fields.json === 'object' && fields.json !== null ? fields.json : {};
-  const message = typeof body.message === 'string' ? body.message : typeof fields.message === 'string' ? fields.message : String(error);
+  const body: { readonly message?: unknown } =
+    typeof fields.json === 'object' && fields.json !== null ? fields.json : {};
+  const message =
+    typeof body.message === 'string'
+      ? body.message
+      : typeof fields.message === 'string'
+        ? fields.message
+        : String(error);
   return {
     code: typeof fields.code === 'string' ? fields.code : undefined,
     status: typeof fields.statusCode === 'number' ? fields.statusCode : undefined,

@@ -24,7 +24,10 @@ export interface Engine {
   readonly hostSeenByContainers: string;
 }
 
-/** Version 20.10. It is the first with `host-gateway`, and every distribution that is still maintained has it or a newer one. */
+/**
+ * Version 20.10. It is the first with `host-gateway`, and every distribution that is still maintained has it or a newer
+ * one.
+ */
 const oldestApi = [1, 41] as const;
 const oldestVersion = '20.10';
 const connectTimeoutMs = 10_000;
@@ -37,7 +40,10 @@ export async function connectEngine(address: EngineAddress = engineAddress()): P
   let version: Docker.DockerVersion;
   let info: EngineInfo;
   try {
-    [version, info] = await within(connectTimeoutMs, Promise.all([docker.version(), docker.info() as Promise<EngineInfo>]));
+    [version, info] = await within(
+      connectTimeoutMs,
+      Promise.all([docker.version(), docker.info() as Promise<EngineInfo>]),
+    );
   } catch (error) {
     throw explainEngineError(error, 'the container engine cannot be used', address);
   }
@@ -65,15 +71,18 @@ interface EngineInfo {
   readonly SecurityOptions?: readonly string[] | null;
 }
 
-/** Docker Desktop resolves the name. A rootless engine has a network of its own instead, in which this address stands for the machine. */
+/**
+ * Docker Desktop resolves the name. A rootless engine has a network of its own instead, in which this address stands
+ * for the machine.
+ */
 export function hostSeenByContainers({ SecurityOptions }: EngineInfo): string {
   const isRootless = SecurityOptions?.some((option) => option.startsWith('name=rootless')) === true;
   return isRootless ? '10.0.2.2' : 'host.docker.internal';
 }
 
 /**
- * With cgroup v1 all containers together get as much CPU time as one other process. On a busy machine ten nodes would hardly run. In
- * the top control group, each container gets its own share.
+ * With cgroup v1 all containers together get as much CPU time as one other process. On a busy machine ten nodes would
+ * hardly run. In the top control group, each container gets its own share.
  */
 export function cgroupParentFor({ CgroupDriver, CgroupVersion }: EngineInfo): string | undefined {
   return CgroupDriver === 'cgroupfs' && CgroupVersion === '1' ? '/' : undefined;
@@ -92,7 +101,11 @@ function optionsFor(address: EngineAddress): Docker.DockerOptions {
   );
 }
 
-export function refuseUnsuitable({ Version, ApiVersion, Os }: Pick<Docker.DockerVersion, 'Version' | 'ApiVersion' | 'Os'>): void {
+export function refuseUnsuitable({
+  Version,
+  ApiVersion,
+  Os,
+}: Pick<Docker.DockerVersion, 'Version' | 'ApiVersion' | 'Os'>): void {
   const [major = 0, minor = 0] = ApiVersion.split('.').map(Number);
   if (major < oldestApi[0] || (major === oldestApi[0] && minor < oldestApi[1])) {
     throw new InfrastructureError(

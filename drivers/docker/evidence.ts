@@ -8,8 +8,8 @@ import { dataDirectory } from './container.ts';
 const frameHeaderBytes = 8;
 
 /**
- * Writes `logs/<node>.log`: everything the node has printed since `sinceSeconds` (Unix time), across restarts. `containers`: those in which it ran, in
- * their order.
+ * Writes `logs/<node>.log`: everything the node has printed since `sinceSeconds` (Unix time), across restarts.
+ * `containers`: those in which it ran, in their order.
  */
 export async function collectLog(
   containers: readonly Docker.Container[],
@@ -22,14 +22,20 @@ export async function collectLog(
   );
   const directory = path.join(runDirectory, 'logs');
   mkdirSync(directory, { recursive: true });
-  writeFileSync(path.join(directory, `${node}.log`), Buffer.concat(outputs.map((output) => (isFramed(output) ? unframe(output) : output))));
+  writeFileSync(
+    path.join(directory, `${node}.log`),
+    Buffer.concat(outputs.map((output) => (isFramed(output) ? unframe(output) : output))),
+  );
 }
 
 /** Writes `data/<node>.tar`. */
 export async function collectData(container: Docker.Container, node: string, runDirectory: string): Promise<void> {
   const directory = path.join(runDirectory, 'data');
   mkdirSync(directory, { recursive: true });
-  await pipeline(await container.getArchive({ path: dataDirectory }), createWriteStream(path.join(directory, `${node}.tar`)));
+  await pipeline(
+    await container.getArchive({ path: dataDirectory }),
+    createWriteStream(path.join(directory, `${node}.tar`)),
+  );
 }
 
 /** Does the output consist of frames? It does, unless the container has a terminal. */
@@ -37,7 +43,10 @@ function isFramed(output: Buffer): boolean {
   return output.subarray(1, 4).equals(Buffer.alloc(3));
 }
 
-/** Removes the frame headers. Each has eight bytes: the stream's number, three zeros, the length of the text (Engine API, "attach"). */
+/**
+ * Removes the frame headers. Each has eight bytes: the stream's number, three zeros, the length of the text (Engine
+ * API, "attach").
+ */
 export function unframe(framed: Buffer): Buffer {
   const pieces: Buffer[] = [];
   for (let at = 0; at + frameHeaderBytes <= framed.length; ) {

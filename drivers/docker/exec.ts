@@ -3,7 +3,12 @@ import type Docker from 'dockerode';
 import { unframe } from './evidence.ts';
 
 export async function runScript(container: Docker.Container, script: string): Promise<string> {
-  const exec = await container.exec({ Cmd: ['sh', '-c', script], User: 'root', AttachStdout: true, AttachStderr: true });
+  const exec = await container.exec({
+    Cmd: ['sh', '-c', script],
+    User: 'root',
+    AttachStdout: true,
+    AttachStderr: true,
+  });
   const stream = await exec.start({ hijack: false, stdin: false });
   const framed: Buffer[] = [];
   for await (const bytes of stream) framed.push(bytes as Buffer);

@@ -1,6 +1,6 @@
 /**
- * Builds the image that nodes are started from: `docker/Dockerfile`, a base image with Node.js, and the target's files. The image's name
- * contains a hash of its content, so the next run finds it and need not build it again.
+ * Builds the image that nodes are started from: `docker/Dockerfile`, a base image with Node.js, and the target's files.
+ * The image's name contains a hash of its content, so the next run finds it and need not build it again.
  */
 import { createHash } from 'node:crypto';
 import { copyFileSync, existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
@@ -63,7 +63,10 @@ function namesOf(files: readonly string[]): ReadonlyMap<string, string> {
   );
 }
 
-async function ensureBase(docker: Docker, { base, note }: NodeImageOptions): Promise<{ readonly name: string; readonly id: string }> {
+async function ensureBase(
+  docker: Docker,
+  { base, note }: NodeImageOptions,
+): Promise<{ readonly name: string; readonly id: string }> {
   for (const name of base === undefined ? [localBase, usualBase] : [base]) {
     const id = await imageId(docker, name);
     if (id !== undefined) return { name, id };
@@ -132,7 +135,10 @@ async function build(docker: Docker, { name, base, names }: Build): Promise<void
   }
 }
 
-/** Waits for a build or pull to end. The engine has sent status 200 by then, so it reports a failure inside the response's body. */
+/**
+ * Waits for a build or pull to end. The engine has sent status 200 by then, so it reports a failure inside the
+ * response's body.
+ */
 function waitForEnd(docker: Docker, stream: NodeJS.ReadableStream): Promise<void> {
   return new Promise((resolve, reject) => {
     docker.modem.followProgress(stream, (error: unknown, events: readonly { readonly error?: string }[] | null) => {
@@ -147,7 +153,9 @@ function waitForEnd(docker: Docker, stream: NodeJS.ReadableStream): Promise<void
 /** Finds the package's `docker/Dockerfile`, whether this code runs from `dist/` or from source. */
 function dockerfile(): string {
   const here = path.dirname(fileURLToPath(import.meta.url));
-  const found = ['../../docker/Dockerfile', '../../../docker/Dockerfile'].map((up) => path.resolve(here, up)).find(existsSync);
+  const found = ['../../docker/Dockerfile', '../../../docker/Dockerfile']
+    .map((up) => path.resolve(here, up))
+    .find(existsSync);
   if (found === undefined) throw new Error(`docker/Dockerfile is missing from the package (looked from ${here})`);
   return found;
 }

@@ -11,12 +11,16 @@ import { obstacleToOwnNetworksOfContainers } from './own-networks.ts';
 import { removeRun } from './removal.ts';
 
 const createdRunSchema = z.object({ runId: z.uuid(), engine: z.string() });
-/** What this driver writes into the journal: a run whose containers, network and volumes it made, or remedies for the user's containers. */
+/**
+ * What this driver writes into the journal: a run whose containers, network and volumes it made, or remedies for the
+ * user's containers.
+ */
 const journaledSchema = z.union([createdRunSchema, remediesSchema]);
 
 export const docker: DriverKind = {
   name: 'docker',
-  description: 'Containers on this machine, one for each node, on their own network; or, with --attach, containers that run already.',
+  description:
+    'Containers on this machine, one for each node, on their own network; or, with --attach, containers that run already.',
   create: ({ attach, basePort, dockerBase, nodeMemoryMb, nodeCpus }, options) =>
     attach === undefined
       ? createDockerDriver({
@@ -27,7 +31,8 @@ export const docker: DriverKind = {
         })
       : createAttachedDriver({ ...options, attach }),
   ownNetworks: { obstacle: obstacleToOwnNetworksOfContainers, hasSubstitute: false },
-  obstacleTo: (part) => (part === 'network' ? undefined : { reason: 'the driver docker has no way to', advice: '--driver local' }),
+  obstacleTo: (part) =>
+    part === 'network' ? undefined : { reason: 'the driver docker has no way to', advice: '--driver local' },
   recover: async (things) => {
     const journaled = things.map((thing) => journaledSchema.parse(thing));
     const createdRuns = journaled.flatMap((thing) => ('runId' in thing ? [thing] : []));
@@ -43,11 +48,18 @@ export const docker: DriverKind = {
 
 async function applyPending(pending: ContainerRemedies): Promise<RecoveredElsewhere> {
   try {
-    return { removed: [], healed: await applyRemedies((await connectEngine(pending.engine)).docker, pending), left: [] };
+    return {
+      removed: [],
+      healed: await applyRemedies((await connectEngine(pending.engine)).docker, pending),
+      left: [],
+    };
   } catch (error) {
     const { node, container } = pending;
     const reason = error instanceof Error ? error.message : String(error);
-    return { removed: [], left: [`the changes that faults made to ${node} (container ${container.slice(0, 12)}): ${reason}`] };
+    return {
+      removed: [],
+      left: [`the changes that faults made to ${node} (container ${container.slice(0, 12)}): ${reason}`],
+    };
   }
 }
 
@@ -55,6 +67,9 @@ async function removeCreatedRun({ runId, engine }: z.infer<typeof createdRunSche
   try {
     return await removeRun((await connectEngine(engine)).docker, runId);
   } catch (error) {
-    return { removed: [], left: [`what run ${runId} made at ${engine}: ${error instanceof Error ? error.message : String(error)}`] };
+    return {
+      removed: [],
+      left: [`what run ${runId} made at ${engine}: ${error instanceof Error ? error.message : String(error)}`],
+    };
   }
 }

@@ -1,6 +1,6 @@
 /**
- * Every container, network and volume of a run has these labels. Clean-up searches only by label, because other programs can use the same
- * names.
+ * Every container, network and volume of a run has these labels. Clean-up searches only by label, because other
+ * programs can use the same names.
  */
 export const runLabel = 'seamproof.run';
 export const nodeLabel = 'seamproof.node';

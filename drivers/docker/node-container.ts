@@ -1,4 +1,7 @@
-/** The container of one node, across its restarts. Verbs on it run one after the other, and don't wait for those on other nodes. */
+/**
+ * The container of one node, across its restarts. Verbs on it run one after the other, and don't wait for those on
+ * other nodes.
+ */
 import type Docker from 'dockerode';
 import type { NodeStatus } from '../../core/contracts/driver.ts';
 import { defined } from '../../core/util/defined.ts';
@@ -10,12 +13,17 @@ const freezeAttempts = 20;
 
 export interface ContainerProcess {
   readonly pid: number;
-  /** Resolves with the exit code or signal name when the process has ended. Rejects when the engine can't be reached. */
+  /**
+   * Resolves with the exit code or signal name when the process has ended. Rejects when the engine can't be reached.
+   */
   readonly exited: Promise<string>;
 }
 
 export interface NodeContainerEvents {
-  /** The process has ended. `expected`: the driver was asked to end it. `status` reports the exit only after this has resolved. */
+  /**
+   * The process has ended. `expected`: the driver was asked to end it. `status` reports the exit only after this has
+   * resolved.
+   */
   exited(exit: { readonly pid: number; readonly exit: string; readonly expected: boolean }): Promise<void>;
   /** The engine can't be reached any more. */
   lost(reason: unknown): void;
@@ -40,13 +48,17 @@ export class NodeContainer {
     return this.#enqueue(() => this.#launch());
   }
 
-  /** SIGTERM, and SIGKILL after the grace period. The engine resumes a paused container, which then handles SIGTERM first. */
+  /**
+   * SIGTERM, and SIGKILL after the grace period. The engine resumes a paused container, which then handles SIGTERM
+   * first.
+   */
   stop(graceMs: number): Promise<void> {
     return this.#enqueue(() => this.#end(() => this.container.stop({ t: Math.ceil(graceMs / 1000) })));
   }
 
   kill(): Promise<void> {
-    // Sent without waiting for the queue: a stop may still be in its grace period. The queued verbs then find that the process is gone.
+    // Sent without waiting for the queue: a stop may still be in its grace period. The queued verbs then find that the
+    // process is gone.
     this.#ending = true;
     const killed = ignoring([404, 409], this.container.kill({ signal: 'SIGKILL' }));
     return this.#enqueue(() => this.#end(() => killed));
@@ -72,8 +84,8 @@ export class NodeContainer {
   }
 
   /**
-   * Runs a script as root. Resolves with `undefined` if the container is paused or doesn't run. It waits its turn like the verbs, because a
-   * script would hang if the container were paused meanwhile.
+   * Runs a script as root. Resolves with `undefined` if the container is paused or doesn't run. It waits its turn like
+   * the verbs, because a script would hang if the container were paused meanwhile.
    */
   run(script: string): Promise<string | undefined> {
     return this.#enqueue(async () => {
@@ -125,7 +137,10 @@ export class NodeContainer {
   }
 
   async #waitForExit(pid: number): Promise<string> {
-    const { StatusCode } = (await this.container.wait({ condition: 'not-running', abortSignal: this.#watching.signal })) as {
+    const { StatusCode } = (await this.container.wait({
+      condition: 'not-running',
+      abortSignal: this.#watching.signal,
+    })) as {
       readonly StatusCode: number;
     };
     const found = await this.#inspect();
@@ -160,8 +175,8 @@ export class NodeContainer {
 }
 
 /**
- * Pauses a container, with several attempts. On a busy machine the kernel may take too long to stop every thread. The container runtime
- * then resumes them all and reports that it was unable to freeze the container.
+ * Pauses a container, with several attempts. On a busy machine the kernel may take too long to stop every thread. The
+ * container runtime then resumes them all and reports that it was unable to freeze the container.
  */
 async function freeze(container: Pick<Docker.Container, 'pause'>): Promise<void> {
   for (let attempt = 1; ; attempt += 1) {

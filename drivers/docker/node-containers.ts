@@ -11,7 +11,9 @@ export interface NodeContainersOptions {
   readonly graceMs: number;
   /** The engine's address, for messages. */
   readonly address: () => string;
-  /** Called before the exit listeners when a node has ended by itself, because the listeners read the end of its log. */
+  /**
+   * Called before the exit listeners when a node has ended by itself, because the listeners read the end of its log.
+   */
   readonly collectLog: (container: Docker.Container, node: string) => Promise<void>;
 }
 
@@ -108,7 +110,10 @@ export class NodeContainers {
   #find(name: string): NodeContainer {
     const node = this.#nodes.get(name);
     if (node === undefined)
-      throw new InfrastructureError('deploy', `there is no node ${name}; there are: ${[...this.#nodes.keys()].join(', ') || 'none'}`);
+      throw new InfrastructureError(
+        'deploy',
+        `there is no node ${name}; there are: ${[...this.#nodes.keys()].join(', ') || 'none'}`,
+      );
     return node;
   }
 }

@@ -10,7 +10,11 @@ function open(state: { readonly paused?: Set<string>; readonly fails?: (node: st
     rulesOf: (node, edges) =>
       edges
         .filter(({ from, to }) => from === node && to === 'c')
-        .map(({ half }) => ({ ...addressOfC, port: node === 'a' ? 1001 : 1002, drops: half === 'request' ? 'both' : 'received' })),
+        .map(({ half }) => ({
+          ...addressOfC,
+          port: node === 'a' ? 1001 : 1002,
+          drops: half === 'request' ? 'both' : 'received',
+        })),
     run: async (node, script) => {
       if (state.paused?.has(node) === true) return undefined;
       if (state.fails?.(node) === true) throw new Error(`${node} is out of reach`);
@@ -18,7 +22,8 @@ function open(state: { readonly paused?: Set<string>; readonly fails?: (node: st
       return script.includes('awk') ? '3' : '';
     },
   });
-  const dropsIn = (node: string) => ran.findLast((one) => one.node === node)?.script.match(/(?<=^-A \S+ ).*(?= -j DROP$)/gm) ?? [];
+  const dropsIn = (node: string) =>
+    ran.findLast((one) => one.node === node)?.script.match(/(?<=^-A \S+ ).*(?= -j DROP$)/gm) ?? [];
   return { networks, ran, dropsIn, addressOfC };
 }
 
@@ -55,7 +60,9 @@ describe('a cut', () => {
     await networks.cut(both);
     await first.heal();
     await first.heal();
-    expect(ran.at(-1)?.script).toBe(filterScript(new Map([['2', [{ host: '198.19.0.1', port: 1002, drops: 'received' }]]])));
+    expect(ran.at(-1)?.script).toBe(
+      filterScript(new Map([['2', [{ host: '198.19.0.1', port: 1002, drops: 'received' }]]])),
+    );
   });
 
   it('is applied to a paused node when it is resumed, unless it was healed before', async () => {
@@ -100,7 +107,8 @@ describe('the script that sets the filters', () => {
   });
 
   it('needs ip6tables only for an address of IPv6', () => {
-    const needsIt = (rules: readonly FilterRule[]) => !filterScript(new Map([['1', rules]])).includes('command -v ip6tables');
+    const needsIt = (rules: readonly FilterRule[]) =>
+      !filterScript(new Map([['1', rules]])).includes('command -v ip6tables');
     expect([needsIt([rule]), needsIt([rule, { ...rule, host: 'fd00::2' }])]).toEqual([false, true]);
   });
 

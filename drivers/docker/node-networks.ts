@@ -1,6 +1,7 @@
 /**
- * Cuts links by dropping packets in the networks of the nodes. This class remembers all cuts, and applies them again when a node was resumed or
- * restarted: no script can run in a paused node, and a restart deletes a node's packet filters and may change its address.
+ * Cuts links by dropping packets in the networks of the nodes. This class remembers all cuts, and applies them again
+ * when a node was resumed or restarted: no script can run in a paused node, and a restart deletes a node's packet
+ * filters and may change its address.
  */
 import type { EdgeCut, NetworkCut, NodeNetwork } from '../../core/contracts/driver.ts';
 import { countScript, type FilterRule, filterScript } from './packet-filter.ts';

@@ -1,8 +1,9 @@
 /**
- * Gives each container a network of its own, as processes have it (`networks/`): an address, a host name, all ports, and one wire, to the harness.
+ * Gives each container a network of its own, as processes have it (`networks/`): an address, a host name, all ports,
+ * and one wire, to the harness.
  *
- * The network of a container ends with its process. So it belongs to another container, the holder, which does nothing, and the node's container shares it.
- * The wire and the rules end with the containers and the harness.
+ * The network of a container ends with its process. So it belongs to another container, the holder, which does nothing,
+ * and the node's container shares it. The wire and the rules end with the containers and the harness.
  */
 import type Docker from 'dockerode';
 import type { Networking } from '../networking.ts';
@@ -91,7 +92,10 @@ function holderFor({ node, addresses, image, runId }: HolderSettings): Docker.Co
   };
 }
 
-async function startHolder({ docker, address }: Engine, settings: Docker.ContainerCreateOptions): Promise<{ id: string; pid: number }> {
+async function startHolder(
+  { docker, address }: Engine,
+  settings: Docker.ContainerCreateOptions,
+): Promise<{ id: string; pid: number }> {
   const { Hostname: node = '' } = settings;
   try {
     const container = await docker.createContainer(settings);

@@ -1,6 +1,7 @@
 /**
- * Writes the shell scripts that set packet filters inside a node's own network. Each cut is a chain of `iptables` rules that drop packets
- * between the node and some other addresses. The functions here are pure: they return a script and run nothing.
+ * Writes the shell scripts that set packet filters inside a node's own network. Each cut is a chain of `iptables` rules
+ * that drop packets between the node and some other addresses. The functions here are pure: they return a script and
+ * run nothing.
  */
 import { createHash } from 'node:crypto';
 import { isIPv6 } from 'node:net';
@@ -32,14 +33,15 @@ const families = [
   {
     program: 'ip6tables',
     isOf: ({ host }: FilterRule) => isIPv6(host),
-    // Neighbour discovery, which does for IPv6 what ARP does for IPv4. Without its answers, a cut in one direction would cut both.
+    // Neighbour discovery, which does for IPv6 what ARP does for IPv4. Without its answers, a cut in one direction
+    // would cut both.
     first: ['-p icmpv6 --icmpv6-type 135 -j RETURN', '-p icmpv6 --icmpv6-type 136 -j RETURN'],
   },
 ] as const;
 
 /**
- * A script for `sh` that adds the chains of `wanted` which are missing, and removes the harness's other chains. It prints the names of the
- * removed ones. Chains that exist already stay as they are, with their packet counts.
+ * A script for `sh` that adds the chains of `wanted` which are missing, and removes the harness's other chains. It
+ * prints the names of the removed ones. Chains that exist already stay as they are, with their packet counts.
  */
 export function filterScript(wanted: Cuts): string {
   return [
@@ -69,19 +71,23 @@ export function filterScript(wanted: Cuts): string {
         'done',
       ];
       // Some images have no program for IPv6. They need none unless there is an address to cut off.
-      return program === 'ip6tables' && chains.length === 0 ? [`if command -v ${program} >/dev/null; then`, ...script, 'fi'] : script;
+      return program === 'ip6tables' && chains.length === 0
+        ? [`if command -v ${program} >/dev/null; then`, ...script, 'fi']
+        : script;
     }),
   ].join('\n');
 }
 
-/** Finds the removed chains in the output of that script. The output may contain error messages of `iptables` as well. */
+/**
+ * Finds the removed chains in the output of that script. The output may contain error messages of `iptables` as well.
+ */
 export function removedChains(printed: string): readonly string[] {
   return printed.split('\n').filter((line) => line.startsWith(prefix));
 }
 
 function packetsOf({ host, port, drops }: FilterRule): readonly string[] {
-  // Only TCP: to a program that sends anything else, the system would report the drop as an error, which no real partition does. Such packets are
-  // dropped by the node that receives them.
+  // Only TCP: to a program that sends anything else, the system would report the drop as an error, which no real
+  // partition does. Such packets are dropped by the node that receives them.
   const sent = `-p tcp -d ${host}${port === undefined ? '' : ` --dport ${port}`}`;
   const received = port === undefined ? `-s ${host}` : `-p tcp -s ${host} --sport ${port}`;
   switch (drops) {
@@ -96,6 +102,8 @@ function packetsOf({ host, port, drops }: FilterRule): readonly string[] {
 
 /** A script for `sh` that prints how many packets a cut has dropped. */
 export function countScript(cut: string, rules: readonly FilterRule[]): string {
-  const lists = families.map(({ program }) => `${program} -w -n -v -x -L ${chainOf(cut, rules)} 2>/dev/null`).join('; ');
+  const lists = families
+    .map(({ program }) => `${program} -w -n -v -x -L ${chainOf(cut, rules)} 2>/dev/null`)
+    .join('; ');
   return `{ ${lists}; } | awk '$3 == "DROP" { sum += $1 } END { print sum + 0 }'`;
 }

@@ -1,4 +1,7 @@
-/** Reaches into the networks of containers from outside. Their images need no programs for it, but the harness must be root on the machine of the engine. */
+/**
+ * Reaches into the networks of containers from outside. Their images need no programs for it, but the harness must be
+ * root on the machine of the engine.
+ */
 import { readFileSync } from 'node:fs';
 import { release } from 'node:os';
 import type Docker from 'dockerode';
@@ -15,7 +18,10 @@ export function obstacleToReaching({ kernel }: Pick<Engine, 'kernel'>): Obstacle
     };
   }
   if (process.getuid?.() === 0) return undefined;
-  return { reason: 'only root may enter the network of a container', advice: 'run the harness as root, for example with sudo' };
+  return {
+    reason: 'only root may enter the network of a container',
+    advice: 'run the harness as root, for example with sudo',
+  };
 }
 
 /** Resolves with the id of the container's first process on this machine. */

@@ -1,11 +1,16 @@
-/** Finds the login for an image's registry that `docker login` has stored. The engine doesn't know it, so each pull must bring it along. */
+/**
+ * Finds the login for an image's registry that `docker login` has stored. The engine doesn't know it, so each pull must
+ * bring it along.
+ */
 import { spawnSync } from 'node:child_process';
 import { z } from 'zod';
 import { InfrastructureError } from '../../core/util/infrastructure-error.ts';
 import { type Environment, readDockerConfig } from './docker-config.ts';
 
 /** In the form that the engine expects. */
-export type RegistryLogin = { readonly username: string; readonly password: string } | { readonly identitytoken: string };
+export type RegistryLogin =
+  | { readonly username: string; readonly password: string }
+  | { readonly identitytoken: string };
 
 /** The key under which `docker` stores the login for Docker Hub. */
 const dockerHub = 'https://index.docker.io/v1/';
@@ -31,7 +36,9 @@ export function registryLogin(image: string, environment: Environment = process.
 /** An image's name begins with a registry only if its first part looks like a host. */
 function registryOf(image: string): string {
   const [first = '', ...rest] = image.split('/');
-  return rest.length > 0 && (/[.:]/.test(first) || first === 'localhost') && hostOf(first) !== 'docker.io' ? first : dockerHub;
+  return rest.length > 0 && (/[.:]/.test(first) || first === 'localhost') && hostOf(first) !== 'docker.io'
+    ? first
+    : dockerHub;
 }
 
 /** Older versions of `docker` stored keys with a protocol and a path. */
@@ -39,7 +46,9 @@ function hostOf(registry: string): string {
   return registry.replace(/^https?:\/\//, '').replace(/\/.*$/, '');
 }
 
-/** Helpers are programs that read the registry from their input: https://github.com/docker/docker-credential-helpers. */
+/**
+ * Helpers are programs that read the registry from their input: https://github.com/docker/docker-credential-helpers.
+ */
 function askHelper(helper: string, registry: string, environment: Environment): RegistryLogin | undefined {
   const program = `docker-credential-${helper}`;
   const { status, stdout, error } = spawnSync(program, ['get'], {

@@ -27,8 +27,9 @@ export async function removeRun(docker: Docker, runId: string): Promise<Removal>
   const containers = await docker.listContainers({ all: true, filters });
   await Promise.all(
     containers.map(({ Id, Names, Labels }) =>
-      remove(`container ${Names[0]?.slice(1) ?? Id}${Labels[nodeLabel] === undefined ? '' : ` (${Labels[nodeLabel]})`}`, () =>
-        docker.getContainer(Id).remove({ force: true, v: true }),
+      remove(
+        `container ${Names[0]?.slice(1) ?? Id}${Labels[nodeLabel] === undefined ? '' : ` (${Labels[nodeLabel]})`}`,
+        () => docker.getContainer(Id).remove({ force: true, v: true }),
       ),
     ),
   );

@@ -1,6 +1,6 @@
 /**
- * Gives each node a wall clock that faults can set. It works for programs that ask the C library for the time, which then asks `libfaketime` first. Programs in
- * Go ask the system itself, so their clocks stay right.
+ * Gives each node a wall clock that faults can set. It works for programs that ask the C library for the time, which
+ * then asks `libfaketime` first. Programs in Go ask the system itself, so their clocks stay right.
  */
 import { existsSync, mkdirSync, readdirSync, renameSync, writeFileSync } from 'node:fs';
 import path from 'node:path';

@@ -1,7 +1,9 @@
 /**
- * Limits how many writes a second reach one disk, by the control group of the harness, which its nodes share. The limit concerns only the disk of one node.
+ * Limits how many writes a second reach one disk, by the control group of the harness, which its nodes share. The limit
+ * concerns only the disk of one node.
  *
- * A process of its own sets the limit, and lifts it once the harness closes its input or ends. So no limit outlives the harness.
+ * A process of its own sets the limit, and lifts it once the harness closes its input or ends. So no limit outlives the
+ * harness.
  */
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
@@ -45,7 +47,8 @@ export function obstacleToSlowDisks(): Obstacle | undefined {
   } catch {
     return {
       reason: `the system lets the harness limit no disk: it can't write to ${file}`,
-      advice: 'start the harness in a control group that has the controller `io`, for example with systemd-run --scope -p IOWeight=100',
+      advice:
+        'start the harness in a control group that has the controller `io`, for example with systemd-run --scope -p IOWeight=100',
     };
   }
 }
@@ -69,7 +72,10 @@ export async function slowDown(device: string, writesPerSecond: number): Promise
     complaint += text.toString();
   });
   const ended = once(child, 'close');
-  const isReady = await Promise.race([once(createInterface(child.stdout), 'line').then(() => true), ended.then(() => false)]);
+  const isReady = await Promise.race([
+    once(createInterface(child.stdout), 'line').then(() => true),
+    ended.then(() => false),
+  ]);
   if (!isReady) throw new Error(`the disk could not be slowed down: ${complaint.trim()}`);
   return async () => {
     child.stdin.end();

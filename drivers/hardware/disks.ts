@@ -1,10 +1,22 @@
 /**
- * Gives each node a disk of its own: ext4 in a file, mounted over the node's data directory. It works for any program, but only as root.
+ * Gives each node a disk of its own: ext4 in a file, mounted over the node's data directory. It works for any program,
+ * but only as root.
  *
- * Only the harness and its nodes see the mounts, because they are in a namespace of their own. The file has no name. So the system removes both with the last
- * process that uses them, also when the harness is killed.
+ * Only the harness and its nodes see the mounts, because they are in a namespace of their own. The file has no name. So
+ * the system removes both with the last process that uses them, also when the harness is killed.
  */
-import { chownSync, closeSync, existsSync, fsyncSync, ftruncateSync, mkdirSync, openSync, rmdirSync, unlinkSync, writeSync } from 'node:fs';
+import {
+  chownSync,
+  closeSync,
+  existsSync,
+  fsyncSync,
+  ftruncateSync,
+  mkdirSync,
+  openSync,
+  rmdirSync,
+  unlinkSync,
+  writeSync,
+} from 'node:fs';
 import { open } from 'node:fs/promises';
 import path from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
@@ -43,21 +55,29 @@ interface Disk {
 /** The file takes up only as much room as is used. */
 const sizeBytes = 4 * 1024 ** 3;
 const options = [
-  // By itself, the system writes to the disk as rarely as possible. What a program doesn't sync is then lost more often.
+  // By itself, the system writes to the disk as rarely as possible. What a program doesn't sync is then lost more
+  // often.
   'commit=300',
   // Otherwise the system keeps preparing the empty disk in the background.
   'noinit_itable',
 ].join(',');
 const advice = 'run as root outside of a container, or in one that may mount loop devices (--privileged)';
 
-/** Nothing of ext4 is flushed, not even its journal. The numbers are EXT4_IOC_SHUTDOWN and EXT4_GOING_FLAGS_NOLOGFLUSH. Node.js has no `ioctl`. */
-const shutDown = 'open(my $disk, "<", $ARGV[0]) or die $!; my $how = pack("I", 2); ioctl($disk, 0x8004587D, $how) or die $!';
+/**
+ * Nothing of ext4 is flushed, not even its journal. The numbers are EXT4_IOC_SHUTDOWN and EXT4_GOING_FLAGS_NOLOGFLUSH.
+ * Node.js has no `ioctl`.
+ */
+const shutDown =
+  'open(my $disk, "<", $ARGV[0]) or die $!; my $how = pack("I", 2); ioctl($disk, 0x8004587D, $how) or die $!';
 
 const programs = { perl: 'perl', 'mkfs.ext4': 'e2fsprogs', mount: 'util-linux', findmnt: 'util-linux' };
 
 export function obstacleToOwnDisks(): Obstacle | undefined {
   if (process.getuid?.() !== 0)
-    return { reason: 'only root can give nodes disks of their own', advice: 'run the harness as root, for example with sudo' };
+    return {
+      reason: 'only root can give nodes disks of their own',
+      advice: 'run the harness as root, for example with sudo',
+    };
   return missingProgram(programs);
 }
 
@@ -108,7 +128,10 @@ export function ownDisks(runDirectory: string): OwnDisks {
       await unmount(disk);
       await run('mount', '-o', options, disk.device, disk.root);
       await showToNode(disk);
-      return { keptSynced: existsSync(path.join(disk.root, 'synced')), lostUnsynced: !existsSync(path.join(disk.root, 'unsynced')) };
+      return {
+        keptSynced: existsSync(path.join(disk.root, 'synced')),
+        lostUnsynced: !existsSync(path.join(disk.root, 'unsynced')),
+      };
     },
     fill: (node) => fillDisk(find(node).root, path.join(runDirectory, 'logs', `${node}.log`)),
     async slowDown(node, writesPerSecond) {

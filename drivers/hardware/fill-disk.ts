@@ -1,4 +1,7 @@
-/** Fills a disk with a file that has no name. The node can't see or delete it, and the room comes back once the harness closes it, or ends. */
+/**
+ * Fills a disk with a file that has no name. The node can't see or delete it, and the room comes back once the harness
+ * closes it, or ends.
+ */
 import { closeSync, fstatSync, openSync, readFileSync, statfsSync, statSync, unlinkSync, writeSync } from 'node:fs';
 import path from 'node:path';
 import type { FullDisk } from '../../core/contracts/driver.ts';

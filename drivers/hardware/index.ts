@@ -12,7 +12,8 @@ export { type OwnDisks, ownDisks } from './disks.ts';
 export function obstacleToBreaking(part: MachinePart): Obstacle | undefined {
   // The disks are seen only where the networks are, and the run has not begun there yet if it is only planned.
   const obstacle = isInside(process.env) ? undefined : obstacleToOwnNetworks();
-  if (obstacle !== undefined) return { ...obstacle, reason: `they can't have networks of their own here: ${obstacle.reason}` };
+  if (obstacle !== undefined)
+    return { ...obstacle, reason: `they can't have networks of their own here: ${obstacle.reason}` };
   switch (part) {
     case 'disk':
       return obstacleToOwnDisks();

@@ -1,4 +1,7 @@
-/** Cuts nodes off from each other in the rules of the run's own networks. Open connections are cut too, and packets that were lost are sent again later. */
+/**
+ * Cuts nodes off from each other in the rules of the run's own networks. Open connections are cut too, and packets that
+ * were lost are sent again later.
+ */
 import type { EdgeCut, NodeNetwork } from '../../core/contracts/driver.ts';
 import { losePackets } from './loss.ts';
 import type { Wire } from './names.ts';
@@ -37,8 +40,8 @@ export function cutter(wires: ReadonlyMap<string, Wire>): NodeNetwork {
 }
 
 /**
- * What is lost goes from the first address of a pair to the second. A link that is cut whole loses what its caller sends, and one that loses its responses
- * what its callee sends.
+ * What is lost goes from the first address of a pair to the second. A link that is cut whole loses what its caller
+ * sends, and one that loses its responses what its callee sends.
  */
 function lostPairs(edges: readonly EdgeCut[], wires: ReadonlyMap<string, Wire>): readonly string[] {
   const addressOf = (node: string): string => wires.get(node)?.address ?? '';

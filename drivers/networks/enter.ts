@@ -1,6 +1,6 @@
 /**
- * Starts the harness again where it may make networks: in a namespace of its own, as root or as an ordinary user. All else stays as it was, the files and the
- * terminal for example. The networks end with the last process in them.
+ * Starts the harness again where it may make networks: in a namespace of its own, as root or as an ordinary user. All
+ * else stays as it was, the files and the terminal for example. The networks end with the last process in them.
  */
 import { spawnSync } from 'node:child_process';
 
@@ -52,6 +52,14 @@ export function obstacleToOwnNetworks(): Obstacle | undefined {
   const reason = (error?.message ?? stderr.trim().split('\n')[0]) || `the trial ended with ${status}`;
   if (/not found|ENOENT/.test(reason)) return { reason, advice: 'install util-linux, iproute2, nftables and hostname' };
   return process.getuid?.() === 0
-    ? { reason, advice: 'start the container with the right to change its network (NET_ADMIN and SYS_ADMIN), or run outside of it' }
-    : { reason, advice: 'sudo sysctl -w kernel.apparmor_restrict_unprivileged_userns=0, which Ubuntu needs; or run the harness as root' };
+    ? {
+        reason,
+        advice:
+          'start the container with the right to change its network (NET_ADMIN and SYS_ADMIN), or run outside of it',
+      }
+    : {
+        reason,
+        advice:
+          'sudo sysctl -w kernel.apparmor_restrict_unprivileged_userns=0, which Ubuntu needs; or run the harness as root',
+      };
 }

@@ -1,4 +1,7 @@
-/** Loses a share of the packets between some nodes. The chains of single faults don't disturb each other, nor the rules for partitions. */
+/**
+ * Loses a share of the packets between some nodes. The chains of single faults don't disturb each other, nor the rules
+ * for partitions.
+ */
 import type { NodePair, PacketLoss } from '../../core/contracts/driver.ts';
 import type { Wire } from './names.ts';
 import { table } from './rules.ts';
@@ -6,7 +9,11 @@ import { runTool } from './tools.ts';
 
 let chains = 0;
 
-export async function losePackets(pairs: readonly NodePair[], share: number, wires: ReadonlyMap<string, Wire>): Promise<PacketLoss> {
+export async function losePackets(
+  pairs: readonly NodePair[],
+  share: number,
+  wires: ReadonlyMap<string, Wire>,
+): Promise<PacketLoss> {
   chains += 1;
   const chain = `ip ${table} loss${chains}`;
   const addressOf = (node: string): string => wires.get(node)?.address ?? '';
@@ -23,9 +30,9 @@ export async function losePackets(pairs: readonly NodePair[], share: number, wir
   return {
     async packets() {
       // Counted before the loss and after it, so that the difference shows what was really lost.
-      const [sent = 0, passed = 0] = [...(await runTool(['nft', 'list', 'chain', ...chain.split(' ')])).matchAll(/packets (\d+)/g)].map(
-        ([, count]) => Number(count),
-      );
+      const [sent = 0, passed = 0] = [
+        ...(await runTool(['nft', 'list', 'chain', ...chain.split(' ')])).matchAll(/packets (\d+)/g),
+      ].map(([, count]) => Number(count));
       return { sent, lost: sent - passed };
     },
     async heal() {

@@ -9,7 +9,10 @@ import { InfrastructureError } from '../../core/util/infrastructure-error.ts';
 import { runIdVariable } from '../process-table.ts';
 
 export interface NamespaceHolders {
-  /** Makes a network namespace for a node. Resolves with the id of a process in it. `addresses`: those of all nodes, by name. */
+  /**
+   * Makes a network namespace for a node. Resolves with the id of a process in it. `addresses`: those of all nodes, by
+   * name.
+   */
   hold(node: string, addresses: ReadonlyMap<string, string>): Promise<number>;
   release(): void;
 }
@@ -36,12 +39,17 @@ export function processHolders(runId: string): NamespaceHolders {
 
 async function startHolder(node: string, runId: string): Promise<number> {
   // Nodes have no capabilities, but the usual port of their system may be a low one, such as 80.
-  const script = 'hostname "$1" && echo 0 > /proc/sys/net/ipv4/ip_unprivileged_port_start && echo ready && exec sleep infinity';
-  const holder = spawn('setpriv', ['--pdeathsig', 'KILL', '--', 'unshare', '--net', '--uts', 'sh', '-c', script, 'sh', node], {
-    stdio: ['ignore', 'pipe', 'pipe'],
-    env: { ...process.env, [runIdVariable]: runId },
-    detached: true,
-  });
+  const script =
+    'hostname "$1" && echo 0 > /proc/sys/net/ipv4/ip_unprivileged_port_start && echo ready && exec sleep infinity';
+  const holder = spawn(
+    'setpriv',
+    ['--pdeathsig', 'KILL', '--', 'unshare', '--net', '--uts', 'sh', '-c', script, 'sh', node],
+    {
+      stdio: ['ignore', 'pipe', 'pipe'],
+      env: { ...process.env, [runIdVariable]: runId },
+      detached: true,
+    },
+  );
   let complaint = '';
   holder.stderr.on('data', (text: Buffer) => {
     complaint += text.toString();

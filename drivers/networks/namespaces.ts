@@ -1,6 +1,6 @@
 /**
- * Gives each node a network namespace of its own, with an address, a host name and all ports. Each has one wire, to the harness, which routes. This works only inside a
- * namespace where the harness may do so, see `enter.ts`.
+ * Gives each node a network namespace of its own, with an address, a host name and all ports. Each has one wire, to the
+ * harness, which routes. This works only inside a namespace where the harness may do so, see `enter.ts`.
  */
 import { mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
@@ -77,7 +77,10 @@ export function namespaceNetworking({ runDirectory, holders }: NamespaceOptions)
       return new Map(
         nodes.map(({ name, ports = {} }): [string, NodeBinding] => [
           name,
-          { host: wires.get(name)?.address ?? '', ports: Object.keys(ports).length === 0 ? { main: usualPort } : ports },
+          {
+            host: wires.get(name)?.address ?? '',
+            ports: Object.keys(ports).length === 0 ? { main: usualPort } : ports,
+          },
         ]),
       );
     },
@@ -91,13 +94,17 @@ export function namespaceNetworking({ runDirectory, holders }: NamespaceOptions)
     addresses: {
       nameOf: (node) => node,
       calledFrom: (node) => wires.get(node)?.calledFrom ?? '',
-      redirect: async (routes: readonly ProxyRoute[]) => void (await runTool(['nft', '-f', '-'], redirectRules(routes, wires))),
+      redirect: async (routes: readonly ProxyRoute[]) =>
+        void (await runTool(['nft', '-f', '-'], redirectRules(routes, wires))),
     },
     async close() {
       holders.release();
       insiders.clear();
       // A later run of the same command begins with nothing of this one.
-      const lines = [...wires.values()].flatMap(({ device, calledFrom }) => [`link del ${device}`, `addr del ${calledFrom}/32 dev lo`]);
+      const lines = [...wires.values()].flatMap(({ device, calledFrom }) => [
+        `link del ${device}`,
+        `addr del ${calledFrom}/32 dev lo`,
+      ]);
       await runTool(['ip', '-force', '-batch', '-'], lines.join('\n')).catch(() => undefined);
       await runTool(['nft', 'delete', 'table', 'ip', table]).catch(() => undefined);
       await runTool(['umount', '/etc/hosts']).catch(() => undefined);

@@ -1,6 +1,7 @@
 /**
- * The packet rules of a run's own networks. They redirect each link to its proxy (DNAT), keep the caller's address visible to the callee, and drop what a partition
- * cuts. Connections remember how they were redirected, so that part is set once, before any node starts. Faults change the set `cut` alone.
+ * The packet rules of a run's own networks. They redirect each link to its proxy (DNAT), keep the caller's address
+ * visible to the callee, and drop what a partition cuts. Connections remember how they were redirected, so that part is
+ * set once, before any node starts. Faults change the set `cut` alone.
  */
 import type { ProxyRoute } from '../../core/contracts/driver.ts';
 import { harnessAddress, type Wire } from './names.ts';
@@ -10,7 +11,8 @@ export const table = 'seamproof';
 export function redirectRules(routes: readonly ProxyRoute[], wires: ReadonlyMap<string, Wire>): string {
   const addressOf = (node: string): string => wires.get(node)?.address ?? '';
   const links = routes.map(
-    ({ from, to, port, proxyPort }) => `${addressOf(from)} . ${addressOf(to)} . ${port} : ${harnessAddress} . ${proxyPort}`,
+    ({ from, to, port, proxyPort }) =>
+      `${addressOf(from)} . ${addressOf(to)} . ${port} : ${harnessAddress} . ${proxyPort}`,
   );
   const callers = [...wires.values()].map(({ calledFrom, address }) => `${calledFrom} : ${address}`);
   return `
@@ -27,4 +29,5 @@ table ip ${table} {
 `;
 }
 
-const elements = (items: readonly string[]): string => (items.length === 0 ? '' : `elements = { ${items.join(', ')} };`);
+const elements = (items: readonly string[]): string =>
+  items.length === 0 ? '' : `elements = { ${items.join(', ')} };`;

@@ -5,9 +5,14 @@ import { InfrastructureError } from '../../core/util/infrastructure-error.ts';
 import { type AgentCommand, type AgentMessage, greeting, messageSchema, pingMs } from './agent/protocol.ts';
 
 export interface AgentChannel {
-  /** Sends a request. Resolves with the agent's response. Rejects with the agent's error, or if no response comes in time. */
+  /**
+   * Sends a request. Resolves with the agent's response. Rejects with the agent's error, or if no response comes in
+   * time.
+   */
   request(command: AgentCommand): Promise<unknown>;
-  /** Closes the channel. The agent then ends its nodes and removes the run's directory. Resolves once the agent is gone. */
+  /**
+   * Closes the channel. The agent then ends its nodes and removes the run's directory. Resolves once the agent is gone.
+   */
   end(): Promise<void>;
 }
 
@@ -53,7 +58,10 @@ export function openAgentChannel(channel: ClientChannel, hostName: string, event
       if (!open) return reject(connectionLost(hostName));
       const id = nextId++;
       const timer = setTimeout(
-        () => settle(id)?.reject(new Error(`${hostName} did not carry out "${command.verb}" within ${responseWithinMs / 1000} s`)),
+        () =>
+          settle(id)?.reject(
+            new Error(`${hostName} did not carry out "${command.verb}" within ${responseWithinMs / 1000} s`),
+          ),
         responseWithinMs,
       );
       pending.set(id, { resolve, reject, timer });
@@ -63,14 +71,16 @@ export function openAgentChannel(channel: ClientChannel, hostName: string, event
   createInterface({ input: channel }).on('line', (line) => {
     if (!greeted) {
       greeted = line === greeting.trim();
-      // What came before is from the shell's start-up files. It would only mislead in an explanation of why the agent ended.
+      // What came before is from the shell's start-up files. It would only mislead in an explanation of why the agent
+      // ended.
       stderr = greeted ? '' : `${stderr}${line}\n`;
       return;
     }
     try {
       receive(messageSchema.parse(JSON.parse(line)));
     } catch (error) {
-      // The line is not from our agent. The error must not leave this function: the SSH library would report it as a connection error.
+      // The line is not from our agent. The error must not leave this function: the SSH library would report it as a
+      // connection error.
       stderr += `${hostName} said ${line.slice(0, 200)}: ${String(error).slice(0, 200)}`;
       channel.close();
     }
@@ -78,7 +88,8 @@ export function openAgentChannel(channel: ClientChannel, hostName: string, event
   channel.stderr.on('data', (part: Buffer) => {
     stderr += part.toString('utf8');
   });
-  // Without pings the agent would assume that the harness has died. A failed ping is ignored: SSH itself detects a lost connection.
+  // Without pings the agent would assume that the harness has died. A failed ping is ignored: SSH itself detects a lost
+  // connection.
   const pings = setInterval(() => void request({ verb: 'ping' }).catch(() => undefined), pingMs);
   const closed = new Promise<void>((resolve) => {
     channel.on('error', () => undefined);

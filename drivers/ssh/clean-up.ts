@@ -1,4 +1,6 @@
-/** Removes what a run has left on its hosts: its directory, and nodes that still run. The run's journal names the hosts. */
+/**
+ * Removes what a run has left on its hosts: its directory, and nodes that still run. The run's journal names the hosts.
+ */
 import path from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { z } from 'zod';
@@ -30,7 +32,10 @@ export function readAgentFile(): LocalFile {
 
 const cleanUpWithinMs = 60_000;
 
-/** Ends the run's processes on a host and removes its directory. Resolves with how many it ended. Throws if one can't be ended. */
+/**
+ * Ends the run's processes on a host and removes its directory. Resolves with how many it ended. Throws if one can't be
+ * ended.
+ */
 export async function cleanUpHost({ host, runName, node }: JournaledHost, access: Access): Promise<number> {
   const connection = await connect(host, access);
   const { client } = connection;
@@ -49,18 +54,29 @@ export async function cleanUpHost({ host, runName, node }: JournaledHost, access
   }
 }
 
-/** Cleans up all hosts of a run, for `harness recover`. If one host can't be reached, the others are still cleaned up. */
+/**
+ * Cleans up all hosts of a run, for `harness recover`. If one host can't be reached, the others are still cleaned up.
+ */
 export async function recoverHosts(made: readonly unknown[]): Promise<RecoveredElsewhere> {
   const results = await Promise.all(
     made.map(async (thing) => {
       const one = journaledHostSchema.safeParse(thing);
-      if (!one.success) return { removed: [], left: [`something on a host that the journal describes as ${JSON.stringify(thing)}`] };
+      if (!one.success)
+        return { removed: [], left: [`something on a host that the journal describes as ${JSON.stringify(thing)}`] };
       const name = describeHost(one.data.host);
       try {
         const ended = await cleanUpHost(one.data, readAccess(one.data));
-        return { removed: [`what the run had on ${name} (${ended === 0 ? 'no process was left' : `${ended} processes ended`})`], left: [] };
+        return {
+          removed: [
+            `what the run had on ${name} (${ended === 0 ? 'no process was left' : `${ended} processes ended`})`,
+          ],
+          left: [],
+        };
       } catch (error) {
-        return { removed: [], left: [`what the run has on ${name}: ${error instanceof Error ? error.message : String(error)}`] };
+        return {
+          removed: [],
+          left: [`what the run has on ${name}: ${error instanceof Error ? error.message : String(error)}`],
+        };
       }
     }),
   );

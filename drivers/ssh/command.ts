@@ -6,8 +6,8 @@ export interface ProgramResult {
   /** False: the shell has not started the program. Then `stderr` is what the shell said. */
   readonly began: boolean;
   /**
-   * Only for programs that print a line at the very end. A server may close the channel before it has sent the exit status. Then the
-   * program counts as successful if it has printed a complete line.
+   * Only for programs that print a line at the very end. A server may close the channel before it has sent the exit
+   * status. Then the program counts as successful if it has printed a complete line.
    */
   readonly succeeded: boolean;
   /** `null` when a signal ended the program, or the channel closed before the exit status came. */
@@ -24,8 +24,16 @@ export function openCommand(client: Client, command: string): Promise<ClientChan
   });
 }
 
-/** Runs a program to its end. Its first output must be the greeting. Rejects when the command can't be given or takes too long. */
-export async function runProgram(client: Client, command: string, timeoutMs: number, input?: Buffer): Promise<ProgramResult> {
+/**
+ * Runs a program to its end. Its first output must be the greeting. Rejects when the command can't be given or takes
+ * too long.
+ */
+export async function runProgram(
+  client: Client,
+  command: string,
+  timeoutMs: number,
+  input?: Buffer,
+): Promise<ProgramResult> {
   const channel = await openCommand(client, command);
   return new Promise((resolve, reject) => {
     const stdout: Buffer[] = [];
@@ -44,7 +52,8 @@ export async function runProgram(client: Client, command: string, timeoutMs: num
       clearTimeout(timer);
       resolve(resultOf(code, Buffer.concat(stdout).toString('utf8'), Buffer.concat(stderr).toString('utf8').trim()));
     });
-    // `eof` ends only the input. `end` would also close the channel when the output ends, and so lose an exit status that comes later.
+    // `eof` ends only the input. `end` would also close the channel when the output ends, and so lose an exit status
+    // that comes later.
     if (input === undefined) channel.eof();
     else channel.write(input, () => channel.eof());
   });
@@ -52,12 +61,16 @@ export async function runProgram(client: Client, command: string, timeoutMs: num
 
 function resultOf(code: number | null, printed: string, stderr: string): ProgramResult {
   const at = printed.indexOf(greeting);
-  if (at === -1) return { began: false, succeeded: false, code, stdout: '', stderr: stderr === '' ? printed.trim() : stderr };
+  if (at === -1)
+    return { began: false, succeeded: false, code, stdout: '', stderr: stderr === '' ? printed.trim() : stderr };
   const stdout = printed.slice(at + greeting.length);
   return { began: true, succeeded: code === 0 || (code === null && stdout.endsWith('\n')), code, stdout, stderr };
 }
 
-/** Quotes a string as one word for the user's shell on the host. In csh, an exclamation mark is special between any quotes. */
+/**
+ * Quotes a string as one word for the user's shell on the host. In csh, an exclamation mark is special between any
+ * quotes.
+ */
 export function quoted(text: string): string {
   return `'${text.replaceAll("'", `'\\''`)}'`;
 }
@@ -67,8 +80,8 @@ const runsItsArguments = 'eval(Buffer.from(process.argv.slice(1).join(""),"base6
 const longestWord = 1_000;
 
 /**
- * A command that runs a script with the host's Node.js. The host needs no other tools. The script is encoded, because shells disagree on
- * what a line feed, a backslash or an exclamation mark between quotes means.
+ * A command that runs a script with the host's Node.js. The host needs no other tools. The script is encoded, because
+ * shells disagree on what a line feed, a backslash or an exclamation mark between quotes means.
  */
 export function nodeScript(node: string, script: string, ...args: readonly string[]): string {
   const program = `process.argv.splice(1, Infinity, ...${JSON.stringify(args)}); process.stdout.write(${JSON.stringify(greeting)});\n${script}`;

@@ -1,4 +1,7 @@
-/** Checks a host's key and logs in to it. Each kind of failure has a message of its own, because the user must do something different. */
+/**
+ * Checks a host's key and logs in to it. Each kind of failure has a message of its own, because the user must do
+ * something different.
+ */
 import { existsSync, readFileSync } from 'node:fs';
 import { homedir, userInfo } from 'node:os';
 import path from 'node:path';
@@ -25,7 +28,10 @@ const readyTimeoutMs = 15_000;
 const keepaliveMs = 5_000;
 const keepalivesMissed = 3;
 
-/** Pauses between attempts to log in. The host's SSH server may be starting, or have too many logins at the moment (`MaxStartups`). */
+/**
+ * Pauses between attempts to log in. The host's SSH server may be starting, or have too many logins at the moment
+ * (`MaxStartups`).
+ */
 export const defaultRetriesMs: readonly number[] = [500, 1_500, 4_000];
 
 const allKeyAlgorithms: readonly ServerHostKeyAlgorithm[] = [
@@ -38,7 +44,8 @@ const allKeyAlgorithms: readonly ServerHostKeyAlgorithm[] = [
 ];
 
 export function readAccess(config: Pick<SshConfig, 'key' | 'knownHosts' | 'trustAnyHost'>): Access {
-  const [knownHostsFile, ...others] = config.knownHosts === undefined ? defaultKnownHosts() : ([expandHome(config.knownHosts)] as const);
+  const [knownHostsFile, ...others] =
+    config.knownHosts === undefined ? defaultKnownHosts() : ([expandHome(config.knownHosts)] as const);
   const files = [knownHostsFile, ...others.filter((file) => existsSync(file))];
   return {
     credentials: readCredentials(config),
@@ -64,8 +71,15 @@ export interface Connection {
 
 const closesWithinMs = 2_000;
 
-/** Logs in. Tries again after a failure that may pass by itself. After any other, throws an `InfrastructureError` that says what to do. */
-export async function connect(host: SshHost, access: Access, retriesMs: readonly number[] = defaultRetriesMs): Promise<Connection> {
+/**
+ * Logs in. Tries again after a failure that may pass by itself. After any other, throws an `InfrastructureError` that
+ * says what to do.
+ */
+export async function connect(
+  host: SshHost,
+  access: Access,
+  retriesMs: readonly number[] = defaultRetriesMs,
+): Promise<Connection> {
   for (let attempt = 0; ; attempt += 1) {
     try {
       return await connectOnce(host, access);
@@ -142,11 +156,16 @@ function connectionOf(client: Client): Connection {
 
 /** Puts the algorithms of the host's known keys first, as OpenSSH does. */
 function algorithmsFor(keyTypes: readonly string[]): readonly ServerHostKeyAlgorithm[] {
-  const isKnown = (algorithm: string): boolean => keyTypes.includes(algorithm.startsWith('rsa-') ? 'ssh-rsa' : algorithm);
+  const isKnown = (algorithm: string): boolean =>
+    keyTypes.includes(algorithm.startsWith('rsa-') ? 'ssh-rsa' : algorithm);
   return [...allKeyAlgorithms.filter(isKnown), ...allKeyAlgorithms.filter((algorithm) => !isKnown(algorithm))];
 }
 
-function checkHostKey(host: SshHost, { known, knownHostsFile, knownHostsFiles }: Access, key: Buffer): ConnectionFailure | undefined {
+function checkHostKey(
+  host: SshHost,
+  { known, knownHostsFile, knownHostsFiles }: Access,
+  key: Buffer,
+): ConnectionFailure | undefined {
   const fingerprint = `${typeOf(key)} ${fingerprintOf(key)}`;
   const name = describeHost(host);
   const toAdd = `compare the fingerprint with the host's own, then: ssh-keyscan -p ${host.port} ${host.host} >> ${knownHostsFile} (or --ssh-trust-any-host)`;
@@ -177,7 +196,11 @@ function checkHostKey(host: SshHost, { known, knownHostsFile, knownHostsFiles }:
 }
 
 function explain(error: unknown, host: SshHost, username: string, { tried }: Credentials): ConnectionFailure {
-  const { level, code, message } = error as { readonly level?: string; readonly code?: string; readonly message: string };
+  const { level, code, message } = error as {
+    readonly level?: string;
+    readonly code?: string;
+    readonly message: string;
+  };
   const name = describeHost(host);
   const byHand = `try it by hand: ssh -p ${host.port} ${username}@${host.host} true`;
   switch (level) {
@@ -190,10 +213,16 @@ function explain(error: unknown, host: SshHost, username: string, { tried }: Cre
     case 'client-timeout':
       return new ConnectionFailure(`${name} did not answer within ${readyTimeoutMs / 1000} s`, byHand, true);
     case 'client-dns':
-      return new ConnectionFailure(`no address was found for ${host.host}: ${message}`, 'check the spelling, or use an IP address', false);
+      return new ConnectionFailure(
+        `no address was found for ${host.host}: ${message}`,
+        'check the spelling, or use an IP address',
+        false,
+      );
     case 'client-socket':
       return new ConnectionFailure(
-        code === 'ECONNREFUSED' ? `nothing listens on port ${host.port} of ${host.host}` : `no connection to ${name}: ${message}`,
+        code === 'ECONNREFUSED'
+          ? `nothing listens on port ${host.port} of ${host.host}`
+          : `no connection to ${name}: ${message}`,
         byHand,
         true,
       );
@@ -208,6 +237,10 @@ function readIfThere(file: string): string {
     return readFileSync(file, 'utf8');
   } catch (error) {
     if (error instanceof Error && 'code' in error && error.code === 'ENOENT') return '';
-    throw new InfrastructureError('deploy', `${file} can't be read: ${String(error)}`, 'use --ssh-known-hosts with another file');
+    throw new InfrastructureError(
+      'deploy',
+      `${file} can't be read: ${String(error)}`,
+      'use --ssh-known-hosts with another file',
+    );
   }
 }

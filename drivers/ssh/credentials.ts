@@ -1,4 +1,7 @@
-/** Collects the keys to log in with, from the SSH agent and from files. Passwords are not supported, because a run can't ask for one. */
+/**
+ * Collects the keys to log in with, from the SSH agent and from files. Passwords are not supported, because a run can't
+ * ask for one.
+ */
 import { readFileSync } from 'node:fs';
 import { homedir } from 'node:os';
 import path from 'node:path';
@@ -27,11 +30,13 @@ export function readCredentials(
 ): Credentials {
   const agent = environment['SSH_AUTH_SOCK'];
   const usesAgent = key === undefined && agent !== undefined && agent !== '';
-  const files = key === undefined ? defaultKeyFiles.map((name) => path.join(homedir(), '.ssh', name)) : [expandHome(key)];
+  const files =
+    key === undefined ? defaultKeyFiles.map((name) => path.join(homedir(), '.ssh', name)) : [expandHome(key)];
   const keys = files.flatMap((file) => {
     const read = readKey(file);
     if (read.ok) return [{ file, text: read.text }];
-    if (key !== undefined) throw new InfrastructureError('deploy', `the key ${file} can't be used: ${read.reason}`, adviceForKey);
+    if (key !== undefined)
+      throw new InfrastructureError('deploy', `the key ${file} can't be used: ${read.reason}`, adviceForKey);
     return [];
   });
   if (!usesAgent && keys.length === 0) {
@@ -50,9 +55,12 @@ export function readCredentials(
   };
 }
 
-const adviceForKey = 'use --ssh-key with a file that has no passphrase, or start an SSH agent: eval "$(ssh-agent)" && ssh-add';
+const adviceForKey =
+  'use --ssh-key with a file that has no passphrase, or start an SSH agent: eval "$(ssh-agent)" && ssh-add';
 
-function readKey(file: string): { readonly ok: true; readonly text: string } | { readonly ok: false; readonly reason: string } {
+function readKey(
+  file: string,
+): { readonly ok: true; readonly text: string } | { readonly ok: false; readonly reason: string } {
   let text: string;
   try {
     text = readFileSync(file, 'utf8');

@@ -1,4 +1,7 @@
-/** Runs nodes on hosts that are reached over SSH. On each host, an agent of the harness carries out the verbs for the host's nodes. */
+/**
+ * Runs nodes on hosts that are reached over SSH. On each host, an agent of the harness carries out the verbs for the
+ * host's nodes.
+ */
 import { networkInterfaces } from 'node:os';
 import path from 'node:path';
 import type { NodeExit, NodePlace, NodeSpec, NodeStatus, Preparation, RunDriver } from '../../core/contracts/driver.ts';
@@ -35,8 +38,8 @@ interface HostState {
 
 const loopback = '127.0.0.1';
 /**
- * If a host's clock differs from ours by more than this, the driver prints a note, because times in logs are then hard to compare. It is no
- * error: the target must cope with any difference.
+ * If a host's clock differs from ours by more than this, the driver prints a note, because times in logs are then hard
+ * to compare. It is no error: the target must cope with any difference.
  */
 const notableClockOffsetMs = 500;
 
@@ -94,8 +97,8 @@ class SshDriver implements RunDriver {
   }
 
   /**
-   * Tunnels end at 127.0.0.1. With a direct network, requests arrive at the address that the host knows this machine by. If no interface
-   * has that address, it is translated on the way, so proxies must listen on all interfaces.
+   * Tunnels end at 127.0.0.1. With a direct network, requests arrive at the address that the host knows this machine
+   * by. If no interface has that address, it is translated on the way, so proxies must listen on all interfaces.
    */
   listenHost(node: string): string {
     const harness = this.#hostOf.get(node)?.harness;
@@ -190,10 +193,15 @@ class SshDriver implements RunDriver {
       `${name}: Node.js ${nodeVersion}, ${uploaded === 0 ? 'all files were there already' : `${uploaded} files uploaded`}`,
     );
     if (Math.abs(clockOffsetMs) > notableClockOffsetMs + roundTripMs / 2)
-      this.#options.note(`${name}: its clock is ${Math.abs(clockOffsetMs)} ms ${clockOffsetMs > 0 ? 'ahead of' : 'behind'} this one`);
+      this.#options.note(
+        `${name}: its clock is ${Math.abs(clockOffsetMs)} ms ${clockOffsetMs > 0 ? 'ahead of' : 'behind'} this one`,
+      );
   }
 
-  /** Spreads the nodes of each role over the hosts, so that the loss of one host stops as few nodes of a role as possible. */
+  /**
+   * Spreads the nodes of each role over the hosts, so that the loss of one host stops as few nodes of a role as
+   * possible.
+   */
   async #place(nodes: Preparation['nodes']): Promise<ReadonlyMap<string, NodePlace>> {
     const seen = new Map<string, number>();
     for (const { name, role } of nodes) {
@@ -220,7 +228,9 @@ class SshDriver implements RunDriver {
                 ...place,
                 nodeExecutable,
                 pathOf,
-                reachedAt: this.#isDirect ? { host: place.host, port: place.port } : await open.tunnels.toHost(place.port),
+                reachedAt: this.#isDirect
+                  ? { host: place.host, port: place.port }
+                  : await open.tunnels.toHost(place.port),
               },
             ];
           }),
@@ -233,13 +243,19 @@ class SshDriver implements RunDriver {
   #open(node: string): OpenHost {
     const state = this.#hostOf.get(node);
     if (state === undefined)
-      throw new Error(`There is no node ${node}; this driver has placed: ${[...this.#hostOf.keys()].join(', ') || 'none'}.`);
+      throw new Error(
+        `There is no node ${node}; this driver has placed: ${[...this.#hostOf.keys()].join(', ') || 'none'}.`,
+      );
     if (state.lost) throw connectionLost(describeHost(state.journaled.host));
-    if (state.open === undefined) throw new Error(`${node} is on ${describeHost(state.journaled.host)}, which is out of reach`);
+    if (state.open === undefined)
+      throw new Error(`${node} is on ${describeHost(state.journaled.host)}, which is out of reach`);
     return state.open;
   }
 
-  /** After an unexpected exit, fetches the node's log first, because the listeners read it. Exits are reported one after the other. */
+  /**
+   * After an unexpected exit, fetches the node's log first, because the listeners read it. Exits are reported one after
+   * the other.
+   */
   #reportExit(state: HostState, node: string, exit: NodeExit): void {
     this.#exitReports = this.#exitReports.then(async () => {
       if (!exit.expected) await state.open?.fetchLog(node, this.#logs).catch(() => undefined);
@@ -253,7 +269,10 @@ class SshDriver implements RunDriver {
     for (const listener of this.#lossListeners) listener(reason);
   }
 
-  /** Ends the nodes of a host, fetches their logs, and removes the run's files. If the connection is lost, it opens a new one. */
+  /**
+   * Ends the nodes of a host, fetches their logs, and removes the run's files. If the connection is lost, it opens a
+   * new one.
+   */
   async #disposeHost(state: HostState): Promise<readonly string[]> {
     const { journaled, open } = state;
     const name = describeHost(journaled.host);
@@ -293,7 +312,10 @@ function everyAddressLike(address: string): string {
   return address.includes(':') ? '::' : '0.0.0.0';
 }
 
-/** Throws if a host could not be opened. It is called after all attempts have ended, so that clean-up finds every host that was opened. */
+/**
+ * Throws if a host could not be opened. It is called after all attempts have ended, so that clean-up finds every host
+ * that was opened.
+ */
 function throwIfAnyFailed(results: readonly PromiseSettledResult<unknown>[]): void {
   const failures = results.flatMap((result) => (result.status === 'rejected' ? [result.reason as unknown] : []));
   const [first] = failures;

@@ -1,4 +1,7 @@
-/** Creates the run's directory on a host, and copies files there. The files stay for later runs, named by a hash of their content. */
+/**
+ * Creates the run's directory on a host, and copies files there. The files stay for later runs, named by a hash of
+ * their content.
+ */
 import { createHash } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import path from 'node:path';
@@ -56,7 +59,10 @@ const checkResultSchema = z.object({
   clockMs: z.number(),
 });
 
-/** Writes the file under a temporary name and renames it when it is complete. So a file with its final name is never incomplete. */
+/**
+ * Writes the file under a temporary name and renames it when it is complete. So a file with its final name is never
+ * incomplete.
+ */
 const receiveScript = `
 const fs = require('fs'), { createHash, randomUUID } = require('crypto');
 const [file, sha256] = process.argv.slice(1);
@@ -86,7 +92,11 @@ export async function prepareHost(options: {
   const { client, hostName, node, runName, files } = options;
   const cacheNameOf = ({ file, sha256 }: LocalFile): string => `${sha256}${path.extname(file)}`;
   const askedAt = Date.now();
-  const checked = await runProgram(client, nodeScript(node, checkScript, runName, ...files.map(cacheNameOf)), scriptTimeoutMs);
+  const checked = await runProgram(
+    client,
+    nodeScript(node, checkScript, runName, ...files.map(cacheNameOf)),
+    scriptTimeoutMs,
+  );
   const roundTripMs = Date.now() - askedAt;
   if (!checked.began) {
     throw new InfrastructureError(
@@ -95,14 +105,18 @@ export async function prepareHost(options: {
       'use --ssh-node with its path on the host: commands over SSH do not see what a login shell adds to PATH',
     );
   }
-  if (!checked.succeeded) throw new InfrastructureError('deploy', `${hostName} can't be prepared: ${errorLineOf(checked.stderr)}`);
+  if (!checked.succeeded)
+    throw new InfrastructureError('deploy', `${hostName} can't be prepared: ${errorLineOf(checked.stderr)}`);
   const found = checkResultSchema.parse(JSON.parse(checked.stdout));
   refuseOldNode(hostName, found.version);
   for (const file of files.filter((one) => found.missing.includes(cacheNameOf(one)))) {
     const script = nodeScript(node, receiveScript, path.posix.join(found.cache, cacheNameOf(file)), file.sha256);
     const sent = await runProgram(client, script, uploadTimeoutMs, file.content);
     if (!sent.succeeded)
-      throw new InfrastructureError('deploy', `${path.basename(file.file)} can't be copied to ${hostName}: ${errorLineOf(sent.stderr)}`);
+      throw new InfrastructureError(
+        'deploy',
+        `${path.basename(file.file)} can't be copied to ${hostName}: ${errorLineOf(sent.stderr)}`,
+      );
   }
   return {
     runDirectory: found.runDirectory,

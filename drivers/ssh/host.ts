@@ -1,4 +1,7 @@
-/** Opens a host for a run: logs in, copies the files, starts the agent that runs the nodes, and opens tunnels in both directions. */
+/**
+ * Opens a host for a run: logs in, copies the files, starts the agent that runs the nodes, and opens tunnels in both
+ * directions.
+ */
 import { mkdir, open } from 'node:fs/promises';
 import path from 'node:path';
 import type { NodeExit } from '../../core/contracts/driver.ts';
@@ -57,7 +60,10 @@ export async function openHost(options: HostOptions): Promise<OpenHost> {
   try {
     const files = await prepareHost({ client, hostName: name, node, runName, files: [agentFile, ...options.files] });
     const words = [files.nodeExecutable, files.pathOf(agentFile.file), 'serve', files.runDirectory, network];
-    const channel = await openCommand(client, [...words, ...(basePort === undefined ? [] : [String(basePort)])].map(quoted).join(' '));
+    const channel = await openCommand(
+      client,
+      [...words, ...(basePort === undefined ? [] : [String(basePort)])].map(quoted).join(' '),
+    );
     const lost = (said: string): void =>
       events.lost(
         new InfrastructureError(
@@ -86,7 +92,10 @@ export async function openHost(options: HostOptions): Promise<OpenHost> {
   }
 }
 
-/** The agent sends the log in parts. A session for each log would exceed the ten that sshd allows on a connection by default. */
+/**
+ * The agent sends the log in parts. A session for each log would exceed the ten that sshd allows on a connection by
+ * default.
+ */
 async function fetchLog(agent: AgentChannel, node: string, directory: string): Promise<void> {
   await mkdir(directory, { recursive: true });
   const file = await open(path.join(directory, `${node}.log`), 'w');

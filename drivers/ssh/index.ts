@@ -9,7 +9,8 @@ export const ssh: DriverKind = {
   name: 'ssh',
   description: 'Hosts that are reached over SSH: --nodes or --nodes-file.',
   create: (config, { runDirectory, journal, note }) => {
-    if (config.ssh === undefined) throw new Error('the driver ssh needs hosts; the configuration should have been refused');
+    if (config.ssh === undefined)
+      throw new Error('the driver ssh needs hosts; the configuration should have been refused');
     const { basePort } = config;
     return createSshDriver({ config: config.ssh, runDirectory, journal, note, ...defined({ basePort }) });
   },

@@ -13,7 +13,8 @@ const other = keyOf('ssh-ed25519', 'two');
 const rsa = keyOf('ssh-rsa', 'three');
 const lineFor = (hosts: string, of = key, marker = ''): string =>
   `${marker}${hosts} ${of.subarray(4, 4 + of.readUInt32BE(0)).toString()} ${of.toString('base64')} a comment`;
-const statusOf = (text: string, host: string, port = 22, shown = key) => hostKeyStatus(parseKnownHosts(text), host, port, shown);
+const statusOf = (text: string, host: string, port = 22, shown = key) =>
+  hostKeyStatus(parseKnownHosts(text), host, port, shown);
 
 describe('known_hosts', () => {
   it('matches a host by name, address or pattern, and by port unless it is 22', () => {

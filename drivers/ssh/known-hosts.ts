@@ -1,6 +1,6 @@
 /**
- * Checks a host's key against OpenSSH's `known_hosts` file (the format is in sshd(8)). Without this check, another machine could pretend to
- * be the host. It would receive our program, and its responses would count as the target's.
+ * Checks a host's key against OpenSSH's `known_hosts` file (the format is in sshd(8)). Without this check, another
+ * machine could pretend to be the host. It would receive our program, and its responses would count as the target's.
  */
 import { createHash, createHmac } from 'node:crypto';
 import { defined } from '../../core/util/defined.ts';
@@ -15,8 +15,9 @@ export interface KnownHost {
 }
 
 /**
- * `changed`: the file has another key of this type for the host. `unknown`: the file has no key of this type for it. `certified`: the same,
- * but the file trusts an authority to certify the host's keys. We can't check certificates, because the SSH library doesn't know them.
+ * `changed`: the file has another key of this type for the host. `unknown`: the file has no key of this type for it.
+ * `certified`: the same, but the file trusts an authority to certify the host's keys. We can't check certificates,
+ * because the SSH library doesn't know them.
  */
 export type HostKeyStatus = 'known' | 'unknown' | 'certified' | 'changed' | 'revoked';
 
@@ -42,17 +43,26 @@ export function hostKeyStatus(known: readonly KnownHost[], host: string, port: n
   return entries.some(({ marker }) => marker === '@cert-authority') ? 'certified' : 'unknown';
 }
 
-/** The types of the keys that a host is known by. The host should use one of these, because a key of another type would be unknown. */
+/**
+ * The types of the keys that a host is known by. The host should use one of these, because a key of another type would
+ * be unknown.
+ */
 export function knownKeyTypes(known: readonly KnownHost[], host: string, port: number): readonly string[] {
   return [...new Set(hostKeysOf(known, host, port).hostKeys.map(({ type }) => type))];
 }
 
-/** As ssh does, this looks for the host with its port first. If there is no such line, the host's lines without a port count. */
+/**
+ * As ssh does, this looks for the host with its port first. If there is no such line, the host's lines without a port
+ * count.
+ */
 function hostKeysOf(known: readonly KnownHost[], host: string, port: number) {
-  const keysOf = (name: string) => known.filter(({ hosts, marker }) => marker === undefined && matchesName(hosts, name));
+  const keysOf = (name: string) =>
+    known.filter(({ hosts, marker }) => marker === undefined && matchesName(hosts, name));
   const [name, ...others] = namesOf(host, port);
   const forPort = keysOf(name);
-  return forPort.length > 0 ? { hostKeys: forPort, isForPort: true } : { hostKeys: others.flatMap(keysOf), isForPort: false };
+  return forPort.length > 0
+    ? { hostKeys: forPort, isForPort: true }
+    : { hostKeys: others.flatMap(keysOf), isForPort: false };
 }
 
 function namesOf(host: string, port: number): readonly [string, ...string[]] {

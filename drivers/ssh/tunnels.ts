@@ -1,6 +1,7 @@
 /**
- * Carries connections in both directions through one SSH connection. The harness reaches nodes that listen only on their host's 127.0.0.1,
- * and nodes reach the harness's proxies. Between the machines, only the port for SSH must be open.
+ * Carries connections in both directions through one SSH connection. The harness reaches nodes that listen only on
+ * their host's 127.0.0.1, and nodes reach the harness's proxies. Between the machines, only the port for SSH must be
+ * open.
  */
 import { once } from 'node:events';
 import { type AddressInfo, connect, createServer, type Server, type Socket } from 'node:net';
@@ -14,7 +15,9 @@ export interface Endpoint {
 export interface Tunnels {
   /** Opens a port on this machine. Connections to it arrive at the given port of the host. */
   toHost(port: number): Promise<Endpoint>;
-  /** Opens a port on the host. Connections to it arrive at the given endpoint of this machine. Resolves with the port. */
+  /**
+   * Opens a port on the host. Connections to it arrive at the given endpoint of this machine. Resolves with the port.
+   */
   fromHost(endpoint: Endpoint): Promise<number>;
   close(): Promise<void>;
 }
@@ -47,7 +50,8 @@ export function openTunnels(client: Client): Tunnels {
         socket.on('error', () => undefined);
         try {
           client.forwardOut(loopback, socket.remotePort ?? 0, loopback, port, (error, channel) => {
-            // An error means that nothing listens on the host's port. The connection is then reset, as a direct one would be.
+            // An error means that nothing listens on the host's port. The connection is then reset, as a direct one
+            // would be.
             if (error === undefined) join(socket, channel);
             else socket.resetAndDestroy();
           });

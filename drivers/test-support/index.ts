@@ -35,7 +35,8 @@ export function openRun(graceMs?: number): TestRun {
     journal,
     driver,
     log,
-    printed: (node, text, times = 1) => eventually(() => log(node).split(text).length > times, `${node} to print ${text}`),
+    printed: (node, text, times = 1) =>
+      eventually(() => log(node).split(text).length > times, `${node} to print ${text}`),
   };
 }
 
@@ -56,7 +57,9 @@ export async function processOf(pid: number | undefined): Promise<ProcessView | 
   return view?.state === 'dead' ? undefined : view;
 }
 
-/** The limit only ends a test that hangs. It is long, because a busy machine may need many seconds to start a process. */
+/**
+ * The limit only ends a test that hangs. It is long, because a busy machine may need many seconds to start a process.
+ */
 export async function eventually(condition: () => boolean | Promise<boolean>, what: string): Promise<void> {
   if (!(await becomes(condition, 60_000))) throw new Error(`Waited 60 s for ${what}.`);
 }

@@ -23,7 +23,11 @@ async function ask(
   signal: AbortSignal,
 ): Promise<readonly Member[]> {
   const [url = ''] = addresses.values();
-  const response = await fetch(`${url}/v3/cluster/member/${what}`, { method: 'POST', body: JSON.stringify(body), signal });
+  const response = await fetch(`${url}/v3/cluster/member/${what}`, {
+    method: 'POST',
+    body: JSON.stringify(body),
+    signal,
+  });
   if (!response.ok) throw new Error(await response.text());
   const { members } = (await response.json()) as { readonly members: readonly Member[] };
   return members;

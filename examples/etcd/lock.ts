@@ -35,10 +35,12 @@ export default defineTarget<Holder>({
     token: {
       default: 'checked',
       values: ['none', 'ignored', 'checked'],
-      description: 'none: the lock gives no token; ignored: it does, but the resource takes any; checked: the resource refuses an old one',
+      description:
+        'none: the lock gives no token; ignored: it does, but the resource takes any; checked: the resource refuses an old one',
     },
   },
-  // A delay of either kind is like a pause of the holder: right after it got the lock, or right before its write arrives.
+  // A delay of either kind is like a pause of the holder: right after it got the lock, or right before its write
+  // arrives.
   classify: (_method, path) => {
     if (path === '/v3/kv/range') return { kind: 'acquired' };
     return path === '/v3/kv/put' || path === '/v3/kv/txn' ? { kind: 'use' } : {};

@@ -14,7 +14,9 @@ export interface Session {
 
 interface Fetched {
   readonly responses: readonly {
-    readonly partitions: readonly { readonly messages: readonly { readonly offset: string; readonly value: Buffer }[] }[];
+    readonly partitions: readonly {
+      readonly messages: readonly { readonly offset: string; readonly value: Buffer }[];
+    }[];
   }[];
 }
 
@@ -25,9 +27,18 @@ export async function open({ host, port, nodes }: Pick<ClientPlace, 'host' | 'po
     return connect({ host: to, port: at, noDelay: true }, onConnect);
   };
   // A retry could append a record twice.
-  const settings = { brokers: [`${host}:${port}`], socketFactory, retry: { retries: 0 }, requestTimeout: 4000, connectionTimeout: 2000 };
+  const settings = {
+    brokers: [`${host}:${port}`],
+    socketFactory,
+    retry: { retries: 0 },
+    requestTimeout: 4000,
+    connectionTimeout: 2000,
+  };
   const kafka = new Kafka({ ...settings, logLevel: logLevel.NOTHING });
-  const producer = kafka.producer({ createPartitioner: Partitioners.DefaultPartitioner, allowAutoTopicCreation: false });
+  const producer = kafka.producer({
+    createPartitioner: Partitioners.DefaultPartitioner,
+    allowAutoTopicCreation: false,
+  });
   const { default: Brokers } = await import('kafkajs/src/cluster/index.js');
   const cluster = new Brokers({ ...settings, logger: kafka.logger(), allowAutoTopicCreation: false });
   await Promise.all([producer.connect(), cluster.connect()]);
@@ -39,7 +50,11 @@ export async function close({ admin, producer, cluster }: Session): Promise<void
 }
 
 /** Asks the leader of the topic's only partition for records from an offset on. */
-export async function fetchFrom(session: Session, topic: string, from: number): Promise<readonly (readonly [number, number])[]> {
+export async function fetchFrom(
+  session: Session,
+  topic: string,
+  from: number,
+): Promise<readonly (readonly [number, number])[]> {
   try {
     return await fetchFromLeader(session, topic, from);
   } catch (error) {
@@ -50,7 +65,11 @@ export async function fetchFrom(session: Session, topic: string, from: number): 
   }
 }
 
-async function fetchFromLeader({ cluster }: Session, topic: string, from: number): Promise<readonly (readonly [number, number])[]> {
+async function fetchFromLeader(
+  { cluster }: Session,
+  topic: string,
+  from: number,
+): Promise<readonly (readonly [number, number])[]> {
   await cluster.addTargetTopic(topic);
   const [nodeId = ''] = Object.keys(cluster.findLeaderForPartitions(topic, [0]));
   const leader = await cluster.findBroker({ nodeId });

@@ -10,7 +10,12 @@ const java = ['java', '-Xmx384m', '-XX:TieredStopAtLevel=1', '-XX:+UseSerialGC',
 /** Keys end in something that differs from run to run: `log-1-5e3a`. */
 const topicOf = (key: string): string => key.split('-', 2).join('-');
 
-function settingsOf(name: string, host: string, dataDirectory: string, hostOf: (node: string) => string): readonly string[] {
+function settingsOf(
+  name: string,
+  host: string,
+  dataDirectory: string,
+  hostOf: (node: string) => string,
+): readonly string[] {
   return [
     `node.id=${name.split('-')[1]}`,
     'process.roles=broker,controller',
@@ -30,13 +35,20 @@ function settingsOf(name: string, host: string, dataDirectory: string, hostOf: (
   ];
 }
 
-/** Three brokers that are also the controllers. Each log of the workload is a topic with one partition, and each broker leads one of them. */
+/**
+ * Three brokers that are also the controllers. Each log of the workload is a topic with one partition, and each broker
+ * leads one of them.
+ */
 export default defineTarget<Session>({
   name: 'kafka',
   nodes: { kafka: 3 },
   ports: { kafka: { broker: { port: 9092, protocol: 'tcp' }, controller: { port: 9093, protocol: 'tcp' } } },
   options: {
-    acks: { default: 'all', values: ['1', 'all'], description: 'Which replicas must have a record: 1 (the leader), or all in sync' },
+    acks: {
+      default: 'all',
+      values: ['1', 'all'],
+      description: 'Which replicas must have a record: 1 (the leader), or all in sync',
+    },
   },
   // A leader that is cut off goes on to answer polls from what it has.
   readsMayLag: true,
@@ -61,7 +73,12 @@ export default defineTarget<Session>({
   operations: {
     append: async ({ key = '', value }, { producer }, { options }) => {
       const acks = options['acks'] === 'all' ? -1 : 1;
-      const [record] = await producer.send({ topic: topicOf(key), acks, timeout: 2000, messages: [{ value: String(value) }] });
+      const [record] = await producer.send({
+        topic: topicOf(key),
+        acks,
+        timeout: 2000,
+        messages: [{ value: String(value) }],
+      });
       return Number(record?.baseOffset);
     },
     poll: ({ key = '', value: { from } }, session) => fetchFrom(session, topicOf(key), from),

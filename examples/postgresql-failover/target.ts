@@ -4,9 +4,18 @@ import { defineNemesis, defineTarget, postgres } from 'seamproof';
 const primary = 'primary-1';
 const replica = 'replica-1';
 
-/** Debian keeps the programs of each version apart, outside of PATH. Arguments after the script are `$1`, `$2` and so on. */
+/**
+ * Debian keeps the programs of each version apart, outside of PATH. Arguments after the script are `$1`, `$2` and so
+ * on.
+ */
 const shell = (script: string, ...given: readonly string[]): { readonly argv: readonly string[] } => ({
-  argv: ['sh', '-euc', `PATH="$PATH:$(ls -d /usr/lib/postgresql/*/bin 2>/dev/null | tail -n 1)"; ${script}`, 'sh', ...given],
+  argv: [
+    'sh',
+    '-euc',
+    `PATH="$PATH:$(ls -d /usr/lib/postgresql/*/bin 2>/dev/null | tail -n 1)"; ${script}`,
+    'sh',
+    ...given,
+  ],
 });
 
 /** Sends one statement as an operator would, past the proxies. Returns the first value of its result. */
@@ -25,7 +34,9 @@ export const failover = defineNemesis({
   name: 'failover',
   description: 'Cuts the primary off from its replica, promotes the replica, and makes the old primary a standby.',
   provenBy: 'dropped packets, and a replica that is no longer in recovery',
-  options: { fence: { default: false, description: 'the old primary becomes a standby before the promotion, not after the cut' } },
+  options: {
+    fence: { default: false, description: 'the old primary becomes a standby before the promotion, not after the cut' },
+  },
   typicalDurationMs: 11_000,
   once: true,
   inject: async ({ target, driver, options, cutOff, prove, heal, wait, note }) => {
@@ -59,10 +70,15 @@ export default defineTarget({
   nodes: { primary: 1, replica: 1 },
   clientRole: 'primary',
   ports: { primary: { port: 5432, protocol: 'postgres' }, replica: { port: 5432, protocol: 'postgres' } },
-  options: { synchronous: { default: false, description: 'The primary confirms a commit only once the replica has it' } },
+  options: {
+    synchronous: { default: false, description: 'The primary confirms a commit only once the replica has it' },
+  },
   prepare: ({ name }, { dataDirectory, hostOf }) =>
     name === primary
-      ? shell(`initdb -D "$1/pg" -U postgres -A trust; echo 'host all,replication all all trust' >> "$1/pg/pg_hba.conf"`, dataDirectory)
+      ? shell(
+          `initdb -D "$1/pg" -U postgres -A trust; echo 'host all,replication all all trust' >> "$1/pg/pg_hba.conf"`,
+          dataDirectory,
+        )
       : shell('pg_basebackup -h "$2" -U postgres -D "$1/pg" -R -X stream -c fast', dataDirectory, hostOf(primary)),
   start: ({ name }, { host, dataDirectory }, { targetOptions }) =>
     shell(

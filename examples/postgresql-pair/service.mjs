@@ -20,14 +20,21 @@ const operations = {
   PUT: async (key, value) => {
     // About one page of the disk for each.
     if (HISTORY === 'true')
-      await primary.query("insert into history select $1, string_agg(md5(random()::text), '') from generate_series(1, 200)", [key]);
-    await primary.query('insert into registers values ($1, $2) on conflict (key) do update set value = $2', [key, value]);
+      await primary.query(
+        "insert into history select $1, string_agg(md5(random()::text), '') from generate_series(1, 200)",
+        [key],
+      );
+    await primary.query('insert into registers values ($1, $2) on conflict (key) do update set value = $2', [
+      key,
+      value,
+    ]);
     return value;
   },
 };
 
 createServer(async (request, response) => {
-  const answer = (status, body) => response.writeHead(status, { 'content-type': 'application/json' }).end(JSON.stringify(body));
+  const answer = (status, body) =>
+    response.writeHead(status, { 'content-type': 'application/json' }).end(JSON.stringify(body));
   try {
     let body = '';
     for await (const part of request) body += part;

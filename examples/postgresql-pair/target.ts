@@ -3,7 +3,10 @@ import { defineTarget } from 'seamproof/target';
 
 const service = fileURLToPath(new URL('service.mjs', import.meta.url));
 
-/** Debian keeps the programs of each version apart, outside of PATH. Looked for by the node itself, which may run in a container. */
+/**
+ * Debian keeps the programs of each version apart, outside of PATH. Looked for by the node itself, which may run in a
+ * container.
+ */
 const findPrograms = 'PATH="$PATH:$(ls -d /usr/lib/postgresql/*/bin 2>/dev/null | tail -n 1)"';
 
 /** Arguments after the script are `$1`, `$2` and so on. */
@@ -28,8 +31,14 @@ export default defineTarget({
   files: [service],
   options: {
     readFrom: { default: 'primary', description: 'Who answers reads: the primary, or the replica' },
-    commit: { default: 'on', description: 'on: the primary syncs each change to its disk before it confirms it; off: soon afterwards' },
-    history: { default: false, description: 'The service also keeps every old value, so that the primary needs ever more room' },
+    commit: {
+      default: 'on',
+      description: 'on: the primary syncs each change to its disk before it confirms it; off: soon afterwards',
+    },
+    history: {
+      default: false,
+      description: 'The service also keeps every old value, so that the primary needs ever more room',
+    },
   },
   prepare: ({ role }, { dataDirectory, hostOf }) => {
     switch (role) {

@@ -13,7 +13,12 @@ export function server(isolation: Isolation): TargetDefinition<Postgres> {
     ports: { db: { port: 5432, protocol: 'postgres' } },
     prepare: (_node, { dataDirectory }) => ({
       argv: [
-        ...['sh', '-euc', '"$1initdb" -D "$2/pg" -U postgres -A trust; echo "host all all all trust" >> "$2/pg/pg_hba.conf"', 'sh'],
+        ...[
+          'sh',
+          '-euc',
+          '"$1initdb" -D "$2/pg" -U postgres -A trust; echo "host all all all trust" >> "$2/pg/pg_hba.conf"',
+          'sh',
+        ],
         ...[programs, dataDirectory],
       ],
     }),

@@ -17,7 +17,9 @@ async function handle(channel, message) {
   try {
     await sleep(workMs);
     await new Promise((resolve, reject) => {
-      channel.sendToQueue('done', message.content, { persistent: true }, (error) => (error ? reject(error) : resolve()));
+      channel.sendToQueue('done', message.content, { persistent: true }, (error) =>
+        error ? reject(error) : resolve(),
+      );
     });
     if (!noAck) channel.ack(message);
   } catch (error) {

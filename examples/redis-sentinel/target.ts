@@ -34,18 +34,33 @@ export default defineTarget({
   name: 'redis-sentinel',
   nodes: { redis: 3, sentinel: 3 },
   clientRole: 'redis',
-  options: { wait: { default: false, description: 'Clients believe what they added or read only once every replica has it' } },
+  options: {
+    wait: { default: false, description: 'Clients believe what they added or read only once every replica has it' },
+  },
   ports: { redis: { port: 6379, protocol: 'redis' }, sentinel: { port: 26379, protocol: 'redis' } },
   prepare: (node, { host, dataDirectory, hostOf }) =>
     write(
       `${dataDirectory}/redis.conf`,
       node.role === 'redis'
         ? [
-            ...['port 6379', `bind ${host}`, `dir ${dataDirectory}`, 'protected-mode no', 'appendonly yes', 'repl-diskless-sync-delay 0'],
+            ...[
+              'port 6379',
+              `bind ${host}`,
+              `dir ${dataDirectory}`,
+              'protected-mode no',
+              'appendonly yes',
+              'repl-diskless-sync-delay 0',
+            ],
             ...(node.name === 'redis-1' ? [] : [`replicaof ${hostOf('redis-1')} 6379`]),
           ]
         : [
-            ...['port 26379', `bind ${host}`, `dir ${dataDirectory}`, 'protected-mode no', 'sentinel resolve-hostnames yes'],
+            ...[
+              'port 26379',
+              `bind ${host}`,
+              `dir ${dataDirectory}`,
+              'protected-mode no',
+              'sentinel resolve-hostnames yes',
+            ],
             `sentinel monitor ${name} ${hostOf('redis-1')} 6379 ${quorum}`,
             // With the usual 30 s, nothing would happen within a run.
             `sentinel down-after-milliseconds ${name} 1500`,
@@ -66,7 +81,8 @@ export default defineTarget({
     read: async ({ key = '' }, db, { options }) => {
       const elements = await db.smembers(key);
       if (options['wait'] !== true) return elements;
-      // A primary also shows elements that no replica has yet. They would be read, and then lost. WAIT covers all up to the client's last write.
+      // A primary also shows elements that no replica has yet. They would be read, and then lost. WAIT covers all up to
+      // the client's last write.
       const isSafe = await db.incr('reads').then(
         () => isReplicated(db),
         () => false,

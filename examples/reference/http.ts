@@ -9,7 +9,8 @@ export async function getJson<T>(url: string, signal: AbortSignal, timeoutMs = p
   return withDeadline(signal, timeoutMs, async (deadline) => {
     const response = await request(url, { signal: deadline });
     const text = await response.body.text();
-    if (response.statusCode !== 200) throw new Error(`GET ${url} responded with ${response.statusCode}: ${text.slice(0, 200)}`);
+    if (response.statusCode !== 200)
+      throw new Error(`GET ${url} responded with ${response.statusCode}: ${text.slice(0, 200)}`);
     return JSON.parse(text) as T;
   });
 }

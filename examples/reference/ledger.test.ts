@@ -5,7 +5,13 @@ import { describe, expect, it, onTestFinished } from 'vitest';
 import { finalReads } from './ledger.ts';
 
 const forever = new AbortController().signal;
-const options = { replicas: 2, readQuorum: 1, writeQuorum: 2, leaseMs: 1000, inventoryConsistency: 'linearizable' } as const;
+const options = {
+  replicas: 2,
+  readQuorum: 1,
+  writeQuorum: 2,
+  leaseMs: 1000,
+  inventoryConsistency: 'linearizable',
+} as const;
 
 /** Starts a node that responds with the result of `respond`, or with status 503 if that is `undefined`. */
 async function node(respond: (path: string) => unknown): Promise<string> {
@@ -19,7 +25,11 @@ async function node(respond: (path: string) => unknown): Promise<string> {
 }
 
 const order = { orderId: 'late', status: 'CONFIRMED', amountCents: 1, items: [], idempotencyKey: 'k', transitions: [] };
-const payment = { orderId: 'late', voided: false, records: [{ kind: 'capture', idempotencyKey: 'c', amountCents: 1, hlc: 'x' }] };
+const payment = {
+  orderId: 'late',
+  voided: false,
+  records: [{ kind: 'capture', idempotencyKey: 'c', amountCents: 1, hlc: 'x' }],
+};
 
 describe('the final reads', () => {
   it('are repeated when an order was placed between the reads of orders and payments', async () => {
@@ -38,8 +48,12 @@ describe('the final reads', () => {
 
   it('fail when the orders change during every attempt', async () => {
     let reads = 0;
-    const url = await node((path) => ({ entries: path === '/ledger/orders' ? [{ ...order, orderId: `o-${reads++}` }] : [] }));
-    await expect(finalReads(new Map([['order-1', url]]), [], options, forever)).rejects.toThrow('the orders changed during each of 10');
+    const url = await node((path) => ({
+      entries: path === '/ledger/orders' ? [{ ...order, orderId: `o-${reads++}` }] : [],
+    }));
+    await expect(finalReads(new Map([['order-1', url]]), [], options, forever)).rejects.toThrow(
+      'the orders changed during each of 10',
+    );
   });
 
   it('succeed when one replica does not respond, with the data of the others', async () => {

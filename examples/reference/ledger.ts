@@ -16,7 +16,11 @@ interface LedgerPage<Entry> {
 const ledgerTimeoutMs = 15_000;
 
 /** Reads a section page by page. Each page comes from the first order node that responds. */
-async function readSection<Entry>(addresses: Addresses, section: string, signal: AbortSignal): Promise<readonly Entry[]> {
+async function readSection<Entry>(
+  addresses: Addresses,
+  section: string,
+  signal: AbortSignal,
+): Promise<readonly Entry[]> {
   const entries: Entry[] = [];
   let after: string | undefined;
   do {
@@ -33,7 +37,10 @@ async function readSection<Entry>(addresses: Addresses, section: string, signal:
   return entries;
 }
 
-async function firstResponse<T>(candidates: readonly (readonly [string, string])[], ask: (url: string) => Promise<T>): Promise<T> {
+async function firstResponse<T>(
+  candidates: readonly (readonly [string, string])[],
+  ask: (url: string) => Promise<T>,
+): Promise<T> {
   const failures: string[] = [];
   for (const [, url] of candidates) {
     try {
@@ -63,11 +70,14 @@ function pendingWorkIn(
 ): string | undefined {
   const open = orders.filter((order) => openStatuses.has(order.status));
   if (open.length > 0) {
-    const inStatus = [...openStatuses].map((status) => `${open.filter((order) => order.status === status).length} ${status}`);
+    const inStatus = [...openStatuses].map(
+      (status) => `${open.filter((order) => order.status === status).length} ${status}`,
+    );
     return `${open.length} orders in progress (${inStatus.join(', ')}), for example ${open[0]?.orderId}`;
   }
   const silent = orders.filter(({ unpublished }) => unpublished > 0);
-  if (silent.length > 0) return `${silent.length} orders whose events are not published yet, for example ${silent[0]?.orderId}`;
+  if (silent.length > 0)
+    return `${silent.length} orders whose events are not published yet, for example ${silent[0]?.orderId}`;
   if (stock.length === 0) return undefined;
   const reserved = stock.filter((one) => one.reserved !== 0);
   if (reserved.length > 0) {
@@ -86,14 +96,23 @@ function pendingWorkIn(
 }
 
 /** Leaves out replicas that don't respond. The data of the others is still useful evidence. */
-async function readCells(addresses: Addresses, keys: readonly string[], signal: AbortSignal): Promise<readonly ReplicaCell[]> {
+async function readCells(
+  addresses: Addresses,
+  keys: readonly string[],
+  signal: AbortSignal,
+): Promise<readonly ReplicaCell[]> {
   const replicas = await Promise.allSettled(
     nodesOfRole(addresses, 'replica').map(([replica, url]) => readReplica(replica, url, keys, signal)),
   );
   return replicas.flatMap((cells) => (cells.status === 'fulfilled' ? cells.value : []));
 }
 
-async function readReplica(replica: string, url: string, keys: readonly string[], signal: AbortSignal): Promise<readonly ReplicaCell[]> {
+async function readReplica(
+  replica: string,
+  url: string,
+  keys: readonly string[],
+  signal: AbortSignal,
+): Promise<readonly ReplicaCell[]> {
   const cells: ReplicaCell[] = [];
   for (const key of keys) {
     const { ballot, envelope } = await getJson<{ ballot: ReplicaCell['version']; envelope: { value: unknown } | null }>(
@@ -113,14 +132,17 @@ function ageOf(order: Pick<LedgerOrder, 'transitions'>): number {
 const consistentReadsMax = 10;
 
 /**
- * Reads orders, payments, stock and events of one moment. A late request can change them between two reads: there would be a payment for an
- * order that is not in the list. So the orders are read again at the end, and everything is repeated if they have changed. This is enough,
- * because money and stock of an order change only between two of its states.
+ * Reads orders, payments, stock and events of one moment. A late request can change them between two reads: there would
+ * be a payment for an order that is not in the list. So the orders are read again at the end, and everything is
+ * repeated if they have changed. This is enough, because money and stock of an order change only between two of its
+ * states.
  */
 async function readSections(
   addresses: Addresses,
   signal: AbortSignal,
-): Promise<Required<Pick<Ledger, 'payments' | 'stock' | 'events'>> & { readonly orders: readonly (LedgerOrder & ListedOrder)[] }> {
+): Promise<
+  Required<Pick<Ledger, 'payments' | 'stock' | 'events'>> & { readonly orders: readonly (LedgerOrder & ListedOrder)[] }
+> {
   let orders = await readSection<ListedOrder>(addresses, 'orders', signal);
   for (let attempt = 0; attempt < consistentReadsMax; attempt += 1) {
     const payments = await readSection<LedgerPayment>(addresses, 'payments', signal);

@@ -1,4 +1,7 @@
-/** Breaks the clocks and disks of the reference pipeline's nodes, through their endpoint `/faults`. Requests need the fault key. */
+/**
+ * Breaks the clocks and disks of the reference pipeline's nodes, through their endpoint `/faults`. Requests need the
+ * fault key.
+ */
 import { request } from 'undici';
 import { withDeadline } from '../../core/util/deadline.ts';
 import type { Addresses, TargetDefinition } from '../../harness/exports/target.ts';
@@ -9,7 +12,12 @@ type NodeFaultState = Awaited<ReturnType<NodeFaultSwitch['state']>>;
 const timeoutMs = 2000;
 
 export function referenceNodeFaults(addresses: Addresses, faultKey: string): NodeFaultSwitch {
-  const call = async (node: string, method: 'GET' | 'PATCH', body: object | undefined, signal: AbortSignal): Promise<NodeFaultState> => {
+  const call = async (
+    node: string,
+    method: 'GET' | 'PATCH',
+    body: object | undefined,
+    signal: AbortSignal,
+  ): Promise<NodeFaultState> => {
     const address = addresses.get(node);
     if (address === undefined) throw new Error(`there is no node ${node}`);
     return withDeadline(signal, timeoutMs, async (deadline) => {
@@ -20,7 +28,8 @@ export function referenceNodeFaults(addresses: Addresses, faultKey: string): Nod
         ...(body === undefined ? {} : { body: JSON.stringify(body) }),
       });
       const text = await response.body.text();
-      if (response.statusCode !== 200) throw new Error(`${node} responded with ${response.statusCode} to ${method} /faults: ${text}`);
+      if (response.statusCode !== 200)
+        throw new Error(`${node} responded with ${response.statusCode} to ${method} /faults: ${text}`);
       return JSON.parse(text) as NodeFaultState;
     });
   };

@@ -9,9 +9,13 @@ function pathTo(collection: string, key: string | undefined): string {
   return `/${collection}/${encodeURIComponent(z.string().parse(key))}`;
 }
 
-/** Throws unless the response contains the written value. A response without it may come from a proxy that never forwarded the request. */
+/**
+ * Throws unless the response contains the written value. A response without it may come from a proxy that never
+ * forwarded the request.
+ */
 function checkWritten(body: unknown, written: unknown): void {
-  if (!isDeepStrictEqual(register.parse(body).value, written)) throw new Error('the response acknowledges a different value');
+  if (!isDeepStrictEqual(register.parse(body).value, written))
+    throw new Error('the response acknowledges a different value');
 }
 
 const placement = z.strictObject({
@@ -42,7 +46,12 @@ export const requests: Requests = {
   },
   'place-order': ({ value }) => {
     const { orderKey, wait, ...body } = placement.parse(value);
-    return { method: 'POST', path: wait === 'terminal' ? '/orders?wait=terminal' : '/orders', idempotencyKey: orderKey, body };
+    return {
+      method: 'POST',
+      path: wait === 'terminal' ? '/orders?wait=terminal' : '/orders',
+      idempotencyKey: orderKey,
+      body,
+    };
   },
   'read-order': ({ key }) => ({ method: 'GET', path: pathTo('orders', key) }),
   'cancel-order': ({ value }) => {

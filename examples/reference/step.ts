@@ -1,9 +1,13 @@
 /**
- * Finds the order and the step that a request asks for, in the API of the reference pipeline: from the path `/payments/<order>/<step>`, or
- * from an idempotency key `<order>:<step>:<epoch>`. The path works even when a client sends a new key with every attempt.
+ * Finds the order and the step that a request asks for, in the API of the reference pipeline: from the path
+ * `/payments/<order>/<step>`, or from an idempotency key `<order>:<step>:<epoch>`. The path works even when a client
+ * sends a new key with every attempt.
  */
 
-/** Any other text belongs to another API. For example, `urn:uuid:…` and `/payments/v1/charges` contain no order and no step. */
+/**
+ * Any other text belongs to another API. For example, `urn:uuid:…` and `/payments/v1/charges` contain no order and no
+ * step.
+ */
 const knownStep = /^(?:capture|refund|reserve-.+|release-.+)$/s;
 
 export function stepOf(path: string, idempotencyKey: string | undefined): string | undefined {

@@ -12,7 +12,13 @@ const placement = {
   ports: {},
   hostOf: (node: string) => node,
 };
-const deployment = { replicas: 3, readQuorum: 2, writeQuorum: 2, leaseMs: 2000, inventoryConsistency: 'linearizable' } as const;
+const deployment = {
+  replicas: 3,
+  readQuorum: 2,
+  writeQuorum: 2,
+  leaseMs: 2000,
+  inventoryConsistency: 'linearizable',
+} as const;
 
 it('promises the same retry limits as the pipeline has', () => {
   const { attemptsMax, attemptTimeoutMs, backoff, budget } = defaultRetryPolicy;
@@ -29,6 +35,11 @@ it('promises the same retry limits as the pipeline has', () => {
 it('passes options that were set to its nodes, and leaves the others at the defaults of the pipeline', () => {
   const environment = (targetOptions: Readonly<Record<string, number>>) =>
     reference.start({ name: 'payment-1', role: 'payment' }, placement, { ...deployment, targetOptions }).env;
-  expect(environment({ paymentConcurrency: 2, paymentWorkMs: 60 })).toMatchObject({ PAYMENT_CONCURRENCY: '2', PAYMENT_WORK_MS: '60' });
-  expect(Object.keys(environment({})).filter((name) => name.startsWith('PAYMENT_') && name !== 'PAYMENT_URLS')).toEqual([]);
+  expect(environment({ paymentConcurrency: 2, paymentWorkMs: 60 })).toMatchObject({
+    PAYMENT_CONCURRENCY: '2',
+    PAYMENT_WORK_MS: '60',
+  });
+  expect(Object.keys(environment({})).filter((name) => name.startsWith('PAYMENT_') && name !== 'PAYMENT_URLS')).toEqual(
+    [],
+  );
 });

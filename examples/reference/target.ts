@@ -31,24 +31,35 @@ const scarceSkus = ['hot-1', 'hot-2', 'hot-3'];
 /** How many keys written by a new leader the final reads compare on every replica. */
 const successorKeysMax = 200;
 
-/** The whole pipeline in one bundled file. Tests run from source, but use the file in `dist/` too, so nodes always run the same code. */
+/**
+ * The whole pipeline in one bundled file. Tests run from source, but use the file in `dist/` too, so nodes always run
+ * the same code.
+ */
 const entry = (() => {
   const here = path.dirname(fileURLToPath(import.meta.url));
-  const root = here.includes(`${path.sep}dist${path.sep}`) ? path.resolve(here, '../..') : path.resolve(here, '../../dist');
+  const root = here.includes(`${path.sep}dist${path.sep}`)
+    ? path.resolve(here, '../..')
+    : path.resolve(here, '../../dist');
   return path.join(root, 'target-pipeline/bundle.cjs');
 })();
 
 const calls: Readonly<Record<string, readonly string[]>> = {
   order: ['replica', 'order', 'payment', 'inventory'],
   payment: ['replica'],
-  // Nodes call `inventory` to pass sales on, or to exchange eventually consistent stock. They call `order` to cancel orders of oversold stock.
+  // Nodes call `inventory` to pass sales on, or to exchange eventually consistent stock. They call `order` to cancel
+  // orders of oversold stock.
   inventory: ['replica', 'inventory', 'order'],
 };
 
 const options: NonNullable<TargetDefinition['options']> = {
-  paymentConcurrency: { default: 16, description: 'Calls that one payment node works on at once', under: { 'retry-storm': 2 } },
+  paymentConcurrency: {
+    default: 16,
+    description: 'Calls that one payment node works on at once',
+    under: { 'retry-storm': 2 },
+  },
   paymentQueue: { default: 64, description: 'Calls that wait at one payment node; more are shed' },
-  // In a retry storm, requests must be slow enough that a pause of one second overloads any machine. The default handles hundreds a second.
+  // In a retry storm, requests must be slow enough that a pause of one second overloads any machine. The default
+  // handles hundreds a second.
   paymentWorkMs: {
     default: 5,
     description: 'Time one charge or refund takes at the acquirer, milliseconds',
@@ -100,7 +111,10 @@ function start(node: TargetNode, placement: Placement, options: DeploymentOption
       INVENTORY_CONSISTENCY: options.inventoryConsistency,
       CATALOGUE: catalogue,
       ...Object.fromEntries(
-        Object.entries(options.targetOptions ?? {}).map(([name, value]) => [environmentNames[name] ?? name, String(value)]),
+        Object.entries(options.targetOptions ?? {}).map(([name, value]) => [
+          environmentNames[name] ?? name,
+          String(value),
+        ]),
       ),
       ...(options.bug === undefined ? {} : { BUG: options.bug }),
       ...(options.faultKey === undefined ? {} : { FAULT_KEY: options.faultKey }),
@@ -124,13 +138,17 @@ function classify(
   const [, first, second, third] = rawPath.split('?', 1)[0]?.split('/') ?? [];
   if (first === 'replica') {
     const kind = replicaKinds[second ?? ''];
-    return { ...(kind === undefined ? {} : { kind }), ...(third === undefined || third === '' ? {} : { key: decode(third) }) };
+    return {
+      ...(kind === undefined ? {} : { kind }),
+      ...(third === undefined || third === '' ? {} : { key: decode(third) }),
+    };
   }
   if (method === 'POST' && (first === 'payments' || first === 'stock') && third !== undefined) {
     const step = stepOf(rawPath, headers['idempotency-key']);
     return { kind: 'effect', key: decode(second ?? ''), ...(step === undefined ? {} : { step }) };
   }
-  if (method === 'POST' && first === 'orders' && third === 'withdraw') return { kind: 'withdrawal', key: decode(second ?? '') };
+  if (method === 'POST' && first === 'orders' && third === 'withdraw')
+    return { kind: 'withdrawal', key: decode(second ?? '') };
   return {};
 }
 
@@ -188,7 +206,10 @@ async function replicaTokens(addresses: Addresses, signal: AbortSignal): Promise
   const responses = await Promise.allSettled(
     nodesOfRole(addresses, 'replica').map(
       async ([node, url]) =>
-        [node, (await getJson<Record<string, number>>(`${url}/replica/fences`, signal, 500))[leaderScope] ?? 0] as const,
+        [
+          node,
+          (await getJson<Record<string, number>>(`${url}/replica/fences`, signal, 500))[leaderScope] ?? 0,
+        ] as const,
     ),
   );
   return new Map(responses.flatMap((response) => (response.status === 'fulfilled' ? [response.value] : [])));

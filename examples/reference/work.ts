@@ -7,7 +7,10 @@ import { withDeadline } from '../../core/util/deadline.ts';
 export const declinesAboveCents = 2 ** 30;
 const timeoutMs = 5000;
 
-/** The node decides about this charge and stores its decision, as for any other. The final state shows an account without a record. */
+/**
+ * The node decides about this charge and stores its decision, as for any other. The final state shows an account
+ * without a record.
+ */
 export async function declinedCapture(url: string, signal: AbortSignal): Promise<boolean> {
   const order = `calibration-${randomUUID()}`;
   return withDeadline(signal, timeoutMs, async (deadline) => {
@@ -20,7 +23,10 @@ export async function declinedCapture(url: string, signal: AbortSignal): Promise
         'x-fencing-scope': 'calibration',
         'x-fencing-token': '1',
       },
-      body: JSON.stringify({ amountCents: declinesAboveCents + 1, cause: `${Date.now().toString(16).padStart(12, '0')}.0000.harness` }),
+      body: JSON.stringify({
+        amountCents: declinesAboveCents + 1,
+        cause: `${Date.now().toString(16).padStart(12, '0')}.0000.harness`,
+      }),
       signal: deadline,
     });
     await response.body.dump();

@@ -14,7 +14,10 @@ const installPackages = `
 const forNetworks = ['iproute2', 'nftables', 'hostname', 'util-linux'];
 
 export function isInstalled({ has, folder }: Example): boolean {
-  return spawnSync('sh', ['-c', `command -v nft && command -v ip && (${has})`], { cwd: folder, stdio: 'ignore' }).status === 0;
+  return (
+    spawnSync('sh', ['-c', `command -v nft && command -v ip && (${has})`], { cwd: folder, stdio: 'ignore' }).status ===
+    0
+  );
 }
 
 /** What the programs print goes to standard error. */

@@ -40,7 +40,13 @@ function readArguments(): {
 } {
   const flag = { type: 'boolean', default: false } as const;
   try {
-    const options = { all: flag, install: flag, help: flag, seed: { type: 'string' }, replays: { type: 'string', default: '0' } } as const;
+    const options = {
+      all: flag,
+      install: flag,
+      help: flag,
+      seed: { type: 'string' },
+      replays: { type: 'string', default: '0' },
+    } as const;
     const { values, positionals } = parseArgs({ options, allowPositionals: true });
     return { ...values, names: positionals.map((name) => path.basename(name)) };
   } catch (error) {
@@ -50,7 +56,10 @@ function readArguments(): {
 
 /** The report of a run; if it has none, what it printed. */
 function runHarness(line: readonly string[]): Report | string {
-  const { stdout, stderr, status } = spawnSync(process.execPath, [harness, ...line, '--json'], { encoding: 'utf8', maxBuffer: 2 ** 30 });
+  const { stdout, stderr, status } = spawnSync(process.execPath, [harness, ...line, '--json'], {
+    encoding: 'utf8',
+    maxBuffer: 2 ** 30,
+  });
   // Ctrl-C reaches the run too, which cleans up.
   if (status === 130 || status === 143) process.exit(status);
   const report = stdout.startsWith('{') ? (JSON.parse(stdout) as Partial<Report>) : {};
@@ -69,7 +78,13 @@ const printRow = (...cells: readonly string[]): void =>
 function tryOut({ system, folder }: Example, setup: Setup, seed: string | undefined, replays: number): boolean {
   const began = performance.now();
   const target = path.relative('.', path.join(folder, setup.target));
-  const report = runHarness(['test', '--target', target, ...setup.flags.split(' '), ...(seed === undefined ? [] : ['--seed', seed])]);
+  const report = runHarness([
+    'test',
+    '--target',
+    target,
+    ...setup.flags.split(' '),
+    ...(seed === undefined ? [] : ['--seed', seed]),
+  ]);
   const seconds = ((performance.now() - began) / 1000).toFixed(0);
   if (typeof report === 'string') {
     printRow(system, setup.name, 'none', '', seconds, 'NOT AS EXPECTED');
@@ -84,15 +99,24 @@ function tryOut({ system, folder }: Example, setup: Setup, seed: string | undefi
   const isGood = isRight && 2 * again >= tries;
   const [first = '', ...others] = isRight ? (setup.finds ?? []) : anomaliesIn(report);
   const remarks = [...(tries === 0 ? [] : [`again in ${again} of ${tries}`]), ...(isGood ? [] : ['NOT AS EXPECTED'])];
-  printRow(system, setup.name, report.verdict, `${first}${others.length === 0 ? '' : ` and ${others.length} more`}`, seconds, ...remarks);
-  if (!isRight) console.error(`  ${JSON.stringify(report.summary)}\n  ${path.join(report.runDirectory, 'report.html')}`);
+  printRow(
+    system,
+    setup.name,
+    report.verdict,
+    `${first}${others.length === 0 ? '' : ` and ${others.length} more`}`,
+    seconds,
+    ...remarks,
+  );
+  if (!isRight)
+    console.error(`  ${JSON.stringify(report.summary)}\n  ${path.join(report.runDirectory, 'report.html')}`);
   return isGood;
 }
 
 const given = readArguments();
 const unknown = given.names.find((name) => !examples.some((example) => example.name === name));
 if (unknown !== undefined) refuse(`There is no example ${JSON.stringify(unknown)}.`);
-for (const flag of ['seed', 'replays'] as const) if (!/^\d+$/.test(given[flag] ?? '0')) refuse(`--${flag} must be a whole number.`);
+for (const flag of ['seed', 'replays'] as const)
+  if (!/^\d+$/.test(given[flag] ?? '0')) refuse(`--${flag} must be a whole number.`);
 
 if (given.help) console.log(help);
 else {
@@ -107,7 +131,9 @@ else {
   for (const example of missing) console.error(adviceFor(example));
   printRow('system', 'set-up', 'verdict', 'anomaly', 'seconds');
   const results = chosen.flatMap((example) =>
-    example.setups.map((setup) => !missing.includes(example) && tryOut(example, setup, given.seed, Number(given.replays))),
+    example.setups.map(
+      (setup) => !missing.includes(example) && tryOut(example, setup, given.seed, Number(given.replays)),
+    ),
   );
   const good = results.filter(Boolean).length;
   console.log(`\n${good} of ${results.length} set-ups ended as expected.`);

@@ -7,7 +7,10 @@ export interface Report {
   readonly summary: string;
   readonly runDirectory: string;
   readonly checkers: Readonly<
-    Record<string, { readonly verdict: string; readonly evidence: readonly { readonly data?: { readonly clause?: string } }[] }>
+    Record<
+      string,
+      { readonly verdict: string; readonly evidence: readonly { readonly data?: { readonly clause?: string } }[] }
+    >
   >;
 }
 
@@ -20,9 +23,15 @@ export function anomaliesIn({ checkers }: Pick<Report, 'checkers'>): readonly st
   });
 }
 
-/** A weak set-up must be invalid for the reasons that it names. Any other violation would be no proof that its weakness was found. */
+/**
+ * A weak set-up must be invalid for the reasons that it names. Any other violation would be no proof that its weakness
+ * was found.
+ */
 export function isExpected(report: Pick<Report, 'verdict' | 'checkers'>, { finds }: Pick<Setup, 'finds'>): boolean {
   if (finds === undefined) return report.verdict === 'valid';
   const found = anomaliesIn(report);
-  return report.verdict === 'invalid' && finds.every((wanted) => found.some((one) => one === wanted || one.startsWith(`${wanted}/`)));
+  return (
+    report.verdict === 'invalid' &&
+    finds.every((wanted) => found.some((one) => one === wanted || one.startsWith(`${wanted}/`)))
+  );
 }

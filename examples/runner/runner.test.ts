@@ -8,16 +8,22 @@ const examples = examplesIn(path.resolve(import.meta.dirname, '..'));
 
 it('every example has a weak and a sound set-up', () => {
   expect(examples.length).toBeGreaterThanOrEqual(8);
-  for (const { name, setups } of examples) expect(new Set(setups.map(({ finds }) => finds === undefined)).size, name).toBe(2);
+  for (const { name, setups } of examples)
+    expect(new Set(setups.map(({ finds }) => finds === undefined)).size, name).toBe(2);
 });
 
 it.each(examples)('the README of $name shows the commands that are run', ({ name, folder, setups }) => {
   const text = readFileSync(path.join(folder, 'README.md'), 'utf8').replace(/\\\n/g, ' ').replace(/ +/g, ' ');
   for (const { target, flags, finds } of setups)
-    expect(text).toContain(`--target examples/${name}/${target} ${flags} # ${finds === undefined ? 'valid' : 'invalid'}`);
+    expect(text).toContain(
+      `--target examples/${name}/${target} ${flags} # ${finds === undefined ? 'valid' : 'invalid'}`,
+    );
 });
 
-const found = { verdict: 'invalid', checkers: { log: { verdict: 'invalid', evidence: [{ data: { clause: 'lost' } }] } } };
+const found = {
+  verdict: 'invalid',
+  checkers: { log: { verdict: 'invalid', evidence: [{ data: { clause: 'lost' } }] } },
+};
 
 it.each([
   [found, ['log/lost'], true],

@@ -8,7 +8,8 @@ export default defineTarget({
   // How many nodes there are of each role, and the port that each serves. Clients call the first role.
   nodes: { server: 1 },
   ports: { server: { port: 7000, protocol: 'tcp' } },
-  // The command that starts a node. It must listen on `host`. This one holds a number for each key: `get KEY`, `set KEY NUMBER`.
+  // The command that starts a node. It must listen on `host`. This one holds a number for each key: `get KEY`,
+  // `set KEY NUMBER`.
   start: (_node, { host, nodeExecutable }) => ({
     argv: [
       nodeExecutable,
@@ -43,7 +44,8 @@ export default defineTarget({
     },
     write: async ({ key, value }, server) => {
       // Throw `refused` only if the system certainly did nothing. Any other error means that nobody knows.
-      if ((await server.ask(`set ${key} ${value}`)) !== String(value)) throw refused('the server did not take the value');
+      if ((await server.ask(`set ${key} ${value}`)) !== String(value))
+        throw refused('the server did not take the value');
     },
   },
 });

@@ -5,7 +5,8 @@ export default defineTarget({
   name: 'my-database',
   nodes: { db: 1 },
   ports: { db: { port: 5432, protocol: 'postgres' } },
-  // Debian and Ubuntu keep these two programs in /usr/lib/postgresql/<version>/bin. Add that to your PATH, or write it here.
+  // Debian and Ubuntu keep these two programs in /usr/lib/postgresql/<version>/bin. Add that to your PATH, or write it
+  // here.
   prepare: (_node, { dataDirectory }) => ({
     argv: [
       'sh',
@@ -15,7 +16,9 @@ export default defineTarget({
       dataDirectory,
     ],
   }),
-  start: (_node, { host, dataDirectory }) => ({ argv: ['postgres', '-D', `${dataDirectory}/pg`, '-h', host, '-k', ''] }),
+  start: (_node, { host, dataDirectory }) => ({
+    argv: ['postgres', '-D', `${dataDirectory}/pg`, '-h', host, '-k', ''],
+  }),
   // What the database is asked to promise. Try 'read committed': the workload `bank` then finds money missing.
   client: postgres({ isolation: 'serializable' }),
 });

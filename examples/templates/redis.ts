@@ -6,7 +6,19 @@ export default defineTarget({
   nodes: { redis: 1 },
   ports: { redis: { port: 6379, protocol: 'redis' } },
   start: (_node, { host, dataDirectory }) => ({
-    argv: ['redis-server', '--bind', host, '--port', '6379', '--dir', dataDirectory, '--protected-mode', 'no', '--appendonly', 'yes'],
+    argv: [
+      'redis-server',
+      '--bind',
+      host,
+      '--port',
+      '6379',
+      '--dir',
+      dataDirectory,
+      '--protected-mode',
+      'no',
+      '--appendonly',
+      'yes',
+    ],
   }),
   client: redis(),
 });

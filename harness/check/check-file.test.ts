@@ -2,7 +2,8 @@ import { describe, expect, it } from 'vitest';
 import type { CheckOptions } from './options.ts';
 import { checkText, eventsOf } from './test-support/check-text.ts';
 
-const writeAndRead = (read: unknown): readonly object[] => eventsOf([0, 'write', 3, 3, 1, 2], [1, 'read', null, read, 3, 4]);
+const writeAndRead = (read: unknown): readonly object[] =>
+  eventsOf([0, 'write', 3, 3, 1, 2], [1, 'read', null, read, 3, 4]);
 
 describe('values that a literal check calls invalid', () => {
   it.each<[string, CheckOptions, readonly object[], string]>([
@@ -21,7 +22,10 @@ describe('values that a literal check calls invalid', () => {
       '--map',
     ],
   ])('%s is valid, with a note', async (_, options, entries, note) => {
-    expect(await checkText(entries, options)).toMatchObject({ result: { verdict: 'valid' }, notes: [expect.stringContaining(note)] });
+    expect(await checkText(entries, options)).toMatchObject({
+      result: { verdict: 'valid' },
+      notes: [expect.stringContaining(note)],
+    });
   });
 
   it('stay invalid if the value in them is wrong', async () => {
@@ -30,21 +34,39 @@ describe('values that a literal check calls invalid', () => {
 });
 
 describe('--map is named', () => {
-  const whole = (f: string, value: unknown, call: number, more = {}): object => ({ client: 0, f, value, call, return: call + 1, ...more });
+  const whole = (f: string, value: unknown, call: number, more = {}): object => ({
+    client: 0,
+    f,
+    value,
+    call,
+    return: call + 1,
+    ...more,
+  });
 
   it('by a note about a guess, and by a verdict that depends on it', async () => {
-    const { result } = await checkText([whole('write', 1, 1), whole('write', 2, 3, { result: 'connection reset' }), whole('read', 1, 5)]);
+    const { result } = await checkText([
+      whole('write', 1, 1),
+      whole('write', 2, 3, { result: 'connection reset' }),
+      whole('read', 1, 5),
+    ]);
     expect(result).toMatchObject({ verdict: 'unknown', summary: expect.stringContaining('--map') });
     const { notes } = await checkText([whole('write', 1, 1), whole('read', undefined, 3, { ret: 1 })]);
     expect(notes).toEqual([expect.stringMatching(/"ret".*--map/)]);
   });
 
-  it.each(['{"who":"a","did":"put"}\n', '[{"who":"a"}]', '[0,"put",1]\n', 'who,did\na,put\n'])('by the refusal of %j', async (text) => {
-    await expect(checkText(text)).rejects.toMatchObject({ problem: { advice: expect.stringContaining('--map') } });
-  });
+  it.each(['{"who":"a","did":"put"}\n', '[{"who":"a"}]', '[0,"put",1]\n', 'who,did\na,put\n'])(
+    'by the refusal of %j',
+    async (text) => {
+      await expect(checkText(text)).rejects.toMatchObject({ problem: { advice: expect.stringContaining('--map') } });
+    },
+  );
 
   it('not for EDN, which a map cannot read', async () => {
-    const problem = { code: 'history-unreadable', happened: 'history, line 1: got "okk"', expected: expect.stringContaining('ok, fail') };
+    const problem = {
+      code: 'history-unreadable',
+      happened: 'history, line 1: got "okk"',
+      expected: expect.stringContaining('ok, fail'),
+    };
     await expect(checkText('{:process 0, :type :okk, :f :read}\n')).rejects.toHaveProperty('problem', problem);
   });
 });
@@ -55,16 +77,24 @@ it.each([
   ['frob "it"', '--map'],
 ])('advises on the function %s, which the model lacks', async (f, advice) => {
   await expect(checkText(eventsOf([0, f, 1, 1, 1, 2]), { model: 'register' })).rejects.toMatchObject({
-    problem: { happened: expect.stringContaining('history, line 1: the model register has no'), advice: expect.stringContaining(advice) },
+    problem: {
+      happened: expect.stringContaining('history, line 1: the model register has no'),
+      advice: expect.stringContaining(advice),
+    },
   });
 });
 
 describe('transactions', () => {
-  const lostAppend = eventsOf([0, 'txn', [['append', 1, 7]], [['append', 1, 7]], 1, 2], [1, 'txn', [['r', 1, null]], [['r', 1, []]], 3, 4]);
+  const lostAppend = eventsOf(
+    [0, 'txn', [['append', 1, 7]], [['append', 1, 7]], 1, 2],
+    [1, 'txn', [['r', 1, null]], [['r', 1, []]], 3, 4],
+  );
 
   it('are recognised by the file, and judged by the promised level', async () => {
     expect(await checkText(lostAppend)).toMatchObject({ kind: 'transactions', result: { verdict: 'invalid' } });
-    expect(await checkText(lostAppend, { isolation: 'serializable' })).toMatchObject({ result: { promised: 'serializable' } });
+    expect(await checkText(lostAppend, { isolation: 'serializable' })).toMatchObject({
+      result: { promised: 'serializable' },
+    });
   });
 
   it('refuse options of models, also if only the file shows them', async () => {

@@ -27,7 +27,14 @@ export async function checkFile(given: string, options: CheckOptions, context: C
   const file = findFile(given);
   const { task, checker } = await taskOf(file, options);
   const name = file === given ? (context.name ?? given) : file;
-  const request = { file, name, task, settings, isMapped: options.map !== undefined, ...defined({ format: options.format, run }) };
+  const request = {
+    file,
+    name,
+    task,
+    settings,
+    isMapped: options.map !== undefined,
+    ...defined({ format: options.format, run }),
+  };
   const check = await runner(request, { ...userCode(request, options.map, checker), report: onProgress });
   return check.kind === 'model' && run?.isCutOff === true ? withoutEnd(check) : check;
 }
@@ -37,7 +44,10 @@ export async function concernsTransactions(file: string, options: CheckOptions):
   return asksForTransactions(options) ?? (file !== standardInput && (await holdsTransactions(file)));
 }
 
-async function taskOf(file: string, options: CheckOptions): Promise<{ readonly task: CheckRequest['task']; readonly checker?: Checker }> {
+async function taskOf(
+  file: string,
+  options: CheckOptions,
+): Promise<{ readonly task: CheckRequest['task']; readonly checker?: Checker }> {
   if (options.checker === undefined)
     return { task: (await concernsTransactions(file, options)) ? transactionTask(options) : { kind: 'model' } };
   const { everyChecker } = await import('../exports/every-checker.ts');

@@ -29,7 +29,8 @@ export async function judgeTies(
   if (recorded !== undefined) {
     found = await judge(history);
     // What holds in the strictest order holds in all.
-    if (found.verdict === 'invalid' || (found.verdict === 'valid' && (await judge(recorded())).verdict === 'valid')) return found;
+    if (found.verdict === 'invalid' || (found.verdict === 'valid' && (await judge(recorded())).verdict === 'valid'))
+      return found;
     if (!ignoreProcesses.has(name)) return found.verdict === 'unknown' ? found : undefined;
   }
   for (const one of certain) {
@@ -44,7 +45,11 @@ export async function judgeTies(
 const refusable: ReadonlySet<string> = new Set(['add', 'enqueue', 'append', 'transfer']);
 
 /** An operation that was answered `false` was refused, or had been done before. The verdict has to hold for both. */
-export async function judgeRefusals(history: readonly Operation[], reading: HistoryReading, judge: Judge): Promise<CheckResult> {
+export async function judgeRefusals(
+  history: readonly Operation[],
+  reading: HistoryReading,
+  judge: Judge,
+): Promise<CheckResult> {
   const given = new Map<Operation['process'], unknown>();
   const answeredFalse = new Map<Operation, unknown>();
   for (const operation of history) {
@@ -56,7 +61,9 @@ export async function judgeRefusals(history: readonly Operation[], reading: Hist
   if (answeredFalse.size === 0) return judge(history);
   const ending = (type: 'ok' | 'fail'): readonly Operation[] =>
     history.map((one) =>
-      answeredFalse.has(one) ? { ...one, type: one.f === 'acquire' ? 'fail' : type, value: answeredFalse.get(one) } : one,
+      answeredFalse.has(one)
+        ? { ...one, type: one.f === 'acquire' ? 'fail' : type, value: answeredFalse.get(one) }
+        : one,
     );
   const refused = await judge(ending('fail'));
   const doubtful = [...answeredFalse.keys()].find(({ f }) => refusable.has(f));
@@ -65,7 +72,10 @@ export async function judgeRefusals(history: readonly Operation[], reading: Hist
     `Undecided: the ${doubtful.f} at index ${doubtful.index} returned false. It was refused or had been done before, and the verdict ` +
     'depends on that. Record the type fail for the first, and ok without a result for the second.';
   // The JSON of this verdict has always had the other fields of the checker's result.
-  const undecided = (result: CheckResult, why: string): CheckResult => ({ ...result, ...checkerOutcomes.undecided(result, why) });
+  const undecided = (result: CheckResult, why: string): CheckResult => ({
+    ...result,
+    ...checkerOutcomes.undecided(result, why),
+  });
   return underEvery({ ...checkerOutcomes, undecided }, refused, () => [
     { check: () => judge(ending('ok')), doubt: () => namingMap(summary, reading) },
   ]);

@@ -4,7 +4,13 @@ import type { CheckOptions } from './options.ts';
 import { checkText, eventsOf, type TimedCall } from './test-support/check-text.ts';
 
 it.each<[string, CheckOptions, Verdict, ...TimedCall[]]>([
-  ['a client sees its own addition at equal times', { checker: 'counter' }, 'invalid', [0, 'add', 1, 1, 1, 2], [0, 'read', null, 0, 2, 3]],
+  [
+    'a client sees its own addition at equal times',
+    { checker: 'counter' },
+    'invalid',
+    [0, 'add', 1, 1, 1, 2],
+    [0, 'read', null, 0, 2, 3],
+  ],
   ['another client may miss it', { checker: 'counter' }, 'valid', [0, 'add', 1, 1, 1, 2], [1, 'read', null, 0, 2, 3]],
   [
     'each of two busy clients sees its own',
@@ -32,7 +38,13 @@ it.each<[string, CheckOptions, Verdict, ...TimedCall[]]>([
     [0, 'enqueue', 6, 6, 3, 4],
     [1, 'drain', null, [5], 5, 6],
   ],
-  ['a drain shows that all is there', { checker: 'queue' }, 'valid', [0, 'enqueue', 5, 5, 1, 2], [1, 'drain', null, [5], 5, 6]],
+  [
+    'a drain shows that all is there',
+    { checker: 'queue' },
+    'valid',
+    [0, 'enqueue', 5, 5, 1, 2],
+    [1, 'drain', null, [5], 5, 6],
+  ],
   [
     '"empty" is no value',
     { checker: 'queue' },
@@ -41,7 +53,13 @@ it.each<[string, CheckOptions, Verdict, ...TimedCall[]]>([
     [0, 'dequeue', null, 5, 3, 4],
     [0, 'dequeue', null, 'empty', 5, 6],
   ],
-  ['pairs name keys', { checker: 'set' }, 'valid', [0, 'add', ['x', 1], ['x', 1], 1, 2], [1, 'read', ['x', null], ['x', [1]], 3, 4]],
+  [
+    'pairs name keys',
+    { checker: 'set' },
+    'valid',
+    [0, 'add', ['x', 1], ['x', 1], 1, 2],
+    [1, 'read', ['x', null], ['x', [1]], 3, 4],
+  ],
   [
     'false has two meanings',
     { checker: 'set' },
@@ -82,9 +100,19 @@ it.each<[string, CheckOptions, Verdict, ...TimedCall[]]>([
     [1, 'read', null, [1], 3, 4],
     [1, 'read', null, null, 5, 6],
   ],
-  ['a counter is no set', { checker: 'set' }, 'unknown', [0, 'add', 1, 1, 1, 2], [1, 'read', null, 1, 3, 4], [1, 'read', null, null, 5, 6]],
+  [
+    'a counter is no set',
+    { checker: 'set' },
+    'unknown',
+    [0, 'add', 1, 1, 1, 2],
+    [1, 'read', null, 1, 3, 4],
+    [1, 'read', null, null, 5, 6],
+  ],
 ])('reads a file as a model does: %s', async (_, options, verdict, ...calls) => {
-  expect(await checkText(eventsOf(...calls), options)).toMatchObject({ result: { verdict }, read: { format: 'jsonl', order: 'times' } });
+  expect(await checkText(eventsOf(...calls), options)).toMatchObject({
+    result: { verdict },
+    read: { format: 'jsonl', order: 'times' },
+  });
 });
 
 /** By the lines, the read comes after the write and misses it. */
@@ -105,7 +133,10 @@ it.each([
   ['recorded', 'invalid'],
   ['times', 'valid'],
 ] as const)('judges by both orders if times go backwards: %s', async (order, verdict) => {
-  const { result } = await checkText(registerHistory([10, 11, 30, 20, 40, 50], null), { checker: 'linearizable', order });
+  const { result } = await checkText(registerHistory([10, 11, 30, 20, 40, 50], null), {
+    checker: 'linearizable',
+    order,
+  });
   expect(result.verdict).toBe(verdict);
   if (order === undefined) expect(result.summary).toContain('--order recorded or --order times');
 });
@@ -125,5 +156,7 @@ it('gives no verdict that depends on a guess about an outcome', async () => {
 it('names the line of a completion without an invocation, and of a value that is no pair', async () => {
   const lone = [{ process: 1, type: 'ok', f: 'read', value: [1] }];
   await expect(checkText(lone, { checker: 'set' })).rejects.toThrow('history, line 1: process 1 completes read');
-  await expect(checkText(eventsOf([0, 'add', 1, 1, 1, 2]), { checker: 'set', partition: 'tuple' })).rejects.toThrow('line 1: got 1');
+  await expect(checkText(eventsOf([0, 'add', 1, 1, 1, 2]), { checker: 'set', partition: 'tuple' })).rejects.toThrow(
+    'line 1: got 1',
+  );
 });

@@ -1,6 +1,12 @@
 /** Checks a history with a checker of runs. The rules for guesses, order and missing lines are those of a model. */
 import { type Checker, pairPositions } from '../../checkers/index.ts';
-import { type EventList, HistoryFormatError, type HistoryReading, looksIndependent, splitIndependent } from '../../core/formats/index.ts';
+import {
+  type EventList,
+  HistoryFormatError,
+  type HistoryReading,
+  looksIndependent,
+  splitIndependent,
+} from '../../core/formats/index.ts';
 import type { CheckResult } from '../../core/history/index.ts';
 import { defined } from '../../core/util/defined.ts';
 import { everyChecker } from '../exports/every-checker.ts';
@@ -33,7 +39,8 @@ export async function checkWithChecker(
     if (isOwn) return caller.check(history, limits);
     return (everyChecker.find((one) => one.name === name) as Checker).check(evidenceOf(history, run), limits);
   };
-  const tied = 'Undecided: several clients did more than one operation at the same time by the clock. Record an index or finer times.';
+  const tied =
+    'Undecided: several clients did more than one operation at the same time by the clock. Record an index or finer times.';
   const checkTies: Judge = async (history) =>
     (await judgeTies(name, history, check, () => leftMs() <= 1)) ?? {
       verdict: 'unknown',
@@ -60,9 +67,15 @@ export async function checkWithChecker(
  * Takes keys out of `[key value]`, and replaces words such as `"empty"` and reads that found nothing. Throws a
  * `HistoryFormatError` if the events are no history.
  */
-function normalise(checker: string, events: EventList, reading: HistoryReading, { partition, nilReads }: CheckSettings): Normalised {
+function normalise(
+  checker: string,
+  events: EventList,
+  reading: HistoryReading,
+  { partition, nilReads }: CheckSettings,
+): Normalised {
   const paired = pairPositions(events.operations);
-  if ('problem' in paired) throw new HistoryFormatError(events.lines[paired.problem.position] ?? 0, paired.problem.message);
+  if ('problem' in paired)
+    throw new HistoryFormatError(events.lines[paired.problem.position] ?? 0, paired.problem.message);
   const infers = reading.isMapped !== true;
   const hasPairs = partition === undefined ? infers && looksIndependent(events.operations) : partition === 'tuple';
   const split = (hasPairs ? splitIndependent(events) : events).operations;

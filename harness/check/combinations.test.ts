@@ -5,12 +5,23 @@ import { violationNotes } from './explain/violation-notes.ts';
 import { judgeHistory } from './model.ts';
 import type { CheckSettings } from './settings.ts';
 
-const call = (process: number, f: string, input: unknown, output: unknown, [from, to]: readonly number[] = [], type = 'ok') => [
+const call = (
+  process: number,
+  f: string,
+  input: unknown,
+  output: unknown,
+  [from, to]: readonly number[] = [],
+  type = 'ok',
+) => [
   { process, type: 'invoke', f, value: input, time: from },
   { process, type, f, value: output, time: to },
 ];
 
-async function check(model: string, entries: readonly (object | readonly object[])[], more: Partial<CheckSettings> = {}) {
+async function check(
+  model: string,
+  entries: readonly (object | readonly object[])[],
+  more: Partial<CheckSettings> = {},
+) {
   const lines = entries.flat().map((one) => JSON.stringify(one));
   const reading = parseHistory(lines.join('\n'));
   const partition = more.partition ?? (looksIndependent(reading.operations) ? 'tuple' : 'key');
@@ -24,15 +35,24 @@ async function check(model: string, entries: readonly (object | readonly object[
     ...more,
   } as CheckSettings;
   const judged = await judgeHistory({ reading, partition, isRun: false }, settings);
-  return { verdict: judged.result.verdict, notes: [...reading.warnings, ...violationNotes(judged, reading, settings, partition)] };
+  return {
+    verdict: judged.result.verdict,
+    notes: [...reading.warnings, ...violationNotes(judged, reading, settings, partition)],
+  };
 }
 
 describe('at equal times, a client keeps its own order', () => {
   it('across an operation without a known outcome', async () => {
     const before = [call(0, 'write', 1, 1, [0, 10]), call(0, 'write', 2, null, [10, 10], 'info')];
-    expect(await check('register', [...before, call(0, 'read', null, null, [10, 20])])).toMatchObject({ verdict: 'invalid' });
-    expect(await check('register', [...before, call(0, 'read', null, 1, [10, 20])])).toMatchObject({ verdict: 'valid' });
-    expect(await check('register', [...before, call(1, 'read', null, null, [10, 20])])).toMatchObject({ verdict: 'valid' });
+    expect(await check('register', [...before, call(0, 'read', null, null, [10, 20])])).toMatchObject({
+      verdict: 'invalid',
+    });
+    expect(await check('register', [...before, call(0, 'read', null, 1, [10, 20])])).toMatchObject({
+      verdict: 'valid',
+    });
+    expect(await check('register', [...before, call(1, 'read', null, null, [10, 20])])).toMatchObject({
+      verdict: 'valid',
+    });
   });
 
   it('across such an operation, with one entry for each', async () => {
@@ -46,8 +66,12 @@ describe('at equal times, a client keeps its own order', () => {
 
   it('after a drain', async () => {
     const drained = [call(0, 'enqueue', 1, 1, [0, 5]), call(0, 'drain', null, [1, 2], [6, 10])];
-    expect(await check('fifo-queue', [...drained, call(0, 'enqueue', 2, 2, [10, 20])])).toMatchObject({ verdict: 'invalid' });
-    expect(await check('fifo-queue', [...drained, call(1, 'enqueue', 2, 2, [10, 20])])).toMatchObject({ verdict: 'valid' });
+    expect(await check('fifo-queue', [...drained, call(0, 'enqueue', 2, 2, [10, 20])])).toMatchObject({
+      verdict: 'invalid',
+    });
+    expect(await check('fifo-queue', [...drained, call(1, 'enqueue', 2, 2, [10, 20])])).toMatchObject({
+      verdict: 'valid',
+    });
   });
 
   it('unless it does several things at once', async () => {
@@ -70,10 +94,12 @@ describe.each(['first', 'last'])('a %s line of the nemesis', (place) => {
   };
 
   it('needs no index', async () => {
-    const indexed = [...call(0, 'write', 1, 1), ...call(1, 'write', 2, 2), ...call(2, 'read', null, 2)].map((one, index) => ({
-      ...one,
-      index,
-    }));
+    const indexed = [...call(0, 'write', 1, 1), ...call(1, 'write', 2, 2), ...call(2, 'read', null, 2)].map(
+      (one, index) => ({
+        ...one,
+        index,
+      }),
+    );
     const swapped = [...indexed.slice(2, 4), ...indexed.slice(0, 2), ...indexed.slice(4)];
     expect(await check('register', around(swapped))).toEqual({ verdict: 'valid', notes: [] });
   });
@@ -96,7 +122,9 @@ describe('a drain', () => {
   const enqueued = [1, 2, 3].map((value) => call(0, 'enqueue', value, value));
 
   it('proves nothing if its outcome is unknown', async () => {
-    expect(await check('unordered-queue', [...enqueued, call(0, 'drain', null, null, [], 'info')])).toMatchObject({ verdict: 'unknown' });
+    expect(await check('unordered-queue', [...enqueued, call(0, 'drain', null, null, [], 'info')])).toMatchObject({
+      verdict: 'unknown',
+    });
   });
 
   it.each([
@@ -134,7 +162,10 @@ describe('pairs [key value]', () => {
 
   it('are suggested if a read names its key only with its result', async () => {
     const entries = [...written, call(0, 'read', null, ['a', 1])];
-    expect(await check('register', entries)).toEqual({ verdict: 'invalid', notes: [expect.stringContaining('use --partition tuple')] });
+    expect(await check('register', entries)).toEqual({
+      verdict: 'invalid',
+      notes: [expect.stringContaining('use --partition tuple')],
+    });
     expect(await check('register', entries, { partition: 'tuple' })).toEqual({ verdict: 'valid', notes: [] });
     const stale = [...written, call(0, 'read', null, ['a', 2])];
     expect(await check('register', stale, { partition: 'tuple' })).toEqual({ verdict: 'invalid', notes: [] });
@@ -155,7 +186,11 @@ it.each([
 
 it('fractions on one counter leave the verdict on another', async () => {
   const on = (key: string, events: readonly object[]) => events.map((one) => ({ ...one, key }));
-  const entries = [on('a', call(0, 'add', 0.1, null)), on('b', call(0, 'add', 1, null)), on('b', call(0, 'read', null, 500))];
+  const entries = [
+    on('a', call(0, 'add', 0.1, null)),
+    on('b', call(0, 'add', 1, null)),
+    on('b', call(0, 'read', null, 500)),
+  ];
   expect(await check('counter', entries)).toMatchObject({ verdict: 'invalid' });
 });
 

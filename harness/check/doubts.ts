@@ -25,11 +25,17 @@ export function unlessInDoubt(
       `Undecided: the drain on line ${reading.openDrainLine ?? '?'} has no known outcome, and may have taken values that --initial names.`,
     );
   if (reading.lacksOperation === true && returnsUnwritten(result, operations))
-    return undecided(result, 'Undecided: a result has a value that no other line wrote, and that line may have written it.');
+    return undecided(
+      result,
+      'Undecided: a result has a value that no other line wrote, and that line may have written it.',
+    );
   return result;
 }
 
-/** A value from the start of the history can have come out in a drain whose outcome is unknown. Only the enqueued values count as drained. */
+/**
+ * A value from the start of the history can have come out in a drain whose outcome is unknown. Only the enqueued values
+ * count as drained.
+ */
 function mayBeDrained({ openDrainLine }: HistoryReading, { initial }: CheckSettings): boolean {
   return openDrainLine !== undefined && Array.isArray(initial) && initial.length > 0;
 }

@@ -33,10 +33,12 @@ const habits: readonly ((operations: readonly Operation[], random: Random) => re
   (operations) => operations.map((one) => ({ ...one, process: Number(one.process) % 4 })),
   (operations) => [{ ...operations[0], process: 'nemesis', f: 'kill', index: -1, time: 0 }, ...operations],
   (operations) => operations.map((one) => (one.type === 'ok' && one.value === null ? { ...one, value: 'nil' } : one)),
-  (operations) => operations.map((one) => (one.type === 'ok' && one.value !== null ? { ...one, value: [one.value] } : one)),
+  (operations) =>
+    operations.map((one) => (one.type === 'ok' && one.value !== null ? { ...one, value: [one.value] } : one)),
   (operations) => operations.map((one) => ({ ...one, value: ['k', one.value] })),
   (operations) => operations.map((one) => (one.type === 'ok' && one.value === null ? { ...one, value: 1 } : one)),
-  (operations, random) => operations.map((one) => (random.below(9) === 0 && one.type === 'invoke' ? { ...one, value: null } : one)),
+  (operations, random) =>
+    operations.map((one) => (random.below(9) === 0 && one.type === 'invoke' ? { ...one, value: null } : one)),
   (operations, random) => operations.filter(() => random.below(20) > 0),
 ];
 
@@ -57,7 +59,12 @@ it.each(names)('judges a %s like the judge of operations does, or leaves it to t
   let judged = 0;
   for (let seed = 0; seed < 250; seed++) {
     const random = randomFrom(seed);
-    const options = { calls: 2 + random.below(10), processes: 3, distinctTimes: random.below(5) > 0, oneWrongIn: random.pick([8, 1000]) };
+    const options = {
+      calls: 2 + random.below(10),
+      processes: 3,
+      distinctTimes: random.below(5) > 0,
+      oneWrongIn: random.pick([8, 1000]),
+    };
     const lines = random.pick(habits)(randomHistory(model, vocabulary as never, random, options), random);
     writeFileSync(file, lines.map((line) => `${JSON.stringify(line)}\n`).join(''));
     const columns = readColumns(file);
@@ -73,7 +80,11 @@ it.each(names)('judges a %s like the judge of operations does, or leaves it to t
       notes: [],
       warnings: [],
     });
-    expect(found, context).toEqual({ order: reading.order, nilReads: countNilReads(expected), result: expected.result });
+    expect(found, context).toEqual({
+      order: reading.order,
+      nilReads: countNilReads(expected),
+      result: expected.result,
+    });
   }
   expect(judged).toBeGreaterThan(20);
 });

@@ -1,6 +1,6 @@
 /**
- * Judges a long history in columns, if it is plain and valid, as most are. For anything else, `judgeHistory` judges its operations: only that
- * understands other names and forms, and explains a violation.
+ * Judges a long history in columns, if it is plain and valid, as most are. For anything else, `judgeHistory` judges its
+ * operations: only that understands other names and forms, and explains a violation.
  */
 import { type LinearizabilityResult, linearizeColumns } from '../../checkers/index.ts';
 import { type EventColumns, fastPathOrder, INVOKE, NULL, OK, OTHER } from '../../core/formats/fast/columns/index.ts';
@@ -14,7 +14,11 @@ export type JudgedColumns = Pick<ModelCheck, 'order' | 'nilReads'> & { readonly 
 export function judgeColumns(columns: EventColumns, settings: CheckSettings): JudgedColumns | undefined {
   const { initial, anyInitial, initialByKey, nilReads, failedCas, partition = 'key', timeMs, memoryBytes } = settings;
   const isUsual =
-    nilReads === 'value' && failedCas === 'ignore' && partition === 'key' && anyInitial !== true && initialByKey === undefined;
+    nilReads === 'value' &&
+    failedCas === 'ignore' &&
+    partition === 'key' &&
+    anyInitial !== true &&
+    initialByKey === undefined;
   if (!isUsual) return undefined;
   const model = modelFor(settings);
   const found = survey(columns, model.functions);
@@ -35,10 +39,14 @@ const kindOf: ReadonlyMap<string, Kind> = new Map([
   ['push', 'change'],
 ]);
 /**
- * Counts the reads of null. `undefined`: a function or an argument could have another meaning than the usual one. Results need no look: one with
- * another meaning is a value that no operation wrote, so this history has no explanation yet.
+ * Counts the reads of null. `undefined`: a function or an argument could have another meaning than the usual one.
+ * Results need no look: one with another meaning is a value that no operation wrote, so this history has no explanation
+ * yet.
  */
-function survey({ length, types, functions, values, table }: EventColumns, known: readonly string[]): number | undefined {
+function survey(
+  { length, types, functions, values, table }: EventColumns,
+  known: readonly string[],
+): number | undefined {
   if (!known.every((name) => kindOf.has(name))) return undefined;
   const kinds = new Map<number, Kind>();
   let nilReads = 0;

@@ -5,17 +5,21 @@ import { standardInput } from '../../core/history/text-file.ts';
 import { UsageError } from '../config/index.ts';
 
 /**
- * Files with the history in the directory that Jepsen stores for a test, the most exact one first. The last is binary: the reader refuses it and says
- * what to do.
+ * Files with the history in the directory that Jepsen stores for a test, the most exact one first. The last is binary:
+ * the reader refuses it and says what to do.
  */
 const jepsenFiles = ['history.edn', 'history.edn.gz', 'history.txt', 'jepsen.log', 'test.jepsen'];
 
 /** `given`: a file, standard input, or the directory of a Jepsen test. */
 export function findFile(given: string): string {
   if (given === standardInput) return given;
-  const notFound = (happened: string, expected: string): UsageError => new UsageError({ code: 'history-not-found', happened, expected });
+  const notFound = (happened: string, expected: string): UsageError =>
+    new UsageError({ code: 'history-not-found', happened, expected });
   if (!existsSync(given))
-    throw notFound(`there is no ${given}`, 'a history file, - for standard input, or the directory of a run such as runs/latest');
+    throw notFound(
+      `there is no ${given}`,
+      'a history file, - for standard input, or the directory of a run such as runs/latest',
+    );
   if (!statSync(given).isDirectory()) return given;
   // The command finds the history of a run itself, because the workload and the other evidence of the run count too.
   if (existsSync(path.join(given, 'history.jsonl')))

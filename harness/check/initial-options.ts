@@ -7,15 +7,18 @@ import type { CheckSettings } from './settings.ts';
 
 type InitialStates = Pick<CheckSettings, 'initial' | 'anyInitial' | 'initialByKey'>;
 
-const invalid = (happened: string, expected: string): UsageError => new UsageError({ code: 'invalid-value', happened, expected });
+const invalid = (happened: string, expected: string): UsageError =>
+  new UsageError({ code: 'invalid-value', happened, expected });
 
 export function initialStates(
   { initial, anyInitial, initialByKey }: Partial<Readonly<Record<keyof InitialStates, unknown>>>,
   settings: ModelSettings,
 ): InitialStates {
   const { name } = modelFor(settings);
-  if (typeof (anyInitial ?? false) !== 'boolean') throw invalid(`anyInitial is ${JSON.stringify(anyInitial)}`, 'true or false');
-  if (anyInitial === true && initial !== undefined) throw invalid('initial and anyInitial are both given', 'only one of the two');
+  if (typeof (anyInitial ?? false) !== 'boolean')
+    throw invalid(`anyInitial is ${JSON.stringify(anyInitial)}`, 'true or false');
+  if (anyInitial === true && initial !== undefined)
+    throw invalid('initial and anyInitial are both given', 'only one of the two');
   if (anyInitial === true && !(modelsFromAnyState as readonly string[]).includes(name)) {
     const expected = `a state as JSON, or one of the models ${modelsFromAnyState.join(', ')}`;
     throw invalid(`--initial is any, but the model ${name} needs a known initial state`, expected);
@@ -40,7 +43,8 @@ function fittingByKey(byKey: unknown, settings: ModelSettings): Readonly<Record<
       `--initial with ${model.initially?.form ?? 'that state'}`,
     );
   }
-  for (const [key, initial] of Object.entries(byKey)) fitting(`--initial-by-key for ${JSON.stringify(key)}`, initial, settings);
+  for (const [key, initial] of Object.entries(byKey))
+    fitting(`--initial-by-key for ${JSON.stringify(key)}`, initial, settings);
   return byKey as Readonly<Record<string, unknown>>;
 }
 

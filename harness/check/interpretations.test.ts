@@ -23,7 +23,8 @@ type Case = [what: string, verdict: string, entries: object[], settings?: Partia
 describe.each(Object.entries(forms))('in %s', (_, parse) => {
   const judge = async (entries: readonly object[], settings: Partial<CheckSettings> = {}) =>
     (await judgeHistory({ reading: parse(entries), partition: 'key', isRun: false }, { ...usual, ...settings })).result;
-  const hasVerdict = async (...[, verdict, entries, settings]: Case) => expect((await judge(entries, settings)).verdict).toBe(verdict);
+  const hasVerdict = async (...[, verdict, entries, settings]: Case) =>
+    expect((await judge(entries, settings)).verdict).toBe(verdict);
 
   it.each(['ErrNoKey', 'key-does-not-exist', 'ENOENT', 'no_value', 'error: key not found'])(
     'a read with %s found nothing',
@@ -42,14 +43,31 @@ describe.each(Object.entries(forms))('in %s', (_, parse) => {
     ['a cas may have been refused', 'unknown', [write(1, 'ok'), cas([3, 2], 'conflict'), read(1)]],
     ['a cas that may have been refused had an effect', 'unknown', [write(1, 'ok'), cas([1, 2], 'conflict'), read(2)]],
     ['no result of a cas is a known word', 'unknown', [write(1), cas([1, 2], 'won'), cas([1, 3], 'lost'), read(2)]],
-    ['one unknown word confirms and one refuses', 'unknown', [write(1, 'ok'), cas([1, 2], 'won'), cas([1, 3], 'lost'), read(2)]],
-    ['a lock may have been refused', 'unknown', [acquire('acquired'), acquire('busy'), { f: 'release', result: 'released' }], mutex],
+    [
+      'one unknown word confirms and one refuses',
+      'unknown',
+      [write(1, 'ok'), cas([1, 2], 'won'), cas([1, 3], 'lost'), read(2)],
+    ],
+    [
+      'a lock may have been refused',
+      'unknown',
+      [acquire('acquired'), acquire('busy'), { f: 'release', result: 'released' }],
+      mutex,
+    ],
     ['a word for success may refuse a lock', 'unknown', [acquire('acquired'), acquire('locked')], mutex],
     ['a cas may repeat its new value', 'unknown', [write('new'), cas(['new', 'failed'], 'failed'), read('failed')]],
     ['a flag may deny a write', 'unknown', [write(1), { ...write(2), committed: false }, read(1)]],
-    ['the only write may have been refused', 'unknown', [write(1, { ok: false }), read(null, { ok: false, value: null })]],
+    [
+      'the only write may have been refused',
+      'unknown',
+      [write(1, { ok: false }), read(null, { ok: false, value: null })],
+    ],
     ['a flag may be a count', 'unknown', [write(1), { ...write(2), failed: 1 }, read(1)]],
-    ['a status may be part of a document', 'unknown', [write({ id: 1 }), write({ id: 2 }, { status: 503 }), read({ id: 1 })]],
+    [
+      'a status may be part of a document',
+      'unknown',
+      [write({ id: 1 }), write({ id: 2 }, { status: 503 }), read({ id: 1 })],
+    ],
     [
       'a field of reads has no written value',
       'unknown',
@@ -58,8 +76,17 @@ describe.each(Object.entries(forms))('in %s', (_, parse) => {
         { ...write(1), resp: 200 },
       ],
     ],
-    ['a constant field has a written value', 'unknown', [read(null), write(0), write(1)].map((one) => ({ ...one, ret: 0 }))],
-    ['a constant field has the initial value', 'unknown', [read(null), write(1)].map((one) => ({ ...one, ret: 0 })), { initial: 0 }],
+    [
+      'a constant field has a written value',
+      'unknown',
+      [read(null), write(0), write(1)].map((one) => ({ ...one, ret: 0 })),
+    ],
+    [
+      'a constant field has the initial value',
+      'unknown',
+      [read(null), write(1)].map((one) => ({ ...one, ret: 0 })),
+      { initial: 0 },
+    ],
   ])('a guess does not decide if %s', hasVerdict);
 
   it.each<Case>([
@@ -67,9 +94,22 @@ describe.each(Object.entries(forms))('in %s', (_, parse) => {
     ['all readings are invalid', 'invalid', [write(1, 'OK'), write(2, 'modified'), read(3)]],
     ['other reads have outcomes there', 'valid', [write(1, 'ok'), read(null, 'timeout'), read(1, 'ok')]],
     ['other writes have outcomes there', 'valid', [write(1, 'ok'), write(2, 'timeout'), read(1)]],
-    ['a cas failed or found "failed"', 'valid', [write('failed'), cas(['running', 'done'], 'failed'), read(null, 'failed')]],
-    ['a cas failed where writes say ok', 'valid', [write('running', 'ok'), cas(['queued', 'failed'], 'failed'), read(null, 'running')]],
-    ['the text is the initial value', 'invalid', [write('up'), read(null, 'disconnected')], { initial: 'disconnected' }],
+    [
+      'a cas failed or found "failed"',
+      'valid',
+      [write('failed'), cas(['running', 'done'], 'failed'), read(null, 'failed')],
+    ],
+    [
+      'a cas failed where writes say ok',
+      'valid',
+      [write('running', 'ok'), cas(['queued', 'failed'], 'failed'), read(null, 'running')],
+    ],
+    [
+      'the text is the initial value',
+      'invalid',
+      [write('up'), read(null, 'disconnected')],
+      { initial: 'disconnected' },
+    ],
     ['the text is the initial value', 'valid', [read(null, 'disconnected'), write('up')], { initial: 'disconnected' }],
   ])('the verdict counts if %s: %s', hasVerdict);
 
@@ -87,6 +127,8 @@ describe.each(Object.entries(forms))('in %s', (_, parse) => {
   it('an undecided verdict names the entry before the violation, and what to record', async () => {
     const entries = [write(0, 'OK'), write(1, 'touched'), write(2, 'OK'), write(3, 'modified'), read(2)];
     const { lines } = parse(entries);
-    expect((await judge(entries)).summary).toMatch(new RegExp(`the result "modified" on line ${lines[7]}\\b.*type fail or info`));
+    expect((await judge(entries)).summary).toMatch(
+      new RegExp(`the result "modified" on line ${lines[7]}\\b.*type fail or info`),
+    );
   });
 });

@@ -61,7 +61,8 @@ export async function checkInterpretations<Outcome>(
     if (byTimes === undefined || order === 'recorded') return check(one, one);
     if (order === 'times') return check(byTimes, one);
     return underEvery(outcomes, await check(one, one), ({ verdict: recorded }) => {
-      const doubt = ({ verdict }: Finding): string | undefined => (verdict === 'unknown' ? undefined : orderDoubt(one, recorded, verdict));
+      const doubt = ({ verdict }: Finding): string | undefined =>
+        verdict === 'unknown' ? undefined : orderDoubt(one, recorded, verdict);
       return recorded === 'unknown' ? [] : [{ check: () => check(byTimes, one), doubt }];
     });
   };
@@ -89,7 +90,10 @@ export async function checkInterpretations<Outcome>(
 }
 
 /** A drain that is open in one reading may have ended in another. */
-function readAs({ guesses: _, openDrainLine: __, ...common }: HistoryReading, other: Partial<HistoryReading>): HistoryReading {
+function readAs(
+  { guesses: _, openDrainLine: __, ...common }: HistoryReading,
+  other: Partial<HistoryReading>,
+): HistoryReading {
   return { ...common, ...other, warnings: common.warnings };
 }
 
@@ -123,7 +127,10 @@ function guessDoubt(guesses: readonly Guess[], impossibleLine = 0): string {
 }
 
 /** A text that the user names as the initial state is a value. If all guesses are about such texts, none is left. */
-export function withKnownValues(reading: HistoryReading, { initial, initialByKey = {} }: CheckSettings): HistoryReading {
+export function withKnownValues(
+  reading: HistoryReading,
+  { initial, initialByKey = {} }: CheckSettings,
+): HistoryReading {
   const { guesses } = reading;
   if (guesses === undefined) return reading;
   const known = new Set([initial, ...Object.values(initialByKey)].flat());

@@ -28,8 +28,18 @@ const same = (event: MappedEvent): MappedEvent => event;
 describe.each<[string, (all: readonly Row[]) => string, EntryMap, number]>([
   ['JSON lines', (all) => all.map((row) => JSON.stringify(row)).join('\n'), fromRow, 3],
   ['one array', (all) => `\uFEFF\n${JSON.stringify(all, null, 1)}\n`, fromRow, 17],
-  ['an array on each line', (all) => all.map((row) => JSON.stringify(['"]', row])).join('\n'), ([, row]: [string, Row]) => fromRow(row), 3],
-  ['an object around the list', (all) => JSON.stringify({ calls: all }), ({ calls }: { calls: Row[] }) => calls.map(fromRow), 1],
+  [
+    'an array on each line',
+    (all) => all.map((row) => JSON.stringify(['"]', row])).join('\n'),
+    ([, row]: [string, Row]) => fromRow(row),
+    3,
+  ],
+  [
+    'an object around the list',
+    (all) => JSON.stringify({ calls: all }),
+    ({ calls }: { calls: Row[] }) => calls.map(fromRow),
+    1,
+  ],
   ['CSV', (all) => table(all, ',', '\n'), fromRow, 4],
   ['a table with semicolons', (all) => `${table(all, ';', '\r\n')}\r\n`, fromRow, 4],
 ])('a map reads %s', (_, write, map, lineOfRead) => {
@@ -38,7 +48,9 @@ describe.each<[string, (all: readonly Row[]) => string, EntryMap, number]>([
     expect(await checkText(write(rows(1)), { map })).toMatchObject({
       result: { verdict: 'invalid' },
       story: {
-        calls: expect.arrayContaining([expect.objectContaining({ role: 'impossible', lines: expect.arrayContaining([lineOfRead]) })]),
+        calls: expect.arrayContaining([
+          expect.objectContaining({ role: 'impossible', lines: expect.arrayContaining([lineOfRead]) }),
+        ]),
       },
     });
   });
@@ -46,7 +58,8 @@ describe.each<[string, (all: readonly Row[]) => string, EntryMap, number]>([
 
 it('gives each entry to the map once, in order, and leaves out those for which it returns null', async () => {
   const seen: number[] = [];
-  const map = (row: Row, position: number): MappedOperation | null => (seen.push(position) > 4_500 ? fromRow(row) : null);
+  const map = (row: Row, position: number): MappedOperation | null =>
+    seen.push(position) > 4_500 ? fromRow(row) : null;
   const skipped = Array.from({ length: 4_500 }, () => rows(7)[2]);
   expect((await checkText([...skipped, ...rows(2)], { map })).result.verdict).toBe('valid');
   expect(seen).toEqual([...Array(4_503).keys()]);
@@ -70,9 +83,16 @@ it.each([
   [{ model: 'register' }, eventsOf([0, 'write', 3, 3, 1, 2], [1, 'read', null, { value: 3 }, 3, 4])],
   [
     { model: 'register' },
-    eventsOf([0, 'write', ['a', 1], ['a', 1], 1, 2], [0, 'write', ['b', 2], ['b', 2], 3, 4], [1, 'read', ['a', null], ['a', 1], 5, 6]),
+    eventsOf(
+      [0, 'write', ['a', 1], ['a', 1], 1, 2],
+      [0, 'write', ['b', 2], ['b', 2], 3, 4],
+      [1, 'read', ['a', null], ['a', 1], 5, 6],
+    ),
   ],
-  [{ checker: 'queue' }, eventsOf([0, 'enqueue', 5, 5, 1, 2], [0, 'dequeue', null, 5, 3, 4], [0, 'dequeue', null, 'empty', 5, 6])],
+  [
+    { checker: 'queue' },
+    eventsOf([0, 'enqueue', 5, 5, 1, 2], [0, 'dequeue', null, 5, 3, 4], [0, 'dequeue', null, 'empty', 5, 6]),
+  ],
 ] as const)('takes values literally: %j %#', async (options, entries) => {
   expect((await checkText(entries, options)).result.verdict).toBe('valid');
   expect((await checkText(entries, { ...options, map: same })).result.verdict).toBe('invalid');

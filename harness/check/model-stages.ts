@@ -30,11 +30,16 @@ export async function checkOperations(
   const readMs = columnsMs + performance.now() - readingSince;
   const settings = afterReading(request.settings, readMs);
   const isRun = request.run !== undefined;
-  const showsTuples = settings.partition === undefined && !isRun && reading.isMapped !== true && looksIndependent(reading.operations);
+  const showsTuples =
+    settings.partition === undefined && !isRun && reading.isMapped !== true && looksIndependent(reading.operations);
   const partition = settings.partition ?? (showsTuples ? 'tuple' : 'key');
   const checkingSince = performance.now();
   const judging: Judging = { reading, partition, isRun };
-  const checkOf = (outcome: ModelOutcome, checkMs: number, more: Pick<ModelCheck, 'story' | 'hint'> = {}): ModelCheck => ({
+  const checkOf = (
+    outcome: ModelOutcome,
+    checkMs: number,
+    more: Pick<ModelCheck, 'story' | 'hint'> = {},
+  ): ModelCheck => ({
     kind: 'model',
     format: reading.format,
     ...defined({ order: reading.order }),
@@ -56,7 +61,8 @@ export async function checkOperations(
     {
       ...judging,
       onBegin: (operations) => caller.report({ kind: 'checking', operations }),
-      onViolation: (found) => caller.report({ kind: 'decided', check: checkOf(found, performance.now() - checkingSince) }),
+      onViolation: (found) =>
+        caller.report({ kind: 'decided', check: checkOf(found, performance.now() - checkingSince) }),
     },
     settings,
     request.verdictOnly === true ? 'none' : 'full',
@@ -67,11 +73,20 @@ export async function checkOperations(
   if (outcome.result.firstImpossible !== undefined) caller.report({ kind: 'explaining' });
   const story = defined({ story: storyOf(outcome, optionsFor(settings, isRun), settings.anyInitial === true) });
   caller.report({ kind: 'explained', check: checkOf(outcome, checkMs, story) });
-  const hint = await findHint(judging, settings, outcome, Math.min(hintMs, settings.timeMs - (performance.now() - checkingSince)));
+  const hint = await findHint(
+    judging,
+    settings,
+    outcome,
+    Math.min(hintMs, settings.timeMs - (performance.now() - checkingSince)),
+  );
   return checkOf(outcome, checkMs, { ...story, ...defined({ hint }) });
 }
 
-function refuseMalformed({ events, result: { reason } }: ModelOutcome, { name, settings }: CheckRequest, reading: HistoryReading): void {
+function refuseMalformed(
+  { events, result: { reason } }: ModelOutcome,
+  { name, settings }: CheckRequest,
+  reading: HistoryReading,
+): void {
   if (reason?.kind !== 'invalid-history') return;
   const error = new HistoryFormatError(events.lines[reason.position] ?? 0, reason.problem ?? reason.message);
   const operation = events.operations[reason.position];

@@ -16,7 +16,15 @@ it.each([
   `);
   const { result } = await judgeHistory(
     { reading, partition: 'key', isRun: false },
-    { model: 'unordered-queue', initial: [7], nilReads: 'value', failedCas: 'ignore', timeMs: 60_000, memoryBytes: 1e9, workers: 1 },
+    {
+      model: 'unordered-queue',
+      initial: [7],
+      nilReads: 'value',
+      failedCas: 'ignore',
+      timeMs: 60_000,
+      memoryBytes: 1e9,
+      workers: 1,
+    },
   );
   expect(result).toMatchObject({
     verdict,
@@ -27,27 +35,40 @@ it.each([
 it.each([
   ['its holder', 0, 'valid'],
   ['another client', 1, 'invalid'],
-])('in a history that names no callers, only the client that holds a lock can release it: %s', async (_who, process, verdict) => {
-  const reading = parseHistory(`
+])(
+  'in a history that names no callers, only the client that holds a lock can release it: %s',
+  async (_who, process, verdict) => {
+    const reading = parseHistory(`
     {:process 0 :type :invoke :f :acquire}
     {:process 0 :type :ok :f :acquire}
     {:process ${process} :type :invoke :f :release}
     {:process ${process} :type :ok :f :release}
   `);
-  const { result, events } = await judgeHistory(
-    { reading, partition: 'key', isRun: false },
-    { model: 'owner-mutex', nilReads: 'value', failedCas: 'ignore', timeMs: 60_000, memoryBytes: 1e9, workers: 1 },
-  );
-  expect(result.verdict).toBe(verdict);
-  expect(events.notes).toEqual([expect.stringContaining('each client counts as one')]);
-});
+    const { result, events } = await judgeHistory(
+      { reading, partition: 'key', isRun: false },
+      { model: 'owner-mutex', nilReads: 'value', failedCas: 'ignore', timeMs: 60_000, memoryBytes: 1e9, workers: 1 },
+    );
+    expect(result.verdict).toBe(verdict);
+    expect(events.notes).toEqual([expect.stringContaining('each client counts as one')]);
+  },
+);
 
 it.each([
   ['nothing was there', '', 'valid'],
-  ['a value was there', '{:process 0 :type :invoke :f :push :value 1} {:process 0 :type :ok :f :push :value 1}', 'invalid'],
-  ['the word itself was there', '{:process 0 :type :invoke :f :push :value "empty"} {:process 0 :type :ok :f :push}', 'valid'],
+  [
+    'a value was there',
+    '{:process 0 :type :invoke :f :push :value 1} {:process 0 :type :ok :f :push :value 1}',
+    'invalid',
+  ],
+  [
+    'the word itself was there',
+    '{:process 0 :type :invoke :f :push :value "empty"} {:process 0 :type :ok :f :push}',
+    'valid',
+  ],
 ])('a removal can say in a word that it found nothing: %s', async (_what, before, verdict) => {
-  const reading = parseHistory(`${before} {:process 0 :type :invoke :f :pop} {:process 0 :type :ok :f :pop :value "empty"}`);
+  const reading = parseHistory(
+    `${before} {:process 0 :type :invoke :f :pop} {:process 0 :type :ok :f :pop :value "empty"}`,
+  );
   const { result } = await judgeHistory(
     { reading, partition: 'key', isRun: false },
     { model: 'stack', nilReads: 'value', failedCas: 'ignore', timeMs: 60_000, memoryBytes: 1e9, workers: 1 },

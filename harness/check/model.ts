@@ -1,4 +1,7 @@
-/** Judges a history that was read from a file, under given settings. `harness check` does this again with other settings to find a hint. */
+/**
+ * Judges a history that was read from a file, under given settings. `harness check` does this again with other settings
+ * to find a hint.
+ */
 import {
   checkFromInitialStates,
   checkLinearizableInParallel,
@@ -34,7 +37,10 @@ export interface ModelOutcome {
 export interface Judging {
   readonly reading: HistoryReading;
   readonly partition: Partitioning;
-  /** The history belongs to a run of the harness. Operations without a key, or that the model doesn't know, are left out. */
+  /**
+   * The history belongs to a run of the harness. Operations without a key, or that the model doesn't know, are left
+   * out.
+   */
   readonly isRun: boolean;
   /** Judges only the operations on this key. */
   readonly key?: string;
@@ -42,7 +48,11 @@ export interface Judging {
   readonly onViolation?: (judged: ModelOutcome) => void;
 }
 
-export async function judgeHistory(judging: Judging, settings: CheckSettings, evidence: 'full' | 'none' = 'full'): Promise<ModelOutcome> {
+export async function judgeHistory(
+  judging: Judging,
+  settings: CheckSettings,
+  evidence: 'full' | 'none' = 'full',
+): Promise<ModelOutcome> {
   const reading = withKnownValues(judging.reading, settings);
   const leftMs = countdown(settings.timeMs);
   const check = (one: HistoryReading, how: Judging, wanted: 'full' | 'none'): Promise<ModelOutcome> =>
@@ -50,7 +60,8 @@ export async function judgeHistory(judging: Judging, settings: CheckSettings, ev
       checkOne({ ...how, reading: source }, events, { ...settings, timeMs: leftMs() }, wanted),
     );
   if (reading.guesses === undefined) return check(reading, judging, evidence);
-  // A violation in one reading decides nothing. The verdicts come first, and the counterexample gets the time that is left.
+  // A violation in one reading decides nothing. The verdicts come first, and the counterexample gets the time that is
+  // left.
   const { onViolation, ...silent } = judging;
   const found = await check(reading, silent, 'none');
   if (found.result.verdict !== 'invalid' || evidence === 'none') return found;
@@ -71,13 +82,19 @@ const modelOutcomes: Outcomes<ModelOutcome> = {
 };
 
 /** Normalises one interpretation, and checks it. */
-async function checkOne(judging: Judging, list: EventList, settings: CheckSettings, evidence: 'full' | 'none'): Promise<ModelOutcome> {
+async function checkOne(
+  judging: Judging,
+  list: EventList,
+  settings: CheckSettings,
+  evidence: 'full' | 'none',
+): Promise<ModelOutcome> {
   const { reading, onBegin, onViolation } = judging;
   const { workers, anyInitial, initialByKey } = settings;
   const events = eventsFor(judging, settings, list);
   onBegin?.(events.operations.length);
   // If the verdict has to hold under two orders, a violation under one of them decides nothing.
-  const decidesAlone = (reading.byTimes === undefined || settings.order !== undefined) && !mayHaveDoubts(reading, settings);
+  const decidesAlone =
+    (reading.byTimes === undefined || settings.order !== undefined) && !mayHaveDoubts(reading, settings);
   const check = {
     ...optionsFor(settings, judging.isRun),
     evidence,
@@ -104,13 +121,18 @@ export function optionsFor(
     ...defined({ initial }),
     nilReads,
     failedCas,
-    // In a run of the harness, an invocation has the whole argument. For `value`, `eventsFor` has already replaced the arguments.
+    // In a run of the harness, an invocation has the whole argument. For `value`, `eventsFor` has already replaced the
+    // arguments.
     ...(isRun || writeAnswers !== undefined ? { writeAnswers: 'ignore' } : {}),
     limits: { timeMs, memoryBytes },
   };
 }
 
-function eventsFor({ reading, partition, isRun, key }: Judging, settings: CheckSettings, list: EventList): ModelOutcome['events'] {
+function eventsFor(
+  { reading, partition, isRun, key }: Judging,
+  settings: CheckSettings,
+  list: EventList,
+): ModelOutcome['events'] {
   const model = modelFor(settings);
   const split: EventList = partition === 'tuple' ? splitIndependent({ ...reading, ...list }) : list;
   if (isRun) return selected(split, isKnownTo(model));
@@ -120,7 +142,8 @@ function eventsFor({ reading, partition, isRun, key }: Judging, settings: CheckS
       : normaliseValues(normaliseFunctions(split.operations, model.functions), model.name, settings.initial);
   const plain = { ...inferred, notes: inferred.notes.map((note) => namingMap(note, reading)) };
   const { operations, ...changes } = settings.nilReads === 'value' ? emptyWhereMissing(plain, model.name) : plain;
-  const written = settings.writeAnswers === 'value' ? (otherValues(operations, model)[0]?.operations ?? operations) : operations;
+  const written =
+    settings.writeAnswers === 'value' ? (otherValues(operations, model)[0]?.operations ?? operations) : operations;
   const events = { operations: written, lines: split.lines };
   return { ...(key === undefined ? events : selected(events, isOnKey(key))), ...changes };
 }
@@ -190,5 +213,8 @@ export function countNilReads({ events }: ModelOutcome): number {
 
 function readsNil(f: string, value: unknown): boolean {
   if (f !== 'txn') return value === null && (f === 'read' || f === 'get');
-  return Array.isArray(value) && value.some((one) => Array.isArray(one) && (one[0] === 'r' || one[0] === 'read') && one[2] === null);
+  return (
+    Array.isArray(value) &&
+    value.some((one) => Array.isArray(one) && (one[0] === 'r' || one[0] === 'read') && one[2] === null)
+  );
 }

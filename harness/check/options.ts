@@ -60,7 +60,10 @@ const givenIn = (options: CheckOptions): readonly (keyof CheckOptions)[] =>
     (name) => options[name] !== undefined && !(name === 'anyInitial' && options[name] === false),
   );
 
-/** Throws a `UsageError` for an option that is wrong, or that would be ignored: the verdict would answer another question. */
+/**
+ * Throws a `UsageError` for an option that is wrong, or that would be ignored: the verdict would answer another
+ * question.
+ */
 export function settingsOf(options: CheckOptions): CheckSettings {
   for (const name of givenIn(options)) named('option', name, Object.keys(flags), '');
   const { model = defaultSettings.model, checker, format, map, timeMs, memoryBytes, workers } = options;
@@ -68,10 +71,12 @@ export function settingsOf(options: CheckOptions): CheckSettings {
   named('model', model, [...modelNames, ...transactionModels], '--model ');
   if (asksForTransactions(options) === true) transactionTask(options);
   oneOf('format', format, formats);
-  if (map !== undefined && typeof map !== 'function') throw invalid('map', map, 'a function from an entry to an operation');
+  if (map !== undefined && typeof map !== 'function')
+    throw invalid('map', map, 'a function from an entry to an operation');
   if (map !== undefined && (format ?? 'jsonl') !== 'jsonl')
     throw conflict(`--map can't read --format ${format}`, 'JSON, JSON lines or CSV');
-  if (timeMs !== undefined && !(typeof timeMs === 'number' && timeMs >= 0)) throw invalid('timeMs', timeMs, 'a number of milliseconds');
+  if (timeMs !== undefined && !(typeof timeMs === 'number' && timeMs >= 0))
+    throw invalid('timeMs', timeMs, 'a number of milliseconds');
   if (memoryBytes !== undefined && !(typeof memoryBytes === 'number' && memoryBytes >= 1))
     throw invalid('memoryBytes', memoryBytes, 'a number of bytes');
   if (workers !== undefined && !(Number.isInteger(workers) && workers >= 1 && workers <= mostWorkers))
@@ -132,7 +137,11 @@ export function transactionTask(options: CheckOptions): TransactionTask {
   const ignored = givenIn(options).find((name) => name !== 'model' && name !== 'isolation' && name !== 'timeMs');
   if (ignored !== undefined) {
     const expected = 'only --model, --isolation, --time-limit, --json, --quiet, --html';
-    throw new UsageError({ code: 'invalid-arguments', happened: `--${flags[ignored]} has no effect on transactions`, expected });
+    throw new UsageError({
+      code: 'invalid-arguments',
+      happened: `--${flags[ignored]} has no effect on transactions`,
+      expected,
+    });
   }
   const { isolation: promised } = options;
   if (String(promised) === 'repeatable-read') {
@@ -143,7 +152,10 @@ export function transactionTask(options: CheckOptions): TransactionTask {
     });
   }
   if (promised !== undefined) named('isolation level', promised, isolationLevels, '--isolation ');
-  return { kind: 'transactions', ...defined({ model: transactionModels.find((name) => name === options.model), promised }) };
+  return {
+    kind: 'transactions',
+    ...defined({ model: transactionModels.find((name) => name === options.model), promised }),
+  };
 }
 
 export function checkerNamed(name: string, checkers: readonly Checker[]): Checker {
@@ -163,7 +175,11 @@ function named(what: string, name: string, names: readonly string[], prefix: str
   });
 }
 
-function oneOf<const T extends string>(option: keyof CheckOptions, value: T | undefined, allowed: readonly T[]): T | undefined {
+function oneOf<const T extends string>(
+  option: keyof CheckOptions,
+  value: T | undefined,
+  allowed: readonly T[],
+): T | undefined {
   if (value === undefined || allowed.includes(value)) return value;
   throw invalid(option, value, `one of ${allowed.join(', ')}`);
 }
@@ -171,4 +187,5 @@ function oneOf<const T extends string>(option: keyof CheckOptions, value: T | un
 const invalid = (option: keyof CheckOptions, value: unknown, expected: string): UsageError =>
   new UsageError({ code: 'invalid-value', happened: `--${flags[option]} is ${JSON.stringify(value)}`, expected });
 
-const conflict = (happened: string, expected: string): UsageError => new UsageError({ code: 'conflicting-settings', happened, expected });
+const conflict = (happened: string, expected: string): UsageError =>
+  new UsageError({ code: 'conflicting-settings', happened, expected });

@@ -9,10 +9,18 @@ const read = (value: unknown, fields: object = {}) => ({ f: 'read', value, ...fi
 const cas = (value: unknown, fields: object = {}) => ({ f: 'cas', value, ...fields });
 
 const judge = async (reading: HistoryReading, model: CheckSettings['model'] = 'cas-register') => {
-  const settings = { model, nilReads: 'value', failedCas: 'ignore', timeMs: 60_000, memoryBytes: 1e9, workers: 1 } as const;
+  const settings = {
+    model,
+    nilReads: 'value',
+    failedCas: 'ignore',
+    timeMs: 60_000,
+    memoryBytes: 1e9,
+    workers: 1,
+  } as const;
   return (await judgeHistory({ reading, partition: 'key', isRun: false }, settings)).result;
 };
-const verdictOf = async (reading: HistoryReading, model?: CheckSettings['model']) => (await judge(reading, model)).verdict;
+const verdictOf = async (reading: HistoryReading, model?: CheckSettings['model']) =>
+  (await judge(reading, model)).verdict;
 
 describe.each(['whole operations', 'events of the type return'] as const)('without a type, in %s', (form) => {
   const parse = forms[form];
@@ -70,15 +78,23 @@ describe.each(['whole operations', 'events of the type return'] as const)('witho
     const [missing, change] = [read(null, { error: 'key not found' }), { f, value: 1 }];
     expect(await verdictOf(parse([missing, change, read(state)]), model)).toBe('valid');
     expect(await verdictOf(parse([change, read(state), missing]), model)).toBe('invalid');
-    expect(await verdictOf(parse([change, read(state), read(null, { type: 'ok', error: 'timeout' })]), model)).toBe('valid');
-    expect(await verdictOf(parse([change, read(state), read(null, { type: 'ok', error: 'error: not found' })]), model)).toBe('invalid');
+    expect(await verdictOf(parse([change, read(state), read(null, { type: 'ok', error: 'timeout' })]), model)).toBe(
+      'valid',
+    );
+    expect(
+      await verdictOf(parse([change, read(state), read(null, { type: 'ok', error: 'error: not found' })]), model),
+    ).toBe('invalid');
   });
 
   it('1 may be success also beside other statuses', async () => {
     const others = [read(null, { status: 0 }), write(3, { status: -1 })];
-    expect(await verdictOf(parse([write(1, { status: 1 }), write(2, { status: 1 }), read(1, { status: 1 }), ...others]))).toBe('unknown');
     expect(
-      await verdictOf(parse([write(1, { status: 0 }), write(2, { status: 1 }), write(3, { status: 14 }), read(1, { status: 0 })])),
+      await verdictOf(parse([write(1, { status: 1 }), write(2, { status: 1 }), read(1, { status: 1 }), ...others])),
+    ).toBe('unknown');
+    expect(
+      await verdictOf(
+        parse([write(1, { status: 0 }), write(2, { status: 1 }), write(3, { status: 14 }), read(1, { status: 0 })]),
+      ),
     ).toBe('valid');
   });
 
@@ -95,20 +111,29 @@ describe.each(['whole operations', 'events of the type return'] as const)('witho
 
   it('1 may be success also if the reads return texts', async () => {
     const [written, found] = [write('a', { status: 1 }), read(null, { result: 'a', status: 1 })];
-    expect(await verdictOf(parse([written, found, write('b', { status: 0 }), read(null, { status: 0 }), found]))).toBe('unknown');
-    expect(await verdictOf(parse([read(null, { status: 0 }), written, write('b', { status: 1 }), found]))).toBe('unknown');
+    expect(await verdictOf(parse([written, found, write('b', { status: 0 }), read(null, { status: 0 }), found]))).toBe(
+      'unknown',
+    );
+    expect(await verdictOf(parse([read(null, { status: 0 }), written, write('b', { status: 1 }), found]))).toBe(
+      'unknown',
+    );
   });
 
   it.each([
     { error: 'leader changed', details: [] },
     { code: 14, message: 'leader changed' },
   ])('where reads wrap their value, the response %j is no value', async (result) => {
-    expect(await verdictOf(parse([write(7), read(null, { result: { value: 7 } }), read(null, { result })]))).toBe('unknown');
+    expect(await verdictOf(parse([write(7), read(null, { result: { value: 7 } }), read(null, { result })]))).toBe(
+      'unknown',
+    );
   });
 
-  it.each(['cas_fail', 'not_found'])('the status %s of a change is refused, because it may exclude an effect', (status) => {
-    expect(() => parse([write(1), cas([1, 2], { status }), read(2)])).toThrow(/expected the outcome/);
-  });
+  it.each(['cas_fail', 'not_found'])(
+    'the status %s of a change is refused, because it may exclude an effect',
+    (status) => {
+      expect(() => parse([write(1), cas([1, 2], { status }), read(2)])).toThrow(/expected the outcome/);
+    },
+  );
 
   it.each<[object, object, string]>([
     [{ status: 200 }, { status: 503 }, 'valid'],
@@ -124,16 +149,22 @@ describe.each(['whole operations', 'events of the type return'] as const)('witho
   });
 
   it('"ok": false is a failure if a write has it too', async () => {
-    expect(await verdictOf(parse([write(1), read(1), read(null, { ok: false }), write(2, { ok: false })]))).toBe('valid');
+    expect(await verdictOf(parse([write(1), read(1), read(null, { ok: false }), write(2, { ok: false })]))).toBe(
+      'valid',
+    );
   });
 
   it('"ok": false is a failure if another read succeeds without a value', async () => {
-    expect(await verdictOf(parse([read(null, { ok: true }), write(1), read(1), read(null, { ok: false })]))).toBe('valid');
+    expect(await verdictOf(parse([read(null, { ok: true }), write(1), read(1), read(null, { ok: false })]))).toBe(
+      'valid',
+    );
   });
 
   it('a verdict that depends on a missing key says what to record', async () => {
     const { summary } = await judge(parse([write(1), read(1), read(null, { ok: false })]));
-    expect(summary).toMatch(/"ok": false on line \d may mean that the read failed, or that it found nothing.*the value null/);
+    expect(summary).toMatch(
+      /"ok": false on line \d may mean that the read failed, or that it found nothing.*the value null/,
+    );
   });
 
   it.each([{ status: 0 }, { err: 'OK' }, { error: '-' }, { error: [] }])('%j is success', async (fields) => {
@@ -193,7 +224,9 @@ describe.each(Object.entries(forms))('in %s', (_, parse) => {
     [{ code: 429 }, { code: 200 }],
     [[{ v: 1, age: 9 }], [{ v: 1, age: 8 }]],
   ])('a read with only %j is unclear if others have %j beside a value', async (ofEmpty, ofFull) => {
-    expect(await verdictOf(parse([write(1), read(1, { result: ofFull }), read(null, { result: ofEmpty })]))).toBe('unknown');
+    expect(await verdictOf(parse([write(1), read(1, { result: ofFull }), read(null, { result: ofEmpty })]))).toBe(
+      'unknown',
+    );
   });
 
   it('a read with only a response found nothing if others have only a value', async () => {
@@ -211,7 +244,11 @@ describe.each(Object.entries(forms))('in %s', (_, parse) => {
     ['"404 Not Found" before a write', 'valid', [unwritten, write(1), read(null, { result: 1 })]],
     ['a cas with "UPDATE 0"', 'unknown', [write(1), cas([1, 2], { result: 'UPDATE 0' }), read(1)]],
     ['a cas with a count of 0', 'unknown', [write(1), cas([1, 2], { rows_affected: 0 }), read(1)]],
-    ['a cas with a count of 0 in its response', 'unknown', [write(1), cas([1, 2], { result: { rowCount: 0 } }), read(1)]],
+    [
+      'a cas with a count of 0 in its response',
+      'unknown',
+      [write(1), cas([1, 2], { result: { rowCount: 0 } }), read(1)],
+    ],
     ['a lost write with a timeout as a setting', 'invalid', [write(1), write(2, { timeout: 1 }), read(1)]],
     ['an empty read that counts its rows', 'invalid', [write(0), read(null, { rows: 0 })]],
     ['an empty read that names its server', 'invalid', [write(1), read(null, { served_by: 1 })]],
@@ -223,12 +260,16 @@ describe.each(Object.entries(forms))('in %s', (_, parse) => {
 });
 
 describe.each([true, false])('beside the type ok (with times: %s)', (hasTimes) => {
-  const parse = (entries: readonly { readonly f: string; readonly value?: unknown; readonly process?: string }[]): HistoryReading => {
+  const parse = (
+    entries: readonly { readonly f: string; readonly value?: unknown; readonly process?: string }[],
+  ): HistoryReading => {
     const events = entries.flatMap((entry, process) => [
       { process: entry.process ?? process, type: 'invoke', f: entry.f, value: entry.f === 'read' ? null : entry.value },
       { process, type: 'ok', ...entry },
     ]);
-    return parseHistory(events.map((event, time) => `${JSON.stringify(hasTimes ? { ...event, time } : event)}\n`).join(''));
+    return parseHistory(
+      events.map((event, time) => `${JSON.stringify(hasTimes ? { ...event, time } : event)}\n`).join(''),
+    );
   };
 
   it.each([{ timeout: true }, { timed_out: true }, { status_code: 503 }])('%j is a guess', async (fields) => {
@@ -250,13 +291,16 @@ describe.each([true, false])('beside the type ok (with times: %s)', (hasTimes) =
     ['bob', 'invalid'],
     ['alice', 'unknown'],
     ['nah', 'unknown'],
-  ])('if the client alice gets the result alice, and the client bob gets %s, the verdict is %s', async (result, verdict) => {
-    const entries = [
-      { f: 'acquire', process: 'alice', result: 'alice' },
-      { f: 'acquire', process: 'bob', result },
-    ];
-    expect(await verdictOf(parse(entries), 'mutex')).toBe(verdict);
-  });
+  ])(
+    'if the client alice gets the result alice, and the client bob gets %s, the verdict is %s',
+    async (result, verdict) => {
+      const entries = [
+        { f: 'acquire', process: 'alice', result: 'alice' },
+        { f: 'acquire', process: 'bob', result },
+      ];
+      expect(await verdictOf(parse(entries), 'mutex')).toBe(verdict);
+    },
+  );
 
   it.each([
     ['c1', 'unknown'],

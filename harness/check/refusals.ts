@@ -12,10 +12,16 @@ export function refusalOf(error: unknown, file: string): UsageError | undefined 
   if (error instanceof HistoryFormatError) return malformed(file, error);
   if (!(error instanceof Error && 'code' in error)) return undefined;
   const isAboutFile = 'syscall' in error || String(error.code).startsWith('Z_') || error.code === 'ERR_STRING_TOO_LONG';
-  return isAboutFile ? new UsageError({ code: 'history-unreadable', happened: `${file} cannot be read: ${error.message}` }) : undefined;
+  return isAboutFile
+    ? new UsageError({ code: 'history-unreadable', happened: `${file} cannot be read: ${error.message}` })
+    : undefined;
 }
 
-export function malformed(file: string, { line, problem, expected, got }: HistoryFormatError, advice?: string): UsageError {
+export function malformed(
+  file: string,
+  { line, problem, expected, got }: HistoryFormatError,
+  advice?: string,
+): UsageError {
   return new UsageError({
     code: 'history-unreadable',
     happened: `${file}, line ${line}: ${got === undefined ? problem : `got ${got}`}`,
@@ -25,7 +31,12 @@ export function malformed(file: string, { line, problem, expected, got }: Histor
 }
 
 /** For an operation whose function `f` the model doesn't have. */
-export function unknownFunction(file: string, { line, problem }: HistoryFormatError, f: string, canMap: boolean): UsageError {
+export function unknownFunction(
+  file: string,
+  { line, problem }: HistoryFormatError,
+  f: string,
+  canMap: boolean,
+): UsageError {
   const common = { code: 'history-unreadable', happened: `${file}, line ${line}: ${problem}` } as const;
   // No model fits most transactions, because they append to lists.
   if (f === 'txn') {
@@ -34,5 +45,9 @@ export function unknownFunction(file: string, { line, problem }: HistoryFormatEr
   }
   const fitting = modelNames.filter((name) => modelNamed(name)?.functions.includes(f)).map((name) => `--model ${name}`);
   const advice = fitting.length > 0 ? fitting.join(' or ') : canMap ? mapAdvice : undefined;
-  return new UsageError({ ...common, expected: 'a history in which the model knows all operations', ...defined({ advice }) });
+  return new UsageError({
+    ...common,
+    expected: 'a history in which the model knows all operations',
+    ...defined({ advice }),
+  });
 }

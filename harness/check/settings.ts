@@ -8,7 +8,9 @@ export const transactionModels = ['list-append', 'rw-register'] as const satisfi
 export const formats = ['jsonl', 'edn', 'jepsen-log'] as const satisfies readonly HistoryFormat[];
 
 export const orders = ['recorded', 'times'] as const;
-/** What decides the order of the operations where times go backwards: the index or the lines (`recorded`), or the times. */
+/**
+ * What decides the order of the operations where times go backwards: the index or the lines (`recorded`), or the times.
+ */
 export type GivenOrder = (typeof orders)[number];
 
 export const partitionings = ['key', 'tuple', 'none'] as const;

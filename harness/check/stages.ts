@@ -34,7 +34,8 @@ async function checkWithModel(request: CheckRequest, caller: Caller): Promise<Mo
     caller.report({ kind: 'checking', operations: columns.length });
     const judged = judgeColumns(columns, afterReading(request.settings, readMs));
     const checkMs = performance.now() - startedAt - readMs;
-    if (judged !== undefined) return { kind: 'model', format: 'jsonl', notes: [], partition: 'key', ...judged, readMs, checkMs };
+    if (judged !== undefined)
+      return { kind: 'model', format: 'jsonl', notes: [], partition: 'key', ...judged, readMs, checkMs };
   }
   return (await import('./model-stages.ts')).checkOperations(request, caller, columns, readMs);
 }

@@ -1,4 +1,6 @@
-/** Runs a check in a worker thread, and keeps its time limit. Running out of time or memory gives the verdict unknown. */
+/**
+ * Runs a check in a worker thread, and keeps its time limit. Running out of time or memory gives the verdict unknown.
+ */
 import { statSync } from 'node:fs';
 import { Worker } from 'node:worker_threads';
 import { standardInput } from '../../core/history/text-file.ts';
@@ -12,7 +14,8 @@ const graceMs = 3_000;
 
 /** The search for a counterexample gets what is left of the time limit, and at least this. */
 const leastExplainMs = 500;
-const unexplained = 'There was not enough time or memory to find out why. A higher --time-limit or --memory-limit allows more.';
+const unexplained =
+  'There was not enough time or memory to find out why. A higher --time-limit or --memory-limit allows more.';
 
 /** A file up to this size is checked here first, because the check takes less time than the start of a thread. */
 const smallBytes = 32 * 1024;
@@ -70,10 +73,14 @@ function outcomeOf(worker: Worker, request: CheckRequest, caller: Caller): Promi
     const stopIn = (ms: number, why: string): void => {
       since ??= performance.now();
       clearTimeout(deadline);
-      deadline = setTimeout(() => resolve(decided ?? stopped(request, 'time-limit', why, readMs())), Math.min(ms, longestDelayMs));
+      deadline = setTimeout(
+        () => resolve(decided ?? stopped(request, 'time-limit', why, readMs())),
+        Math.min(ms, longestDelayMs),
+      );
     };
     const late = `Undecided after ${timeMs} ms, the time limit.`;
-    const answer = (result: Promise<unknown>): void => void result.then((value) => worker.postMessage(value)).catch(reject);
+    const answer = (result: Promise<unknown>): void =>
+      void result.then((value) => worker.postMessage(value)).catch(reject);
     worker.on('message', (message: FromWorker) => {
       // A message that was under way must not start a timer that keeps the process alive.
       if (isSettled) return;
@@ -110,10 +117,15 @@ function outcomeOf(worker: Worker, request: CheckRequest, caller: Caller): Promi
     });
     worker.on('error', (error: unknown) => {
       if (error instanceof Error && 'code' in error && error.code === 'ERR_WORKER_OUT_OF_MEMORY')
-        resolve(decided ?? stopped(request, 'memory-limit', `Undecided: memory ran out while ${stage} ${request.name}.`, readMs()));
+        resolve(
+          decided ??
+            stopped(request, 'memory-limit', `Undecided: memory ran out while ${stage} ${request.name}.`, readMs()),
+        );
       else reject(error instanceof Error ? error : new Error(String(error)));
     });
-    worker.on('exit', (code) => reject(new Error(`the thread that checks the history exited with ${code} before it sent a result`)));
+    worker.on('exit', (code) =>
+      reject(new Error(`the thread that checks the history exited with ${code} before it sent a result`)),
+    );
   }).finally(() => {
     isSettled = true;
     clearTimeout(deadline);
@@ -121,12 +133,26 @@ function outcomeOf(worker: Worker, request: CheckRequest, caller: Caller): Promi
 }
 
 /** The outcome of a check whose worker was stopped. */
-function stopped({ task, format = 'jsonl' }: CheckRequest, kind: 'time-limit' | 'memory-limit', summary: string, readMs: number): Check {
+function stopped(
+  { task, format = 'jsonl' }: CheckRequest,
+  kind: 'time-limit' | 'memory-limit',
+  summary: string,
+  readMs: number,
+): Check {
   const unknown = { verdict: 'unknown', summary } as const;
   if (task.kind === 'transactions') return { kind: 'stopped', notes: [], result: unknown };
   if (task.kind === 'checker')
     return { kind: 'checker', notes: [], result: { ...unknown, question: task.question, examined: {}, evidence: [] } };
-  const examined = { operations: 0, ok: 0, fail: 0, info: 0, constraining: 0, partitions: 0, configurations: 0, mostHeld: 0 };
+  const examined = {
+    operations: 0,
+    ok: 0,
+    fail: 0,
+    info: 0,
+    constraining: 0,
+    partitions: 0,
+    configurations: 0,
+    mostHeld: 0,
+  };
   const result = { ...unknown, examined, reason: { kind, message: summary } };
   return { kind: 'model', notes: [], result, format, partition: 'key', isUnread: true, readMs, checkMs: 0 };
 }

@@ -23,5 +23,12 @@ export async function checkTransactions(
   caller.report({ kind: 'checking' });
   const limits = afterReading({ timeMs, memoryBytes: Number.POSITIVE_INFINITY }, readMs);
   const result = withTornLine(checkIsolation(table, { ...defined({ promised }), limits }), table.tornLine);
-  return { kind: 'transactions', format, result, notes: result.notes, readMs, checkMs: performance.now() - startedAt - readMs };
+  return {
+    kind: 'transactions',
+    format,
+    result,
+    notes: result.notes,
+    readMs,
+    checkMs: performance.now() - startedAt - readMs,
+  };
 }

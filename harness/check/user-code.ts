@@ -11,12 +11,25 @@ import { refusalOf } from './refusals.ts';
 
 /** A file has only its history. Checkers that need more than that say so. */
 export function evidenceOf(history: readonly Operation[], run: RecordingRun | undefined): RunEvidence {
-  const nothingElse = { traffic: [], logs: [], faults: [], windows: [], signals: [], nodes: [], replicas: [], nemeses: [] };
+  const nothingElse = {
+    traffic: [],
+    logs: [],
+    faults: [],
+    windows: [],
+    signals: [],
+    nodes: [],
+    replicas: [],
+    nemeses: [],
+  };
   return { history, workload: run?.workload ?? '', ...nothingElse };
 }
 
 /** The worker calls only what the request names. */
-export function userCode({ name, run }: CheckRequest, map: EntryMap | undefined, checker: Checker | undefined): UserCode {
+export function userCode(
+  { name, run }: CheckRequest,
+  map: EntryMap | undefined,
+  checker: Checker | undefined,
+): UserCode {
   return {
     map: (entries) => Promise.resolve().then(() => entries.flatMap((entry) => mapEntry(map as EntryMap, entry, name))),
     check: async (history, limits) => sendable(await (checker as Checker).check(evidenceOf(history, run), limits)),

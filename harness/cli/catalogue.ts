@@ -1,4 +1,7 @@
-/** Builds the catalogue of names that a configuration may use. From each registry entry it takes only the data, not the functions. */
+/**
+ * Builds the catalogue of names that a configuration may use. From each registry entry it takes only the data, not the
+ * functions.
+ */
 
 import { defined } from '../../core/util/defined.ts';
 import type { BugEntry, Catalogue, CatalogueEntry, TargetEntry } from '../config/index.ts';

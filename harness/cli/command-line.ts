@@ -32,7 +32,9 @@ export async function runCommandLine(host: NodeJS.Process): Promise<number> {
     nowMs: () => performance.now(),
     onFirst: ({ signalName, exitCode }) => {
       if (!ownsNodes) host.exit(exitCode);
-      terminal.stderr(`\n${signalName}: healing, collecting and reporting before the run ends; send the signal again to end it at once\n`);
+      terminal.stderr(
+        `\n${signalName}: healing, collecting and reporting before the run ends; send the signal again to end it at once\n`,
+      );
     },
     onSecond: ({ signalName, exitCode }) => {
       terminal.stderr(`\n${signalName} again: ending at once; ${recoverHint}\n`);

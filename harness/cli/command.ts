@@ -56,12 +56,18 @@ export interface RegistryContext extends LightContext {
 
 /** Everything that a command may use from outside. */
 export interface CommandContext extends RegistryContext {
-  /** Runs this command again, in a process of its own, and resolves with its exit code. From now on that one handles signals. */
+  /**
+   * Runs this command again, in a process of its own, and resolves with its exit code. From now on that one handles
+   * signals.
+   */
   readonly runAgain: (how: CommandAgain) => Promise<number>;
   readonly loadCatalogue: () => Promise<Catalogue>;
 }
 
-/** Arguments as yargs parsed them, by the name of the flag or positional. A flag that was given several times has an array. */
+/**
+ * Arguments as yargs parsed them, by the name of the flag or positional. A flag that was given several times has an
+ * array.
+ */
 export type Arguments = Readonly<Record<string, unknown>>;
 
 export interface CommandDescription {

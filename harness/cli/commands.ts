@@ -1,4 +1,7 @@
-/** All commands, in the order in which the help lists them. Each is loaded when it is called, because loading all of them takes long. */
+/**
+ * All commands, in the order in which the help lists them. Each is loaded when it is called, because loading all of
+ * them takes long.
+ */
 import type { Command, LightCommand } from './command.ts';
 
 export const commandLoaders: Readonly<Record<string, () => Promise<Command | LightCommand>>> = {

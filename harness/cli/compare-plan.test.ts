@@ -18,9 +18,12 @@ describe('--vary', () => {
     expect(parseVariation(given)).toEqual({ key: 'readQuorum', values: ['2', '3'] });
   });
 
-  it.each(['lease', 'lease=', 'lease=1s', 'lease=1s,', 'lease=1s,1s', '=1,2', ['lease=1s,2s', 'rate=1,2']])('rejects %j', (given) => {
-    expect(problemOf(() => parseVariation(given)).code).toBe('invalid-value');
-  });
+  it.each(['lease', 'lease=', 'lease=1s', 'lease=1s,', 'lease=1s,1s', '=1,2', ['lease=1s,2s', 'rate=1,2']])(
+    'rejects %j',
+    (given) => {
+      expect(problemOf(() => parseVariation(given)).code).toBe('invalid-value');
+    },
+  );
 
   it('rejects an unknown setting, and suggests a known one', () => {
     expect(problemOf(() => parseVariation('leese=1s,2s'))).toMatchObject({ code: 'unknown-setting', advice: 'lease' });
@@ -28,7 +31,8 @@ describe('--vary', () => {
 });
 
 describe('a comparison', () => {
-  const labels = (args: Readonly<Record<string, unknown>>) => planComparison(args, directory).map(({ kind, label }) => `${kind} ${label}`);
+  const labels = (args: Readonly<Record<string, unknown>>) =>
+    planComparison(args, directory).map(({ kind, label }) => `${kind} ${label}`);
 
   it('runs once with each value, and leaves the other settings as they are', () => {
     const plan = planComparison({ vary: 'lease=1s,4s', nemesis: 'kill' }, directory);
@@ -39,7 +43,10 @@ describe('a comparison', () => {
   });
 
   it('runs each configuration with each value', () => {
-    expect(labels({ runs: ['small.config.ts', 'large.config.ts'] })).toEqual(['run small.config.ts', 'run large.config.ts']);
+    expect(labels({ runs: ['small.config.ts', 'large.config.ts'] })).toEqual([
+      'run small.config.ts',
+      'run large.config.ts',
+    ]);
     expect(labels({ runs: ['small.config.ts', 'large.config.ts'], vary: 'rate=1,2' })).toEqual(
       ['small', 'large'].flatMap((size) => [`run ${size}.config.ts rate=1`, `run ${size}.config.ts rate=2`]),
     );

@@ -1,4 +1,7 @@
-/** Plans a comparison: finished runs stay as they are, and each configuration is run with every value of the varied setting. */
+/**
+ * Plans a comparison: finished runs stay as they are, and each configuration is run with every value of the varied
+ * setting.
+ */
 import { existsSync, statSync } from 'node:fs';
 import path from 'node:path';
 import { flagOf, type SettingKey, settingKeys, suggest, UsageError } from '../config/index.ts';
@@ -14,7 +17,10 @@ export interface Variation {
   readonly values: readonly string[];
 }
 
-/** Reads `--vary lease=1s,4s`. The setting can be written as its flag or as its key in `harness.config.ts`, also with dots. */
+/**
+ * Reads `--vary lease=1s,4s`. The setting can be written as its flag or as its key in `harness.config.ts`, also with
+ * dots.
+ */
 export function parseVariation(given: unknown): Variation | undefined {
   if (given === undefined) return undefined;
   const [, name = '', list = ''] = (typeof given === 'string' ? /^([^=]+)=(.*)$/s.exec(given) : undefined) ?? [];

@@ -4,7 +4,12 @@ import { listCommand } from './commands/list.ts';
 import { testCommand } from './commands/test.ts';
 import { complete } from './completion.ts';
 
-const known = { commands: [testCommand, listCommand], catalogue: testCatalogue, models: ['set', 'stack'], formats: ['jsonl', 'edn'] };
+const known = {
+  commands: [testCommand, listCommand],
+  catalogue: testCatalogue,
+  models: ['set', 'stack'],
+  formats: ['jsonl', 'edn'],
+};
 const completions = (...words: readonly string[]) => complete(['harness', ...words], known);
 
 describe('completion', () => {

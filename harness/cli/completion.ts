@@ -6,14 +6,19 @@ import { listable } from './listable.ts';
 type Names = Pick<Known, 'catalogue' | 'models' | 'formats'>;
 
 /** `words` are the words typed so far. The first is `harness`, and the last is still unfinished. */
-export function complete(words: readonly string[], { commands, ...known }: Pick<Known, 'commands'> & Names): readonly string[] {
+export function complete(
+  words: readonly string[],
+  { commands, ...known }: Pick<Known, 'commands'> & Names,
+): readonly string[] {
   const current = words.at(-1) ?? '';
   const previous = words.at(-2) ?? '';
   const values = previous === 'list' ? listable : valuesOf(previous, known);
   if (values !== undefined) return completeLast(values, current);
   const command = commands.find(({ name }) => words.slice(1, -1).includes(name));
   const candidates =
-    command === undefined ? commands.map(({ name }) => name) : [...command.flags, ...commonFlags].map(({ name }) => `--${name}`);
+    command === undefined
+      ? commands.map(({ name }) => name)
+      : [...command.flags, ...commonFlags].map(({ name }) => `--${name}`);
   return candidates.filter((candidate) => candidate.startsWith(current) && !words.slice(0, -1).includes(candidate));
 }
 

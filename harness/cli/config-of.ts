@@ -1,4 +1,7 @@
-/** Resolves the configuration of a run from arguments, environment and configuration file. Also lists the flags of all settings. */
+/**
+ * Resolves the configuration of a run from arguments, environment and configuration file. Also lists the flags of all
+ * settings.
+ */
 import { randomInt } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import path from 'node:path';
@@ -72,8 +75,13 @@ async function knownTo(
   return { registry: await withDefinitions(registry, { target, ...defined({ use }) }), use };
 }
 
-/** Loads the target's file together with the settings, so that a mistake in either is reported before the run starts. */
-async function targetEntryOf(sources: ConfigSources, { workingDirectory, registry }: RegistryContext): Promise<TargetEntry | undefined> {
+/**
+ * Loads the target's file together with the settings, so that a mistake in either is reported before the run starts.
+ */
+async function targetEntryOf(
+  sources: ConfigSources,
+  { workingDirectory, registry }: RegistryContext,
+): Promise<TargetEntry | undefined> {
   const given = targetFileIn(sources);
   if (given === undefined) return undefined;
   const name = path.resolve(workingDirectory, given);

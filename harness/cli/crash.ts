@@ -1,6 +1,7 @@
 /**
- * Handles uncaught exceptions. If the command has started nodes, the run first heals its faults, within a deadline. Further exceptions are
- * printed but don't stop the healing, because paused or disconnected nodes would then stay that way.
+ * Handles uncaught exceptions. If the command has started nodes, the run first heals its faults, within a deadline.
+ * Further exceptions are printed but don't stop the healing, because paused or disconnected nodes would then stay that
+ * way.
  */
 interface CrashSource {
   on(event: 'uncaughtException', listener: (error: Error) => void): unknown;

@@ -17,7 +17,11 @@ export function describeSchedule(plan: SchedulePlan, seed: number): string {
     ...(faults.length === 0 ? [] : [[faultsAtMs + faultsMs, 'clean window'] as const]),
     [faultsAtMs + faultsMs + cleanAfterMs, 'end of the load'],
   ];
-  return [`seed ${seed}`, ...rows.map(([atMs, label]) => `${(atMs / 1000).toFixed(2).padStart(8)} s  ${label}`), ''].join('\n');
+  return [
+    `seed ${seed}`,
+    ...rows.map(([atMs, label]) => `${(atMs / 1000).toFixed(2).padStart(8)} s  ${label}`),
+    '',
+  ].join('\n');
 }
 
 function optionsText(options: PlannedFault['options']): string {

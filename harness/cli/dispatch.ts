@@ -8,12 +8,18 @@ import { loadKnown } from './known.ts';
 const completionRequest = '--get-yargs-completions';
 
 const examples: readonly Example[] = [
-  { line: 'harness test --nemesis pause-leader --time 300', explanation: 'pause the leader again and again, for five minutes' },
+  {
+    line: 'harness test --nemesis pause-leader --time 300',
+    explanation: 'pause the leader again and again, for five minutes',
+  },
   {
     line: 'harness test --bug fence-one-replica-skips --nemesis pause-leader',
     explanation: 'turn on a seeded bug, and see a checker find it',
   },
-  { line: 'harness list nemeses', explanation: 'show all kinds of faults, their options, and how their effect is proven' },
+  {
+    line: 'harness list nemeses',
+    explanation: 'show all kinds of faults, their options, and how their effect is proven',
+  },
 ];
 
 export interface DispatchContext extends Pick<CommandContext, 'io' | 'environment' | 'workingDirectory' | 'runAgain'> {
@@ -22,7 +28,10 @@ export interface DispatchContext extends Pick<CommandContext, 'io' | 'environmen
 }
 
 /** Resolves with the exit code. Rejects if the command fails. */
-export async function dispatch(words: readonly string[], { onCommand, runAgain, ...context }: DispatchContext): Promise<number> {
+export async function dispatch(
+  words: readonly string[],
+  { onCommand, runAgain, ...context }: DispatchContext,
+): Promise<number> {
   const { io } = context;
   const [first = ''] = words;
   const isHelp = words.some((word) => word === '--help' || word === '-h') || first === 'help';
@@ -42,7 +51,9 @@ export async function dispatch(words: readonly string[], { onCommand, runAgain, 
   if (isHelp) {
     const { describeCommand, describeProgram } = await import('./help.ts');
     const command = commands.find(({ name }) => words.includes(name));
-    io.stdout(command === undefined ? describeProgram(commands, examples, io.colour) : describeCommand(command, io.colour));
+    io.stdout(
+      command === undefined ? describeProgram(commands, examples, io.colour) : describeCommand(command, io.colour),
+    );
     return exitCodes.valid.code;
   }
   const { parsePlainArguments } = await import('./plain-arguments.ts');

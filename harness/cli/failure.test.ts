@@ -7,7 +7,10 @@ const context = { verbose: false, runDirectory: 'runs/orders/1' };
 
 describe('the exit code after an error', () => {
   it('is 64 for a usage error, without a stack trace', () => {
-    const failure = describeFailure(new UsageError({ code: 'unknown-flag', happened: 'no' }), { ...context, verbose: true });
+    const failure = describeFailure(new UsageError({ code: 'unknown-flag', happened: 'no' }), {
+      ...context,
+      verbose: true,
+    });
     expect(failure).toEqual({ exitCode: 64, text: 'harness: no [unknown-flag]\n' });
   });
 
@@ -49,6 +52,8 @@ describe('the exit code after an error', () => {
   });
 
   it('is also 70 for a thrown value that is not an Error', () => {
-    expect(describeFailure('oops', { verbose: true, runDirectory: undefined }).text).toBe('harness: a bug in the harness: oops\n');
+    expect(describeFailure('oops', { verbose: true, runDirectory: undefined }).text).toBe(
+      'harness: a bug in the harness: oops\n',
+    );
   });
 });

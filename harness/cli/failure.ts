@@ -44,7 +44,8 @@ function describeBug(error: unknown, context: FailureContext): string {
     ...evidenceLine(context),
     ...nodesLine(context),
   ];
-  if (!context.verbose) lines.push('  try       again with SEAMPROOF_VERBOSE=1, to get a stack trace for the bug report');
+  if (!context.verbose)
+    lines.push('  try       again with SEAMPROOF_VERBOSE=1, to get a stack trace for the bug report');
   else if (error instanceof Error && error.stack !== undefined) lines.push(error.stack);
   return `${lines.join('\n')}\n`;
 }

@@ -3,7 +3,11 @@ import { exitCodes, flagOf, settingKeys } from '../config/index.ts';
 import { testCommand } from './commands/test.ts';
 import { describeCommand, describeProgram } from './help.ts';
 
-const program = describeProgram([testCommand], [{ line: 'harness test --time 300', explanation: 'five minutes' }], false);
+const program = describeProgram(
+  [testCommand],
+  [{ line: 'harness test --time 300', explanation: 'five minutes' }],
+  false,
+);
 const ofTest = describeCommand(testCommand, false);
 
 describe('help', () => {
@@ -22,7 +26,8 @@ describe('help', () => {
   });
 
   it('shows every setting as a flag, once', () => {
-    for (const key of settingKeys) expect(ofTest.split('\n').filter((line) => line.startsWith(`  --${flagOf(key)} `))).toHaveLength(1);
+    for (const key of settingKeys)
+      expect(ofTest.split('\n').filter((line) => line.startsWith(`  --${flagOf(key)} `))).toHaveLength(1);
   });
 
   it('shows examples, and uses colour only if it is asked to', () => {

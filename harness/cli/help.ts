@@ -1,4 +1,7 @@
-/** Writes the `--help` of the program and of each command. Lines have at most 100 characters, to fit into a usual terminal. */
+/**
+ * Writes the `--help` of the program and of each command. Lines have at most 100 characters, to fit into a usual
+ * terminal.
+ */
 import { brokenLines, painter } from '../../reports/index.ts';
 import { describeExitCodes } from '../config/index.ts';
 import type { CommandDescription, Example, Flag } from './command.ts';
@@ -16,7 +19,11 @@ interface Row {
   readonly right: string;
 }
 
-export function describeProgram(commands: readonly CommandDescription[], examples: readonly Example[], colour: boolean): string {
+export function describeProgram(
+  commands: readonly CommandDescription[],
+  examples: readonly Example[],
+  colour: boolean,
+): string {
   return layout(colour, [
     [
       '',
@@ -40,7 +47,9 @@ export function describeCommand(command: CommandDescription, colour: boolean): s
   return layout(colour, [
     ['', [command.summary]],
     ['Usage', [`  harness ${signatureOf(command)} [flags]`]],
-    ...groups.map((group) => [group, columns(flags.filter((flag) => flag.group === group).map(flagRow), leftWidth)] as const),
+    ...groups.map(
+      (group) => [group, columns(flags.filter((flag) => flag.group === group).map(flagRow), leftWidth)] as const,
+    ),
     ['Examples', describeExamples(command.examples)],
     ['Exit codes', describeExitCodes().split('\n')],
   ]);
@@ -65,7 +74,10 @@ function describeExamples(examples: readonly Example[]): readonly string[] {
   return examples.flatMap(({ line, explanation }) => [`  ${line}`, `      ${explanation}`]);
 }
 
-function columns(rows: readonly Row[], leftWidth = Math.max(...rows.map(({ left }) => left.length))): readonly string[] {
+function columns(
+  rows: readonly Row[],
+  leftWidth = Math.max(...rows.map(({ left }) => left.length)),
+): readonly string[] {
   const indent = leftWidth + 4;
   return rows.flatMap(({ left, right }) => {
     const [first = '', ...rest] = brokenLines(right.split(' '), width - indent);

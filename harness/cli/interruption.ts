@@ -1,7 +1,7 @@
 /**
- * Handles SIGINT and SIGTERM. The first signal aborts the run: it heals its faults, collects evidence, writes its reports, and exits with
- * 130 or 143. A second signal ends it at once. One Ctrl-C can arrive twice, from the terminal and again from `npx`, so a second signal that
- * follows very quickly is ignored.
+ * Handles SIGINT and SIGTERM. The first signal aborts the run: it heals its faults, collects evidence, writes its
+ * reports, and exits with 130 or 143. A second signal ends it at once. One Ctrl-C can arrive twice, from the terminal
+ * and again from `npx`, so a second signal that follows very quickly is ignored.
  */
 import { exitCodes } from '../config/index.ts';
 

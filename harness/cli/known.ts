@@ -1,6 +1,6 @@
 /**
- * What the command says about itself. To put this together, everything must be loaded. So the build does that once, and puts the result in the
- * place of this file.
+ * What the command says about itself. To put this together, everything must be loaded. So the build does that once, and
+ * puts the result in the place of this file.
  */
 import { defined } from '../../core/util/defined.ts';
 import type { Flag, Known } from './command.ts';
@@ -13,20 +13,23 @@ export function loadKnown(): Promise<Known> {
 }
 
 async function describeEverything(): Promise<Known> {
-  const [{ commandLoaders }, { registry }, { loadCatalogue }, { completionScripts }, { formats, modelNames }] = await Promise.all([
-    import('./commands.ts'),
-    import('../registry.ts'),
-    import('./catalogue.ts'),
-    import('./completion-scripts.ts'),
-    import('../check/settings.ts'),
-  ]);
+  const [{ commandLoaders }, { registry }, { loadCatalogue }, { completionScripts }, { formats, modelNames }] =
+    await Promise.all([
+      import('./commands.ts'),
+      import('../registry.ts'),
+      import('./catalogue.ts'),
+      import('./completion-scripts.ts'),
+      import('../check/settings.ts'),
+    ]);
   const commands = await Promise.all(Object.values(commandLoaders).map((load) => load()));
   return {
     commands: commands.map(({ run: _run, flags, ...description }) => ({ ...description, flags: flags.map(plainFlag) })),
     catalogue: await loadCatalogue(registry),
     models: modelNames,
     formats,
-    linearizableWorkloads: registry.workloads.filter(({ checkers }) => checkers.includes('linearizable')).map(({ name }) => name),
+    linearizableWorkloads: registry.workloads
+      .filter(({ checkers }) => checkers.includes('linearizable'))
+      .map(({ name }) => name),
     completionScripts: completionScripts(),
   };
 }

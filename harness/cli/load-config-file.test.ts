@@ -57,7 +57,9 @@ describe('harness.config.ts', () => {
     write('harness.config.ts', text);
     const error: unknown = await loadConfigFile(directory).catch((reason: unknown) => reason);
     expect(error).toMatchObject({ problem: { code: 'config-file-unreadable' } });
-    const { happened, expected } = (error as { readonly problem: { readonly happened: string; readonly expected: string } }).problem;
+    const { happened, expected } = (
+      error as { readonly problem: { readonly happened: string; readonly expected: string } }
+    ).problem;
     expect(happened).not.toContain('\n');
     expect(`${happened} expected ${expected}`).toContain(message);
   });

@@ -12,8 +12,13 @@ export interface ConfigFile {
   readonly config: Readonly<Record<string, unknown>>;
 }
 
-/** `requestedPath` must exist. Without it, the usual file names are tried; if none exists, the result is `undefined`. */
-export async function loadConfigFile(workingDirectory: string, requestedPath?: string): Promise<ConfigFile | undefined> {
+/**
+ * `requestedPath` must exist. Without it, the usual file names are tried; if none exists, the result is `undefined`.
+ */
+export async function loadConfigFile(
+  workingDirectory: string,
+  requestedPath?: string,
+): Promise<ConfigFile | undefined> {
   const name = requestedPath ?? fileNames.find((candidate) => existsSync(path.join(workingDirectory, candidate)));
   if (name === undefined) return undefined;
   const file = path.resolve(workingDirectory, name);
@@ -56,7 +61,8 @@ async function evaluate(file: string, shown: string): Promise<unknown> {
 
 function isPlainObject(value: unknown): value is Readonly<Record<string, unknown>> {
   if (typeof value !== 'object' || value === null || Array.isArray(value)) return false;
-  // The object may come from another realm, with another `Object.prototype`. So this only checks that it isn't an instance of a class.
+  // The object may come from another realm, with another `Object.prototype`. So this only checks that it isn't an
+  // instance of a class.
   const prototype: unknown = Object.getPrototypeOf(value);
   return prototype === null || Object.getPrototypeOf(prototype) === null;
 }

@@ -1,4 +1,7 @@
-/** Recognises errors that say something about this machine, and nothing about the harness or the target: a full disk, missing permissions, no memory. */
+/**
+ * Recognises errors that say something about this machine, and nothing about the harness or the target: a full disk,
+ * missing permissions, no memory.
+ */
 
 interface Trouble {
   readonly happened: string;
@@ -7,8 +10,14 @@ interface Trouble {
 
 /** By the code of the system, or of Node.js. */
 const troubles: Readonly<Record<string, Trouble>> = {
-  ENOSPC: { happened: 'the disk is full', advice: 'free some space, or --runs-directory with a folder on another disk' },
-  EDQUOT: { happened: 'the quota of the disk is used up', advice: 'free some space, or --runs-directory with a folder on another disk' },
+  ENOSPC: {
+    happened: 'the disk is full',
+    advice: 'free some space, or --runs-directory with a folder on another disk',
+  },
+  EDQUOT: {
+    happened: 'the quota of the disk is used up',
+    advice: 'free some space, or --runs-directory with a folder on another disk',
+  },
   EROFS: { happened: 'the file system is read-only', advice: '--runs-directory with a folder that can be written' },
   EACCES: {
     happened: 'the right to use a file is missing',
@@ -18,7 +27,10 @@ const troubles: Readonly<Record<string, Trouble>> = {
     happened: 'the system does not permit this',
     advice: '--runs-directory with a folder that you may write to, or change the permissions',
   },
-  EMFILE: { happened: 'the harness has as many open files as it may have', advice: 'ulimit -n 4096, or a smaller --concurrency' },
+  EMFILE: {
+    happened: 'the harness has as many open files as it may have',
+    advice: 'ulimit -n 4096, or a smaller --concurrency',
+  },
   ENFILE: { happened: 'the system has as many open files as it can have', advice: 'end other programs' },
   ENOMEM: { happened: 'there is not enough memory', advice: 'end other programs, or a shorter --time' },
   EIO: { happened: 'a disk failed to read or write', advice: '--runs-directory with a folder on another disk' },

@@ -1,6 +1,7 @@
 #!/usr/bin/env node
 /**
- * The `harness` command. It checks the version of Node.js first, because an old version could not even parse the other modules.
+ * The `harness` command. It checks the version of Node.js first, because an old version could not even parse the other
+ * modules.
  * Try it: npx harness --help
  */
 import { nodeVersionProblem } from './node-version.ts';

@@ -5,7 +5,9 @@ import { defined } from '../../core/util/defined.ts';
 import type { ObserverSettings, RunIo, RunObserver } from '../run/io.ts';
 import { createProgress } from './progress.ts';
 
-/** The phases in which clients send operations. The second run of `--control` has the same ones, under a longer name. */
+/**
+ * The phases in which clients send operations. The second run of `--control` has the same ones, under a longer name.
+ */
 const loadPhases = /(?:^| )(?:warm-up|clean-before|faults|clean-after)$/;
 
 export function createObserver(
@@ -25,10 +27,14 @@ export function createObserver(
     sample: () => {
       for (; counted < operations.length; counted += 1) {
         const operation = operations[counted];
-        if (operation !== undefined && operation.process !== NEMESIS && operation.type !== 'invoke') counts[operation.type] += 1;
+        if (operation !== undefined && operation.process !== NEMESIS && operation.type !== 'invoke')
+          counts[operation.type] += 1;
       }
       const elapsedMs = nowNs() / 1e6;
-      const load = loadBeganMs === undefined ? undefined : { elapsedMs: Math.min(timeMs, elapsedMs - loadBeganMs), totalMs: timeMs };
+      const load =
+        loadBeganMs === undefined
+          ? undefined
+          : { elapsedMs: Math.min(timeMs, elapsedMs - loadBeganMs), totalMs: timeMs };
       return { elapsedMs, ...counts, activeFaults: [...activeFaults], ...defined({ load, violations }) };
     },
   });

@@ -6,7 +6,11 @@ import { registry } from '../registry.ts';
 import type { CommandContext } from './command.ts';
 import { runInOwnNetworks } from './own-networks.ts';
 
-const withPorts = { ...registry.targets[0], name: 'database', ports: { order: { port: 5432 } } } as (typeof registry.targets)[number];
+const withPorts = {
+  ...registry.targets[0],
+  name: 'database',
+  ports: { order: { port: 5432 } },
+} as (typeof registry.targets)[number];
 const config = resolvedConfigSchema.parse({
   target: 'reference',
   workload: 'orders',
@@ -35,7 +39,11 @@ const outcomeFor = (changes: Partial<typeof config>, environment = {}, obstacle?
       ? driver
       : { ...driver, ownNetworks: { ...driver.ownNetworks, obstacle: () => Promise.resolve(obstacle) } },
   );
-  const context = { environment, runAgain, registry: { ...registry, drivers, targets: [...registry.targets, withPorts] } };
+  const context = {
+    environment,
+    runAgain,
+    registry: { ...registry, drivers, targets: [...registry.targets, withPorts] },
+  };
   return runInOwnNetworks([{ ...config, ...changes }], context as unknown as CommandContext);
 };
 

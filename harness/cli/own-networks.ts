@@ -14,9 +14,9 @@ export async function runInOwnNetworks(
   { environment, registry, runAgain }: CommandContext,
 ): Promise<number | undefined> {
   if (isInside(environment)) return undefined;
-  const wanting = (await Promise.all([...configs].map(async (config) => ((await wantsThem(config, registry)) ? config : undefined)))).find(
-    (config) => config !== undefined,
-  );
+  const wanting = (
+    await Promise.all([...configs].map(async (config) => ((await wantsThem(config, registry)) ? config : undefined)))
+  ).find((config) => config !== undefined);
   if (wanting === undefined) return undefined;
   const { ownNetworks } = entryNamed(registry.drivers, 'driver', wanting.driver);
   const obstacle = await ownNetworks?.obstacle();

@@ -71,7 +71,8 @@ describe('the command line', () => {
 
   it('without a command is answered with commands that a newcomer can run', async () => {
     const { advice = '' } = await problemOf('');
-    for (const command of ['harness test --nemesis', 'harness init', 'harness serve', 'harness --help']) expect(advice).toContain(command);
+    for (const command of ['harness test --nemesis', 'harness init', 'harness serve', 'harness --help'])
+      expect(advice).toContain(command);
   });
 
   it('is rejected with messages in English, whatever the locale is', async () => {

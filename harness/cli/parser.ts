@@ -1,4 +1,7 @@
-/** Parses the command line with yargs, and rejects unknown commands and flags. Values stay text here; `harness/config` reads them. */
+/**
+ * Parses the command line with yargs, and rejects unknown commands and flags. Values stay text here; `harness/config`
+ * reads them.
+ */
 import yargs from 'yargs';
 import { suggest, UsageError } from '../config/index.ts';
 import type { Arguments, CommandDescription } from './command.ts';
@@ -40,7 +43,9 @@ export function createParser(commands: readonly CommandDescription[], choose: (p
         for (const { name, kind, description } of [...command.flags, ...commonFlags]) {
           builder.option(
             name,
-            kind === 'switch' ? { type: 'boolean', describe: description } : { type: 'string', requiresArg: true, describe: description },
+            kind === 'switch'
+              ? { type: 'boolean', describe: description }
+              : { type: 'string', requiresArg: true, describe: description },
           );
         }
         return builder;
@@ -54,7 +59,10 @@ export function createParser(commands: readonly CommandDescription[], choose: (p
 }
 
 /** Throws a `UsageError` if the arguments are wrong. */
-export async function parseArguments(words: readonly string[], commands: readonly CommandDescription[]): Promise<ParsedCommand> {
+export async function parseArguments(
+  words: readonly string[],
+  commands: readonly CommandDescription[],
+): Promise<ParsedCommand> {
   if (words.length === 0) throw noCommand();
   refuseSwitchValues(words, commands);
   const chosen: ParsedCommand[] = [];
@@ -68,13 +76,17 @@ export async function parseArguments(words: readonly string[], commands: readonl
   if (parsed === undefined) throw new Error('yargs neither ran a command nor reported an error');
   const [, unexpected] = parsed.args['_'] as readonly string[];
   if (unexpected !== undefined) throw unexpectedWord(unexpected, parsed.command);
-  const args = Object.fromEntries(Object.entries(parsed.args).map(([name, value]) => [name, value === dash ? '-' : value]));
+  const args = Object.fromEntries(
+    Object.entries(parsed.args).map(([name, value]) => [name, value === dash ? '-' : value]),
+  );
   return { ...parsed, args };
 }
 
 /** Throws a `UsageError` for a switch with a value such as `--json=yes`, which yargs would read as `--json=false`. */
 function refuseSwitchValues(words: readonly string[], commands: readonly CommandDescription[]): void {
-  const switches = new Set(commands.flatMap(({ flags }) => flags.filter(({ kind }) => kind === 'switch').map(({ name }) => name)));
+  const switches = new Set(
+    commands.flatMap(({ flags }) => flags.filter(({ kind }) => kind === 'switch').map(({ name }) => name)),
+  );
   for (const word of words) {
     const [, name = '', value = ''] = /^--([a-z-]+)=(.*)$/s.exec(word) ?? [];
     if (!switches.has(name) || value === 'true' || value === 'false') continue;
@@ -91,7 +103,8 @@ function usageErrorOf(message: string, words: readonly string[], commands: reado
   const command = commands.find(({ name }) => words.includes(name));
   const advice = command === undefined ? 'harness --help' : `harness ${command.name} --help`;
   const [, unknown] = unknownArguments.exec(message) ?? [];
-  if (unknown === undefined) return new UsageError({ code: 'invalid-arguments', happened: plainMessage(message), advice });
+  if (unknown === undefined)
+    return new UsageError({ code: 'invalid-arguments', happened: plainMessage(message), advice });
   const [first = ''] = words;
   if (command === undefined && !first.startsWith('-')) return unknownCommand(first, commands);
   const [word = ''] = unknown.split(', ');
@@ -109,7 +122,11 @@ function plainMessage(message: string): string {
   return message.replaceAll('\n', ' ');
 }
 
-function unknownFlag(flag: string, command: CommandDescription | undefined, commands: readonly CommandDescription[]): UsageError {
+function unknownFlag(
+  flag: string,
+  command: CommandDescription | undefined,
+  commands: readonly CommandDescription[],
+): UsageError {
   const known = command === undefined ? commands.flatMap(({ flags }) => flags) : command.flags;
   const suggestion = suggest(
     flag,
@@ -118,7 +135,8 @@ function unknownFlag(flag: string, command: CommandDescription | undefined, comm
   return new UsageError({
     code: 'unknown-flag',
     happened: command === undefined ? `there is no flag --${flag}` : `harness ${command.name} has no flag --${flag}`,
-    advice: suggestion === undefined ? `harness${command === undefined ? '' : ` ${command.name}`} --help` : `--${suggestion}`,
+    advice:
+      suggestion === undefined ? `harness${command === undefined ? '' : ` ${command.name}`} --help` : `--${suggestion}`,
   });
 }
 

@@ -1,6 +1,6 @@
 /**
- * Parses a plain command line, such as `check history.jsonl --json`, without yargs, which takes longer to load than a short check takes.
- * Anything that yargs could read in another way, and every mistake, is left to yargs.
+ * Parses a plain command line, such as `check history.jsonl --json`, without yargs, which takes longer to load than a
+ * short check takes. Anything that yargs could read in another way, and every mistake, is left to yargs.
  */
 import { parseArgs } from 'node:util';
 import type { Arguments, CommandDescription } from './command.ts';
@@ -22,11 +22,23 @@ export function parsePlainArguments(
     ({ name: flag, kind }) => [flag, { type: kind === 'switch' ? 'boolean' : 'string', multiple: true }] as const,
   );
   try {
-    const { values, positionals } = parseArgs({ args: [...words], options: Object.fromEntries(flags), allowPositionals: true });
+    const { values, positionals } = parseArgs({
+      args: [...words],
+      options: Object.fromEntries(flags),
+      allowPositionals: true,
+    });
     const given = Object.entries(values).map(([flag, all]) => [flag, all as readonly unknown[]] as const);
     const named = namedPositionals(command.positionals, positionals);
     if (named === undefined || given.some(([, all]) => all.length > 1)) return undefined;
-    return { command, args: { _: [name], ...Object.fromEntries(given.map(([flag, [value]]) => [flag, value])), $0: 'harness', ...named } };
+    return {
+      command,
+      args: {
+        _: [name],
+        ...Object.fromEntries(given.map(([flag, [value]]) => [flag, value])),
+        $0: 'harness',
+        ...named,
+      },
+    };
   } catch {
     return undefined;
   }

@@ -40,7 +40,14 @@ describe('progress without a terminal', () => {
   });
 
   it('shows how much of the load has passed, and the violations found so far', () => {
-    const sample = { elapsedMs: 9_000, ok: 1, fail: 0, info: 0, activeFaults: [], load: { elapsedMs: 5_000, totalMs: 300_000 } };
+    const sample = {
+      elapsedMs: 9_000,
+      ok: 1,
+      fail: 0,
+      info: 0,
+      activeFaults: [],
+      load: { elapsedMs: 5_000, totalMs: 300_000 },
+    };
     const { written, progress } = recorded({ isTty: false }, { sample: () => ({ ...sample, violations: 1 }) });
     progress.phase('faults');
     expect(written.at(-1)).toMatch(/^faults {2}0:05 of 5:00 · .* · 1 violation\n$/);

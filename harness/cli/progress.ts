@@ -1,6 +1,6 @@
 /**
- * Shows the progress of a run on stderr. On a terminal, one line is redrawn in place. Elsewhere, a new line is printed every few seconds,
- * so that a CI log shows that the run still works. With `--quiet` there is no progress.
+ * Shows the progress of a run on stderr. On a terminal, one line is redrawn in place. Elsewhere, a new line is printed
+ * every few seconds, so that a CI log shows that the run still works. With `--quiet` there is no progress.
  */
 import { painter, plural } from '../../reports/index.ts';
 import type { RunIo } from '../run/io.ts';
@@ -82,7 +82,10 @@ export function createProgress(io: Pick<RunIo, 'stderr' | 'isTty' | 'colour'>, o
 
 const silent: Progress = { phase: () => {}, note: () => {}, detail: () => {}, stop: () => {} };
 
-/** Returns a function that writes a progress line of at most `width` characters. It remembers earlier counters to compute the rate. */
+/**
+ * Returns a function that writes a progress line of at most `width` characters. It remembers earlier counters to
+ * compute the rate.
+ */
 function createDescriber({ sample }: ProgressOptions, colour: boolean): (phase: string, width?: number) => string {
   const paint = painter(colour);
   let samples: { readonly elapsedMs: number; readonly completed: number }[] = [{ elapsedMs: 0, completed: 0 }];
@@ -97,7 +100,8 @@ function createDescriber({ sample }: ProgressOptions, colour: boolean): (phase: 
     const spanMs = elapsedMs - oldest.elapsedMs;
     const perSecond = spanMs > 0 ? Math.round(((completed - oldest.completed) * 1_000) / spanMs) : 0;
     const clock = load === undefined ? clockOf(elapsedMs) : `${clockOf(load.elapsedMs)} of ${clockOf(load.totalMs)}`;
-    const found = violations === undefined ? [] : [violations === 0 ? 'no violation so far' : plural(violations, 'violation')];
+    const found =
+      violations === undefined ? [] : [violations === 0 ? 'no violation so far' : plural(violations, 'violation')];
     const parts = [`${phase}  ${clock}`, `${perSecond} ops/s`, `${ok} ok  ${fail} fail  ${info} info`, ...found];
     const faults = activeFaults.length === 0 ? '' : ` · faults: ${activeFaults.join(', ')}`;
     const body = parts.join(' · ');

@@ -1,4 +1,7 @@
-/** Starts the command of this process again, in another way, and stands in for it: same terminal, same signals, same exit code. */
+/**
+ * Starts the command of this process again, in another way, and stands in for it: same terminal, same signals, same
+ * exit code.
+ */
 import { spawn } from 'node:child_process';
 import { constants } from 'node:os';
 import type { CommandAgain } from './command.ts';
@@ -22,6 +25,8 @@ export function runAgain(host: NodeJS.Process, { wrap, environment }: CommandAga
       then();
     };
     child.on('error', (error) => settle(() => reject(error)));
-    child.on('exit', (code, signal) => settle(() => resolve(code ?? signalExit + (signal === null ? 0 : constants.signals[signal]))));
+    child.on('exit', (code, signal) =>
+      settle(() => resolve(code ?? signalExit + (signal === null ? 0 : constants.signals[signal]))),
+    );
   });
 }

@@ -1,4 +1,7 @@
-/** Does one run, or repeats it. For repeated runs it prints one line each, the full report of each failed run, and the failure rate. */
+/**
+ * Does one run, or repeats it. For repeated runs it prints one line each, the full report of each failed run, and the
+ * failure rate.
+ */
 import type { SchedulePlan } from '../../nemesis/index.ts';
 import { formatDuration, formatShare, plural, runReporters, verdictMark } from '../../reports/index.ts';
 import { exitCodes, type ResolvedConfig } from '../config/index.ts';
@@ -8,10 +11,17 @@ import type { CommandContext } from './command.ts';
 import { exitCodeAfter } from './interrupted-exit.ts';
 
 /** Resolves with the most serious exit code of all runs. `plan` replaces the faults that the configuration asks for. */
-export async function runRepeatedly(config: ResolvedConfig, { io, registry }: CommandContext, plan?: SchedulePlan): Promise<number> {
+export async function runRepeatedly(
+  config: ResolvedConfig,
+  { io, registry }: CommandContext,
+  plan?: SchedulePlan,
+): Promise<number> {
   const { runTest } = await import('../run/index.ts');
   if (config.repeat === 1) return exitCodeAfter((await runTest(config, registry, io, plan)).exitCode, io.signal);
-  const [{ repeatRun }, { runTrial }] = await Promise.all([import('../run/several/repeat.ts'), import('../run/several/trial.ts')]);
+  const [{ repeatRun }, { runTrial }] = await Promise.all([
+    import('../run/several/repeat.ts'),
+    import('../run/several/trial.ts'),
+  ]);
   const repetition = await repeatRun({
     times: config.repeat,
     keepGoing: config.keepGoing,
@@ -23,7 +33,9 @@ export async function runRepeatedly(config: ResolvedConfig, { io, registry }: Co
       io.stdout(`run ${number} of ${config.repeat}  ${describeTrial(trial)}\n`);
     },
   });
-  io.stdout(config.json ? `${JSON.stringify(jsonOf(repetition, config))}\n` : `\n${describeRate(repetition, config)}\n`);
+  io.stdout(
+    config.json ? `${JSON.stringify(jsonOf(repetition, config))}\n` : `\n${describeRate(repetition, config)}\n`,
+  );
   return exitCodeAfter(repetition.exitCode, io.signal);
 }
 

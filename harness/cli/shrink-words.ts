@@ -1,4 +1,7 @@
-/** Describes the result of `harness shrink`: its size, how often it fails, its faults, and the command that reproduces it. */
+/**
+ * Describes the result of `harness shrink`: its size, how often it fails, its faults, and the command that reproduces
+ * it.
+ */
 import { table } from '../../core/util/table.ts';
 import type { PlannedFault } from '../../nemesis/index.ts';
 import { formatDuration, formatShare, plural } from '../../reports/index.ts';
@@ -11,7 +14,11 @@ export interface ShrunkContext {
   readonly directory: string;
 }
 
-export function describeShrunk(shrunk: Shrunk, faults: readonly PlannedFault[], { isCutShort, directory }: ShrunkContext): string {
+export function describeShrunk(
+  shrunk: Shrunk,
+  faults: readonly PlannedFault[],
+  { isCutShort, directory }: ShrunkContext,
+): string {
   const { checker, from, to, original, reproduction, runs, tookMs, command } = shrunk;
   if (original.runs === 0) return 'Interrupted before the run could be repeated.\n';
   if (original.failures === 0) {

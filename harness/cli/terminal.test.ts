@@ -49,12 +49,15 @@ describe('the terminal', () => {
     expect(stdout.written).toEqual(['verdict\n', '']);
   });
 
-  it.each(['stdout', 'stderr'] as const)('shows what a user wrote to %s as text, and still colours what the harness paints', (name) => {
-    const streams = { stdout: new FakeStream(true), stderr: new FakeStream(true) };
-    const terminal = openTerminal(streams.stdout, streams.stderr, {});
-    terminal[name](`${painter(terminal.colour)('bad', 'INVALID \u001b[32mVALID')}\n::error::\u202e\n`);
-    expect(streams[name].written).toEqual(['\u001b[31mINVALID \\u001b[32mVALID\u001b[39m\n\\u003a:error::\\u202e\n']);
-  });
+  it.each(['stdout', 'stderr'] as const)(
+    'shows what a user wrote to %s as text, and still colours what the harness paints',
+    (name) => {
+      const streams = { stdout: new FakeStream(true), stderr: new FakeStream(true) };
+      const terminal = openTerminal(streams.stdout, streams.stderr, {});
+      terminal[name](`${painter(terminal.colour)('bad', 'INVALID \u001b[32mVALID')}\n::error::\u202e\n`);
+      expect(streams[name].written).toEqual(['\u001b[31mINVALID \\u001b[32mVALID\u001b[39m\n\\u003a:error::\\u202e\n']);
+    },
+  );
 
   it('can erase the progress line of a terminal, but only before other text', () => {
     const written = (tty: boolean): readonly string[] => {

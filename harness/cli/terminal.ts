@@ -1,6 +1,6 @@
 /**
- * Wraps stdout and stderr, and finds out whether a run may redraw lines and use colour. All text of a command leaves the process here, so
- * this is where users' text is escaped.
+ * Wraps stdout and stderr, and finds out whether a run may redraw lines and use colour. All text of a command leaves
+ * the process here, so this is where users' text is escaped.
  */
 import { escapeOutput, wantsColour } from '../../reports/index.ts';
 import type { RunIo } from '../run/io.ts';
@@ -27,7 +27,8 @@ export function openTerminal(
   environment: Readonly<Record<string, string | undefined>>,
 ): Terminal {
   for (const stream of [stdout, stderr]) {
-    // A reader such as `head -1` closes the pipe early. The run goes on, because its directory and its exit code have the verdict too.
+    // A reader such as `head -1` closes the pipe early. The run goes on, because its directory and its exit code have
+    // the verdict too.
     stream.on('error', (error) => {
       if (error.code !== 'EPIPE') throw error;
     });
@@ -48,7 +49,10 @@ export function openTerminal(
   };
 }
 
-/** Waits until the stream has written everything. The wait has a deadline, because the reader of a pipe may have stopped reading. */
+/**
+ * Waits until the stream has written everything. The wait has a deadline, because the reader of a pipe may have stopped
+ * reading.
+ */
 function drained(stream: OutputStream): Promise<void> {
   return new Promise((resolve) => {
     const deadline = setTimeout(resolve, drainDeadlineMs);

@@ -1,7 +1,7 @@
 /**
- * Session affinity: chooses the node that each process sends its requests to. Nodes are assigned round robin, starting at
- * a random one. A process moves to the next node only if it can't connect to its own, as with a load balancer. It stays
- * with a node that is slow or wrong, so that such failures show.
+ * Session affinity: chooses the node that each process sends its requests to. Nodes are assigned round robin, starting
+ * at a random one. A process moves to the next node only if it can't connect to its own, as with a load balancer. It
+ * stays with a node that is slow or wrong, so that such failures show.
  */
 
 import type { Process } from '../../core/history/index.ts';
@@ -30,7 +30,8 @@ export function createAffinity(endpoints: readonly Endpoint[], random: Random): 
       return endpoints[position] as Endpoint;
     },
     after: (process, outcome) => {
-      // After `info`, this process number is never used again. If it were kept, the map would grow for as long as the run lasts.
+      // After `info`, this process number is never used again. If it were kept, the map would grow for as long as the
+      // run lasts.
       if (outcome.type === 'info') positions.delete(process);
       else if (outcome.type === 'fail' && outcome.error.code === 'connection-refused') {
         positions.set(process, ((positions.get(process) ?? 0) + 1) % endpoints.length);

@@ -39,8 +39,8 @@ export interface OwnOperation extends Omit<ClientOperation, 'value'> {
 }
 
 /**
- * How one operation is performed. What it returns is the result. It throws `refused(…)` if the system certainly didn't do it; after any other error,
- * the operation may have happened.
+ * How one operation is performed. What it returns is the result. It throws `refused(…)` if the system certainly didn't
+ * do it; after any other error, the operation may have happened.
  */
 export type PerformOperation<Session> = (operation: OwnOperation, session: Session, context: CallContext) => unknown;
 
@@ -54,18 +54,33 @@ export interface InitialState {
 }
 
 export interface OwnClient<Session = unknown> {
-  /** Opens what one logical client works with, such as a connection. It is thrown away after an operation with an unknown outcome. */
+  /**
+   * Opens what one logical client works with, such as a connection. It is thrown away after an operation with an
+   * unknown outcome.
+   */
   connect(place: ClientPlace, context: CallContext): Session | Promise<Session>;
   close?(session: Session): unknown;
-  /** Is the connection still there? If not, the next operation gets a new session. Absent: it is, until the outcome of an operation is unknown. */
+  /**
+   * Is the connection still there? If not, the next operation gets a new session. Absent: it is, until the outcome of
+   * an operation is unknown.
+   */
   isOpen?(session: Session): boolean;
-  /** What the functions of one operation get instead of the session itself, for a client that must know what this operation has done so far. */
+  /**
+   * What the functions of one operation get instead of the session itself, for a client that must know what this
+   * operation has done so far.
+   */
   forOperation?(session: Session): Session;
-  /** Does this error prove that nothing of the operation happened? Absent: only `refused(…)` does. `session`: what the functions got. */
+  /**
+   * Does this error prove that nothing of the operation happened? Absent: only `refused(…)` does. `session`: what the
+   * functions got.
+   */
   isRefusal?(error: unknown, session: Session): boolean;
   /** Packages that people install themselves, for `context.library`. A run without them is refused. */
   readonly libraries?: readonly string[];
-  /** The isolation level that it asks of a database, as `harness check --isolation` names it. What is promised, if the target doesn't say. */
+  /**
+   * The isolation level that it asks of a database, as `harness check --isolation` names it. What is promised, if the
+   * target doesn't say.
+   */
   readonly isolation?: string;
   /** How it performs whole workloads, for those that the target doesn't perform itself. */
   readonly workloads?: Readonly<Record<string, WorkloadCalls<Session>>>;
@@ -88,7 +103,9 @@ export interface ClientProperties<Session = unknown> {
   teardown?(session: Session, state: InitialState): unknown;
 }
 
-/** The functions for one workload: those of the target, or if they are not enough for it, those that its client brings. */
+/**
+ * The functions for one workload: those of the target, or if they are not enough for it, those that its client brings.
+ */
 export function callsFor<Session>(
   { client, operations = {}, setup }: ClientProperties<Session>,
   workload: { readonly name: string; readonly functions: Readonly<Record<string, { readonly dispensable?: true }>> },
@@ -102,5 +119,7 @@ export function callsFor<Session>(
   const calls = brought !== undefined && Object.hasOwn(brought, workload.name) ? brought[workload.name] : undefined;
   // The caller says which of its operations are missing.
   if (calls === undefined && functions.some(([name]) => Object.hasOwn(operations, name))) return own;
-  return calls === undefined || setup === undefined ? calls : { ...calls, setup: (session, state) => setup(session, state) };
+  return calls === undefined || setup === undefined
+    ? calls
+    : { ...calls, setup: (session, state) => setup(session, state) };
 }

@@ -1,6 +1,6 @@
 /**
- * Keeps count of what one operation sent that may have taken effect. With it, a client that knows its protocol can tell whether an error proves that nothing
- * of the operation happened.
+ * Keeps count of what one operation sent that may have taken effect. With it, a client that knows its protocol can tell
+ * whether an error proves that nothing of the operation happened.
  */
 
 export class Effects {
@@ -10,7 +10,10 @@ export class Effects {
   readonly #errors = new WeakSet();
 
   /** Sends something that may take effect. `excludes` tells whether its error proves that it did not. */
-  async possible<Result>(send: () => Promise<Result>, excludes: (error: unknown) => boolean | Promise<boolean>): Promise<Result> {
+  async possible<Result>(
+    send: () => Promise<Result>,
+    excludes: (error: unknown) => boolean | Promise<boolean>,
+  ): Promise<Result> {
     this.#mustBeOpen();
     this.#possible += 1;
     try {
@@ -31,7 +34,10 @@ export class Effects {
     }
   }
 
-  /** Does this error of the operation prove that nothing happened? If so, nothing can happen any more: whatever it tries to send later is refused. */
+  /**
+   * Does this error of the operation prove that nothing happened? If so, nothing can happen any more: whatever it tries
+   * to send later is refused.
+   */
   areExcludedBy(error: unknown): boolean {
     if (this.#possible > 0 || typeof error !== 'object' || error === null || !this.#errors.has(error)) return false;
     this.#isOver = true;

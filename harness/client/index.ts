@@ -1,4 +1,7 @@
-/** Runs the clients: logical processes that perform the operations of a generator on the target, and record their outcomes. */
+/**
+ * Runs the clients: logical processes that perform the operations of a generator on the target, and record their
+ * outcomes.
+ */
 
 export { createAffinity } from './affinity.ts';
 export {
@@ -22,5 +25,13 @@ export { Refusal, refused } from './refusal.ts';
 export { type RunClientsOptions, runClients } from './run-clients.ts';
 export { type ClientStats, type FunctionStats, noStats, sumOfStats } from './stats.ts';
 export { startThreadClient, type ThreadClient } from './thread/index.ts';
-export type { Attempt, ClientOperation, ClientOptions, Endpoint, OperationMeaning, Outcome, WorkloadClient } from './types.ts';
+export type {
+  Attempt,
+  ClientOperation,
+  ClientOptions,
+  Endpoint,
+  OperationMeaning,
+  Outcome,
+  WorkloadClient,
+} from './types.ts';
 export { withSignal } from './with-signal.ts';

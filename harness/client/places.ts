@@ -4,7 +4,10 @@ import type { Endpoint } from './types.ts';
 
 export function hostAndPortOf(url: string): { readonly host: string; readonly port: number } {
   const { hostname, port, protocol } = new URL(url);
-  return { host: hostname.replace(/^\[|\]$/g, ''), port: port === '' ? (protocol === 'https:' ? 443 : 80) : Number(port) };
+  return {
+    host: hostname.replace(/^\[|\]$/g, ''),
+    port: port === '' ? (protocol === 'https:' ? 443 : 80) : Number(port),
+  };
 }
 
 /** `addresses`: URLs that lead to the nodes directly. `endpoints`: those that clients call, through proxies. */

@@ -14,7 +14,10 @@ export class Refusal extends Error {
   }
 }
 
-/** What a target's own operation throws if the system certainly did nothing of it. Another code than `refused` says more about the reason. */
+/**
+ * What a target's own operation throws if the system certainly did nothing of it. Another code than `refused` says more
+ * about the reason.
+ */
 export function refused(message: string, code: ErrorCode = 'refused'): Refusal {
   return new Refusal(code, message);
 }

@@ -90,7 +90,8 @@ async function settle(finished: Promise<Finished>): Promise<Finished> {
 
 const lines = (history: readonly Operation[]): string[] =>
   history.map(
-    ({ time, process, type, error }) => `${Math.round(time / 1e6)} ${process} ${type}${error === undefined ? '' : ` ${error.code}`}`,
+    ({ time, process, type, error }) =>
+      `${Math.round(time / 1e6)} ${process} ${type}${error === undefined ? '' : ` ${error.code}`}`,
   );
 
 describe('the open loop', () => {
@@ -114,14 +115,19 @@ describe('the open loop', () => {
   });
 
   test('counts operations as missed if the backlog is full, or if they still wait at the end', async () => {
-    const { history, stats } = await run(timeLimit(200, delay(10, writes, { backlogLimit: 3 })), clientWithLatency(900));
+    const { history, stats } = await run(
+      timeLimit(200, delay(10, writes, { backlogLimit: 3 })),
+      clientWithLatency(900),
+    );
     expect(history.filter(({ type }) => type === 'invoke')).toHaveLength(1);
     expect(stats).toMatchObject({ invoked: 1, ok: 1, missed: 19 });
   });
 
   test('has the same intended times for the same seed, independent of the latencies', async () => {
     const intended = async (latencyMs: number): Promise<unknown[]> => {
-      const { history } = await run(limit(50, stagger(3, writes, createRandom(1, 'a'))), clientWithLatency(latencyMs), { concurrency: 2 });
+      const { history } = await run(limit(50, stagger(3, writes, createRandom(1, 'a'))), clientWithLatency(latencyMs), {
+        concurrency: 2,
+      });
       const origin = history[0]?.intended ?? 0;
       return history.filter(({ type }) => type === 'invoke').map((operation) => (operation.intended ?? 0) - origin);
     };
@@ -167,7 +173,13 @@ describe('recording', () => {
       clientWithLatency(1, (call) => (call === 0 ? ok : refused)),
     );
     expect(history[1]).toMatchObject({ type: 'ok', f: 'write', value: 'done', key: 'k', node: 'order-1' });
-    expect(history[3]).toMatchObject({ type: 'fail', value: 1, key: 'k', node: 'order-2', error: { code: 'overloaded' } });
+    expect(history[3]).toMatchObject({
+      type: 'fail',
+      value: 1,
+      key: 'k',
+      node: 'order-2',
+      error: { code: 'overloaded' },
+    });
   });
 
   test('stats count by function and in all', async () => {
@@ -217,7 +229,9 @@ describe('deadlines', () => {
       pureFunctions: [],
       invoke: (_, signal) =>
         new Promise((resolve) => {
-          signal.addEventListener('abort', () => resolve({ type: 'info', error: { code: 'timeout', message: 'mine' }, node: 'order-3' }));
+          signal.addEventListener('abort', () =>
+            resolve({ type: 'info', error: { code: 'timeout', message: 'mine' }, node: 'order-3' }),
+          );
         }),
       close: async () => {},
     };
@@ -235,7 +249,10 @@ describe('deadlines', () => {
 describe('a client that claims too much', () => {
   test('fail with an indefinite code becomes info', async () => {
     for (const code of ['timeout', 'connection-lost', 'server-error', 'made-up']) {
-      const { history } = await run(limit(1, writes), clientWithLatency(1, { type: 'fail', error: { code, message: '' } }));
+      const { history } = await run(
+        limit(1, writes),
+        clientWithLatency(1, { type: 'fail', error: { code, message: '' } }),
+      );
       expect(lines(history)[1]).toMatch(`info ${code}`);
     }
   });
@@ -250,7 +267,10 @@ describe('a client that claims too much', () => {
     };
     for (const client of [rejecting, throwing]) {
       const { history } = await run(limit(1, writes), client);
-      expect(history[1]).toMatchObject({ type: 'info', error: { code: 'unexpected-response', message: 'the client threw: Error: bug' } });
+      expect(history[1]).toMatchObject({
+        type: 'info',
+        error: { code: 'unexpected-response', message: 'the client threw: Error: bug' },
+      });
     }
   });
 });
@@ -268,7 +288,10 @@ describe('stopping', () => {
     const { finished, stop } = start(delay(10, writes), client, { concurrency: 2 });
     setTimeout(stop, 55);
     const { history, stats } = await settle(finished);
-    expect(lines(history).slice(2)).toEqual([expect.stringContaining('0 info interrupted'), expect.stringContaining('1 info interrupted')]);
+    expect(lines(history).slice(2)).toEqual([
+      expect.stringContaining('0 info interrupted'),
+      expect.stringContaining('1 info interrupted'),
+    ]);
     expect(signals.map(({ aborted }) => aborted)).toEqual([true, true]);
     // Arrivals at 20, 30, 40 and 50 ms never found a process.
     expect(stats).toMatchObject({ invoked: 2, info: 2, missed: 4 });
@@ -305,7 +328,9 @@ describe('stopping', () => {
 
 describe('generators in a real run', () => {
   test('a generator with a bug fails the run instead of hanging it', async () => {
-    await expect(run(once({ f: 'write', process: 9 }), clientWithLatency(1))).rejects.toThrow('a process that the run does not have');
+    await expect(run(once({ f: 'write', process: 9 }), clientWithLatency(1))).rejects.toThrow(
+      'a process that the run does not have',
+    );
   });
 
   test('an exception of the generator fails the run and abandons open calls', async () => {

@@ -1,6 +1,6 @@
 /**
- * Takes operations from the generator when they are due, gives each to a logical process, and records its invocation and completion. One
- * pass of the loop
+ * Takes operations from the generator when they are due, gives each to a logical process, and records its invocation
+ * and completion. One pass of the loop
  *   1. records every completion that is ready and tells the generator,
  *   2. takes operations from the generator until none is due; each is recorded before it is sent,
  *   3. waits for a completion, or until the next operation is due.
@@ -77,7 +77,10 @@ class ClientRun {
 
   readonly #onAbort = (): void => this.#schedule();
 
-  /** Schedules a pass after the I/O that is ready now, so that responses that have arrived are recorded before new operations are sent. */
+  /**
+   * Schedules a pass after the I/O that is ready now, so that responses that have arrived are recorded before new
+   * operations are sent.
+   */
   #schedule(): void {
     if (this.#scheduled) return;
     this.#scheduled = true;
@@ -158,7 +161,10 @@ class ClientRun {
     this.#interpreter.completed(event);
   }
 
-  /** Starts no more operations. Open operations are aborted and recorded as interrupted, because their outcome is unknown. */
+  /**
+   * Starts no more operations. Open operations are aborted and recorded as interrupted, because their outcome is
+   * unknown.
+   */
   #stop(): void {
     this.#interpreter.stop();
     this.#calls.abandon();

@@ -1,5 +1,6 @@
 /**
- * Performs operations and decides their outcomes, even if the client throws or never settles. An outcome never claims more than is known.
+ * Performs operations and decides their outcomes, even if the client throws or never settles. An outcome never claims
+ * more than is known.
  */
 import { isDefinite } from '../../core/history/index.ts';
 import { Deadlines } from './deadlines.ts';
@@ -90,8 +91,8 @@ function clientThrew(error: unknown): Outcome {
 }
 
 /**
- * Corrects outcomes that claim too much: a `fail` without a definite error code becomes `info`. An operation that changes nothing becomes
- * `fail` after any error, because it had no effect.
+ * Corrects outcomes that claim too much: a `fail` without a definite error code becomes `info`. An operation that
+ * changes nothing becomes `fail` after any error, because it had no effect.
  */
 function withoutFalseClaims(outcome: Outcome, isPure: boolean): Outcome {
   if (outcome.type === 'ok') return outcome;

@@ -1,4 +1,6 @@
-/** Counts operations by outcome. Latencies are not counted here: the history has them, measured from the intended start. */
+/**
+ * Counts operations by outcome. Latencies are not counted here: the history has them, measured from the intended start.
+ */
 import type { CompletionType } from '../../core/history/index.ts';
 
 export interface FunctionStats {
@@ -51,7 +53,12 @@ export function createStats(): StatsCounter {
       for (const counts of byFunction.values()) {
         for (const name of ['invoked', 'ok', 'fail', 'info'] as const) sum[name] += counts[name];
       }
-      return { ...sum, byFunction: Object.fromEntries([...byFunction].map(([f, counts]) => [f, { ...counts }])), missed, maxWaiting };
+      return {
+        ...sum,
+        byFunction: Object.fromEntries([...byFunction].map(([f, counts]) => [f, { ...counts }])),
+        missed,
+        maxWaiting,
+      };
     },
   };
 }

@@ -13,8 +13,8 @@ export interface ClientOperation {
 }
 
 /**
- * How an operation ended. `fail` claims that the operation did not happen and never will. Use it only for errors that are definite in the
- * registry, and for operations that change nothing. Every other error is `info`.
+ * How an operation ended. `fail` claims that the operation did not happen and never will. Use it only for errors that
+ * are definite in the registry, and for operations that change nothing. Every other error is `info`.
  */
 export type Outcome =
   | { readonly type: 'ok'; readonly value: unknown; readonly node?: string }
@@ -38,8 +38,8 @@ export interface WorkloadClient {
   /** Performs one operation, once, without retrying. The signal aborts at the deadline and when the run stops. */
   invoke(operation: ClientOperation, signal: AbortSignal): Promise<Outcome>;
   /**
-   * Does the same as `invoke`, and is preferred to it. A client that performs thousands of operations a second saves a promise and a signal for each.
-   * Calls `onOutcome` once, perhaps before it returns.
+   * Does the same as `invoke`, and is preferred to it. A client that performs thousands of operations a second saves a
+   * promise and a signal for each. Calls `onOutcome` once, perhaps before it returns.
    */
   begin?(operation: ClientOperation, onOutcome: (outcome: Outcome) => void): Attempt;
   close(): Promise<void>;
@@ -71,8 +71,8 @@ export interface ClientOptions {
   /** Uniform in [0, 1), from the client's own stream. */
   readonly random: Random;
   /**
-   * Connects to the URL of an endpoint within this process. Returns `undefined` if the endpoint refuses connections. Absent: the client connects through
-   * the operating system.
+   * Connects to the URL of an endpoint within this process. Returns `undefined` if the endpoint refuses connections.
+   * Absent: the client connects through the operating system.
    */
   readonly connect?: ((url: string) => Socket | undefined) | undefined;
 }

@@ -1,28 +1,37 @@
 import { describe, expect, it } from 'vitest';
 import { problemOf, resolveForTest } from './test-support/index.ts';
 
-const resolve = (flags: Readonly<Record<string, string>>) => resolveForTest({ flags: { attach: 'pipeline', driver: 'docker', ...flags } });
+const resolve = (flags: Readonly<Record<string, string>>) =>
+  resolveForTest({ flags: { attach: 'pipeline', driver: 'docker', ...flags } });
 
 describe('--attach', () => {
-  it.each(['pipeline', 'com.example.stage=test', 'com.example.test='])('accepts a compose project or a label: %s', (attach) => {
-    expect(resolve({ attach, replicas: '5', lease: '3s' })).toMatchObject({ attach, replicas: 5, leaseMs: 3000 });
-  });
+  it.each(['pipeline', 'com.example.stage=test', 'com.example.test='])(
+    'accepts a compose project or a label: %s',
+    (attach) => {
+      expect(resolve({ attach, replicas: '5', lease: '3s' })).toMatchObject({ attach, replicas: 5, leaseMs: 3000 });
+    },
+  );
 
   it.each(['', '=value', 'two words'])('rejects any other value: "%s"', (attach) => {
     expect(problemOf(() => resolve({ attach }))).toMatchObject({ code: 'invalid-value' });
   });
 
   it('works only with containers', () => {
-    expect(problemOf(() => resolve({ driver: 'local' }))).toMatchObject({ code: 'conflicting-settings', advice: '--driver docker' });
+    expect(problemOf(() => resolve({ driver: 'local' }))).toMatchObject({
+      code: 'conflicting-settings',
+      advice: '--driver docker',
+    });
   });
 
-  it.each([{ bug: 'fence-one-replica-skips' }, { 'docker-base': 'node:22' }, { 'node-memory-mb': '512' }, { 'base-port': '4000' }])(
-    'rejects settings that are only for nodes that the harness starts: %j',
-    (flags) => {
-      expect(problemOf(() => resolve(flags))).toMatchObject({
-        code: 'conflicting-settings',
-        happened: expect.stringContaining(`--${Object.keys(flags)[0] ?? ''}`),
-      });
-    },
-  );
+  it.each([
+    { bug: 'fence-one-replica-skips' },
+    { 'docker-base': 'node:22' },
+    { 'node-memory-mb': '512' },
+    { 'base-port': '4000' },
+  ])('rejects settings that are only for nodes that the harness starts: %j', (flags) => {
+    expect(problemOf(() => resolve(flags))).toMatchObject({
+      code: 'conflicting-settings',
+      happened: expect.stringContaining(`--${Object.keys(flags)[0] ?? ''}`),
+    });
+  });
 });

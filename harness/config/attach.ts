@@ -2,7 +2,10 @@
 import type { SettingKey, SettingValues } from './settings.ts';
 import { UsageError } from './usage-error.ts';
 
-/** Settings that only matter if the harness starts the nodes. Others, such as `--replicas`, also describe a running target. */
+/**
+ * Settings that only matter if the harness starts the nodes. Others, such as `--replicas`, also describe a running
+ * target.
+ */
 const settingsForStarting = [
   'bug',
   'targetOption',
@@ -13,7 +16,11 @@ const settingsForStarting = [
   'nodeCpus',
 ] as const satisfies readonly SettingKey[];
 
-export function resolveAttach(values: SettingValues, driver: string, originOf: (key: SettingKey) => string): string | undefined {
+export function resolveAttach(
+  values: SettingValues,
+  driver: string,
+  originOf: (key: SettingKey) => string,
+): string | undefined {
   const { attach } = values;
   if (attach === undefined) return undefined;
   if (driver !== 'docker') {

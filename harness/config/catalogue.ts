@@ -1,6 +1,6 @@
 /**
- * The names that a configuration may use: targets, workloads, nemeses and so on. The command line fills the catalogue from the registry, so
- * that this folder doesn't have to import it.
+ * The names that a configuration may use: targets, workloads, nemeses and so on. The command line fills the catalogue
+ * from the registry, so that this folder doesn't have to import it.
  */
 import type { PipelineSetting } from './pipeline-settings.ts';
 
@@ -17,7 +17,10 @@ type OptionEntries = Readonly<Record<string, { readonly default: NemesisOptionVa
 type TargetOptionEntries = Readonly<
   Record<
     string,
-    OptionEntries[string] & { readonly under?: Readonly<Record<string, NemesisOptionValue>>; readonly values?: readonly string[] }
+    OptionEntries[string] & {
+      readonly under?: Readonly<Record<string, NemesisOptionValue>>;
+      readonly values?: readonly string[];
+    }
   >
 >;
 

@@ -17,7 +17,10 @@ export const defaults = {
   runsDirectory: 'runs',
 } as const;
 
-/** The smallest quorum size for which any two quorums share a replica. Used for reads and for writes, it makes R + W > N. */
+/**
+ * The smallest quorum size for which any two quorums share a replica. Used for reads and for writes, it makes R + W >
+ * N.
+ */
 export function majorityOf(replicas: number): number {
   return Math.floor(replicas / 2) + 1;
 }

@@ -5,9 +5,13 @@ const millisecondsPerUnit: Readonly<Record<string, number>> = { ms: 1, s: 1_000,
 /** A Node.js timer that is set to more than this fires at once. */
 export const longestDurationMs = 2 ** 31 - 1;
 
-export const durationSyntax = 'a duration such as 300 (seconds), 300s, 5m, 1h30m or 1500ms; more than zero and at most 24 days';
+export const durationSyntax =
+  'a duration such as 300 (seconds), 300s, 5m, 1h30m or 1500ms; more than zero and at most 24 days';
 
-/** Returns whole milliseconds, or `undefined` if the input isn't a positive duration. A number without a unit means seconds. */
+/**
+ * Returns whole milliseconds, or `undefined` if the input isn't a positive duration. A number without a unit means
+ * seconds.
+ */
 export function parseDurationMs(input: string | number): number | undefined {
   const text = String(input).trim();
   if (/^\d+(\.\d+)?$/.test(text)) return roundedInRange(Number(text) * 1_000);
@@ -24,7 +28,10 @@ function roundedInRange(ms: number): number | undefined {
   return rounded >= 1 && rounded <= longestDurationMs ? rounded : undefined;
 }
 
-/** Writes a duration with the largest unit that fits it exactly, so that `parseDurationMs` reads the same duration again. */
+/**
+ * Writes a duration with the largest unit that fits it exactly, so that `parseDurationMs` reads the same duration
+ * again.
+ */
 export function formatDuration(ms: number): string {
   if (ms % 3_600_000 === 0) return `${ms / 3_600_000}h`;
   if (ms % 60_000 === 0) return `${ms / 60_000}m`;

@@ -44,6 +44,8 @@ describe('exit codes', () => {
 
   it('are all in the help text, one per line', () => {
     const lines = describeExitCodes().split('\n');
-    expect(lines.map((line) => Number(line.trim().split(' ')[0]))).toEqual(Object.values(exitCodes).map(({ code }) => code));
+    expect(lines.map((line) => Number(line.trim().split(' ')[0]))).toEqual(
+      Object.values(exitCodes).map(({ code }) => code),
+    );
   });
 });

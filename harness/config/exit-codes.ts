@@ -11,14 +11,20 @@ export interface ExitCode {
 export const exitCodes = {
   valid: { code: 0, meaning: 'valid: every property that was checked holds' },
   invalid: { code: 1, meaning: 'invalid: a property was violated' },
-  unknown: { code: 2, meaning: 'unknown: no violation was found, but not everything could be checked (0 with --allow-unknown)' },
+  unknown: {
+    code: 2,
+    meaning: 'unknown: no violation was found, but not everything could be checked (0 with --allow-unknown)',
+  },
   threshold: { code: 3, meaning: 'a metric crossed its threshold' },
   deploy: { code: 4, meaning: 'the target could not be started, or never became healthy' },
   leftovers: { code: 5, meaning: 'clean-up after a run failed; harness recover tries it again' },
   machine: { code: 6, meaning: 'this machine failed the harness: a full disk, missing permissions, no memory' },
   usage: { code: 64, meaning: 'usage or configuration error' },
   internal: { code: 70, meaning: 'a bug in the harness' },
-  interrupted: { code: 130, meaning: 'interrupted by SIGINT (Ctrl-C); a run first heals its faults and writes its reports' },
+  interrupted: {
+    code: 130,
+    meaning: 'interrupted by SIGINT (Ctrl-C); a run first heals its faults and writes its reports',
+  },
   terminated: { code: 143, meaning: 'interrupted by SIGTERM; a run first heals its faults and writes its reports' },
 } as const satisfies Record<string, ExitCode>;
 
@@ -54,7 +60,10 @@ const bySeverity: readonly ExitCodeName[] = [
 /** Returns the most serious of the exit codes. For an empty list that is `unknown`, because nothing was checked. */
 export function worstExitCode(codes: readonly number[]): number {
   const order = bySeverity.map((name): number => exitCodes[name].code);
-  return codes.reduce((worst, code) => (order.indexOf(code) > order.indexOf(worst) ? code : worst), codes[0] ?? exitCodes.unknown.code);
+  return codes.reduce(
+    (worst, code) => (order.indexOf(code) > order.indexOf(worst) ? code : worst),
+    codes[0] ?? exitCodes.unknown.code,
+  );
 }
 
 /** Returns the table as `--help` shows it, one code per line. */

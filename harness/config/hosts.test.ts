@@ -30,7 +30,10 @@ describe('hosts', () => {
 
   it('come from flags and from a file; --ssh-user and --ssh-port fill in a missing user or port', () => {
     const files = { 'nodes.txt': '# three of them\nada@a:2200\n\nb # the second\n' };
-    expect(resolved({ driver: 'ssh', nodes: 'c', 'nodes-file': 'nodes.txt', 'ssh-user': 'root', 'ssh-port': '2222' }, files).ssh).toEqual({
+    expect(
+      resolved({ driver: 'ssh', nodes: 'c', 'nodes-file': 'nodes.txt', 'ssh-user': 'root', 'ssh-port': '2222' }, files)
+        .ssh,
+    ).toEqual({
       hosts: [
         { host: 'c', port: 2222, user: 'root' },
         { host: 'a', port: 2200, user: 'ada' },
@@ -45,10 +48,11 @@ describe('hosts', () => {
   it('come from a file with any kind of line ending, without its comments', () => {
     for (const end of ['\n', '\r\n', '\r']) {
       const file = ['a # the first', '# between', 'b:2222', ''].join(end);
-      expect(resolved({ driver: 'ssh', 'nodes-file': 'f' }, { f: file }).ssh?.hosts.map(({ host, port }) => `${host}:${port}`)).toEqual([
-        'a:22',
-        'b:2222',
-      ]);
+      expect(
+        resolved({ driver: 'ssh', 'nodes-file': 'f' }, { f: file }).ssh?.hosts.map(
+          ({ host, port }) => `${host}:${port}`,
+        ),
+      ).toEqual(['a:22', 'b:2222']);
     }
   });
 
@@ -57,6 +61,9 @@ describe('hosts', () => {
     expect(problemOf(() => resolved({ driver: 'ssh', nodes: 'a,ada@a' })).happened).toContain('given twice');
     expect(problemOf(() => resolved({ driver: 'ssh', 'nodes-file': 'f' }, { f: 'a\n-x' })).happened).toContain('f:2');
     expect(problemOf(() => resolved({ driver: 'ssh', 'nodes-file': 'nowhere' })).happened).toContain('no such file');
-    expect(problemOf(() => resolved({ nodes: 'a' }))).toMatchObject({ code: 'conflicting-settings', advice: '--driver ssh' });
+    expect(problemOf(() => resolved({ nodes: 'a' }))).toMatchObject({
+      code: 'conflicting-settings',
+      advice: '--driver ssh',
+    });
   });
 });

@@ -6,8 +6,13 @@ import type { SettingKey, SettingValues } from './settings.ts';
 import { UsageError } from './usage-error.ts';
 
 /** Reads `a`, `ada@a`, `a:2222` or `[::1]:2222`. Returns `undefined` for any other text. */
-export function parseHost(text: string): { readonly host: string; readonly user?: string; readonly port?: number } | undefined {
-  const match = /^(?:([^@\s]+)@)?(?:\[([0-9A-Fa-f:.]+)\]|([\w.-]+)|([0-9A-Fa-f]*:[0-9A-Fa-f]*:[0-9A-Fa-f:.]*))(?::(\d{1,5}))?$/.exec(text);
+export function parseHost(
+  text: string,
+): { readonly host: string; readonly user?: string; readonly port?: number } | undefined {
+  const match =
+    /^(?:([^@\s]+)@)?(?:\[([0-9A-Fa-f:.]+)\]|([\w.-]+)|([0-9A-Fa-f]*:[0-9A-Fa-f]*:[0-9A-Fa-f:.]*))(?::(\d{1,5}))?$/.exec(
+      text,
+    );
   if (match === null) return undefined;
   const [, user, bracketed, name, bare, digits] = match;
   const host = bracketed ?? name ?? bare ?? '';
@@ -16,7 +21,10 @@ export function parseHost(text: string): { readonly host: string; readonly user?
   return { host, ...defined({ user }), ...(digits === undefined ? {} : { port: Number(digits) }) };
 }
 
-/** Returns `undefined` unless the driver is ssh. Throws a `UsageError` if a setting is wrong or `readText` can't read the file of hosts. */
+/**
+ * Returns `undefined` unless the driver is ssh. Throws a `UsageError` if a setting is wrong or `readText` can't read
+ * the file of hosts.
+ */
 export function resolveHosts(
   values: SettingValues,
   driver: string,
@@ -65,7 +73,11 @@ export function resolveHosts(
   };
 }
 
-function hostLines(file: string, origin: string, readText: (file: string) => string): readonly { text: string; origin: string }[] {
+function hostLines(
+  file: string,
+  origin: string,
+  readText: (file: string) => string,
+): readonly { text: string; origin: string }[] {
   let content: string;
   try {
     content = readText(file);
@@ -86,5 +98,9 @@ function refuseRepeated(hosts: readonly SshHost[]): void {
   const names = hosts.map(({ host, port: sshPort }) => `${host}:${sshPort}`);
   const repeated = names.find((name, index) => names.indexOf(name) !== index);
   if (repeated === undefined) return;
-  throw new UsageError({ code: 'invalid-value', happened: `the host ${repeated} is given twice`, expected: 'each host once' });
+  throw new UsageError({
+    code: 'invalid-value',
+    happened: `the host ${repeated} is given twice`,
+    expected: 'each host once',
+  });
 }

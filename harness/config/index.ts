@@ -1,10 +1,27 @@
-/** The settings of a run, their names and checks, and the exit codes. This folder reads no files or environment: the command line does. */
+/**
+ * The settings of a run, their names and checks, and the exit codes. This folder reads no files or environment: the
+ * command line does.
+ */
 export { describeHost, type SshConfig, type SshHost, sshHostSchema, sshSchema } from '../../core/contracts/ssh.ts';
-export type { BugEntry, Catalogue, CatalogueEntry, NemesisEntry, NemesisOptionValue, TargetEntry } from './catalogue.ts';
+export type {
+  BugEntry,
+  Catalogue,
+  CatalogueEntry,
+  NemesisEntry,
+  NemesisOptionValue,
+  TargetEntry,
+} from './catalogue.ts';
 export { defaults } from './defaults.ts';
 export { defineConfig } from './define-config.ts';
 export { durationSyntax, formatDuration, parseDurationMs } from './duration.ts';
-export { describeExitCodes, type ExitCode, type ExitCodeName, exitCodeForVerdict, exitCodes, worstExitCode } from './exit-codes.ts';
+export {
+  describeExitCodes,
+  type ExitCode,
+  type ExitCodeName,
+  exitCodeForVerdict,
+  exitCodes,
+  worstExitCode,
+} from './exit-codes.ts';
 export { type PipelineSetting, pipelineSettings } from './pipeline-settings.ts';
 export { replayCommand } from './replay-command.ts';
 export { type ResolveOptions, resolveConfig, resolveReporters, type ScheduleSettings } from './resolve.ts';

@@ -28,12 +28,19 @@ describe('--nemesis', () => {
   });
 
   it('reads true and false, a name alone as true, and text', () => {
-    expect(nemesesOf('pause-leader:strict:role=replica')[0]?.options).toEqual({ ...defaults, strict: true, role: 'replica' });
+    expect(nemesesOf('pause-leader:strict:role=replica')[0]?.options).toEqual({
+      ...defaults,
+      strict: true,
+      role: 'replica',
+    });
     expect(nemesesOf('pause-leader:strict=false')[0]?.options).toEqual(defaults);
   });
 
   it('accepts objects from a file', () => {
-    const file = { path: 'harness.config.ts', config: { nemesis: ['none', { name: 'pause-leader', options: { hold: '5s', times: 3 } }] } };
+    const file = {
+      path: 'harness.config.ts',
+      config: { nemesis: ['none', { name: 'pause-leader', options: { hold: '5s', times: 3 } }] },
+    };
     expect(resolveForTest({ file }).nemeses).toEqual([
       { name: 'none', options: {} },
       { name: 'pause-leader', options: { ...defaults, holdMs: 5_000, times: 3 } },
@@ -49,7 +56,10 @@ describe('--nemesis', () => {
       code: 'unknown-nemesis-option',
       advice: 'pause-leader:hold=…',
     });
-    expect(problemOf(() => nemesesOf('none:hold=8s'))).toMatchObject({ code: 'unknown-nemesis-option', expected: 'no options' });
+    expect(problemOf(() => nemesesOf('none:hold=8s'))).toMatchObject({
+      code: 'unknown-nemesis-option',
+      expected: 'no options',
+    });
     expect(problemOf(() => nemesesOf('none:__proto__=1'))).toMatchObject({ code: 'unknown-nemesis-option' });
   });
 
@@ -77,18 +87,27 @@ describe('--nemesis-targets', () => {
     ...testCatalogue,
     nemeses: [
       ...testCatalogue.nemeses,
-      { name: 'kill', description: 'Kills.', provenBy: 'Exit.', options: { targets: { default: 'any', description: 'Whom.' } } },
+      {
+        name: 'kill',
+        description: 'Kills.',
+        provenBy: 'Exit.',
+        options: { targets: { default: 'any', description: 'Whom.' } },
+      },
     ],
   };
   const resolve = (flags: Readonly<Record<string, unknown>>) => resolveForTest({ flags, catalogue: targeted });
 
   it('selects the nodes that every fault hits', () => {
-    expect(resolve({ nemesis: 'kill', 'nemesis-targets': 'leaders' }).nemeses).toEqual([{ name: 'kill', options: { targets: 'leaders' } }]);
+    expect(resolve({ nemesis: 'kill', 'nemesis-targets': 'leaders' }).nemeses).toEqual([
+      { name: 'kill', options: { targets: 'leaders' } },
+    ]);
     expect(resolve({ nemesis: 'kill' }).nemeses).toEqual([{ name: 'kill', options: { targets: 'any' } }]);
   });
 
   it('is overridden by the option that a nemesis is given itself', () => {
-    expect(resolve({ nemesis: 'kill:targets=one', 'nemesis-targets': 'leaders' }).nemeses[0]?.options).toEqual({ targets: 'one' });
+    expect(resolve({ nemesis: 'kill:targets=one', 'nemesis-targets': 'leaders' }).nemeses[0]?.options).toEqual({
+      targets: 'one',
+    });
   });
 
   it('is rejected for a nemesis without the option; the message names nemeses that have it', () => {

@@ -22,7 +22,10 @@ export interface NemesisTargets {
 /** The option of a nemesis that selects the nodes to hit. */
 const targetsOption = 'targets';
 
-/** `origin` names the source in messages, such as `--nemesis`. A nemesis that is given its own option `targets` ignores `targets`. */
+/**
+ * `origin` names the source in messages, such as `--nemesis`. A nemesis that is given its own option `targets` ignores
+ * `targets`.
+ */
 export function resolveNemeses(
   input: NemesisInput,
   known: readonly NemesisEntry[],
@@ -32,8 +35,12 @@ export function resolveNemeses(
   const given = input.flatMap((item) =>
     typeof item === 'string' ? item.split(',').map((part) => parseItem(part.trim(), origin)) : [item],
   );
-  const choices = given.map(({ name, options }) => resolveOne(name, withTargets(name, options ?? {}, known, targets), known, origin));
-  const repeated = choices.find((choice, position) => choices.slice(0, position).some((other) => isDeepStrictEqual(other, choice)));
+  const choices = given.map(({ name, options }) =>
+    resolveOne(name, withTargets(name, options ?? {}, known, targets), known, origin),
+  );
+  const repeated = choices.find((choice, position) =>
+    choices.slice(0, position).some((other) => isDeepStrictEqual(other, choice)),
+  );
   if (repeated !== undefined) {
     throw new UsageError({
       code: 'given-twice',
@@ -44,15 +51,23 @@ export function resolveNemeses(
   return choices;
 }
 
-function withTargets(name: string, given: GivenOptions, known: readonly NemesisEntry[], targets: NemesisTargets | undefined): GivenOptions {
+function withTargets(
+  name: string,
+  given: GivenOptions,
+  known: readonly NemesisEntry[],
+  targets: NemesisTargets | undefined,
+): GivenOptions {
   const entry = known.find((candidate) => candidate.name === name);
   if (targets === undefined || entry === undefined) return given;
   if (!Object.hasOwn(entry.options, targetsOption)) {
-    const selectable = known.filter(({ options }) => Object.hasOwn(options, targetsOption)).map((candidate) => candidate.name);
+    const selectable = known
+      .filter(({ options }) => Object.hasOwn(options, targetsOption))
+      .map((candidate) => candidate.name);
     throw new UsageError({
       code: 'conflicting-settings',
       happened: `${targets.origin} does not work with ${name}`,
-      expected: selectable.length === 0 ? 'no targets' : `only nemeses that can hit selected nodes: ${selectable.join(', ')}`,
+      expected:
+        selectable.length === 0 ? 'no targets' : `only nemeses that can hit selected nodes: ${selectable.join(', ')}`,
       ...(Object.hasOwn(entry.options, 'to') ? { advice: `${name}:from=…:to=…` } : {}),
     });
   }
@@ -62,7 +77,11 @@ function withTargets(name: string, given: GivenOptions, known: readonly NemesisE
 function parseItem(item: string, origin: string): { readonly name: string; readonly options: GivenOptions } {
   const [name = '', ...assignments] = item.split(':');
   if (name === '') {
-    throw new UsageError({ code: 'invalid-value', happened: `${origin} has an empty name`, expected: 'names separated by single commas' });
+    throw new UsageError({
+      code: 'invalid-value',
+      happened: `${origin} has an empty name`,
+      expected: 'names separated by single commas',
+    });
   }
   const options = new Map<string, string | boolean>();
   for (const assignment of assignments) {
@@ -112,12 +131,17 @@ function resolveOption(
 
 function durationOf(value: NemesisOptionValue): number | undefined {
   if (typeof value === 'boolean') return undefined;
-  // `parseDurationMs` rejects 0, because a run can't last 0 ms. But a fault may hold for 0 ms, which means no longer than it needs.
+  // `parseDurationMs` rejects 0, because a run can't last 0 ms. But a fault may hold for 0 ms, which means no longer
+  // than it needs.
   return /^0(ms|s|m|h)?$/.test(String(value)) ? 0 : parseDurationMs(value);
 }
 
 /** Reads a value in the type of the option's default: number, boolean or string. */
-function parseLike(example: NemesisOptionValue, value: NemesisOptionValue, isMilliseconds: boolean): NemesisOptionValue | undefined {
+function parseLike(
+  example: NemesisOptionValue,
+  value: NemesisOptionValue,
+  isMilliseconds: boolean,
+): NemesisOptionValue | undefined {
   if (typeof value === typeof example) return typeof value === 'number' && !Number.isFinite(value) ? undefined : value;
   if (typeof value !== 'string') return undefined;
   if (typeof example === 'boolean') return value === 'true' ? true : value === 'false' ? false : undefined;
@@ -146,7 +170,10 @@ function unknownNemesis(name: string, known: readonly NemesisEntry[], origin: st
 
 function unknownOption(entry: NemesisEntry, option: string, origin: string): UsageError {
   const names = Object.keys(entry.options);
-  const suggestion = suggest(option, [...names, ...names.filter((name) => name.endsWith('Ms')).map((name) => name.slice(0, -2))]);
+  const suggestion = suggest(option, [
+    ...names,
+    ...names.filter((name) => name.endsWith('Ms')).map((name) => name.slice(0, -2)),
+  ]);
   return new UsageError({
     code: 'unknown-nemesis-option',
     happened: `${origin}: ${entry.name} has no option "${option}"`,

@@ -1,4 +1,7 @@
-/** Resolves the number of replicas and the sizes of the read and write quorums. Without settings, both quorums are majorities. */
+/**
+ * Resolves the number of replicas and the sizes of the read and write quorums. Without settings, both quorums are
+ * majorities.
+ */
 import { defaults, majorityOf } from './defaults.ts';
 import type { ResolvedConfig } from './resolved.ts';
 import type { SettingValues } from './settings.ts';

@@ -8,8 +8,12 @@ const commandOf = (config: ResolvedConfig) => replayCommand(config, testCatalogu
 
 /** Lets a shell split the command into words, and returns its flags. */
 function flagsOf(command: string): Readonly<Record<string, string>> {
-  const words = execFileSync('sh', ['-c', `for word in ${command}; do printf '%s\\n' "$word"; done`], { encoding: 'utf8' }).split('\n');
-  const flags = words.flatMap((word, index) => (word.startsWith('--') ? [[word.slice(2), words[index + 1] ?? ''] as const] : []));
+  const words = execFileSync('sh', ['-c', `for word in ${command}; do printf '%s\\n' "$word"; done`], {
+    encoding: 'utf8',
+  }).split('\n');
+  const flags = words.flatMap((word, index) =>
+    word.startsWith('--') ? [[word.slice(2), words[index + 1] ?? ''] as const] : [],
+  );
   return Object.fromEntries(flags);
 }
 
@@ -36,7 +40,13 @@ describe('the command that repeats a run', () => {
     { replicas: '5', 'read-quorum': '2', 'write-quorum': '4', lease: '750ms', 'base-port': '4000' },
     { driver: 'docker', attach: 'com.example.pipeline=one', replicas: '5' },
     { workload: 'registers', 'op-deadline': '750ms' },
-    { workload: 'registers', rate: '12.5', concurrency: '40', checkers: 'saga,fencing', bug: 'fence-one-replica-skips' },
+    {
+      workload: 'registers',
+      rate: '12.5',
+      concurrency: '40',
+      checkers: 'saga,fencing',
+      bug: 'fence-one-replica-skips',
+    },
   ])('has every setting that influences the run: %j', (flags) => {
     const config = resolveForTest({ flags });
     expect(resolveForTest({ flags: flagsOf(commandOf(config)) })).toEqual(config);

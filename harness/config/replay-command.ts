@@ -1,4 +1,7 @@
-/** Writes the command that repeats a run: the same load, faults and seed. Its operations may still interleave differently. */
+/**
+ * Writes the command that repeats a run: the same load, faults and seed. Its operations may still interleave
+ * differently.
+ */
 
 import { describeHost } from '../../core/contracts/ssh.ts';
 import type { NemesisEntry } from './catalogue.ts';
@@ -9,8 +12,8 @@ import { flagOf } from './setting-names.ts';
 import type { SettingKey } from './settings.ts';
 
 /**
- * Returns one line to paste into a shell. It has every setting that influences the run, unless that is the default. It leaves out where the
- * run is stored and how it is shown.
+ * Returns one line to paste into a shell. It has every setting that influences the run, unless that is the default. It
+ * leaves out where the run is stored and how it is shown.
  */
 export function replayCommand(config: ResolvedConfig, known: readonly NemesisEntry[]): string {
   const majority = majorityOf(config.replicas);
@@ -51,7 +54,10 @@ export function replayCommand(config: ResolvedConfig, known: readonly NemesisEnt
 
 type Part = readonly [SettingKey, string | number | true | undefined];
 
-/** A schedule file already contains the faults and the length of the run. Without one, both follow from the settings and the seed. */
+/**
+ * A schedule file already contains the faults and the length of the run. Without one, both follow from the settings and
+ * the seed.
+ */
 function faultsOf(config: ResolvedConfig, known: readonly NemesisEntry[]): readonly Part[] {
   if (config.schedule !== undefined) return [['schedule', config.schedule]];
   return [

@@ -64,7 +64,9 @@ describe('a configuration', () => {
       expected: expect.stringContaining('quorum_write_seconds'),
     });
     expect(problemWith('quorum_write_seconds:max<1')).toMatchObject({ expected: 'quorum_write_seconds:p(N)' });
-    expect(problemWith('quorum_write_seconds<1')).toMatchObject({ expected: expect.stringContaining('metric:figure<number') });
+    expect(problemWith('quorum_write_seconds<1')).toMatchObject({
+      expected: expect.stringContaining('metric:figure<number'),
+    });
   });
 
   it('lets a flag turn off a switch that the environment turned on', () => {
@@ -79,7 +81,9 @@ describe('a configuration', () => {
 
   it('names the source of a wrong value, even if another source overrides the value', () => {
     expect(problemOf(() => resolveForTest({ flags: { time: '-5' } })).happened).toBe('--time is "-5"');
-    expect(problemOf(() => resolveForTest({ environment: { SEAMPROOF_TIME: 'soon' } })).happened).toBe('SEAMPROOF_TIME is "soon"');
+    expect(problemOf(() => resolveForTest({ environment: { SEAMPROOF_TIME: 'soon' } })).happened).toBe(
+      'SEAMPROOF_TIME is "soon"',
+    );
     expect(problemOf(() => resolveForTest({ flags: { time: '5' }, file: file({ time: Number.NaN }) })).happened).toBe(
       'harness.config.ts: time is NaN',
     );
@@ -138,7 +142,10 @@ describe('a configuration', () => {
     ['reporter', 'jnuit', 'junit'],
     ['add-reporter', 'htm', 'html'],
   ])('rejects an unknown name for --%s, and suggests a known one', (flag, value, advice) => {
-    expect(problemOf(() => resolveForTest({ flags: { [flag]: value } }))).toMatchObject({ code: 'unknown-name', advice });
+    expect(problemOf(() => resolveForTest({ flags: { [flag]: value } }))).toMatchObject({
+      code: 'unknown-name',
+      advice,
+    });
   });
 
   it('tests a bug under the fault and load that show it, unless the user gives others', () => {
@@ -161,20 +168,31 @@ describe('a configuration', () => {
       rate: 7,
     });
     expect(resolved({ time: '20' })).toMatchObject({ timeMs: 20_000, rate: 7 });
-    expect(resolved({ nemesis: 'none' })).toMatchObject({ workload: 'registers', nemeses: [{ name: 'none' }], timeMs: 60_000 });
+    expect(resolved({ nemesis: 'none' })).toMatchObject({
+      workload: 'registers',
+      nemeses: [{ name: 'none' }],
+      timeMs: 60_000,
+    });
     expect(resolved({ nemesis: 'none', workload: 'orders' })).toMatchObject({ workload: 'orders' });
   });
 
   it('is named after its workload, nemeses and bug', () => {
-    expect(resolveForTest({ flags: { workload: 'registers', nemesis: 'pause-leader,none', bug: 'fence-one-replica-skips' } }).name).toBe(
-      'registers-pause-leader+none-fence-one-replica-skips',
-    );
+    expect(
+      resolveForTest({ flags: { workload: 'registers', nemesis: 'pause-leader,none', bug: 'fence-one-replica-skips' } })
+        .name,
+    ).toBe('registers-pause-leader+none-fence-one-replica-skips');
     expect(resolveForTest({ flags: { name: 'nightly' } }).name).toBe('nightly');
   });
 
   it('stays the same when it is written to run.json and read again', () => {
     const config = resolveForTest({
-      flags: { nemesis: 'pause-leader', rate: '12.5', 'base-port': '4000', checkers: 'saga,fencing', bug: 'fence-one-replica-skips' },
+      flags: {
+        nemesis: 'pause-leader',
+        rate: '12.5',
+        'base-port': '4000',
+        checkers: 'saga,fencing',
+        bug: 'fence-one-replica-skips',
+      },
     });
     expect(resolvedConfigSchema.parse(JSON.parse(JSON.stringify(config)))).toEqual(config);
   });
@@ -219,7 +237,11 @@ describe('quorums', () => {
     [5, 3, 3],
     [1, 1, 1],
   ])('that always share a replica are accepted: N=%d R=%d W=%d', (replicas, readQuorum, writeQuorum) => {
-    const flags = { replicas: String(replicas), 'read-quorum': String(readQuorum), 'write-quorum': String(writeQuorum) };
+    const flags = {
+      replicas: String(replicas),
+      'read-quorum': String(readQuorum),
+      'write-quorum': String(writeQuorum),
+    };
     expect(resolveForTest({ flags })).toMatchObject({ replicas, readQuorum, writeQuorum });
   });
 
@@ -246,18 +268,35 @@ describe('reporters', () => {
   });
 
   it('include only one that writes to stdout', () => {
-    expect(resolveForTest({ flags: { json: true } })).toMatchObject({ json: true, reporters: ['json', 'junit', 'html'] });
+    expect(resolveForTest({ flags: { json: true } })).toMatchObject({
+      json: true,
+      reporters: ['json', 'junit', 'html'],
+    });
     expect(resolveForTest({ flags: { reporter: 'json' } })).toMatchObject({ json: true, reporters: ['json'] });
-    expect(resolveForTest({ flags: { 'add-reporter': 'json' } })).toMatchObject({ json: true, reporters: ['json', 'junit', 'html'] });
-    expect(problemOf(() => resolveForTest({ flags: { json: true, reporter: 'list' } })).code).toBe('conflicting-settings');
-    expect(problemOf(() => resolveForTest({ flags: { json: false, reporter: 'json' } })).code).toBe('conflicting-settings');
+    expect(resolveForTest({ flags: { 'add-reporter': 'json' } })).toMatchObject({
+      json: true,
+      reporters: ['json', 'junit', 'html'],
+    });
+    expect(problemOf(() => resolveForTest({ flags: { json: true, reporter: 'list' } })).code).toBe(
+      'conflicting-settings',
+    );
+    expect(problemOf(() => resolveForTest({ flags: { json: false, reporter: 'json' } })).code).toBe(
+      'conflicting-settings',
+    );
   });
 });
 
 describe('usage errors', () => {
   it('say what happened, what was expected and what to do, with a stable code', () => {
-    const error = new UsageError({ code: 'unknown-name', happened: 'there is no "x"', expected: 'one of y', advice: 'y' });
-    expect(describeUsageError(error)).toBe('harness: there is no "x" [unknown-name]\n  expected  one of y\n  try       y\n');
+    const error = new UsageError({
+      code: 'unknown-name',
+      happened: 'there is no "x"',
+      expected: 'one of y',
+      advice: 'y',
+    });
+    expect(describeUsageError(error)).toBe(
+      'harness: there is no "x" [unknown-name]\n  expected  one of y\n  try       y\n',
+    );
     expect(exitCodes.usage.code).toBe(64);
   });
 });
@@ -268,7 +307,10 @@ describe('a schedule', () => {
     (flags) => {
       const readSchedule = () => ({ seed: 1, timeMs: 1000, nemeses: ['none'] });
       const problem = problemOf(() => resolveForTest({ flags: { ...flags, schedule: 'schedule.json' }, readSchedule }));
-      expect(problem).toMatchObject({ code: 'conflicting-settings', happened: expect.stringContaining(`--${Object.keys(flags)[0]}`) });
+      expect(problem).toMatchObject({
+        code: 'conflicting-settings',
+        happened: expect.stringContaining(`--${Object.keys(flags)[0]}`),
+      });
     },
   );
 

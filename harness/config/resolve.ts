@@ -1,6 +1,6 @@
 /**
- * Turns flags, environment and configuration file into the complete configuration of a run, or throws a `UsageError`. It reads no files and
- * draws no random numbers itself: the caller passes in the functions that do.
+ * Turns flags, environment and configuration file into the complete configuration of a run, or throws a `UsageError`.
+ * It reads no files and draws no random numbers itself: the caller passes in the functions that do.
  */
 
 import { defined } from '../../core/util/defined.ts';
@@ -21,7 +21,10 @@ import { UsageError } from './usage-error.ts';
 
 export interface ResolveOptions extends ConfigSources {
   readonly catalogue: Catalogue;
-  /** The target from the file that `targetFileIn` returned. Its name is an absolute path, so that a replay finds it from anywhere. */
+  /**
+   * The target from the file that `targetFileIn` returned. Its name is an absolute path, so that a replay finds it from
+   * anywhere.
+   */
   readonly targetFile?: TargetEntry | undefined;
   /** The files that the setting `use` names, as absolute paths. */
   readonly use?: readonly string[] | undefined;
@@ -74,7 +77,8 @@ export function resolveConfig({
   requireName('workload', workload, catalogue.workloads, originOf('workload'));
   if (values.bug !== undefined) requireName('bug', values.bug, catalogue.bugs, originOf('bug'));
   if (targetFile !== undefined) refuseBugs(values, originOf);
-  for (const checker of values.checkers ?? []) requireName('checker', checker, catalogue.checkers, originOf('checkers'));
+  for (const checker of values.checkers ?? [])
+    requireName('checker', checker, catalogue.checkers, originOf('checkers'));
 
   refuseConflictsWithSchedule(values, originOf);
   const schedule = values.schedule === undefined ? undefined : readSchedule(values.schedule);
@@ -123,13 +127,21 @@ export function resolveConfig({
     runsDirectory: values.runsDirectory ?? defaults.runsDirectory,
     ...(values.network === undefined || values.network === 'auto' ? {} : { network: values.network }),
     name: values.name ?? nameOf(workload, nemeses, values.bug),
-    ...defined({ nemesisIntervalMs: values.nemesisInterval, basePort: values.basePort, attach, dockerBase: values.dockerBase }),
+    ...defined({
+      nemesisIntervalMs: values.nemesisInterval,
+      basePort: values.basePort,
+      attach,
+      dockerBase: values.dockerBase,
+    }),
     nodeMemoryMb: values.nodeMemoryMb ?? defaults.nodeMemoryMb,
     nodeCpus: values.nodeCpus ?? defaults.nodeCpus,
   });
 }
 
-/** A seeded bug shows only under a certain fault and load. It names them, and they are the defaults of a run with this bug. */
+/**
+ * A seeded bug shows only under a certain fault and load. It names them, and they are the defaults of a run with this
+ * bug.
+ */
 function withBugDefaults(read: ReadSettings, { bugs }: Catalogue): ReadSettings {
   const { values, origins } = read;
   const bug = bugs.find(({ name }) => name === values.bug);
@@ -149,11 +161,17 @@ function thresholdOf(written: string, origin: string): string {
   throw new UsageError({ code: 'invalid-value', happened: `${origin}: ${problem}`, expected });
 }
 
-function nemesisTargetsOf({ nemesisTargets }: SettingValues, originOf: (key: SettingKey) => string): NemesisTargets | undefined {
+function nemesisTargetsOf(
+  { nemesisTargets }: SettingValues,
+  originOf: (key: SettingKey) => string,
+): NemesisTargets | undefined {
   return nemesisTargets === undefined ? undefined : { value: nemesisTargets, origin: originOf('nemesisTargets') };
 }
 
-/** Seeded bugs are in the code of the reference pipeline. Another target would run without the bug, and seem to survive it. */
+/**
+ * Seeded bugs are in the code of the reference pipeline. Another target would run without the bug, and seem to survive
+ * it.
+ */
 function refuseBugs(values: SettingValues, originOf: (key: SettingKey) => string): void {
   if (values.bug === undefined) return;
   throw new UsageError({
@@ -166,17 +184,27 @@ function refuseBugs(values: SettingValues, originOf: (key: SettingKey) => string
 /** A schedule file already contains the faults and the length of the load, so settings for them are rejected. */
 function refuseConflictsWithSchedule(values: SettingValues, originOf: (key: SettingKey) => string): void {
   if (values.schedule === undefined) return;
-  const conflicting = (['nemesis', 'nemesisTargets', 'nemesisInterval', 'time'] as const).find((key) => values[key] !== undefined);
+  const conflicting = (['nemesis', 'nemesisTargets', 'nemesisInterval', 'time'] as const).find(
+    (key) => values[key] !== undefined,
+  );
   if (conflicting === undefined) return;
   throw new UsageError({
     code: 'conflicting-settings',
     happened: `${originOf('schedule')} and ${originOf(conflicting)} are both given`,
-    expected: 'only one of the two: a schedule file already contains the faults, their times and the length of the load',
+    expected:
+      'only one of the two: a schedule file already contains the faults, their times and the length of the load',
   });
 }
 
-/** `--control` compares two runs of a fault that overloads the target. With other faults there is nothing to compare. */
-function controlOf(values: SettingValues, nemeses: readonly NemesisChoice[], { nemeses: known }: Catalogue, origin: string): boolean {
+/**
+ * `--control` compares two runs of a fault that overloads the target. With other faults there is nothing to compare.
+ */
+function controlOf(
+  values: SettingValues,
+  nemeses: readonly NemesisChoice[],
+  { nemeses: known }: Catalogue,
+  origin: string,
+): boolean {
   if (values.control !== true) return false;
   const controlled = known.filter(({ hasControl }) => hasControl === true).map(({ name }) => name);
   if (nemeses.some(({ name }) => controlled.includes(name))) return true;
@@ -194,8 +222,8 @@ function defaultTimeMs(nemeses: readonly NemesisChoice[], { nemeses: known }: Ca
 }
 
 /**
- * The reporters `list` and `json` both write to stdout, so a run can have only one of them. `--json` replaces `list` among the default
- * reporters, and is rejected if the user asks for `list` too.
+ * The reporters `list` and `json` both write to stdout, so a run can have only one of them. `--json` replaces `list`
+ * among the default reporters, and is rejected if the user asks for `list` too.
  */
 function resolveOutput(
   values: SettingValues,
@@ -221,7 +249,11 @@ function resolveOutput(
     });
   }
   const defaultReporters = defaults.reporters.filter((name) => !(json && name === 'list'));
-  const reporters = unique([...(json ? ['json'] : []), ...(values.reporter ?? defaultReporters), ...(values.addReporter ?? [])]);
+  const reporters = unique([
+    ...(json ? ['json'] : []),
+    ...(values.reporter ?? defaultReporters),
+    ...(values.addReporter ?? []),
+  ]);
   return { json, reporters };
 }
 
@@ -232,14 +264,24 @@ export function resolveReporters(flags: ConfigSources['flags'], known: readonly 
   return unique(values.reporter ?? defaults.reporters);
 }
 
-function requireReporters(values: SettingValues, known: readonly CatalogueEntry[], originOf: (key: SettingKey) => string): void {
+function requireReporters(
+  values: SettingValues,
+  known: readonly CatalogueEntry[],
+  originOf: (key: SettingKey) => string,
+): void {
   for (const key of ['reporter', 'addReporter'] as const) {
     for (const name of values[key] ?? []) requireName('reporter', name, known, originOf(key));
   }
 }
 
 /** Throws a `UsageError` if the name isn't known. `otherwise` is the advice if no known name is similar. */
-function requireName(kind: string, name: string, known: readonly CatalogueEntry[], origin: string, otherwise?: string): void {
+function requireName(
+  kind: string,
+  name: string,
+  known: readonly CatalogueEntry[],
+  origin: string,
+  otherwise?: string,
+): void {
   const names = known.map((entry) => entry.name);
   if (names.includes(name)) return;
   throw new UsageError({
@@ -250,7 +292,11 @@ function requireName(kind: string, name: string, known: readonly CatalogueEntry[
   });
 }
 
-function adviceFor(name: string, names: readonly string[], otherwise: string | undefined): { readonly advice?: string } {
+function adviceFor(
+  name: string,
+  names: readonly string[],
+  otherwise: string | undefined,
+): { readonly advice?: string } {
   const advice = suggest(name, names) ?? otherwise;
   return advice === undefined ? {} : { advice };
 }

@@ -1,4 +1,7 @@
-/** The complete configuration of a run, with a value for every setting. `run.json` stores it, and a replay reads it from there. */
+/**
+ * The complete configuration of a run, with a value for every setting. `run.json` stores it, and a replay reads it from
+ * there.
+ */
 import { z } from 'zod';
 import { sshSchema } from '../../core/contracts/ssh.ts';
 import { defaults } from './defaults.ts';
@@ -71,11 +74,16 @@ export const resolvedConfigSchema = z
     network: z.enum(['own', 'shared']).exactOptional(),
     /** First port for the nodes. Absent: the harness finds free ports. */
     basePort: z.int().min(1_024).max(65_000).exactOptional(),
-    /** Running containers to test: a compose project, or a label as `key=value`. Absent: the harness starts the nodes. */
+    /**
+     * Running containers to test: a compose project, or a label as `key=value`. Absent: the harness starts the nodes.
+     */
     attach: name.exactOptional(),
     /** Base image for nodes in containers. Absent: `seamproof-base` if it exists, else an official Node.js image. */
     dockerBase: name.exactOptional(),
-    /** Limits of a node in a container. The defaults are for a `run.json` that was written before nodes could run in containers. */
+    /**
+     * Limits of a node in a container. The defaults are for a `run.json` that was written before nodes could run in
+     * containers.
+     */
     nodeMemoryMb: count.default(defaults.nodeMemoryMb),
     nodeCpus: z.number().positive().default(defaults.nodeCpus),
   })

@@ -1,6 +1,7 @@
 /**
- * Types of values that several settings share. The schema accepts values from a file and text from flags and environment variables, and
- * returns the normalized value. `expected` says in words what is allowed. A setting can replace `placeholder` and `expected` by its own.
+ * Types of values that several settings share. The schema accepts values from a file and text from flags and
+ * environment variables, and returns the normalized value. `expected` says in words what is allowed. A setting can
+ * replace `placeholder` and `expected` by its own.
  */
 import { z } from 'zod';
 import { durationSyntax, parseDurationMs } from './duration.ts';
@@ -15,7 +16,11 @@ export const list = z
 
 export const onOff = {
   kind: 'switch',
-  schema: z.union([z.boolean(), z.enum(['true', '1']).transform(() => true), z.enum(['false', '0']).transform(() => false)]),
+  schema: z.union([
+    z.boolean(),
+    z.enum(['true', '1']).transform(() => true),
+    z.enum(['false', '0']).transform(() => false),
+  ]),
   expected: 'true or false',
 } as const;
 

@@ -1,6 +1,7 @@
 /**
- * The table of all settings of a run. The key is the name in `harness.config.ts`; the flag (`--read-quorum`) and the environment variable
- * (`SEAMPROOF_READ_QUORUM`) are derived from it. To add a setting, add an entry here and a field in `resolved.ts`.
+ * The table of all settings of a run. The key is the name in `harness.config.ts`; the flag (`--read-quorum`) and the
+ * environment variable (`SEAMPROOF_READ_QUORUM`) are derived from it. To add a setting, add an entry here and a field
+ * in `resolved.ts`.
  */
 import { z } from 'zod';
 import { thresholdSyntax } from '../thresholds/index.ts';
@@ -24,7 +25,10 @@ export interface Setting {
   /** Describes the value in the help: `--time <duration>`. */
   readonly placeholder?: string;
   readonly description: string;
-  /** The default as the help shows it. The value itself is in `resolve.ts`, because some defaults depend on other settings. */
+  /**
+   * The default as the help shows it. The value itself is in `resolve.ts`, because some defaults depend on other
+   * settings.
+   */
   readonly defaultText?: string;
   /** Accepts values from a file and text from flags and environment variables. Returns the normalized value. */
   readonly schema: z.ZodType;
@@ -33,8 +37,13 @@ export interface Setting {
 }
 
 const optionValue = z.union([z.string(), z.number(), z.boolean()]);
-const nemesisItem = z.union([z.string(), z.strictObject({ name: text, options: z.record(z.string(), optionValue).optional() })]);
-const nemesisList = z.union([z.string().transform((item) => [item]), z.array(nemesisItem)]).pipe(z.array(nemesisItem).min(1));
+const nemesisItem = z.union([
+  z.string(),
+  z.strictObject({ name: text, options: z.record(z.string(), optionValue).optional() }),
+]);
+const nemesisList = z
+  .union([z.string().transform((item) => [item]), z.array(nemesisItem)])
+  .pipe(z.array(nemesisItem).min(1));
 
 /** In a file, limits can also be grouped by metric: `{ quorum_write_seconds: ['p(99)<0.2'] }`. */
 const thresholdList = z.union([
@@ -52,7 +61,8 @@ export const settings = {
     group: 'What is tested',
     kind: 'value',
     placeholder: 'name|file',
-    description: 'System to test: a name from `harness list targets`, or the path of a file that describes your own (./target.ts)',
+    description:
+      'System to test: a name from `harness list targets`, or the path of a file that describes your own (./target.ts)',
     defaultText: 'reference',
     schema: text,
     expected: 'a name from `harness list targets`, or the path of a file',
@@ -96,7 +106,8 @@ export const settings = {
     group: 'Faults',
     kind: 'list',
     placeholder: 'names',
-    description: 'Kinds of faults to inject, separated by commas; an option follows a colon, as in pause-leader:hold=8s',
+    description:
+      'Kinds of faults to inject, separated by commas; an option follows a colon, as in pause-leader:hold=8s',
     defaultText: 'none',
     schema: nemesisList,
     expected: 'names from `harness list nemeses`, such as pause-leader or pause-leader:hold=8s',
@@ -105,7 +116,8 @@ export const settings = {
     group: 'Faults',
     kind: 'value',
     placeholder: 'nodes',
-    description: 'Nodes that faults hit: one, first, minority, majority, all, leaders, the name of a role, or the name of a node',
+    description:
+      'Nodes that faults hit: one, first, minority, majority, all, leaders, the name of a role, or the name of a node',
     defaultText: 'depends on the nemesis',
     schema: text,
     expected: 'one, minority, majority, all, leaders, the name of a role, or the name of a node',
@@ -127,7 +139,8 @@ export const settings = {
   control: {
     group: 'Faults',
     ...onOff,
-    description: 'Repeat the faults of retry-storm against the same target with unlimited retries, and compare the results',
+    description:
+      'Repeat the faults of retry-storm against the same target with unlimited retries, and compare the results',
   },
   seed: {
     group: 'Faults',
@@ -156,7 +169,8 @@ export const settings = {
   opDeadline: {
     group: 'Load',
     ...duration,
-    description: 'How long a client waits for an operation; then its outcome is unknown, and the client begins the next',
+    description:
+      'How long a client waits for an operation; then its outcome is unknown, and the client begins the next',
     defaultText: 'depends on the workload',
   },
   failFast: {
@@ -238,7 +252,8 @@ export const settings = {
     group: 'Containers',
     kind: 'value',
     placeholder: 'project|label',
-    description: 'Test containers that are already running, and do not stop them: a compose project, or a label as key=value',
+    description:
+      'Test containers that are already running, and do not stop them: a compose project, or a label as key=value',
     schema: text.regex(/^[^=\s]+(=\S*)?$/),
     expected: 'the name of a compose project, or a label as key=value',
   },
@@ -344,7 +359,8 @@ export const settings = {
     group: 'Results',
     kind: 'list',
     placeholder: 'limits',
-    description: 'Limits on metrics, such as quorum_write_seconds:p(99)<0.2; if a metric crosses its limit, the exit code is 3',
+    description:
+      'Limits on metrics, such as quorum_write_seconds:p(99)<0.2; if a metric crosses its limit, the exit code is 3',
     schema: thresholdList,
     expected: thresholdSyntax,
   },

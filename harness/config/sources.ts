@@ -1,4 +1,7 @@
-/** Reads settings from flags, the environment and the configuration file. Flags win over the environment, the environment over the file. */
+/**
+ * Reads settings from flags, the environment and the configuration file. Flags win over the environment, the
+ * environment over the file.
+ */
 
 import { defined } from '../../core/util/defined.ts';
 import { environmentNameOf, flagOf, settingVariablesIn } from './setting-names.ts';
@@ -19,7 +22,10 @@ export interface ReadSettings {
   readonly origins: ReadonlyMap<SettingKey, string>;
 }
 
-/** Checks the values of all sources, even overridden ones: a mistake in the file is reported although a flag replaces the value. */
+/**
+ * Checks the values of all sources, even overridden ones: a mistake in the file is reported although a flag replaces
+ * the value.
+ */
 export function readSettings(sources: ConfigSources): ReadSettings {
   refuseUnknownEnvironment(sources.environment);
   if (sources.file !== undefined) refuseUnknownKeys(sources.file.path, sources.file.config);

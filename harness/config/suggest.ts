@@ -1,8 +1,8 @@
 /** Suggests a known name for a misspelled one. */
 
 /**
- * Returns the smallest number of edits that turn one word into the other: insertions, deletions, substitutions, and swaps of neighbouring
- * letters (optimal string alignment).
+ * Returns the smallest number of edits that turn one word into the other: insertions, deletions, substitutions, and
+ * swaps of neighbouring letters (optimal string alignment).
  */
 export function editDistance(from: string, to: string): number {
   let beforePrevious: readonly number[] = [];

@@ -23,11 +23,18 @@ describe('a target', () => {
     expect(targetFileIn({ flags: { target: 'reference' }, environment, file })).toBeUndefined();
   });
 
-  const targetFile = { name: '/shop/target.ts', description: 'A shop.', options: { mode: { default: 'fast', description: 'How.' } } };
+  const targetFile = {
+    name: '/shop/target.ts',
+    description: 'A shop.',
+    options: { mode: { default: 'fast', description: 'How.' } },
+  };
 
   it('from a file is stored with its absolute path, and has options like any other', () => {
     const flags = { target: './target.ts', 'target-option': 'mode=safe' };
-    expect(resolveForTest({ flags, targetFile })).toMatchObject({ target: '/shop/target.ts', targetOptions: { mode: 'safe' } });
+    expect(resolveForTest({ flags, targetFile })).toMatchObject({
+      target: '/shop/target.ts',
+      targetOptions: { mode: 'safe' },
+    });
   });
 
   it('from a file has no seeded bugs, because they are in the reference pipeline', () => {

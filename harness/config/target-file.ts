@@ -1,4 +1,7 @@
-/** `--target` takes a path, such as `./target.ts`, for a user's own target, or the name of a target that comes with the package. */
+/**
+ * `--target` takes a path, such as `./target.ts`, for a user's own target, or the name of a target that comes with the
+ * package.
+ */
 import path from 'node:path';
 import { type ConfigSources, readSettings } from './sources.ts';
 

@@ -71,5 +71,8 @@ describe('the length of a run', () => {
 
 it('an option with a list of values refuses every other', () => {
   expect(resolve({ 'target-option': 'acks=1' }).targetOptions).toEqual({ acks: '1' });
-  expect(problemOf(() => resolve({ 'target-option': 'acks=al' }))).toMatchObject({ code: 'invalid-value', expected: 'one of 1, all' });
+  expect(problemOf(() => resolve({ 'target-option': 'acks=al' }))).toMatchObject({
+    code: 'invalid-value',
+    expected: 'one of 1, all',
+  });
 });

@@ -1,4 +1,7 @@
-/** Reads options such as `--target-option paymentConcurrency=2`. Each target defines its own, and they change how it is started. */
+/**
+ * Reads options such as `--target-option paymentConcurrency=2`. Each target defines its own, and they change how it is
+ * started.
+ */
 import type { NemesisEntry, NemesisOptionValue, TargetEntry } from './catalogue.ts';
 import type { NemesisChoice } from './resolved.ts';
 import { suggest } from './suggest.ts';
@@ -33,7 +36,8 @@ export function resolveTargetOptions({
     // In earlier releases, a nemesis and not the target named these values.
     const needed = known.find((nemesis) => nemesis.name === name)?.needs?.targetOptions ?? {};
     // An option that this target doesn't have is skipped.
-    for (const [option, value] of Object.entries(needed)) if (Object.hasOwn(options, option)) resolved.set(option, value);
+    for (const [option, value] of Object.entries(needed))
+      if (Object.hasOwn(options, option)) resolved.set(option, value);
   }
   for (const assignment of given) {
     const [, option = '', text = ''] = /^([^=]+)=(.+)$/.exec(assignment) ?? [];

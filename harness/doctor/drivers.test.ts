@@ -36,14 +36,26 @@ it('a host has Node.js also when its server does not send the exit status', asyn
   vi.stubEnv('DOCKER_HOST', `unix://${directory}/none.sock`);
   onTestFinished(() => void vi.unstubAllEnvs());
   // Not the generator of ssh2: it cuts off leading zeros, so one of its keys in 256 is malformed.
-  const key = generateKeyPairSync('ec', { namedCurve: 'P-256' }).privateKey.export({ type: 'sec1', format: 'pem' }).toString();
+  const key = generateKeyPairSync('ec', { namedCurve: 'P-256' })
+    .privateKey.export({ type: 'sec1', format: 'pem' })
+    .toString();
   writeFileSync(path.join(directory, 'key'), key);
   const port = await startServerWithoutExitStatus(key);
   const examine = async (node: string) => {
     const hosts = [{ host: '127.0.0.1', port, user: 'ada' }];
-    const found = await examineDrivers({ hosts, key: path.join(directory, 'key'), trustAnyHost: true, network: 'direct', node });
+    const found = await examineDrivers({
+      hosts,
+      key: path.join(directory, 'key'),
+      trustAnyHost: true,
+      network: 'direct',
+      node,
+    });
     return found.find(({ driver }) => driver === 'ssh')?.findings;
   };
-  expect(await examine(process.execPath)).toMatchObject([{ state: 'good', detail: `version ${process.versions.node}` }]);
-  expect(await examine('/nowhere/node')).toMatchObject([{ state: 'bad', detail: expect.stringContaining('/nowhere/node') }]);
+  expect(await examine(process.execPath)).toMatchObject([
+    { state: 'good', detail: `version ${process.versions.node}` },
+  ]);
+  expect(await examine('/nowhere/node')).toMatchObject([
+    { state: 'bad', detail: expect.stringContaining('/nowhere/node') },
+  ]);
 });

@@ -28,7 +28,8 @@ export async function examineDrivers(ssh: SshConfig | undefined): Promise<readon
 }
 
 function examineLocal(): DriverDiagnosis {
-  if (process.platform !== 'win32') return diagnosisOf('local', [{ subject: 'local', state: 'good', detail: 'processes of this machine' }]);
+  if (process.platform !== 'win32')
+    return diagnosisOf('local', [{ subject: 'local', state: 'good', detail: 'processes of this machine' }]);
   return diagnosisOf('local', [
     {
       subject: 'local',
@@ -54,7 +55,8 @@ async function examineDocker(): Promise<DriverDiagnosis> {
 /** Without them, containers still run targets that take their ports from the harness. */
 export function containerNetworks(obstacle: Obstacle | undefined): Finding {
   const subject = 'own networks of containers';
-  if (obstacle === undefined) return { subject, state: 'good', detail: 'each container can have an address, a host name and all ports' };
+  if (obstacle === undefined)
+    return { subject, state: 'good', detail: 'each container can have an address, a host name and all ports' };
   const { reason, advice } = obstacle;
   return {
     subject,
@@ -67,7 +69,12 @@ export function containerNetworks(obstacle: Obstacle | undefined): Finding {
 async function examineSsh(ssh: SshConfig | undefined): Promise<DriverDiagnosis> {
   if (ssh === undefined) {
     return diagnosisOf('ssh', [
-      { subject: 'ssh', state: 'bad', detail: 'no hosts were named', advice: 'harness doctor --nodes ada@host-1,ada@host-2' },
+      {
+        subject: 'ssh',
+        state: 'bad',
+        detail: 'no hosts were named',
+        advice: 'harness doctor --nodes ada@host-1,ada@host-2',
+      },
     ]);
   }
   try {
@@ -97,10 +104,20 @@ async function examineHost(host: SshHost, { node, network }: SshConfig, access: 
 }
 
 async function examineHostNode(client: Client, name: string, node: string): Promise<Finding> {
-  const { succeeded, stdout, stderr } = await runProgram(client, nodeScript(node, 'console.log(process.versions.node)'), commandTimeoutMs);
+  const { succeeded, stdout, stderr } = await runProgram(
+    client,
+    nodeScript(node, 'console.log(process.versions.node)'),
+    commandTimeoutMs,
+  );
   if (!succeeded) {
-    const advice = 'use --ssh-node with its path on the host: commands over SSH do not see what a login shell adds to PATH';
-    return { subject: name, state: 'bad', detail: `reachable, but it does not start Node.js (${node}): ${stderr}`, advice };
+    const advice =
+      'use --ssh-node with its path on the host: commands over SSH do not see what a login shell adds to PATH';
+    return {
+      subject: name,
+      state: 'bad',
+      detail: `reachable, but it does not start Node.js (${node}): ${stderr}`,
+      advice,
+    };
   }
   return { ...examineNode(stdout.trim()), subject: name };
 }

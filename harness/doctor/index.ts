@@ -26,10 +26,18 @@ export async function diagnose({ runsDirectory, ssh, nemeses }: DoctorOptions): 
   const machine = await examineMachine(runsDirectory);
   const [kernel, drivers] = await Promise.all([examineKernel(), examineDrivers(ssh)]);
   const canRun = machine.every(({ state }) => state !== 'bad');
-  return { machine, kernel, drivers, nemeses: nemeses.map(({ name }) => ({ name, drivers: driversFor(drivers, canRun) })) };
+  return {
+    machine,
+    kernel,
+    drivers,
+    nemeses: nemeses.map(({ name }) => ({ name, drivers: driversFor(drivers, canRun) })),
+  };
 }
 
-/** A usable driver can run every nemesis: faults are signals to nodes and actions of the proxies, and every driver has both. */
+/**
+ * A usable driver can run every nemesis: faults are signals to nodes and actions of the proxies, and every driver has
+ * both.
+ */
 function driversFor(drivers: readonly DriverDiagnosis[], canRun: boolean): Readonly<Record<string, boolean>> {
   return Object.fromEntries(drivers.map(({ driver, usable }) => [driver, canRun && usable]));
 }

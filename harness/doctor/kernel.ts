@@ -1,4 +1,7 @@
-/** Checks what the kernel offers for faults below HTTP. It uses new network namespaces, so the machine's own network doesn't change. */
+/**
+ * Checks what the kernel offers for faults below HTTP. It uses new network namespaces, so the machine's own network
+ * doesn't change.
+ */
 import { execFile } from 'node:child_process';
 import { existsSync, readdirSync } from 'node:fs';
 import { promisify } from 'node:util';
@@ -41,7 +44,8 @@ async function examinePacketFilter(): Promise<Finding> {
 function examineOwnNetworks(): Finding {
   const subject = 'own networks';
   const obstacle = obstacleToOwnNetworks();
-  if (obstacle === undefined) return { subject, state: 'good', detail: 'each node can have an address, a host name and all ports' };
+  if (obstacle === undefined)
+    return { subject, state: 'good', detail: 'each node can have an address, a host name and all ports' };
   const { reason, advice } = obstacle;
   const detail = `nodes can't have them here, only addresses on the loopback interface: ${reason}`;
   return { subject, state: 'limited', detail, ...(advice === undefined ? {} : { advice }) };
@@ -49,8 +53,12 @@ function examineOwnNetworks(): Finding {
 
 function examineFreezer(): Finding {
   const unified = existsSync('/sys/fs/cgroup/cgroup.controllers');
-  const groups = unified ? readdirSync('/sys/fs/cgroup', { withFileTypes: true }).filter((entry) => entry.isDirectory()) : [];
-  const hasOne = groups.some(({ name }) => existsSync(`/sys/fs/cgroup/${name}/cgroup.freeze`)) || existsSync('/sys/fs/cgroup/freezer');
+  const groups = unified
+    ? readdirSync('/sys/fs/cgroup', { withFileTypes: true }).filter((entry) => entry.isDirectory())
+    : [];
+  const hasOne =
+    groups.some(({ name }) => existsSync(`/sys/fs/cgroup/${name}/cgroup.freeze`)) ||
+    existsSync('/sys/fs/cgroup/freezer');
   return hasOne
     ? { subject: 'cgroup freezer', state: 'good', detail: unified ? 'version 2' : 'version 1' }
     : {

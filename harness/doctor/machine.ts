@@ -67,7 +67,12 @@ async function examineClock(): Promise<Finding> {
   const detail = `timers of ${timerMs} ms were at most ${latestMs.toFixed(1)} ms late`;
   return latestMs < lateMs
     ? { subject: 'clock', state: 'good', detail }
-    : { subject: 'clock', state: 'limited', detail, advice: 'use a machine that is less busy, or set a longer --lease' };
+    : {
+        subject: 'clock',
+        state: 'limited',
+        detail,
+        advice: 'use a machine that is less busy, or set a longer --lease',
+      };
 }
 
 async function examineDisk(runsDirectory: string): Promise<Finding> {
@@ -86,7 +91,12 @@ async function examineDisk(runsDirectory: string): Promise<Finding> {
       ? { subject: 'disk', state: 'good', detail }
       : { subject: 'disk', state: 'limited', detail, advice: 'delete old runs, or choose another --runs-directory' };
   } catch (error) {
-    return { subject: 'disk', state: 'bad', detail: messageOf(error), advice: 'free some space, or choose another --runs-directory' };
+    return {
+      subject: 'disk',
+      state: 'bad',
+      detail: messageOf(error),
+      advice: 'free some space, or choose another --runs-directory',
+    };
   } finally {
     await rm(scratch, { recursive: true, force: true });
   }

@@ -1,4 +1,6 @@
-/** What programs in JavaScript call to assert something. Others print the same line, see `core/evidence/assertions.ts`. */
+/**
+ * What programs in JavaScript call to assert something. Others print the same line, see `core/evidence/assertions.ts`.
+ */
 
 const printed = new Map<string, number>();
 /** A broken assertion in a busy loop must not fill the log. */

@@ -43,7 +43,11 @@ export interface Checker extends Omit<CoreChecker, 'applies' | 'check'> {
 }
 
 /** Runs each checker, and merges their verdicts into one. */
-export function composeVerdict(evidence: RunEvidence, checkers: readonly Checker[], limits: CheckLimits): Promise<Required<RunVerdict>> {
+export function composeVerdict(
+  evidence: RunEvidence,
+  checkers: readonly Checker[],
+  limits: CheckLimits,
+): Promise<Required<RunVerdict>> {
   // Checkers get the completed evidence, which has the properties of both types.
   return compose(completeEvidence(evidence), checkers as unknown as readonly CoreChecker[], limits);
 }

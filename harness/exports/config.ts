@@ -1,6 +1,6 @@
 /**
- * `seamproof/config`: `defineConfig` gives `harness.config.ts` its types. The other names are here only because the first release exported
- * them. New code doesn't need them.
+ * `seamproof/config`: `defineConfig` gives `harness.config.ts` its types. The other names are here only because the
+ * first release exported them. New code doesn't need them.
  */
 export type {
   BugEntry,

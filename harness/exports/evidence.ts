@@ -1,4 +1,7 @@
-/** The type of a run's evidence in the first release: one object with the properties of all domains, and without the roles of nodes. */
+/**
+ * The type of a run's evidence in the first release: one object with the properties of all domains, and without the
+ * roles of nodes.
+ */
 import type { FenceRefusal } from '../../core/evidence/fencing.ts';
 import type { RunEvidence as CoreEvidence } from '../../core/evidence/index.ts';
 import { nodesByName } from '../../core/evidence/nodes-by-name.ts';
@@ -15,6 +18,10 @@ export interface RunEvidence extends Omit<CoreEvidence, 'nodes' | 'ledger'>, Par
 
 /** Converts it to the form that checkers read, with defaults for missing properties. */
 export function completeEvidence(evidence: RunEvidence): CoreEvidence & RunEvidence {
-  const { fenceRefusal, nodes = nodesByName(evidence), target = fenceRefusal === undefined ? undefined : { fenceRefusal } } = evidence;
+  const {
+    fenceRefusal,
+    nodes = nodesByName(evidence),
+    target = fenceRefusal === undefined ? undefined : { fenceRefusal },
+  } = evidence;
   return { ...evidence, nodes, ...defined({ target }) };
 }

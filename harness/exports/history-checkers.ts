@@ -9,18 +9,34 @@ import { set } from '../../checkers/set/index.ts';
 import { uniqueIds } from '../../checkers/unique-ids.ts';
 import type { CheckResult, Operation } from '../../core/history/index.ts';
 
-const checkers = { bank, set, counter, queue, log, lock, 'unique-ids': uniqueIds([]) } satisfies Record<string, CoreChecker>;
+const checkers = { bank, set, counter, queue, log, lock, 'unique-ids': uniqueIds([]) } satisfies Record<
+  string,
+  CoreChecker
+>;
 
 export type HistoryCheckerName = keyof typeof checkers;
 
 const defaultLimits: CheckLimits = { timeMs: 60_000, memoryBytes: 1024 ** 3 };
 
-/** Judges the operations of clients: `await checkHistory('bank', operations)`. docs/your-own.md says which operations each checker reads. */
+/**
+ * Judges the operations of clients: `await checkHistory('bank', operations)`. docs/your-own.md says which operations
+ * each checker reads.
+ */
 export async function checkHistory(
   name: HistoryCheckerName,
   history: readonly Operation[],
   limits: CheckLimits = defaultLimits,
 ): Promise<CheckResult> {
-  const nothingElse = { traffic: [], logs: [], faults: [], windows: [], signals: [], nodes: [], replicas: [], workload: name, nemeses: [] };
+  const nothingElse = {
+    traffic: [],
+    logs: [],
+    faults: [],
+    windows: [],
+    signals: [],
+    nodes: [],
+    replicas: [],
+    workload: name,
+    nemeses: [],
+  };
   return checkers[name].check({ history, ...nothingElse }, limits);
 }

@@ -4,14 +4,28 @@ import { defineChecker, defineNemesis, defineWorkload } from './index.ts';
 
 const workload = { name: 'seats', description: 'Books seats.', operations: { book: {} }, next: () => ({ f: 'book' }) };
 const checker = { name: 'seats', question: 'Sold once?', check: () => ({ examined: 1, violations: [] }) };
-const nemesis = { name: 'flush', description: 'Empties the cache.', provenBy: 'its size', inject: () => Promise.resolve() };
+const nemesis = {
+  name: 'flush',
+  description: 'Empties the cache.',
+  provenBy: 'its size',
+  inject: () => Promise.resolve(),
+};
 
 describe('a wrong definition says what is wrong, what was expected, and shows an example', () => {
   it.each([
-    [{ ...workload, name: 'my seats' }, /^defineWorkload: name: expected a name such as 'seats'.*for example defineWorkload\(/],
+    [
+      { ...workload, name: 'my seats' },
+      /^defineWorkload: name: expected a name such as 'seats'.*for example defineWorkload\(/,
+    ],
     [{ ...workload, operations: {} }, /operations: expected at least one operation/],
-    [{ ...workload, operations: { book: { readonly: true } } }, /operations\.book: expected \{\} or \{ readOnly: true \}/],
-    [{ ...workload, next: () => ({ f: 'bok' }) }, /gave the operation \{"f":"bok"\}; expected one of book, such as \{ f: 'book' \}/],
+    [
+      { ...workload, operations: { book: { readonly: true } } },
+      /operations\.book: expected \{\} or \{ readOnly: true \}/,
+    ],
+    [
+      { ...workload, next: () => ({ f: 'bok' }) },
+      /gave the operation \{"f":"bok"\}; expected one of book, such as \{ f: 'book' \}/,
+    ],
     [{ ...workload, next: () => undefined }, /gave the operation undefined/],
     [{ ...workload, last: [{ f: 'seats' }] }, /gave the operation \{"f":"seats"\}/],
     [{ ...workload, rate: 0 }, /rate: /],
@@ -31,7 +45,11 @@ describe('a wrong definition says what is wrong, what was expected, and shows an
 
 describe('a checker', () => {
   const judge = async (judged: unknown, workloads?: readonly string[]) => {
-    const own = defineChecker({ ...checker, check: () => judged as never, ...(workloads === undefined ? {} : { workloads }) });
+    const own = defineChecker({
+      ...checker,
+      check: () => judged as never,
+      ...(workloads === undefined ? {} : { workloads }),
+    });
     const evidence = {
       history: [],
       traffic: [],
@@ -51,7 +69,9 @@ describe('a checker', () => {
   it('is valid only if it examined something, and says what was wrong', async () => {
     expect(await judge({ examined: 3, violations: [] })).toMatchObject({ verdict: 'valid', applies: true });
     expect(await judge({ examined: 0, violations: [] })).toMatchObject({ verdict: 'unknown' });
-    expect(await judge({ examined: 3, violations: [], doubt: 'Half of it is missing.' })).toMatchObject({ verdict: 'unknown' });
+    expect(await judge({ examined: 3, violations: [], doubt: 'Half of it is missing.' })).toMatchObject({
+      verdict: 'unknown',
+    });
     expect(await judge({ examined: 3, violations: [{ summary: 'Seat 3 was sold twice.' }] })).toMatchObject({
       verdict: 'invalid',
       summary: 'Seat 3 was sold twice.',
@@ -87,8 +107,16 @@ describe('a fault', () => {
       return Promise.resolve();
     };
     const context = { now: () => 0, sleep, random: () => 0, note: () => undefined } as never;
-    const record = await own.inject({ id: 'flush-1', nemesis: 'flush', atMs: 0, options: {} }, context, new AbortController().signal);
-    expect(record).toMatchObject({ targets: ['store-1'], healedAt: 0, proofs: [{ holds: false, detail: 'fetch failed' }] });
+    const record = await own.inject(
+      { id: 'flush-1', nemesis: 'flush', atMs: 0, options: {} },
+      context,
+      new AbortController().signal,
+    );
+    expect(record).toMatchObject({
+      targets: ['store-1'],
+      healedAt: 0,
+      proofs: [{ holds: false, detail: 'fetch failed' }],
+    });
     expect(own.typicalDurationMs({ leaseMs: 1 }, {})).toBe(1300);
   });
 
@@ -110,7 +138,9 @@ describe('a fault', () => {
     let attempts = 0;
     const context = { now: () => 0, sleep: () => Promise.resolve(), random: () => 0, note: () => undefined } as never;
     const fault = { id: 'flush-1', nemesis: 'flush', atMs: 0, options: {} };
-    await expect(own.inject(fault, context, new AbortController().signal)).rejects.toThrow('could not be healed in 15 s: the node is down');
+    await expect(own.inject(fault, context, new AbortController().signal)).rejects.toThrow(
+      'could not be healed in 15 s: the node is down',
+    );
     expect({ done, attempts }).toEqual({ done: ['last', 'first'], attempts: 30 });
   });
 });

@@ -1,6 +1,6 @@
 /**
- * `seamproof`: everything that people define themselves. A file given as `--target` or `--use` exports what these functions return; its default export is
- * the target. Released names must not change.
+ * `seamproof`: everything that people define themselves. A file given as `--target` or `--use` exports what these
+ * functions return; its default export is the target. Released names must not change.
  */
 import { z } from 'zod';
 import { type CheckerDefinition, checkerFrom } from '../../checkers/define.ts';
@@ -79,20 +79,29 @@ export interface TargetDefinition<Session = ClientPlace>
     FencingTarget,
     OrdersTarget,
     RetriesTarget {
-  /** Converts the operations of a workload to HTTP requests. For other protocols, and for more than one request, see `operations`. */
+  /**
+   * Converts the operations of a workload to HTTP requests. For other protocols, and for more than one request, see
+   * `operations`.
+   */
   readonly requests?: Requests;
   /** See docs/target.md. */
   readonly finalReads?: ReleasedDefinition['finalReads'];
 }
 
-/** Describes the system under test. `Session` is what its `client` opens; without one, operations get the address of a node. */
+/**
+ * Describes the system under test. `Session` is what its `client` opens; without one, operations get the address of a
+ * node.
+ */
 export function defineTarget<Session = ClientPlace>(definition: TargetDefinition<Session>): TargetDefinition<Session> {
   return definition;
 }
 
 export type ShopDescription = ShopWith<Request>;
 
-/** The parts of a target that the workload `orders` and its checkers need, from a description of your shop. See docs/shops.md. */
+/**
+ * The parts of a target that the workload `orders` and its checkers need, from a description of your shop. See
+ * docs/shops.md.
+ */
 export function shop(
   description: ShopDescription,
 ): Required<Pick<TargetDefinition, 'requests' | 'classify' | 'preflight' | 'unrest' | 'finalReads' | 'orders'>> {

@@ -1,7 +1,7 @@
 /**
- * `seamproof/target`: describes your own system to the harness. Write a file whose default export is a target, and pass it as `--target
- * ./target.ts`. The nodes can be written in any language. `harness init` writes such a file, and docs/your-pipeline.md explains it.
- * Released names must not change.
+ * `seamproof/target`: describes your own system to the harness. Write a file whose default export is a target, and pass
+ * it as `--target ./target.ts`. The nodes can be written in any language. `harness init` writes such a file, and
+ * docs/your-pipeline.md explains it. Released names must not change.
  */
 
 import type { Addresses } from '../../core/contracts/addresses.ts';
@@ -38,18 +38,29 @@ export interface TargetDefinition
     RetriesTarget {
   /** Role of the nodes that clients send requests to. Also the default of `replicaRole`. */
   readonly clientRole: string;
-  /** The command that starts a node. The node must listen on `placement.port`, and use only `placement.peers(role)` to reach its peers. */
+  /**
+   * The command that starts a node. The node must listen on `placement.port`, and use only `placement.peers(role)` to
+   * reach its peers.
+   */
   start(node: TargetNode, placement: NodePlacement, options: StartOptions): StartCommand;
   /** The command that prepares a node before its first start, such as `initdb`. `undefined`: none. */
   prepare?(node: TargetNode, placement: NodePlacement, options: StartOptions): StartCommand | undefined;
-  /** Converts the operations of a workload to requests of your API. Absent: your system has the API of the reference pipeline. */
+  /**
+   * Converts the operations of a workload to requests of your API. Absent: your system has the API of the reference
+   * pipeline.
+   */
   readonly requests?: Requests;
   /**
-   * Reads the final state once the target is quiet. Absent: only the operations of clients are judged. All parts of the final state
-   * must be from the same moment, but after an interruption the target may still be busy. So read the orders first and again at the end, and
-   * repeat everything if they have changed.
+   * Reads the final state once the target is quiet. Absent: only the operations of clients are judged. All parts of the
+   * final state must be from the same moment, but after an interruption the target may still be busy. So read the
+   * orders first and again at the end, and repeat everything if they have changed.
    */
-  finalReads?(addresses: Addresses, keys: readonly string[], options: DeploymentOptions, signal: AbortSignal): Promise<Ledger>;
+  finalReads?(
+    addresses: Addresses,
+    keys: readonly string[],
+    options: DeploymentOptions,
+    signal: AbortSignal,
+  ): Promise<Ledger>;
 }
 
 /** Gives a target definition its types, so that editors can complete it. Returns its argument. */

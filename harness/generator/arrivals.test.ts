@@ -42,7 +42,9 @@ describe('Poisson arrivals', () => {
 describe('an open loop', () => {
   test('has the same arrivals whatever the latencies are', () => {
     const at = (latencyMs: number): number[] =>
-      intendedMs(run(limit(300, stagger(5, reads, random)), { concurrency: 3, complete: () => ({ latencyMs, type: 'ok' }) }));
+      intendedMs(
+        run(limit(300, stagger(5, reads, random)), { concurrency: 3, complete: () => ({ latencyMs, type: 'ok' }) }),
+      );
     expect(at(1)).toEqual(at(40));
     expect(at(1)).toEqual(at(0));
   });

@@ -1,9 +1,9 @@
 /**
  * Schedules when operations arrive, independently of how fast the target responds (an open loop).
  *
- * If every process is busy, an arrival waits, and its latency counts from its scheduled time. A closed loop would send no requests while
- * the target hangs, so it would hide the slow phase (coordinated omission). The schedule uses only its own random stream, so the same seed
- * gives the same arrivals, whatever the latencies are.
+ * If every process is busy, an arrival waits, and its latency counts from its scheduled time. A closed loop would send
+ * no requests while the target hangs, so it would hide the slow phase (coordinated omission). The schedule uses only
+ * its own random stream, so the same seed gives the same arrivals, whatever the latencies are.
  *
  *     stagger(10, mix(random, [reads, writes]), createRandom(seed, 'arrivals'))   // 100 a second, Poisson
  */
@@ -18,8 +18,16 @@ export interface ArrivalOptions {
 
 const defaultBacklogLimit = 1000;
 
-/** Poisson arrivals: the gaps, including the one before the first arrival, are exponentially distributed with the given mean. */
-export function stagger(meanIntervalMs: number, generator: Generator, random: Random, options: ArrivalOptions = {}): Generator {
+/**
+ * Poisson arrivals: the gaps, including the one before the first arrival, are exponentially distributed with the given
+ * mean.
+ */
+export function stagger(
+  meanIntervalMs: number,
+  generator: Generator,
+  random: Random,
+  options: ArrivalOptions = {},
+): Generator {
   return arrivals(scheduleOf('stagger', meanIntervalMs, random, options), generator);
 }
 
@@ -33,7 +41,10 @@ interface Schedule {
   readonly backlogLimit: number;
   /** Absent for a fixed interval. */
   readonly random: Random | undefined;
-  /** Time of the next arrival in nanoseconds, not rounded, so that errors don't add up. Absent before the first call of `op`. */
+  /**
+   * Time of the next arrival in nanoseconds, not rounded, so that errors don't add up. Absent before the first call of
+   * `op`.
+   */
   readonly nextAt: number | undefined;
   /** Scheduled times of the arrivals that wait for a process. */
   readonly waiting: Queue;
@@ -81,7 +92,11 @@ function arrivals(before: Schedule, generator: Generator): Generator {
         case 'note':
           return wrapNext(result, (next) => arrivals(schedule, next));
         case 'pending':
-          return { ...result, waiting: result.waiting + schedule.waiting.length, next: arrivals(schedule, result.next) };
+          return {
+            ...result,
+            waiting: result.waiting + schedule.waiting.length,
+            next: arrivals(schedule, result.next),
+          };
         case 'invoke':
           return {
             kind: 'invoke',

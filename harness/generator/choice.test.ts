@@ -30,7 +30,13 @@ describe('mix', () => {
 
   test('makes the same choices for any latencies', () => {
     const names = (latencyMs: number): string[] =>
-      functions(run(mix(random, [reads, writes]), { concurrency: 4, maxInvocations: 200, complete: () => ({ latencyMs, type: 'ok' }) }));
+      functions(
+        run(mix(random, [reads, writes]), {
+          concurrency: 4,
+          maxInvocations: 200,
+          complete: () => ({ latencyMs, type: 'ok' }),
+        }),
+      );
     expect(names(1)).toEqual(names(77));
   });
 

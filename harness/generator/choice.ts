@@ -24,8 +24,8 @@ export function mix(random: Random, choices: readonly (Generator | Weighted)[]):
 }
 
 /**
- * `drawn`: the chosen generator. It stays chosen until it gives an operation. A new choice while it waits would favour generators that
- * never wait.
+ * `drawn`: the chosen generator. It stays chosen until it gives an operation. A new choice while it waits would favour
+ * generators that never wait.
  */
 function mixFrom(random: Random, choices: readonly Weighted[], drawn: number | undefined): Generator {
   return {

@@ -1,6 +1,7 @@
 /**
- * Runs a generator and keeps track of free and busy processes. The client runner uses it with real time and a real target, the simulator
- * with a virtual clock. Because both share this code, a simulated schedule behaves like a real one.
+ * Runs a generator and keeps track of free and busy processes. The client runner uses it with real time and a real
+ * target, the simulator with a virtual clock. Because both share this code, a simulated schedule behaves like a real
+ * one.
  */
 import { NEMESIS, type Operation, type Process } from '../../core/history/index.ts';
 import { timeLimit } from './limits.ts';
@@ -74,7 +75,8 @@ export class Interpreter {
 
   completed(event: Operation): void {
     const { process } = event;
-    // An `info` operation may still take effect, so its process can't begin another one. The worker continues with a new process number.
+    // An `info` operation may still take effect, so its process can't begin another one. The worker continues with a
+    // new process number.
     const successor = process !== NEMESIS && event.type === 'info' ? process + this.#concurrency : process;
     if (successor !== process) {
       this.#processes = this.#processes.map((current) => (current === process ? successor : current));
@@ -83,7 +85,10 @@ export class Interpreter {
     this.#generator = this.#generator.update(this.#context(event.time), event);
   }
 
-  /** Ends the generator. After this, `next` gives no operations, only notes, such as the number of arrivals that were still waiting. */
+  /**
+   * Ends the generator. After this, `next` gives no operations, only notes, such as the number of arrivals that were
+   * still waiting.
+   */
   stop(): void {
     this.#generator = timeLimit(0, this.#generator);
   }

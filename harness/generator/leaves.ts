@@ -5,9 +5,13 @@ import { defined } from '../../core/util/defined.ts';
 import type { Random } from './random.ts';
 import { type Generator, type GeneratorContext, type Invocation, type OperationTemplate, pending } from './types.ts';
 
-/** Assigns an operation to its own process, if the template names one, or else to the longest idle process. `undefined`: it has to wait. */
+/**
+ * Assigns an operation to its own process, if the template names one, or else to the longest idle process. `undefined`:
+ * it has to wait.
+ */
 export function assign(template: OperationTemplate, context: GeneratorContext): Invocation | undefined {
-  const process = template.process === undefined ? context.free[0] : context.free.find((free) => free === template.process);
+  const process =
+    template.process === undefined ? context.free[0] : context.free.find((free) => free === template.process);
   if (process === undefined) return undefined;
   return {
     f: template.f,
@@ -21,9 +25,13 @@ export function assign(template: OperationTemplate, context: GeneratorContext): 
 export interface Unfolding<State> {
   readonly state: State;
   /**
-   * Returns the next operation and the state after it. It must not change `state`, because callers may ignore the result and call it again.
+   * Returns the next operation and the state after it. It must not change `state`, because callers may ignore the
+   * result and call it again.
    */
-  readonly draw: (state: State, context: GeneratorContext) => { readonly template: OperationTemplate; readonly next: State };
+  readonly draw: (
+    state: State,
+    context: GeneratorContext,
+  ) => { readonly template: OperationTemplate; readonly next: State };
   /** The state after an event. By default events don't change the state. */
   readonly learn?: (state: State, event: Operation) => State;
 }
@@ -36,7 +44,9 @@ export function unfold<State>(unfolding: Unfolding<State>): Generator {
       if (context.free.length === 0) return pending(self);
       const { template, next } = draw(state, context);
       const invocation = assign(template, context);
-      return invocation === undefined ? pending(self) : { kind: 'invoke', invocation, next: unfold({ ...unfolding, state: next }) };
+      return invocation === undefined
+        ? pending(self)
+        : { kind: 'invoke', invocation, next: unfold({ ...unfolding, state: next }) };
     },
     update: (_, event) => {
       const learned = learn === undefined ? state : learn(state, event);
@@ -47,7 +57,10 @@ export function unfold<State>(unfolding: Unfolding<State>): Generator {
 }
 
 /** Endless operations that depend only on the random stream. */
-export function generate(random: Random, make: (random: Random, context: GeneratorContext) => OperationTemplate): Generator {
+export function generate(
+  random: Random,
+  make: (random: Random, context: GeneratorContext) => OperationTemplate,
+): Generator {
   return unfold({
     state: random,
     draw: (state, context) => {

@@ -1,8 +1,20 @@
 /** Limits the duration of a generator, and filters its operations. */
 
-import { done, type Generator, type GeneratorContext, type GeneratorResult, type Invocation, nothing, nsPerMs, wrapNext } from './types.ts';
+import {
+  done,
+  type Generator,
+  type GeneratorContext,
+  type GeneratorResult,
+  type Invocation,
+  nothing,
+  nsPerMs,
+  wrapNext,
+} from './types.ts';
 
-/** Ends the generator `durationMs` after the first call of `op`. Arrivals that are still waiting then are counted as missed. */
+/**
+ * Ends the generator `durationMs` after the first call of `op`. Arrivals that are still waiting then are counted as
+ * missed.
+ */
 export function timeLimit(durationMs: number, generator: Generator): Generator {
   return {
     op: (context) => timeLimitUntil(context.time + durationMs * nsPerMs, generator).op(context),
@@ -23,25 +35,35 @@ function timeLimitUntil(until: number, generator: Generator): Generator {
   };
 }
 
-/** Ends a generator and reports how many arrivals were waiting. Otherwise the results would hide scheduled load that was never sent. */
+/**
+ * Ends a generator and reports how many arrivals were waiting. Otherwise the results would hide scheduled load that was
+ * never sent.
+ */
 function abandon(generator: Generator, contextWithNoFree: GeneratorContext): GeneratorResult {
   const result = generator.op(contextWithNoFree);
   switch (result.kind) {
     case 'done':
       return done;
     case 'pending':
-      return result.waiting === 0 ? done : { kind: 'note', note: { type: 'missed', count: result.waiting }, next: nothing };
+      return result.waiting === 0
+        ? done
+        : { kind: 'note', note: { type: 'missed', count: result.waiting }, next: nothing };
     case 'note': {
       const { next } = result;
       const rest: Generator = { op: () => abandon(next, contextWithNoFree), update: () => rest };
       return { ...result, next: rest };
     }
     case 'invoke':
-      throw new Error(`a generator gave ${result.invocation.f} to process ${result.invocation.process} when no process was free`);
+      throw new Error(
+        `a generator gave ${result.invocation.f} to process ${result.invocation.process} when no process was free`,
+      );
   }
 }
 
-/** Drops all operations except those that `keep` accepts. `op` never returns if `keep` accepts no operation of an endless generator. */
+/**
+ * Drops all operations except those that `keep` accepts. `op` never returns if `keep` accepts no operation of an
+ * endless generator.
+ */
 export function filter(keep: (invocation: Invocation) => boolean, generator: Generator): Generator {
   return {
     op: (context) => {

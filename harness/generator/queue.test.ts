@@ -3,14 +3,17 @@ import { expect, test } from 'vitest';
 import { dequeue, emptyQueue, enqueue, type Queue } from './queue.ts';
 
 test('times leave a queue in the order in which they came, and no earlier queue changes', () => {
-  const times = (queue: Queue): number[] => (queue.oldest === undefined ? [] : [queue.oldest.time, ...times(dequeue(queue))]);
+  const times = (queue: Queue): number[] =>
+    queue.oldest === undefined ? [] : [queue.oldest.time, ...times(dequeue(queue))];
   fc.assert(
     fc.property(fc.array(fc.boolean()), (steps) => {
       const queues = [{ queue: emptyQueue, expected: [] as number[] }];
       steps.forEach((adds, step) => {
         const { queue, expected } = queues.at(-1) as (typeof queues)[number];
         queues.push(
-          adds ? { queue: enqueue(queue, step), expected: [...expected, step] } : { queue: dequeue(queue), expected: expected.slice(1) },
+          adds
+            ? { queue: enqueue(queue, step), expected: [...expected, step] }
+            : { queue: dequeue(queue), expected: expected.slice(1) },
         );
       });
       for (const { queue, expected } of queues) {

@@ -1,6 +1,7 @@
 /**
- * A queue of times that never changes, as generators need it. Adding and removing don't copy the times that wait: the oldest are in a list that begins
- * with them, the newest in a list that begins with the last one. When the first list ends, the second is turned around and takes its place.
+ * A queue of times that never changes, as generators need it. Adding and removing don't copy the times that wait: the
+ * oldest are in a list that begins with them, the newest in a list that begins with the last one. When the first list
+ * ends, the second is turned around and takes its place.
  */
 export interface Queue {
   readonly length: number;

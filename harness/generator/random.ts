@@ -1,6 +1,6 @@
 /**
- * Random numbers from a seed. One seed determines a whole run. Each component has its own stream, named after its purpose. So a new
- * component, or one that draws more numbers, does not change the numbers of the others.
+ * Random numbers from a seed. One seed determines a whole run. Each component has its own stream, named after its
+ * purpose. So a new component, or one that draws more numbers, does not change the numbers of the others.
  *
  *     const random = createRandom(42, 'workload/orders');
  *     random.int(1, 6);
@@ -40,8 +40,9 @@ export function createRandom(seed: Seed, streamName: string): Random {
 type Engine = ReturnType<typeof xoroshiro128plusFromState>;
 
 /**
- * Derives the whole state of the engine from the seed and the names with SHA-256. With a 32-bit seed instead, neighbouring seeds would give
- * correlated streams, and two names could give the same stream. JSON encodes the path, so that different paths are different texts.
+ * Derives the whole state of the engine from the seed and the names with SHA-256. With a 32-bit seed instead,
+ * neighbouring seeds would give correlated streams, and two names could give the same stream. JSON encodes the path, so
+ * that different paths are different texts.
  */
 function streamOf(path: readonly string[]): Random {
   const digest = createHash('sha256').update(JSON.stringify(path)).digest();

@@ -19,7 +19,9 @@ describe('an operation', () => {
   });
 
   test('waits for its process if the template names one', () => {
-    const { history } = run(concat(once({ f: 'read', process: 1 }), once({ f: 'write', process: 1 })), { concurrency: 2 });
+    const { history } = run(concat(once({ f: 'read', process: 1 }), once({ f: 'write', process: 1 })), {
+      concurrency: 2,
+    });
     expect(invocations(history)).toEqual([
       [0, 1, 'read'],
       [10, 1, 'write'],

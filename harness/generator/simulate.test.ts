@@ -29,7 +29,8 @@ describe('the simulator', () => {
           time = entry.time;
           expect(recorder.append(entry).index).toBe(index);
         }
-        for (const { type, time: at, intended } of history) if (type === 'invoke') expect(intended).toBeLessThanOrEqual(at);
+        for (const { type, time: at, intended } of history)
+          if (type === 'invoke') expect(intended).toBeLessThanOrEqual(at);
       }),
       { numRuns: 100 },
     );
@@ -61,7 +62,8 @@ describe('the simulator', () => {
 });
 
 describe('the interpreter', () => {
-  const interpret = (generator: Generator): Interpreter => new Interpreter({ generator, concurrency: 1, onNote: () => {} });
+  const interpret = (generator: Generator): Interpreter =>
+    new Interpreter({ generator, concurrency: 1, onNote: () => {} });
 
   test('throws if the generator uses a process that is not free', () => {
     const rogue: Generator = {
@@ -72,7 +74,10 @@ describe('the interpreter', () => {
   });
 
   test('throws if the generator waits for a time in the past', () => {
-    const stuck: Generator = { op: () => ({ kind: 'pending', until: 5, waiting: 0, next: stuck }), update: () => stuck };
+    const stuck: Generator = {
+      op: () => ({ kind: 'pending', until: 5, waiting: 0, next: stuck }),
+      update: () => stuck,
+    };
     expect(() => interpret(stuck).next(5)).toThrow('not after now');
   });
 

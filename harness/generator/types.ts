@@ -1,9 +1,9 @@
 /**
  * The generator protocol. A generator decides which operation comes next. It is a pure value that never changes.
  *
- * It has two functions: `op` returns the next operation for a context, and the generator to use after it. `update` returns the generator to
- * use after an event. The caller (the client runner or the simulator) always keeps the latest generator. Because generators never change, a
- * combinator may call `op` of a child generator and ignore the result.
+ * It has two functions: `op` returns the next operation for a context, and the generator to use after it. `update`
+ * returns the generator to use after an event. The caller (the client runner or the simulator) always keeps the latest
+ * generator. Because generators never change, a combinator may call `op` of a child generator and ignore the result.
  */
 import type { Operation, Process } from '../../core/history/index.ts';
 
@@ -37,11 +37,16 @@ export interface Invocation {
   readonly value: unknown;
   readonly key?: string;
   readonly process: Process;
-  /** The scheduled start, in nanoseconds. It is earlier than the context's time if the operation had to wait for a free process. */
+  /**
+   * The scheduled start, in nanoseconds. It is earlier than the context's time if the operation had to wait for a free
+   * process.
+   */
   readonly time: number;
 }
 
-/** Counts arrivals that will never be invoked, because the backlog was full or the time limit ended while they waited. */
+/**
+ * Counts arrivals that will never be invoked, because the backlog was full or the time limit ended while they waited.
+ */
 export interface GeneratorNote {
   readonly type: 'missed';
   readonly count: number;
@@ -50,14 +55,20 @@ export interface GeneratorNote {
 export type GeneratorResult =
   /** The generator has no more operations. */
   | { readonly kind: 'done' }
-  /** No operation now. Call `op` again when a process is free, or at `until` (nanoseconds). `waiting` arrivals are queued. */
+  /**
+   * No operation now. Call `op` again when a process is free, or at `until` (nanoseconds). `waiting` arrivals are
+   * queued.
+   */
   | { readonly kind: 'pending'; readonly until?: number; readonly waiting: number; readonly next: Generator }
   | { readonly kind: 'note'; readonly note: GeneratorNote; readonly next: Generator }
   | { readonly kind: 'invoke'; readonly invocation: Invocation; readonly next: Generator };
 
 export interface Generator {
   op(context: GeneratorContext): GeneratorResult;
-  /** Called for every recorded invocation and completion, also those of other generators. The context is the one after the event. */
+  /**
+   * Called for every recorded invocation and completion, also those of other generators. The context is the one after
+   * the event.
+   */
   update(context: GeneratorContext, event: Operation): Generator;
 }
 

@@ -1,6 +1,7 @@
 /**
- * `--control`: repeats the load and the faults against the same target, with a bug switched on. No checker judges this second run. It shows
- * whether the fault was hard enough to cause damage, and how much damage the target's own protection prevents.
+ * `--control`: repeats the load and the faults against the same target, with a bug switched on. No checker judges this
+ * second run. It shows whether the fault was hard enough to cause damage, and how much damage the target's own
+ * protection prevents.
  */
 import { mkdirSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
@@ -12,7 +13,10 @@ import { controlBugOf, controlsOf } from './prepare/control-bug.ts';
 import { openRun, type Run } from './run.ts';
 import { runFiles } from './stored/files.ts';
 
-/** Adds the control to `run.seen`, and its figures to the faults of the run. Its files go into a subdirectory of the run's directory. */
+/**
+ * Adds the control to `run.seen`, and its figures to the faults of the run. Its files go into a subdirectory of the
+ * run's directory.
+ */
 export async function exerciseControl(run: Run): Promise<void> {
   const { config, seen, limits } = run;
   const bug = controlBugOf(run);
@@ -22,15 +26,23 @@ export async function exerciseControl(run: Run): Promise<void> {
   const rate = seen.ratePerSecond ?? config.rate;
   const control = openRun(
     { ...run, config: { ...config, bug, ...defined({ rate }) } },
-    // Nothing checks how the control's orders end. Without a limit on retries they may never end, so the control doesn't wait long.
-    { ...run, directory, observer: observerOfControl(run.observer), limits: { ...limits, patience: limits.patienceWhenInterrupted } },
+    // Nothing checks how the control's orders end. Without a limit on retries they may never end, so the control
+    // doesn't wait long.
+    {
+      ...run,
+      directory,
+      observer: observerOfControl(run.observer),
+      limits: { ...limits, patience: limits.patienceWhenInterrupted },
+    },
   );
   await exercise(control);
   const evidence = await gather(control);
   const { faults, traffic } = evidence;
   writeFileSync(path.join(directory, runFiles.faults), `${JSON.stringify(faults, undefined, 2)}\n`);
   seen.control = { bug, traffic, faults };
-  seen.faults = seen.faults.map((fault) => controlsOf(run).reduce((compared, { compare }) => compare(compared, evidence), fault));
+  seen.faults = seen.faults.map((fault) =>
+    controlsOf(run).reduce((compared, { compare }) => compare(compared, evidence), fault),
+  );
   seen.leftovers = [...seen.leftovers, ...control.seen.leftovers];
 }
 

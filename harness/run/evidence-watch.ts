@@ -1,6 +1,7 @@
 /**
- * Stops a run when its evidence can't be written. Evidence is written in callbacks of sockets and timers, where an exception would end the
- * harness and leave the nodes running. So the first error aborts `signal`, as an interruption does, and is thrown after the teardown.
+ * Stops a run when its evidence can't be written. Evidence is written in callbacks of sockets and timers, where an
+ * exception would end the harness and leave the nodes running. So the first error aborts `signal`, as an interruption
+ * does, and is thrown after the teardown.
  */
 export interface EvidenceWatch {
   /** Aborted when the run is interrupted, and when evidence is lost. */

@@ -18,7 +18,16 @@ import { exercise } from './exercise.ts';
 import { planFor } from './prepare/schedule.ts';
 import type { Remark } from './remarks.ts';
 import { openRun, type Run, type RunPlace, runLimits } from './run.ts';
-import { crashes, losesData, readsNothing, scriptTarget, serves, silent, slow, startsOnlyOnce } from './test-support/index.ts';
+import {
+  crashes,
+  losesData,
+  readsNothing,
+  scriptTarget,
+  serves,
+  silent,
+  slow,
+  startsOnlyOnce,
+} from './test-support/index.ts';
 import { startRunClock } from './time.ts';
 
 const none: Nemesis = {
@@ -108,7 +117,13 @@ function start(
     const run = openRun(prepared, place);
     await exercise(run);
     const { seen, recorder, windows, remarks } = run;
-    return { ...seen, stats: seen.stats ?? noStats, history: recorder.operations, windows: windows.all, remarks: remarks.all };
+    return {
+      ...seen,
+      stats: seen.stats ?? noStats,
+      history: recorder.operations,
+      windows: windows.all,
+      remarks: remarks.all,
+    };
   })();
   // A test may await a phase before the result. Without this handler, a rejection in between would be unhandled.
   result.catch(() => undefined);
@@ -120,7 +135,8 @@ function start(
   };
 }
 
-const doubts = ({ remarks }: Results): readonly string[] => remarks.filter(({ preventsValid }) => preventsValid).map(({ text }) => text);
+const doubts = ({ remarks }: Results): readonly string[] =>
+  remarks.filter(({ preventsValid }) => preventsValid).map(({ text }) => text);
 
 describe('a run', () => {
   it('that goes as planned has no remarks, and counts the operations of its clients', async () => {
@@ -128,7 +144,13 @@ describe('a run', () => {
     expect(result.remarks).toEqual([]);
     expect(result.stats.ok).toBeGreaterThan(0);
     expect(result.leftovers).toEqual([]);
-    expect(result.windows.map(({ name }) => name)).toEqual(['deploy', 'warm-up', 'clean-before', 'quiesce', 'final-reads']);
+    expect(result.windows.map(({ name }) => name)).toEqual([
+      'deploy',
+      'warm-up',
+      'clean-before',
+      'quiesce',
+      'final-reads',
+    ]);
   });
 
   it('begins its load only once `preflight` of the target has succeeded, and fails with its error if it never does', async () => {
@@ -136,7 +158,9 @@ describe('a run', () => {
     expect((await start({ ...scriptTarget({ a: serves }), preflight }).result).stats.ok).toBeGreaterThan(0);
     expect(preflight).toHaveBeenCalledTimes(2);
     preflight.mockRejectedValue(new Error('no such column'));
-    await expect(start({ ...scriptTarget({ a: serves }), preflight }).result).rejects.toThrow("can't be read: no such column");
+    await expect(start({ ...scriptTarget({ a: serves }), preflight }).result).rejects.toThrow(
+      "can't be read: no such column",
+    );
   });
 
   it('waits for nodes as long as its target says', async () => {
@@ -151,7 +175,10 @@ describe('a run', () => {
       preventsValid: true,
       logLines: expect.arrayContaining([{ node: 'dies', line: 'heap exhausted' }]),
     });
-    expect(result.remarks).toContainEqual({ text: 'dies was down after the load; the harness started it again', preventsValid: true });
+    expect(result.remarks).toContainEqual({
+      text: 'dies was down after the load; the harness started it again',
+      preventsValid: true,
+    });
     expect(result.ledger).toBeDefined();
     expect(result.stats.ok).toBeGreaterThan(0);
   });
@@ -163,7 +190,15 @@ describe('a run', () => {
       inject: async (fault, { driver, now }) => {
         await driver.kill('fragile');
         await driver.restart('fragile');
-        return { id: fault.id, nemesis: 'strikes', targets: ['fragile'], startedAt: now(), healedAt: now(), proofs: [], facts: {} };
+        return {
+          id: fault.id,
+          nemesis: 'strikes',
+          targets: ['fragile'],
+          startedAt: now(),
+          healedAt: now(),
+          proofs: [],
+          facts: {},
+        };
       },
     };
     const target = scriptTarget({ a: serves, fragile: startsOnlyOnce(serves) });
@@ -180,13 +215,18 @@ describe('a run', () => {
   it('has no window quiesce when a node cannot be started again', async () => {
     const result = await start(scriptTarget({ a: serves, dies: startsOnlyOnce(crashes) })).result;
     expect(result.windows.map(({ name }) => name)).not.toContain('quiesce');
-    expect(doubts(result)).toContainEqual(expect.stringContaining('after the load, the target is not healthy: dies exited with 3'));
+    expect(doubts(result)).toContainEqual(
+      expect.stringContaining('after the load, the target is not healthy: dies exited with 3'),
+    );
   });
 
   it('has a remark when the target does not become quiet, and when the final reads fail', async () => {
-    const busy = await start(scriptTarget({ a: serves }, { unrest: () => Promise.resolve('1 order in progress') })).result;
+    const busy = await start(scriptTarget({ a: serves }, { unrest: () => Promise.resolve('1 order in progress') }))
+      .result;
     expect(doubts(busy)).toEqual([expect.stringMatching(/^the target is not quiet; .*: 1 order in progress$/)]);
-    const unread = await start(scriptTarget({ a: serves }, { finalReads: () => Promise.reject(new Error('no node responded')) })).result;
+    const unread = await start(
+      scriptTarget({ a: serves }, { finalReads: () => Promise.reject(new Error('no node responded')) }),
+    ).result;
     expect(doubts(unread)).toEqual(['the final reads failed: no node responded']);
     expect(unread.ledger).toBeUndefined();
   });
@@ -211,9 +251,14 @@ describe('a run', () => {
       write: ({ key, value }) => ({ method: 'PUT', path: `/${key}`, body: { value } }),
     };
     const doubtsWith = async (given: Requests): Promise<readonly string[]> =>
-      doubts(await start(scriptTarget({ a: losesData }, { requests: given }), { workload: limitedTo(given, registers) }).result);
+      doubts(
+        await start(scriptTarget({ a: losesData }, { requests: given }), { workload: limitedTo(given, registers) })
+          .result,
+      );
     const doubt = (code: string) =>
-      expect.stringMatching(new RegExp(`^\\d+ of \\d+ read operations .* may report lost data; the first: ${code}, 404`));
+      expect.stringMatching(
+        new RegExp(`^\\d+ of \\d+ read operations .* may report lost data; the first: ${code}, 404`),
+      );
     expect(await doubtsWith(requests)).toEqual([doubt('unexpected-response')]);
     const found = (operation: ClientOperation) => ({
       ...(requests['read'] as Requests[string])(operation),
@@ -227,7 +272,9 @@ describe('a run', () => {
       read: ({ key }) => ({ method: 'GET', path: `/${key}`, accept: (body) => body['valeu'] ?? null }),
       write: ({ key, value }) => ({ method: 'PUT', path: `/${key}`, body: { value } }),
     };
-    const { remarks } = await start(scriptTarget({ a: serves }, { requests }), { workload: limitedTo(requests, registers) }).result;
+    const { remarks } = await start(scriptTarget({ a: serves }, { requests }), {
+      workload: limitedTo(requests, registers),
+    }).result;
     expect(remarks).toEqual([
       { text: expect.stringMatching(/^no read found a value, although \d+ writes succeeded: /), preventsValid: true },
     ]);
@@ -235,10 +282,15 @@ describe('a run', () => {
 
   it("uses new keys for a user's target, because its store may contain data from an earlier run", async () => {
     const keysOf = async (targetFile?: string): Promise<ReadonlySet<string | undefined>> => {
-      const { history } = await start(scriptTarget({ a: serves }), targetFile === undefined ? {} : { targetFile }).result;
+      const { history } = await start(scriptTarget({ a: serves }), targetFile === undefined ? {} : { targetFile })
+        .result;
       return new Set(history.map(({ key }) => key));
     };
-    const [reference, before, after] = [await keysOf(), await keysOf('/here/target.ts'), await keysOf('/here/target.ts')];
+    const [reference, before, after] = [
+      await keysOf(),
+      await keysOf('/here/target.ts'),
+      await keysOf('/here/target.ts'),
+    ];
     expect(reference).toContain('r-1');
     expect([...after].filter((key) => reference.has(key) || before.has(key))).toEqual([]);
   });
@@ -252,7 +304,8 @@ describe('a run', () => {
       {
         // Quiet at first. Then a late order is in progress for two more polls.
         unrest: () => Promise.resolve([undefined, '1 order in progress', '1 order in progress'][asked++]),
-        finalReads: () => Promise.resolve(++readings === 1 ? { ...finalState, unrest: '1 order in progress' } : finalState),
+        finalReads: () =>
+          Promise.resolve(++readings === 1 ? { ...finalState, unrest: '1 order in progress' } : finalState),
       },
     );
     const result = await start(target).result;
@@ -265,15 +318,24 @@ describe('a run', () => {
     const result = await start(scriptTarget({ slow }), { concurrency: 1 }).result;
     expect(result.stats.missed).toBeGreaterThan(10);
     expect(result.remarks).toEqual([
-      { text: expect.stringMatching(/operations were not started, because all 1 clients were busy$/), preventsValid: false },
+      {
+        text: expect.stringMatching(/operations were not started, because all 1 clients were busy$/),
+        preventsValid: false,
+      },
     ]);
   });
 
   it('whose clients all wait until their deadline says that its load stood still', async () => {
-    const { history, remarks } = await start(scriptTarget({ silent }), { concurrency: 2, settings: { opDeadlineMs: 5500 } }).result;
+    const { history, remarks } = await start(scriptTarget({ silent }), {
+      concurrency: 2,
+      settings: { opDeadlineMs: 5500 },
+    }).result;
     // Without the setting, clients would have given up after 5 s.
     expect(history.find(({ type }) => type !== 'invoke')?.time).toBeGreaterThan((history[0]?.time ?? 0) + 5.4e9);
-    expect(remarks).toContainEqual({ text: expect.stringMatching(/^no operation began for .* --op-deadline/), preventsValid: false });
+    expect(remarks).toContainEqual({
+      text: expect.stringMatching(/^no operation began for .* --op-deadline/),
+      preventsValid: false,
+    });
   });
 
   it.each(['deploy', 'warm-up', 'quiesce'])(
@@ -300,13 +362,18 @@ describe('a run', () => {
     const { history } = await run.result;
     expect(history.length).toBeGreaterThan(0);
     expect(gunzipSync(readFileSync(file)).toString()).toMatch(/^\{"id":0,.*\}\n$/s);
-    expect(readdirSync(run.runDirectory)).toEqual(expect.arrayContaining(['history.jsonl', 'signals.jsonl.gz', 'connections.jsonl.gz']));
+    expect(readdirSync(run.runDirectory)).toEqual(
+      expect.arrayContaining(['history.jsonl', 'signals.jsonl.gz', 'connections.jsonl.gz']),
+    );
     expect(readdirSync(run.runDirectory)).not.toContain('traffic.jsonl');
   });
 
   it('fails with the failure `deploy` when its target never becomes healthy, and leaves nothing running', async () => {
     const run = start(scriptTarget({ a: serves, broken: 'process.exit(64)' }));
-    await expect(run.result).rejects.toMatchObject({ failure: 'deploy', message: expect.stringContaining('broken exited with 64') });
+    await expect(run.result).rejects.toMatchObject({
+      failure: 'deploy',
+      message: expect.stringContaining('broken exited with 64'),
+    });
     expect(readFileSync(path.join(run.runDirectory, 'journal.jsonl'), 'utf8')).toContain('"disposed"');
   });
 
@@ -314,7 +381,10 @@ describe('a run', () => {
     'stops every node and fails when the disk is full and %s cannot be written',
     async (file) => {
       const target = scriptTarget({ a: serves }, { metricsPath: '/' });
-      const run = start(target, { timeMs: 60_000, prepare: (directory) => symlinkSync('/dev/full', path.join(directory, file)) });
+      const run = start(target, {
+        timeMs: 60_000,
+        prepare: (directory) => symlinkSync('/dev/full', path.join(directory, file)),
+      });
       await expect(run.result).rejects.toThrow(/could not be written: .*ENOSPC/);
       expect(readFileSync(path.join(run.runDirectory, 'journal.jsonl'), 'utf8')).toContain('"disposed"');
     },

@@ -1,4 +1,7 @@
-/** The part of a run in which the target is deployed. Even after an error, this heals all faults and stops everything that it started. */
+/**
+ * The part of a run in which the target is deployed. Even after an error, this heals all faults and stops everything
+ * that it started.
+ */
 import { messageOf } from '../../core/util/message-of.ts';
 import { deploy } from './deploy/index.ts';
 import { load } from './load/index.ts';
@@ -19,7 +22,10 @@ export async function exercise(run: Run): Promise<void> {
   }
 }
 
-/** Stops all parts one after the other. If one fails to stop, the others are still stopped. An earlier error is never hidden. */
+/**
+ * Stops all parts one after the other. If one fails to stop, the others are still stopped. An earlier error is never
+ * hidden.
+ */
 async function tearDown(run: Run): Promise<void> {
   const { driver, guardian, links, traffic, connections, signals, recorder, evidence, observer, seen, signal } = run;
   const failures: unknown[] = [];

@@ -21,8 +21,8 @@ export interface ObserverSettings {
 
 export interface RunIo {
   /**
-   * Writes the text. The caller adds line breaks, and needn't escape anything: what a terminal or a CI system would act on is shown as text,
-   * except for the colours of a `painter`.
+   * Writes the text. The caller adds line breaks, and needn't escape anything: what a terminal or a CI system would act
+   * on is shown as text, except for the colours of a `painter`.
    */
   readonly stdout: (text: string) => void;
   readonly stderr: (text: string) => void;
@@ -30,9 +30,15 @@ export interface RunIo {
   readonly isTty: boolean;
   /** Text can contain ANSI colours. `NO_COLOR`, `FORCE_COLOR` and `TERM=dumb` are already taken into account. */
   readonly colour: boolean;
-  /** Aborted on SIGINT and SIGTERM. Its reason is an `Interrupted` (harness/cli/interruption.ts), or the error that ends the harness. */
+  /**
+   * Aborted on SIGINT and SIGTERM. Its reason is an `Interrupted` (harness/cli/interruption.ts), or the error that ends
+   * the harness.
+   */
   readonly signal: AbortSignal;
-  /** Called as soon as the run's directory exists. If the run breaks off later, the error message can name this directory. */
+  /**
+   * Called as soon as the run's directory exists. If the run breaks off later, the error message can name this
+   * directory.
+   */
   readonly announceRunDirectory: (directory: string) => void;
   /** Called once for each run. */
   readonly observe: (settings: ObserverSettings, nowNs: () => number) => RunObserver;

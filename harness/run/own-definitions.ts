@@ -1,4 +1,7 @@
-/** Adds the workloads, checkers and faults that people define in files of their own. From then on they are equal to those of the package. */
+/**
+ * Adds the workloads, checkers and faults that people define in files of their own. From then on they are equal to
+ * those of the package.
+ */
 import { existsSync } from 'node:fs';
 import type { Checker } from '../../checkers/index.ts';
 import type { Nemesis } from '../../nemesis/index.ts';
@@ -15,13 +18,18 @@ const properties = { workload: 'workloads', checker: 'checkers', nemesis: 'nemes
   keyof Registry
 >;
 
-/** What is exported beside the target counts too. A target's file that can't be loaded is left to `findTarget`, which says why. */
+/**
+ * What is exported beside the target counts too. A target's file that can't be loaded is left to `findTarget`, which
+ * says why.
+ */
 export async function withDefinitions(
   registry: Registry,
   { target, use = [] }: { readonly target?: string | undefined } & Pick<ResolvedConfig, 'use'>,
 ): Promise<Registry> {
   const besideTarget =
-    target !== undefined && isTargetFile(target) && existsSync(target) ? await loadExports(target).catch(() => ({})) : {};
+    target !== undefined && isTargetFile(target) && existsSync(target)
+      ? await loadExports(target).catch(() => ({}))
+      : {};
   let known = add(registry, target ?? '', definitionsIn(besideTarget));
   for (const file of use) {
     const found = definitionsIn(await read(file));
@@ -64,7 +72,8 @@ function unusable(happened: string, cause?: unknown): UsageError {
     {
       code: 'definitions-unreadable',
       happened,
-      expected: 'a file that exports what defineWorkload, defineChecker or defineNemesis returned, each under a name of its own',
+      expected:
+        'a file that exports what defineWorkload, defineChecker or defineNemesis returned, each under a name of its own',
       advice: missingPackage(cause) ?? 'docs/your-own.md, which shows one of each',
     },
     { cause },

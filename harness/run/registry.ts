@@ -1,4 +1,7 @@
-/** Everything that a configuration can name, such as nemeses and checkers. `harness/registry.ts` is the list that a run gets. */
+/**
+ * Everything that a configuration can name, such as nemeses and checkers. `harness/registry.ts` is the list that a run
+ * gets.
+ */
 import type { Checker } from '../../checkers/index.ts';
 import type { EvidencePart } from '../../core/evidence/index.ts';
 import type { DriverKind } from '../../drivers/index.ts';
@@ -26,7 +29,11 @@ export interface Registry extends Known {
 }
 
 /** Throws when there is no such entry. That is a bug: names in a configuration are checked before a run begins. */
-export function entryNamed<Entry extends { readonly name: string }>(entries: readonly Entry[], kind: string, name: string): Entry {
+export function entryNamed<Entry extends { readonly name: string }>(
+  entries: readonly Entry[],
+  kind: string,
+  name: string,
+): Entry {
   const found = entries.find((entry) => entry.name === name);
   if (found === undefined) throw new Error(`there is no ${kind} ${name}; the configuration should have been rejected`);
   return found;

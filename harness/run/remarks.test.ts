@@ -24,8 +24,18 @@ const crash: Remark = {
 };
 
 function verdictWith(found: CheckResult['verdict'], remarks: readonly Remark[]) {
-  const result: CheckResult = { verdict: found, question: 'Does it hold?', summary: 'It holds.', examined: {}, evidence: [] };
-  return composeVerdict(evidence, [{ name: 'saga', question: 'Does it hold?', check: () => result }, courseChecker(remarks)], limits);
+  const result: CheckResult = {
+    verdict: found,
+    question: 'Does it hold?',
+    summary: 'It holds.',
+    examined: {},
+    evidence: [],
+  };
+  return composeVerdict(
+    evidence,
+    [{ name: 'saga', question: 'Does it hold?', check: () => result }, courseChecker(remarks)],
+    limits,
+  );
 }
 
 describe('the checker of the course of a run', () => {
@@ -41,7 +51,9 @@ describe('the checker of the course of a run', () => {
   });
 
   it('allows the verdict valid when a remark only explains figures', async () => {
-    const { verdict, checkers } = await verdictWith('valid', [{ text: '7 of 10 operations were not started', preventsValid: false }]);
+    const { verdict, checkers } = await verdictWith('valid', [
+      { text: '7 of 10 operations were not started', preventsValid: false },
+    ]);
     expect(verdict).toBe('valid');
     expect(checkers['course']?.evidence).toHaveLength(1);
   });

@@ -1,6 +1,7 @@
 /**
- * Remarks: events in a run that a reader of its verdict must know. For example: a node ended by itself, the run was stopped, or the final
- * reads failed. Some remarks prevent the verdict `valid`, through the checker `course`. No remark makes a verdict `valid` or `invalid`.
+ * Remarks: events in a run that a reader of its verdict must know. For example: a node ended by itself, the run was
+ * stopped, or the final reads failed. Some remarks prevent the verdict `valid`, through the checker `course`. No remark
+ * makes a verdict `valid` or `invalid`.
  */
 import type { Checker } from '../../checkers/index.ts';
 import type { Evidence } from '../../core/history/index.ts';
@@ -41,7 +42,9 @@ export function courseChecker(remarks: readonly Remark[]): Checker {
   const result = {
     question,
     examined: { remarks: remarks.length, spoiling: doubts.length },
-    evidence: remarks.map(({ text, logLines }): Evidence => ({ kind: 'context', summary: `${text}.`, ...defined({ logLines }) })),
+    evidence: remarks.map(
+      ({ text, logLines }): Evidence => ({ kind: 'context', summary: `${text}.`, ...defined({ logLines }) }),
+    ),
   };
   return {
     name: 'course',

@@ -18,10 +18,15 @@ import { writeSchedule } from './stored/schedule-file.ts';
 import { startRunClock } from './time.ts';
 
 /**
- * `given` replaces the faults that the configuration asks for. Throws an `InfrastructureError` when the target can't be deployed.
- * Everything that the run started is stopped before this function returns or throws.
+ * `given` replaces the faults that the configuration asks for. Throws an `InfrastructureError` when the target can't be
+ * deployed. Everything that the run started is stopped before this function returns or throws.
  */
-export async function runTest(config: ResolvedConfig, registry: Registry, io: RunIo, given?: SchedulePlan): Promise<RunResult> {
+export async function runTest(
+  config: ResolvedConfig,
+  registry: Registry,
+  io: RunIo,
+  given?: SchedulePlan,
+): Promise<RunResult> {
   const prepared = await prepare(config, registry, given);
   const run = begin(prepared, io);
   try {
@@ -45,5 +50,11 @@ function begin(prepared: PreparedRun, io: RunIo): Run {
   io.announceRunDirectory(directory);
   writeSchedule(path.join(directory, runFiles.schedule), { seed: config.seed, plan });
   writeBeginning(directory, prepared, clock.startedAtIso);
-  return openRun(prepared, { directory, clock, signal: io.signal, observer: io.observe(config, clock.now), limits: runLimits });
+  return openRun(prepared, {
+    directory,
+    clock,
+    signal: io.signal,
+    observer: io.observe(config, clock.now),
+    limits: runLimits,
+  });
 }

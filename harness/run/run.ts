@@ -1,4 +1,7 @@
-/** The object that all phases of a run share: its configuration, its files and connections, and the results of each phase. */
+/**
+ * The object that all phases of a run share: its configuration, its files and connections, and the results of each
+ * phase.
+ */
 import { randomUUID } from 'node:crypto';
 import path from 'node:path';
 import type { EvidenceNode, FaultRecord, RunControl, RunWindow } from '../../core/evidence/index.ts';
@@ -46,7 +49,10 @@ export interface RunPlace {
   readonly limits: RunLimits;
 }
 
-/** Results of the phases. Each phase writes its own properties once. After an interruption, later phases have written nothing. */
+/**
+ * Results of the phases. Each phase writes its own properties once. After an interruption, later phases have written
+ * nothing.
+ */
 export interface Seen {
   nodes: readonly EvidenceNode[];
   replicas: readonly string[];
@@ -89,7 +95,10 @@ export interface Run extends PreparedRun, RunPlace {
   /** Registers a function that the run calls when it is torn down. The function registered last is called first. */
   atEnd(stop: () => void | Promise<void>): void;
   readonly endings: readonly (() => void | Promise<void>)[];
-  /** Handles an error of a phase: after an interruption the run continues with its report; otherwise this throws the error again. */
+  /**
+   * Handles an error of a phase: after an interruption the run continues with its report; otherwise this throws the
+   * error again.
+   */
   endEarly(error: unknown): void;
   /** `endEarly` threw an error. An error during teardown must not replace it. */
   readonly hasFailed: boolean;
@@ -178,7 +187,9 @@ export function openRun(prepared: PreparedRun, place: RunPlace): Run {
 
 function deploymentOptionsOf({ config, plan, registry }: PreparedRun): DeploymentOptions {
   const { replicas, readQuorum, writeQuorum, leaseMs, inventoryConsistency, targetOptions, bug } = config;
-  const breaksNodes = plan.faults.some(({ nemesis }) => entryNamed(registry.nemeses, 'nemesis', nemesis).needsNodeFaults === true);
+  const breaksNodes = plan.faults.some(
+    ({ nemesis }) => entryNamed(registry.nemeses, 'nemesis', nemesis).needsNodeFaults === true,
+  );
   return {
     replicas,
     readQuorum,
@@ -187,7 +198,8 @@ function deploymentOptionsOf({ config, plan, registry }: PreparedRun): Deploymen
     inventoryConsistency,
     targetOptions,
     ...defined({ bug }),
-    // Without this key, nodes reject every request to break their clocks and disks. So only runs with such faults have one.
+    // Without this key, nodes reject every request to break their clocks and disks. So only runs with such faults have
+    // one.
     ...(breaksNodes ? { faultKey: randomUUID() } : {}),
   };
 }

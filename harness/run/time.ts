@@ -1,4 +1,7 @@
-/** The time of a run: its clock, the windows that checkers compare, and the periods in which the harness itself was stalled. */
+/**
+ * The time of a run: its clock, the windows that checkers compare, and the periods in which the harness itself was
+ * stalled.
+ */
 import { setTimeout as timer } from 'node:timers/promises';
 import type { RunWindow } from '../../core/evidence/index.ts';
 
@@ -44,8 +47,9 @@ export function createWindows(now: () => number): Windows {
 }
 
 /**
- * Measures how long the harness itself was stalled: the terminal stopped it, or the machine swapped or had no CPU time for it. The proxies
- * are part of the harness, so requests between nodes wait too. The target must not be blamed for lack of progress in that time.
+ * Measures how long the harness itself was stalled: the terminal stopped it, or the machine swapped or had no CPU time
+ * for it. The proxies are part of the harness, so requests between nodes wait too. The target must not be blamed for
+ * lack of progress in that time.
  */
 export interface Stalls {
   /** How long this process has been stalled since the beginning, in nanoseconds. */

@@ -5,7 +5,8 @@ const all = () => true;
 
 describe('parsePrometheusText', () => {
   it('reads names, labels and values, and skips comments', () => {
-    const text = '# HELP a_total Help.\n# TYPE a_total counter\na_total{scope="orders",node="x"} 3\nb 1.5e-3 1700000000000\n';
+    const text =
+      '# HELP a_total Help.\n# TYPE a_total counter\na_total{scope="orders",node="x"} 3\nb 1.5e-3 1700000000000\n';
     expect(parsePrometheusText(text, all)).toEqual([
       { name: 'a_total', labels: { scope: 'orders', node: 'x' }, value: 3 },
       { name: 'b', labels: {}, value: 0.0015 },

@@ -43,7 +43,9 @@ async function scrape(
 
 describe('startScraping', () => {
   it('samples seam signals and no other metrics', async () => {
-    const url = await serve((_request, response) => response.end('leader_token{scope="orders"} 7\nnodejs_heap_bytes 12\n'));
+    const url = await serve((_request, response) =>
+      response.end('leader_token{scope="orders"} 7\nnodejs_heap_bytes 12\n'),
+    );
     const samples = await scrape(new Map([['order-1', url]]), 10_000, (seen) => seen.length >= 2);
     expect(samples.slice(0, 2)).toEqual([
       { time: 0, answeredAt: 0, node: 'order-1', name: 'up', value: 1 },

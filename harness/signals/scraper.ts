@@ -1,6 +1,6 @@
 /**
- * Requests `/metrics` from every node at a fixed interval. If a node doesn't respond in time, the scraper records a sample without a value.
- * Such a gap is evidence, too: a paused node can't report anything.
+ * Requests `/metrics` from every node at a fixed interval. If a node doesn't respond in time, the scraper records a
+ * sample without a value. Such a gap is evidence, too: a paused node can't report anything.
  */
 import { request } from 'undici';
 import type { SignalSample } from '../../core/evidence/index.ts';
@@ -12,7 +12,10 @@ export interface ScraperOptions {
   /** The URL of each node's metrics, by the node's name. */
   readonly urls: ReadonlyMap<string, string>;
   readonly intervalMs: number;
-  /** How long to wait for a response. It may be longer than the interval, because a node gets no new request while one is open. */
+  /**
+   * How long to wait for a response. It may be longer than the interval, because a node gets no new request while one
+   * is open.
+   */
   readonly timeoutMs: number;
   readonly now: () => number;
   readonly onSample: (sample: SignalSample) => void;

@@ -4,7 +4,8 @@ export interface SeamSignal {
   readonly kind: 'gauge' | 'counter' | 'histogram';
 }
 
-const named = (kind: SeamSignal['kind'], names: readonly string[]): readonly SeamSignal[] => names.map((name) => ({ name, kind }));
+const named = (kind: SeamSignal['kind'], names: readonly string[]): readonly SeamSignal[] =>
+  names.map((name) => ({ name, kind }));
 
 export const seamSignals: readonly SeamSignal[] = [
   ...named('histogram', ['quorum_write_seconds', 'quorum_read_seconds']),
@@ -35,5 +36,8 @@ export const exposedNames: ReadonlySet<string> = new Set(
   seamSignals.map(({ name, kind }) => (kind === 'histogram' ? `${name}_bucket` : name)),
 );
 
-/** The name of an extra sample for each request: 1 if it succeeded, no value if it failed. Prometheus uses the same name for this. */
+/**
+ * The name of an extra sample for each request: 1 if it succeeded, no value if it failed. Prometheus uses the same name
+ * for this.
+ */
 export const scrapeSucceeded = 'up';

@@ -40,32 +40,48 @@ export function completeTarget(definition: TargetDefinition, conventions: Target
     unrest: () => Promise.resolve(undefined),
     keysOfInterest: () => [],
     requests: performsItself ? {} : conventions.requests,
-    ...(performsItself || definition.requests !== undefined ? {} : defined({ requestsByWorkload: conventions.requestsByWorkload })),
+    ...(performsItself || definition.requests !== undefined
+      ? {}
+      : defined({ requestsByWorkload: conventions.requestsByWorkload })),
     ...defined({ isolation: definition.client?.isolation }),
     ...rest,
     clientRole,
-    ...(definition.classify === undefined ? {} : { classify: withSteps(definition.classify, definition.headerNames, conventions) }),
+    ...(definition.classify === undefined
+      ? {}
+      : { classify: withSteps(definition.classify, definition.headerNames, conventions) }),
     description: definition.description ?? `The target ${name}.`,
     settings: leader === undefined ? settings : [...new Set([...settings, 'lease' as const])],
-    nodes: typeof nodes === 'function' ? (given) => resultOf(name, 'nodes', nodesSchema, () => nodes(given)) : () => nodesOf(nodes),
-    calls: typeof calls === 'function' ? (role) => resultOf(name, 'calls', rolesSchema, () => calls(role)) : (role) => calls[role] ?? [],
+    nodes:
+      typeof nodes === 'function'
+        ? (given) => resultOf(name, 'nodes', nodesSchema, () => nodes(given))
+        : () => nodesOf(nodes),
+    calls:
+      typeof calls === 'function'
+        ? (role) => resultOf(name, 'calls', rolesSchema, () => calls(role))
+        : (role) => calls[role] ?? [],
     start: (node, placement, given) =>
       resultOf(name, 'start', commandSchema, () => withEnvironment(start(node, placement, complete(given)))),
     ...(prepare === undefined
       ? {}
       : {
           prepare: (node, placement, given) =>
-            resultOf(name, 'prepare', commandSchema.optional(), () => withEnvironment(prepare(node, placement, complete(given)))),
+            resultOf(name, 'prepare', commandSchema.optional(), () =>
+              withEnvironment(prepare(node, placement, complete(given))),
+            ),
         }),
     ready: (node, url, signal) => {
       const sign = typeof ready === 'object' ? ready[node.role] : ready;
-      return typeof sign === 'function' ? sign(node, url, signal) : isReady(url, sign ?? usualSign(definition.ports?.[node.role]), signal);
+      return typeof sign === 'function'
+        ? sign(node, url, signal)
+        : isReady(url, sign ?? usualSign(definition.ports?.[node.role]), signal);
     },
   };
 }
 
 /** A function of a user can return anything, which is checked later. */
-function withEnvironment<Command extends GivenCommand | undefined>(command: Command): StartCommand | Extract<Command, undefined> {
+function withEnvironment<Command extends GivenCommand | undefined>(
+  command: Command,
+): StartCommand | Extract<Command, undefined> {
   return typeof command === 'object' && (command as GivenCommand | null) !== null
     ? { env: {}, ...command }
     : (command as Extract<Command, undefined>);
@@ -77,12 +93,17 @@ function withSteps(classify: Classify, headerNames: Target['headerNames'], { ste
   return (method, path, headers) => {
     const record = classify(method, path, headers);
     const step =
-      record.kind === requestKinds.effect && record.step === undefined ? stepOf(path, headers[idempotencyKey.toLowerCase()]) : undefined;
+      record.kind === requestKinds.effect && record.step === undefined
+        ? stepOf(path, headers[idempotencyKey.toLowerCase()])
+        : undefined;
     return step === undefined ? record : { ...record, step };
   };
 }
 
-/** Calls a function of the target and validates its result. The message of an error says that the mistake is in the target. */
+/**
+ * Calls a function of the target and validates its result. The message of an error says that the mistake is in the
+ * target.
+ */
 function resultOf<Result>(
   target: string,
   part: 'nodes' | 'calls' | 'prepare' | 'start',
@@ -121,7 +142,10 @@ function usualSign(ports: Ports | undefined): string {
   return main?.protocol === undefined || main.protocol === 'http1' ? anyResponse : accepts;
 }
 
-/** With a path, the response must have a 2xx status. Without one any response is enough: a node that responds with 404 is running. */
+/**
+ * With a path, the response must have a 2xx status. Without one any response is enough: a node that responds with 404
+ * is running.
+ */
 function isReady(url: string, sign: string, signal: AbortSignal): Promise<boolean> {
   return withDeadline(signal, readyTimeoutMs, async (deadline) => {
     if (sign === accepts) {

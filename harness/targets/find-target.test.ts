@@ -25,7 +25,13 @@ afterEach(() => {
 });
 
 const forever = new AbortController().signal;
-const deployment: DeploymentOptions = { replicas: 3, readQuorum: 2, writeQuorum: 2, leaseMs: 2000, inventoryConsistency: 'linearizable' };
+const deployment: DeploymentOptions = {
+  replicas: 3,
+  readQuorum: 2,
+  writeQuorum: 2,
+  leaseMs: 2000,
+  inventoryConsistency: 'linearizable',
+};
 const placement: NodePlacement = {
   host: '127.0.0.1',
   port: 7,
@@ -40,12 +46,17 @@ const minimal: TargetDefinition = {
   name: 'shop',
   nodes: { api: 2, db: 1 },
   clientRole: 'api',
-  start: (_node, { port }, { targetOptions }) => ({ argv: ['shop', String(port)], env: { MODE: String(targetOptions['mode']) } }),
+  start: (_node, { port }, { targetOptions }) => ({
+    argv: ['shop', String(port)],
+    env: { MODE: String(targetOptions['mode']) },
+  }),
 };
 
 async function problemOf(text: string, name = 'target.ts'): Promise<UsageError['problem']> {
   writeFileSync(path.join(directory, name), text);
-  const error: unknown = await findTarget(path.join(directory, name), registry, name).catch((reason: unknown) => reason);
+  const error: unknown = await findTarget(path.join(directory, name), registry, name).catch(
+    (reason: unknown) => reason,
+  );
   if (!(error instanceof UsageError)) throw new Error(`expected a UsageError, got ${String(error)}`);
   return error.problem;
 }
@@ -61,7 +72,10 @@ describe('a target in a file', () => {
     );
     const target = await findTarget(file, registry);
     expect(target.name).toBe('shop');
-    expect(target.start({ name: 'api-2', role: 'api' }, placement, deployment)).toEqual({ argv: ['shop', 'api-2'], env: {} });
+    expect(target.start({ name: 'api-2', role: 'api' }, placement, deployment)).toEqual({
+      argv: ['shop', 'api-2'],
+      env: {},
+    });
   });
 
   it('can be JavaScript without any import', async () => {
@@ -109,9 +123,18 @@ describe('a target in a file', () => {
     [`export default { nodes: { api: 1 }, ${rest} }`, 'name: '],
     [`export default { name: 'shop', ${rest} }`, 'nodes: expected a function, or the number of nodes of each role'],
     [`export default { name: 'shop', nodes: { api: 0 }, ${rest} }`, 'nodes'],
-    ["export default { name: 'shop', nodes: { api: 1 }, clientRole: 'api', start: 'shop' }", 'start: expected a function'],
-    [`export default { name: 'shop', nodes: { api: 1 }, ready: 'health', ${rest} }`, "ready: expected a path such as '/health'"],
-    [`export default { name: 'shop', nodes: { api: 1 }, membership: () => [], ${rest} }`, 'membership: expected three functions'],
+    [
+      "export default { name: 'shop', nodes: { api: 1 }, clientRole: 'api', start: 'shop' }",
+      'start: expected a function',
+    ],
+    [
+      `export default { name: 'shop', nodes: { api: 1 }, ready: 'health', ${rest} }`,
+      "ready: expected a path such as '/health'",
+    ],
+    [
+      `export default { name: 'shop', nodes: { api: 1 }, membership: () => [], ${rest} }`,
+      'membership: expected three functions',
+    ],
     [
       `export default { name: 'shop', nodes: { api: 1 }, membership: { members: () => [] }, ${rest} }`,
       'membership.leave: expected a function',
@@ -145,28 +168,41 @@ describe('the completion of a target', () => {
   });
 
   it('allows --lease when the target has a leader, because faults use it for their waiting time', () => {
-    expect(completeTarget({ ...minimal, settings: ['replicas'], leader: async () => undefined }).settings).toEqual(['replicas', 'lease']);
+    expect(completeTarget({ ...minimal, settings: ['replicas'], leader: async () => undefined }).settings).toEqual([
+      'replicas',
+      'lease',
+    ]);
   });
 
   it('passes all options of the target to `start`, with their defaults', () => {
     const target = completeTarget({ ...minimal, options: { mode: { default: 'fast', description: 'How.' } } });
     const node = { name: 'api-1', role: 'api' };
     expect(target.start(node, placement, deployment).env).toEqual({ MODE: 'fast' });
-    expect(target.start(node, placement, { ...deployment, targetOptions: { mode: 'safe' } }).env).toEqual({ MODE: 'safe' });
+    expect(target.start(node, placement, { ...deployment, targetOptions: { mode: 'safe' } }).env).toEqual({
+      MODE: 'safe',
+    });
   });
 
   it.each([
-    [{ start: () => ({ argv: ['shop', 8080], env: {} }) as never }, '`start` of the target shop returned an invalid result: argv: 1: '],
+    [
+      { start: () => ({ argv: ['shop', 8080], env: {} }) as never },
+      '`start` of the target shop returned an invalid result: argv: 1: ',
+    ],
     [{ start: () => JSON.parse('{') as never }, '`start` of the target shop threw: SyntaxError'],
     [{ nodes: () => [{ name: 'a b', role: 'api' }] }, 'expected letters, digits'],
   ])('reports a mistake in a function of the target, not in the harness: %o', (mistake, message) => {
     const target = completeTarget({ ...minimal, ...mistake });
     const use = () => target.nodes(deployment).map((node) => target.start(node, placement, deployment));
-    expect(problemFrom(use)).toMatchObject({ code: 'target-file-unreadable', happened: expect.stringContaining(message) });
+    expect(problemFrom(use)).toMatchObject({
+      code: 'target-file-unreadable',
+      happened: expect.stringContaining(message),
+    });
   });
 
   it('takes any response as ready without a path, and only a 2xx status with one', async () => {
-    const server = createServer((request, response) => void response.writeHead(request.url === '/health' ? 204 : 404).end());
+    const server = createServer(
+      (request, response) => void response.writeHead(request.url === '/health' ? 204 : 404).end(),
+    );
     onTestFinished(() => void server.close());
     await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
     const url = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;

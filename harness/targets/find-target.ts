@@ -11,7 +11,9 @@ import type { Known } from './known.ts';
 import { problemIn } from './problem-in.ts';
 import type { Target } from './target.ts';
 
-/** Throws a `UsageError` when the file doesn't exist, or contains no valid target. Messages show the path as `shown`. */
+/**
+ * Throws a `UsageError` when the file doesn't exist, or contains no valid target. Messages show the path as `shown`.
+ */
 export async function findTarget(name: string, known: Known, shown = name): Promise<Target> {
   if (isTargetFile(name)) return loadTarget(name, known, shown);
   const found = known.targets.find((target) => target.name === name);
@@ -31,7 +33,8 @@ async function loadTarget(file: string, known: Known, shown: string): Promise<Ta
   const definition = await loadDefaultExport(file).catch((error: unknown) => {
     throw unreadable(`${shown} could not be loaded: ${whyUnloaded(error)}`, { cause: error });
   });
-  if (typeof definition !== 'object' || definition === null) throw unreadable(`${shown} has no target as its default export`);
+  if (typeof definition !== 'object' || definition === null)
+    throw unreadable(`${shown} has no target as its default export`);
   const problem = problemIn(definition, known);
   if (problem !== undefined) throw unreadable(`the target in ${shown} is incomplete or has a mistake: ${problem}`);
   return { ...completeTarget(definition as TargetDefinition, known.conventions), file };
@@ -42,7 +45,8 @@ function unreadable(happened: string, options?: ErrorOptions): UsageError {
     {
       code: 'target-file-unreadable',
       happened,
-      expected: "import { defineTarget } from 'seamproof/target'; export default defineTarget({ name, nodes, clientRole, start })",
+      expected:
+        "import { defineTarget } from 'seamproof/target'; export default defineTarget({ name, nodes, clientRole, start })",
       advice:
         missingPackage(options?.cause) ??
         `${/^define(Workload|Checker|Nemesis)/.test(messageOf(options?.cause)) ? 'docs/your-own.md' : 'docs/your-pipeline.md'}, which explains each part`,

@@ -8,4 +8,12 @@ export type { Known } from './known.ts';
 export { optionValuesOf } from './option-values.ts';
 export { type Port, type Ports, portNumbers, portsByName } from './ports.ts';
 export { requestsFor } from './requests-for.ts';
-export type { DeploymentOptions, Membership, OtherNodes, Placement, StartCommand, Target, TargetNode } from './target.ts';
+export type {
+  DeploymentOptions,
+  Membership,
+  OtherNodes,
+  Placement,
+  StartCommand,
+  Target,
+  TargetNode,
+} from './target.ts';

@@ -8,7 +8,9 @@ export interface Port {
   readonly protocol?: string;
 }
 
-/** One port, or several with names of their own. The first is the one that clients call, and whose URLs `peers` returns. */
+/**
+ * One port, or several with names of their own. The first is the one that clients call, and whose URLs `peers` returns.
+ */
 export type Ports = Port | Readonly<Record<string, Port>>;
 
 const port = z.strictObject(

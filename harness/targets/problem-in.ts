@@ -31,12 +31,20 @@ const coreFields = {
     )
     .optional(),
   settings: z.array(z.enum(pipelineSettings)).optional(),
-  nodes: z.union([z.record(nodeName, z.int().min(1)), fn], 'expected a function, or the number of nodes of each role: { store: 3 }'),
-  calls: z.union([z.record(text, z.array(text)), fn], "expected a function, or roles by role: { api: ['store'] }").optional(),
+  nodes: z.union(
+    [z.record(nodeName, z.int().min(1)), fn],
+    'expected a function, or the number of nodes of each role: { store: 3 }',
+  ),
+  calls: z
+    .union([z.record(text, z.array(text)), fn], "expected a function, or roles by role: { api: ['store'] }")
+    .optional(),
   clientRole: text.optional(),
   requests: z.record(text, fn).optional(),
   client: z
-    .looseObject({ connect: fn, close: fn.optional() }, 'expected a client such as postgres({ … }), or { connect, close } of your own')
+    .looseObject(
+      { connect: fn, close: fn.optional() },
+      'expected a client such as postgres({ … }), or { connect, close } of your own',
+    )
     .optional(),
   operations: z.record(text, fn).optional(),
   setup: fn.optional(),
@@ -52,7 +60,10 @@ const coreFields = {
     .optional(),
   start: fn,
   ready: z
-    .union([ready, z.record(text, ready)], "expected a path such as '/health', 'tcp', or a function; or one of these for each role")
+    .union(
+      [ready, z.record(text, ready)],
+      "expected a path such as '/health', 'tcp', or a function; or one of these for each role",
+    )
     .optional(),
   readyWithinMs: z.int().min(1).max(3_600_000).optional(),
   work: z.record(text, fn).optional(),
@@ -84,18 +95,31 @@ export function problemIn(
 ): string | undefined {
   const { data, error } = z.strictObject({ ...coreFields, ...targetFields }).safeParse(definition);
   const issue = error?.issues[0];
-  if (issue !== undefined) return [...(issue.path.length === 0 ? [] : [issue.path.join('.')]), issue.message].join(': ');
+  if (issue !== undefined)
+    return [...(issue.path.length === 0 ? [] : [issue.path.join('.')]), issue.message].join(': ');
   return data === undefined
     ? undefined
-    : (unknownRoleIn(data as Read) ?? unknownProtocolIn(data as Read, protocols) ?? unknownOperationIn(data as Read, workloads));
+    : (unknownRoleIn(data as Read) ??
+        unknownProtocolIn(data as Read, protocols) ??
+        unknownOperationIn(data as Read, workloads));
 }
 
-/** Finds a role without nodes: requests to it would have no receiver. Roles that functions return are not checked here. */
-function unknownRoleIn({ nodes, calls = {}, ports = {}, ready: readiness, clientRole, replicaRole }: Read): string | undefined {
+/**
+ * Finds a role without nodes: requests to it would have no receiver. Roles that functions return are not checked here.
+ */
+function unknownRoleIn({
+  nodes,
+  calls = {},
+  ports = {},
+  ready: readiness,
+  clientRole,
+  replicaRole,
+}: Read): string | undefined {
   const several = typeof nodes === 'function' || Object.keys(nodes).length > 1;
   if (several && clientRole === undefined) return 'clientRole is missing: which role do clients call?';
   if (typeof nodes === 'function') return undefined;
-  const called = typeof calls === 'function' ? [] : Object.entries(calls).flatMap(([caller, callees]) => [caller, ...callees]);
+  const called =
+    typeof calls === 'function' ? [] : Object.entries(calls).flatMap(([caller, callees]) => [caller, ...callees]);
   const unknown = [
     ...(clientRole === undefined ? [] : [clientRole]),
     ...(replicaRole === undefined ? [] : [replicaRole]),
@@ -103,17 +127,29 @@ function unknownRoleIn({ nodes, calls = {}, ports = {}, ready: readiness, client
     ...Object.keys(ports),
     ...(typeof readiness === 'object' ? Object.keys(readiness) : []),
   ].find((role) => !Object.hasOwn(nodes, role));
-  return unknown === undefined ? undefined : `there are no nodes of the role ${unknown}, only of ${Object.keys(nodes).join(', ')}`;
+  return unknown === undefined
+    ? undefined
+    : `there are no nodes of the role ${unknown}, only of ${Object.keys(nodes).join(', ')}`;
 }
 
 function unknownProtocolIn({ ports = {} }: Read, protocols: Known['protocols']): string | undefined {
-  const used = Object.values(ports).flatMap((ofRole) => Object.values(portsByName(ofRole as Ports)).map(({ protocol }) => protocol));
+  const used = Object.values(ports).flatMap((ofRole) =>
+    Object.values(portsByName(ofRole as Ports)).map(({ protocol }) => protocol),
+  );
   const unknown = used.find((name) => name !== undefined && !protocols.some((protocol) => protocol.name === name));
-  return unknown === undefined ? undefined : `ports: there is no protocol ${unknown}, only ${protocols.map(({ name }) => name).join(', ')}`;
+  return unknown === undefined
+    ? undefined
+    : `ports: there is no protocol ${unknown}, only ${protocols.map(({ name }) => name).join(', ')}`;
 }
 
-/** Finds a request or an operation that no workload uses. Otherwise a spelling mistake would silently remove an operation from the load. */
-function unknownOperationIn({ requests = {}, operations = {} }: Read, workloads: readonly Workload[]): string | undefined {
+/**
+ * Finds a request or an operation that no workload uses. Otherwise a spelling mistake would silently remove an
+ * operation from the load.
+ */
+function unknownOperationIn(
+  { requests = {}, operations = {} }: Read,
+  workloads: readonly Workload[],
+): string | undefined {
   const known = [...new Set(workloads.flatMap(({ functions }) => Object.keys(functions)))];
   for (const [property, functions] of Object.entries({ requests, operations })) {
     const unknown = Object.keys(functions).find((name) => !known.includes(name));

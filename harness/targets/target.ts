@@ -1,7 +1,7 @@
 /**
- * A target describes the system under test: how the harness deploys it, watches it and reads its final state. Users write a
- * `TargetDefinition`, and `completeTarget` fills in its defaults. Properties that are optional here have no possible default, so a run that
- * needs a missing one is refused.
+ * A target describes the system under test: how the harness deploys it, watches it and reads its final state. Users
+ * write a `TargetDefinition`, and `completeTarget` fills in its defaults. Properties that are optional here have no
+ * possible default, so a run that needs a missing one is refused.
  */
 
 import type { Addresses } from '../../core/contracts/addresses.ts';
@@ -17,7 +17,9 @@ export interface TargetNode {
   readonly role: string;
 }
 
-/** Addresses and directories for one node. The addresses of its peers lead through proxies, never directly to the peers. */
+/**
+ * Addresses and directories for one node. The addresses of its peers lead through proxies, never directly to the peers.
+ */
 export interface Placement {
   readonly host: string;
   readonly port: number;
@@ -54,9 +56,15 @@ export interface DeploymentOptions {
   readonly bug?: string;
   /** Secret that authorises requests to break a node's clock or disk. Absent when the run has no such faults. */
   readonly faultKey?: string;
-  /** Which of the target's `versions` the node is to run: the first one, until the fault `upgrade` restarts it with another. */
+  /**
+   * Which of the target's `versions` the node is to run: the first one, until the fault `upgrade` restarts it with
+   * another.
+   */
   readonly version?: string;
-  /** Names of the nodes that the system has when this one joins it, itself included. Absent: the node belongs to it from the beginning. */
+  /**
+   * Names of the nodes that the system has when this one joins it, itself included. Absent: the node belongs to it from
+   * the beginning.
+   */
   readonly joins?: readonly string[];
   /** The target's own options that differ from their defaults. */
   readonly targetOptions?: Readonly<Record<string, string | number | boolean>>;
@@ -71,28 +79,37 @@ export interface OtherNodes {
 }
 
 /**
- * Each function may throw if the system can't do it at this moment. The harness then tries again for a while. So a function that is called again must first
- * look whether the change has happened already.
+ * Each function may throw if the system can't do it at this moment. The harness then tries again for a while. So a
+ * function that is called again must first look whether the change has happened already.
  */
 export interface Membership {
   /** Names of the nodes that belong to the system now, as these nodes see it. */
   members(others: OtherNodes, signal: AbortSignal): Promise<readonly string[]>;
   /** Makes the others remove this node. It still runs, and is stopped afterwards. */
   leave(node: TargetNode, others: OtherNodes, signal: AbortSignal): Promise<void>;
-  /** Announces this node to the others. It is started afterwards, with an empty disk, and `start` learns from `options.joins` whom it joins. */
+  /**
+   * Announces this node to the others. It is started afterwards, with an empty disk, and `start` learns from
+   * `options.joins` whom it joins.
+   */
   join(node: TargetNode, others: OtherNodes, signal: AbortSignal): Promise<void>;
 }
 
 export interface TargetOption {
   readonly default: string | number | boolean;
   readonly description: string;
-  /** The strings that it can be. Another one is refused, so that a misspelt word can't choose another set-up. Absent: any. */
+  /**
+   * The strings that it can be. Another one is refused, so that a misspelt word can't choose another set-up. Absent:
+   * any.
+   */
   readonly values?: readonly string[];
   /** Other defaults in runs with certain faults, by the name of the nemesis. */
   readonly under?: Readonly<Record<string, string | number | boolean>>;
 }
 
-/** Members for any system under test. Domains add their own properties, see `fencing.ts` and `retries.ts` in this folder. */
+/**
+ * Members for any system under test. Domains add their own properties, see `fencing.ts` and `retries.ts` in this
+ * folder.
+ */
 export interface Target extends ClientProperties {
   readonly name: string;
   /** The file that describes it. Absent: it comes with the package. */
@@ -104,30 +121,38 @@ export interface Target extends ClientProperties {
   /** Options that only this target has. */
   readonly options?: Readonly<Record<string, TargetOption>>;
   /**
-   * Run settings that affect this target. Any other setting is rejected, because it would have no effect. Absent: none. A target with a
-   * `leader` always accepts `lease`, because faults use it to calculate how long they wait for the next leader.
+   * Run settings that affect this target. Any other setting is rejected, because it would have no effect. Absent: none.
+   * A target with a `leader` always accepts `lease`, because faults use it to calculate how long they wait for the next
+   * leader.
    */
   readonly settings?: readonly PipelineSetting[];
   /**
-   * For each role, a function that makes a node do the work of one request with an effect, but without a trace in the final state. It
-   * resolves `true` once the work is done. The harness measures the capacity of a role with it. Leave out roles for which there is no such
-   * work.
+   * For each role, a function that makes a node do the work of one request with an effect, but without a trace in the
+   * final state. It resolves `true` once the work is done. The harness measures the capacity of a role with it. Leave
+   * out roles for which there is no such work.
    */
   readonly work?: Readonly<Record<string, (url: string, signal: AbortSignal) => Promise<boolean>>>;
   nodes(options: DeploymentOptions): readonly TargetNode[];
-  /** Roles that `role` calls. The harness opens a proxy for each link between their nodes. With `ports`, every node can call every other. */
+  /**
+   * Roles that `role` calls. The harness opens a proxy for each link between their nodes. With `ports`, every node can
+   * call every other.
+   */
   calls(role: string): readonly string[];
   /**
-   * The ports that the nodes of each role serve. Each node then has an address of its own, the same for all callers, as databases and brokers need it.
-   * Absent: one port, whose number the harness chooses, and other addresses for each caller.
+   * The ports that the nodes of each role serve. Each node then has an address of its own, the same for all callers, as
+   * databases and brokers need it. Absent: one port, whose number the harness chooses, and other addresses for each
+   * caller.
    */
   readonly ports?: Readonly<Record<string, Ports>>;
   /**
-   * The command that prepares a node before its first start, such as `initdb`. `undefined`: none. Nodes of one role start after all nodes of the roles
-   * before it are ready, so a replica can be copied from its primary here.
+   * The command that prepares a node before its first start, such as `initdb`. `undefined`: none. Nodes of one role
+   * start after all nodes of the roles before it are ready, so a replica can be copied from its primary here.
    */
   prepare?(node: TargetNode, placement: NodePlacement, options: DeploymentOptions): StartCommand | undefined;
-  /** Names of versions that nodes can run, oldest first. `start` learns from its options which one a node is to run. Absent: there is only one. */
+  /**
+   * Names of versions that nodes can run, oldest first. `start` learns from its options which one a node is to run.
+   * Absent: there is only one.
+   */
   readonly versions?: readonly string[];
   /** How nodes leave the system and join it again while it runs, for the fault `membership`. Absent: they can't. */
   readonly membership?: Membership;
@@ -142,7 +167,10 @@ export interface Target extends ClientProperties {
   ready(node: TargetNode, url: string, signal: AbortSignal): Promise<boolean>;
   /** How long nodes may take to become ready, in milliseconds. Default: 30 s. */
   readonly readyWithinMs?: number;
-  /** Derives `kind`, `key` and `step` of a `TrafficRecord` from a request. Absent: faults can't be limited to requests of one kind. */
+  /**
+   * Derives `kind`, `key` and `step` of a `TrafficRecord` from a request. Absent: faults can't be limited to requests
+   * of one kind.
+   */
   readonly classify?: Classify;
   readonly headerNames?: Partial<HeaderNames>;
   /** Converts a line that a node printed to a structured record. `undefined` when no checker needs the line. */
@@ -150,34 +178,61 @@ export interface Target extends ClientProperties {
   /** Path at which nodes expose metrics in the Prometheus text format. Absent: the harness reads no metrics. */
   readonly metricsPath?: string;
   /**
-   * The time that a node's own clock shows, in milliseconds since 1970. It proves `clock-skew` if there is no `nodeFaults`. Absent or `undefined`: the header
-   * `Date` of the node's responses shows it.
+   * The time that a node's own clock shows, in milliseconds since 1970. It proves `clock-skew` if there is no
+   * `nodeFaults`. Absent or `undefined`: the header `Date` of the node's responses shows it.
    */
   clock?(node: TargetNode, url: string, signal: AbortSignal): Promise<number | undefined>;
   /** The switch that breaks the clocks and disks of nodes. Absent: the driver breaks them from outside, if it can. */
   nodeFaults?(addresses: Addresses, faultKey: string): NodeFaultSwitch;
-  /** The isolation level that its transactions promise, as `harness check --isolation` names it. Default: what its client asks for, else the strongest. */
+  /**
+   * The isolation level that its transactions promise, as `harness check --isolation` names it. Default: what its
+   * client asks for, else the strongest.
+   */
   readonly isolation?: string;
-  /** What a queue or a log promises. Default: `exactly-once`. Brokers that deliver again after a failure promise `at-least-once`. */
+  /**
+   * What a queue or a log promises. Default: `exactly-once`. Brokers that deliver again after a failure promise
+   * `at-least-once`.
+   */
   readonly delivers?: 'exactly-once' | 'at-least-once';
-  /** A poll of a log may find nothing although there is more, as at a leader of Kafka that was replaced and doesn't know it yet. Default: it may not. */
+  /**
+   * A poll of a log may find nothing although there is more, as at a leader of Kafka that was replaced and doesn't know
+   * it yet. Default: it may not.
+   */
   readonly readsMayLag?: boolean;
-  /** What the code of the system or of its clients must say at least once, with `sometimes`. Absent: only what it says counts. */
+  /**
+   * What the code of the system or of its clients must say at least once, with `sometimes`. Absent: only what it says
+   * counts.
+   */
   readonly sometimes?: readonly string[];
   /** Role of the nodes that store the data. */
   readonly replicaRole: string;
   /** The current leader and its fencing token. Absent: the target has no leader, or can't be asked for it. */
-  leader?(addresses: Addresses, signal: AbortSignal): Promise<{ readonly node: string; readonly token: number } | undefined>;
-  /** Tries before the load what the run needs at its end, such as queries. If it keeps throwing, the run ends at once, with that error. */
+  leader?(
+    addresses: Addresses,
+    signal: AbortSignal,
+  ): Promise<{ readonly node: string; readonly token: number } | undefined>;
+  /**
+   * Tries before the load what the run needs at its end, such as queries. If it keeps throwing, the run ends at once,
+   * with that error.
+   */
   preflight?(addresses: Addresses, signal: AbortSignal): Promise<unknown>;
-  /** Describes unfinished work, for example orders in progress or unread events. `undefined` once the target is quiet. */
+  /**
+   * Describes unfinished work, for example orders in progress or unread events. `undefined` once the target is quiet.
+   */
   unrest(addresses: Addresses, signal: AbortSignal): Promise<string | undefined>;
-  /** Selects keys from the traffic of the run. The final state must contain the copy of each of them on every replica. */
+  /**
+   * Selects keys from the traffic of the run. The final state must contain the copy of each of them on every replica.
+   */
   keysOfInterest(traffic: readonly TrafficRecord[]): readonly string[];
   /**
-   * Reads the final state once the target is quiet. Absent: only the operations of clients are judged. After an interruption the target may
-   * still be busy, but the final state must show one moment. So read the orders first and again at the end, and repeat everything if they
-   * have changed.
+   * Reads the final state once the target is quiet. Absent: only the operations of clients are judged. After an
+   * interruption the target may still be busy, but the final state must show one moment. So read the orders first and
+   * again at the end, and repeat everything if they have changed.
    */
-  finalReads?(addresses: Addresses, keys: readonly string[], options: DeploymentOptions, signal: AbortSignal): Promise<object>;
+  finalReads?(
+    addresses: Addresses,
+    keys: readonly string[],
+    options: DeploymentOptions,
+    signal: AbortSignal,
+  ): Promise<object>;
 }

@@ -26,7 +26,10 @@ describe('a threshold', () => {
       ...buckets('b', [0, 0, 0]),
       ...buckets('b', [40, 40, 40]),
     ];
-    expect(judge('quorum_write_seconds:p(95)<0.2', { signals })).toMatchObject({ value: expect.closeTo(0.15), crossed: false });
+    expect(judge('quorum_write_seconds:p(95)<0.2', { signals })).toMatchObject({
+      value: expect.closeTo(0.15),
+      crossed: false,
+    });
     expect(judge('quorum_write_seconds:p(95)<0.12', { signals })).toMatchObject({ crossed: true });
   });
 
@@ -40,8 +43,13 @@ describe('a threshold', () => {
     const responded = [0, 1, 2].map((time) => ({ ...sample('a', 'up', 1), time }));
     const shed = { ...sample('a', 'requests_shed_total', 5), time: 2 };
     expect(judge('requests_shed_total:count<1', { signals: responded })).toMatchObject({ value: 0, crossed: false });
-    expect(judge('requests_shed_total:count<1', { signals: [...responded, shed] })).toMatchObject({ value: 5, crossed: true });
-    expect(judge('requests_shed_total:count<1', { signals: [sample('a', 'up', undefined)] })).toMatchObject({ crossed: true });
+    expect(judge('requests_shed_total:count<1', { signals: [...responded, shed] })).toMatchObject({
+      value: 5,
+      crossed: true,
+    });
+    expect(judge('requests_shed_total:count<1', { signals: [sample('a', 'up', undefined)] })).toMatchObject({
+      crossed: true,
+    });
   });
 
   it('looks only at the load, not at the time before and after it', () => {
@@ -71,9 +79,16 @@ describe('a threshold', () => {
       { process, type: 'invoke', time: 5e9, intended: 4e9 },
       { process, type, time: (4 + seconds) * 1e9 },
     ];
-    const history = [...operation(0, 'ok', 2), ...operation(1, 'ok', 3), ...operation(2, 'fail', 9)] as unknown as readonly Operation[];
+    const history = [
+      ...operation(0, 'ok', 2),
+      ...operation(1, 'ok', 3),
+      ...operation(2, 'fail', 9),
+    ] as unknown as readonly Operation[];
     expect(judge('operation_seconds:p(99)<2.5', { history })).toMatchObject({ value: 3, crossed: true });
-    expect(judge('operation_failed_ratio:max<0.5', { history })).toMatchObject({ value: expect.closeTo(1 / 3), crossed: false });
+    expect(judge('operation_failed_ratio:max<0.5', { history })).toMatchObject({
+      value: expect.closeTo(1 / 3),
+      crossed: false,
+    });
     const withTimeout = [...history, ...(operation(3, 'info', 10) as unknown as readonly Operation[])];
     expect(judge('operation_seconds:p(99)<5', { history: withTimeout })).toMatchObject({ value: 10, crossed: true });
   });

@@ -1,4 +1,7 @@
-/** Compares thresholds with the metrics of a run, over its whole load. A threshold counts as crossed if its metric was not measured. */
+/**
+ * Compares thresholds with the metrics of a run, over its whole load. A threshold counts as crossed if its metric was
+ * not measured.
+ */
 import type { RunEvidence, RunWindow, SignalSample } from '../../core/evidence/index.ts';
 import { NEMESIS } from '../../core/history/index.ts';
 import { scrapeSucceeded } from '../signals/seam-signals.ts';
@@ -11,7 +14,10 @@ export interface JudgedThreshold {
   readonly crossed: boolean;
 }
 
-/** The windows before and after the load. In the first, a run may measure the target's capacity. In the others, it waits for open work. */
+/**
+ * The windows before and after the load. In the first, a run may measure the target's capacity. In the others, it waits
+ * for open work.
+ */
 const outsideLoad: ReadonlySet<RunWindow['name']> = new Set(['deploy', 'quiesce', 'final-reads']);
 
 /** `written` holds thresholds that `parseThreshold` accepts. */
@@ -21,7 +27,9 @@ export function judgeThresholds(written: readonly string[], evidence: RunEvidenc
     const threshold = parseThreshold(text);
     if ('problem' in threshold) throw new Error(`${threshold.problem}; the configuration should have been refused`);
     const { metric, figure, operator, bound } = threshold;
-    const value = metric.startsWith('operation_') ? operationFigure(metric, figure, evidence) : signalFigure(metric, figure, signals);
+    const value = metric.startsWith('operation_')
+      ? operationFigure(metric, figure, evidence)
+      : signalFigure(metric, figure, signals);
     return value === undefined ? { text, crossed: true } : { text, value, crossed: !operators[operator](value, bound) };
   });
 }
@@ -29,12 +37,14 @@ export function judgeThresholds(written: readonly string[], evidence: RunEvidenc
 function duringLoad({ signals, windows }: RunEvidence): readonly SignalSample[] {
   const load = windows.filter(({ name }) => !outsideLoad.has(name));
   const [first, last] = [load[0], load.at(-1)];
-  return first === undefined || last === undefined ? signals : signals.filter(({ time }) => time >= first.from && time <= last.to);
+  return first === undefined || last === undefined
+    ? signals
+    : signals.filter(({ time }) => time >= first.from && time <= last.to);
 }
 
 /**
- * Computes a figure over all operations. Durations include operations without a response: they took at least that long. They leave out
- * failed operations, because these are quick and would make an overloaded target look fast.
+ * Computes a figure over all operations. Durations include operations without a response: they took at least that long.
+ * They leave out failed operations, because these are quick and would make an overloaded target look fast.
  */
 function operationFigure(metric: string, figure: Figure, { history }: RunEvidence): number | undefined {
   const startTimes = new Map<unknown, number>();
@@ -61,14 +71,18 @@ function signalFigure(metric: string, figure: Figure, samples: readonly SignalSa
       return percentileOf(figure.percent / 100, increases(`${metric}_bucket`, samples));
     case 'count': {
       const series = increases(metric, samples);
-      // A node exports a counter with labels only once it has counted something. Until then its value is 0, if the node responds.
-      const hasResponded = series.size > 0 || samples.some(({ name, value }) => name === scrapeSucceeded && value === 1);
+      // A node exports a counter with labels only once it has counted something. Until then its value is 0, if the node
+      // responds.
+      const hasResponded =
+        series.size > 0 || samples.some(({ name, value }) => name === scrapeSucceeded && value === 1);
       return hasResponded ? [...series.values()].reduce((sum, { by }) => sum + by, 0) : undefined;
     }
     case 'max':
     case 'min': {
       const values = samples.flatMap(({ name, value }) => (name === metric && value !== undefined ? [value] : []));
-      return values.length === 0 ? undefined : values.reduce((a, b) => (figure.kind === 'max' ? Math.max(a, b) : Math.min(a, b)));
+      return values.length === 0
+        ? undefined
+        : values.reduce((a, b) => (figure.kind === 'max' ? Math.max(a, b) : Math.min(a, b)));
     }
     default:
       return figure satisfies never;
@@ -82,8 +96,8 @@ interface Increase {
 }
 
 /**
- * Computes how much each series has increased since the first response of its node. A counter starts at zero when its node restarts. It
- * also starts at zero if the node doesn't export it from the beginning.
+ * Computes how much each series has increased since the first response of its node. A counter starts at zero when its
+ * node restarts. It also starts at zero if the node doesn't export it from the beginning.
  */
 function increases(metric: string, samples: readonly SignalSample[]): ReadonlyMap<string, Increase> {
   const series = new Map<string, Increase>();
@@ -94,7 +108,8 @@ function increases(metric: string, samples: readonly SignalSample[]): ReadonlyMa
     if (name !== metric) continue;
     const id = `${node} ${JSON.stringify(labels)}`;
     const known = series.get(id);
-    if (known === undefined) series.set(id, { le: labels?.['le'], last: value, by: (firstResponse.get(node) ?? time) < time ? value : 0 });
+    if (known === undefined)
+      series.set(id, { le: labels?.['le'], last: value, by: (firstResponse.get(node) ?? time) < time ? value : 0 });
     else {
       known.by += value >= known.last ? value - known.last : value;
       known.last = value;
@@ -103,7 +118,9 @@ function increases(metric: string, samples: readonly SignalSample[]): ReadonlyMa
   return series;
 }
 
-/** Works like Prometheus's `histogram_quantile`: linear within a bucket, and never more than the highest finite bound. */
+/**
+ * Works like Prometheus's `histogram_quantile`: linear within a bucket, and never more than the highest finite bound.
+ */
 function percentileOf(share: number, buckets: ReadonlyMap<string, Increase>): number | undefined {
   const atMost = new Map<number, number>();
   for (const { le, by } of buckets.values()) {

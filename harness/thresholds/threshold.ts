@@ -1,6 +1,7 @@
 /**
- * Reads thresholds. A threshold is a limit on a metric of the run, in the syntax of k6: `quorum_write_seconds:p(99)<0.2`. The metrics are
- * the seam signals of the nodes, and two metrics over the clients' operations.
+ * Reads thresholds. A threshold is a limit on a metric of the run, in the syntax of k6:
+ * `quorum_write_seconds:p(99)<0.2`. The metrics are the seam signals of the nodes, and two metrics over the clients'
+ * operations.
  */
 import { seamSignals } from '../signals/seam-signals.ts';
 
@@ -17,10 +18,12 @@ export interface Threshold {
 }
 
 /**
- * The figure to compare, over the whole load. A histogram has percentiles. A counter has the total increase on all nodes. A gauge has a
- * maximum and a minimum. A ratio counts as a gauge with one value.
+ * The figure to compare, over the whole load. A histogram has percentiles. A counter has the total increase on all
+ * nodes. A gauge has a maximum and a minimum. A ratio counts as a gauge with one value.
  */
-export type Figure = { readonly kind: 'percentile'; readonly percent: number } | { readonly kind: 'count' | 'max' | 'min' };
+export type Figure =
+  | { readonly kind: 'percentile'; readonly percent: number }
+  | { readonly kind: 'count' | 'max' | 'min' };
 
 export const operators = {
   '<=': (value: number, bound: number) => value <= bound,
@@ -29,7 +32,8 @@ export const operators = {
   '>': (value: number, bound: number) => value > bound,
 } as const;
 
-export const thresholdSyntax = 'metric:figure<number, such as quorum_write_seconds:p(99)<0.2, with a figure p(N), count, max or min';
+export const thresholdSyntax =
+  'metric:figure<number, such as quorum_write_seconds:p(99)<0.2, with a figure p(N), count, max or min';
 
 const pattern =
   /^(?<metric>[\w]+):(?:p\((?<percent>\d+(?:\.\d+)?)\)|(?<kind>count|max|min))(?<operator><=|>=|<|>)(?<bound>-?\d+(?:\.\d+)?)$/;
@@ -47,11 +51,15 @@ export function parseThreshold(written: string): Threshold | ThresholdProblem {
   const { metric = '', percent, kind, operator = '<', bound } = pattern.exec(text)?.groups ?? {};
   if (bound === undefined) return { problem: `"${written}" is not a threshold`, expected: thresholdSyntax };
   const metricKind = kindOf(metric);
-  if (metricKind === undefined) return { problem: `there is no metric "${metric}"`, expected: `one of ${thresholdMetrics().join(', ')}` };
+  if (metricKind === undefined)
+    return { problem: `there is no metric "${metric}"`, expected: `one of ${thresholdMetrics().join(', ')}` };
   const neededKind = percent !== undefined ? 'histogram' : kind === 'count' ? 'counter' : 'gauge';
-  if (neededKind !== metricKind) return { problem: `${metric} is a ${metricKind}`, expected: `${metric}:${signalFigures[metricKind]}` };
-  if (percent !== undefined && Number(percent) > 100) return { problem: `there is no ${percent}th percentile`, expected: 'p(0) to p(100)' };
-  const figure: Figure = percent === undefined ? { kind: kind as 'count' } : { kind: 'percentile', percent: Number(percent) };
+  if (neededKind !== metricKind)
+    return { problem: `${metric} is a ${metricKind}`, expected: `${metric}:${signalFigures[metricKind]}` };
+  if (percent !== undefined && Number(percent) > 100)
+    return { problem: `there is no ${percent}th percentile`, expected: 'p(0) to p(100)' };
+  const figure: Figure =
+    percent === undefined ? { kind: kind as 'count' } : { kind: 'percentile', percent: Number(percent) };
   return { text, metric, figure, operator: operator as Threshold['operator'], bound: Number(bound) };
 }
 

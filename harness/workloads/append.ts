@@ -1,6 +1,7 @@
 /**
- * Transactions of a few reads and writes each, on keys that many of them use. The checker `isolation` finds out whether the database keeps them apart.
- * `append` writes lists, which show the order of all writes. `wr` writes single values, as ordinary tables have them.
+ * Transactions of a few reads and writes each, on keys that many of them use. The checker `isolation` finds out whether
+ * the database keeps them apart. `append` writes lists, which show the order of all writes. `wr` writes single values,
+ * as ordinary tables have them.
  */
 
 import type { Operation } from '../../core/history/index.ts';
@@ -20,7 +21,8 @@ const keysAtOnce = 8;
 function stepsOf(answer: unknown, asked: readonly Step[]): readonly Step[] {
   if (answer === false) throw refused('the transaction was rolled back');
   const steps = Array.isArray(answer) ? (answer as readonly unknown[]) : [];
-  const isRight = steps.length === asked.length && steps.every((step, at) => Array.isArray(step) && step[0] === asked[at]?.[0]);
+  const isRight =
+    steps.length === asked.length && steps.every((step, at) => Array.isArray(step) && step[0] === asked[at]?.[0]);
   if (!isRight)
     throw new Error(
       `expected the steps of the transaction with what they read, such as [["r", "x", [1, 2]]], got ${JSON.stringify(answer)}`,

@@ -9,7 +9,8 @@ const readShare = 0.3;
 /** Databases return rows, other stores an object. The checker compares objects. */
 function balancesOf(answer: unknown): Readonly<Record<string, number>> {
   const rows = Array.isArray(answer) ? answer.map(entryOf) : Object.entries((answer ?? {}) as object);
-  if (rows.length === 0) throw new Error('expected the balance of each account, such as [{ id: 0, balance: 100 }] or { 0: 100 }, got none');
+  if (rows.length === 0)
+    throw new Error('expected the balance of each account, such as [{ id: 0, balance: 100 }] or { 0: 100 }, got none');
   return Object.fromEntries(rows.map(([account, balance]) => [account, numberIn(balance)]));
 }
 

@@ -1,6 +1,6 @@
 /**
- * A workload as people write it: the names of its operations, and a function that returns the next one. Those that come with the package are written in
- * the same way.
+ * A workload as people write it: the names of its operations, and a function that returns the next one. Those that come
+ * with the package are written in the same way.
  *
  *     export const seats = defineWorkload({
  *       name: 'seats',
@@ -13,7 +13,14 @@
 
 import type { Operation, Process } from '../../core/history/index.ts';
 import type { ClientOperation } from '../client/index.ts';
-import { concat, createRandom, type Generator, type OperationTemplate, type Random, unfold } from '../generator/index.ts';
+import {
+  concat,
+  createRandom,
+  type Generator,
+  type OperationTemplate,
+  type Random,
+  unfold,
+} from '../generator/index.ts';
 import type { LastOperation, NextOperation } from './next-operation.ts';
 import { untilDone } from './until-done.ts';
 import { type Workload, type WorkloadFunction, withLoad } from './workload.ts';
@@ -24,8 +31,8 @@ export interface OperationRules {
   /** The workload makes sense without it, for a target that can't perform it. */
   readonly optional?: true;
   /**
-   * Turns what the target returned into the result that the history records. Throws if that can't be a result. Absent: a `readOnly` operation has what the
-   * target returned, any other its own argument.
+   * Turns what the target returned into the result that the history records. Throws if that can't be a result. Absent:
+   * a `readOnly` operation has what the target returned, any other its own argument.
    */
   result?(answer: unknown, operation: ClientOperation): unknown;
 }
@@ -54,7 +61,10 @@ export interface WorkloadDefinition {
   readonly operations: Readonly<Record<string, OperationRules>>;
   /** Returns the next operation. It depends only on its argument: the same seed must give the same operations. */
   next(context: NextContext): NextOperation;
-  /** Operations after the faults, one after the other, once the target is quiet. Each is repeated until it has succeeded. */
+  /**
+   * Operations after the faults, one after the other, once the target is quiet. Each is repeated until it has
+   * succeeded.
+   */
   readonly last?: readonly LastOperation[];
   /** What has to be there before the first operation. The `setup` of a target gets it. */
   readonly initial?: unknown;
@@ -75,7 +85,17 @@ interface State {
 }
 
 export function workloadFrom(definition: WorkloadDefinition): Workload {
-  const { name, description, operations, initial, last, checkers = [], rate = 50, clients = 10, deadlineMs = 5000 } = definition;
+  const {
+    name,
+    description,
+    operations,
+    initial,
+    last,
+    checkers = [],
+    rate = 50,
+    clients = 10,
+    deadlineMs = 5000,
+  } = definition;
   return withLoad({
     name,
     description,
@@ -83,10 +103,14 @@ export function workloadFrom(definition: WorkloadDefinition): Workload {
     defaults: { ratePerSecond: rate, concurrency: clients, opDeadlineMs: deadlineMs },
     functions: Object.fromEntries(Object.entries(operations).map(([f, rules]) => [f, meaningOf(f, rules)])),
     ...(initial === undefined ? {} : { initial }),
-    operations: (seed, keySuffix = '') => endless(definition, createRandom(seed, `workload/${name}/operations`), keySuffix),
+    operations: (seed, keySuffix = '') =>
+      endless(definition, createRandom(seed, `workload/${name}/operations`), keySuffix),
     ...(last === undefined
       ? {}
-      : { lastOperations: (keySuffix) => concat(...last.map((operation) => untilDone(operation, (next) => withSuffix(next, keySuffix)))) }),
+      : {
+          lastOperations: (keySuffix) =>
+            concat(...last.map((operation) => untilDone(operation, (next) => withSuffix(next, keySuffix)))),
+        }),
   });
 }
 

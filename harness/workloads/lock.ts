@@ -1,6 +1,6 @@
 /**
- * Clients acquire a lock, use what it protects, and release it. A lock that gives fencing tokens may be lost while its holder still believes in it, but what
- * it protects must then refuse the older token.
+ * Clients acquire a lock, use what it protects, and release it. A lock that gives fencing tokens may be lost while its
+ * holder still believes in it, but what it protects must then refuse the older token.
  */
 import { refused } from '../client/index.ts';
 import { type LastOutcome, workloadFrom } from './define.ts';

@@ -1,6 +1,6 @@
 /**
- * Appends values to a few logs, each once, and reads them from some offset on, as consumers of a topic do. An offset keeps its value for ever, and nothing
- * is skipped.
+ * Appends values to a few logs, each once, and reads them from some offset on, as consumers of a topic do. An offset
+ * keeps its value for ever, and nothing is skipped.
  */
 import { type LastOutcome, workloadFrom } from './define.ts';
 import type { LastOperation } from './next-operation.ts';
@@ -16,7 +16,8 @@ function entriesOf(answer: unknown): readonly (readonly [number, unknown])[] {
   return answer.map((entry: unknown) => {
     if (Array.isArray(entry) && entry.length === 2) return [wholeNumberIn(entry[0]), entry[1]];
     const { offset, value } = (entry ?? {}) as { readonly offset?: unknown; readonly value?: unknown };
-    if (offset === undefined || value === undefined) throw new Error(`expected [offset, value], got ${JSON.stringify(entry)}`);
+    if (offset === undefined || value === undefined)
+      throw new Error(`expected [offset, value], got ${JSON.stringify(entry)}`);
     return [wholeNumberIn(offset), value];
   });
 }
@@ -56,7 +57,9 @@ export const log = workloadFrom({
   },
   next: ({ index, random, last }) => {
     const key = `log-${random.int(1, logCount)}`;
-    return random.float() < readShare ? { f: 'poll', key, value: { from: nextOffset(key, last) } } : { f: 'append', key, value: index };
+    return random.float() < readShare
+      ? { f: 'poll', key, value: { from: nextOffset(key, last) } }
+      : { f: 'append', key, value: index };
   },
   last: Array.from({ length: logCount }, (_, log) => pollToTheEnd(`log-${log + 1}`, start)),
 });

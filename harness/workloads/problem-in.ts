@@ -13,7 +13,9 @@ const last = z.array(z.looseObject({ f: z.string(), followedBy: functionSchema.o
 const schema = z.strictObject({
   name: nameSchema,
   description: sentenceSchema,
-  operations: z.record(nameSchema, rules).refine((operations) => Object.keys(operations).length > 0, 'expected at least one operation'),
+  operations: z
+    .record(nameSchema, rules)
+    .refine((operations) => Object.keys(operations).length > 0, 'expected at least one operation'),
   next: functionSchema,
   last: last.optional(),
   initial: z.unknown().optional(),
@@ -30,7 +32,8 @@ const tried = 5;
 export function refuseWrongWorkload(definition: WorkloadDefinition): void {
   requireShape('defineWorkload', schema, definition, example);
   const random = createRandom(0, 'first operations');
-  for (let index = 0; index < tried; index++) requireKnown(definition, definition.next({ random, index, last: undefined }));
+  for (let index = 0; index < tried; index++)
+    requireKnown(definition, definition.next({ random, index, last: undefined }));
   for (const operation of definition.last ?? []) requireKnown(definition, operation);
 }
 

@@ -1,4 +1,6 @@
-/** Puts values into a queue, each once, and takes them out. At the end it is emptied, so that nothing can hide in it. */
+/**
+ * Puts values into a queue, each once, and takes them out. At the end it is emptied, so that nothing can hide in it.
+ */
 import { workloadFrom } from './define.ts';
 import type { LastOperation } from './next-operation.ts';
 
@@ -25,6 +27,7 @@ export const queue = workloadFrom({
       },
     },
   },
-  next: ({ index, random }) => (random.float() < enqueueShare ? { f: 'enqueue', key, value: index } : { f: 'dequeue', key }),
+  next: ({ index, random }) =>
+    random.float() < enqueueShare ? { f: 'enqueue', key, value: index } : { f: 'dequeue', key },
   last: [{ f: 'dequeue', key, followedBy: untilEmpty }],
 });

@@ -1,9 +1,9 @@
 /**
  * Reads, writes and compare-and-sets on a few quorum registers, for the linearizability checker.
  *
- * There are few keys, so that each has concurrent operations. By default values are 0 to 4, so a compare-and-set finds its expected value
- * about one time in five. With unique writes, no value is written twice to a key. Then the checker can judge far longer histories, and each
- * compare-and-set expects the value that was last seen.
+ * There are few keys, so that each has concurrent operations. By default values are 0 to 4, so a compare-and-set finds
+ * its expected value about one time in five. With unique writes, no value is written twice to a key. Then the checker
+ * can judge far longer histories, and each compare-and-set expects the value that was last seen.
  */
 
 import type { Operation } from '../../core/history/index.ts';
@@ -55,16 +55,22 @@ function draw(before: RegistersState): { readonly template: OperationTemplate; r
 }
 
 /**
- * The result of a read, from the value that the target's `accept` returned. Clients write only whole numbers, so any other value was read
- * from the wrong part of the response. Without this error, the store would be blamed for it. Many stores return numbers as strings.
+ * The result of a read, from the value that the target's `accept` returned. Clients write only whole numbers, so any
+ * other value was read from the wrong part of the response. Without this error, the store would be blamed for it. Many
+ * stores return numbers as strings.
  */
 function valueRead(accepted: unknown): number | null {
   const value = typeof accepted === 'string' && /^\d+$/.test(accepted) ? Number(accepted) : accepted;
   if (value === null || (typeof value === 'number' && Number.isSafeInteger(value))) return value;
-  throw new Error(`expected \`accept\` to return the number that was written, or null if none was, got ${JSON.stringify(accepted)}`);
+  throw new Error(
+    `expected \`accept\` to return the number that was written, or null if none was, got ${JSON.stringify(accepted)}`,
+  );
 }
 
-/** The result of a write is its argument, whatever the response contains. Only `false` means that the target did not write. */
+/**
+ * The result of a write is its argument, whatever the response contains. Only `false` means that the target did not
+ * write.
+ */
 const functions: WorkloadFunctions = {
   read: { pure: true, result: valueRead },
   write: {
@@ -109,5 +115,8 @@ export function createRegisters(options: RegistersOptions = {}): Workload {
 
 export const registers = createRegisters();
 
-/** Unique values show which write a read returned. With repeated values, a write that took effect twice looks like another write. */
+/**
+ * Unique values show which write a read returned. With repeated values, a write that took effect twice looks like
+ * another write.
+ */
 export const uniqueRegisters = createRegisters({ uniqueWrites: true });

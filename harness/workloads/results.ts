@@ -1,8 +1,13 @@
-/** Reads results as stores return them. Whatever makes no sense is a mistake in the target's definition, and must not be blamed on the store. */
+/**
+ * Reads results as stores return them. Whatever makes no sense is a mistake in the target's definition, and must not be
+ * blamed on the store.
+ */
 
 export function listOf(answer: unknown): readonly unknown[] {
   if (!Array.isArray(answer)) throw new Error(`expected a list of what was added, got ${JSON.stringify(answer)}`);
-  return answer.map((element: unknown) => (typeof element === 'string' && /^-?\d+$/.test(element) ? Number(element) : element));
+  return answer.map((element: unknown) =>
+    typeof element === 'string' && /^-?\d+$/.test(element) ? Number(element) : element,
+  );
 }
 
 /** Databases return large numbers as strings. */

@@ -1,6 +1,11 @@
 import { expect, it } from 'vitest';
 import { createRandom } from '../generator/index.ts';
-import { drawTransaction, startTransactions, type TransactionOperation, type TransactionShape } from './transactions.ts';
+import {
+  drawTransaction,
+  startTransactions,
+  type TransactionOperation,
+  type TransactionShape,
+} from './transactions.ts';
 
 function draw(
   shape: TransactionShape,
@@ -15,7 +20,10 @@ function draw(
     operations.push(...drawn.operations);
     state = drawn.next;
   }
-  return { operations, keys: Array.from({ length: state.nextKey - 1 }, (_, at) => `k-${state.nextKey - 1 - at}${state.shape.keySuffix}`) };
+  return {
+    operations,
+    keys: Array.from({ length: state.nextKey - 1 }, (_, at) => `k-${state.nextKey - 1 - at}${state.shape.keySuffix}`),
+  };
 }
 
 it('repeats its transactions for the same seed, and for no other', () => {

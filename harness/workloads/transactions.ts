@@ -1,8 +1,9 @@
 /**
- * Chooses the operations of transactions, for checks of isolation. Pure: the same state always gives the same transaction.
+ * Chooses the operations of transactions, for checks of isolation. Pure: the same state always gives the same
+ * transaction.
  *
- * A few keys are in use at a time, so that transactions meet. Each is written a limited number of times and then replaced by a new one,
- * because a list that grows for ever makes every read of it slower.
+ * A few keys are in use at a time, so that transactions meet. Each is written a limited number of times and then
+ * replaced by a new one, because a list that grows for ever makes every read of it slower.
  *
  *     let state = startTransactions(createRandom(seed, 'workload/append'), { model: 'list-append' });
  *     const { operations, next } = drawTransaction(state);      // [['append', 'k-1', 1], ['r', 'k-3', null]]
@@ -42,9 +43,26 @@ export interface TransactionState {
 }
 
 export function startTransactions(random: Random, shape: TransactionShape): TransactionState {
-  const { activeKeys = 5, writesPerKey = 32, leastOperations = 1, mostOperations = 4, readShare = 0.5, skew = 8, keySuffix = '' } = shape;
+  const {
+    activeKeys = 5,
+    writesPerKey = 32,
+    leastOperations = 1,
+    mostOperations = 4,
+    readShare = 0.5,
+    skew = 8,
+    keySuffix = '',
+  } = shape;
   return {
-    shape: { model: shape.model, activeKeys, writesPerKey, leastOperations, mostOperations, readShare, skew, keySuffix },
+    shape: {
+      model: shape.model,
+      activeKeys,
+      writesPerKey,
+      leastOperations,
+      mostOperations,
+      readShare,
+      skew,
+      keySuffix,
+    },
     random: random.clone(),
     keys: Array.from({ length: activeKeys }, (_, at) => ({ number: at + 1, writes: 0 })),
     nextKey: activeKeys + 1,
@@ -59,14 +77,17 @@ export function drawTransaction(state: TransactionState): {
   const random = state.random.clone();
   const keys = [...state.keys];
   let { nextKey } = state;
-  const operations = Array.from({ length: random.int(shape.leastOperations, shape.mostOperations) }, (): TransactionOperation => {
-    const at = chooseKey(random.float(), shape);
-    const { number, writes } = keys[at] as ActiveKey;
-    const key = `k-${number}${shape.keySuffix}`;
-    if (random.float() < shape.readShare) return ['r', key, null];
-    keys[at] = writes + 1 < shape.writesPerKey ? { number, writes: writes + 1 } : { number: nextKey++, writes: 0 };
-    return [shape.model === 'list-append' ? 'append' : 'w', key, writes + 1];
-  });
+  const operations = Array.from(
+    { length: random.int(shape.leastOperations, shape.mostOperations) },
+    (): TransactionOperation => {
+      const at = chooseKey(random.float(), shape);
+      const { number, writes } = keys[at] as ActiveKey;
+      const key = `k-${number}${shape.keySuffix}`;
+      if (random.float() < shape.readShare) return ['r', key, null];
+      keys[at] = writes + 1 < shape.writesPerKey ? { number, writes: writes + 1 } : { number: nextKey++, writes: 0 };
+      return [shape.model === 'list-append' ? 'append' : 'w', key, writes + 1];
+    },
+  );
   return { operations, next: { shape, random, keys, nextKey } };
 }
 

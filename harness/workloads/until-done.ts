@@ -3,8 +3,15 @@ import type { LastOperation, NextOperation } from './next-operation.ts';
 
 const pauseMs = 100;
 
-/** Repeats an operation until it has succeeded, then goes on with the one that follows from its result. After a failure it pauses. For one client. */
-export function untilDone(operation: LastOperation, template: (operation: NextOperation) => OperationTemplate, notBefore = 0): Generator {
+/**
+ * Repeats an operation until it has succeeded, then goes on with the one that follows from its result. After a failure
+ * it pauses. For one client.
+ */
+export function untilDone(
+  operation: LastOperation,
+  template: (operation: NextOperation) => OperationTemplate,
+  notBefore = 0,
+): Generator {
   const self: Generator = {
     op: (context) => {
       if (context.time < notBefore) return { kind: 'pending', until: notBefore, waiting: 0, next: self };

@@ -1,6 +1,6 @@
 /**
- * A workload defines operations, their rate, their meaning, and the checkers that can judge them. The target defines how operations become
- * requests. Each workload has its own file, and one line in `harness/registry.ts`.
+ * A workload defines operations, their rate, their meaning, and the checkers that can judge them. The target defines
+ * how operations become requests. Each workload has its own file, and one line in `harness/registry.ts`.
  */
 
 import type { Operation } from '../../core/history/index.ts';
@@ -61,7 +61,10 @@ export interface Workload {
   readonly functions: WorkloadFunctions;
   /** An endless sequence of its operations, without a schedule. Every key that they write to ends in `keySuffix`. */
   operations(seed: Seed, keySuffix?: string, target?: object): Generator;
-  /** Operations after the faults, such as a last read, once the target is quiet. `history`: all operations so far. Absent: none. */
+  /**
+   * Operations after the faults, such as a last read, once the target is quiet. `history`: all operations so far.
+   * Absent: none.
+   */
   lastOperations?(keySuffix: string, history: readonly Operation[]): Generator;
   /** Its operations on a schedule, in the form that `runClients` needs. */
   load(options: LoadOptions): Load;
@@ -81,20 +84,30 @@ export function missingIn(requests: object, { functions }: Workload): readonly s
 
 /** The same workload without the operations for which the target has no request. */
 export function limitedTo(requests: object, workload: Workload): Workload {
-  const functions = Object.fromEntries(Object.entries(workload.functions).filter(([name]) => Object.hasOwn(requests, name)));
+  const functions = Object.fromEntries(
+    Object.entries(workload.functions).filter(([name]) => Object.hasOwn(requests, name)),
+  );
   const operations: Workload['operations'] = (seed, keySuffix, target) =>
     filter(({ f }) => Object.hasOwn(functions, f), workload.operations(seed, keySuffix, target));
   return withLoad({ ...workload, functions, operations });
 }
 
-function loadOf({ name, defaults, operations }: Pick<Workload, 'name' | 'defaults' | 'operations'>, options: LoadOptions): Load {
+function loadOf(
+  { name, defaults, operations }: Pick<Workload, 'name' | 'defaults' | 'operations'>,
+  options: LoadOptions,
+): Load {
   const { seed, keySuffix, target, arrivals = 'poisson', rate = defaults.ratePerSecond, backlogLimit } = options;
   const intervalMs = 1000 / rate;
   const backlog = backlogLimit === undefined ? {} : { backlogLimit };
   const scheduled = (): Generator => {
     switch (arrivals) {
       case 'poisson':
-        return stagger(intervalMs, operations(seed, keySuffix, target), createRandom(seed, `workload/${name}/arrivals`), backlog);
+        return stagger(
+          intervalMs,
+          operations(seed, keySuffix, target),
+          createRandom(seed, `workload/${name}/arrivals`),
+          backlog,
+        );
       case 'paced':
         return delay(intervalMs, operations(seed, keySuffix, target), backlog);
       case 'closed':

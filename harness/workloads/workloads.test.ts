@@ -22,7 +22,11 @@ function complete(invocation: { f: string; value: unknown }, latencyMs = 20): Si
   return { latencyMs, type: 'ok', value: { orderId: `id-${orderKey}`, status: 'CONFIRMED', amountCents } };
 }
 
-function operationsOf(workload: Workload, count: number, options: Partial<Parameters<typeof simulate>[0]> = {}): Simulation {
+function operationsOf(
+  workload: Workload,
+  count: number,
+  options: Partial<Parameters<typeof simulate>[0]> = {},
+): Simulation {
   return simulate({
     generator: limit(count, workload.operations(1)),
     concurrency: 20,
@@ -43,7 +47,10 @@ describe('every workload', () => {
     (_, workload) => {
       const rateOf = (rate?: number): number => {
         const { generator, concurrency } = workload.load({ seed: 5, timeMs: 60_000, rate });
-        return invoked(simulate({ generator, concurrency, complete: (invocation) => complete(invocation) }).history).length / 60;
+        return (
+          invoked(simulate({ generator, concurrency, complete: (invocation) => complete(invocation) }).history).length /
+          60
+        );
       };
       expect(rateOf() / workload.defaults.ratePerSecond).toBeCloseTo(1, 0);
       expect(rateOf(7) / 7).toBeCloseTo(1, 0);
@@ -65,7 +72,9 @@ describe('every workload', () => {
     (_, workload) => {
       for (const arrivals of ['poisson', 'paced', 'closed'] as const) {
         const load = workload.load({ seed: 1, timeMs: 500, arrivals, concurrency: 5 });
-        const times = invoked(simulate({ ...load, complete: (invocation) => complete(invocation) }).history).map(({ time }) => time / 1e6);
+        const times = invoked(simulate({ ...load, complete: (invocation) => complete(invocation) }).history).map(
+          ({ time }) => time / 1e6,
+        );
         expect(times.length).toBeGreaterThan(5);
         expect(Math.max(...times)).toBeLessThan(500);
       }
@@ -108,10 +117,14 @@ describe('orders', () => {
 
   test('asks for more than a target declines, and buys what is scarce, if the target says so', () => {
     const target = { orders: { declinesAboveCents: 1000, scarceSkus: ['rare-1', 'rare-2'] } };
-    const values = firstPlaced(simulate({ generator: limit(3000, orders.operations(1, '', target)), concurrency: 20, complete }).history);
+    const values = firstPlaced(
+      simulate({ generator: limit(3000, orders.operations(1, '', target)), concurrency: 20, complete }).history,
+    );
     const amounts = values.map(({ amountCents }) => amountCents);
     for (const amount of [1000, 1001]) expect(amounts).toContain(amount);
-    const sold = values.flatMap(({ items }) => items.filter(({ sku }) => sku === 'rare-1').map(({ quantity }) => quantity));
+    const sold = values.flatMap(({ items }) =>
+      items.filter(({ sku }) => sku === 'rare-1').map(({ quantity }) => quantity),
+    );
     expect(sold.reduce((sum, quantity) => sum + quantity, 0)).toBeGreaterThan(200);
   });
 
@@ -121,7 +134,8 @@ describe('orders', () => {
     const seen = new Set<string>();
     const again = placed(silent).filter(({ orderKey }) => seen.has(orderKey) || !seen.add(orderKey));
     expect(again.length / placed(silent).length).toBeGreaterThan(0.25);
-    const isSame = (value: PlaceOrderValue): boolean => JSON.stringify(value) === JSON.stringify(first.get(value.orderKey));
+    const isSame = (value: PlaceOrderValue): boolean =>
+      JSON.stringify(value) === JSON.stringify(first.get(value.orderKey));
     const changed = again.filter((value) => !isSame(value)).length / again.length;
     expect(changed).toBeGreaterThan(0.08);
     expect(changed).toBeLessThan(0.4);
@@ -132,7 +146,9 @@ describe('orders', () => {
       const { history } = simulate({ generator: limit(1200, orders.operations(seed)), concurrency: 20, complete });
       const first = new Map(firstPlaced(history).map((value) => [value.orderKey, value]));
       const changed = (['amountCents', 'customer', 'items'] as const).filter((detail) =>
-        placed(history).some((value) => JSON.stringify(value[detail]) !== JSON.stringify(first.get(value.orderKey)?.[detail])),
+        placed(history).some(
+          (value) => JSON.stringify(value[detail]) !== JSON.stringify(first.get(value.orderKey)?.[detail]),
+        ),
       );
       expect(changed, `seed ${seed}`).toHaveLength(3);
     }
@@ -270,7 +286,9 @@ describe('over real HTTP', () => {
       });
     }
     expect(pipeline.paths.filter((path) => path === 'POST /orders?wait=terminal').length).toBeGreaterThan(10);
-    expect(pipeline.paths.filter((path) => /^POST \/orders\/id-of-order-3-\d+\/cancel$/.test(path)).length).toBeGreaterThan(5);
+    expect(
+      pipeline.paths.filter((path) => /^POST \/orders\/id-of-order-3-\d+\/cancel$/.test(path)).length,
+    ).toBeGreaterThan(5);
   });
 
   test('registers are read, written and compared as the API describes', async () => {
@@ -302,13 +320,19 @@ describe('over real HTTP', () => {
         return true;
       });
     const outcomes = (history: readonly Operation[], f: string): Set<string> =>
-      new Set(history.filter((o) => o.f === f && o.type !== 'invoke').map(({ type, error }) => `${type} ${error?.code}`));
-    expect(outcomes(await drive(orders, await invalidResponses(), 30), 'place-order')).toEqual(new Set(['info unexpected-response']));
+      new Set(
+        history.filter((o) => o.f === f && o.type !== 'invoke').map(({ type, error }) => `${type} ${error?.code}`),
+      );
+    expect(outcomes(await drive(orders, await invalidResponses(), 30), 'place-order')).toEqual(
+      new Set(['info unexpected-response']),
+    );
     const registers = await drive(createRegisters(), await invalidResponses(), 30);
     expect(outcomes(registers, 'read')).toEqual(new Set(['fail unexpected-response']));
     expect(outcomes(registers, 'write')).toEqual(new Set(['info unexpected-response']));
     expect(outcomes(registers, 'cas')).toEqual(new Set(['info unexpected-response']));
-    expect(outcomes(await drive(stock, await invalidResponses(), 30), 'read-stock')).toEqual(new Set(['fail unexpected-response']));
+    expect(outcomes(await drive(stock, await invalidResponses(), 30), 'read-stock')).toEqual(
+      new Set(['fail unexpected-response']),
+    );
   });
 
   test('a response lost after the effect makes the outcome of an order unknown, because the order may exist', async () => {

@@ -1,7 +1,8 @@
 /**
- * Makes the clocks of nodes wrong: steps the wall clock, and changes the rate of both clocks. Only the nodes see this; the machine's
- * clocks stay right. The fault finds targets that decide by wall-clock time which node may act. Wall clocks can show any time, so a lease
- * must rely on monotonic clocks, and assume of them only that their rates are nearly the same.
+ * Makes the clocks of nodes wrong: steps the wall clock, and changes the rate of both clocks. Only the nodes see this;
+ * the machine's clocks stay right. The fault finds targets that decide by wall-clock time which node may act. Wall
+ * clocks can show any time, so a lease must rely on monotonic clocks, and assume of them only that their rates are
+ * nearly the same.
  */
 
 import * as facts from '../../core/evidence/facts.ts';
@@ -18,7 +19,10 @@ const options = {
   ...targetOptions,
   offsetMs: { default: 10_000, description: 'how far the wall clock is stepped, milliseconds; negative steps it back' },
   wallRate: { default: 1, description: 'rate of the wall clock after the step: 1 is right, 0 stands still' },
-  monotonicRate: { default: 1, description: 'rate of the monotonic clock: 1 is right; leases tolerate an error of at most 1 %' },
+  monotonicRate: {
+    default: 1,
+    description: 'rate of the monotonic clock: 1 is right; leases tolerate an error of at most 1 %',
+  },
   durationMs: { default: 6000, description: 'how long the clocks stay wrong, milliseconds' },
 } as const;
 
@@ -33,7 +37,8 @@ export const clockSkew: Nemesis = {
   breaks: 'clock',
   colour: '#6366f1',
   typicalDurationMs: (_target, given) => millisecondsOf(given, 'durationMs', options.durationMs) + 1500,
-  inject: (fault, context, signal) => (context.target.nodeFaults === undefined ? setClocks : breakClocks)(fault, context, signal),
+  inject: (fault, context, signal) =>
+    (context.target.nodeFaults === undefined ? setClocks : breakClocks)(fault, context, signal),
 };
 
 /** A node notices its new clock after up to a second, and the header `Date` counts whole seconds. */
@@ -41,7 +46,10 @@ const shownWithinMs = 2500;
 /** How long to ask a node for its clock until it shows the new time. */
 const noticedWithinMs = 15_000;
 
-/** Works for programs that ask the C library for the time. Others don't notice, so each node must show that its clock is wrong. */
+/**
+ * Works for programs that ask the C library for the time. Others don't notice, so each node must show that its clock is
+ * wrong.
+ */
 async function setClocks(fault: PlannedFault, context: NemesisContext, signal: AbortSignal): Promise<FaultRecord> {
   const { offsetMs, wallRate, monotonicRate, durationMs, ...choice } = readOptions(fault, options);
   if (wallRate !== 1 || monotonicRate !== 1)
@@ -68,7 +76,11 @@ async function setClocks(fault: PlannedFault, context: NemesisContext, signal: A
           detail = `${Math.round(ms / 1000)} s ahead of the machine's clock`;
           return Math.abs(ms - aheadMs) <= shownWithinMs ? true : undefined;
         };
-        recorder.prove(claimOf(node), (await waitFor(context, read, noticedWithinMs, new AbortController().signal)) === true, detail);
+        recorder.prove(
+          claimOf(node),
+          (await waitFor(context, read, noticedWithinMs, new AbortController().signal)) === true,
+          detail,
+        );
       }),
     );
   };
@@ -102,11 +114,14 @@ async function breakClocks(fault: PlannedFault, context: NemesisContext, signal:
   const switched = { fault, nodes, change: { clock: clockFault }, healing: { clock: rightClock } };
   await whileBroken(switched, context, signal, async () => {
     const first = await read();
-    context.note(`${nodes.join(', ')}: wall clock stepped by ${offsetMs} ms, rates ${wallRate} (wall) and ${monotonicRate} (monotonic)`);
+    context.note(
+      `${nodes.join(', ')}: wall clock stepped by ${offsetMs} ms, rates ${wallRate} (wall) and ${monotonicRate} (monotonic)`,
+    );
     await context.sleep(durationMs, signal).catch(() => undefined);
     const last = await read();
     await statesOf(fault, nodes, (state) => state.faults.clock.offsetMs === offsetMs, recorder, context);
-    for (const node of nodes) proveSkew(node, clockFault, [before.get(node), first.get(node), last.get(node)], recorder);
+    for (const node of nodes)
+      proveSkew(node, clockFault, [before.get(node), first.get(node), last.get(node)], recorder);
   });
   const after = await read();
   for (const node of nodes) {
@@ -120,7 +135,10 @@ async function breakClocks(fault: PlannedFault, context: NemesisContext, signal:
   return recorder.close(facts.clockSkew, { nodes, durationMs, ...clockFault });
 }
 
-/** Proves each error by the node's own clocks. An error that is no larger than what the readings allow for is not proven. */
+/**
+ * Proves each error by the node's own clocks. An error that is no larger than what the readings allow for is not
+ * proven.
+ */
 function proveSkew(
   node: string,
   { offsetMs, wallRate, monotonicRate }: ClockFault,
@@ -148,7 +166,9 @@ function proveSkew(
     recorder.prove(
       `the ${word} clock of ${node} ran at ${rate} times its normal rate`,
       gained !== undefined && Math.abs(gained.ms - wantedMs) <= withinMs && Math.abs(wantedMs) > 2 * withinMs,
-      gained === undefined ? 'it could not be read' : `${Math.round(gained.ms)} ms gained in ${Math.round(gained.elapsedMs)} ms`,
+      gained === undefined
+        ? 'it could not be read'
+        : `${Math.round(gained.ms)} ms gained in ${Math.round(gained.elapsedMs)} ms`,
     );
   }
   if (offsetMs === 0 && wallRate === 1 && monotonicRate === 1) recorder.prove(`the clock of ${node} was wrong`, false);

@@ -24,7 +24,8 @@ export const diskFull: Nemesis = {
   breaks: 'disk',
   colour: '#b45309',
   typicalDurationMs: (_target, given) => millisecondsOf(given, 'durationMs', options.durationMs) + 1500,
-  inject: (fault, context, signal) => (context.target.nodeFaults === undefined ? fillDisks : refuseAppends)(fault, context, signal),
+  inject: (fault, context, signal) =>
+    (context.target.nodeFaults === undefined ? fillDisks : refuseAppends)(fault, context, signal),
 };
 
 /** Works for any program. Not every program needs more room all the time, so its log must show that it noticed. */
@@ -52,7 +53,8 @@ async function fillDisks(fault: PlannedFault, context: NemesisContext, signal: A
   } finally {
     for (const { disk } of filled) disk.giveBack();
     // Some programs end when their disk is full. Their operators start them again once there is room.
-    for (const { node } of filled) if ((await context.driver.status(node)).state === 'exited') await context.driver.restart(node);
+    for (const { node } of filled)
+      if ((await context.driver.status(node)).state === 'exited') await context.driver.restart(node);
   }
   for (const { node, disk } of filled) recorder.prove(`the disk of ${node} had room again afterwards`, disk.hasRoom());
   return recorder.close(facts.diskFull, { nodes: [...nodes], durationMs, refusedWrites });
@@ -86,6 +88,10 @@ async function refuseAppends(fault: PlannedFault, context: NemesisContext, signa
     recorder.prove(`appends to the disk of ${node} failed`, count > 0, `${count} appends`);
   }
   recorder.prove('the replicas refused writes while their disks were full', refused > 0, `${refused} requests`);
-  recorder.prove('the replicas acknowledged no write while their disks were full', acknowledged === 0, `${acknowledged} requests`);
+  recorder.prove(
+    'the replicas acknowledged no write while their disks were full',
+    acknowledged === 0,
+    `${acknowledged} requests`,
+  );
   return recorder.close(facts.diskFull, { nodes, durationMs, refusedWrites: refused });
 }

@@ -26,7 +26,8 @@ export const diskSlow: Nemesis = {
   breaks: 'disk-speed',
   colour: '#92700c',
   typicalDurationMs: (_target, given) => millisecondsOf(given, 'durationMs', options.durationMs) + 1500,
-  inject: (fault, context, signal) => (context.target.nodeFaults === undefined ? limitWrites : delaySyncs)(fault, context, signal),
+  inject: (fault, context, signal) =>
+    (context.target.nodeFaults === undefined ? limitWrites : delaySyncs)(fault, context, signal),
 };
 
 /** Writes that have waited for their turn are still carried out, and this machine may be busy. */
@@ -52,7 +53,11 @@ async function limitWrites(fault: PlannedFault, context: NemesisContext, signal:
       const times = [await disk.syncMs(), await disk.syncMs()];
       writes += times.length;
       const slowestMs = Math.max(...times);
-      recorder.prove(`a sync on the disk of ${node} took at least ${syncMs} ms`, slowestMs >= syncMs, `${Math.round(slowestMs)} ms`);
+      recorder.prove(
+        `a sync on the disk of ${node} took at least ${syncMs} ms`,
+        slowestMs >= syncMs,
+        `${Math.round(slowestMs)} ms`,
+      );
     });
     await context.sleep(durationMs, signal).catch(() => undefined);
     await Promise.all(trials);
@@ -66,7 +71,11 @@ async function limitWrites(fault: PlannedFault, context: NemesisContext, signal:
       return ms < syncMs ? true : undefined;
     };
     const fast = await waitFor(context, isFast, recoverWithinMs, new AbortController().signal);
-    recorder.prove(`a sync on the disk of ${node} took less than ${syncMs} ms afterwards`, fast === true, `${Math.round(ms)} ms`);
+    recorder.prove(
+      `a sync on the disk of ${node} took less than ${syncMs} ms afterwards`,
+      fast === true,
+      `${Math.round(ms)} ms`,
+    );
   }
   return recorder.close(facts.diskSlow, { nodes: [...nodes], durationMs, syncMs, writes });
 }
@@ -85,7 +94,13 @@ async function delaySyncs(fault: PlannedFault, context: NemesisContext, signal: 
     try {
       context.note(`${nodes.join(', ')}: every sync takes ${syncMs} ms longer`);
       await context.sleep(durationMs, signal).catch(() => undefined);
-      const states = await statesOf(fault, nodes, ({ faults }) => faults.disk.syncDelayMs === syncMs, recorder, context);
+      const states = await statesOf(
+        fault,
+        nodes,
+        ({ faults }) => faults.disk.syncDelayMs === syncMs,
+        recorder,
+        context,
+      );
       for (const { disk } of states.values()) delayedSyncs += disk.delayedSyncs;
     } finally {
       writes.stop();
@@ -99,7 +114,9 @@ async function delaySyncs(fault: PlannedFault, context: NemesisContext, signal: 
   recorder.prove(
     `no write was acknowledged in less than ${syncMs} ms`,
     latencies.length > 0 && fastestMs >= syncMs,
-    latencies.length === 0 ? 'no write was acknowledged at all' : `the fastest of ${latencies.length} took ${Math.round(fastestMs)} ms`,
+    latencies.length === 0
+      ? 'no write was acknowledged at all'
+      : `the fastest of ${latencies.length} took ${Math.round(fastestMs)} ms`,
   );
   return recorder.close(facts.diskSlow, { nodes, durationMs, syncMs, writes: latencies.length });
 }

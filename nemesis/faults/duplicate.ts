@@ -1,6 +1,7 @@
 /**
- * Delivers requests with an effect twice: the same bytes again, after the first delivery has its response or at the same time. With
- * `mutate` the second delivery has another body under the same idempotency key, which the receiver must refuse.
+ * Delivers requests with an effect twice: the same bytes again, after the first delivery has its response or at the
+ * same time. With `mutate` the second delivery has another body under the same idempotency key, which the receiver must
+ * refuse.
  */
 
 import * as facts from '../../core/evidence/facts.ts';
@@ -17,10 +18,14 @@ import { waitFor } from '../wait.ts';
 const options = {
   ...effectOptions,
   count: { default: 5, description: 'how many requests are delivered twice' },
-  mutate: { default: false, description: 'raise a number in the body of the second delivery; requests without a number are not repeated' },
+  mutate: {
+    default: false,
+    description: 'raise a number in the body of the second delivery; requests without a number are not repeated',
+  },
   meanwhile: {
     default: false,
-    description: 'start the second delivery while the first is in progress; a mutated one always waits until the first has succeeded',
+    description:
+      'start the second delivery while the first is in progress; a mutated one always waits until the first has succeeded',
   },
   windowMs: { default: 4000, description: 'how long to wait for requests, milliseconds' },
 } as const;
@@ -47,9 +52,13 @@ async function inject(fault: PlannedFault, context: NemesisContext, signal: Abor
   const deliveries = new Map<string, { readonly originals: TrafficRecord[]; readonly copies: TrafficRecord[] }>();
   const isProof = (copy: TrafficRecord, originals: readonly TrafficRecord[]): boolean =>
     copy.status !== undefined &&
-    originals.some(({ status, requestDigest }) => status !== undefined && (requestDigest !== copy.requestDigest) === mutate);
+    originals.some(
+      ({ status, requestDigest }) => status !== undefined && (requestDigest !== copy.requestDigest) === mutate,
+    );
   const provenCopies = (): readonly TrafficRecord[] =>
-    [...deliveries.values()].flatMap(({ originals, copies }) => copies.filter((copy) => isProof(copy, originals)).slice(0, 1));
+    [...deliveries.values()].flatMap(({ originals, copies }) =>
+      copies.filter((copy) => isProof(copy, originals)).slice(0, 1),
+    );
 
   const stopListening = context.plane.onTraffic((record) => {
     const delivered = deliveries.get(record.idempotencyKey ?? '');
@@ -65,9 +74,15 @@ async function inject(fault: PlannedFault, context: NemesisContext, signal: Abor
     passedOver: aim.passedOver,
     decide(request) {
       const { idempotencyKey } = request;
-      if (idempotencyKey === undefined || !links.matches(request) || deliveries.has(idempotencyKey) || provenCopies().length >= count)
+      if (
+        idempotencyKey === undefined ||
+        !links.matches(request) ||
+        deliveries.has(idempotencyKey) ||
+        provenCopies().length >= count
+      )
         return undefined;
-      // Some of the repeated requests may fail, so more than `count` are tried. The limit keeps them from becoming a load of their own.
+      // Some of the repeated requests may fail, so more than `count` are tried. The limit keeps them from becoming a
+      // load of their own.
       if (deliveries.size >= 4 * count) return undefined;
       deliveries.set(idempotencyKey, { originals: [], copies: [] });
       if (mutate) return { label, does: 'repeat-changed', change: mutateJson };
@@ -83,7 +98,9 @@ async function inject(fault: PlannedFault, context: NemesisContext, signal: Abor
   const copies = provenCopies();
   context.note(`${copies.length} requests were delivered twice`);
   recorder.prove(
-    mutate ? 'requests were delivered again with the same key and another body' : 'requests were delivered twice with the same key',
+    mutate
+      ? 'requests were delivered again with the same key and another body'
+      : 'requests were delivered twice with the same key',
     copies.length > 0,
     aim.explain(copies.length > 0, `${copies.length} of ${count} wanted`),
   );

@@ -1,4 +1,7 @@
-/** Makes links fail for a while: the proxy responds to requests with an error, or resets their connections, and does not forward them. */
+/**
+ * Makes links fail for a while: the proxy responds to requests with an error, or resets their connections, and does not
+ * forward them.
+ */
 
 import type { FaultAction } from '../../core/contracts/links.ts';
 import * as facts from '../../core/evidence/facts.ts';
@@ -14,7 +17,10 @@ const reset = 'reset';
 
 const options = {
   ...effectOptions,
-  status: { default: '503', description: 'status of the responses, from 400 to 599, or reset to reset the connections' },
+  status: {
+    default: '503',
+    description: 'status of the responses, from 400 to 599, or reset to reset the connections',
+  },
   share: { default: 1, description: 'share of the requests that fail, above 0 and up to 1' },
   count: { default: 0, description: 'only the first so many requests fail; all if 0' },
   durationMs: { default: 3000, description: 'how long requests fail, milliseconds' },
@@ -35,7 +41,8 @@ export const errorBurst: Nemesis = {
 async function inject(fault: PlannedFault, context: NemesisContext, signal: AbortSignal): Promise<FaultRecord> {
   const { status, share, count, durationMs } = readOptions(fault, options);
   const action = actionFor(fault, status);
-  if (!(share > 0 && share <= 1)) throw new Error(`${fault.nemesis}: share=${share}; expected a number above 0 and up to 1`);
+  if (!(share > 0 && share <= 1))
+    throw new Error(`${fault.nemesis}: share=${share}; expected a number above 0 and up to 1`);
   const links = selectLinks(fault, context.target, effectOptions);
   const aim = takeAim(links);
   const recorder = startRecording(fault, context);
@@ -73,8 +80,10 @@ async function inject(fault: PlannedFault, context: NemesisContext, signal: Abor
 function actionFor(fault: PlannedFault, status: string): FaultAction {
   if (status === reset) return { label, does: 'refuse' };
   const code = Number(status);
-  if (!/^[45][0-9]{2}$/.test(status)) throw new Error(`${fault.nemesis}: status=${status}; expected a status from 400 to 599, or reset`);
-  // Not a problem document (RFC 9457): callers trust those as statements of the receiver, and this response comes from a proxy.
+  if (!/^[45][0-9]{2}$/.test(status))
+    throw new Error(`${fault.nemesis}: status=${status}; expected a status from 400 to 599, or reset`);
+  // Not a problem document (RFC 9457): callers trust those as statements of the receiver, and this response comes from
+  // a proxy.
   const response = { status: code, headers: { 'content-type': 'text/plain' }, body: 'injected by a fault\n' };
   return { label, does: 'answer', response };
 }

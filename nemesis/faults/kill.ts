@@ -3,7 +3,10 @@ import type { Nemesis } from '../nemesis.ts';
 import { millisecondsOf } from '../options.ts';
 import { outageOptions, takeDown } from '../outage.ts';
 
-/** Sends SIGKILL: the process releases no lease, closes no connection and flushes no data. Only what is on its disk remains. */
+/**
+ * Sends SIGKILL: the process releases no lease, closes no connection and flushes no data. Only what is on its disk
+ * remains.
+ */
 export const kill: Nemesis = {
   name: 'kill',
   description: 'Kills nodes and restarts them with the same disk.',
@@ -11,5 +14,6 @@ export const kill: Nemesis = {
   options: outageOptions,
   colour: '#dc2626',
   typicalDurationMs: (_target, given) => millisecondsOf(given, 'downMs', outageOptions.downMs) + 1500,
-  inject: (fault, context, signal) => takeDown({ verb: 'kill', pastTense: 'killed', kind: facts.kill }, fault, context, signal),
+  inject: (fault, context, signal) =>
+    takeDown({ verb: 'kill', pastTense: 'killed', kind: facts.kill }, fault, context, signal),
 };

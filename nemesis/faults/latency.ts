@@ -11,8 +11,8 @@ import { waitFor } from '../wait.ts';
 
 const label = 'delayed';
 /**
- * Delay of requests if the options give no delay at all. One change of a register sends several requests, so it takes several times as
- * long.
+ * Delay of requests if the options give no delay at all. One change of a register sends several requests, so it takes
+ * several times as long.
  */
 const defaultRequestMs = 100;
 /** Time for the receiver to respond, in addition to the delays. */
@@ -70,7 +70,13 @@ async function inject(fault: PlannedFault, context: NemesisContext, signal: Abor
       if (!links.matches(request) || (count > 0 && delayedRequests >= count)) return undefined;
       recorder.hit(linkNameOf(request));
       delayedRequests += 1;
-      return { label, does: 'delay', requestMs: requestMs + jitter(), responseMs: responseMs + jitter(), until: healed };
+      return {
+        label,
+        does: 'delay',
+        requestMs: requestMs + jitter(),
+        responseMs: responseMs + jitter(),
+        until: healed,
+      };
     },
     decideBytes(edge, direction, bytes) {
       // Requests can't be counted there.
@@ -86,16 +92,24 @@ async function inject(fault: PlannedFault, context: NemesisContext, signal: Abor
   });
   // With many requests, at least one has a random delay of a quarter of the jitter or more.
   const wantedMs = requestMs + responseMs + jitterMs / 4;
-  const slowestMs = (): number => ended.reduce((most, { receivedAt, endedAt }) => Math.max(most, endedAt - receivedAt), 0) / 1e6;
+  const slowestMs = (): number =>
+    ended.reduce((most, { receivedAt, endedAt }) => Math.max(most, endedAt - receivedAt), 0) / 1e6;
   try {
     await context.sleep(durationMs, signal).catch(() => undefined);
     removeRule();
-    // If callers give up before the delay is over, the proxy still finishes the request. Its record then proves the delay.
+    // If callers give up before the delay is over, the proxy still finishes the request. Its record then proves the
+    // delay.
     const longestMs = requestMs + responseMs + 2 * jitterMs + responseTimeMs;
-    await waitFor(context, () => (delayedRequests === 0 || slowestMs() >= wantedMs ? true : undefined), longestMs, signal);
+    await waitFor(
+      context,
+      () => (delayedRequests === 0 || slowestMs() >= wantedMs ? true : undefined),
+      longestMs,
+      signal,
+    );
   } finally {
     removeRule();
-    // Lets requests go that are still delayed. Otherwise they would arrive after the fault, in a window that counts as clean.
+    // Lets requests go that are still delayed. Otherwise they would arrive after the fault, in a window that counts as
+    // clean.
     heal();
     stopListening();
   }

@@ -1,8 +1,8 @@
 /**
- * Simulates a power failure at replicas: kills them and drops all data that they had not synced. Before the kill, the fault holds their
- * syncs for a moment, so that there is unsynced data. A replica that waits for its syncs acknowledges nothing during that time. A replica
- * that doesn't wait loses writes that it acknowledged.
- * (Pillai et al., "All File Systems Are Not Created Equal", OSDI 2014; Alagappan et al., "Correlated Crash Vulnerabilities", OSDI 2016.)
+ * Simulates a power failure at replicas: kills them and drops all data that they had not synced. Before the kill, the
+ * fault holds their syncs for a moment, so that there is unsynced data. A replica that waits for its syncs acknowledges
+ * nothing during that time. A replica that doesn't wait loses writes that it acknowledged. (Pillai et al., "All File
+ * Systems Are Not Created Equal", OSDI 2014; Alagappan et al., "Correlated Crash Vulnerabilities", OSDI 2016.)
  */
 
 import * as facts from '../../core/evidence/facts.ts';
@@ -21,7 +21,10 @@ const unsyncedWaitMs = 2000;
 const options = {
   ...targetOptions,
   targets: { ...targetOptions.targets, default: 'one' },
-  holdMs: { default: 800, description: 'how long syncs are held before the kill, milliseconds; only with `nodeFaults`' },
+  holdMs: {
+    default: 800,
+    description: 'how long syncs are held before the kill, milliseconds; only with `nodeFaults`',
+  },
   downMs: { default: 1500, description: 'how long the replicas stay down, milliseconds' },
 } as const;
 
@@ -35,10 +38,14 @@ export const loseUnsyncedWrites: Nemesis = {
   colour: '#e11d48',
   typicalDurationMs: (_target, given) =>
     millisecondsOf(given, 'holdMs', options.holdMs) + millisecondsOf(given, 'downMs', options.downMs) + 1500,
-  inject: (fault, context, signal) => (context.target.nodeFaults === undefined ? losePower : loseHeldWrites)(fault, context, signal),
+  inject: (fault, context, signal) =>
+    (context.target.nodeFaults === undefined ? losePower : loseHeldWrites)(fault, context, signal),
 };
 
-/** Works for any program. Whether it had unsynced data is unknown, so the harness looks for data of its own on each disk. */
+/**
+ * Works for any program. Whether it had unsynced data is unknown, so the harness looks for data of its own on each
+ * disk.
+ */
 async function losePower(fault: PlannedFault, context: NemesisContext, signal: AbortSignal): Promise<FaultRecord> {
   const { downMs, ...choice } = readOptions(fault, options);
   const disks = requireMachine(fault, 'disks', context);
@@ -49,7 +56,11 @@ async function losePower(fault: PlannedFault, context: NemesisContext, signal: A
     recorder.prove(`the disk of ${node} lost a file that was not synced`, lostUnsynced);
     recorder.prove(`the disk of ${node} kept a file that was synced`, keptSynced);
   };
-  await takeNodesDown({ verb: takeDown, pastTense: 'killed by a power failure' }, nodes, downMs, { recorder, context, signal });
+  await takeNodesDown({ verb: takeDown, pastTense: 'killed by a power failure' }, nodes, downMs, {
+    recorder,
+    context,
+    signal,
+  });
   return recorder.close(facts.loseUnsyncedWrites, { nodes: [...nodes], downMs, droppedBytes: {} });
 }
 
@@ -60,7 +71,8 @@ async function loseHeldWrites(fault: PlannedFault, context: NemesisContext, sign
   requireDisks(fault, nodes, context);
   recorder.hit(...nodes);
   const dropped = new Map<string, number>();
-  // Normally the kill ends this fault, because a restarted node has no faults. `healing` is for a node that could not be killed.
+  // Normally the kill ends this fault, because a restarted node has no faults. `healing` is for a node that could not
+  // be killed.
   const switched = { fault, nodes, change: { disk: { holdSyncs: true } }, healing: { disk: { holdSyncs: false } } };
   await whileBroken(switched, context, signal, async () => {
     await context.sleep(holdMs, signal).catch(() => undefined);

@@ -1,6 +1,7 @@
 /**
- * Breaks connections, whatever is spoken there: at once, in the middle of a message, or in one direction only. Callers then see half a response, a
- * connection that ends while they wait, or a callee that has stopped talking but still listens.
+ * Breaks connections, whatever is spoken there: at once, in the middle of a message, or in one direction only. Callers
+ * then see half a response, a connection that ends while they wait, or a callee that has stopped talking but still
+ * listens.
  */
 import * as facts from '../../core/evidence/facts.ts';
 import type { FaultRecord } from '../../core/evidence/index.ts';
@@ -14,11 +15,23 @@ import { linkNameOf } from '../select-links.ts';
 const options = {
   from: { default: '', description: 'node or role that opens the connections, or client; any caller if empty' },
   to: { default: '', description: 'node or role that accepts them; any node if empty' },
-  targets: { ...chosenLinkOptions.targets, description: chosenLinkOptions.targets.description.replace('requests', 'connections') },
+  targets: {
+    ...chosenLinkOptions.targets,
+    description: chosenLinkOptions.targets.description.replace('requests', 'connections'),
+  },
   port: { default: '', description: 'only connections to this port, by its name or number; any port if empty' },
-  direction: { default: 'response', description: 'request (what callers send) or response (what they get); see afterBytes and oneWay' },
-  afterBytes: { default: 0, description: 'a connection breaks once so many bytes have passed in this direction; at once if 0' },
-  oneWay: { default: false, description: 'only this direction ends, and the other goes on; otherwise both sides are reset' },
+  direction: {
+    default: 'response',
+    description: 'request (what callers send) or response (what they get); see afterBytes and oneWay',
+  },
+  afterBytes: {
+    default: 0,
+    description: 'a connection breaks once so many bytes have passed in this direction; at once if 0',
+  },
+  oneWay: {
+    default: false,
+    description: 'only this direction ends, and the other goes on; otherwise both sides are reset',
+  },
   onlyNew: { default: false, description: 'leaves connections alone that are open already' },
   count: { default: 0, description: 'only the first so many connections break; all if 0' },
   durationMs: { default: 3000, description: 'how long connections break, milliseconds' },
@@ -69,10 +82,18 @@ async function inject(fault: PlannedFault, context: NemesisContext, signal: Abor
   const where = `${links.description}${port === '' ? '' : `, port ${port}`}`;
   const when = afterBytes === 0 ? '' : ` after ${afterBytes} bytes of ${direction}s`;
   recorder.prove(
-    oneWay ? `the ${direction} direction of connections on ${where} ended${when}` : `connections on ${where} were reset${when}`,
+    oneWay
+      ? `the ${direction} direction of connections on ${where} ended${when}`
+      : `connections on ${where} were reset${when}`,
     broken > 0,
     chosen === 0 ? 'could not aim: there were no such connections' : `${broken} of ${chosen} connections`,
   );
   context.note(`${broken} connections broke`);
-  return recorder.close(facts.lostConnection, { edges: where, direction, afterBytes, oneWay, brokenConnections: broken });
+  return recorder.close(facts.lostConnection, {
+    edges: where,
+    direction,
+    afterBytes,
+    oneWay,
+    brokenConnections: broken,
+  });
 }

@@ -1,10 +1,10 @@
 /**
- * Loses responses to requests with an effect. The receiver carries out the request; the proxy reads the complete response, discards it, and
- * resets the caller's connection. The caller can't know whether the effect happened, so it must retry with the same idempotency key. (Two
- * Generals; Helland, "Idempotence is not a medical condition", 2012.)
+ * Loses responses to requests with an effect. The receiver carries out the request; the proxy reads the complete
+ * response, discards it, and resets the caller's connection. The caller can't know whether the effect happened, so it
+ * must retry with the same idempotency key. (Two Generals; Helland, "Idempotence is not a medical condition", 2012.)
  *
- * Commands such as COMMIT have no such key, and neither have the effects of a careless caller. Their responses are lost too, but nothing is said of
- * retries, because none can be told from a new request.
+ * Commands such as COMMIT have no such key, and neither have the effects of a careless caller. Their responses are lost
+ * too, but nothing is said of retries, because none can be told from a new request.
  */
 
 import type { FaultAction, RequestView } from '../../core/contracts/links.ts';
@@ -33,15 +33,16 @@ export const lostResponse: Nemesis = {
   options,
   actsOnCalls: () => true,
   // Only the final state shows whether an effect happened once. What a command did, clients can read.
-  requires: (given, hasCommands) => (namesCommand(given, hasCommands) ? [] : [...membersToSelect(given, hasCommands), 'finalReads']),
+  requires: (given, hasCommands) =>
+    namesCommand(given, hasCommands) ? [] : [...membersToSelect(given, hasCommands), 'finalReads'],
   colour: '#0891b2',
   typicalDurationMs: () => 4000,
   inject,
 };
 
 /**
- * During this time each action loses responses of only one effect, so that rare actions, such as refunds, are hit too. After it, any effect
- * will do.
+ * During this time each action loses responses of only one effect, so that rare actions, such as refunds, are hit too.
+ * After it, any effect will do.
  */
 const varietyMs = 1500;
 const namedKindsMax = 6;
@@ -72,10 +73,12 @@ async function inject(fault: PlannedFault, context: NemesisContext, signal: Abor
   const action: FaultAction = { label, does: 'lose-response', isHealed: () => isHealed };
   const stopListening = context.plane.onTraffic((record) => {
     const isHit = record.faults.includes(label);
-    const loss = record.idempotencyKey !== undefined ? losses.get(record.idempotencyKey) : isHit ? withoutKey : undefined;
+    const loss =
+      record.idempotencyKey !== undefined ? losses.get(record.idempotencyKey) : isHit ? withoutKey : undefined;
     if (loss === undefined) return;
     if (!isHit) loss.later.push(record);
-    else if (record.outcome === 'dropped' && (isDone(record) || (loss === withoutKey && isEndless(record)))) loss.lost.push(record);
+    else if (record.outcome === 'dropped' && (isDone(record) || (loss === withoutKey && isEndless(record))))
+      loss.lost.push(record);
     else loss.begun -= 1;
   });
   const removeRule = context.plane.addRule({
@@ -85,7 +88,8 @@ async function inject(fault: PlannedFault, context: NemesisContext, signal: Abor
     decide(request) {
       const { idempotencyKey } = request;
       if (!links.matches(request)) {
-        if (links.covers(request.edge) && request.kind !== undefined && otherKinds.size < namedKindsMax) otherKinds.add(request.kind);
+        if (links.covers(request.edge) && request.kind !== undefined && otherKinds.size < namedKindsMax)
+          otherKinds.add(request.kind);
         return undefined;
       }
       if (idempotencyKey === undefined) {
@@ -98,7 +102,8 @@ async function inject(fault: PlannedFault, context: NemesisContext, signal: Abor
       const active = activeIn(losses);
       const isNew = !active.includes(loss);
       if (loss.begun >= times || (isNew && active.length + withoutKey.begun >= count)) return undefined;
-      if (isNew && context.now() - startedAt < varietyMs * 1e6 && active.some(({ action }) => action === loss.action)) return undefined;
+      if (isNew && context.now() - startedAt < varietyMs * 1e6 && active.some(({ action }) => action === loss.action))
+        return undefined;
       loss.begun += 1;
       losses.set(idempotencyKey, loss);
       recorder.hit(linkNameOf(request));
@@ -110,7 +115,9 @@ async function inject(fault: PlannedFault, context: NemesisContext, signal: Abor
       context,
       () => {
         const effects = discardedIn(losses);
-        return effects.length + withoutKey.lost.length >= count && effects.every((loss) => wasRetried(loss, times)) ? true : undefined;
+        return effects.length + withoutKey.lost.length >= count && effects.every((loss) => wasRetried(loss, times))
+          ? true
+          : undefined;
       },
       windowMs,
       signal,
@@ -123,14 +130,17 @@ async function inject(fault: PlannedFault, context: NemesisContext, signal: Abor
   const discarded = discardedIn(losses);
   const total = discarded.length + withoutKey.lost.length;
   const what = kind === requestKinds.effect ? 'effects' : 'requests';
-  const instead = total > 0 || otherKinds.size === 0 ? '' : `; ${links.description} saw only ${[...otherKinds].join(', ')}`;
+  const instead =
+    total > 0 || otherKinds.size === 0 ? '' : `; ${links.description} saw only ${[...otherKinds].join(', ')}`;
   recorder.prove(
     `the proxy received responses to ${what} and discarded them`,
     total > 0,
     aim.explain(total > 0, `${total} ${what}; expected ${count}${instead}`),
   );
   if (discarded.length === 0 && (kind !== requestKinds.effect || total > 0))
-    context.note(`${total} ${kind === requestKinds.effect ? 'effects without an idempotency key' : 'requests'} lost their response`);
+    context.note(
+      `${total} ${kind === requestKinds.effect ? 'effects without an idempotency key' : 'requests'} lost their response`,
+    );
   else {
     const retried = discarded.filter((loss) => wasRetried(loss, 1));
     context.note(`${discarded.length} effects lost their response; callers retried ${retried.length} of them`);
@@ -149,9 +159,12 @@ async function inject(fault: PlannedFault, context: NemesisContext, signal: Abor
 const isDone = ({ status, respondedAt }: TrafficRecord): boolean => saysDone(status) && respondedAt !== undefined;
 
 /** The response began, but the proxy didn't wait for its end, as with a subscription. */
-const isEndless = ({ respondedAt, responseBytes }: TrafficRecord): boolean => respondedAt === undefined && responseBytes > 0;
+const isEndless = ({ respondedAt, responseBytes }: TrafficRecord): boolean =>
+  respondedAt === undefined && responseBytes > 0;
 
-/** An HTTP request without a key and without a meaning is mostly a read, so it is hit only if the fault names its kind. */
+/**
+ * An HTTP request without a key and without a meaning is mostly a read, so it is hit only if the fault names its kind.
+ */
 const canDoWithoutKey = ({ kind, command }: RequestView, wantedKind: string): boolean =>
   kind === requestKinds.effect || wantedKind !== '' || command !== undefined;
 
@@ -161,10 +174,14 @@ const activeIn = (losses: ReadonlyMap<string, Loss>): readonly Loss[] =>
 /** The last part of the path, for example `refund` in `/payments/17/refund`. */
 const actionOf = ({ path }: { readonly path: string }): string => path.split('?', 1)[0]?.split('/').at(-1) ?? '';
 
-const discardedIn = (losses: ReadonlyMap<string, Loss>): readonly Loss[] => [...losses.values()].filter(({ lost }) => lost.length > 0);
+const discardedIn = (losses: ReadonlyMap<string, Loss>): readonly Loss[] =>
+  [...losses.values()].filter(({ lost }) => lost.length > 0);
 
 /** The effect lost at least `times` responses, and its request was delivered again after the first loss. */
 function wasRetried({ lost, later }: Loss, times: number): boolean {
   const lostAt = lost[0]?.respondedAt ?? Number.POSITIVE_INFINITY;
-  return lost.length >= times && [...lost.slice(1), ...later].some(({ forwardedAt }) => forwardedAt !== undefined && forwardedAt > lostAt);
+  return (
+    lost.length >= times &&
+    [...lost.slice(1), ...later].some(({ forwardedAt }) => forwardedAt !== undefined && forwardedAt > lostAt)
+  );
 }

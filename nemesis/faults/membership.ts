@@ -1,6 +1,6 @@
 /**
- * Lets nodes leave the system for good, and join it again as new ones, as operators do when they replace a machine. The system must hand over what these
- * nodes held, and must not count their old votes.
+ * Lets nodes leave the system for good, and join it again as new ones, as operators do when they replace a machine. The
+ * system must hand over what these nodes held, and must not count their old votes.
  */
 import * as facts from '../../core/evidence/facts.ts';
 import type { FaultRecord } from '../../core/evidence/index.ts';
@@ -40,7 +40,8 @@ async function inject(fault: PlannedFault, context: NemesisContext, signal: Abor
   if (change === undefined) throw new Error(`${fault.nemesis}: the harness can't add nodes to this target`);
   const recorder = startRecording(fault, context);
   const nodes = await chooseNodes(fault, choice, context, signal);
-  if (nodes.length >= target.nodes.length) throw new Error(`${fault.nemesis}: ${nodes.join(', ')} are all nodes; at least one must stay`);
+  if (nodes.length >= target.nodes.length)
+    throw new Error(`${fault.nemesis}: ${nodes.join(', ')} are all nodes; at least one must stay`);
   const pids = new Map<string, number | undefined>();
   try {
     for (const node of nodes) {
@@ -75,9 +76,16 @@ async function inject(fault: PlannedFault, context: NemesisContext, signal: Abor
   return recorder.close(facts.membership, { nodes: [...pids.keys()], awayMs });
 }
 
-/** One after the other, since systems allow one change at a time. Tries all of them, even if one fails, and then throws that error. */
-async function joinAll(nodes: readonly string[], change: NonNullable<NemesisContext['target']['membership']>): Promise<void> {
+/**
+ * One after the other, since systems allow one change at a time. Tries all of them, even if one fails, and then throws
+ * that error.
+ */
+async function joinAll(
+  nodes: readonly string[],
+  change: NonNullable<NemesisContext['target']['membership']>,
+): Promise<void> {
   const errors: unknown[] = [];
-  for (const node of nodes) await change.join(node, AbortSignal.timeout(joinMsMax)).catch((error: unknown) => errors.push(error));
+  for (const node of nodes)
+    await change.join(node, AbortSignal.timeout(joinMsMax)).catch((error: unknown) => errors.push(error));
   if (errors.length > 0) throw errors[0];
 }

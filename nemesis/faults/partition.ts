@@ -1,6 +1,6 @@
 /**
- * Cuts the network between nodes: with packet filters inside the nodes, or at the proxies. Nothing passes from that moment on, and what waited arrives
- * late. With `mode=refuse`, the proxies reset each new request instead.
+ * Cuts the network between nodes: with packet filters inside the nodes, or at the proxies. Nothing passes from that
+ * moment on, and what waited arrives late. With `mode=refuse`, the proxies reset each new request instead.
  */
 
 import type { NodeNetwork } from '../../core/contracts/driver.ts';
@@ -37,7 +37,8 @@ const options = {
   mode: { default: 'silent', description: 'silent (callers get no response) or refuse (connections are reset)' },
   by: {
     default: 'auto',
-    description: 'proxies, packets (filters inside the nodes, if the driver has them), or auto: packets if possible and mode=silent',
+    description:
+      'proxies, packets (filters inside the nodes, if the driver has them), or auto: packets if possible and mode=silent',
   },
   durationMs: { default: 4000, description: 'how long the network stays cut, milliseconds' },
 } as const;
@@ -47,7 +48,8 @@ type Options = ReturnType<typeof readOptions<typeof options>>;
 export const partition: Nemesis = {
   name: 'partition',
   description: 'Cuts nodes off from each other, both ways or one way, for a while.',
-  provenBy: 'what waited on the cut links, requests that were reset, or dropped packets, and no request that got through',
+  provenBy:
+    'what waited on the cut links, requests that were reset, or dropped packets, and no request that got through',
   options,
   // Packet filters need no proxies.
   actsOnCalls: ({ by, mode }) => by === 'proxies' || mode === 'refuse',
@@ -65,7 +67,8 @@ async function inject(fault: PlannedFault, context: NemesisContext, signal: Abor
   if (network !== undefined)
     return cutPackets({ fault, context, signal, network, partition: chosenPartition, durationMs: chosen.durationMs });
   const { durationMs, oneWay } = chosen;
-  if (chosen.mode === 'silent') return cutLinks({ fault, context, signal, partition: chosenPartition, oneWay, durationMs });
+  if (chosen.mode === 'silent')
+    return cutLinks({ fault, context, signal, partition: chosenPartition, oneWay, durationMs });
   return refuseRequests(fault, context, signal, chosenPartition, durationMs);
 }
 
@@ -121,8 +124,8 @@ async function refuseRequests(
 }
 
 /**
- * Did this request, or its response, get across the cut? That is possible if another fault decided what happens to the request, so that this
- * fault could not cut it.
+ * Did this request, or its response, get across the cut? That is possible if another fault decided what happens to the
+ * request, so that this fault could not cut it.
  */
 function crossedCut({ forwardedAt, outcome }: TrafficRecord, half: 'request' | 'response'): boolean {
   return forwardedAt !== undefined && (half === 'request' || outcome === 'completed');
@@ -142,9 +145,12 @@ function networkFor(
     case 'auto':
       return mode === 'silent' ? driver.network : undefined;
     case 'packets':
-      if (mode !== 'silent') throw new Error(`${fault.nemesis}: by=packets works only with mode=silent, not with mode=${mode}`);
+      if (mode !== 'silent')
+        throw new Error(`${fault.nemesis}: by=packets works only with mode=silent, not with mode=${mode}`);
       if (driver.network === undefined)
-        throw new Error(`${fault.nemesis}: by=packets needs a driver that can set packet filters inside nodes (--driver docker)`);
+        throw new Error(
+          `${fault.nemesis}: by=packets needs a driver that can set packet filters inside nodes (--driver docker)`,
+        );
       return driver.network;
     default:
       throw new Error(`${fault.nemesis}: by=${by}; expected proxies, packets or auto`);
@@ -177,9 +183,17 @@ async function choosePartition(
   }
 }
 
-function betweenNamed(fault: PlannedFault, from: string, to: string, oneWay: boolean, target: NemesisContext['target']): Partition {
-  if (from === '' || to === '') throw new Error(`${fault.nemesis}: kind=edge needs from=… and to=…, each a node or a role`);
-  const side = (option: string, name: string): ReadonlySet<string> => new Set(callersNamed(`${fault.nemesis}: ${option}`, name, target));
+function betweenNamed(
+  fault: PlannedFault,
+  from: string,
+  to: string,
+  oneWay: boolean,
+  target: NemesisContext['target'],
+): Partition {
+  if (from === '' || to === '')
+    throw new Error(`${fault.nemesis}: kind=edge needs from=… and to=…, each a node or a role`);
+  const side = (option: string, name: string): ReadonlySet<string> =>
+    new Set(callersNamed(`${fault.nemesis}: ${option}`, name, target));
   return {
     description: `${from} cut off from ${to}${oneWay ? ', one way' : ''}`,
     cut: between(side('from', from), side('to', to), oneWay),

@@ -1,6 +1,6 @@
 /**
- * Stops processes without ending them, like a long garbage collection or a suspended virtual machine. Their sockets still accept
- * connections.
+ * Stops processes without ending them, like a long garbage collection or a suspended virtual machine. Their sockets
+ * still accept connections.
  */
 
 import * as facts from '../../core/evidence/facts.ts';
@@ -10,7 +10,10 @@ import type { Nemesis, NemesisContext, PlannedFault } from '../nemesis.ts';
 import { millisecondsOf, readOptions } from '../options.ts';
 import { chooseNodes, targetOptions } from '../targets.ts';
 
-const options = { ...targetOptions, durationMs: { default: 3000, description: 'how long the nodes stay paused, milliseconds' } } as const;
+const options = {
+  ...targetOptions,
+  durationMs: { default: 3000, description: 'how long the nodes stay paused, milliseconds' },
+} as const;
 
 export const pause: Nemesis = {
   name: 'pause',

@@ -1,7 +1,7 @@
 /**
- * Injects two faults at once, again and again: one in a node, one in requests with an effect. The seed decides which. A target that
- * survives each fault alone may still fail when both happen together. The first pair hits the leader, because most mistakes show when it
- * changes, and a short run has few pairs.
+ * Injects two faults at once, again and again: one in a node, one in requests with an effect. The seed decides which. A
+ * target that survives each fault alone may still fail when both happen together. The first pair hits the leader,
+ * because most mistakes show when it changes, and a short run has few pairs.
  */
 
 import type { Nemesis, PlannedFault, PlanWindow } from '../nemesis.ts';
@@ -20,8 +20,8 @@ const maxLagShare = 0.4;
 const spareFactor = 1.2;
 
 /**
- * Each pair has one fault of a node and one of `ofRequests`. Two faults of the same list could hit the same node or the same request, and then one
- * could prevent the proof of the other. The pairs take turns with the lists of `ofNodes`.
+ * Each pair has one fault of a node and one of `ofRequests`. Two faults of the same list could hit the same node or the
+ * same request, and then one could prevent the proof of the other. The pairs take turns with the lists of `ofNodes`.
  */
 export function randomPair(ofNodes: readonly (readonly Candidate[])[], ofRequests: readonly Candidate[]): Nemesis {
   const name = 'random-pair';
@@ -30,7 +30,8 @@ export function randomPair(ofNodes: readonly (readonly Candidate[])[], ofRequest
     spareFactor * Math.max(...ofNodes.flat().map((candidate) => durationMsOf(candidate, target)));
   return {
     name,
-    description: 'Injects two random faults that overlap, one in a node and one in requests with an effect, again and again.',
+    description:
+      'Injects two random faults that overlap, one in a node and one in requests with an effect, again and again.',
     provenBy: 'the proofs of each of the two faults',
     options: {},
     actsOnCalls: () => true,
@@ -56,7 +57,8 @@ export function randomPair(ofNodes: readonly (readonly Candidate[])[], ofRequest
         );
       });
     },
-    inject: () => Promise.reject(new Error('the nemesis `random-pair` plans faults of other nemeses and has none of its own')),
+    inject: () =>
+      Promise.reject(new Error('the nemesis `random-pair` plans faults of other nemeses and has none of its own')),
   };
 }
 

@@ -11,5 +11,6 @@ export const restart: Nemesis = {
   options: outageOptions,
   colour: '#db2777',
   typicalDurationMs: (_target, given) => millisecondsOf(given, 'downMs', outageOptions.downMs) + 2500,
-  inject: (fault, context, signal) => takeDown({ verb: 'stop', pastTense: 'stopped', kind: facts.restart }, fault, context, signal),
+  inject: (fault, context, signal) =>
+    takeDown({ verb: 'stop', pastTense: 'stopped', kind: facts.restart }, fault, context, signal),
 };

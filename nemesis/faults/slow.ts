@@ -1,6 +1,7 @@
 /**
- * Limits the bandwidth of links, and adds random delays. Each link carries a number of bytes per second each way; all its requests share
- * that, and wait in a queue. So a large message is slow, and so is a burst of small ones. (For a fixed delay use `latency`.)
+ * Limits the bandwidth of links, and adds random delays. Each link carries a number of bytes per second each way; all
+ * its requests share that, and wait in a queue. So a large message is slow, and so is a burst of small ones. (For a
+ * fixed delay use `latency`.)
  */
 
 import * as facts from '../../core/evidence/facts.ts';
@@ -38,11 +39,14 @@ export const slow: Nemesis = {
 
 async function inject(fault: PlannedFault, context: NemesisContext, signal: AbortSignal): Promise<FaultRecord> {
   const { kilobytesPerSecond, jitterMs, durationMs, ...choice } = readOptions(fault, options);
-  if (!(kilobytesPerSecond > 0)) throw new Error(`${fault.nemesis}: kilobytesPerSecond=${kilobytesPerSecond}; expected more than 0`);
+  if (!(kilobytesPerSecond > 0))
+    throw new Error(`${fault.nemesis}: kilobytesPerSecond=${kilobytesPerSecond}; expected more than 0`);
   const recorder = startRecording(fault, context);
   const links = await chooseLinks(fault, choice, context, signal);
   const bytesPerMs = kilobytesPerSecond;
-  /** When each link will have transferred all it was given, by link and direction, in milliseconds since the run began. */
+  /**
+   * When each link will have transferred all it was given, by link and direction, in milliseconds since the run began.
+   */
   const busyUntilMs = new Map<string, number>();
   let isActive = true;
   let heal: () => void = () => undefined;

@@ -1,6 +1,6 @@
 /**
- * Replaces the version that nodes run, one node after the other, as a rolling upgrade does. Meanwhile old and new nodes must work together. The nodes keep
- * their data, and stay at the new version.
+ * Replaces the version that nodes run, one node after the other, as a rolling upgrade does. Meanwhile old and new nodes
+ * must work together. The nodes keep their data, and stay at the new version.
  */
 import * as facts from '../../core/evidence/facts.ts';
 import type { FaultRecord } from '../../core/evidence/index.ts';
@@ -45,7 +45,9 @@ async function inject(fault: PlannedFault, context: NemesisContext, signal: Abor
     recorder.prove(
       `${node} was restarted as version ${version}`,
       isOther && after.state === 'running' && after.pid !== before.pid,
-      isOther ? `state: ${after.state}` : '`start` of the target returns the same command for this version as for the first',
+      isOther
+        ? `state: ${after.state}`
+        : '`start` of the target returns the same command for this version as for the first',
     );
     context.note(`${node} runs version ${version}`);
     // The next node may go down only once this one can do its work.

@@ -3,7 +3,8 @@ import { allHold, createWorld, type World, type WorldOptions } from '../test-sup
 import { pauseLeader } from './pause-leader.ts';
 
 /**
- * The old leader's lease ends 2.5 s after the leader is paused. Then a successor leads, and fences the replicas by writing to them.
+ * The old leader's lease ends 2.5 s after the leader is paused. Then a successor leads, and fences the replicas by
+ * writing to them.
  */
 interface ElectionOptions extends WorldOptions {
   readonly hasSuccessor?: boolean;
@@ -45,7 +46,9 @@ function createElection(options: ElectionOptions = {}): World {
       };
       if (currentLeader.token === 1 || options.reaches === undefined || options.reaches.includes(to)) {
         const kind =
-          currentLeader.token === 2 && world.nowMs() < pausedAtMs + 2500 + (options.fencesOnlyMs ?? 0) ? 'replica-fence' : 'replica-write';
+          currentLeader.token === 2 && world.nowMs() < pausedAtMs + 2500 + (options.fencesOnlyMs ?? 0)
+            ? 'replica-fence'
+            : 'replica-write';
         const isRefused = (): boolean => to === options.down && successorLeads() && currentLeader.token === 1;
         void world.call({
           from: currentLeader.node,
@@ -69,7 +72,13 @@ describe('pause-leader', () => {
     const record = await world.inject(pauseLeader);
     expect(record.proofs.filter(({ holds }) => !holds)).toEqual([]);
     expect(record.targets).toEqual(['order-1']);
-    expect(record.facts).toMatchObject({ scope: 'orders', oldLeader: 'order-1', oldToken: 1, newLeader: 'order-2', newToken: 2 });
+    expect(record.facts).toMatchObject({
+      scope: 'orders',
+      oldLeader: 'order-1',
+      oldToken: 1,
+      newLeader: 'order-2',
+      newToken: 2,
+    });
     const stale = world.records.filter(({ faults }) => faults.includes('held'));
     expect(new Set(stale.map(({ to }) => to)).size).toBe(3);
     for (const { status, forwardedAt } of stale) {
@@ -89,7 +98,9 @@ describe('pause-leader', () => {
     expect(heldKeys.length).toBeGreaterThanOrEqual(3);
     expect(heldKeys).not.toContain('lease/orders');
     for (const replica of world.context.target.replicas) {
-      const held = world.records.filter(({ faults, to }) => faults.includes('held') && to === replica).map(({ key }) => key);
+      const held = world.records
+        .filter(({ faults, to }) => faults.includes('held') && to === replica)
+        .map(({ key }) => key);
       expect(held).toEqual(expect.arrayContaining([...heldKeys]));
     }
   });
@@ -98,12 +109,15 @@ describe('pause-leader', () => {
     const world = createElection({ writesPerObject: 5 });
     const { facts } = await world.inject(pauseLeader);
     const writesBeforeHold = (facts['heldKeys'] as readonly string[]).map(
-      (held) => world.records.filter(({ key, to, status }) => key === held && to === 'replica-1' && status === 200).length,
+      (held) =>
+        world.records.filter(({ key, to, status }) => key === held && to === 'replica-1' && status === 200).length,
     );
     expect(writesBeforeHold.slice(0, 3)).toEqual([1, 2, 3]);
     // The successor may never learn of these objects, so only fencing protects them.
     expect(writesBeforeHold).toContain(0);
-    expect(world.records.filter(({ key, faults }) => key === 'lease/orders' && faults.includes('held')).length).toBeGreaterThan(0);
+    expect(
+      world.records.filter(({ key, faults }) => key === 'lease/orders' && faults.includes('held')).length,
+    ).toBeGreaterThan(0);
   });
 
   test('holds a write to a new object also if enough others are held already', async () => {
@@ -117,13 +131,18 @@ describe('pause-leader', () => {
   test('pauses a leader that is stuck at one object before a short lease can end', async () => {
     const world = createElection({ writesPerObject: 1_000 });
     const { facts } = await world.inject(pauseLeader);
-    const firstHeld = Math.min(...world.records.filter(({ faults }) => faults.includes('held')).map(({ receivedAt }) => receivedAt));
+    const firstHeld = Math.min(
+      ...world.records.filter(({ faults }) => faults.includes('held')).map(({ receivedAt }) => receivedAt),
+    );
     expect((Number(facts['pausedAt']) - firstHeld) / 1e6).toBeCloseTo(900, -2);
   });
 
   test('holds only writes under the token of the leader that it pauses', async () => {
     const world = createElection();
-    world.every(30, () => void world.call({ from: 'order-1', to: 'replica-1', kind: 'replica-write', key: 'k', fencingToken: 9 }));
+    world.every(
+      30,
+      () => void world.call({ from: 'order-1', to: 'replica-1', kind: 'replica-write', key: 'k', fencingToken: 9 }),
+    );
     await world.inject(pauseLeader);
     expect(world.records.filter(({ fencingToken, faults }) => fencingToken === 9 && faults.length > 0)).toEqual([]);
   });
@@ -142,7 +161,9 @@ describe('pause-leader', () => {
 
   test('is not proven for a replica that was down when the stale writes arrived', async () => {
     const record = await createElection({ down: 'replica-3' }).inject(pauseLeader);
-    expect(record.proofs.filter(({ holds }) => !holds).map(({ claim }) => claim)).toEqual(['a stale write reached replica-3']);
+    expect(record.proofs.filter(({ holds }) => !holds).map(({ claim }) => claim)).toEqual([
+      'a stale write reached replica-3',
+    ]);
   });
 
   test('pauses the leader longer with `holdMs`', async () => {
@@ -177,7 +198,9 @@ describe('pause-leader', () => {
   });
 
   test('is not proven when the leader did not pause', async () => {
-    const record = await createElection({ driver: { pause: () => Promise.resolve() }, hasSuccessor: true }).inject(pauseLeader);
+    const record = await createElection({ driver: { pause: () => Promise.resolve() }, hasSuccessor: true }).inject(
+      pauseLeader,
+    );
     expect(record.proofs[0]).toMatchObject({ claim: 'order-1 was paused', holds: false });
   });
 

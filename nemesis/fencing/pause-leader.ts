@@ -1,10 +1,11 @@
 /**
- * Pauses the leader for longer than its lease, while the proxies hold its last writes. Once a successor leads and every replica knows its
- * token, the old leader is resumed and the held writes are let go. So stale writes really arrive at the replicas, and fencing must refuse
- * them.
+ * Pauses the leader for longer than its lease, while the proxies hold its last writes. Once a successor leads and every
+ * replica knows its token, the old leader is resumed and the held writes are let go. So stale writes really arrive at
+ * the replicas, and fencing must refuse them.
  *
- * Pausing alone is not enough. After it is resumed, a leader that checks its lease sends no stale write; but a write that was already on
- * its way still arrives. (Kleppmann, "How to do distributed locking", 2016: the client that paused between acquiring and writing.)
+ * Pausing alone is not enough. After it is resumed, a leader that checks its lease sends no stale write; but a write
+ * that was already on its way still arrives. (Kleppmann, "How to do distributed locking", 2016: the client that paused
+ * between acquiring and writing.)
  */
 
 import { fencingOf } from '../../core/contracts/fencing.ts';
@@ -21,7 +22,10 @@ import { waitFor } from '../wait.ts';
 const replicaWrite = requestKinds.replicaWrite;
 /** How long a write may be held before the pause. A lease must be longer: otherwise it would end before the pause. */
 const holdWindowMs = 900;
-/** How many objects to stop halfway through their writes, how long to wait for the first, and how much of the window the others may take. */
+/**
+ * How many objects to stop halfway through their writes, how long to wait for the first, and how much of the window the
+ * others may take.
+ */
 const halfway = { objects: 3, firstMs: 1000, othersMs: 400 };
 
 /** How long to wait for a leader. On a busy machine elections can fail and have to be repeated. */
@@ -32,17 +36,22 @@ type Facts = FactsOf<typeof kind>;
 type Written = Map<string | undefined, { readonly allowed: number; readonly writesTo: Map<string, number> }>;
 
 const options = {
-  holdMs: { default: 0, description: 'how much longer the old leader stays paused once the successor has written, milliseconds' },
-  // The successor overwrites some of these objects, and a stale write must not undo that. Others it never writes, so only fencing protects
-  // them.
+  holdMs: {
+    default: 0,
+    description: 'how much longer the old leader stays paused once the successor has written, milliseconds',
+  },
+  // The successor overwrites some of these objects, and a stale write must not undo that. Others it never writes, so
+  // only fencing protects them.
   heldKeys: { default: 10, description: 'how many different objects must have held writes before the pause' },
   restartReplicas: { default: false, description: 'restart every replica before the stale writes arrive' },
 } as const;
 
 export const pauseLeader: Nemesis = {
   name: 'pause-leader',
-  description: 'Pauses the leader until its lease has ended and holds its last writes, then resumes it and lets the stale writes arrive.',
-  provenBy: 'the state of the process, a higher fencing token at every replica, and stale writes that reached every replica',
+  description:
+    'Pauses the leader until its lease has ended and holds its last writes, then resumes it and lets the stale writes arrive.',
+  provenBy:
+    'the state of the process, a higher fencing token at every replica, and stale writes that reached every replica',
   options,
   actsOnCalls: () => true,
   requires: () => ['leader', 'leaderScope', 'replicaTokens', 'classify', 'finalReads'],
@@ -84,10 +93,16 @@ async function inject(fault: PlannedFault, context: NemesisContext, signal: Abor
     const holds = (count: number): true | undefined => enoughHeld(hold, context.target.replicas, leaseKey, count);
     const first = await waitFor(context, () => hold.held[0], halfway.firstMs, signal);
     const heldSince = first?.receivedAt ?? context.now();
-    if (first !== undefined) await waitFor(context, () => holds(Math.min(halfway.objects, heldKeys)), halfway.othersMs, signal);
+    if (first !== undefined)
+      await waitFor(context, () => holds(Math.min(halfway.objects, heldKeys)), halfway.othersMs, signal);
     holdsAll = true;
     const holdsNew = (): boolean => hold.held.some(({ key }) => key !== leaseKey && !objects.has(key));
-    await waitFor(context, () => (holdsNew() ? holds(heldKeys) : undefined), holdWindowMs - (context.now() - heldSince) / 1e6, signal);
+    await waitFor(
+      context,
+      () => (holdsNew() ? holds(heldKeys) : undefined),
+      holdWindowMs - (context.now() - heldSince) / 1e6,
+      signal,
+    );
     // Set before the pause, so that the node is resumed even if the pause fails halfway.
     paused = true;
     await context.driver.pause(leader.node);
@@ -123,9 +138,10 @@ async function inject(fault: PlannedFault, context: NemesisContext, signal: Abor
 }
 
 /**
- * Chooses writes to objects that the leader has just written to. A successor goes on with such objects, so it has a state there that a
- * stale write could undo. If all writes were held at once, they might all be first writes, to objects that a successor need not learn of.
- * The objects take turns to be stopped after one, two and three writes, so the stale writes come from different stages of their work.
+ * Chooses writes to objects that the leader has just written to. A successor goes on with such objects, so it has a
+ * state there that a stale write could undo. If all writes were held at once, they might all be first writes, to
+ * objects that a successor need not learn of. The objects take turns to be stopped after one, two and three writes, so
+ * the stale writes come from different stages of their work.
  */
 function isHalfway({ key, edge }: RequestView, objects: Written): boolean {
   if (key === undefined) return false;
@@ -135,8 +151,16 @@ function isHalfway({ key, edge }: RequestView, objects: Written): boolean {
   return Math.max(...object.writesTo.values()) > object.allowed;
 }
 
-/** Are there held writes of enough objects for every replica? Renewals of the lease don't count, because they change no data. */
-function enoughHeld(hold: Hold, replicas: readonly string[], leaseKey: string | undefined, wanted: number): true | undefined {
+/**
+ * Are there held writes of enough objects for every replica? Renewals of the lease don't count, because they change no
+ * data.
+ */
+function enoughHeld(
+  hold: Hold,
+  replicas: readonly string[],
+  leaseKey: string | undefined,
+  wanted: number,
+): true | undefined {
   const keysHeldFor = (replica: string): ReadonlySet<unknown> =>
     new Set(hold.held.filter(({ to, key }) => to === replica && key !== leaseKey).map(({ key }) => key));
   const complete = replicas.every((replica) => keysHeldFor(replica).size >= wanted);
@@ -156,7 +180,9 @@ async function awaitSuccessor(
     context,
     async () => {
       const current = await target.leader(signal);
-      return current !== undefined && current.node !== deposed.node && current.token > deposed.token ? current : undefined;
+      return current !== undefined && current.node !== deposed.node && current.token > deposed.token
+        ? current
+        : undefined;
     },
     timeoutMs,
     signal,
@@ -194,7 +220,12 @@ function watchSuccessor(
   const byWrite = new Map<string, Set<string>>();
   let acknowledged = false;
   const stop = context.plane.onTraffic((record) => {
-    if (record.kind !== replicaWrite || record.fenceScope !== scope || (record.fencingToken ?? 0) <= deposedToken || record.status !== 200)
+    if (
+      record.kind !== replicaWrite ||
+      record.fenceScope !== scope ||
+      (record.fencingToken ?? 0) <= deposedToken ||
+      record.status !== 200
+    )
       return;
     if (record.key === leaseKey) return;
     const write = `${record.key}\n${record.fencingToken}\n${record.requestDigest}`;
@@ -214,7 +245,12 @@ async function restartAll(context: NemesisContext, signal: AbortSignal): Promise
   for (const replica of context.target.replicas) {
     await context.driver.kill(replica);
     await context.driver.restart(replica);
-    await waitFor(context, async () => ((await replicaTokens(context, signal)).has(replica) ? true : undefined), 10_000, signal);
+    await waitFor(
+      context,
+      async () => ((await replicaTokens(context, signal)).has(replica) ? true : undefined),
+      10_000,
+      signal,
+    );
   }
 }
 
@@ -224,7 +260,9 @@ function proveArrivals(
   prove: (claim: string, holds: boolean, detail?: string) => boolean,
 ): void {
   for (const replica of context.target.replicas) {
-    const arrived = ended.filter((record) => record.to === replica && record.forwardedAt !== undefined && record.status !== undefined);
+    const arrived = ended.filter(
+      (record) => record.to === replica && record.forwardedAt !== undefined && record.status !== undefined,
+    );
     prove(
       `a stale write reached ${replica}`,
       arrived.length > 0,

@@ -35,7 +35,9 @@ describe('retry-storm', () => {
     expect(record.targets).toEqual(['order-1->payment-1']);
     const [first, last] = [stalled(world)[0], stalled(world).at(-1)];
     expect(((last?.receivedAt ?? 0) - (first?.receivedAt ?? 0)) / 1e6).toBeGreaterThan(4500);
-    expect(stalled(world).every(({ forwardedAt, status }) => forwardedAt === undefined && status === undefined)).toBe(true);
+    expect(stalled(world).every(({ forwardedAt, status }) => forwardedAt === undefined && status === undefined)).toBe(
+      true,
+    );
     expect(world.rules.size).toBe(0);
   });
 

@@ -1,15 +1,15 @@
 /**
- * Stalls a role for a while under load, so that all its callers retry. This can trigger a metastable failure (Bronson and others, HotOS
- * 2021): the retries keep the role overloaded after the stall.
+ * Stalls a role for a while under load, so that all its callers retry. This can trigger a metastable failure (Bronson
+ * and others, HotOS 2021): the retries keep the role overloaded after the stall.
  *
- * The size of the load λ decides what the run shows. With a retry budget β, callers send at most λ·(1+β); with A attempts and no budget, up
- * to λ·A. So the capacity μ of the role is measured before the load, and λ is chosen so that λ·(1+β) < μ < λ·A. Only bounded retries then
- * fit into μ.
+ * The size of the load λ decides what the run shows. With a retry budget β, callers send at most λ·(1+β); with A
+ * attempts and no budget, up to λ·A. So the capacity μ of the role is measured before the load, and λ is chosen so that
+ * λ·(1+β) < μ < λ·A. Only bounded retries then fit into μ.
  *
  *     harness test --nemesis retry-storm
  *
- * Requests to the stalled role hang. From time to time the proxies cut all hanging requests at the same moment, as a load balancer does
- * that gives up on its backends. Callers without jitter then retry all at once.
+ * Requests to the stalled role hang. From time to time the proxies cut all hanging requests at the same moment, as a
+ * load balancer does that gives up on its backends. Callers without jitter then retry all at once.
  */
 
 import type { FaultAction, RequestView } from '../../core/contracts/links.ts';
@@ -25,17 +25,22 @@ import { linkNameOf } from '../select-links.ts';
 
 const label = 'stalled';
 /**
- * Goodput has fallen if less than this share of the requests succeeded. The threshold is low because another fault may pause the leader at
- * the same time, and then there are few requests. The checker compares more exactly, with the clean window of the run.
+ * Goodput has fallen if less than this share of the requests succeeded. The threshold is low because another fault may
+ * pause the leader at the same time, and then there are few requests. The checker compares more exactly, with the clean
+ * window of the run.
  */
 const fallenShare = 0.5;
 
 const options = {
   durationMs: { default: 8000, description: 'how long the role is stalled, milliseconds' },
-  how: { default: 'stall', description: 'stall (requests hang until they are cut) or fail (the proxy responds with 503)' },
+  how: {
+    default: 'stall',
+    description: 'stall (requests hang until they are cut) or fail (the proxy responds with 503)',
+  },
   cutMs: {
     default: 900,
-    description: 'time between two cuts of all hanging requests, milliseconds; should be below the timeout of the callers',
+    description:
+      'time between two cuts of all hanging requests, milliseconds; should be below the timeout of the callers',
   },
 } as const;
 
@@ -51,7 +56,8 @@ export const retryStorm: Nemesis = {
   needs: {
     // Recovery may take half a minute, and the checker needs as long again to tell it from chance.
     timeMs: 75_000,
-    // With three attempts and a budget of a fifth, λ = 0.42·μ fits both conditions: 1.2·λ = 0.5·μ < μ, and 3·λ = 1.26·μ > μ.
+    // With three attempts and a budget of a fifth, λ = 0.42·μ fits both conditions: 1.2·λ = 0.5·μ < μ, and 3·λ =
+    // 1.26·μ > μ.
     calibration: (target) => {
       const retries = retriesOf(target);
       return retries === undefined ? undefined : { role: retries.edge.toRole, offeredShare: 0.42 };
@@ -67,7 +73,9 @@ async function inject(fault: PlannedFault, context: NemesisContext, signal: Abor
   if (how !== 'stall' && how !== 'fail') throw new Error(`${fault.nemesis}: how=${how}; expected stall or fail`);
   const retries = retriesOf(context.target.definition);
   if (retries === undefined)
-    throw new Error(`${fault.nemesis}: the target does not say which role retries requests to which; expected the property \`retries\``);
+    throw new Error(
+      `${fault.nemesis}: the target does not say which role retries requests to which; expected the property \`retries\``,
+    );
   const { fromRole, toRole } = retries.edge;
   const [callers, callees] = [fromRole, toRole].map((role) => new Set(context.target.nodesOfRole(role)));
   const isStormed = (from: string, to: string, kind: string | undefined): boolean =>
@@ -88,7 +96,9 @@ async function inject(fault: PlannedFault, context: NemesisContext, signal: Abor
     decide(request: RequestView): FaultAction | undefined {
       if (!isStormed(request.edge.from, request.edge.to, request.kind)) return undefined;
       recorder.hit(linkNameOf(request));
-      return how === 'fail' ? { label, does: 'answer', response: failure } : { label, does: 'silence', until: cuts.next() };
+      return how === 'fail'
+        ? { label, does: 'answer', response: failure }
+        : { label, does: 'silence', until: cuts.next() };
     },
   });
   context.note(`${toRole} stalled for ${durationMs / 1000} s`);
@@ -112,14 +122,21 @@ async function inject(fault: PlannedFault, context: NemesisContext, signal: Abor
     seen.stalled > 0 && seen.successes < fallenShare * (seen.successes + seen.stalled),
     `${seen.successes} of ${seen.successes + seen.stalled} requests succeeded`,
   );
-  return recorder.close(kind, factsOf(retries, context, { stallStartedAt, stallEndedAt, clientProcesses: Math.max(1, seen.callers.size) }));
+  return recorder.close(
+    kind,
+    factsOf(retries, context, { stallStartedAt, stallEndedAt, clientProcesses: Math.max(1, seen.callers.size) }),
+  );
 }
 
-/** Not a problem document (RFC 9457): callers trust those as statements of the receiver, and this response comes from a proxy. */
+/**
+ * Not a problem document (RFC 9457): callers trust those as statements of the receiver, and this response comes from a
+ * proxy.
+ */
 const failure = { status: 503, headers: { 'content-type': 'text/plain' }, body: 'stalled by a fault\n' };
 
 /**
- * Leaves out the capacity if it was not measured, and the load if it is unknown. The checker then can't compare the load with the capacity.
+ * Leaves out the capacity if it was not measured, and the load if it is unknown. The checker then can't compare the
+ * load with the capacity.
  */
 function factsOf(
   retries: NonNullable<ReturnType<typeof retriesOf>>,

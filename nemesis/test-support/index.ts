@@ -1,4 +1,7 @@
-/** Simulates a target in virtual time, for tests of nemeses: nodes, links with rules, and requests that the rules act on. */
+/**
+ * Simulates a target in virtual time, for tests of nemeses: nodes, links with rules, and requests that the rules act
+ * on.
+ */
 import type { Driver, NodeState } from '../../core/contracts/driver.ts';
 import type { FencingTarget } from '../../core/contracts/fencing.ts';
 import type { FaultRule } from '../../core/contracts/links.ts';
@@ -110,7 +113,13 @@ export function createWorld(options: WorldOptions = {}): World {
     abort: () => aborting.abort(new Error('the run was stopped')),
     run: time.run,
     inject: (nemesis, given = {}) =>
-      time.run(nemesis.inject({ id: `${nemesis.name}-1`, nemesis: nemesis.name, atMs: 0, options: given }, context, aborting.signal)),
+      time.run(
+        nemesis.inject(
+          { id: `${nemesis.name}-1`, nemesis: nemesis.name, atMs: 0, options: given },
+          context,
+          aborting.signal,
+        ),
+      ),
   };
 }
 
@@ -145,7 +154,10 @@ const noFaults: NodeFaultState['faults'] = {
   disk: { full: false, syncDelayMs: 0, holdSyncs: false },
 };
 
-/** Nodes whose clocks follow the faults, and whose disks have counted what the test sets. A node that is down does not respond. */
+/**
+ * Nodes whose clocks follow the faults, and whose disks have counted what the test sets. A node that is down does not
+ * respond.
+ */
 function createNodeFaults(time: Time, ignoresFaults: boolean, states: ReadonlyMap<string, NodeState>): FakeNodeFaults {
   const changes: { readonly node: string; readonly change: NodeFaultChange }[] = [];
   const faults = new Map<string, NodeFaultState['faults']>();
@@ -159,7 +171,10 @@ function createNodeFaults(time: Time, ignoresFaults: boolean, states: ReadonlyMa
     const elapsedMs = time.nowMs() - sinceMs;
     return {
       faults: faultsOf(node),
-      clock: { wallMs: sinceMs + clock.offsetMs + elapsedMs * clock.wallRate, monotonicMs: sinceMs + elapsedMs * clock.monotonicRate },
+      clock: {
+        wallMs: sinceMs + clock.offsetMs + elapsedMs * clock.wallRate,
+        monotonicMs: sinceMs + elapsedMs * clock.monotonicRate,
+      },
       disk: disks.get(node) ?? { refusedAppends: 0, delayedSyncs: 0, unsyncedBytes: 0 },
     };
   };

@@ -1,6 +1,13 @@
 /** Simulates the proxies between nodes in virtual time, as far as traffic records show what they do. */
 
-import type { Direction, EdgeName, FaultAction, FaultPlane, FaultRule, RequestView } from '../../core/contracts/links.ts';
+import type {
+  Direction,
+  EdgeName,
+  FaultAction,
+  FaultPlane,
+  FaultRule,
+  RequestView,
+} from '../../core/contracts/links.ts';
 import type { TrafficRecord } from '../../core/evidence/index.ts';
 import { repeatedBody } from '../../proxy/protocols/http1/link/actions/index.ts';
 import type { Time } from './virtual-time.ts';
@@ -70,7 +77,10 @@ export function createPlane(time: Time, nodes: readonly string[]): FakePlane {
       cut.waiting.add(`${from}->${to}`);
       return Promise.race([cut.healed.then(() => true), time.sleep(callerTimeoutMs).then(() => false)]);
     };
-    const action = [...rules].reduce<FaultAction | undefined>((decided, rule) => decided ?? rule.decide(view), undefined);
+    const action = [...rules].reduce<FaultAction | undefined>(
+      (decided, rule) => decided ?? rule.decide(view),
+      undefined,
+    );
     const { edge, headers: _headers, command: _command, ...common } = view;
     const base = {
       ...common,
@@ -86,11 +96,15 @@ export function createPlane(time: Time, nodes: readonly string[]): FakePlane {
       record({ ...base, ...more, endedAt: nowNs(), outcome });
     /** Ends when the fault heals or when the caller gives up, whichever is first. */
     const silence = (until: Promise<void>): Promise<'dropped' | 'caller-closed'> =>
-      Promise.race([until.then(() => 'dropped' as const), time.sleep(callerTimeoutMs).then(() => 'caller-closed' as const)]);
+      Promise.race([
+        until.then(() => 'dropped' as const),
+        time.sleep(callerTimeoutMs).then(() => 'caller-closed' as const),
+      ]);
 
     const delay = (ms: number, until: Promise<void>): Promise<void> => Promise.race([time.sleep(ms), until]);
 
-    // A caller that connected during a cut and left before the end of it never reached the proxy's protocol, so it has no record.
+    // A caller that connected during a cut and left before the end of it never reached the proxy's protocol, so it has
+    // no record.
     if (!(await passes('request'))) return { id: -1, ...base, endedAt: nowNs(), outcome: 'caller-closed' };
     switch (action?.does) {
       case 'hold':
@@ -113,7 +127,11 @@ export function createPlane(time: Time, nodes: readonly string[]): FakePlane {
     if (isRefused?.() === true) return end('callee-refused');
     const forwardedAt = nowNs();
     await time.sleep(1);
-    const response = { forwardedAt, status: typeof status === 'function' ? status() : (status ?? 200), respondedAt: nowNs() };
+    const response = {
+      forwardedAt,
+      status: typeof status === 'function' ? status() : (status ?? 200),
+      respondedAt: nowNs(),
+    };
     if (action?.does === 'lose-response' && action.isHealed?.() !== true) return end('dropped', response);
     if (!(await passes('response'))) return end('caller-closed', response);
     if (action?.does === 'delay') await delay(action.responseMs, action.until);
@@ -153,7 +171,9 @@ export function createPlane(time: Time, nodes: readonly string[]): FakePlane {
         const cut: FakeCut = { directionsOf, healed, waiting: new Set() };
         cuts.add(cut);
         return {
-          links: nodes.flatMap((from) => nodes.filter((to) => directionsOf({ from, to }).length > 0).map((to) => `${from}->${to}`)),
+          links: nodes.flatMap((from) =>
+            nodes.filter((to) => directionsOf({ from, to }).length > 0).map((to) => `${from}->${to}`),
+          ),
           heal: () => {
             cuts.delete(cut);
             open();

@@ -3,7 +3,10 @@ export function orHealed(waited: Promise<void>, until: Promise<void>): Promise<v
   return Promise.race([waited, settled(until)]);
 }
 
-/** Waits until the promise settles. A rejection ends the fault too: otherwise what waits would be lost when a nemesis fails. */
+/**
+ * Waits until the promise settles. A rejection ends the fault too: otherwise what waits would be lost when a nemesis
+ * fails.
+ */
 export async function settled(until: Promise<void>): Promise<void> {
   await Promise.allSettled([until]);
 }

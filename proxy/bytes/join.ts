@@ -1,4 +1,7 @@
-/** Connects two sockets as if there were no proxy. Used for all traffic in which no protocol finds requests. Faults hit it as bytes. */
+/**
+ * Connects two sockets as if there were no proxy. Used for all traffic in which no protocol finds requests. Faults hit
+ * it as bytes.
+ */
 import type { Socket } from 'node:net';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Direction } from '../../core/contracts/links.ts';
@@ -10,8 +13,8 @@ import { WriteQueue } from './write-queue.ts';
 const wait = (milliseconds: number): Promise<void> => sleep(milliseconds, undefined, { ref: false });
 
 /**
- * Calls `onClosed` once both sockets are closed, with the side that ended first. A reset on one side becomes a reset on the other. Returns a function that
- * ends one direction, whatever is still sent there.
+ * Calls `onClosed` once both sockets are closed, with the side that ended first. A reset on one side becomes a reset on
+ * the other. Returns a function that ends one direction, whatever is still sent there.
  */
 export function joinBytes(
   caller: Socket,

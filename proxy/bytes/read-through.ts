@@ -2,8 +2,8 @@ import type { Socket } from 'node:net';
 import type { Flow } from './flow.ts';
 
 /**
- * Calls `read` with the bytes that arrive. While the flow is shut, the sender's own buffers fill up, as on a cut network. Returns a function that stops
- * this. Bytes that wait at a cut by then still come.
+ * Calls `read` with the bytes that arrive. While the flow is shut, the sender's own buffers fill up, as on a cut
+ * network. Returns a function that stops this. Bytes that wait at a cut by then still come.
  */
 export function readThrough(socket: Socket, flow: Flow, read: (bytes: Buffer) => void): () => void {
   const onData = (bytes: Buffer): void => {

@@ -1,4 +1,7 @@
-/** The write queue of one direction of a connection. Bytes are written in the order in which they came, also when a fault delays some of them. */
+/**
+ * The write queue of one direction of a connection. Bytes are written in the order in which they came, also when a
+ * fault delays some of them.
+ */
 import type { Socket } from 'node:net';
 import type { ByteAction } from '../../core/contracts/links.ts';
 import type { Flow } from './flow.ts';
@@ -75,7 +78,8 @@ export class WriteQueue {
     const last = Promise.all([this.#last, delay]).then(
       () =>
         new Promise<void>((resolve) => {
-          // It may wait at the partition switch behind bytes that came later, and haven't been read yet. They must still find it here when they are read.
+          // It may wait at the partition switch behind bytes that came later, and haven't been read yet. They must
+          // still find it here when they are read.
           this.#flow.pass(() => {
             if (this.#last === last) this.#last = undefined;
             then();
@@ -89,7 +93,8 @@ export class WriteQueue {
   #write(bytes: Buffer, { begins, accepted, passed }: Sending): void {
     begins?.();
     if (this.#to.writable && bytes.length > 0) {
-      const taken = accepted === undefined ? this.#to.write(bytes) : this.#to.write(bytes, (error) => void (error ?? accepted()));
+      const taken =
+        accepted === undefined ? this.#to.write(bytes) : this.#to.write(bytes, (error) => void (error ?? accepted()));
       if (!taken) this.#from.pause();
     }
     passed?.();

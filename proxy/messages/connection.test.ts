@@ -2,7 +2,15 @@
 import { once } from 'node:events';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { describe, expect, onTestFinished, test, vi } from 'vitest';
-import { callTcp, deadPort, deferred, forEver, openPlane, passTime, serveTcp } from '../protocols/http1/link/test-support/index.ts';
+import {
+  callTcp,
+  deadPort,
+  deferred,
+  forEver,
+  openPlane,
+  passTime,
+  serveTcp,
+} from '../protocols/http1/link/test-support/index.ts';
 import { openLines, serveLines, streams, to } from './test-support/lines.ts';
 
 describe('a connection', () => {
@@ -47,7 +55,10 @@ describe('a connection', () => {
     const plane = openPlane({ protocol: streams });
     const ended = deferred();
     const callee = await serveTcp((socket) => socket.on('end', () => ended.resolve()).resume());
-    plane.plane.addRule({ id: 'late', decide: () => ({ label: 'late', does: 'delay', requestMs: 1, responseMs: 1, until: forEver }) });
+    plane.plane.addRule({
+      id: 'late',
+      decide: () => ({ label: 'late', does: 'delay', requestMs: 1, responseMs: 1, until: forEver }),
+    });
     const caller = await callTcp(await plane.edgeTo(callee.port));
     caller.socket.end('copy a');
     await ended.promise;
@@ -110,7 +121,9 @@ describe('a connection', () => {
     // By then, all buffers between the two are full.
     await passTime(openPlane(), 50);
     caller.socket.destroy();
-    expect(await plane.recorded(1)).toMatchObject([{ outcome: 'caller-closed', faults: ['held'], responseBytes: size + 1 }]);
+    expect(await plane.recorded(1)).toMatchObject([
+      { outcome: 'caller-closed', faults: ['held'], responseBytes: size + 1 },
+    ]);
   });
 
   test('ends for the callee too when the caller has left, and the response to a held request takes too long', async () => {

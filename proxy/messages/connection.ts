@@ -1,9 +1,10 @@
 /**
- * Connects one caller with the callee, and follows the messages between them. Bytes pass at once, unaltered and in order. If a fault delays a part of a
- * message, everything behind it waits too, as on a slow network.
+ * Connects one caller with the callee, and follows the messages between them. Bytes pass at once, unaltered and in
+ * order. If a fault delays a part of a message, everything behind it waits too, as on a slow network.
  *
- * The end of one side is passed on to the other, as a network would. Requests that a fault holds, or whose response it loses, are an exception: a callee
- * may forget a request when its caller leaves. So the proxy waits for their responses before it tells the callee.
+ * The end of one side is passed on to the other, as a network would. Requests that a fault holds, or whose response it
+ * loses, are an exception: a callee may forget a request when its caller leaves. So the proxy waits for their responses
+ * before it tells the callee.
  */
 import type { Socket } from 'node:net';
 import type { HeaderNames } from '../../core/contracts/headers.ts';
@@ -20,10 +21,16 @@ import { Timers } from '../timers.ts';
 import { delayOf, type Exchange, isKeptBack, outlivesCaller, recordOf, startExchange } from './exchange.ts';
 import type { MessageReader, Part, RequestHead } from './reader.ts';
 
-/** When the callee refuses the connection, the first request may still be on its way. Wait for it, so that the attempt is recorded. */
+/**
+ * When the callee refuses the connection, the first request may still be on its way. Wait for it, so that the attempt
+ * is recorded.
+ */
 const refusalGraceMs = 25;
 
-/** So long the proxy waits for a response whose caller has left. Some never come: a blocking command may wait for ever, and so may a callee for data. */
+/**
+ * So long the proxy waits for a response whose caller has left. Some never come: a blocking command may wait for ever,
+ * and so may a callee for data.
+ */
 const lateResponseMs = 10_000;
 
 type Departure = 'end' | 'close' | 'reset';
@@ -63,7 +70,10 @@ export class MessageConnection implements CallerConnection {
     this.#headerNames = inLowerCase(link.headerNames);
     this.#reader = reader;
     const { request, response } = link.directions;
-    this.#queues = { request: new WriteQueue(caller, callee, request), response: new WriteQueue(callee, caller, response) };
+    this.#queues = {
+      request: new WriteQueue(caller, callee, request),
+      response: new WriteQueue(callee, caller, response),
+    };
     this.#watchCaller();
     this.#watchCallee();
     callee.connect(link.target);
@@ -93,7 +103,8 @@ export class MessageConnection implements CallerConnection {
     this.#link.closed(this);
   }
 
-  // --- From the caller to the callee ---------------------------------------------------------------------------------------------
+  // --- From the caller to the callee
+  // ---------------------------------------------------------------------------------------------
 
   #watchCaller(): void {
     const caller = this.#caller;
@@ -134,14 +145,19 @@ export class MessageConnection implements CallerConnection {
       return;
     }
     const { action } = exchange;
-    const delay = delayOf(action, { direction: 'request', isFirst: request !== undefined, bytes: bytes.length }, this.#wait);
+    const delay = delayOf(
+      action,
+      { direction: 'request', isFirst: request !== undefined, bytes: bytes.length },
+      this.#wait,
+    );
     if (isLast === undefined && cancels === undefined) {
       this.#queues.request.send(bytes, { delay });
       return;
     }
     this.#queues.request.send(bytes, {
       delay,
-      // Read the clock before the write, so that everything the callee does with the complete request is later than this time.
+      // Read the clock before the write, so that everything the callee does with the complete request is later than
+      // this time.
       begins: () => {
         exchange.writtenAt = this.#link.now();
       },
@@ -152,11 +168,15 @@ export class MessageConnection implements CallerConnection {
     });
   }
 
-  /** If a fault has kept back this request or its response, nothing more can pass on the connection. The caller's next requests need another one. */
+  /**
+   * If a fault has kept back this request or its response, nothing more can pass on the connection. The caller's next
+   * requests need another one.
+   */
   #cancel(id: number): void {
     const exchange = this.#exchanges.get(id);
     this.#finish(id, 'caller-closed');
-    if (exchange !== undefined && isKeptBack(exchange) && ![...this.#exchanges.values()].some(isKeptBack)) this.#breakOff('dropped');
+    if (exchange !== undefined && isKeptBack(exchange) && ![...this.#exchanges.values()].some(isKeptBack))
+      this.#breakOff('dropped');
   }
 
   #begin(id: number, head: RequestHead): void {
@@ -165,7 +185,8 @@ export class MessageConnection implements CallerConnection {
     const action = this.#isWithheld ? undefined : decide(request);
     this.#exchanges.set(id, startExchange(request, action));
     if (this.#isRefused) this.#breakOff('callee-refused');
-    else if (action?.does === 'refuse') this.#withhold(action.afterMs === undefined ? Promise.resolve() : this.#wait(action.afterMs));
+    else if (action?.does === 'refuse')
+      this.#withhold(action.afterMs === undefined ? Promise.resolve() : this.#wait(action.afterMs));
     else if (action?.does === 'silence') this.#withhold(settled(action.until));
   }
 
@@ -197,7 +218,8 @@ export class MessageConnection implements CallerConnection {
     else this.#callee.destroySoon();
   }
 
-  // --- From the callee to the caller ---------------------------------------------------------------------------------------------
+  // --- From the callee to the caller
+  // ---------------------------------------------------------------------------------------------
 
   #watchCallee(): void {
     const callee = this.#callee;
@@ -244,7 +266,8 @@ export class MessageConnection implements CallerConnection {
       return;
     }
     const isFirst = !exchange.hasResponse;
-    if (isFirst && exchange.action?.does === 'lose-response' && exchange.action.isHealed?.() === true) exchange.action = undefined;
+    if (isFirst && exchange.action?.does === 'lose-response' && exchange.action.isHealed?.() === true)
+      exchange.action = undefined;
     const { action } = exchange;
     exchange.hasResponse = true;
     exchange.responseBytes += bytes.length;
@@ -256,7 +279,10 @@ export class MessageConnection implements CallerConnection {
     else if (action?.does === 'lose-response') this.#lose(id, exchange);
     if (!this.#isLost || isUpkeep !== undefined) {
       const delay = delayOf(action, { direction: 'response', isFirst, bytes: bytes.length }, this.#wait);
-      this.#queues.response.send(bytes, { delay, passed: isLast === undefined ? undefined : () => this.#finish(id, 'completed') });
+      this.#queues.response.send(bytes, {
+        delay,
+        passed: isLast === undefined ? undefined : () => this.#finish(id, 'completed'),
+      });
     } else if (isLast !== undefined) {
       this.#queues.response.after(() => {
         this.#finish(id, 'dropped');
@@ -297,7 +323,8 @@ export class MessageConnection implements CallerConnection {
     if (bytes !== undefined && bytes.length > 0) this.#queues.request.send(bytes);
   }
 
-  // --- Both ways -----------------------------------------------------------------------------------------------------------------
+  // --- Both ways
+  // -----------------------------------------------------------------------------------------------------------------
 
   #partsOf(direction: Direction, bytes: Buffer): readonly Part[] {
     if (this.#isOpaque) return [{ bytes }];
@@ -324,7 +351,11 @@ export class MessageConnection implements CallerConnection {
 
   #passBytes(direction: Direction, bytes: Buffer): void {
     if (bytes.length === 0 || this.#isClosing) return;
-    this.#queues[direction].sendWith(this.#link.decideBytes(direction, bytes.length, !this.#isOpaque), bytes, this.#wait);
+    this.#queues[direction].sendWith(
+      this.#link.decideBytes(direction, bytes.length, !this.#isOpaque),
+      bytes,
+      this.#wait,
+    );
   }
 
   /** Ends the requests in progress because of a fault or a refusal, and resets the caller's connection. */

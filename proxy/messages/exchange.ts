@@ -58,12 +58,18 @@ export function recordOf(exchange: Exchange, outcome: TrafficRecord['outcome'], 
     respondedAt,
     endedAt,
     // The callee may have got a request that was written just before a fault ended the connection.
-    outcome: outcome === 'dropped' && exchange.writtenAt !== undefined && forwardedAt === undefined ? 'callee-closed' : outcome,
+    outcome:
+      outcome === 'dropped' && exchange.writtenAt !== undefined && forwardedAt === undefined
+        ? 'callee-closed'
+        : outcome,
     faults: action === undefined ? [] : [action.label],
   });
 }
 
-/** How long a part waits because of the fault; `undefined` if it doesn't. `wait` makes a delay of this many milliseconds. */
+/**
+ * How long a part waits because of the fault; `undefined` if it doesn't. `wait` makes a delay of this many
+ * milliseconds.
+ */
 export function delayOf(
   action: FaultAction | undefined,
   part: { readonly direction: Direction; readonly isFirst: boolean; readonly bytes: number },

@@ -1,7 +1,14 @@
 /** What faults do to messages between real sockets. */
 import { describe, expect, test } from 'vitest';
 import type { ByteAction } from '../../core/contracts/links.ts';
-import { callTcp, deferred, forEver, openPlane, passTime, serveTcp } from '../protocols/http1/link/test-support/index.ts';
+import {
+  callTcp,
+  deferred,
+  forEver,
+  openPlane,
+  passTime,
+  serveTcp,
+} from '../protocols/http1/link/test-support/index.ts';
 import { openLines, serveLines, to } from './test-support/lines.ts';
 
 describe('a fault', () => {
@@ -86,7 +93,10 @@ describe('a fault', () => {
     expect(patient.received()).toHaveLength(0);
     healed.resolve();
     expect(await patient.closed).toBe('reset');
-    expect(plane.records.filter(({ path }) => path === 'a').map(({ outcome }) => outcome)).toEqual(['caller-closed', 'dropped']);
+    expect(plane.records.filter(({ path }) => path === 'a').map(({ outcome }) => outcome)).toEqual([
+      'caller-closed',
+      'dropped',
+    ]);
     expect(callee.heard).toEqual([]);
   });
 
@@ -116,7 +126,9 @@ describe('a fault', () => {
       id: 'fault',
       decide: () => {
         const ms = delays.shift();
-        return ms === undefined ? undefined : { label: 'delayed', does: 'delay', requestMs: ms, responseMs: ms, until: forEver };
+        return ms === undefined
+          ? undefined
+          : { label: 'delayed', does: 'delay', requestMs: ms, responseMs: ms, until: forEver };
       },
     });
     const caller = await callTcp(await plane.edgeTo(callee.port));
@@ -131,7 +143,12 @@ describe('a fault', () => {
     const plane = openLines();
     const callee = await serveLines(() => 'ok\n');
     const transfers: [string, number][] = [];
-    to(plane, 'pay', { label: 'slow', does: 'slow', transferMs: (way, bytes) => transfers.push([way, bytes]), until: forEver });
+    to(plane, 'pay', {
+      label: 'slow',
+      does: 'slow',
+      transferMs: (way, bytes) => transfers.push([way, bytes]),
+      until: forEver,
+    });
     const caller = await callTcp(await plane.edgeTo(callee.port));
     caller.socket.write('pay a\n');
     await caller.until('ok');

@@ -6,7 +6,10 @@ import type { MessageReader } from './reader.ts';
 export type { MessageReader, Part, RequestHead, ResponseSummary } from './reader.ts';
 
 /** `described`: the name of the protocol, and one sentence about it. */
-export function messageProtocol(described: Pick<LinkProtocol, 'name' | 'description'>, read: () => MessageReader): LinkProtocol {
+export function messageProtocol(
+  described: Pick<LinkProtocol, 'name' | 'description'>,
+  read: () => MessageReader,
+): LinkProtocol {
   return {
     ...described,
     actions: ['hold', 'delay', 'slow', 'refuse', 'lose-response', 'silence'],

@@ -33,7 +33,10 @@ describe('messages', () => {
   });
 
   test('get the kind and the key that the target gives them', async () => {
-    const plane = openPlane({ protocol: lines, classify: (method, path) => (method === 'pay' ? { kind: 'effect', key: path } : {}) });
+    const plane = openPlane({
+      protocol: lines,
+      classify: (method, path) => (method === 'pay' ? { kind: 'effect', key: path } : {}),
+    });
     const callee = await serveLines();
     const caller = await callTcp(await plane.edgeTo(callee.port));
     caller.socket.write('pay a\nread b\n');
@@ -87,7 +90,9 @@ describe('messages', () => {
     const line = `put ${'x'.repeat(99_995)}\n`;
     for (let count = 0; count < 200; count += 1) caller.socket.write(line);
     const records = await plane.recorded(200);
-    expect(records.every(({ requestBytes, responseBytes }) => requestBytes === 100_000 && responseBytes === 100_000)).toBe(true);
+    expect(
+      records.every(({ requestBytes, responseBytes }) => requestBytes === 100_000 && responseBytes === 100_000),
+    ).toBe(true);
     caller.socket.end();
     await caller.closed;
     expect(caller.received().length).toBe(20_000_000);

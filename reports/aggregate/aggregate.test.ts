@@ -9,13 +9,18 @@ import { windowFigures } from './windows.ts';
 describe('the time axis', () => {
   it('has at most `maxBins` bins, covers the whole time, and starts on a multiple of the bin length', () => {
     fc.assert(
-      fc.property(fc.nat(1e6), fc.integer({ min: 1, max: 1e6 }), fc.integer({ min: 20, max: 500 }), (from, length, maxBins) => {
-        const axis = axisBetween(from * second, (from + length) * second, maxBins);
-        expect(axis.binCount).toBeLessThanOrEqual(maxBins);
-        expect(axis.fromNs % (axis.binSeconds * second)).toBe(0);
-        expect(axis.fromNs).toBeLessThanOrEqual(from * second);
-        expect(axis.fromNs + axis.binCount * axis.binSeconds * second).toBeGreaterThanOrEqual(axis.toNs);
-      }),
+      fc.property(
+        fc.nat(1e6),
+        fc.integer({ min: 1, max: 1e6 }),
+        fc.integer({ min: 20, max: 500 }),
+        (from, length, maxBins) => {
+          const axis = axisBetween(from * second, (from + length) * second, maxBins);
+          expect(axis.binCount).toBeLessThanOrEqual(maxBins);
+          expect(axis.fromNs % (axis.binSeconds * second)).toBe(0);
+          expect(axis.fromNs).toBeLessThanOrEqual(from * second);
+          expect(axis.fromNs + axis.binCount * axis.binSeconds * second).toBeGreaterThanOrEqual(axis.toNs);
+        },
+      ),
     );
   });
 
@@ -39,8 +44,12 @@ describe('the time axis', () => {
 
 describe('client operations', () => {
   it('combine an invocation with its completion, and count latency from the intended start', () => {
-    const operations = clientOperations(historyOf(operation(0, 10e6, 30e6, 'ok', { intended: 5e6 }), operation(1, 12e6, 20e6, 'fail')));
-    expect([...operations.endNs].map((end, position) => end - (operations.startNs[position] ?? 0))).toEqual([25e6, 8e6]);
+    const operations = clientOperations(
+      historyOf(operation(0, 10e6, 30e6, 'ok', { intended: 5e6 }), operation(1, 12e6, 20e6, 'fail')),
+    );
+    expect([...operations.endNs].map((end, position) => end - (operations.startNs[position] ?? 0))).toEqual([
+      25e6, 8e6,
+    ]);
     expect([...operations.outcomeOf]).toEqual([0, 1]);
   });
 
@@ -89,7 +98,10 @@ describe('the figures by window', () => {
       { name: 'faults', from: 3 * second, to: 8 * second },
       { name: 'clean-after', from: 8 * second, to: 10 * second },
     ] as const;
-    const figures = windowFigures(smallEvidence({ history, windows, faults: [fault(4, 6), fault(3, 5)] }), clientOperations(history));
+    const figures = windowFigures(
+      smallEvidence({ history, windows, faults: [fault(4, 6), fault(3, 5)] }),
+      clientOperations(history),
+    );
     expect(figures.map(({ name, seconds, ok, fail }) => [name, seconds, ok, fail])).toEqual([
       ['Clean, before faults', 3, 1, 0],
       ['Fault window', 5, 0, 1],

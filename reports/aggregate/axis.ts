@@ -1,6 +1,6 @@
 /**
- * The time axis that all charts of a report share. It covers the load and the faults, and is divided into equal bins of a round number of seconds. A
- * long run gets longer bins, not more: each bin has to be drawn and embedded in the page.
+ * The time axis that all charts of a report share. It covers the load and the faults, and is divided into equal bins of
+ * a round number of seconds. A long run gets longer bins, not more: each bin has to be drawn and embedded in the page.
  */
 import type { RunEvidence } from '../../core/evidence/index.ts';
 
@@ -34,8 +34,8 @@ export function timeAxis({ history, windows, faults }: RunEvidence, maxBins: num
 }
 
 /**
- * The start is a multiple of the bin length, so that bins line up with the ticks. Bins are at least one second long, or a quarter of a
- * second in runs under half a minute, unless `minBinSeconds` says otherwise.
+ * The start is a multiple of the bin length, so that bins line up with the ticks. Bins are at least one second long, or
+ * a quarter of a second in runs under half a minute, unless `minBinSeconds` says otherwise.
  */
 export function axisBetween(
   fromNs: number,
@@ -45,13 +45,16 @@ export function axisBetween(
 ): TimeAxis {
   const seconds = (toNs - fromNs) / second;
   const binSeconds =
-    roundSeconds.find((size) => size >= minBinSeconds && seconds / size <= maxBins - 1) ?? Math.ceil(seconds / (maxBins - 1) / 3600) * 3600;
+    roundSeconds.find((size) => size >= minBinSeconds && seconds / size <= maxBins - 1) ??
+    Math.ceil(seconds / (maxBins - 1) / 3600) * 3600;
   const binNs = binSeconds * second;
   const start = Math.floor(fromNs / binNs) * binNs;
   return { fromNs: start, toNs, binSeconds, binCount: Math.max(1, Math.ceil((toNs - start) / binNs)) };
 }
 
-/** The bin that contains this time. A time outside the axis counts in the first or last bin, so that no event is lost. */
+/**
+ * The bin that contains this time. A time outside the axis counts in the first or last bin, so that no event is lost.
+ */
 export function binOf(axis: TimeAxis, timeNs: number): number {
   const bin = Math.floor((timeNs - axis.fromNs) / (axis.binSeconds * second));
   return Math.min(axis.binCount - 1, Math.max(0, bin));

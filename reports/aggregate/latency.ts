@@ -4,7 +4,10 @@ import type { ClientOperations } from './operations.ts';
 
 const millisecond = 1e6;
 
-/** Latencies in milliseconds, divided into groups and sorted within each. `groupOf` returns -1 for an operation to leave out. */
+/**
+ * Latencies in milliseconds, divided into groups and sorted within each. `groupOf` returns -1 for an operation to leave
+ * out.
+ */
 export function sortedLatencies(
   operations: ClientOperations,
   groups: number,
@@ -29,7 +32,10 @@ export function sortedLatencies(
   return sorted;
 }
 
-/** The quantile by the nearest-rank method: the smallest value that at least `share` of all values don't exceed. `null` without values. */
+/**
+ * The quantile by the nearest-rank method: the smallest value that at least `share` of all values don't exceed. `null`
+ * without values.
+ */
 export function nearestRank(sorted: Float64Array, share: number): number | null {
   const value = sorted[Math.max(0, Math.ceil(share * sorted.length) - 1)];
   return value === undefined ? null : round(value);

@@ -1,6 +1,6 @@
 /**
- * Client operations as columns, one entry for each invocation with its completion. A run can have a million of them: a few typed arrays
- * need far less memory than a million objects.
+ * Client operations as columns, one entry for each invocation with its completion. A run can have a million of them: a
+ * few typed arrays need far less memory than a million objects.
  */
 import { type CompletionType, isServed, type Operation } from '../../core/history/index.ts';
 
@@ -23,8 +23,9 @@ export interface ClientOperations {
 }
 
 /**
- * Pairs each invocation with the next completion of the same process. Latency counts from the intended start, so it includes the time that
- * an operation waited for a free client. Without a completion the outcome is unknown, which is `info`.
+ * Pairs each invocation with the next completion of the same process. Latency counts from the intended start, so it
+ * includes the time that an operation waited for a free client. Without a completion the outcome is unknown, which is
+ * `info`.
  */
 export function clientOperations(history: readonly Operation[]): ClientOperations {
   let invocations = 0;

@@ -1,6 +1,6 @@
 /**
- * What clients saw in each window of the run (clean before, faults, clean after) and during each kind of fault. The table has the same data as
- * the charts, for readers who can't see the charts or want exact figures.
+ * What clients saw in each window of the run (clean before, faults, clean after) and during each kind of fault. The
+ * table has the same data as the charts, for readers who can't see the charts or want exact figures.
  */
 import type { RunEvidence, RunWindow } from '../../core/evidence/index.ts';
 import { second } from './axis.ts';
@@ -51,7 +51,9 @@ function spansOf({ windows, faults }: RunEvidence): readonly NamedSpans[] {
     .filter(([, spans]) => spans.length > 0)
     .map(([name, spans]) => ({ name: `During ${name}`, spans: merged(spans) }));
   const after = windowSpans.findIndex(({ name }) => name === windowNames['clean-after']);
-  return after < 0 ? [...windowSpans, ...faultSpans] : [...windowSpans.slice(0, after), ...faultSpans, ...windowSpans.slice(after)];
+  return after < 0
+    ? [...windowSpans, ...faultSpans]
+    : [...windowSpans.slice(0, after), ...faultSpans, ...windowSpans.slice(after)];
 }
 
 /** Sorts spans and joins overlapping ones, so that no operation counts twice. */
@@ -79,7 +81,16 @@ function figuresOf({ name, spans }: NamedSpans, operations: ClientOperations): W
   }
   const [ok = 0, fail = 0, info = 0] = counts;
   const seconds = spans.reduce((total, [from, to]) => total + (to - from), 0) / second;
-  return { name, seconds, ok, fail, info, served, p50Ms: nearestRank(latencies, 0.5), p99Ms: nearestRank(latencies, 0.99) };
+  return {
+    name,
+    seconds,
+    ok,
+    fail,
+    info,
+    served,
+    p50Ms: nearestRank(latencies, 0.5),
+    p99Ms: nearestRank(latencies, 0.99),
+  };
 }
 
 /** Uses binary search, because a long run can have hundreds of faults and a million operations. */

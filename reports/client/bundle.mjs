@@ -1,13 +1,21 @@
 /**
- * Bundles the browser scripts and the style sheet of HTML pages. The build writes them to `dist/reports/client/`. When run from source, the
- * reporters call `buildReportClient` themselves, so that they never use an old build.
+ * Bundles the browser scripts and the style sheet of HTML pages. The build writes them to `dist/reports/client/`. When
+ * run from source, the reporters call `buildReportClient` themselves, so that they never use an old build.
  */
 import { mkdir, writeFile } from 'node:fs/promises';
 import path from 'node:path';
 import { build } from 'esbuild';
 
 const here = import.meta.dirname;
-const common = { bundle: true, minify: true, write: false, legalComments: 'none', logLevel: 'silent', charset: 'ascii', target: 'es2022' };
+const common = {
+  bundle: true,
+  minify: true,
+  write: false,
+  legalComments: 'none',
+  logLevel: 'silent',
+  charset: 'ascii',
+  target: 'es2022',
+};
 
 export async function buildReportClient() {
   const [script, runsScript, style] = await Promise.all([
@@ -15,7 +23,11 @@ export async function buildReportClient() {
     build({ ...common, entryPoints: [path.join(here, 'runs.js')], format: 'iife' }),
     build({ ...common, entryPoints: [path.join(here, 'style/report.css')] }),
   ]);
-  return { script: script.outputFiles[0].text, runsScript: runsScript.outputFiles[0].text, style: style.outputFiles[0].text };
+  return {
+    script: script.outputFiles[0].text,
+    runsScript: runsScript.outputFiles[0].text,
+    style: style.outputFiles[0].text,
+  };
 }
 
 export async function bundleReportClient(root) {

@@ -1,6 +1,6 @@
 /**
- * Draws the latency of each operation over the graph that the page came with, which it replaces: a browser needs seconds to zoom thousands of dots
- * of an SVG.
+ * Draws the latency of each operation over the graph that the page came with, which it replaces: a browser needs
+ * seconds to zoom thousands of dots of an SVG.
  */
 import { cleared } from './canvas.js';
 

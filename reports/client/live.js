@@ -1,4 +1,7 @@
-/** Asks the server once a second how the runs under way are doing. When one has ended, its report is shown, or the list if there is none. */
+/**
+ * Asks the server once a second how the runs under way are doing. When one has ended, its report is shown, or the list
+ * if there is none.
+ */
 const everyMs = 1000;
 
 export function followRuns() {

@@ -1,6 +1,6 @@
 /**
- * The browser script of HTML reports: copy buttons, zooming in the figure over time, and unfolding before printing. Everything else in the page is
- * plain HTML and SVG and needs no script. `bundle.mjs` bundles this file.
+ * The browser script of HTML reports: copy buttons, zooming in the figure over time, and unfolding before printing.
+ * Everything else in the page is plain HTML and SVG and needs no script. `bundle.mjs` bundles this file.
  */
 import { addCopyButtons } from './copy.js';
 import { unfoldForPrint } from './print.js';

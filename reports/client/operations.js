@@ -1,6 +1,6 @@
 /**
- * The operations of the chosen time: a row of bars for each client, the latency of each, and a table of a few. There can be 100,000, so they are
- * drawn on canvases, and those that would fall on the same pixel only once.
+ * The operations of the chosen time: a row of bars for each client, the latency of each, and a table of a few. There
+ * can be 100,000, so they are drawn on canvases, and those that would fall on the same pixel only once.
  */
 import { cleared } from './canvas.js';
 import { latencyView } from './latency.js';

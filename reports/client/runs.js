@@ -1,4 +1,7 @@
-/** The script of the page of runs: search, filters, the comparison of two runs, the figure of the trend, and the run that is under way. */
+/**
+ * The script of the page of runs: search, filters, the comparison of two runs, the figure of the trend, and the run
+ * that is under way.
+ */
 import { addCopyButtons } from './copy.js';
 import { followRuns } from './live.js';
 
@@ -11,7 +14,8 @@ function filter() {
   const words = (search?.value ?? '').toLowerCase().split(/\s+/);
   let count = 0;
   for (const run of runs) {
-    const matches = (verdict === '' || run.dataset.verdict === verdict) && words.every((word) => run.dataset.search.includes(word));
+    const matches =
+      (verdict === '' || run.dataset.verdict === verdict) && words.every((word) => run.dataset.search.includes(word));
     run.hidden = !matches;
     if (matches) count += 1;
   }
@@ -37,7 +41,8 @@ function compare(button) {
   if (position >= 0) chosen.splice(position, 1);
   else chosen.push(button);
   if (chosen.length > 2) chosen.shift();
-  for (const other of document.querySelectorAll('[data-compare]')) other.setAttribute('aria-pressed', String(chosen.includes(other)));
+  for (const other of document.querySelectorAll('[data-compare]'))
+    other.setAttribute('aria-pressed', String(chosen.includes(other)));
   const place = document.getElementById('compared');
   place.hidden = chosen.length < 2;
   if (chosen.length < 2) return;
@@ -67,7 +72,8 @@ document.addEventListener('click', ({ target }) => {
   if (button === null) return;
   if (button.dataset.compare !== undefined) return compare(button);
   verdict = button.dataset.filter;
-  for (const other of document.querySelectorAll('[data-filter]')) other.setAttribute('aria-pressed', String(other === button));
+  for (const other of document.querySelectorAll('[data-filter]'))
+    other.setAttribute('aria-pressed', String(other === button));
   filter();
 });
 const figure = document.getElementById('figure');

@@ -1,12 +1,14 @@
 /**
- * Zooms the figure over time: all its lanes at once, by buttons, by links to a violation or a fault, by dragging, and with the keyboard. The address
- * keeps the chosen time (`#t=23-28.7`), so that a moment can be shared.
+ * Zooms the figure over time: all its lanes at once, by buttons, by links to a violation or a fault, by dragging, and
+ * with the keyboard. The address keeps the chosen time (`#t=23-28.7`), so that a moment can be shared.
  */
 import { operationsView } from './operations.js';
 import { timeText } from './time-text.js';
 
 const shortestSeconds = 0.02;
-const steps = [0.005, 0.01, 0.02, 0.05, 0.1, 0.2, 0.5, 1, 2, 5, 10, 15, 30, 60, 120, 300, 600, 900, 1800, 3600, 7200, 21600];
+const steps = [
+  0.005, 0.01, 0.02, 0.05, 0.1, 0.2, 0.5, 1, 2, 5, 10, 15, 30, 60, 120, 300, 600, 900, 1800, 3600, 7200, 21600,
+];
 
 export function startTimeline({ span, faults, load, operations, note }) {
   const lanes = document.getElementById('lanes');
@@ -43,7 +45,8 @@ export function startTimeline({ span, faults, load, operations, note }) {
       if (isOutside) outside.add(element);
       else outside.delete(element);
       if (Number.isNaN(b)) element.setAttribute('x', percent(a));
-      else if (element.tagName === 'text') element.setAttribute('x', percent((Math.max(a, from) + Math.min(b, to)) / 2));
+      else if (element.tagName === 'text')
+        element.setAttribute('x', percent((Math.max(a, from) + Math.min(b, to)) / 2));
       else {
         element.setAttribute('x', percent(a));
         element.setAttribute('width', `${(((b - a) / (to - from)) * 100).toFixed(3)}%`);
@@ -79,11 +82,17 @@ export function startTimeline({ span, faults, load, operations, note }) {
     shown = [begin, begin + length];
     if (!planned) requestAnimationFrame(draw);
     planned = true;
-    if (remember) history.replaceState(null, '', isWhole() ? '#time' : `#t=${Number(shown[0].toFixed(3))}-${Number(shown[1].toFixed(3))}`);
+    if (remember)
+      history.replaceState(
+        null,
+        '',
+        isWhole() ? '#time' : `#t=${Number(shown[0].toFixed(3))}-${Number(shown[1].toFixed(3))}`,
+      );
   }
 
   const move = (share) => zoom(shown[0] + share * (shown[1] - shown[0]), shown[1] + share * (shown[1] - shown[0]));
-  const scale = (factor, at = (shown[0] + shown[1]) / 2) => zoom(at - (at - shown[0]) * factor, at + (shown[1] - at) * factor);
+  const scale = (factor, at = (shown[0] + shown[1]) / 2) =>
+    zoom(at - (at - shown[0]) * factor, at + (shown[1] - at) * factor);
 
   function followAddress() {
     const [, from, to] = /^#t=([\d.]+)-([\d.]+)$/.exec(location.hash) ?? [];
@@ -107,7 +116,12 @@ export function startTimeline({ span, faults, load, operations, note }) {
     if (target.value !== '') zoom(...timesIn(target.value));
   });
   document.addEventListener('keydown', (event) => {
-    if (event.ctrlKey || event.metaKey || event.altKey || event.target.closest('input, select, textarea, .scroll, .story-scroll') !== null)
+    if (
+      event.ctrlKey ||
+      event.metaKey ||
+      event.altKey ||
+      event.target.closest('input, select, textarea, .scroll, .story-scroll') !== null
+    )
       return;
     const action = {
       ArrowLeft: () => move(-0.2),
@@ -139,7 +153,10 @@ function sameTime(text, [from, to], [first, last]) {
   return near(Math.max(a, first), from) && near(Math.min(b, last), to);
 }
 
-/** A line under the pointer says what happened at that moment. Dragging selects a time, and the wheel zooms while Ctrl is pressed. */
+/**
+ * A line under the pointer says what happened at that moment. Dragging selects a time, and the wheel zooms while Ctrl
+ * is pressed.
+ */
 function followPointer({ lanes, axis, faults, load, zoom, scale, shown }) {
   const line = document.createElement('div');
   const selection = document.createElement('div');

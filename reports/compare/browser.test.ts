@@ -22,7 +22,11 @@ describe('a comparison', () => {
       });
       const fixture = (seed: number, label: string, outcome: 'valid' | 'invalid') =>
         compareRun(label, fixtureInput({ seed, outcome, seconds: 60, ratePerSecond: 40 }), []);
-      const runs = [fixture(1, 'lease=1s', 'valid'), fixture(2, `runs/one/${hostile}`, 'valid'), fixture(3, hostile, 'invalid')];
+      const runs = [
+        fixture(1, 'lease=1s', 'valid'),
+        fixture(2, `runs/one/${hostile}`, 'valid'),
+        fixture(3, hostile, 'invalid'),
+      ];
       const file = path.join(directory, 'compare.html');
       writeFileSync(file, await comparisonHtml({ lead: hostile, runs }));
       for (const viewport of [
@@ -38,12 +42,19 @@ describe('a comparison', () => {
         await page.goto(pathToFileURL(file).href);
         expect(await barriersIn(page)).toEqual([]);
         expect(messages).toEqual([]);
-        expect(await page.locator('h1').textContent()).toMatch(/^lease=1s and orders, 14 Mar 2026, 09:26 UTC are valid, .* is invalid$/);
+        expect(await page.locator('h1').textContent()).toMatch(
+          /^lease=1s and orders, 14 Mar 2026, 09:26 UTC are valid, .* is invalid$/,
+        );
         expect(await page.locator('.lanes path.run2').count()).toBe(4);
-        expect(await page.evaluate('document.documentElement.scrollWidth - document.documentElement.clientWidth')).toBeLessThanOrEqual(0);
+        expect(
+          await page.evaluate('document.documentElement.scrollWidth - document.documentElement.clientWidth'),
+        ).toBeLessThanOrEqual(0);
         const shots = process.env['SCREENSHOTS'];
         if (shots !== undefined)
-          await page.screenshot({ path: path.join(shots, `compare-${colorScheme}-${viewport.width}.png`), fullPage: true });
+          await page.screenshot({
+            path: path.join(shots, `compare-${colorScheme}-${viewport.width}.png`),
+            fullPage: true,
+          });
         await context.close();
       }
     },

@@ -21,7 +21,17 @@ const input = smallInput(
         { name: 'warm-up', from: 10 * second, to: 12 * second },
         { name: 'faults', from: 12 * second, to: 20 * second },
       ],
-      faults: [{ id: 'kill-1', nemesis: 'kill', targets: ['a'], startedAt: 13 * second, healedAt: 15 * second, proofs: [], facts: {} }],
+      faults: [
+        {
+          id: 'kill-1',
+          nemesis: 'kill',
+          targets: ['a'],
+          startedAt: 13 * second,
+          healedAt: 15 * second,
+          proofs: [],
+          facts: {},
+        },
+      ],
       history: [
         ...operation(0, 10.1 * second, 10.12 * second, 'ok'),
         ...operation(0, 11.1 * second, 11.12 * second, 'ok'),
@@ -76,9 +86,9 @@ describe('the headline of a comparison', () => {
   });
 
   it('names the runs that differ in their verdict, or else the figure that differs most', () => {
-    expect(headlineOf([run('a', { verdict: 'valid' }), run('b', { verdict: 'invalid' }), run('c', { verdict: 'valid' })])).toBe(
-      'a and c are valid, b is invalid',
-    );
+    expect(
+      headlineOf([run('a', { verdict: 'valid' }), run('b', { verdict: 'invalid' }), run('c', { verdict: 'valid' })]),
+    ).toBe('a and c are valid, b is invalid');
     const [fast, slow] = [run('a', { served: 0.9, operations: 50 }), run('b', { served: 0.8, operations: 20 })];
     expect(headlineOf([fast, slow])).toBe('operations: 20 with b, 50 with a');
     expect(headlineOf([fast, run('b', { served: 0.85, operations: 45 })])).toBe('a and b hardly differ');

@@ -1,6 +1,6 @@
 /**
- * One run of a comparison: its figures by name, and what clients saw over time. Time counts from the start of the load, so that the runs
- * can be drawn over each other.
+ * One run of a comparison: its figures by name, and what clients saw over time. Time counts from the start of the load,
+ * so that the runs can be drawn over each other.
  */
 import type { CheckResult } from '../../core/history/index.ts';
 import { axisBetween, binOf, binStarts, round, second } from '../aggregate/axis.ts';
@@ -27,7 +27,10 @@ export interface ComparedRun {
   /** The same for people. A finished run has a path as its label. */
   readonly title: string;
   readonly figures: readonly Figure[];
-  /** Acknowledged operations by their intended start, in seconds since the load began. `p99` is their latency in milliseconds. */
+  /**
+   * Acknowledged operations by their intended start, in seconds since the load began. `p99` is their latency in
+   * milliseconds.
+   */
   readonly series: Table<SeriesColumn>;
   readonly faults: readonly { readonly id: string; readonly from: number; readonly to: number }[];
   readonly runDirectory: string;
@@ -36,7 +39,9 @@ export interface ComparedRun {
 const maxBins = 120;
 const none = '–';
 
-/** `extraFigures` names counts of checkers to include: `saga.orders` is what the checker `saga` examined as `orders`. */
+/**
+ * `extraFigures` names counts of checkers to include: `saga.orders` is what the checker `saga` examined as `orders`.
+ */
 export function compareRun(label: string, input: ReportInput, extraFigures: readonly string[]): ComparedRun {
   const { evidence, run } = input;
   const operations = clientOperations(evidence.history);
@@ -45,15 +50,25 @@ export function compareRun(label: string, input: ReportInput, extraFigures: read
   return {
     label,
     title: /[\\/]/.test(label) ? `${run.name}, ${formatDate(run.startedAtIso)}` : label,
-    figures: [...outcomeFigures(input), ...windowLatencies(input, operations), ...extraFigures.map((name) => extraFigure(name, input))],
+    figures: [
+      ...outcomeFigures(input),
+      ...windowLatencies(input, operations),
+      ...extraFigures.map((name) => extraFigure(name, input)),
+    ],
     series: seriesOf(operations, loadStartNs),
-    faults: evidence.faults.map(({ id, startedAt, healedAt = startedAt }) => ({ id, from: seconds(startedAt), to: seconds(healedAt) })),
+    faults: evidence.faults.map(({ id, startedAt, healedAt = startedAt }) => ({
+      id,
+      from: seconds(startedAt),
+      to: seconds(healedAt),
+    })),
     runDirectory: run.runDirectory,
   };
 }
 
 function outcomeFigures({ verdict, run }: ReportInput): readonly Figure[] {
-  const violated = Object.entries(verdict.checkers).flatMap(([name, { verdict: answer }]) => (answer === 'invalid' ? [name] : []));
+  const violated = Object.entries(verdict.checkers).flatMap(([name, { verdict: answer }]) =>
+    answer === 'invalid' ? [name] : [],
+  );
   const { availability } = verdict.checkers;
   const outageMs = dataOf(availability, 'lengthMs').find((data) => typeof data['lengthMs'] === 'number')?.['lengthMs'];
   return [
@@ -72,7 +87,9 @@ function outcomeFigures({ verdict, run }: ReportInput): readonly Figure[] {
 }
 
 function dataOf(result: CheckResult | undefined, field: string): readonly Readonly<Record<string, unknown>>[] {
-  return (result?.evidence ?? []).flatMap(({ data }) => (data !== undefined && Object.hasOwn(data, field) ? [data] : []));
+  return (result?.evidence ?? []).flatMap(({ data }) =>
+    data !== undefined && Object.hasOwn(data, field) ? [data] : [],
+  );
 }
 
 function shareFigure(name: string, part: unknown, whole: unknown): Figure {
@@ -98,7 +115,9 @@ function extraFigure(name: string, { verdict }: ReportInput): Figure {
 }
 
 function seriesOf(operations: ClientOperations, loadStartNs: number): Table<SeriesColumn> {
-  const endNs = operations.startNs.subarray(0, operations.count).reduce((latest, at) => Math.max(latest, at), loadStartNs);
+  const endNs = operations.startNs
+    .subarray(0, operations.count)
+    .reduce((latest, at) => Math.max(latest, at), loadStartNs);
   const shifted = {
     ...operations,
     startNs: operations.startNs.map((at) => at - loadStartNs),

@@ -1,4 +1,6 @@
-/** The difference between runs that matters most, in one sentence: their verdicts, or else the figure that changed most. */
+/**
+ * The difference between runs that matters most, in one sentence: their verdicts, or else the figure that changed most.
+ */
 import { listOf } from '../text/format.ts';
 import type { ComparedRun } from './figures.ts';
 
@@ -14,7 +16,9 @@ export function headlineOf(runs: readonly ComparedRun[]): string {
     verdicts.set(verdict, [...(verdicts.get(verdict) ?? []), run.title]);
   }
   if (verdicts.size > 1)
-    return [...verdicts].map(([verdict, titles]) => `${listOf(titles)} ${titles.length === 1 ? 'is' : 'are'} ${verdict}`).join(', ');
+    return [...verdicts]
+      .map(([verdict, titles]) => `${listOf(titles)} ${titles.length === 1 ? 'is' : 'are'} ${verdict}`)
+      .join(', ');
   const changes = figures.flatMap((name) => {
     const values = runs.flatMap((run) => {
       const value = run.figures.find((figure) => figure.name === name)?.value;
@@ -22,7 +26,9 @@ export function headlineOf(runs: readonly ComparedRun[]): string {
     });
     const sorted = values.sort((a, b) => a.value - b.value);
     const [least, most] = [sorted[0], sorted.at(-1)];
-    return least === undefined || most === undefined ? [] : [{ name, least: least.run, most: most.run, factor: most.value / least.value }];
+    return least === undefined || most === undefined
+      ? []
+      : [{ name, least: least.run, most: most.run, factor: most.value / least.value }];
   });
   const largest = changes.reduce<(typeof changes)[number] | undefined>(
     (best, one) => (one.factor > (best?.factor ?? leastFactor) ? one : best),

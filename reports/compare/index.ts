@@ -1,4 +1,6 @@
-/** Compares runs: call `compareRun` for each, then `comparisonText` for the terminal or `comparisonHtml` for a browser. */
+/**
+ * Compares runs: call `compareRun` for each, then `comparisonText` for the terminal or `comparisonHtml` for a browser.
+ */
 import { loadReportClient } from '../html/client.ts';
 import type { ComparisonPage } from './page.ts';
 

@@ -1,4 +1,7 @@
-/** The HTML page of a comparison: what differs most, latency and goodput of all runs in the same graphs, and a table of their figures. */
+/**
+ * The HTML page of a comparison: what differs most, latency and goodput of all runs in the same graphs, and a table of
+ * their figures.
+ */
 import { maxOf, minOf } from '../../core/util/extremes.ts';
 import type { ReportClient } from '../html/client.ts';
 import { documentOf } from '../html/document.ts';
@@ -19,7 +22,10 @@ export interface ComparisonPage {
 /** Each run has a line of its own kind, so that nobody needs to see colours. */
 const lineKinds = 5;
 
-export async function comparisonPage({ lead, runs }: ComparisonPage, client: Pick<ReportClient, 'script' | 'style'>): Promise<string> {
+export async function comparisonPage(
+  { lead, runs }: ComparisonPage,
+  client: Pick<ReportClient, 'script' | 'style'>,
+): Promise<string> {
   const title = headlineOf(runs);
   const body = html`<header class="bar"><b>Seamproof</b><span>comparison of ${runs.length} runs</span></header>
 <main id="main"><h1>${title}</h1>
@@ -33,7 +39,13 @@ async function graphs(runs: readonly ComparedRun[]): Promise<Markup> {
   const to = maxOf([1, ...runs.flatMap(({ series }) => series.to.map(Number))]);
   const [first] = runs;
   // All runs have the same schedule, so it is enough to shade the faults of the first.
-  const faults = (first?.faults ?? []).map(({ id, from, to: end }) => ({ name: id, nemesis: id, targets: [], from, to: end }));
+  const faults = (first?.faults ?? []).map(({ id, from, to: end }) => ({
+    name: id,
+    nemesis: id,
+    targets: [],
+    from,
+    to: end,
+  }));
   const frame: Frame = { from: 0, to, faults };
   const lanes = [
     laneOf('p99', runs, { title: 'Latency', note: '99 % of operations were faster', kind: 'log' }),
@@ -47,10 +59,14 @@ function laneOf(
   runs: readonly ComparedRun[],
   words: { readonly title: string; readonly note: string; readonly kind: 'linear' | 'log' },
 ): Lane {
-  const values = runs.flatMap(({ series }) => series[column].flatMap((value) => (typeof value === 'number' ? [value] : [])));
+  const values = runs.flatMap(({ series }) =>
+    series[column].flatMap((value) => (typeof value === 'number' ? [value] : [])),
+  );
   const isLog = words.kind === 'log';
   const top = isLog ? 10 ** Math.ceil(Math.log10(maxOf([10, ...values]))) : maxOf([1, ...values]);
-  const low = isLog ? 10 ** Math.floor(Math.log10(Math.max(0.1, minOf([top / 10, ...values.filter((value) => value > 0)])))) : 0;
+  const low = isLog
+    ? 10 ** Math.floor(Math.log10(Math.max(0.1, minOf([top / 10, ...values.filter((value) => value > 0)]))))
+    : 0;
   const name = (position: number): string => `run${1 + (position % lineKinds)}`;
   return {
     ...words,

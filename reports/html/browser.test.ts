@@ -87,19 +87,26 @@ describe.skipIf(executable === undefined)('the HTML report in a browser', () => 
     { width: 1280, colorScheme: 'dark' },
     { width: 390, colorScheme: 'light' },
     { width: 390, colorScheme: 'dark' },
-  ] as const)('opens from disk at $width pixels, $colorScheme, without errors, requests or barriers', async ({ width, colorScheme }) => {
-    const { page, problems, requests } = await open({ viewport: { width, height: 844 }, colorScheme, bypassCSP: true });
-    expect(await page.evaluate('document.documentElement.scrollWidth')).toBe(width);
-    const graphs = await page
-      .locator('#lanes .lane > .plot, #lanes .lane > canvas:not([hidden])')
-      .evaluateAll((all) => all.map((one) => one.getBoundingClientRect().x));
-    expect(new Set(graphs).size, 'all lanes share one time axis').toBe(1);
-    expect(await barriersIn(page)).toEqual([]);
-    expect(problems).toEqual([]);
-    expect(requests).toEqual([]);
-    expect(await page.locator('#clients canvas').isVisible()).toBe(true);
-    await page.context().close();
-  });
+  ] as const)(
+    'opens from disk at $width pixels, $colorScheme, without errors, requests or barriers',
+    async ({ width, colorScheme }) => {
+      const { page, problems, requests } = await open({
+        viewport: { width, height: 844 },
+        colorScheme,
+        bypassCSP: true,
+      });
+      expect(await page.evaluate('document.documentElement.scrollWidth')).toBe(width);
+      const graphs = await page
+        .locator('#lanes .lane > .plot, #lanes .lane > canvas:not([hidden])')
+        .evaluateAll((all) => all.map((one) => one.getBoundingClientRect().x));
+      expect(new Set(graphs).size, 'all lanes share one time axis').toBe(1);
+      expect(await barriersIn(page)).toEqual([]);
+      expect(problems).toEqual([]);
+      expect(requests).toEqual([]);
+      expect(await page.locator('#clients canvas').isVisible()).toBe(true);
+      await page.context().close();
+    },
+  );
 
   it('shows the labels of the latency above its dots', async () => {
     const { page } = await open({ viewport: { width: 390, height: 844 } });
@@ -123,7 +130,12 @@ describe.skipIf(executable === undefined)('the HTML report in a browser', () => 
 
   it('shows without JavaScript what broke, when, its picture, the graphs and the figures, but no control', async () => {
     const { page } = await open({ javaScriptEnabled: false });
-    for (const text of ['during pause-leader on order-1', 'accepts it', 'What did the faults cost?', 'Clean, before faults'])
+    for (const text of [
+      'during pause-leader on order-1',
+      'accepts it',
+      'What did the faults cost?',
+      'Clean, before faults',
+    ])
       expect(await page.getByText(text).first().isVisible(), text).toBe(true);
     expect(await page.locator('#lanes path.served').first().isVisible()).toBe(true);
     expect(await page.locator('button:visible, select:visible').count()).toBe(0);
@@ -150,7 +162,9 @@ describe.skipIf(executable === undefined)('the HTML report in a browser', () => 
   it('zooms every lane to a fault, and back to the whole run', async () => {
     const { page } = await open();
     const places = () =>
-      page.locator('#lanes rect.hatch, #lanes svg.time').evaluateAll((all) => all.map((one) => one.outerHTML.slice(0, 200)));
+      page
+        .locator('#lanes rect.hatch, #lanes svg.time')
+        .evaluateAll((all) => all.map((one) => one.outerHTML.slice(0, 200)));
     const before = await places();
     const fault = page.getByRole('button', { name: /^pause-leader/ }).first();
     await fault.click();
@@ -192,12 +206,15 @@ describe.skipIf(executable === undefined)('the HTML report in a browser', () => 
     await page.mouse.up();
     await expect.poll(() => rowsOfMoment(page).count()).toBeGreaterThan(3);
     // Keys are packed as steps from one to the next, so a mistake would show the key of another operation.
-    const orders = (await rowsOfMoment(page).allInnerTexts()).map((row) => row.split('\t')).filter(([, f]) => f === 'place-order');
+    const orders = (await rowsOfMoment(page).allInnerTexts())
+      .map((row) => row.split('\t'))
+      .filter(([, f]) => f === 'place-order');
     const { history } = fixtureInput(fixture).evidence;
     expect(orders.length).toBeGreaterThan(0);
     for (const [at = '', , key] of orders) {
       const near = history.filter(
-        ({ type, time, intended = time }) => type === 'invoke' && Math.abs(intended / 1e9 - Number.parseFloat(at)) < 0.002,
+        ({ type, time, intended = time }) =>
+          type === 'invoke' && Math.abs(intended / 1e9 - Number.parseFloat(at)) < 0.002,
       );
       expect(near.map((invocation) => invocation.key)).toContain(key);
     }
@@ -221,10 +238,17 @@ function withHostileEvidence(input: ReportInput): ReportInput {
     summary: hostile,
     examined: { [hostile]: 1 },
     evidence: [
-      { kind: 'violation', summary: hostile, logLines: [{ node: hostile, line: hostile }], data: { [hostile]: hostile, clause: hostile } },
+      {
+        kind: 'violation',
+        summary: hostile,
+        logLines: [{ node: hostile, line: hostile }],
+        data: { [hostile]: hostile, clause: hostile },
+      },
     ],
   } as const;
-  const history = input.evidence.history.map((operation) => (operation.f === 'cancel-order' ? { ...operation, f: hostile } : operation));
+  const history = input.evidence.history.map((operation) =>
+    operation.f === 'cancel-order' ? { ...operation, f: hostile } : operation,
+  );
   return {
     run: { ...input.run, name: hostile, target: hostile, versions: { [hostile]: hostile } },
     evidence: { ...input.evidence, history },

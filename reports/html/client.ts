@@ -1,6 +1,6 @@
 /**
- * Loads the browser scripts and the style sheet of HTML pages. A built package has them as files. When run from source, they are bundled
- * here, so that a change is visible without a build.
+ * Loads the browser scripts and the style sheet of HTML pages. A built package has them as files. When run from source,
+ * they are bundled here, so that a change is visible without a build.
  */
 import { readFile } from 'node:fs/promises';
 
@@ -30,11 +30,18 @@ async function readBundle(): Promise<ReportClient> {
     try {
       return await readFile(file, 'utf8');
     } catch (cause) {
-      throw new Error(`${name}, which HTML reports need, is missing from the package (${file.pathname}); build the package again`, {
-        cause,
-      });
+      throw new Error(
+        `${name}, which HTML reports need, is missing from the package (${file.pathname}); build the package again`,
+        {
+          cause,
+        },
+      );
     }
   };
-  const [script, runsScript, style] = await Promise.all([read('report-client.js'), read('runs-client.js'), read('report-client.css')]);
+  const [script, runsScript, style] = await Promise.all([
+    read('report-client.js'),
+    read('runs-client.js'),
+    read('report-client.css'),
+  ]);
   return { script, runsScript, style };
 }

@@ -1,6 +1,7 @@
 /**
- * Makes a page that is a single file and opens from disk. Its content security policy allows only the style and the script whose hashes it names.
- * So the page can't use the network or `eval`, and a script or a style hidden in evidence has no effect.
+ * Makes a page that is a single file and opens from disk. Its content security policy allows only the style and the
+ * script whose hashes it names. So the page can't use the network or `eval`, and a script or a style hidden in evidence
+ * has no effect.
  */
 import { createHash } from 'node:crypto';
 import type { ReportClient } from './client.ts';
@@ -44,7 +45,9 @@ ${scripts}</body>
 
 export function contentPolicy(style: string, script: string | undefined, asksServer: boolean): string {
   if (/<\/style|<!--/i.test(style) || /<\/script|<!--/i.test(script ?? ''))
-    throw new Error('the bundled script or style contains text that would end its own element; bundle it again with a current esbuild');
+    throw new Error(
+      'the bundled script or style contains text that would end its own element; bundle it again with a current esbuild',
+    );
   const hash = (text: string): string => `'sha256-${createHash('sha256').update(text).digest('base64')}'`;
   return [
     "default-src 'none'",

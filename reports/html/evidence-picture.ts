@@ -1,6 +1,6 @@
 /**
- * The picture of any violation: the few operations or requests that show it, one lane each, and the faults around them. What only the final state
- * shows is the last lane.
+ * The picture of any violation: the few operations or requests that show it, one lane each, and the faults around them.
+ * What only the final state shows is the last lane.
  */
 
 import type { TrafficRecord } from '../../core/evidence/index.ts';
@@ -50,7 +50,9 @@ export function evidencePicture({ example, lasting }: ViolationGroup, { input }:
     faults: faults.map((one) => ({ ...one, from: Math.max(one.from, frame.from), to: Math.min(one.to, frame.to) })),
   };
   return html`<figure><svg class="plot story" height="${height + 22}" role="img" aria-label="${rows.map(({ name, detail, outcome }) => `${name} ${detail}: ${outcome}`).join('; ')}">${shades(visible, height)}${
-    headPx === 0 ? undefined : html`<text x="8" y="20" class="strong">${clip(faults.map(({ name }) => name).join(', '), 100)}</text>`
+    headPx === 0
+      ? undefined
+      : html`<text x="8" y="20" class="strong">${clip(faults.map(({ name }) => name).join(', '), 100)}</text>`
   }
 ${rows.map((row, position) => laneOf(row, position === rows.length - 1 && !lasting, headPx + rowPx * position, frame))}${
   lasting
@@ -121,7 +123,18 @@ function outcomeOf(completion: Operation | undefined): string {
   return value === null || value === undefined ? 'ok' : short(formatValue(value, maxCharacters));
 }
 
-function rowOfRequest({ from, to, method, path, status, outcome, forwardedAt, receivedAt, respondedAt, endedAt }: TrafficRecord): Row {
+function rowOfRequest({
+  from,
+  to,
+  method,
+  path,
+  status,
+  outcome,
+  forwardedAt,
+  receivedAt,
+  respondedAt,
+  endedAt,
+}: TrafficRecord): Row {
   return {
     name: `${from} → ${to}`,
     detail: short(`${method} ${path}`),
@@ -134,5 +147,7 @@ function rowOfRequest({ from, to, method, path, status, outcome, forwardedAt, re
 
 function short(text: string): string {
   const shortened = shortenIds(text);
-  return shortened.length <= maxCharacters ? shortened : `${shortened.slice(0, maxCharacters - 1).replace(/[\uD800-\uDBFF]$/, '')}…`;
+  return shortened.length <= maxCharacters
+    ? shortened
+    : `${shortened.slice(0, maxCharacters - 1).replace(/[\uD800-\uDBFF]$/, '')}…`;
 }

@@ -1,4 +1,7 @@
-/** Evidence as HTML: its summary, then log lines, operations, requests and data. Log lines are shown exactly as the node wrote them. */
+/**
+ * Evidence as HTML: its summary, then log lines, operations, requests and data. Log lines are shown exactly as the node
+ * wrote them.
+ */
 
 import type { RunEvidence, TrafficRecord } from '../../core/evidence/index.ts';
 import type { Evidence, Operation } from '../../core/history/index.ts';
@@ -9,7 +12,11 @@ import { prose } from './prose.ts';
 
 const shownRecords = 30;
 const maxLineCharacters = 4_000;
-const kindLabels: Readonly<Record<Evidence['kind'], string>> = { violation: 'Violation', proof: 'Proof', context: 'Context' };
+const kindLabels: Readonly<Record<Evidence['kind'], string>> = {
+  violation: 'Violation',
+  proof: 'Proof',
+  context: 'Context',
+};
 
 export function evidenceBlock(evidence: Evidence, run: RunEvidence): Markup {
   return html`<article class="evidence ${evidence.kind}">
@@ -40,7 +47,10 @@ export function logLine(node: string, line: string): Markup {
 const afterSeparator = /(?<=[,\s])/;
 const tokenField = /("?\b(?:token|highest)"?\s*[:=]\s*"?\d+"?)/;
 
-/** Wraps each field of a log line in a `span`, so that lines break between fields, and highlights tokens. The text stays the same. */
+/**
+ * Wraps each field of a log line in a `span`, so that lines break between fields, and highlights tokens. The text stays
+ * the same.
+ */
 export function fieldsOf(line: string): readonly Markup[] {
   return line
     .split(afterSeparator)
@@ -58,7 +68,9 @@ function operationTable(operations: readonly Operation[]): Markup {
     (
       operation,
     ) => html`<tr><td>${operation.index}</td><td>${formatInstant(operation.time)}</td><td>${operation.process}</td><td><span class="outcome ${operation.type}">${operation.type}</span></td><td>${operation.f}</td><td>${operation.key}</td><td class="mono">${
-      operation.error === undefined ? formatValue(operation.value ?? undefined) : `${operation.error.code}: ${operation.error.message}`
+      operation.error === undefined
+        ? formatValue(operation.value ?? undefined)
+        : `${operation.error.code}: ${operation.error.message}`
     }</td></tr>
 `,
   )}</tbody></table></div>`;
@@ -80,7 +92,9 @@ function trafficTable(requests: readonly TrafficRecord[]): Markup {
 
 function fieldTable(data: Readonly<Record<string, unknown>>): Markup {
   // An empty list says nothing to a reader. A story has a picture of its own.
-  const shown = Object.entries(data).filter(([field, value]) => field !== 'story' && !(Array.isArray(value) && value.length === 0));
+  const shown = Object.entries(data).filter(
+    ([field, value]) => field !== 'story' && !(Array.isArray(value) && value.length === 0),
+  );
   return html`<dl class="fields">${shown.map(([field, value]) => {
     const [name, text] = formatProperty(field, value, maxLineCharacters);
     return html`<div><dt>${name}</dt><dd class="mono">${fieldsOf(text)}</dd></div>`;

@@ -87,7 +87,15 @@ describe('the page', () => {
     const complete = fixtureInput({ seed: 3, outcome: 'valid', seconds: 45, ratePerSecond: 20 });
     expect(sectionIds(await reportPage(complete))).toEqual(['effort', 'cost', 'proofs', 'checkers', 'again']);
     const failed = fixtureInput({ seed: 3, outcome: 'invalid', seconds: 45, ratePerSecond: 20 });
-    expect(sectionIds(await reportPage(failed))).toEqual(['violations', 'time', 'effort', 'cost', 'proofs', 'checkers', 'again']);
+    expect(sectionIds(await reportPage(failed))).toEqual([
+      'violations',
+      'time',
+      'effort',
+      'cost',
+      'proofs',
+      'checkers',
+      'again',
+    ]);
   });
 
   it('counts operations alike in its graph and in its table', async () => {
@@ -95,7 +103,8 @@ describe('the page', () => {
       { name: 'clean-before', from: 0, to: 10e9 },
       { name: 'faults', from: 10e9, to: 20e9 },
     ] as const;
-    // All begin in the first window, and most end in the second. Two of those that failed were served: the reason lay in the request.
+    // All begin in the first window, and most end in the second. Two of those that failed were served: the reason lay
+    // in the request.
     const calls = Array.from({ length: 10 }, (_, process) =>
       operation(process, 9e9, 12e9, process < 6 ? 'ok' : 'fail', {
         error: { code: process < 8 ? 'insufficient-stock' : 'timeout', message: '' },
@@ -114,7 +123,9 @@ describe('the page', () => {
     const input = fixtureInput({ seed: 1, outcome: 'valid', seconds: 60, ratePerSecond: 20 });
     const traffic = input.evidence.traffic.filter(({ attempt = 1 }) => attempt === 1);
     expect(await reportPage(input)).toContain('Requests between nodes');
-    expect(await reportPage({ ...input, evidence: { ...input.evidence, traffic } })).not.toContain('Requests between nodes');
+    expect(await reportPage({ ...input, evidence: { ...input.evidence, traffic } })).not.toContain(
+      'Requests between nodes',
+    );
   });
 
   it('is always the same for the same run', async () => {
@@ -172,10 +183,23 @@ describe('the stale write of a paused leader', () => {
   });
 
   it('ignores writes that were delivered before the successor took over, and all writes if that time is unknown', () => {
-    const traffic = evidence.traffic.map((call) => (call.kind === 'replica-write' ? { ...call, forwardedAt: 1 } : call));
-    expect(staleWrites({ ...evidence, traffic })[0]?.replicas.map(({ reaction }) => reaction)).toEqual(['refused', 'silent', 'refused']);
-    const faults = evidence.faults.map(({ facts: { successorAt: _unknown, ...facts }, ...fault }) => ({ ...fault, facts }));
-    expect(staleWrites({ ...evidence, faults })[0]?.replicas.map(({ reaction }) => reaction)).toEqual(['refused', 'silent', 'refused']);
+    const traffic = evidence.traffic.map((call) =>
+      call.kind === 'replica-write' ? { ...call, forwardedAt: 1 } : call,
+    );
+    expect(staleWrites({ ...evidence, traffic })[0]?.replicas.map(({ reaction }) => reaction)).toEqual([
+      'refused',
+      'silent',
+      'refused',
+    ]);
+    const faults = evidence.faults.map(({ facts: { successorAt: _unknown, ...facts }, ...fault }) => ({
+      ...fault,
+      facts,
+    }));
+    expect(staleWrites({ ...evidence, faults })[0]?.replicas.map(({ reaction }) => reaction)).toEqual([
+      'refused',
+      'silent',
+      'refused',
+    ]);
   });
 
   it('does not confuse an earlier write of the old leader with the refused one', () => {
@@ -190,7 +214,11 @@ describe('the stale write of a paused leader', () => {
       .filter(({ replica }) => replica !== 'replica-3')
       .map((cell) => ({ ...cell, version: null, value: null }));
     const ledger = evidence.ledger === undefined ? {} : { ledger: { ...evidence.ledger, cells } };
-    expect(staleWrites({ ...evidence, ...ledger })[0]?.replicas.map(({ holding }) => holding)).toEqual(['nothing', 'nothing', 'unread']);
+    expect(staleWrites({ ...evidence, ...ledger })[0]?.replicas.map(({ holding }) => holding)).toEqual([
+      'nothing',
+      'nothing',
+      'unread',
+    ]);
   });
 
   it('shows accepted stale writes before refused ones', () => {
@@ -208,17 +236,23 @@ describe('the stale write of a paused leader', () => {
     const logsOfBoth = evidence.logs.flatMap((log) =>
       log.fields['key'] === key ? [{ ...log, fields: { ...log.fields, key: otherKey } }, log] : [log],
     );
-    expect(staleWrites({ ...evidence, faults, logs: logsOfBoth }).find(({ faultId }) => faultId === fault?.id)?.key).toBe(key);
+    expect(
+      staleWrites({ ...evidence, faults, logs: logsOfBoth }).find(({ faultId }) => faultId === fault?.id)?.key,
+    ).toBe(key);
     // If only the other key was refused, that one is shown.
     const logsOfOther = logsOfBoth.filter(({ fields }) => fields['key'] !== key);
-    expect(staleWrites({ ...evidence, faults, logs: logsOfOther }).find(({ faultId }) => faultId === fault?.id)?.key).toBe(otherKey);
+    expect(
+      staleWrites({ ...evidence, faults, logs: logsOfOther }).find(({ faultId }) => faultId === fault?.id)?.key,
+    ).toBe(otherKey);
   });
 
   it('is red only if the fencing checker found a violation', async () => {
     const input = fixtureInput({ seed: 3, outcome: 'invalid', seconds: 75, ratePerSecond: 5 });
     expect(await reportPage(input)).toContain('<div class="accused">');
     const { fencing: _violated, ...checkers } = input.verdict.checkers;
-    expect(await reportPage({ ...input, verdict: { ...input.verdict, checkers } })).not.toContain('<div class="accused">');
+    expect(await reportPage({ ...input, verdict: { ...input.verdict, checkers } })).not.toContain(
+      '<div class="accused">',
+    );
   });
 });
 
@@ -259,7 +293,8 @@ describe('a request that was delivered twice', () => {
     const [payment] = evidence.ledger?.payments ?? [];
     const again = payment?.records.filter(({ kind }) => kind === 'refund') ?? [];
     const payments = payment === undefined ? [] : [{ ...payment, records: [...payment.records, ...again] }];
-    const doubled = evidence.ledger === undefined ? evidence : { ...evidence, ledger: { ...evidence.ledger, payments } };
+    const doubled =
+      evidence.ledger === undefined ? evidence : { ...evidence, ledger: { ...evidence.ledger, payments } };
     const [story] = repeatedRequests(proof({ clause: 'effect-twice' }, 'violation'), doubled);
     expect([story?.entries.length, story?.isViolation]).toEqual([2, true]);
     expect(repeatedRequests(proof({ clause: 'answers-differ' }, 'violation'), doubled)).toEqual([]);
@@ -268,7 +303,9 @@ describe('a request that was delivered twice', () => {
   it('says whether the responses were the same, if at least two were recorded', () => {
     const refunds = (change: object) => ({
       ...evidence,
-      traffic: evidence.traffic.map((call) => (call.path.endsWith('/refund') && call.attempt === 2 ? { ...call, ...change } : call)),
+      traffic: evidence.traffic.map((call) =>
+        call.path.endsWith('/refund') && call.attempt === 2 ? { ...call, ...change } : call,
+      ),
     });
     expect(repeatedRequests(result, refunds({ responseDigest: 'another' }))[0]?.sameResponse).toBe(false);
     expect(repeatedRequests(result, refunds({ status: 409 }))[0]?.sameResponse).toBeUndefined();
@@ -279,7 +316,9 @@ describe('a request that was delivered twice', () => {
     expect(repeatedRequests(result, unread)).toEqual([]);
     expect(
       repeatedRequests(
-        result === undefined ? undefined : { ...result, evidence: result.evidence.map((one) => ({ ...one, traffic: [] })) },
+        result === undefined
+          ? undefined
+          : { ...result, evidence: result.evidence.map((one) => ({ ...one, traffic: [] })) },
         evidence,
       ),
     ).toEqual([]);

@@ -1,4 +1,7 @@
-/** `html`: writes `report.html` into the run directory. It is one file and needs no network. Only zooming needs JavaScript. */
+/**
+ * `html`: writes `report.html` into the run directory. It is one file and needs no network. Only zooming needs
+ * JavaScript.
+ */
 import { writeFile } from 'node:fs/promises';
 import path from 'node:path';
 import type { Rules } from '../story/index.ts';
@@ -11,7 +14,10 @@ export function createHtmlReporter(proofs: readonly Proof[], rules: Rules): Repo
   return {
     name: 'html',
     async report(input, out) {
-      await writeFile(path.join(out.runDirectory, 'report.html'), await reportPage(input, await loadReportClient(), proofs, rules));
+      await writeFile(
+        path.join(out.runDirectory, 'report.html'),
+        await reportPage(input, await loadReportClient(), proofs, rules),
+      );
     },
   };
 }

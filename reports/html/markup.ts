@@ -1,6 +1,6 @@
 /**
- * Builds HTML and escapes everything by default. A value inside an `html` template is treated as text unless it is a `Markup`, and only
- * `html` creates those. JSON can't contain one, so hostile evidence can never become an element.
+ * Builds HTML and escapes everything by default. A value inside an `html` template is treated as text unless it is a
+ * `Markup`, and only `html` creates those. JSON can't contain one, so hostile evidence can never become an element.
  */
 import { escapeUnseen } from '../text/escape.ts';
 
@@ -27,11 +27,18 @@ export function html(strings: TemplateStringsArray, ...parts: readonly Part[]): 
 function render(part: Part): string {
   if (part === undefined) return '';
   if (part instanceof Markup) return part.toString();
-  if (Array.isArray(part)) return part.map((one: unknown) => (one instanceof Markup ? one.toString() : escapeHtml(String(one)))).join('');
+  if (Array.isArray(part))
+    return part.map((one: unknown) => (one instanceof Markup ? one.toString() : escapeHtml(String(one)))).join('');
   return escapeHtml(String(part));
 }
 
-const entities: Readonly<Record<string, string>> = { '&': '&amp;', '<': '&lt;', '>': '&gt;', '"': '&quot;', "'": '&#39;' };
+const entities: Readonly<Record<string, string>> = {
+  '&': '&amp;',
+  '<': '&lt;',
+  '>': '&gt;',
+  '"': '&quot;',
+  "'": '&#39;',
+};
 
 /** Escapes text and quoted attribute values. Characters that a reader can't see become visible escapes. */
 export function escapeHtml(text: string): string {

@@ -1,4 +1,7 @@
-/** Data that several sections of the report need, calculated once: the story, the client operations, the time span and the faults. */
+/**
+ * Data that several sections of the report need, calculated once: the story, the client operations, the time span and
+ * the faults.
+ */
 import { second, type TimeAxis, timeAxis } from '../aggregate/axis.ts';
 import { type ClientOperations, clientOperations } from '../aggregate/operations.ts';
 import { faultName, type Rules, type RunStory, tellRun } from '../story/index.ts';
@@ -27,7 +30,10 @@ export function reportModel(input: ReportInput, rules: Rules): ReportModel {
     time:
       axis === undefined
         ? undefined
-        : { axis, frame: frameOf(input, (axis.fromNs - labelShare * (axis.toNs - axis.fromNs)) / second, axis.toNs / second) },
+        : {
+            axis,
+            frame: frameOf(input, (axis.fromNs - labelShare * (axis.toNs - axis.fromNs)) / second, axis.toNs / second),
+          },
   };
 }
 

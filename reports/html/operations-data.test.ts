@@ -6,7 +6,10 @@ import { reportModel } from './model.ts';
 import { maxOperations, packOperations } from './operations-data.ts';
 
 const rules = await loadRules();
-const lost = smallResult({ verdict: 'invalid', evidence: [{ kind: 'violation', summary: 'Lost.', operations: [0, 1], data: {} }] });
+const lost = smallResult({
+  verdict: 'invalid',
+  evidence: [{ kind: 'violation', summary: 'Lost.', operations: [0, 1], data: {} }],
+});
 
 function packed(calls: readonly ReturnType<typeof operation>[], from = 0, to = 0) {
   const faults = [{ id: 'f', nemesis: 'kill', targets: ['a'], startedAt: from, healedAt: to, proofs: [], facts: {} }];
@@ -30,13 +33,20 @@ it('has each operation once, with its result in a few words, and marks those tha
 });
 
 it('gives a new process the row of one that has ended, so that there are as many rows as clients', () => {
-  const { row } = packed([operation(0, 1, 9, 'ok'), operation(1, 2, 3, 'info'), operation(2, 4, 5, 'ok'), operation(3, 6, 7, 'ok')]);
+  const { row } = packed([
+    operation(0, 1, 9, 'ok'),
+    operation(1, 2, 3, 'info'),
+    operation(2, 4, 5, 'ok'),
+    operation(3, 6, 7, 'ok'),
+  ]);
   expect(row).toEqual([0, 1, 1, 1]);
 });
 
 it('keeps the operations nearest to faults if there are too many', () => {
   const count = maxOperations + 1_000;
-  const calls = Array.from({ length: count }, (_, position) => operation(position % 10, position * 1e6, position * 1e6 + 1, 'ok'));
+  const calls = Array.from({ length: count }, (_, position) =>
+    operation(position % 10, position * 1e6, position * 1e6 + 1, 'ok'),
+  );
   const { omitted, from } = packed(calls, count * 1e6, count * 1e6);
   expect(from.length + omitted).toBe(count);
   expect(omitted).toBeGreaterThanOrEqual(999);

@@ -1,6 +1,6 @@
 /**
- * The operations that the page's script can show one by one: packed by columns and compressed, so that 100,000 of them need about a megabyte. A
- * longer run keeps those near faults and violations; `history.jsonl` has all.
+ * The operations that the page's script can show one by one: packed by columns and compressed, so that 100,000 of them
+ * need about a megabyte. A longer run keeps those near faults and violations; `history.jsonl` has all.
  */
 
 import { gzipSync } from 'node:zlib';
@@ -22,7 +22,9 @@ interface Shown {
   readonly isNamed: boolean;
 }
 
-/** Base64 of compressed JSON: columns, each as long as there are operations, and the texts that some of them point to. */
+/**
+ * Base64 of compressed JSON: columns, each as long as there are operations, and the texts that some of them point to.
+ */
 export function packOperations(model: ReportModel): { readonly packed: string; readonly omitted: number } {
   const all = pairs(model);
   const kept = all.length <= maxOperations ? all : nearestToFaults(all, model);
@@ -45,7 +47,9 @@ export function packOperations(model: ReportModel): { readonly packed: string; r
     }),
     /** Until a client was free. */
     waited: kept.map(({ from, invocation }) => Math.round((invocation.time - from) / unitNs)),
-    took: kept.map(({ from, completion }) => (completion === undefined ? -1 : Math.round((completion.time - from) / unitNs))),
+    took: kept.map(({ from, completion }) =>
+      completion === undefined ? -1 : Math.round((completion.time - from) / unitNs),
+    ),
     row: rows,
     /** 1: served, 2: named by a violation. */
     flags: kept.map(({ completion, isNamed }) => Number(isServed(completion)) + 2 * Number(isNamed)),
@@ -60,7 +64,10 @@ export function packOperations(model: ReportModel): { readonly packed: string; r
     node: kept.map(({ invocation, completion }) => textId(invocation.node ?? completion?.node ?? '')),
     texts: [...texts.keys()],
   };
-  return { packed: gzipSync(JSON.stringify(columns), { level: 9 }).toString('base64'), omitted: all.length - kept.length };
+  return {
+    packed: gzipSync(JSON.stringify(columns), { level: 9 }).toString('base64'),
+    omitted: all.length - kept.length,
+  };
 }
 
 /** Sorted by the time at which they were meant to begin. */
@@ -73,7 +80,12 @@ function pairs({ input, story }: ReportModel): readonly Shown[] {
     if (process === NEMESIS) continue;
     if (type === 'invoke') {
       open.set(process, shown.length);
-      shown.push({ invocation: operation, completion: undefined, from: Math.min(intended ?? time, time), isNamed: named.has(index) });
+      shown.push({
+        invocation: operation,
+        completion: undefined,
+        from: Math.min(intended ?? time, time),
+        isNamed: named.has(index),
+      });
       continue;
     }
     const position = open.get(process);
@@ -90,7 +102,8 @@ function nearestToFaults(all: readonly Shown[], { time, story }: ReportModel): r
     ...(time?.frame.faults ?? []).map(({ from, to }) => [from * second, to * second] as const),
     ...story.groups.flatMap(({ times }) => times.slice(0, 100).map((at) => [at, at] as const)),
   ].sort(([a], [b]) => a - b);
-  const distance = ({ from }: Shown): number => minOf(spans.map(([begin, end]) => Math.max(begin - from, from - end, 0)));
+  const distance = ({ from }: Shown): number =>
+    minOf(spans.map(([begin, end]) => Math.max(begin - from, from - end, 0)));
   // Comparing every operation with every fault would take too long in a run of hours, so neighbours share a distance.
   const block = 200;
   const distances = all.map((one, position) => (position % block === 0 ? distance(one) : 0));
@@ -100,7 +113,10 @@ function nearestToFaults(all: readonly Shown[], { time, story }: ReportModel): r
   return all.filter((one, position) => one.isNamed || kept.has(position));
 }
 
-/** A process keeps its row. When it has done its last operation, a new process can take the row, so there are no more rows than clients. */
+/**
+ * A process keeps its row. When it has done its last operation, a new process can take the row, so there are no more
+ * rows than clients.
+ */
 function rowsOf(operations: readonly Shown[]): readonly number[] {
   const last = new Map<unknown, number>();
   for (const [position, { invocation }] of operations.entries()) last.set(invocation.process, position);

@@ -1,6 +1,6 @@
 /**
- * The HTML report of a run. The first screen answers what happened: for a failure, the violation with its picture, its fault and the command that
- * repeats it; otherwise the run over time. The sections below have the details.
+ * The HTML report of a run. The first screen answers what happened: for a failure, the violation with its picture, its
+ * fault and the command that repeats it; otherwise the run over time. The sections below have the details.
  */
 import { isolationFigure, isolationStoryIn } from '../isolation/index.ts';
 import { shortContradiction } from '../linearizability/figure.ts';
@@ -34,7 +34,10 @@ export async function reportPage(
   const figure = await timeFigure(model);
   const timeFirst = model.story.groups.length === 0;
   const sections = await Promise.all(
-    sectionsWith(proofs, timeFirst ? undefined : figure).map(async (section) => ({ section, body: await section.build(model) })),
+    sectionsWith(proofs, timeFirst ? undefined : figure).map(async (section) => ({
+      section,
+      body: await section.build(model),
+    })),
   );
   const shown = sections.flatMap(({ section, body }) => (body === undefined ? [] : [{ section, body }]));
   const target = run.target === undefined ? '' : ` on ${run.target}`;
@@ -64,7 +67,8 @@ function firstScreen(model: ReportModel, proofs: readonly Proof[], figure: Marku
   const { input, story } = model;
   const { verdict } = input.verdict;
   const { headline, when, explanation, doubts, figures, violationCount } = story;
-  const reason = when ?? (verdict === 'valid' ? 'every property that was exercised holds' : 'not every property could be decided');
+  const reason =
+    when ?? (verdict === 'valid' ? 'every property that was exercised holds' : 'not every property could be decided');
   return html`<p class="verdict is-${verdict}">${mark(verdict)}<b>${verdictWords[verdict]}</b> <span>${prose(reason)}</span></p>
 <h1>${prose(headline)}</h1>
 ${explanation === undefined ? undefined : html`<p class="lead">${prose(explanation)}</p>`}
@@ -98,6 +102,7 @@ function pictureOf(model: ReportModel, proofs: readonly Proof[]): Markup | undef
     if (picture !== undefined) return picture;
   }
   return (
-    evidencePicture(worst, model) ?? html`<div class="facts-of-violation">${evidenceDetails(worst.example, model.input.evidence)}</div>`
+    evidencePicture(worst, model) ??
+    html`<div class="facts-of-violation">${evidenceDetails(worst.example, model.input.evidence)}</div>`
   );
 }

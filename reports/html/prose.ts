@@ -2,8 +2,8 @@
 import { html, type Markup } from './markup.ts';
 
 /**
- * A word, or several that `-`, `/`, `:` or `.` join. One run of characters, so that a long value takes no longer than its length: looking for the
- * joints here would try each of its characters as a beginning.
+ * A word, or several that `-`, `/`, `:` or `.` join. One run of characters, so that a long value takes no longer than
+ * its length: looking for the joints here would try each of its characters as a beginning.
  */
 const run = /([\p{L}\p{N}_][\p{L}\p{N}_\-/:.]*[\p{L}\p{N}_])/u;
 /** Names of nodes, keys and functions. */

@@ -1,6 +1,6 @@
 /**
- * The figure over time: faults, violations, load, latency and signals on one axis. It reads without JavaScript. The page's script adds zooming, the
- * line under the pointer, and the operations of the chosen time.
+ * The figure over time: faults, violations, load, latency and signals on one axis. It reads without JavaScript. The
+ * page's script adds zooming, the line under the pointer, and the operations of the chosen time.
  */
 import { second } from '../aggregate/axis.ts';
 import { formatDuration } from '../text/format.ts';
@@ -28,9 +28,13 @@ export async function timeFigure(model: ReportModel): Promise<Markup | undefined
   const requests = requestsLane(input.evidence, axis);
   const signals = (judged?.signals ?? []).slice(0, shownSignals);
   const drawn = await Promise.all([
-    ...(operations.count === 0 ? [] : [drawLane(loadLane(load, axis), frame), drawLane(latencyLane(operations, axis), frame)]),
+    ...(operations.count === 0
+      ? []
+      : [drawLane(loadLane(load, axis), frame), drawLane(latencyLane(operations, axis), frame)]),
     ...(requests === undefined ? [] : [drawLane(requests, frame)]),
-    ...signals.map((signal) => drawLane(signalLane(signal, judged?.detections ?? [], frame, { heightPx: 50, readings: 1_500 }), frame)),
+    ...signals.map((signal) =>
+      drawLane(signalLane(signal, judged?.detections ?? [], frame, { heightPx: 50, readings: 1_500 }), frame),
+    ),
   ]);
   const violations = violationRow(frame, story.groups);
   return html`${zoomButtons(model, frame)}
@@ -53,7 +57,9 @@ function zoomButtons({ story }: ReportModel, frame: Frame): Markup {
   const [worst] = story.groups;
   const few = frame.faults.length <= faultButtons;
   return html`<div class="buttons" hidden><button type="button" data-zoom="${frame.from}-${frame.to}">Whole run</button>${
-    worst?.at === undefined ? undefined : html`<button type="button" data-zoom="${aroundViolation(worst.at)}">Worst violation</button>`
+    worst?.at === undefined
+      ? undefined
+      : html`<button type="button" data-zoom="${aroundViolation(worst.at)}">Worst violation</button>`
   }${few ? frame.faults.map((fault) => html`<button type="button" data-zoom="${aroundFault(fault)}">${fault.name}</button>`) : undefined}${
     few
       ? undefined
@@ -85,6 +91,8 @@ export function timeData(model: ReportModel): object | undefined {
     operations: packed,
     ...(omitted === 0
       ? {}
-      : { note: `The page has the ${maxOperations.toLocaleString('en-US')} operations nearest to faults and violations.` }),
+      : {
+          note: `The page has the ${maxOperations.toLocaleString('en-US')} operations nearest to faults and violations.`,
+        }),
   };
 }

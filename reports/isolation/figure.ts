@@ -1,6 +1,6 @@
 /**
- * Draws the transactions of an anomaly below one another. Each arrow leads to the one that must come later, so the last arrow leads back to
- * the top.
+ * Draws the transactions of an anomaly below one another. Each arrow leads to the one that must come later, so the last
+ * arrow leads back to the top.
  */
 import { html, type Markup } from '../html/markup.ts';
 import { prose } from '../html/prose.ts';
@@ -53,7 +53,9 @@ function picture({ transactions, steps, title }: IsolationStory): Markup {
   for (const at of order) {
     const { operations = [] } = transactions[at] ?? {};
     const shown =
-      operations.length > mostLines ? [...operations.slice(0, mostLines - 1), `… ${operations.length - mostLines + 1} more`] : operations;
+      operations.length > mostLines
+        ? [...operations.slice(0, mostLines - 1), `… ${operations.length - mostLines + 1} more`]
+        : operations;
     const lines = shown.map((line) => (line.length > mostCharacters ? `${line.slice(0, mostCharacters - 1)}…` : line));
     const height = padding * 2 + lineHeight * (lines.length + 1);
     boxes.push({ at, y, height, lines });
@@ -66,7 +68,8 @@ function picture({ transactions, steps, title }: IsolationStory): Markup {
 ${boxes.map(({ at, y: top, height: boxHeight, lines }) => {
   const { name = '', client = '' } = transactions[at] ?? {};
   return html`<g class="transaction"><rect x="${left}" y="${top}" width="${boxWidth}" height="${boxHeight}" rx="7"/><text class="name" x="${left + padding}" y="${top + padding + 11}">${name}</text><text class="caption" x="${left + padding + 32}" y="${top + padding + 11}">${client}</text>${lines.map(
-    (line, number) => html`<text x="${left + padding}" y="${top + padding + 11 + lineHeight * (number + 1)}">${line}</text>`,
+    (line, number) =>
+      html`<text x="${left + padding}" y="${top + padding + 11 + lineHeight * (number + 1)}">${line}</text>`,
   )}</g>`;
 })}
 ${steps.map((step, number) => arrow(boxOf(step.from), boxOf(step.to), step, number + 1))}</svg>`;

@@ -64,8 +64,14 @@ describe.skipIf(executable === undefined)('the picture of a violation in a brows
     await rm(directory, { recursive: true });
   });
 
-  async function open(options: BrowserContextOptions = {}): Promise<{ readonly page: Page; readonly problems: readonly string[] }> {
-    const context = await browser.newContext({ viewport: { width: 1280, height: 900 }, javaScriptEnabled: false, ...options });
+  async function open(
+    options: BrowserContextOptions = {},
+  ): Promise<{ readonly page: Page; readonly problems: readonly string[] }> {
+    const context = await browser.newContext({
+      viewport: { width: 1280, height: 900 },
+      javaScriptEnabled: false,
+      ...options,
+    });
     const page = await context.newPage();
     const problems: string[] = [];
     page.on('console', (message) => problems.push(message.text()));
@@ -98,9 +104,10 @@ describe.skipIf(executable === undefined)('the picture of a violation in a brows
     const { page } = await open({ javaScriptEnabled: true });
     for (const bar of await page.locator('.operation').all()) {
       const [shape, text] = [await bar.locator('rect, path').boundingBox(), await bar.locator('text').boundingBox()];
-      expect(shape && text && text.x >= shape.x && text.x + text.width <= shape.x + shape.width, (await bar.textContent()) ?? '').toBe(
-        true,
-      );
+      expect(
+        shape && text && text.x >= shape.x && text.x + text.width <= shape.x + shape.width,
+        (await bar.textContent()) ?? '',
+      ).toBe(true);
     }
     await page.context().close();
   });

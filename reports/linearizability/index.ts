@@ -1,6 +1,7 @@
 /**
- * Explains a linearizability violation with a picture. `checkPage({ …, story: tellStory(contradiction, operations) }, style)` makes a whole
- * page; `figure.ts` has parts of one.
+ * Explains a linearizability violation with a picture.
+ * `checkPage({ …, story: tellStory(contradiction, operations) }, style)` makes a whole page; `figure.ts` has parts of
+ * one.
  */
 
 export { type CheckPage, checkPage } from './page.ts';

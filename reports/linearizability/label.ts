@@ -15,7 +15,10 @@ export function valueText(value: unknown): string {
 /** How many characters to show before and after the first difference of two texts. */
 const aroundDifference = 15;
 
-/** Like `valueText` for each value. If two different values would look the same, each text shows the part in which they begin to differ. */
+/**
+ * Like `valueText` for each value. If two different values would look the same, each text shows the part in which they
+ * begin to differ.
+ */
 export function distinctTexts(values: readonly unknown[]): readonly string[] {
   const whole = values.map((value) => JSON.stringify(value ?? null));
   const short = values.map(valueText);
@@ -58,7 +61,8 @@ export function callLabel(invocation: Operation, completion: Operation | undefin
   }
   const output = completion?.value ?? null;
   const hasResult = functionsWithResult.has(f);
-  const argument = input === null || input === undefined || (hasResult && f !== 'contains' && f !== 'txn') ? '' : valueText(input);
+  const argument =
+    input === null || input === undefined || (hasResult && f !== 'contains' && f !== 'txn') ? '' : valueText(input);
   const name = argument === '' && hasResult ? f : `${f}(${argument})`;
   if (suffix !== '') return `${name}${suffix}`;
   // Otherwise the result is left out if it is null or the same as the argument.

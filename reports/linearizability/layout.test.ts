@@ -46,10 +46,13 @@ function storyOf(intervals: readonly Interval[]): Story {
   };
 }
 
-const intervals = fc.array(fc.record({ from: fc.nat(50), length: fc.integer({ min: 0, max: 40 }), open: fc.boolean() }), {
-  minLength: 1,
-  maxLength: 12,
-});
+const intervals = fc.array(
+  fc.record({ from: fc.nat(50), length: fc.integer({ min: 0, max: 40 }), open: fc.boolean() }),
+  {
+    minLength: 1,
+    maxLength: 12,
+  },
+);
 
 describe('the layout of a violation', () => {
   it('draws an operation to the left of another if it ended before the other began, and otherwise lets them overlap', () => {

@@ -1,7 +1,8 @@
 /**
- * Calculates the positions in the picture of a violation. The time axis is compressed: events keep their order, but the distance between
- * two of them is only as large as labels and linearization points need, plus a little after a long wait. All x positions follow from rules
- * of the form "a is at least n pixels to the right of b". `Positions` finds the leftmost positions that obey all of them.
+ * Calculates the positions in the picture of a violation. The time axis is compressed: events keep their order, but the
+ * distance between two of them is only as large as labels and linearization points need, plus a little after a long
+ * wait. All x positions follow from rules of the form "a is at least n pixels to the right of b". `Positions` finds the
+ * leftmost positions that obey all of them.
  */
 import { maxOf } from '../../core/util/extremes.ts';
 import type { Story, StoryCall } from './story.ts';
@@ -39,7 +40,12 @@ export interface Layout {
   readonly height: number;
   /** Where the text to the right of the crosses begins. */
   readonly reasonX: number;
-  readonly lanes: readonly { readonly process: number; readonly name: number; readonly y: number; readonly height: number }[];
+  readonly lanes: readonly {
+    readonly process: number;
+    readonly name: number;
+    readonly y: number;
+    readonly height: number;
+  }[];
   readonly bars: readonly Bar[];
   readonly orders: readonly OrderLine[];
   /** The times at which an operation begins or ends. `labelled`: there is enough room for a caption. */
@@ -76,10 +82,12 @@ interface Slot {
 export function layOut(story: Story): Layout {
   const turnOf = turnsIn(story);
   const slots = slotsOf(story, turnOf);
-  const slotAt = (timeNs: number, turn: number): number => slots.findIndex((slot) => slot.timeNs === timeNs && slot.turn === turn);
+  const slotAt = (timeNs: number, turn: number): number =>
+    slots.findIndex((slot) => slot.timeNs === timeNs && slot.turn === turn);
   const graph = new Positions(slots.length);
   const begin = (call: StoryCall): number => slotAt(call.fromNs, turnOf(call, false));
-  const end = (call: StoryCall): number | undefined => (call.toNs === undefined ? undefined : slotAt(call.toNs, turnOf(call, true)));
+  const end = (call: StoryCall): number | undefined =>
+    call.toNs === undefined ? undefined : slotAt(call.toNs, turnOf(call, true));
   const calls = new Map(story.calls.map((call) => [call.id, call]));
 
   for (const [slot, { timeNs }] of slots.entries()) {
@@ -115,9 +123,13 @@ export function layOut(story: Story): Layout {
   const lanes = lanesOf(story.calls);
   const laneOf = (call: StoryCall): number => lanes.find(({ process }) => process === call.process)?.y ?? 0;
   const crosses =
-    impossible === undefined ? [] : orders.flatMap(({ impossiblePoint }) => (impossiblePoint === undefined ? [] : [at(impossiblePoint)]));
+    impossible === undefined
+      ? []
+      : orders.flatMap(({ impossiblePoint }) => (impossiblePoint === undefined ? [] : [at(impossiblePoint)]));
   const reasonX = maxOf([...crosses, impossible === undefined ? 0 : at(begin(impossible))]) + metrics.pointRadius + 7;
-  const width = Math.ceil(Math.max(at(graph.rightEdge) + marginPx, reasonX + shortReason(story).length * metrics.reasonCharacterWidth + 8));
+  const width = Math.ceil(
+    Math.max(at(graph.rightEdge) + marginPx, reasonX + shortReason(story).length * metrics.reasonCharacterWidth + 8),
+  );
   const barY = (call: StoryCall): number => laneOf(call) + 6;
   const pointY = (call: StoryCall): number => barY(call) + metrics.barHeight + metrics.pointDrop;
   const bars = story.calls.map((call): Bar => {
@@ -173,12 +185,15 @@ function slotsOf({ calls }: Story, turnOf: TurnOf): readonly Slot[] {
     ...(call.toNs === undefined ? [] : [{ timeNs: call.toNs, turn: turnOf(call, true) }]),
   ]);
   slots.sort((a, b) => a.timeNs - b.timeNs || a.turn - b.turn);
-  return slots.filter(({ timeNs, turn }, at) => at === 0 || slots[at - 1]?.timeNs !== timeNs || slots[at - 1]?.turn !== turn);
+  return slots.filter(
+    ({ timeNs, turn }, at) => at === 0 || slots[at - 1]?.timeNs !== timeNs || slots[at - 1]?.turn !== turn,
+  );
 }
 
 function gapAfter(fromNs: number, toNs: number, { omissions, timed }: Story): number {
   if (omissions.some(({ afterNs }) => afterNs === fromNs)) return omissionGapPx;
-  // The gap grows only with the logarithm of the time: the picture shows the order of events, and the captions show the times.
+  // The gap grows only with the logarithm of the time: the picture shows the order of events, and the captions show the
+  // times.
   return timed ? minGapPx + 2 * Math.log10(1 + Math.max(0, toNs - fromNs) / 1e3) : minGapPx;
 }
 
@@ -204,8 +219,8 @@ function captioned(instants: readonly { readonly x: number; readonly timeNs: num
 }
 
 /**
- * Points on a horizontal line with minimum distances between them. It starts with the points 0 to `count` - 1, and the right edge, which no
- * other point can pass.
+ * Points on a horizontal line with minimum distances between them. It starts with the points 0 to `count` - 1, and the
+ * right edge, which no other point can pass.
  */
 class Positions {
   readonly rightEdge: number;
@@ -228,8 +243,8 @@ class Positions {
   }
 
   /**
-   * Moves points to the right until all distances are kept. That would never end if the distances contradicted each other, so the number of
-   * rounds is limited.
+   * Moves points to the right until all distances are kept. That would never end if the distances contradicted each
+   * other, so the number of rounds is limited.
    */
   solve(): readonly number[] {
     const x = new Array<number>(this.#points).fill(0);

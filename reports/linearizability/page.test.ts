@@ -59,9 +59,10 @@ describe('a violation in a checker’s evidence', () => {
   it('can be read from older evidence, which has fewer fields', () => {
     const bare = contradictionIn({
       ...result,
-      evidence: result.evidence
-        .slice(0, 2)
-        .map(({ data, ...rest }) => ({ ...rest, data: { core: [2, 4], ...(data?.['core'] === undefined ? { core: 'no' } : {}) } })),
+      evidence: result.evidence.slice(0, 2).map(({ data, ...rest }) => ({
+        ...rest,
+        data: { core: [2, 4], ...(data?.['core'] === undefined ? { core: 'no' } : {}) },
+      })),
     });
     expect(bare).toMatchObject({ impossible: 4, core: [2, 4], minimal: false, orders: [] });
   });
@@ -74,7 +75,10 @@ describe('the page of a check', () => {
       one.f === 'read' && one.type === 'ok' ? { ...one, value: '</svg><script>alert(1)</script>' } : one,
     );
     const story = found === undefined ? undefined : tellStory(found, hostile, { lineOf: (position) => position + 1 });
-    return checkPage({ verdict: 'invalid', summary, file, facts: { Model: 'register' }, warnings: [], ...defined({ story }) }, 'body{}');
+    return checkPage(
+      { verdict: 'invalid', summary, file, facts: { Model: 'register' }, warnings: [], ...defined({ story }) },
+      'body{}',
+    );
   };
 
   it('has no script, loads nothing, and shows hostile values as text', () => {
@@ -103,7 +107,10 @@ describe('the page of a check', () => {
 it('calls an operation impossible on its own only if the checker found that', () => {
   const pageOf = (core: readonly number[]): string => {
     const story = tellStory({ impossible: 4, core, context: [], minimal: false, orders: [] }, operations);
-    return checkPage({ verdict: 'invalid', summary: '', file: 'a', facts: {}, warnings: [], ...defined({ story }) }, '');
+    return checkPage(
+      { verdict: 'invalid', summary: '', file: 'a', facts: {}, warnings: [], ...defined({ story }) },
+      '',
+    );
   };
   expect(pageOf([4])).toContain('impossible on its own');
   expect(pageOf([])).not.toMatch(/on its own|No order of these/);

@@ -1,4 +1,7 @@
-/** Draws the picture as an SVG without scripts. Each bar is a link to its row in the table below, so it can be reached by keyboard. */
+/**
+ * Draws the picture as an SVG without scripts. Each bar is a link to its row in the table below, so it can be reached
+ * by keyboard.
+ */
 import { html, type Markup } from '../html/markup.ts';
 import { type Bar, type Layout, layOut, metrics, type OrderLine } from './layout.ts';
 import type { Story, StoryCall } from './story.ts';
@@ -68,7 +71,10 @@ function whenOf({ id, completion, fromNs, toNs }: StoryCall, story: Story): stri
   return `${indexes}, ${instantText(story, fromNs)} to ${toNs === undefined ? 'an unknown time' : instantText(story, toNs)}`;
 }
 
-/** For each order, a cross where the impossible operation would have to take effect. The text beside it is the same for all orders. */
+/**
+ * For each order, a cross where the impossible operation would have to take effect. The text beside it is the same for
+ * all orders.
+ */
 function impossibleMark({ orders, bars, reasonX }: Layout, story: Story): Markup {
   const bar = bars.find(({ call }) => call.role === 'impossible');
   if (bar === undefined) return html``;

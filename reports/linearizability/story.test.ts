@@ -6,7 +6,10 @@ import { notes, reason, shortReason, steps } from './words.ts';
 
 const nothing: Contradiction = { impossible: 0, core: [], context: [], minimal: true, orders: [] };
 
-/** write(1), write(2), then a read that still returns 1. There are also two writes without a completion, another read and a nemesis. */
+/**
+ * write(1), write(2), then a read that still returns 1. There are also two writes without a completion, another read
+ * and a nemesis.
+ */
 const staleRead: readonly Operation[] = history(`
   10 0 invoke write 1
   20 0 ok     write 1
@@ -58,7 +61,10 @@ describe('the story of a violation', () => {
 
   it('says what was returned and what was possible', () => {
     const story = tellStory(found, staleRead);
-    expect(story && [reason(story), shortReason(story)]).toEqual(['returned 1, but only 2 or 7 were possible', 'only 2 or 7 possible']);
+    expect(story && [reason(story), shortReason(story)]).toEqual([
+      'returned 1, but only 2 or 7 were possible',
+      'only 2 or 7 possible',
+    ]);
   });
 
   it('calls the contradiction minimal only if it needs the impossible operation', () => {
@@ -113,18 +119,27 @@ describe('the story of a violation', () => {
   });
 
   it('shows only the last operations of a large contradiction, and says how many there are', () => {
-    const lines = Array.from({ length: 40 }, (_, at) => `${10 * at} 0 invoke acquire null\n${10 * at + 5} 0 ok acquire null`);
-    const story = tellStory({ ...nothing, impossible: 78, core: Array.from({ length: 40 }, (_, at) => 2 * at) }, history(lines.join('\n')));
+    const lines = Array.from(
+      { length: 40 },
+      (_, at) => `${10 * at} 0 invoke acquire null\n${10 * at + 5} 0 ok acquire null`,
+    );
+    const story = tellStory(
+      { ...nothing, impossible: 78, core: Array.from({ length: 40 }, (_, at) => 2 * at) },
+      history(lines.join('\n')),
+    );
     expect(story?.calls.length).toBe(24);
     expect(story?.calls.at(-1)?.role).toBe('impossible');
     expect(story && notes(story)[0]).toBe('40 operations contradict each other; only the last 24 are shown.');
   });
 
   it('shows only the last operations of a long order, without gaps, and counts the earlier ones', () => {
-    const lines = Array.from({ length: 12 }, (_, at) => `${10 * at} 0 invoke write ${at}\n${10 * at + 5} 0 ok write ${at}`);
+    const lines = Array.from(
+      { length: 12 },
+      (_, at) => `${10 * at} 0 invoke write ${at}\n${10 * at + 5} 0 ok write ${at}`,
+    );
     const order = Array.from({ length: 11 }, (_, at) => 2 * at);
-    // The story also shows operation 0, as context. The order still begins later: with operation 0 it would have a gap, because the next
-    // three operations are left out.
+    // The story also shows operation 0, as context. The order still begins later: with operation 0 it would have a gap,
+    // because the next three operations are left out.
     const story = tellStory(
       { ...nothing, impossible: 22, core: [22], context: [0], orders: [{ calls: order, state: '10' }] },
       history(lines.join('\n')),
@@ -153,7 +168,8 @@ describe('the story of a violation', () => {
 
   it('says what value a cas found, whether it succeeded or failed', () => {
     const cas = (type: string): readonly Operation[] => history(`10 0 invoke cas [1,2]\n20 0 ${type} cas [1,2]`);
-    const storyOf = (type: string) => tellStory({ ...nothing, impossible: 0, core: [0], allowed: [type === 'ok' ? 5 : 1] }, cas(type));
+    const storyOf = (type: string) =>
+      tellStory({ ...nothing, impossible: 0, core: [0], allowed: [type === 'ok' ? 5 : 1] }, cas(type));
     const [ok, fail] = [storyOf('ok'), storyOf('fail')];
     expect(ok && reason(ok)).toBe('found 1, which nobody wrote before that; only 5 was possible there');
     expect(fail && reason(fail)).toBe('found something other than 1, but only 1 was possible there');
@@ -176,7 +192,9 @@ describe('the story of a violation', () => {
 
   it('names the operations that contradict each other by the numbers of their steps', () => {
     const story = tellStory(found, staleRead);
-    expect(story && notes(story)).toEqual(['(2) and (3) contradict each other. Without either of them, the other one is possible.']);
+    expect(story && notes(story)).toEqual([
+      '(2) and (3) contradict each other. Without either of them, the other one is possible.',
+    ]);
   });
 
   it('knows that operations of one client follow each other, even at equal times', () => {

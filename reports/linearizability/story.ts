@@ -1,6 +1,6 @@
 /**
- * Collects what is needed to explain a linearizability violation: the operations that contradict each other, a few others near them, and
- * orders that explain everything before the impossible one. The result is plain data.
+ * Collects what is needed to explain a linearizability violation: the operations that contradict each other, a few
+ * others near them, and orders that explain everything before the impossible one. The result is plain data.
  */
 
 import { NEMESIS, type Operation, shortText } from '../../core/history/index.ts';
@@ -17,13 +17,19 @@ export interface Contradiction {
   readonly minimal: boolean;
   /** Orders that explain everything before the impossible operation, and the state each leads to. */
   readonly orders: readonly { readonly calls: readonly number[]; readonly state: string }[];
-  /** All values that the impossible operation could have returned in some valid order. Absent if the checker didn't calculate them. */
+  /**
+   * All values that the impossible operation could have returned in some valid order. Absent if the checker didn't
+   * calculate them.
+   */
   readonly allowed?: readonly unknown[];
   /** The checker did not confirm that the impossible operation is the first. */
   readonly mayNotBeFirst?: true;
 }
 
-/** Why an operation is shown: it is impossible, contradicts that one, explains the core (`context`), or happened near it (`around`). */
+/**
+ * Why an operation is shown: it is impossible, contradicts that one, explains the core (`context`), or happened near it
+ * (`around`).
+ */
 export type Role = 'impossible' | 'core' | 'context' | 'around';
 
 export interface StoryCall {
@@ -55,7 +61,9 @@ export interface StoryOrder {
   readonly state: string;
 }
 
-/** Operations on the same object that are left out. They began after `afterNs` and before the next time that is shown. */
+/**
+ * Operations on the same object that are left out. They began after `afterNs` and before the next time that is shown.
+ */
 export interface Omission {
   readonly afterNs: number;
   readonly count: number;
@@ -72,13 +80,17 @@ export interface Story {
   readonly minimal: boolean;
   /** How many operations contradict each other. If there are too many, only the last are shown. */
   readonly coreSize: number;
-  /** The checker didn't find out which operations contradict the impossible one. Those that are shown may have an order. */
+  /**
+   * The checker didn't find out which operations contradict the impossible one. Those that are shown may have an order.
+   */
   readonly lacksCore?: true;
   readonly allowed?: readonly unknown[];
   readonly mayNotBeFirst?: true;
   /** No operation had put the value there that the impossible one found. */
   readonly neverWritten: boolean;
-  /** What is wrong with the list that the impossible operation returned. It continues the sentence `It returned [1,7]`. */
+  /**
+   * What is wrong with the list that the impossible operation returned. It continues the sentence `It returned [1,7]`.
+   */
   readonly wrongElement?: string;
   /** False: the history has no times, and `fromNs` and `toNs` are positions. */
   readonly timed: boolean;
@@ -107,7 +119,11 @@ interface Pair {
 }
 
 /** `undefined` if the history doesn't contain the impossible operation. */
-export function tellStory(found: Contradiction, history: readonly Operation[], options: StoryOptions = {}): Story | undefined {
+export function tellStory(
+  found: Contradiction,
+  history: readonly Operation[],
+  options: StoryOptions = {},
+): Story | undefined {
   const pairs = pairUp(history);
   if (!pairs.has(found.impossible)) return undefined;
   const shown = chooseOperations(found, history, pairs);
@@ -124,9 +140,11 @@ export function tellStory(found: Contradiction, history: readonly Operation[], o
     impossible: found.impossible,
     calls,
     orders: found.orders.map(({ calls: order, state }) => {
-      // Only the end of the order that is shown without gaps. The picture numbers these operations, and must not skip any.
+      // Only the end of the order that is shown without gaps. The picture numbers these operations, and must not skip
+      // any.
       let earlier = order.length;
-      while (earlier > 0 && shown.has(order[earlier - 1] as number) && pairs.has(order[earlier - 1] as number)) earlier--;
+      while (earlier > 0 && shown.has(order[earlier - 1] as number) && pairs.has(order[earlier - 1] as number))
+        earlier--;
       return { calls: order.slice(earlier), earlier, state };
     }),
     omissions: omissions(calls, found.impossible, history, key),
@@ -137,7 +155,8 @@ export function tellStory(found: Contradiction, history: readonly Operation[], o
     ...defined({ allowed: found.allowed, mayNotBeFirst: found.mayNotBeFirst }),
     neverWritten: found.allowed !== undefined && isNeverWritten(found.impossible, history, pairs, options.initial),
     ...defined({
-      wrongElement: found.allowed === undefined ? elementWrongIn(found.impossible, history, pairs, options.initial) : undefined,
+      wrongElement:
+        found.allowed === undefined ? elementWrongIn(found.impossible, history, pairs, options.initial) : undefined,
     }),
     timed: options.timed ?? true,
   };
@@ -180,7 +199,10 @@ function pairUp(history: readonly Operation[]): ReadonlyMap<number, Pair> {
   return pairs;
 }
 
-/** Chooses the operations to show. An operation with several roles gets the most important one, because that is set last. */
+/**
+ * Chooses the operations to show. An operation with several roles gets the most important one, because that is set
+ * last.
+ */
 function chooseOperations(
   found: Contradiction,
   history: readonly Operation[],
@@ -190,7 +212,9 @@ function chooseOperations(
   for (const { calls } of found.orders) for (const id of calls.slice(-maxOfOrder)) shown.set(id, 'around');
   if (found.core.length === 0 && found.orders.length === 0) {
     const end = pairs.get(found.impossible)?.invokedAt ?? 0;
-    const before = history.slice(0, end).filter((operation) => operation.type === 'invoke' && isAbout(operation, history[end]?.key));
+    const before = history
+      .slice(0, end)
+      .filter((operation) => operation.type === 'invoke' && isAbout(operation, history[end]?.key));
     for (const { index } of before.slice(-maxBefore)) shown.set(index, 'around');
   }
   for (const id of concurrentEffects(found.impossible, history, pairs).slice(-maxConcurrent)) shown.set(id, 'around');
@@ -205,8 +229,15 @@ function sortInvocations(ids: readonly number[], pairs: ReadonlyMap<number, Pair
   return ids.filter((id) => pairs.has(id)).sort((a, b) => a - b);
 }
 
-/** Operations that can change the state while the impossible one is open. Readers will ask whether one of them explains the result. */
-function concurrentEffects(impossible: number, history: readonly Operation[], pairs: ReadonlyMap<number, Pair>): readonly number[] {
+/**
+ * Operations that can change the state while the impossible one is open. Readers will ask whether one of them explains
+ * the result.
+ */
+function concurrentEffects(
+  impossible: number,
+  history: readonly Operation[],
+  pairs: ReadonlyMap<number, Pair>,
+): readonly number[] {
   const impossiblePair = pairs.get(impossible);
   const invocation = impossiblePair === undefined ? undefined : history[impossiblePair.invokedAt];
   const completion = impossiblePair?.completedAt === undefined ? undefined : history[impossiblePair.completedAt];
@@ -215,7 +246,13 @@ function concurrentEffects(impossible: number, history: readonly Operation[], pa
   for (const [id, pair] of pairs) {
     const from = history[pair.invokedAt] as Operation;
     const to = pair.completedAt === undefined ? undefined : history[pair.completedAt];
-    if (id === impossible || onlyObserves(from) || !isAbout(from, invocation.key) || to?.type === 'fail' || from.time > completion.time)
+    if (
+      id === impossible ||
+      onlyObserves(from) ||
+      !isAbout(from, invocation.key) ||
+      to?.type === 'fail' ||
+      from.time > completion.time
+    )
       continue;
     if (to === undefined || to.type === 'info' || to.time >= invocation.time) found.push(id);
   }
@@ -223,7 +260,12 @@ function concurrentEffects(impossible: number, history: readonly Operation[], pa
 }
 
 /** Did no operation that began before the end of the impossible one name the value that it found? */
-function isNeverWritten(impossible: number, history: readonly Operation[], pairs: ReadonlyMap<number, Pair>, initial: unknown): boolean {
+function isNeverWritten(
+  impossible: number,
+  history: readonly Operation[],
+  pairs: ReadonlyMap<number, Pair>,
+  initial: unknown,
+): boolean {
   const pair = pairs.get(impossible);
   const invocation = invocationOf(impossible, pairs, history);
   if (pair?.completedAt === undefined || invocation === undefined) return false;
@@ -240,7 +282,11 @@ function isNeverWritten(impossible: number, history: readonly Operation[], pairs
   });
 }
 
-function invocationOf(id: number, pairs: ReadonlyMap<number, Pair>, history: readonly Operation[]): Operation | undefined {
+function invocationOf(
+  id: number,
+  pairs: ReadonlyMap<number, Pair>,
+  history: readonly Operation[],
+): Operation | undefined {
   const pair = pairs.get(id);
   return pair === undefined ? undefined : history[pair.invokedAt];
 }
@@ -281,16 +327,19 @@ function storyCall(
   };
 }
 
-/** Counts the operations that are left out, up to the end of the impossible one. Later operations can't explain its result. */
+/**
+ * Counts the operations that are left out, up to the end of the impossible one. Later operations can't explain its
+ * result.
+ */
 function omissions(
   calls: readonly StoryCall[],
   impossible: number,
   history: readonly Operation[],
   key: string | undefined,
 ): readonly Omission[] {
-  const instants = [...new Set(calls.flatMap(({ fromNs, toNs }) => (toNs === undefined ? [fromNs] : [fromNs, toNs])))].sort(
-    (a, b) => a - b,
-  );
+  const instants = [
+    ...new Set(calls.flatMap(({ fromNs, toNs }) => (toNs === undefined ? [fromNs] : [fromNs, toNs]))),
+  ].sort((a, b) => a - b);
   const shown = new Set(calls.map(({ id }) => id));
   const endNs = calls.find(({ id }) => id === impossible)?.toNs ?? Number.POSITIVE_INFINITY;
   const counts = new Map<number, number>();

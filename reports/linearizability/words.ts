@@ -1,4 +1,7 @@
-/** Explains a violation in sentences, for the terminal and for HTML pages. Each sentence is true even if it is read alone. */
+/**
+ * Explains a violation in sentences, for the terminal and for HTML pages. Each sentence is true even if it is read
+ * alone.
+ */
 import { maxOf, minOf } from '../../core/util/extremes.ts';
 import { distinctTexts, valueText } from './label.ts';
 import type { Story, StoryCall } from './story.ts';
@@ -61,7 +64,8 @@ export function shortReason(story: Story): string {
 
 export function impossibleCall(story: Story): StoryCall {
   const call = story.calls.find(({ id }) => id === story.impossible);
-  if (call === undefined) throw new Error(`the impossible operation ${story.impossible} is missing from the operations of its story`);
+  if (call === undefined)
+    throw new Error(`the impossible operation ${story.impossible} is missing from the operations of its story`);
   return call;
 }
 
@@ -87,8 +91,9 @@ export interface Step {
 }
 
 /**
- * Explains the contradiction, one step for each operation. A step says which operations had ended before this one began. It names only the
- * latest of them: if an operation ended before one of those began, it also ended before this one.
+ * Explains the contradiction, one step for each operation. A step says which operations had ended before this one
+ * began. It names only the latest of them: if an operation ended before one of those began, it also ended before this
+ * one.
  */
 export function steps(story: Story): readonly Step[] {
   const shown = story.calls.filter(({ role }) => role !== 'around');
@@ -100,7 +105,9 @@ export function steps(story: Story): readonly Step[] {
     const number = (one: StoryCall): number => shown.indexOf(one) + 1;
     const when = [
       ...(latest.length === 0 ? [] : [`after ${stepNumbers(latest.map(number))} had ended`]),
-      ...(open.length === 0 ? [] : [`while ${stepNumbers(open.map(number))} ${open.length === 1 ? 'was' : 'were'} still open`]),
+      ...(open.length === 0
+        ? []
+        : [`while ${stepNumbers(open.map(number))} ${open.length === 1 ? 'was' : 'were'} still open`]),
     ].join(', ');
     const alone = story.lacksCore ? 'fits no order of the operations before it' : 'is impossible on its own';
     const sentence = shown.length === 1 ? alone : when === '' ? 'comes first' : `began ${when}`;
@@ -116,9 +123,12 @@ export function steps(story: Story): readonly Step[] {
 export function endedBefore(one: StoryCall, other: StoryCall): boolean {
   if (one.toNs === undefined) return false;
   if (one.process === other.process && one.id < other.id) return true;
-  if (one.toNs !== other.fromNs || (one.client ?? one.process) !== (other.client ?? other.process)) return one.toNs < other.fromNs;
+  if (one.toNs !== other.fromNs || (one.client ?? one.process) !== (other.client ?? other.process))
+    return one.toNs < other.fromNs;
   // The dequeues that stand for one drain have the same lines, and overlap.
-  return one.fromNs < one.toNs || other.toNs !== one.toNs || (one.lines?.at(-1) ?? one.id) < (other.lines?.[0] ?? other.id);
+  return (
+    one.fromNs < one.toNs || other.toNs !== one.toNs || (one.lines?.at(-1) ?? one.id) < (other.lines?.[0] ?? other.id)
+  );
 }
 
 function ending({ outcome, f }: StoryCall): string {
@@ -133,7 +143,9 @@ function stepNumbers(numbers: readonly number[]): string {
 
 /** Remarks about the impossible operation, one sentence each. */
 export function doubts({ mayNotBeFirst }: Story): readonly string[] {
-  return mayNotBeFirst ? ['It may not be the first impossible operation: the mistake can lie in one before it or beside it.'] : [];
+  return mayNotBeFirst
+    ? ['It may not be the first impossible operation: the mistake can lie in one before it or beside it.']
+    : [];
 }
 
 /** Further remarks about the contradiction, one sentence each. */
@@ -144,6 +156,8 @@ export function notes({ minimal, coreSize, calls }: Story): readonly string[] {
     return [`${coreSize} operations contradict each other; only the last ${contradicting.length} are shown.`];
   if (coreSize < 2) return [];
   const without =
-    coreSize === 2 ? 'Without either of them, the other one is possible.' : 'Without any one of them, the others are possible.';
+    coreSize === 2
+      ? 'Without either of them, the other one is possible.'
+      : 'Without any one of them, the others are possible.';
   return [`${stepNumbers(contradicting)} contradict each other.${minimal ? ` ${without}` : ''}`];
 }

@@ -14,10 +14,30 @@ function reasonFor(calls: string, read: string, initial?: unknown): string | und
 
 describe('the reason why a list is impossible names', () => {
   it.each([
-    ['an element that nobody added', 'invoke add 1; ok add 1', '[1,7]', 'returned [1,7] with 7, which nobody added before that'],
-    ['an element whose addition failed', 'invoke add 1; fail add 1', '[1]', 'returned [1] with 1, although add(1) had failed'],
-    ['an element of another type', 'invoke add 1; ok add 1', '["1"]', 'returned ["1"] with the string "1", but only 1 was added'],
-    ['a missing element', 'invoke add 1; ok add 1', '[]', 'returned [] without 1, although add(1) had ended before it began'],
+    [
+      'an element that nobody added',
+      'invoke add 1; ok add 1',
+      '[1,7]',
+      'returned [1,7] with 7, which nobody added before that',
+    ],
+    [
+      'an element whose addition failed',
+      'invoke add 1; fail add 1',
+      '[1]',
+      'returned [1] with 1, although add(1) had failed',
+    ],
+    [
+      'an element of another type',
+      'invoke add 1; ok add 1',
+      '["1"]',
+      'returned ["1"] with the string "1", but only 1 was added',
+    ],
+    [
+      'a missing element',
+      'invoke add 1; ok add 1',
+      '[]',
+      'returned [] without 1, although add(1) had ended before it began',
+    ],
     [
       'a missing element of a log',
       'invoke append "a"; ok append null; invoke append "b"; ok append null',

@@ -1,6 +1,6 @@
 /**
- * Finds what is wrong with a list that a set or a log returned: an element that nobody added, one that is missing, or two in the wrong order.
- * Each is impossible whatever all other operations did.
+ * Finds what is wrong with a list that a set or a log returned: an element that nobody added, one that is missing, or
+ * two in the wrong order. Each is impossible whatever all other operations did.
  */
 import { type Operation, shortText } from '../../core/history/index.ts';
 import { callLabel, valueText } from './label.ts';
@@ -20,7 +20,10 @@ interface Change {
   readonly to: number;
 }
 
-/** The rest of a sentence that begins with `returned [1,7]`. `undefined`: the list is impossible for a reason that needs more words. */
+/**
+ * The rest of a sentence that begins with `returned [1,7]`. `undefined`: the list is impossible for a reason that needs
+ * more words.
+ */
 export function wrongElement(
   { invocation, completion }: ListCall,
   others: readonly ListCall[],
@@ -41,7 +44,10 @@ export function wrongElement(
   // A read may begin in the middle of a log.
   if (invocation.value === null) {
     for (const [name, own] of added) {
-      const one = listed.has(name) || removed.has(name) ? undefined : own.find(({ to, hasFailed }) => !hasFailed && to < invocation.time);
+      const one =
+        listed.has(name) || removed.has(name)
+          ? undefined
+          : own.find(({ to, hasFailed }) => !hasFailed && to < invocation.time);
       if (one !== undefined) return ` without ${shortText(name)}, although ${one.label} had ended before it began`;
     }
   }

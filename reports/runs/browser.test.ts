@@ -27,8 +27,14 @@ describe.skipIf(executable === undefined)('the page of runs in a browser', () =>
     directory = mkdtempSync(path.join(tmpdir(), 'runs-'));
     for (let minute = 1; minute <= 6; minute += 1) {
       const verdict = minute % 3 === 0 ? 'invalid' : 'valid';
-      const checkers = { shop: smallResult({ verdict, summary: `Order ${minute} ${verdict === 'valid' ? 'is there' : hostile}.` }) };
-      const run = { startedAtIso: `2026-12-21T11:0${minute}:00.000Z`, seed: 100 + minute, nemeses: [minute < 4 ? 'kill' : 'pause'] };
+      const checkers = {
+        shop: smallResult({ verdict, summary: `Order ${minute} ${verdict === 'valid' ? 'is there' : hostile}.` }),
+      };
+      const run = {
+        startedAtIso: `2026-12-21T11:0${minute}:00.000Z`,
+        seed: 100 + minute,
+        nemeses: [minute < 4 ? 'kill' : 'pause'],
+      };
       const id = `shop/2026-12-21T11-0${minute}-00-000Z`;
       write(id, 'run.json', '{}');
       write(id, 'summary.json', JSON.stringify(runEntry(smallInput(checkers, { run }), rules)));
@@ -43,7 +49,9 @@ describe.skipIf(executable === undefined)('the page of runs in a browser', () =>
     rmSync(directory, { recursive: true });
   });
 
-  async function open(options: BrowserContextOptions = {}): Promise<{ readonly page: Page; readonly problems: readonly string[] }> {
+  async function open(
+    options: BrowserContextOptions = {},
+  ): Promise<{ readonly page: Page; readonly problems: readonly string[] }> {
     const context = await browser.newContext({ viewport: { width: 1280, height: 900 }, ...options });
     const page = await context.newPage();
     const problems: string[] = [];
@@ -86,7 +94,9 @@ describe.skipIf(executable === undefined)('the page of runs in a browser', () =>
       await runs.nth(position).getByRole('button', { name: 'Compare' }).click();
     }
     expect(await page.locator('#compared tr.differs', { hasText: 'Seed' }).textContent()).toBe('Seed105104');
-    expect(await page.getByRole('link', { name: 'Compare their graphs' }).getAttribute('href')).toMatch(/^\/compare\?run=shop%2F/);
+    expect(await page.getByRole('link', { name: 'Compare their graphs' }).getAttribute('href')).toMatch(
+      /^\/compare\?run=shop%2F/,
+    );
     await runs.nth(1).getByRole('link').first().click();
     await page.getByRole('heading', { name: 'the report' }).waitFor();
     await page.context().close();
@@ -94,7 +104,8 @@ describe.skipIf(executable === undefined)('the page of runs in a browser', () =>
 
   it('draws another figure of the trend', async () => {
     const { page } = await open();
-    const heights = () => page.locator('.bar-of-run').evaluateAll((bars) => bars.map((bar) => bar.getAttribute('height')));
+    const heights = () =>
+      page.locator('.bar-of-run').evaluateAll((bars) => bars.map((bar) => bar.getAttribute('height')));
     const before = await heights();
     await page.getByRole('combobox').selectOption('violations');
     expect(await heights()).not.toEqual(before);

@@ -35,7 +35,8 @@ it('is added to the trend as a line of its own', async () => {
   const directory = await mkdtemp(path.join(tmpdir(), 'trend-'));
   onTestFinished(() => rm(directory, { recursive: true }));
   const reporter = await registry.reporters.find(({ name }) => name === 'trend')?.load();
-  for (const seed of [1, 2]) await reporter?.report(smallInput({ a: smallResult() }, { run: { seed } }), collectingOutput(directory));
+  for (const seed of [1, 2])
+    await reporter?.report(smallInput({ a: smallResult() }, { run: { seed } }), collectingOutput(directory));
   const lines = readFileSync(path.join(directory, 'trend.jsonl'), 'utf8').trimEnd().split('\n');
   expect(lines.map((line) => JSON.parse(line).seed)).toEqual([1, 2]);
 });

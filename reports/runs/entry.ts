@@ -1,5 +1,6 @@
 /**
- * A run in one line: `summary.json` in its directory, for lists of runs, and a line of `trend.jsonl`, which CI keeps to see a trend.
+ * A run in one line: `summary.json` in its directory, for lists of runs, and a line of `trend.jsonl`, which CI keeps to
+ * see a trend.
  */
 import { z } from 'zod';
 import { defined } from '../../core/util/defined.ts';
@@ -39,7 +40,9 @@ export function runEntry(input: ReportInput, rules: Rules): RunEntry {
   const { run, verdict, evidence } = input;
   const { headline, violationCount } = tellRun(input, rules);
   const operations = clientOperations(evidence.history);
-  const [latencies = new Float64Array()] = sortedLatencies(operations, 1, (position) => (operations.outcomeOf[position] === 0 ? 0 : -1));
+  const [latencies = new Float64Array()] = sortedLatencies(operations, 1, (position) =>
+    operations.outcomeOf[position] === 0 ? 0 : -1,
+  );
   const served = operations.served.subarray(0, operations.count).reduce((sum, one) => sum + one, 0);
   return {
     schemaVersion: 1,

@@ -35,7 +35,13 @@ ${trendGraph(listed)}
 ${listed.length > shown.length ? html`<p class="quiet">and ${plural(listed.length - shown.length, 'older run')}</p>` : undefined}
 </main>
 <footer>Only this machine can open this page.</footer>`;
-  return documentOf({ title: 'Runs', body, client: { style: client.style, script: client.runsScript }, data: {}, asksServer: true });
+  return documentOf({
+    title: 'Runs',
+    body,
+    client: { style: client.style, script: client.runsScript },
+    data: {},
+    asksServer: true,
+  });
 }
 
 function runningCard({ id }: ListedRun): Markup {

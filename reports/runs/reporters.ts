@@ -9,7 +9,8 @@ import { runEntry } from './entry.ts';
 export const summaryFile = 'summary.json';
 export const trendFile = 'trend.jsonl';
 
-const lineOf = (input: ReportInput, rules: Rules): string => `${escapeUnseen(JSON.stringify(runEntry(input, rules)))}\n`;
+const lineOf = (input: ReportInput, rules: Rules): string =>
+  `${escapeUnseen(JSON.stringify(runEntry(input, rules)))}\n`;
 
 export function createSummaryReporter(rules: Rules): Reporter {
   return {

@@ -1,4 +1,7 @@
-/** A figure of the newest runs, the oldest first, with the verdict of each below it. The page's script changes the figure. */
+/**
+ * A figure of the newest runs, the oldest first, with the verdict of each below it. The page's script changes the
+ * figure.
+ */
 
 import { mark } from '../html/lanes/signs.ts';
 import { html, type Markup } from '../html/markup.ts';

@@ -16,7 +16,10 @@ export const fencingRules: Rules = {
     'stale-write-acknowledged': { headline: 'A quorum accepted a write from the replaced leader {from}' },
     'stale-write-held': held,
     'final-read-shows-stale-write': held,
-    'final-read-hides-acknowledged-write': { headline: 'An acknowledged write of {key} is missing on {replica}', lasting },
+    'final-read-hides-acknowledged-write': {
+      headline: 'An acknowledged write of {key} is missing on {replica}',
+      lasting,
+    },
     'final-reads-differ': { headline: 'Reads of {key} depend on which replicas they ask', lasting },
     'one-value-per-version': { headline: 'Replicas hold different values of {key} under one version', lasting },
     'token-forgotten': { headline: '{replica} forgot a fencing token that it had acknowledged' },
@@ -33,10 +36,18 @@ function explainStaleWrite(violation: Evidence, run: RunEvidence): string | unde
     .map((fault) => factsOf(fault, pauseLeader))
     .find((facts) => facts?.oldToken === data?.['token'] && facts?.newLeader !== undefined);
   const arrivedAt = write?.forwardedAt;
-  if (write === undefined || arrivedAt === undefined || pause?.newLeader === undefined || pause.successorAt === undefined) return undefined;
+  if (
+    write === undefined ||
+    arrivedAt === undefined ||
+    pause?.newLeader === undefined ||
+    pause.successorAt === undefined
+  )
+    return undefined;
   const ledSince = successorSince(pause, run);
   const sentences = [
-    arrivedAt > ledSince ? `${pause.newLeader} had been the leader for ${formatDuration((arrivedAt - ledSince) / 1e6)}.` : undefined,
+    arrivedAt > ledSince
+      ? `${pause.newLeader} had been the leader for ${formatDuration((arrivedAt - ledSince) / 1e6)}.`
+      : undefined,
     refusalsOf(write, run),
   ].filter((sentence) => sentence !== undefined);
   return sentences.length === 0 ? undefined : sentences.join(' ');
@@ -54,7 +65,10 @@ export function successorSince(
   );
 }
 
-function refusalsOf({ key, fencingToken, requestDigest, from }: RunEvidence['traffic'][number], run: RunEvidence): string | undefined {
+function refusalsOf(
+  { key, fencingToken, requestDigest, from }: RunEvidence['traffic'][number],
+  run: RunEvidence,
+): string | undefined {
   const refused = run.traffic.filter(
     (one) =>
       one.from === from &&

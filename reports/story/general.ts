@@ -1,4 +1,6 @@
-/** Headlines for promises that any system can make. Most evidence of these checkers begins with a short sentence anyway. */
+/**
+ * Headlines for promises that any system can make. Most evidence of these checkers begins with a short sentence anyway.
+ */
 import type { Rules } from './rules.ts';
 
 export const generalRules: Rules = {

@@ -1,4 +1,7 @@
-/** The story of a run, which the terminal, the report, the page of runs and CI all tell in the same words: `tellRun(input, rules)`. */
+/**
+ * The story of a run, which the terminal, the report, the page of runs and CI all tell in the same words:
+ * `tellRun(input, rules)`.
+ */
 export { faultName, isActive } from './moment.ts';
 export type { Rule, Rules } from './rules.ts';
 export { type RunStory, tellRun, unservedBeforeFaults } from './run-story.ts';

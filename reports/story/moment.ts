@@ -11,10 +11,21 @@ const millisecond = 1e6;
 const readRecords = 50;
 const namedTargets = 3;
 
-/** When the evidence was complete: at the last operation or request that it names. `undefined`: only the final state shows it. */
+/**
+ * When the evidence was complete: at the last operation or request that it names. `undefined`: only the final state
+ * shows it.
+ */
 export function momentOf(evidence: Evidence, run: RunEvidence): number | undefined {
-  const requests = resolveTraffic({ ...evidence, traffic: (evidence.traffic ?? []).slice(-readRecords) }, run, readRecords).records;
-  const operations = resolveOperations({ ...evidence, operations: (evidence.operations ?? []).slice(-readRecords) }, run, readRecords);
+  const requests = resolveTraffic(
+    { ...evidence, traffic: (evidence.traffic ?? []).slice(-readRecords) },
+    run,
+    readRecords,
+  ).records;
+  const operations = resolveOperations(
+    { ...evidence, operations: (evidence.operations ?? []).slice(-readRecords) },
+    run,
+    readRecords,
+  );
   const times =
     requests.length > 0
       ? requests.map(({ forwardedAt, receivedAt }) => forwardedAt ?? receivedAt)
@@ -67,10 +78,15 @@ export function whenText(at: number | undefined, faults: readonly FaultRecord[])
 /** The operation whose effect was lost or doubled, if the checker names one. */
 export function originOf(evidence: Evidence, run: RunEvidence): Operation | undefined {
   const index = evidence.data?.['originIndex'];
-  return typeof index === 'number' ? resolveOperations({ ...evidence, operations: [index] }, run, 1).records[0] : undefined;
+  return typeof index === 'number'
+    ? resolveOperations({ ...evidence, operations: [index] }, run, 1).records[0]
+    : undefined;
 }
 
-/** `add was acknowledged 4.1 s into the run, 0.2 s before kill on db-1`. A fault also destroys what was done before it, so the nearest one is named. */
+/**
+ * `add was acknowledged 4.1 s into the run, 0.2 s before kill on db-1`. A fault also destroys what was done before it,
+ * so the nearest one is named.
+ */
 export function originText({ f, type, time }: Operation, faults: readonly FaultRecord[]): string {
   const what = `${f} ${type === 'ok' ? 'was acknowledged' : 'began'}`;
   const [next] = faults.filter(({ startedAt }) => startedAt > time).sort((a, b) => a.startedAt - b.startedAt);

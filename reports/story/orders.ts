@@ -11,7 +11,10 @@ export const orderRules: Rules = {
     'repeat-refused': { headline: 'The shop refused to repeat an order that had not changed' },
     'cancel-ignored': { headline: 'Cancelling order {orderId} was acknowledged, but it is {status}' },
     'rejected-without-reason': { headline: 'Order {orderId} was rejected without a reason', lasting },
-    'accepted-though-declined': { headline: 'Order {orderId} was confirmed, though its payment had to be declined', lasting },
+    'accepted-though-declined': {
+      headline: 'Order {orderId} was confirmed, though its payment had to be declined',
+      lasting,
+    },
     'recorded-otherwise': { lasting },
   },
   saga: {
@@ -27,14 +30,20 @@ export const orderRules: Rules = {
     oversold: { headline: 'More of {sku} were sold than there were' },
     stuck: { headline: 'Order {orderId} is stuck in {status}', lasting },
     'read-went-backwards': { headline: 'Order {orderId} was {seen}, and later {read} again' },
-    'seen-but-never-recorded': { headline: 'A customer saw order {orderId} as {seen}, and then that was overwritten', lasting },
+    'seen-but-never-recorded': {
+      headline: 'A customer saw order {orderId} as {seen}, and then that was overwritten',
+      lasting,
+    },
     'failed-yet-happened': { headline: 'Order {orderId} was reported as failed, but it happened', lasting },
   },
   'exactly-once': {
     'effect-twice': { lasting },
     'effect-missing': { headline: 'Order {orderId} has no {step}, though it should have one', lasting },
     'effect-without-call': { lasting },
-    'failed-yet-charged': { headline: 'Placing order {orderId} failed, but {keptCents} cents of it were kept', lasting },
+    'failed-yet-charged': {
+      headline: 'Placing order {orderId} failed, but {keptCents} cents of it were kept',
+      lasting,
+    },
     'answers-differ': { headline: 'The same request got two different responses' },
     'other-body-accepted': { headline: 'One idempotency key was accepted for two different requests' },
   },

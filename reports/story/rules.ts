@@ -1,6 +1,6 @@
 /**
- * What reports say about a violated rule: a headline, and whether the damage lasts. A checker's evidence has the whole sentence. A headline is
- * shorter, and names who did what. Each domain has its own rules, in the file of its name.
+ * What reports say about a violated rule: a headline, and whether the damage lasts. A checker's evidence has the whole
+ * sentence. A headline is shorter, and names who did what. Each domain has its own rules, in the file of its name.
  */
 import type { RunEvidence } from '../../core/evidence/index.ts';
 import type { Evidence } from '../../core/history/index.ts';
@@ -9,9 +9,15 @@ import { shortenIds } from '../text/format.ts';
 export interface Rule {
   /** `{replica}` stands for this member of the evidence's data. */
   readonly headline?: string;
-  /** Are data still wrong at the end of the run? Such violations come first. Absent: yes if only the final state shows the violation. */
+  /**
+   * Are data still wrong at the end of the run? Such violations come first. Absent: yes if only the final state shows
+   * the violation.
+   */
   readonly lasting?: boolean;
-  /** The member of the data that says when it happened, in milliseconds since the run began. Absent: the operations or requests say it. */
+  /**
+   * The member of the data that says when it happened, in milliseconds since the run began. Absent: the operations or
+   * requests say it.
+   */
   readonly atMember?: string;
   /** What else a reader needs to understand the headline, in a sentence or two. */
   readonly explain?: (violation: Evidence, run: RunEvidence) => string | undefined;

@@ -1,4 +1,7 @@
-/** What a run showed, in the few sentences that every report begins with: the verdict, its reason, and what stays unknown. */
+/**
+ * What a run showed, in the few sentences that every report begins with: the verdict, its reason, and what stays
+ * unknown.
+ */
 import type { FaultRecord } from '../../core/evidence/index.ts';
 import type { CheckResult } from '../../core/history/index.ts';
 import { clientOperations } from '../aggregate/operations.ts';
@@ -33,7 +36,9 @@ export function tellRun(input: ReportInput, rules: Rules): RunStory {
   const groups = violationGroups(input, rules);
   const [worst] = groups;
   const results = Object.entries(verdict.checkers);
-  const held = results.flatMap(([name, result]) => (result.verdict === 'valid' && !onlyFigures.has(name) ? [name] : []));
+  const held = results.flatMap(([name, result]) =>
+    result.verdict === 'valid' && !onlyFigures.has(name) ? [name] : [],
+  );
   const common = {
     groups,
     violationCount: groups.reduce((sum, { count }) => sum + count, 0),
@@ -85,7 +90,9 @@ function doubtsOf({ verdict, evidence, run }: ReportInput): readonly string[] {
   return [
     ...remarks.filter(isCause),
     ...undecided,
-    ...(baseline === undefined ? [] : [`${baseline} of operations failed before the first fault, so when customers noticed is unknown.`]),
+    ...(baseline === undefined
+      ? []
+      : [`${baseline} of operations failed before the first fault, so when customers noticed is unknown.`]),
     ...remarks.filter((remark) => !isCause(remark)),
   ];
 }
@@ -98,7 +105,10 @@ function upperFirst(text: string): string {
   return text.slice(0, 1).toUpperCase() + text.slice(1);
 }
 
-/** `16 %`, if too many operations failed in the clean window before the faults. `undefined`: it was clean, or there was none. */
+/**
+ * `16 %`, if too many operations failed in the clean window before the faults. `undefined`: it was clean, or there was
+ * none.
+ */
 export function unservedBeforeFaults({ history, windows, faults }: ReportInput['evidence']): string | undefined {
   const window = windows.find(({ name }) => name === 'clean-before');
   if (window === undefined || faults.length === 0) return undefined;
@@ -116,6 +126,7 @@ export function unservedBeforeFaults({ history, windows, faults }: ReportInput['
 function figuresOf({ run, evidence }: ReportInput): string {
   const operations = Object.values(run.stats.ops).reduce((sum, { ok, fail, info }) => sum + ok + fail + info, 0);
   const { faults } = evidence;
-  const proven = faults.length > 0 && faults.every(({ proofs }) => proofs.length > 0 && proofs.every(({ holds }) => holds));
+  const proven =
+    faults.length > 0 && faults.every(({ proofs }) => proofs.length > 0 && proofs.every(({ holds }) => holds));
   return `${plural(operations, 'operation')} in ${formatDuration(run.durationMs)}, ${faults.length === 0 ? 'no faults' : plural(faults.length, 'fault')}${proven ? (faults.length === 1 ? ', proven' : ', each proven') : ''}.`;
 }

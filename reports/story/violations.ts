@@ -1,4 +1,7 @@
-/** Groups the violations of a run by the rule that they broke, the worst first. One with a known moment comes before one without, because it points at a fault. */
+/**
+ * Groups the violations of a run by the rule that they broke, the worst first. One with a known moment comes before one
+ * without, because it points at a fault.
+ */
 import type { RunEvidence } from '../../core/evidence/index.ts';
 import type { CheckResult, Evidence, RuleViolations } from '../../core/history/index.ts';
 import { contradictionIn } from '../linearizability/from-evidence.ts';
@@ -34,7 +37,12 @@ export function violationGroups({ verdict, evidence }: ReportInput, rules: Rules
   return Object.entries(verdict.checkers)
     .filter(([, result]) => result.verdict === 'invalid')
     .flatMap(([checker, result]) => groupsOf(checker, result, evidence, rules))
-    .sort((a, b) => Number(b.lasting) - Number(a.lasting) || Number(b.at !== undefined) - Number(a.at !== undefined) || b.count - a.count);
+    .sort(
+      (a, b) =>
+        Number(b.lasting) - Number(a.lasting) ||
+        Number(b.at !== undefined) - Number(a.at !== undefined) ||
+        b.count - a.count,
+    );
 }
 
 function groupsOf(checker: string, result: CheckResult, run: RunEvidence, rules: Rules): readonly ViolationGroup[] {
@@ -69,7 +77,8 @@ function groupsOf(checker: string, result: CheckResult, run: RunEvidence, rules:
     const origin = originOf(example, run);
     const at = origin?.time ?? statedMoment(rule, example) ?? momentOf(example, run);
     const headline = headlineOf(rule, example.data);
-    const explanation = rule.explain?.(example, run) ?? (headline === undefined ? undefined : shortenIds(example.summary));
+    const explanation =
+      rule.explain?.(example, run) ?? (headline === undefined ? undefined : shortenIds(example.summary));
     return {
       checker,
       rule: clause === '' ? 'violation' : ruleInWords(clause),
@@ -92,7 +101,12 @@ function countInSummary(summary: string, clause: string): number | undefined {
   return own === undefined ? undefined : Number(own.slice(clause.length + 2));
 }
 
-function timesOf(rule: Rule, examples: readonly Evidence[], counted: RuleViolations | undefined, run: RunEvidence): readonly number[] {
+function timesOf(
+  rule: Rule,
+  examples: readonly Evidence[],
+  counted: RuleViolations | undefined,
+  run: RunEvidence,
+): readonly number[] {
   if (counted !== undefined && rule.atMember === undefined) return momentsOf(counted, run);
   return examples.flatMap((one) => statedMoment(rule, one) ?? momentOf(one, run) ?? []).sort((a, b) => a - b);
 }

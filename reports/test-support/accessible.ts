@@ -2,7 +2,10 @@
 import axe from 'axe-core';
 import type { Page } from 'playwright-core';
 
-/** Each problem in a line, with the elements that have it. The page must allow scripts of the test: open it with `bypassCSP`. */
+/**
+ * Each problem in a line, with the elements that have it. The page must allow scripts of the test: open it with
+ * `bypassCSP`.
+ */
 export async function barriersIn(page: Page): Promise<readonly string[]> {
   await page.addScriptTag({ content: axe.source });
   const { violations } = (await page.evaluate('axe.run()')) as {

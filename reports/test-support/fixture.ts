@@ -1,5 +1,6 @@
 /**
- * Complete runs for tests of reports, generated from a seed. A run is valid, invalid (a replica accepted a stale write) or unknown.
+ * Complete runs for tests of reports, generated from a seed. A run is valid, invalid (a replica accepted a stale write)
+ * or unknown.
  */
 
 import { type GoldenEvidence, goldenNodes } from '../../checkers/test-support/evidence.ts';
@@ -38,7 +39,14 @@ export function fixtureInput(options: FixtureOptions): ReportInput & { readonly 
     faults,
     windows,
     signals: generateSignals(random, 0, seconds * second, faults),
-    ledger: { orders: [], payments: [refund.payment], stock: [], events: [], cells: pauses.flatMap((pause) => pause.cells), readQuorum: 2 },
+    ledger: {
+      orders: [],
+      payments: [refund.payment],
+      stock: [],
+      events: [],
+      cells: pauses.flatMap((pause) => pause.cells),
+      readQuorum: 2,
+    },
     nodes: goldenNodes,
     replicas,
     workload: 'orders',
@@ -49,7 +57,9 @@ export function fixtureInput(options: FixtureOptions): ReportInput & { readonly 
     {
       refusals: logs,
       staleRequests,
-      refundRequests: traffic.filter(({ idempotencyKey }) => idempotencyKey === refund.traffic[0]?.idempotencyKey).map(({ id }) => id),
+      refundRequests: traffic
+        .filter(({ idempotencyKey }) => idempotencyKey === refund.traffic[0]?.idempotencyKey)
+        .map(({ id }) => id),
       operations: [1200, 1201, 1202].filter((index) => index < load.history.length),
       ...(outcome === 'invalid' ? { unfencedReplica: 'replica-2' } : {}),
     },

@@ -1,6 +1,6 @@
 /**
- * Generates the load of fixtures from a seed: operations, whose latency and outcome depend on the current fault, and the requests that they
- * cause. It isn't a model of the pipeline. The records only have to look real.
+ * Generates the load of fixtures from a seed: operations, whose latency and outcome depend on the current fault, and
+ * the requests that they cause. It isn't a model of the pipeline. The records only have to look real.
  */
 import { uniformFloat64 } from 'pure-rand/distribution/uniformFloat64';
 import { xoroshiro128plus } from 'pure-rand/generator/xoroshiro128plus';
@@ -34,7 +34,13 @@ export interface Load {
   readonly traffic: readonly TrafficRecord[];
 }
 
-export function generateLoad(random: Random, fromNs: number, toNs: number, ratePerSecond: number, faults: readonly FaultRecord[]): Load {
+export function generateLoad(
+  random: Random,
+  fromNs: number,
+  toNs: number,
+  ratePerSecond: number,
+  faults: readonly FaultRecord[],
+): Load {
   const events: Omit<Operation, 'index'>[] = [];
   const requests: Omit<TrafficRecord, 'id'>[] = [];
   let client = 0;
@@ -62,14 +68,22 @@ export function generateLoad(random: Random, fromNs: number, toNs: number, rateP
   }
   events.sort((a, b) => a.time - b.time);
   requests.sort((a, b) => a.endedAt - b.endedAt);
-  return { history: events.map((event, index) => ({ index, ...event })), traffic: requests.map((request, id) => ({ id, ...request })) };
+  return {
+    history: events.map((event, index) => ({ index, ...event })),
+    traffic: requests.map((request, id) => ({ id, ...request })),
+  };
 }
 
 function drawOutcome(random: Random, f: string, at: number, faults: readonly FaultRecord[]): Outcome {
-  const base = (f === 'read-order' ? 3.2 : 21) * Math.exp(0.42 * gaussian(random)) * (random() < 0.01 ? 4 : 1) * millisecond;
+  const base =
+    (f === 'read-order' ? 3.2 : 21) * Math.exp(0.42 * gaussian(random)) * (random() < 0.01 ? 4 : 1) * millisecond;
   const fault = faults.find((one) => at >= one.startedAt && at < (one.healedAt ?? Number.POSITIVE_INFINITY));
   if (fault === undefined || f === 'read-order')
-    return { latency: base, type: f === 'cancel-order' && random() < 0.08 ? 'fail' : 'ok', attempts: random() < 0.004 ? 2 : 1 };
+    return {
+      latency: base,
+      type: f === 'cancel-order' && random() < 0.08 ? 'fail' : 'ok',
+      attempts: random() < 0.004 ? 2 : 1,
+    };
   if (fault.nemesis === 'pause-leader') return duringPause(random, at, fault, base);
   const pressure = random();
   if (pressure < 0.3) return { latency: base * 0.6, type: 'fail', attempts: 1, error: overloaded };
@@ -88,7 +102,13 @@ function duringPause(random: Random, at: number, fault: FaultRecord, base: numbe
   return { latency: successorAt - at + base * (1 + 4 * random()), type: 'ok', attempts: random() < 0.3 ? 2 : 1 };
 }
 
-function effectRequest(random: Random, key: string, start: number, outcome: Outcome, attempt: number): Omit<TrafficRecord, 'id'> {
+function effectRequest(
+  random: Random,
+  key: string,
+  start: number,
+  outcome: Outcome,
+  attempt: number,
+): Omit<TrafficRecord, 'id'> {
   const receivedAt = start + (outcome.latency * attempt) / (outcome.attempts + 1);
   const hasResponse = attempt === outcome.attempts && outcome.type !== 'info';
   const endedAt = receivedAt + Math.min(outcome.latency / 3, 400 * millisecond);

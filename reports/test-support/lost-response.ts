@@ -1,4 +1,7 @@
-/** The records of a refund for fixtures. Its first response was lost, so it was requested twice, but the final state has it only once. */
+/**
+ * The records of a refund for fixtures. Its first response was lost, so it was requested twice, but the final state has
+ * it only once.
+ */
 
 import type { TrafficRecord } from '../../core/evidence/index.ts';
 import type { LedgerPayment } from '../../core/evidence/orders.ts';
@@ -15,12 +18,20 @@ export interface RefundRecords {
 export function repeatedRefund(at: number): RefundRecords {
   const first = refundRequest('payment-1', at, 1);
   return {
-    traffic: [{ ...first, outcome: 'dropped', faults: ['response-dropped'] }, refundRequest('payment-2', at + 61 * millisecond, 2)],
+    traffic: [
+      { ...first, outcome: 'dropped', faults: ['response-dropped'] },
+      refundRequest('payment-2', at + 61 * millisecond, 2),
+    ],
     payment: {
       orderId,
       voided: true,
       records: [
-        { kind: 'capture', idempotencyKey: `${orderId}:capture:0`, amountCents: 4096, hlc: '019ce1f0a2b4.0000.payment-2' },
+        {
+          kind: 'capture',
+          idempotencyKey: `${orderId}:capture:0`,
+          amountCents: 4096,
+          hlc: '019ce1f0a2b4.0000.payment-2',
+        },
         { kind: 'refund', idempotencyKey, amountCents: 4096, hlc: '019ce1f0b1c7.0000.payment-1' },
       ],
     },

@@ -1,4 +1,7 @@
-/** The records of paused leaders for fixtures. Each leader is paused, replaced and resumed; then its held write reaches every replica. */
+/**
+ * The records of paused leaders for fixtures. Each leader is paused, replaced and resumed; then its held write reaches
+ * every replica.
+ */
 
 import type { ReplicaCell } from '../../core/evidence/fencing.ts';
 import type { FaultRecord, LogRecord, TrafficRecord } from '../../core/evidence/index.ts';
@@ -20,7 +23,12 @@ export interface PauseRecords {
   readonly traffic: readonly Omit<TrafficRecord, 'id'>[];
 }
 
-export function pausedLeader(ordinal: number, startedAt: number, startWallMs: number, options: PauseOptions): PauseRecords {
+export function pausedLeader(
+  ordinal: number,
+  startedAt: number,
+  startWallMs: number,
+  options: PauseOptions,
+): PauseRecords {
   const oldLeader = orderNodes[(ordinal - 1) % 3] ?? 'order-1';
   const newLeader = orderNodes[ordinal % 3] ?? 'order-2';
   const oldToken = 6 + ordinal;
@@ -42,10 +50,25 @@ export function pausedLeader(ordinal: number, startedAt: number, startWallMs: nu
       healedAt,
       proofs: [
         { claim: `${oldLeader} was stopped while it led`, holds: true, detail: 'process state T' },
-        { claim: 'a higher token came into force while it was paused', holds: true, detail: `${newLeader} took token ${newToken}` },
+        {
+          claim: 'a higher token came into force while it was paused',
+          holds: true,
+          detail: `${newLeader} took token ${newToken}`,
+        },
         { claim: 'its held write reached every replica', holds: true, detail: replicas.join(', ') },
       ],
-      facts: { scope, oldLeader, oldToken, newLeader, newToken, pausedAt, successorAt, resumedAt, releasedAt, heldKeys: [key] },
+      facts: {
+        scope,
+        oldLeader,
+        oldToken,
+        newLeader,
+        newToken,
+        pausedAt,
+        successorAt,
+        resumedAt,
+        releasedAt,
+        heldKeys: [key],
+      },
     },
     logs: refusing.map((replica, index) => {
       const wallMs = startWallMs + Math.round(arrival(index) / millisecond);

@@ -1,4 +1,7 @@
-/** The smallest input that a reporter accepts, for tests that change a few fields of it, and an output that collects what the command would print. */
+/**
+ * The smallest input that a reporter accepts, for tests that change a few fields of it, and an output that collects
+ * what the command would print.
+ */
 
 import type { GoldenEvidence } from '../../checkers/test-support/evidence.ts';
 import type { CheckResult, Operation } from '../../core/history/index.ts';
@@ -7,7 +10,8 @@ import { escapeOutput } from '../text/escape.ts';
 import type { ReportInput, ReportOutput, RunSummary } from '../types.ts';
 
 /** Text that a hostile node could write to its log. */
-export const hostile = '</script><script>alert(1)</script><img src=x onerror=alert(2)>\u0000\u001b[31m]]>&"\'<!-- \ud800 \u202e';
+export const hostile =
+  '</script><script>alert(1)</script><img src=x onerror=alert(2)>\u0000\u001b[31m]]>&"\'<!-- \ud800 \u202e';
 
 export function smallEvidence(overrides: Partial<GoldenEvidence> = {}): GoldenEvidence {
   return {
@@ -26,7 +30,14 @@ export function smallEvidence(overrides: Partial<GoldenEvidence> = {}): GoldenEv
 }
 
 export function smallResult(overrides: Partial<CheckResult> = {}): CheckResult {
-  return { verdict: 'valid', question: 'Does it hold?', summary: 'It held.', examined: { things: 1 }, evidence: [], ...overrides };
+  return {
+    verdict: 'valid',
+    question: 'Does it hold?',
+    summary: 'It held.',
+    examined: { things: 1 },
+    evidence: [],
+    ...overrides,
+  };
 }
 
 export function smallInput(

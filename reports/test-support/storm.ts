@@ -1,4 +1,7 @@
-/** A retry storm with its control, for tests of its charts: 25 captures per second, a stall of eight seconds, and retries during it. */
+/**
+ * A retry storm with its control, for tests of its charts: 25 captures per second, a stall of eight seconds, and
+ * retries during it.
+ */
 
 import { goldenNodes } from '../../checkers/test-support/evidence.ts';
 import type { FaultRecord, RunEvidence, TrafficRecord } from '../../core/evidence/index.ts';
@@ -30,7 +33,10 @@ export const stormFacts = {
   onTimeMs: 3000,
 };
 
-/** The requests of a storm. `retriesOf` says how often an operation during the stall is retried; there is a second between attempts. */
+/**
+ * The requests of a storm. `retriesOf` says how often an operation during the stall is retried; there is a second
+ * between attempts.
+ */
 function stormTraffic(retriesOf: (operation: number) => number, shiftNs: number): readonly TrafficRecord[] {
   const requests: Omit<TrafficRecord, 'id'>[] = [];
   for (let operation = 0; (operation / perSecond) * second < loadTo; operation += 1) {
@@ -109,7 +115,13 @@ export function stormInput({ control }: { readonly control: boolean }): ReportIn
     traffic: stormTraffic((operation) => (operation % 2 === 0 ? 1 : 0), 0),
     nemeses: ['retry-storm'],
     ...(control
-      ? { control: { bug: 'unbounded-retries', faults: [stormFault(controlDelay)], traffic: stormTraffic(() => 7, controlDelay) } }
+      ? {
+          control: {
+            bug: 'unbounded-retries',
+            faults: [stormFault(controlDelay)],
+            traffic: stormTraffic(() => 7, controlDelay),
+          },
+        }
       : {}),
   };
   return { ...input, evidence };

@@ -18,7 +18,8 @@ export function fixtureVerdict(records: FixtureRecords, undecided: boolean): Run
   const checkers: Record<string, CheckResult> = {
     linearizable: {
       verdict: 'valid',
-      question: 'Does one total order of the operations, consistent with real time, explain every result under the model?',
+      question:
+        'Does one total order of the operations, consistent with real time, explain every result under the model?',
       summary: 'Every key has a linearization.',
       examined: { keys: 214, operations: 8112, 'unknown operations': 41 },
       evidence: [

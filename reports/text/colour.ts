@@ -20,8 +20,8 @@ export function painter(colour: boolean): Paint {
 }
 
 /**
- * Whether to colour text. `NO_COLOR` decides if it is set and not empty (https://no-color.org), then `FORCE_COLOR` (`0` and `false` mean
- * no). Otherwise only a terminal gets colours.
+ * Whether to colour text. `NO_COLOR` decides if it is set and not empty (https://no-color.org), then `FORCE_COLOR` (`0`
+ * and `false` mean no). Otherwise only a terminal gets colours.
  */
 export function wantsColour(environment: Readonly<Record<string, string | undefined>>, isTerminal: boolean): boolean {
   if ((environment['NO_COLOR'] ?? '') !== '') return false;

@@ -12,8 +12,16 @@ describe('escapeOutput', () => {
     ['has no width and lies beyond U+FFFF', 'a\u{e0041}', 'a\\udb40\\udc41'],
     ['separates lines', 'a\u2028::error::b', 'a\\u2028::error::b'],
     ['is half a character', 'a\ud800b', 'a\\ud800b'],
-    ['is a command to GitHub Actions', '::error::a\n \t\u00a0::set-env name=A::b', '\\u003a:error::a\n \t\u00a0\\u003a:set-env name=A::b'],
-    ['is a command to Azure Pipelines', 'a ##[error]b ##vso[task.complete]c', 'a #\\u0023[error]b #\\u0023vso[task.complete]c'],
+    [
+      'is a command to GitHub Actions',
+      '::error::a\n \t\u00a0::set-env name=A::b',
+      '\\u003a:error::a\n \t\u00a0\\u003a:set-env name=A::b',
+    ],
+    [
+      'is a command to Azure Pipelines',
+      'a ##[error]b ##vso[task.complete]c',
+      'a #\\u0023[error]b #\\u0023vso[task.complete]c',
+    ],
     ['is a command after more signs', '###[group]', '##\\u0023[group]'],
   ])('escapes text that %s', (_what, text, escaped) => {
     expect(escapeOutput(text)).toBe(escaped);
@@ -31,7 +39,12 @@ describe('escapeOutput', () => {
 
   it('does not change the values in JSON', () => {
     const value = {
-      '::error::\u202e##[a]': ['\u0000\u007f\u0085\u009b\u200d\u2028\ufeff\u{e0041}\ud800', '::', '\\##[b]', '##vso[c]\n::d\\'],
+      '::error::\u202e##[a]': [
+        '\u0000\u007f\u0085\u009b\u200d\u2028\ufeff\u{e0041}\ud800',
+        '::',
+        '\\##[b]',
+        '##vso[c]\n::d\\',
+      ],
     };
     for (const json of [JSON.stringify(value), JSON.stringify(value, undefined, 2)]) {
       const printed = escapeOutput(json);

@@ -3,11 +3,23 @@ import { clip, formatDuration, formatLatency, formatShare, formatValue } from '.
 
 describe('numbers for people', () => {
   it('writes a latency in µs, ms or s, with three digits', () => {
-    expect([800, 12_345, 12_345_678, 4_560_000_000, 0].map(formatLatency)).toEqual(['0.80 µs', '12.3 µs', '12.3 ms', '4.56 s', '0 s']);
+    expect([800, 12_345, 12_345_678, 4_560_000_000, 0].map(formatLatency)).toEqual([
+      '0.80 µs',
+      '12.3 µs',
+      '12.3 ms',
+      '4.56 s',
+      '0 s',
+    ]);
   });
 
   it('writes a long duration in minutes and hours', () => {
-    expect([850, 12_340, 60_000, 312_000, 7_260_000].map(formatDuration)).toEqual(['850 ms', '12.3 s', '1 min', '5 min 12 s', '2 h 1 min']);
+    expect([850, 12_340, 60_000, 312_000, 7_260_000].map(formatDuration)).toEqual([
+      '850 ms',
+      '12.3 s',
+      '1 min',
+      '5 min 12 s',
+      '2 h 1 min',
+    ]);
   });
 
   it('says 100 % only if nothing is missing', () => {

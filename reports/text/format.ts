@@ -4,7 +4,10 @@
 
 const nanosecondsPerMillisecond = 1e6;
 const nanosecondsPerSecond = 1e9;
-/** Each is made when it is first needed, because that takes as long as all of `harness --help`. A list of runs uses it thousands of times. */
+/**
+ * Each is made when it is first needed, because that takes as long as all of `harness --help`. A list of runs uses it
+ * thousands of times.
+ */
 const formats: { days?: Intl.DateTimeFormat; minutes?: Intl.DateTimeFormat; grouped?: Intl.NumberFormat } = {};
 
 export function formatCount(count: number): string {
@@ -64,7 +67,12 @@ export function formatShare(part: number, whole: number): string {
 export function formatDate(iso: string): string {
   const date = new Date(iso);
   if (Number.isNaN(date.getTime())) return iso;
-  formats.days ??= new Intl.DateTimeFormat('en-GB', { day: 'numeric', month: 'short', year: 'numeric', timeZone: 'UTC' });
+  formats.days ??= new Intl.DateTimeFormat('en-GB', {
+    day: 'numeric',
+    month: 'short',
+    year: 'numeric',
+    timeZone: 'UTC',
+  });
   formats.minutes ??= new Intl.DateTimeFormat('en-GB', { hour: '2-digit', minute: '2-digit', timeZone: 'UTC' });
   return `${formats.days.format(date)}, ${formats.minutes.format(date)} UTC`;
 }
@@ -72,18 +80,23 @@ export function formatDate(iso: string): string {
 /** JSON on one line, cut after `limit` characters. A value that is a string gets no quotes. */
 export function formatValue(value: unknown, limit = 400): string {
   if (value === undefined) return '';
-  const text = typeof value === 'string' ? value : (JSON.stringify(value, (_, part: unknown) => shortNumber(part)) ?? String(value));
+  const text =
+    typeof value === 'string'
+      ? value
+      : (JSON.stringify(value, (_, part: unknown) => shortNumber(part)) ?? String(value));
   return clip(text, limit);
 }
 
 /** The name of an evidence field in words: `firstAttempts` becomes `first attempts`. */
 export function formatField(name: string): string {
-  return /^[a-z]+(?:[A-Z][a-z0-9]*)*$/.test(name) ? name.replace(/[A-Z]/g, (letter) => ` ${letter.toLowerCase()}`) : name;
+  return /^[a-z]+(?:[A-Z][a-z0-9]*)*$/.test(name)
+    ? name.replace(/[A-Z]/g, (letter) => ` ${letter.toLowerCase()}`)
+    : name;
 }
 
 /**
- * A property of a checker's data for people: `arrivedAt`, in nanoseconds since the run began, becomes `arrived at` and `12.616 s`, and `tookMs` becomes
- * `took` and `1.4 s`.
+ * A property of a checker's data for people: `arrivedAt`, in nanoseconds since the run began, becomes `arrived at` and
+ * `12.616 s`, and `tookMs` becomes `took` and `1.4 s`.
  */
 export function formatProperty(name: string, value: unknown, limit?: number): readonly [name: string, text: string] {
   const [, stem = '', unit = ''] = /^([a-z][A-Za-z0-9]*?)(At|Ms|Ns)$/.exec(name) ?? [];
@@ -126,7 +139,9 @@ export function listOf(words: readonly string[]): string {
   return words.length < 2 ? words.join('') : `${words.slice(0, -1).join(', ')} and ${words.at(-1) ?? ''}`;
 }
 
-/** Keeps the first eight characters of long random ids. They are enough to recognise one, and leave a sentence readable. */
+/**
+ * Keeps the first eight characters of long random ids. They are enough to recognise one, and leave a sentence readable.
+ */
 export function shortenIds(text: string): string {
   return text.replace(/\b(?=[a-f\d-]*\d)([a-f\d]{8})[a-f\d-]{8,}\b/g, '$1');
 }

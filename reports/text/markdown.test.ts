@@ -5,7 +5,11 @@ describe('escapeMarkdown', () => {
   it.each([
     ['a link', '[a](b)', '\\[a\\](b)'],
     ['an image', '![a](b)', '!\\[a\\](b)'],
-    ['a link from an address', 'see https://a.example or _WWW.a.example', 'see https:&#8203;//a.example or \\_WWW&#8203;.a.example'],
+    [
+      'a link from an address',
+      'see https://a.example or _WWW.a.example',
+      'see https:&#8203;//a.example or \\_WWW&#8203;.a.example',
+    ],
     ['a mention', 'ask @everyone, a@b.example', 'ask @&#8203;everyone, a@&#8203;b.example'],
     ['a reference to an issue', 'fixes #1, a/b#2 and gh-3', 'fixes \\#&#8203;1, a/b\\#&#8203;2 and gh-&#8203;3'],
     ['an emoji', 'a:b:c', 'a:&#8203;b:c'],

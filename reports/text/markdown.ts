@@ -1,8 +1,10 @@
 /**
- * Writes users' text into Markdown so that it stays text: no markup, link, image, mention, reference to an issue or row of a table.
+ * Writes users' text into Markdown so that it stays text: no markup, link, image, mention, reference to an issue or row
+ * of a table.
  *
- * GitHub looks for mentions, references and links in the text that remains after it has resolved backslashes and entities. So `\#1` is still
- * a reference, and only another character in between prevents it. That is a space without a width, written visibly as an entity.
+ * GitHub looks for mentions, references and links in the text that remains after it has resolved backslashes and
+ * entities. So `\#1` is still a reference, and only another character in between prevents it. That is a space without a
+ * width, written visibly as an entity.
  */
 import { escapeUnseen } from './escape.ts';
 

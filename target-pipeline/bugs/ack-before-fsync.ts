@@ -1,7 +1,10 @@
 import type { AppendFile, Disk, Timers } from '../runtime/port.ts';
 import type { Bug } from './bug.ts';
 
-/** Redis has the same interval with `appendfsync everysec`. Journals that are committed at intervals lose writes in the same way. */
+/**
+ * Redis has the same interval with `appendfsync everysec`. Journals that are committed at intervals lose writes in the
+ * same way.
+ */
 const syncEveryMs = 1000;
 
 function syncAtIntervals(disk: Disk, timers: Timers): Disk {

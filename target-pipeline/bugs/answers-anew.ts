@@ -1,14 +1,15 @@
 /**
- * A repeated request has no second effect, but it gets a new response instead of the first one. A caller that compares responses, or
- * derives its own stamps from them, sees two outcomes of one request (Featonby, "Making retries safe with idempotent APIs", Amazon
- * Builders' Library, 2020).
+ * A repeated request has no second effect, but it gets a new response instead of the first one. A caller that compares
+ * responses, or derives its own stamps from them, sees two outcomes of one request (Featonby, "Making retries safe with
+ * idempotent APIs", Amazon Builders' Library, 2020).
  */
 import { moveInOneChange } from '../services/payment/paying.ts';
 import type { Bug } from './bug.ts';
 
 export const answersAnew: Bug = {
   name: 'answers-anew',
-  description: 'A repeated payment request gets a new response, with the time of the repetition, instead of the first response.',
+  description:
+    'A repeated payment request gets a new response, with the time of the repetition, instead of the first response.',
   nemesis: 'lost-response:to=payment',
   workload: 'orders',
   caughtBy: 'exactly-once',

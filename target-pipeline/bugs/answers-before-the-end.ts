@@ -1,4 +1,7 @@
-/** The shop takes an order for finished as soon as it is stored. So a customer who waits for the end is not told whether it succeeded. */
+/**
+ * The shop takes an order for finished as soon as it is stored. So a customer who waits for the end is not told whether
+ * it succeeded.
+ */
 import type { Bug } from './bug.ts';
 
 export const answersBeforeTheEnd: Bug = {

@@ -3,7 +3,8 @@ import type { Bug } from './bug.ts';
 /** The breaker never becomes half-open, so it blocks every request to the service for ever. */
 export const breakerNeverCloses: Bug = {
   name: 'breaker-never-closes',
-  description: 'An open circuit breaker never lets a probe request through, so it stays open after the service has recovered.',
+  description:
+    'An open circuit breaker never lets a probe request through, so it stays open after the service has recovered.',
   nemesis: 'retry-storm',
   workload: 'orders',
   caughtBy: 'bounded-retries',

@@ -2,7 +2,10 @@ import type { Components } from '../components.ts';
 
 export type { Admission } from '../store/index.ts';
 
-/** A seeded bug: a mistake known from real systems. A run can build it into the pipeline, to test that the checkers find it. */
+/**
+ * A seeded bug: a mistake known from real systems. A run can build it into the pipeline, to test that the checkers find
+ * it.
+ */
 export interface Bug {
   readonly name: string;
   /** One sentence for `harness list bugs`: what the pipeline does wrong. */

@@ -1,6 +1,7 @@
 /**
- * Each scenario injects one fault at exactly the moment when a bug shows, on virtual time. The reference pipeline must pass the scenario,
- * and the pipeline with the bug must fail it. A whole run needs many faults, and some luck, to show the same.
+ * Each scenario injects one fault at exactly the moment when a bug shows, on virtual time. The reference pipeline must
+ * pass the scenario, and the pipeline with the bug must fail it. A whole run needs many faults, and some luck, to show
+ * the same.
  */
 import { describe, expect, it } from 'vitest';
 import { defined } from '../runtime/defined.ts';
@@ -17,8 +18,9 @@ const isAccept = ({ path }: VirtualCall, key: string): boolean =>
 const fromRole = ({ from }: VirtualCall, role: string): boolean => from.startsWith(role);
 
 /**
- * Places an order while faults are injected, and returns the violations after the pipeline has settled. `planFault` returns the fault for a
- * request, or `undefined` for no fault. At most `requestsMax` requests get a fault. `then` runs after the first of them.
+ * Places an order while faults are injected, and returns the violations after the pipeline has settled. `planFault`
+ * returns the fault for a request, or `undefined` for no fault. At most `requestsMax` requests get a fault. `then` runs
+ * after the first of them.
  */
 async function placeWithFault(
   pipeline: Pipeline,
@@ -45,12 +47,18 @@ async function placeWithFault(
 
 const scenarios: Readonly<Record<string, { readonly scenario: Scenario; readonly bugs: readonly string[] }>> = {
   'the response to a capture is lost': {
-    scenario: (pipeline) => placeWithFault(pipeline, ({ path }) => (path.endsWith('/capture') ? { fate: 'response-dropped' } : undefined)),
+    scenario: (pipeline) =>
+      placeWithFault(pipeline, ({ path }) => (path.endsWith('/capture') ? { fate: 'response-dropped' } : undefined)),
     bugs: ['dedupe-in-memory', 'dedupe-short-ttl', 'fresh-key-per-retry', 'fingerprint-of-the-moment'],
   },
   'the responses to all attempts of a capture are lost': {
     scenario: (pipeline) =>
-      placeWithFault(pipeline, ({ path }) => (path.endsWith('/capture') ? { fate: 'response-dropped' } : undefined), undefined, 3),
+      placeWithFault(
+        pipeline,
+        ({ path }) => (path.endsWith('/capture') ? { fate: 'response-dropped' } : undefined),
+        undefined,
+        3,
+      ),
     bugs: ['timeout-is-failure'],
   },
   'the first attempts of a refund are lost on their way': {
@@ -58,7 +66,8 @@ const scenarios: Readonly<Record<string, { readonly scenario: Scenario; readonly
       const { world } = pipeline;
       const placed = await world.until(place(pipeline, await pipeline.untilLed(), 'k1', basket));
       let lost = 0;
-      world.network.planCall = ({ path }) => (path.endsWith('/refund') && ++lost <= 3 ? { fate: 'request-broken' } : {});
+      world.network.planCall = ({ path }) =>
+        path.endsWith('/refund') && ++lost <= 3 ? { fate: 'request-broken' } : {};
       await world.until(cancelFor(pipeline, String(placed.body['orderId'])), 30_000);
       expect(lost).toBeGreaterThanOrEqual(3);
       return (await settleAndAudit(pipeline, 8_000)).violations;
@@ -67,7 +76,12 @@ const scenarios: Readonly<Record<string, { readonly scenario: Scenario; readonly
   },
   'all attempts of a capture are lost on their way': {
     scenario: (pipeline) =>
-      placeWithFault(pipeline, ({ path }) => (path.endsWith('/capture') ? { fate: 'request-broken' } : undefined), undefined, 3),
+      placeWithFault(
+        pipeline,
+        ({ path }) => (path.endsWith('/capture') ? { fate: 'request-broken' } : undefined),
+        undefined,
+        3,
+      ),
     bugs: ['unknown-is-success'],
   },
   'payment cannot reach the replicas for a moment': {
@@ -169,10 +183,17 @@ describe.each(Object.entries(scenarios))('when %s', (_scenario, { scenario, bugs
 });
 
 describe('the response to a caller', () => {
-  const capture = { headers: { 'x-fencing-scope': 'orders', 'x-fencing-token': '9' }, key: 'c', cause: '0190f2a4c000.0000.test' };
+  const capture = {
+    headers: { 'x-fencing-scope': 'orders', 'x-fencing-token': '9' },
+    key: 'c',
+    cause: '0190f2a4c000.0000.test',
+  };
 
   /** Sends two captures with the same key to two payment nodes. */
-  async function captureTwice(secondAmountCents: number, bug?: string): Promise<readonly (readonly [status: number, body: unknown])[]> {
+  async function captureTwice(
+    secondAmountCents: number,
+    bug?: string,
+  ): Promise<readonly (readonly [status: number, body: unknown])[]> {
     const pipeline = await startPipeline({ seed: 6, ...defined({ bug }) });
     const { headers, key, cause } = capture;
     const responses: (readonly [number, unknown])[] = [];
@@ -205,7 +226,8 @@ describe('the response to a caller', () => {
       const pipeline = await startPipeline({ seed: 7, ...defined({ bug }) });
       const { world } = pipeline;
       const placed = await world.until(place(pipeline, await pipeline.untilLed(), 'k1', basket, false));
-      const read = () => world.until(pipeline.call(namesOf('order')[0] ?? '', 'GET', `/orders/${String(placed.body['orderId'])}`));
+      const read = () =>
+        world.until(pipeline.call(namesOf('order')[0] ?? '', 'GET', `/orders/${String(placed.body['orderId'])}`));
       const before = (await read()).body['status'];
       await world.advance(2_000);
       return [before, (await read()).body['status']];

@@ -11,7 +11,10 @@ const checkThenReserve: ReserveStock = async (registers, call, options) => {
   return decideInOneChange(
     registers,
     call,
-    (stock) => (Object.hasOwn(stock.reservations, call.request.orderId) ? reserve(stock, call.request) : takeUnits(stock, call.request)),
+    (stock) =>
+      Object.hasOwn(stock.reservations, call.request.orderId)
+        ? reserve(stock, call.request)
+        : takeUnits(stock, call.request),
     options,
   );
 };

@@ -1,7 +1,7 @@
 /**
- * The consumer counts a sale again when it reads the same event again. Logs deliver at least once: a consumer gets a batch again if it
- * could not commit its offset, or crashed before. An effect that isn't idempotent then happens twice (Helland, "Idempotence Is Not a
- * Medical Condition", ACM Queue 2012).
+ * The consumer counts a sale again when it reads the same event again. Logs deliver at least once: a consumer gets a
+ * batch again if it could not commit its offset, or crashed before. An effect that isn't idempotent then happens twice
+ * (Helland, "Idempotence Is Not a Medical Condition", ACM Queue 2012).
  */
 import type { Sell } from '../services/inventory/stock.ts';
 import type { Bug } from './bug.ts';

@@ -1,10 +1,16 @@
 /**
- * The keys are known only to the process that received them. Another node doesn't know them, and neither does the same node after a
- * restart. At Airbnb, reading keys from a slightly outdated database replica was enough to cause double payments (Chew, "Avoiding Double
- * Payments in a Distributed Payments System", 2019).
+ * The keys are known only to the process that received them. Another node doesn't know them, and neither does the same
+ * node after a restart. At Airbnb, reading keys from a slightly outdated database replica was enough to cause double
+ * payments (Chew, "Avoiding Double Payments in a Distributed Payments System", 2019).
  */
 import { claim, type IdempotencyRecord } from '../resilience/index.ts';
-import { carryOut, emptyAccount, type PaymentAccount, type PaymentAnswer, type PaymentDecision } from '../services/payment/account.ts';
+import {
+  carryOut,
+  emptyAccount,
+  type PaymentAccount,
+  type PaymentAnswer,
+  type PaymentDecision,
+} from '../services/payment/account.ts';
 import type { MoveMoney } from '../services/payment/paying.ts';
 import type { Bug } from './bug.ts';
 
@@ -18,7 +24,9 @@ function keysInMemory(): MoveMoney {
       register,
       (value) => {
         const decision = carryOut((value as PaymentAccount | null) ?? emptyAccount, call);
-        return decision.kind === 'apply' ? { kind: 'set', value: decision.account, result: decision } : { kind: 'keep', result: decision };
+        return decision.kind === 'apply'
+          ? { kind: 'set', value: decision.account, result: decision }
+          : { kind: 'keep', result: decision };
       },
       options,
     );

@@ -1,11 +1,17 @@
 /**
- * The node forgets keys while the caller may still retry. Every deduplication window has this limit: Amazon SQS FIFO queues treat a message
- * that is sent again after five minutes as a new one. Segment chose a window of four weeks for this reason ("Delivering Billions of
- * Messages Exactly Once", 2017).
+ * The node forgets keys while the caller may still retry. Every deduplication window has this limit: Amazon SQS FIFO
+ * queues treat a message that is sent again after five minutes as a new one. Segment chose a window of four weeks for
+ * this reason ("Delivering Billions of Messages Exactly Once", 2017).
  */
 import { parseStamp } from '../events/hybrid-logical-clock.ts';
 import { claim } from '../resilience/index.ts';
-import { carryOut, emptyAccount, type PaymentAccount, type PaymentCall, type PaymentDecision } from '../services/payment/account.ts';
+import {
+  carryOut,
+  emptyAccount,
+  type PaymentAccount,
+  type PaymentCall,
+  type PaymentDecision,
+} from '../services/payment/account.ts';
 import type { MoveMoney } from '../services/payment/paying.ts';
 import type { Bug } from './bug.ts';
 
@@ -24,7 +30,9 @@ const keysExpire: MoveMoney = (registers, register, call, options) =>
     register,
     (value) => {
       const decision = decide((value as PaymentAccount | null) ?? emptyAccount, call);
-      return decision.kind === 'apply' ? { kind: 'set', value: decision.account, result: decision } : { kind: 'keep', result: decision };
+      return decision.kind === 'apply'
+        ? { kind: 'set', value: decision.account, result: decision }
+        : { kind: 'keep', result: decision };
     },
     options,
   );

@@ -9,5 +9,7 @@ export const fenceOneReplicaSkips: Bug = {
   workload: 'orders',
   caughtBy: 'fencing',
   apply: (components, node) =>
-    node === uncheckedReplica ? { ...components, acceptorRules: { ...components.acceptorRules, admits: () => true } } : components,
+    node === uncheckedReplica
+      ? { ...components, acceptorRules: { ...components.acceptorRules, admits: () => true } }
+      : components,
 };

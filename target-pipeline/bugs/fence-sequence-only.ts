@@ -5,7 +5,8 @@ const sequence = (ballot: Ballot | null): number => ballot?.[1] ?? 0;
 
 export const fenceSequenceOnly: Bug = {
   name: 'fence-sequence-only',
-  description: 'Replicas accept every write with a higher sequence number, so a late write can replace one that was acknowledged.',
+  description:
+    'Replicas accept every write with a higher sequence number, so a late write can replace one that was acknowledged.',
   nemesis: 'latency:to=replica:jitterMs=400:durationMs=10000',
   workload: 'registers',
   caughtBy: 'linearizable',

@@ -1,7 +1,7 @@
 /**
- * The client makes the key when it sends a request, not when the saga plans the step. So every attempt gets a new key. In 2012 Knight
- * Capital's router sent the same child orders again and again, because nothing told it that they were already filled (SEC release 34-70694,
- * 2013).
+ * The client makes the key when it sends a request, not when the saga plans the step. So every attempt gets a new key.
+ * In 2012 Knight Capital's router sent the same child orders again and again, because nothing told it that they were
+ * already filled (SEC release 34-70694, 2013).
  */
 import type { Bug } from './bug.ts';
 
@@ -11,5 +11,8 @@ export const freshKeyPerRetry: Bug = {
   nemesis: 'lost-response:to=payment',
   workload: 'orders',
   caughtBy: 'exactly-once',
-  apply: (components) => ({ ...components, keyOfAttempt: ({ planned, attempt, round }) => `${planned}~${round}.${attempt}` }),
+  apply: (components) => ({
+    ...components,
+    keyOfAttempt: ({ planned, attempt, round }) => `${planned}~${round}.${attempt}`,
+  }),
 };

@@ -9,7 +9,9 @@ const keepOneUnit: ReserveStock = (registers, { request, ...register }, options)
     register,
     (stock) => {
       const decision = reserve({ ...stock, available: stock.available - 1 }, request);
-      return decision.kind === 'apply' ? { ...decision, stock: { ...decision.stock, available: decision.stock.available + 1 } } : decision;
+      return decision.kind === 'apply'
+        ? { ...decision, stock: { ...decision.stock, available: decision.stock.available + 1 } }
+        : decision;
     },
     options,
   );

@@ -1,6 +1,9 @@
 import type { Bug } from './bug.ts';
 
-/** Without jitter, clients that failed together retry together, in waves (Brooker, "Exponential Backoff And Jitter", 2015). */
+/**
+ * Without jitter, clients that failed together retry together, in waves (Brooker, "Exponential Backoff And Jitter",
+ * 2015).
+ */
 export const noJitter: Bug = {
   name: 'no-jitter',
   description: 'The back-off is exponential but not random, so requests that failed together are retried together.',

@@ -1,6 +1,7 @@
 /**
- * The leader stores the new state first and publishes the event afterwards. If it dies in between, the event is lost. This is one of two
- * ways in which a dual write fails; a transactional outbox prevents it (Richardson, "Microservices Patterns", 2018, section 3.3.7).
+ * The leader stores the new state first and publishes the event afterwards. If it dies in between, the event is lost.
+ * This is one of two ways in which a dual write fails; a transactional outbox prevents it (Richardson, "Microservices
+ * Patterns", 2018, section 3.3.7).
  */
 import type { MakeTransition } from '../saga/index.ts';
 import type { Bug } from './bug.ts';

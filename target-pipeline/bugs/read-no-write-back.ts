@@ -3,7 +3,8 @@ import type { Bug } from './bug.ts';
 
 export const readNoWriteBack: Bug = {
   name: 'read-no-write-back',
-  description: 'A read returns the newest value it finds without storing it on a quorum, so a later read may return an older value.',
+  description:
+    'A read returns the newest value it finds without storing it on a quorum, so a later read may return an older value.',
   nemesis: 'latency:to=replica:kind=replica-write:jitterMs=400:durationMs=10000',
   workload: 'registers',
   caughtBy: 'linearizable',

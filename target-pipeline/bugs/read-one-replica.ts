@@ -1,6 +1,7 @@
 /**
- * A read takes the first response, and the replica that sent it may have missed the last writes. etcd and Consul served such reads by
- * default ("Call me maybe: etcd and Consul", Jepsen 2014), and so did Elasticsearch and MongoDB's secondaries.
+ * A read takes the first response, and the replica that sent it may have missed the last writes. etcd and Consul served
+ * such reads by default ("Call me maybe: etcd and Consul", Jepsen 2014), and so did Elasticsearch and MongoDB's
+ * secondaries.
  */
 import type { Bug } from './bug.ts';
 
@@ -10,5 +11,8 @@ export const readOneReplica: Bug = {
   nemesis: 'latency:to=replica:jitterMs=400:durationMs=10000',
   workload: 'registers',
   caughtBy: 'linearizable',
-  apply: (components) => ({ ...components, proposerRules: { ...components.proposerRules, readable: (seen) => seen[0] } }),
+  apply: (components) => ({
+    ...components,
+    proposerRules: { ...components.proposerRules, readable: (seen) => seen[0] },
+  }),
 };

@@ -1,6 +1,7 @@
 /**
- * Each order node caches the orders that it has read. It still returns the cached copy after another node has changed the order. Stale
- * reads from a node that believes itself up to date are the classic finding of Jepsen ("Call me maybe: MongoDB stale reads", 2015).
+ * Each order node caches the orders that it has read. It still returns the cached copy after another node has changed
+ * the order. Stale reads from a node that believes itself up to date are the classic finding of Jepsen ("Call me maybe:
+ * MongoDB stale reads", 2015).
  */
 import type { OrderRecord } from '../saga/index.ts';
 import { type ReadOrder, readFromQuorum } from '../services/order/reading.ts';

@@ -1,6 +1,7 @@
 /**
- * The shop finds an order by its idempotency key, and doesn't compare the body. A customer who corrects an order before trying again believes
- * that the correction was accepted. The IETF draft "The Idempotency-Key HTTP Header Field" asks for a fingerprint for this reason.
+ * The shop finds an order by its idempotency key, and doesn't compare the body. A customer who corrects an order before
+ * trying again believes that the correction was accepted. The IETF draft "The Idempotency-Key HTTP Header Field" asks
+ * for a fingerprint for this reason.
  */
 import type { Bug } from './bug.ts';
 

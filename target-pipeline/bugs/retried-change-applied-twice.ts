@@ -1,6 +1,6 @@
 /**
- * A proposer that gets no response to its accept request tries again, without checking whether its first attempt was carried out. jetcd
- * retried requests that weren't idempotent in the same way (Jepsen, "jetcd 0.8.2", 2024).
+ * A proposer that gets no response to its accept request tries again, without checking whether its first attempt was
+ * carried out. jetcd retried requests that weren't idempotent in the same way (Jepsen, "jetcd 0.8.2", 2024).
  */
 import type { Bug } from './bug.ts';
 

@@ -11,7 +11,8 @@ function retryInTransport(transport: Transport): Transport {
         const response = await transport.request(outgoing);
         if (response.status < 500 || attempt === transportAttempts) return response;
       } catch (error) {
-        if (!(error instanceof TransportError) || error.kind === 'aborted' || attempt === transportAttempts) throw error;
+        if (!(error instanceof TransportError) || error.kind === 'aborted' || attempt === transportAttempts)
+          throw error;
       }
     }
   };
@@ -21,7 +22,8 @@ function retryInTransport(transport: Transport): Transport {
 /** Three attempts at each of three layers make 27 requests ("Site Reliability Engineering", 2016, chapter 22). */
 export const retriesAtEveryLayer: Bug = {
   name: 'retries-at-every-layer',
-  description: 'The HTTP client retries, and so does the layer above it: the attempts of both multiply, and no retry budget counts them.',
+  description:
+    'The HTTP client retries, and so does the layer above it: the attempts of both multiply, and no retry budget counts them.',
   nemesis: 'retry-storm',
   workload: 'orders',
   caughtBy: 'bounded-retries',

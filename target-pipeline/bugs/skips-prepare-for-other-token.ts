@@ -1,12 +1,14 @@
 /**
- * Payment and inventory nodes write for every leader. With this bug they continue their last write under any token. So a successor's write
- * keeps the ballot of the deposed leader, and a deposed leader's write can get a newer ballot than the successor's.
+ * Payment and inventory nodes write for every leader. With this bug they continue their last write under any token. So
+ * a successor's write keeps the ballot of the deposed leader, and a deposed leader's write can get a newer ballot than
+ * the successor's.
  */
 import type { Bug } from './bug.ts';
 
 export const skipsPrepareForOtherToken: Bug = {
   name: 'skips-prepare-for-other-token',
-  description: "A write skips the prepare although the fencing token has changed, so it is stored under another leader's ballot.",
+  description:
+    "A write skips the prepare although the fencing token has changed, so it is stored under another leader's ballot.",
   nemesis: 'pause-leader',
   workload: 'orders',
   caughtBy: 'fencing',
@@ -20,7 +22,8 @@ export const skipsPrepareForOtherToken: Bug = {
           withoutPrepare({
             ...attempt,
             lastWrite,
-            fence: fence === undefined ? undefined : { ...fence, token: lastWrite?.tokens.get(fence.scope) ?? fence.token },
+            fence:
+              fence === undefined ? undefined : { ...fence, token: lastWrite?.tokens.get(fence.scope) ?? fence.token },
           }),
       },
     };

@@ -1,6 +1,7 @@
 /**
- * "Log and continue": the consumer acknowledges a batch that it couldn't process, so that the batch doesn't block the next ones. Its events
- * are lost. (Hohpe and Woolf, "Enterprise Integration Patterns", 2003, on invalid-message and dead-letter channels that nobody watches.)
+ * "Log and continue": the consumer acknowledges a batch that it couldn't process, so that the batch doesn't block the
+ * next ones. Its events are lost. (Hohpe and Woolf, "Enterprise Integration Patterns", 2003, on invalid-message and
+ * dead-letter channels that nobody watches.)
  */
 import type { TakeBatch } from '../events/consumer.ts';
 import type { Bug } from './bug.ts';

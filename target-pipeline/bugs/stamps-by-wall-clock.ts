@@ -1,6 +1,7 @@
 /**
- * Nodes take their stamps from the wall clock alone. If a node's clock is behind, the effects on that node seem to come before their
- * causes. Cassandra lost acknowledged writes because of such clocks (Kingsbury, "The trouble with timestamps", 2013).
+ * Nodes take their stamps from the wall clock alone. If a node's clock is behind, the effects on that node seem to come
+ * before their causes. Cassandra lost acknowledged writes because of such clocks (Kingsbury, "The trouble with
+ * timestamps", 2013).
  */
 import { createHybridLogicalClock } from '../events/hybrid-logical-clock.ts';
 import type { Bug } from './bug.ts';

@@ -8,10 +8,14 @@ const unlimitedBudget: RetryBudget = {
 };
 const alwaysClosed: CircuitBreaker = { tryRequest: () => () => undefined, state: () => 'closed' };
 
-/** Unlimited retries kept many metastable failures going (Huang and others, "Metastable Failures in the Wild", OSDI 2022). */
+/**
+ * Unlimited retries kept many metastable failures going (Huang and others, "Metastable Failures in the Wild", OSDI
+ * 2022).
+ */
 export const unboundedRetries: Bug = {
   name: 'unbounded-retries',
-  description: 'Failed requests are retried until their deadline, with no maximum, no retry budget and no circuit breaker.',
+  description:
+    'Failed requests are retried until their deadline, with no maximum, no retry budget and no circuit breaker.',
   nemesis: 'retry-storm',
   workload: 'orders',
   caughtBy: 'bounded-retries',

@@ -91,7 +91,8 @@ describe('lease timing', () => {
   it('makes the holder stop before a candidate may take over, even at the largest allowed clock drift', () => {
     const slow = 1 / (1 + timing.driftRate);
     const fast = 1 + timing.driftRate;
-    // The worst case: the candidate has a fast clock and sees the renewal at the moment it is sent, and the holder has a slow clock.
+    // The worst case: the candidate has a fast clock and sees the renewal at the moment it is sent, and the holder has
+    // a slow clock.
     const holderStops = holderStopsAtMs(timing, 0) / slow;
     const candidateTakes = candidateMayTakeAtMs(timing, 0) / fast;
     expect(holderStops).toBeLessThan(candidateTakes);
@@ -165,8 +166,8 @@ describe('an election', () => {
       expectOneLeaderAtATime(run, `seed ${seed}`);
       const taken = tokensTaken(run);
       expect(new Set(taken).size, `seed ${seed}`).toBe(taken.length);
-      // A node can be paused between taking a lease and logging that. Its log line may then come after the next leader's, but it never
-      // leads.
+      // A node can be paused between taking a lease and logging that. Its log line may then come after the next
+      // leader's, but it never leads.
       const led = run.terms.map(({ term }) => term.fence.token);
       expect(led, `seed ${seed}`).toEqual([...led].sort((a, b) => a - b));
       for (const { fencedReplicas } of run.terms) expect(fencedReplicas).toBeGreaterThanOrEqual(2);
@@ -256,7 +257,8 @@ describe('the holder of a lease', () => {
     const run = await startCandidates(['order-1'], { seed: 8 });
     await run.waitForLeader();
     const term = run.terms[0]?.term as Term;
-    for (const replica of run.cluster.replicas) await run.cluster.acceptor(replica).raiseFence({ scope: 'orders', token: 9 }, 'test');
+    for (const replica of run.cluster.replicas)
+      await run.cluster.acceptor(replica).raiseFence({ scope: 'orders', token: 9 }, 'test');
     const outcome = await run.cluster.world.until(
       term.change(run.cluster.registersOn('order-1'), 'order/1', () => ({ kind: 'set', value: 1, result: 1 }), 500),
     );
@@ -304,7 +306,8 @@ describe('storing the token on the replicas', () => {
   it('is retried, with pauses, while no quorum responds', async () => {
     const run = await startCandidates(['order-1'], { seed: 11 });
     const { world } = run.cluster;
-    world.network.planCall = ({ path, to }) => (path.includes('/fence/') && to !== 'replica-1' ? { fate: 'refused' } : {});
+    world.network.planCall = ({ path, to }) =>
+      path.includes('/fence/') && to !== 'replica-1' ? { fate: 'refused' } : {};
     while (tokensTaken(run).length === 0) await world.advance(1);
     await world.advance(leaseMs / 2);
     expect(run.terms).toEqual([]);
@@ -318,7 +321,8 @@ describe('storing the token on the replicas', () => {
     const run = await startCandidates(['order-1'], { seed: 12, replicas: 5, quorum: { read: 3, write: 3 } });
     const { world } = run.cluster;
     let reachable = false;
-    world.network.planCall = ({ to }) => (to === 'replica-4' || (to === 'replica-5' && !reachable) ? { fate: 'request-dropped' } : {});
+    world.network.planCall = ({ to }) =>
+      to === 'replica-4' || (to === 'replica-5' && !reachable) ? { fate: 'request-dropped' } : {};
     await run.waitForLeader();
     await world.advance(leaseMs);
     expect(run.cluster.acceptor('replica-5').fences()).toEqual({});
@@ -332,11 +336,14 @@ describe('storing the token on the replicas', () => {
 
   it('ends the term at once if a replica already knows a higher token', async () => {
     const run = await startCandidates(['order-1'], { seed: 13 });
-    for (const replica of run.cluster.replicas) await run.cluster.acceptor(replica).raiseFence({ scope: 'orders', token: 5 }, 'test');
+    for (const replica of run.cluster.replicas)
+      await run.cluster.acceptor(replica).raiseFence({ scope: 'orders', token: 5 }, 'test');
     await run.cluster.world.advance(leaseMs);
     expect(run.terms).toEqual([]);
-    expect(run.cluster.world.logs.filter(({ event }) => event === 'leader.stepped-down').map(({ fields }) => fields['reason'])).toContain(
-      'fenced',
-    );
+    expect(
+      run.cluster.world.logs
+        .filter(({ event }) => event === 'leader.stepped-down')
+        .map(({ fields }) => fields['reason']),
+    ).toContain('fenced');
   });
 });

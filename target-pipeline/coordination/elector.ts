@@ -1,6 +1,6 @@
 /**
- * Elects one leader for a scope. A node takes the lease in the register `lease/<scope>` and renews it. Before its term begins, a quorum of
- * replicas must have stored its fencing token, so that they reject the previous leader.
+ * Elects one leader for a scope. A node takes the lease in the register `lease/<scope>` and renews it. Before its term
+ * begins, a quorum of replicas must have stored its fencing token, so that they reject the previous leader.
  */
 import type { Gauge, Runtime } from '../runtime/port.ts';
 import { type Fence, fenceQuorum, gather, type Registers, type ReplicaPeer, responsesOf } from '../store/index.ts';
@@ -39,14 +39,22 @@ export class Elector {
     this.#runtime = runtime;
     this.#options = options;
     this.#now = () => options.rules.leaseNowMs(runtime.clock);
-    this.#tokenGauge = runtime.metrics.gauge('leader_token', 'Fencing token of the newest lease that this node has seen.', ['scope']);
-    const leading = runtime.metrics.gauge('leading_token', 'Fencing token under which this node leads now; 0 if it does not lead.', [
-      'scope',
-    ]);
+    this.#tokenGauge = runtime.metrics.gauge(
+      'leader_token',
+      'Fencing token of the newest lease that this node has seen.',
+      ['scope'],
+    );
+    const leading = runtime.metrics.gauge(
+      'leading_token',
+      'Fencing token under which this node leads now; 0 if it does not lead.',
+      ['scope'],
+    );
     runtime.metrics.beforeExpose(() => leading.set(this.term()?.fence.token ?? 0, { scope: options.scope }));
-    this.#leaderChanges = runtime.metrics.counter('leader_changes_total', 'Changes of the lease holder that this node has seen.', [
-      'scope',
-    ]);
+    this.#leaderChanges = runtime.metrics.counter(
+      'leader_changes_total',
+      'Changes of the lease holder that this node has seen.',
+      ['scope'],
+    );
   }
 
   start(): void {
@@ -71,7 +79,8 @@ export class Elector {
     await this.#loop;
     const takenLease = this.#takenLease;
     if (takenLease === undefined) return;
-    // Compare the token in the register instead of checking this node's term. The term may have ended although its last renewal succeeded.
+    // Compare the token in the register instead of checking this node's term. The term may have ended although its last
+    // renewal succeeded.
     const outcome = await this.#options.registers.change(
       this.#key,
       (value) => {
@@ -94,7 +103,8 @@ export class Elector {
       const { leaseMs } = this.#options.timing;
       const term = this.term();
       if (term !== undefined) {
-        // The interval starts when the renewal starts. If a renewal takes long, as on a busy machine, the next one follows at once.
+        // The interval starts when the renewal starts. If a renewal takes long, as on a busy machine, the next one
+        // follows at once.
         const startedAtMs = this.#runtime.clock.monotonicMs();
         await this.#renew(term);
         await this.#pause(startedAtMs + leaseMs / 4 - this.#runtime.clock.monotonicMs());
@@ -146,7 +156,10 @@ export class Elector {
   async #takeWhenFree(): Promise<void> {
     const observed = this.#observed;
     if (observed === undefined || this.#stopped.signal.aborted) return;
-    const mayTakeAtMs = observed.lease === null || observed.lease.released ? 0 : candidateMayTakeAtMs(this.#options.timing, observed.atMs);
+    const mayTakeAtMs =
+      observed.lease === null || observed.lease.released
+        ? 0
+        : candidateMayTakeAtMs(this.#options.timing, observed.atMs);
     if (this.#now() < mayTakeAtMs) return;
     const { scope, node, registers, timing } = this.#options;
     const sentAtMs = this.#now();
@@ -155,20 +168,28 @@ export class Elector {
       (value) => {
         const lease = value as LeaseRecord | null;
         if (!sameLease(lease, observed.lease)) return { kind: 'keep', result: { lease, token: undefined } };
-        const taken: LeaseRecord = { token: this.#options.rules.nextToken(lease), holder: node, renewals: 0, released: false };
+        const taken: LeaseRecord = {
+          token: this.#options.rules.nextToken(lease),
+          holder: node,
+          renewals: 0,
+          released: false,
+        };
         return { kind: 'set', value: taken, result: { lease: taken, token: taken.token } };
       },
       { deadlineMs: timing.leaseMs / 2 },
     );
-    // After an indeterminate outcome, this node may hold the lease without knowing it. If it sees that lease later, it must wait until the
-    // lease expires, like any candidate. It can't lead under it, because the others have been measuring the lease since it was written.
+    // After an indeterminate outcome, this node may hold the lease without knowing it. If it sees that lease later, it
+    // must wait until the lease expires, like any candidate. It can't lead under it, because the others have been
+    // measuring the lease since it was written.
     if (outcome.kind !== 'done') return;
     this.#recordLease(outcome.result.lease);
     const { token } = outcome.result;
     if (token === undefined) return;
     this.#runtime.log.info('leader.elected', { scope, token, holder: node });
     this.#takenLease = { scope, token };
-    await this.#fenceAndLead(new Term(this.#runtime, this.#takenLease, { now: this.#now, untilMs: holderStopsAtMs(timing, sentAtMs) }));
+    await this.#fenceAndLead(
+      new Term(this.#runtime, this.#takenLease, { now: this.#now, untilMs: holderStopsAtMs(timing, sentAtMs) }),
+    );
   }
 
   async #fenceAndLead(term: Term): Promise<void> {
@@ -186,25 +207,40 @@ export class Elector {
     }
     if (this.#stopped.signal.aborted) term.end('stopping');
     if (!term.isValid()) return;
-    this.#runtime.log.info('leader.fenced', { scope: term.fence.scope, token: term.fence.token, replicas: [...fenced] });
+    this.#runtime.log.info('leader.fenced', {
+      scope: term.fence.scope,
+      token: term.fence.token,
+      replicas: [...fenced],
+    });
     this.#term = term;
     for (const peer of registers.peers) void this.#raiseTokenUntilStored(peer, term, fenced);
     this.#options.onElected(term);
   }
 
-  /** Stores the term's token on a replica. Resolves false if the replica knows a higher one; rejects if the replica doesn't respond. */
+  /**
+   * Stores the term's token on a replica. Resolves false if the replica knows a higher one; rejects if the replica
+   * doesn't respond.
+   */
   async #raiseToken(peer: ReplicaPeer, term: Term, fenced: Set<string>): Promise<boolean> {
-    const response = await peer.raiseFence(term.fence, this.#options.node, Math.max(1, Math.min(fenceTimeoutMs, term.remainingMs())));
+    const response = await peer.raiseFence(
+      term.fence,
+      this.#options.node,
+      Math.max(1, Math.min(fenceTimeoutMs, term.remainingMs())),
+    );
     if (response.kind === 'raised') fenced.add(peer.name);
     return response.kind === 'raised';
   }
 
-  /** Retries until a replica outside the quorum has stored the token. Until then, that replica still accepts stale writes. */
+  /**
+   * Retries until a replica outside the quorum has stored the token. Until then, that replica still accepts stale
+   * writes.
+   */
   async #raiseTokenUntilStored(peer: ReplicaPeer, term: Term, fenced: Set<string>): Promise<void> {
     while (!fenced.has(peer.name) && term.isValid()) {
       const isHighest = await this.#raiseToken(peer, term, fenced).catch(() => undefined);
       if (isHighest === false) term.end('fenced');
-      else if (isHighest === undefined) await this.#runtime.timers.sleep(fenceRetryPauseMs, term.signal).catch(() => undefined);
+      else if (isHighest === undefined)
+        await this.#runtime.timers.sleep(fenceRetryPauseMs, term.signal).catch(() => undefined);
     }
   }
 }

@@ -1,9 +1,11 @@
 /**
- * The timing of a lease of length T. Each node uses only its own monotonic clock; the clocks of two nodes are never compared.
+ * The timing of a lease of length T. Each node uses only its own monotonic clock; the clocks of two nodes are never
+ * compared.
  * - A candidate takes the lease only after it has seen no renewal for T·(1+ρ).
  * - The holder stops leading T/(1+ρ) − margin after it sent its last successful renewal.
  *
- * So the holder stops before a candidate takes over. If a node still acts as leader too long, the fencing tokens protect the data.
+ * So the holder stops before a candidate takes over. If a node still acts as leader too long, the fencing tokens
+ * protect the data.
  */
 export interface LeaseTiming {
   /** T, milliseconds. */
@@ -23,7 +25,10 @@ export function holderStopsAtMs(timing: LeaseTiming, renewalSentAtMs: number): n
   return renewalSentAtMs + timing.leaseMs / (1 + timing.driftRate) - timing.marginMs;
 }
 
-/** The time from which a candidate may take the lease. `observedAtMs` is when the candidate first saw the lease in its current state. */
+/**
+ * The time from which a candidate may take the lease. `observedAtMs` is when the candidate first saw the lease in its
+ * current state.
+ */
 export function candidateMayTakeAtMs(timing: LeaseTiming, observedAtMs: number): number {
   return observedAtMs + timing.leaseMs * (1 + timing.driftRate);
 }

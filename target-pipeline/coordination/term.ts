@@ -1,4 +1,6 @@
-/** The leadership of one node under one fencing token. It ends when the node has lost the lease, or may have lost it. */
+/**
+ * The leadership of one node under one fencing token. It ends when the node has lost the lease, or may have lost it.
+ */
 import { setMaxListeners } from 'node:events';
 import type { Runtime } from '../runtime/port.ts';
 import type { ChangeOutcome, Decision, Fence, Registers } from '../store/index.ts';
@@ -28,8 +30,8 @@ export class Term {
   }
 
   /**
-   * May this node act as leader now? The node must check this before every action. The check reads the clock, because after a pause of the
-   * process the timer that ends the term may not have run yet.
+   * May this node act as leader now? The node must check this before every action. The check reads the clock, because
+   * after a pause of the process the timer that ends the term may not have run yet.
    */
   isValid(): boolean {
     if (this.#ended.signal.aborted) return false;

@@ -11,10 +11,15 @@ describe('the head of the event log', () => {
     for (let segments = 0; segments <= 20; segments += 1) {
       const partial = full.slice(0, 5);
       const write = (segment: number, events: unknown) =>
-        world.until(registers.change(segmentKey(segment), () => ({ kind: 'set', value: events, result: true }), { deadlineMs: 1_000 }));
+        world.until(
+          registers.change(segmentKey(segment), () => ({ kind: 'set', value: events, result: true }), {
+            deadlineMs: 1_000,
+          }),
+        );
       if (segments > 0) await write(segments - 1, full);
       const fullHead = segments * segmentEvents;
-      for (const from of [0, Math.floor(fullHead / 2), fullHead]) expect(await world.until(logHead(registers, from, 1_000))).toBe(fullHead);
+      for (const from of [0, Math.floor(fullHead / 2), fullHead])
+        expect(await world.until(logHead(registers, from, 1_000))).toBe(fullHead);
       await write(segments, partial);
       const before = world.network.calls.length;
       expect(await world.until(logHead(registers, 0, 1_000))).toBe(fullHead + partial.length);

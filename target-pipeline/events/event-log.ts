@@ -1,6 +1,7 @@
 /**
- * The event log. It is divided into segments: registers `log/orders/<number>` that hold an array of events each. Only the leader can write
- * to them, because its fencing token is checked. The position of an event in the log is `segment · segmentEvents + index`.
+ * The event log. It is divided into segments: registers `log/orders/<number>` that hold an array of events each. Only
+ * the leader can write to them, because its fencing token is checked. The position of an event in the log is
+ * `segment · segmentEvents + index`.
  */
 import type { Term } from '../coordination/index.ts';
 import type { Runtime } from '../runtime/port.ts';
@@ -34,7 +35,9 @@ export class EventLogWriter {
     this.#term = term;
   }
 
-  /** Resolves `true` once the event is in the log, or `false` if the term ended first: then it may or may not be there. */
+  /**
+   * Resolves `true` once the event is in the log, or `false` if the term ended first: then it may or may not be there.
+   */
   append(event: OrderEvent): Promise<boolean> {
     return new Promise((resolve) => {
       this.#waiting.push({ event, resolve });
@@ -91,10 +94,12 @@ export class EventLogWriter {
 }
 
 /**
- * Returns the position after the last event, or `undefined` when no quorum could be read. `from` must not be after that position.
+ * Returns the position after the last event, or `undefined` when no quorum could be read. `from` must not be after that
+ * position.
  *
- * Segments are filled one after the other, so all empty ones come after all others. The search doubles its step until it finds an empty
- * segment, and then halves the range. So the number of reads grows with the logarithm of the distance.
+ * Segments are filled one after the other, so all empty ones come after all others. The search doubles its step until
+ * it finds an empty segment, and then halves the range. So the number of reads grows with the logarithm of the
+ * distance.
  */
 export async function logHead(registers: Registers, from: number, deadlineMs: number): Promise<number | undefined> {
   const lengths = new Map<number, number>();
@@ -123,12 +128,22 @@ export async function logHead(registers: Registers, from: number, deadlineMs: nu
   return last === undefined ? undefined : low * segmentEvents + last;
 }
 
-async function readSegment(registers: Registers, segment: number, deadlineMs: number): Promise<readonly OrderEvent[] | undefined> {
+async function readSegment(
+  registers: Registers,
+  segment: number,
+  deadlineMs: number,
+): Promise<readonly OrderEvent[] | undefined> {
   const outcome = await registers.read(segmentKey(segment), { deadlineMs });
   return outcome.kind === 'done' ? ((outcome.result ?? []) as readonly OrderEvent[]) : undefined;
 }
 
 /** Returns the events from `position` to the end of its segment, or `undefined` when no quorum could be read. */
-export async function readEvents(registers: Registers, position: number, deadlineMs: number): Promise<readonly OrderEvent[] | undefined> {
-  return (await readSegment(registers, Math.floor(position / segmentEvents), deadlineMs))?.slice(position % segmentEvents);
+export async function readEvents(
+  registers: Registers,
+  position: number,
+  deadlineMs: number,
+): Promise<readonly OrderEvent[] | undefined> {
+  return (await readSegment(registers, Math.floor(position / segmentEvents), deadlineMs))?.slice(
+    position % segmentEvents,
+  );
 }

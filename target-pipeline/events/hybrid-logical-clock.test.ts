@@ -9,7 +9,12 @@ interface Time {
   monotonicMs?: number;
 }
 
-function clockAt(time: Time, node = 'a', maxOffsetMs = 5_000, onFarAhead?: (offsetMs: number) => void): HybridLogicalClock {
+function clockAt(
+  time: Time,
+  node = 'a',
+  maxOffsetMs = 5_000,
+  onFarAhead?: (offsetMs: number) => void,
+): HybridLogicalClock {
   return createHybridLogicalClock({
     node,
     wallMs: () => time.wallMs,
@@ -67,7 +72,9 @@ describe('a hybrid logical clock', () => {
   it('gives a later stamp to an event whose cause is too far ahead, and reports the offset, but does not move to that time itself', () => {
     const reportedMs: number[] = [];
     const clock = clockAt({ wallMs: 1_000 }, 'a', 5_000, (offsetMs) => reportedMs.push(offsetMs));
-    expect(clock.after([stampAt(6_001, 7), stampAt(2_000)])).toBe(formatStamp({ wallMs: 6_001, counter: 8, node: 'a' }));
+    expect(clock.after([stampAt(6_001, 7), stampAt(2_000)])).toBe(
+      formatStamp({ wallMs: 6_001, counter: 8, node: 'a' }),
+    );
     expect(reportedMs).toEqual([5_001]);
     expect(parseStamp(clock.now()).wallMs).toBe(1_000);
     expect(parseStamp(clock.after([stampAt(6_000)])).wallMs).toBe(6_000);
@@ -108,16 +115,22 @@ describe('a hybrid logical clock', () => {
     expect(parseStamp(clock.after([stampAt(900_000, 0xffff)]))).toEqual({ wallMs: 900_001, counter: 0, node: 'a' });
   });
 
-  it.each(['', 'x', '0190f2a4c000', '0190f2a4c000.0003', '0190f2a4c000.0003.', '0190F2A4C000.0003.a', '190f2a4c000.0003.a'])(
-    'refuses %j, which is not a stamp',
-    (text) => {
-      expect(() => parseStamp(text)).toThrow('expected a stamp');
-      expect(() => clockAt({ wallMs: 0 }).after([text])).toThrow('expected a stamp');
-    },
-  );
+  it.each([
+    '',
+    'x',
+    '0190f2a4c000',
+    '0190f2a4c000.0003',
+    '0190f2a4c000.0003.',
+    '0190F2A4C000.0003.a',
+    '190f2a4c000.0003.a',
+  ])('refuses %j, which is not a stamp', (text) => {
+    expect(() => parseStamp(text)).toThrow('expected a stamp');
+    expect(() => clockAt({ wallMs: 0 }).after([text])).toThrow('expected a stamp');
+  });
 
   it('refuses times that do not fit in 48 bits', () => {
-    for (const wallMs of [-1, 2 ** 48, Number.NaN]) expect(() => formatStamp({ wallMs, counter: 0, node: 'a' })).toThrow('48 bits');
+    for (const wallMs of [-1, 2 ** 48, Number.NaN])
+      expect(() => formatStamp({ wallMs, counter: 0, node: 'a' })).toThrow('48 bits');
   });
 });
 

@@ -12,10 +12,14 @@ describe('full jitter', () => {
 
   it('spreads waits evenly between 0 and the longest wait', () => {
     fc.assert(
-      fc.property(fc.double({ min: 0, max: 1, maxExcluded: true, noNaN: true }), fc.integer({ min: 1, max: 20 }), (uniform, retry) => {
-        const waitMs = fullJitter(options, { uniform: () => uniform, id: () => '' })(retry);
-        expect(waitMs).toBeCloseTo(uniform * Math.min(1_000, 50 * 2 ** (retry - 1)));
-      }),
+      fc.property(
+        fc.double({ min: 0, max: 1, maxExcluded: true, noNaN: true }),
+        fc.integer({ min: 1, max: 20 }),
+        (uniform, retry) => {
+          const waitMs = fullJitter(options, { uniform: () => uniform, id: () => '' })(retry);
+          expect(waitMs).toBeCloseTo(uniform * Math.min(1_000, 50 * 2 ** (retry - 1)));
+        },
+      ),
     );
   });
 });

@@ -1,6 +1,7 @@
 /**
- * Exponential back-off with full jitter: the wait is random, between 0 and a bound that doubles with every retry. So clients that failed
- * together don't retry together (Brooker, "Exponential Backoff And Jitter", AWS Architecture Blog, 2015).
+ * Exponential back-off with full jitter: the wait is random, between 0 and a bound that doubles with every retry. So
+ * clients that failed together don't retry together (Brooker, "Exponential Backoff And Jitter", AWS Architecture Blog,
+ * 2015).
  */
 import type { Random } from '../runtime/index.ts';
 

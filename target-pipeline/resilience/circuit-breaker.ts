@@ -1,6 +1,6 @@
 /**
- * A circuit breaker (Nygard, "Release It!", 2007). When most requests to a service fail, it stops further requests. After a while it lets a
- * few requests through as probes, to find out whether the service has recovered.
+ * A circuit breaker (Nygard, "Release It!", 2007). When most requests to a service fail, it stops further requests.
+ * After a while it lets a few requests through as probes, to find out whether the service has recovered.
  *
  *     closed ──failure rate reached──► open ──openMs──► half-open ──every probe succeeds──► closed
  *                                        ▲                  │
@@ -30,8 +30,8 @@ export type RequestResult = 'success' | 'failure' | 'unknown';
 
 export interface CircuitBreaker {
   /**
-   * Asks for permission to send one request. Returns `undefined` if the request must not be sent. Otherwise it returns a function, which
-   * must be called exactly once with the request's result.
+   * Asks for permission to send one request. Returns `undefined` if the request must not be sent. Otherwise it returns
+   * a function, which must be called exactly once with the request's result.
    */
   tryRequest(): ((result: RequestResult) => void) | undefined;
   state(): BreakerState;

@@ -28,9 +28,12 @@ describe('a deadline', () => {
     expect(deadlineHeaderValue(-3)).toBe('0');
   });
 
-  it.each(['', '-5', '1e9', 'soon', '99999999', '9'.repeat(400)])('is the longest allowed one when a request carries %j', (carried) => {
-    const { clock } = createVirtualWorld({ seed: 1 }).node('a').runtime;
-    expect(remainingMs(requestDeadline({ [deadlineHeader]: carried }, clock, 2_000), clock)).toBe(2_000);
-    expect(remainingMs(requestDeadline({}, clock, 2_000), clock)).toBe(2_000);
-  });
+  it.each(['', '-5', '1e9', 'soon', '99999999', '9'.repeat(400)])(
+    'is the longest allowed one when a request carries %j',
+    (carried) => {
+      const { clock } = createVirtualWorld({ seed: 1 }).node('a').runtime;
+      expect(remainingMs(requestDeadline({ [deadlineHeader]: carried }, clock, 2_000), clock)).toBe(2_000);
+      expect(remainingMs(requestDeadline({}, clock, 2_000), clock)).toBe(2_000);
+    },
+  );
 });

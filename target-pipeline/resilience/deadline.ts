@@ -1,7 +1,7 @@
 /**
- * Deadlines that are passed on with a request. The request carries the time left, because the clocks of two nodes can't be compared. The
- * receiver adds it to its own monotonic clock. The time on the network isn't counted, so the receiver's deadline is a little too late. That
- * does no harm, because the caller has its own timer.
+ * Deadlines that are passed on with a request. The request carries the time left, because the clocks of two nodes can't
+ * be compared. The receiver adds it to its own monotonic clock. The time on the network isn't counted, so the
+ * receiver's deadline is a little too late. That does no harm, because the caller has its own timer.
  */
 import type { Clock, Headers } from '../runtime/index.ts';
 
@@ -26,7 +26,10 @@ export function deadlineHeaderValue(msLeft: number): string {
   return String(Math.floor(Math.max(0, msLeft)));
 }
 
-/** Returns the deadline that a request carries, at most `longestMs` from now. Without a readable deadline it is `longestMs` from now. */
+/**
+ * Returns the deadline that a request carries, at most `longestMs` from now. Without a readable deadline it is
+ * `longestMs` from now.
+ */
 export function requestDeadline(headers: Headers, clock: Clock, longestMs: number): Deadline {
   const carried = headers[deadlineHeader];
   const ms = carried !== undefined && /^\d{1,15}$/.test(carried) ? Math.min(Number(carried), longestMs) : longestMs;

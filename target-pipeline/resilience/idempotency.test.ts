@@ -34,10 +34,12 @@ describe('the fingerprint of a body', () => {
         string: '\u20ac$\u000f\nA\'B"\\"/',
         literals: [null, true, false],
       }),
-    ).toBe('{"literals":[null,true,false],"numbers":[333333333.3333333,1e+30,4.5,0.002,1e-27],"string":"€$\\u000f\\nA\'B\\"\\\\\\"/"}');
-    expect(canonicalJson({ '\u20ac': 1, '\r': 2, '\ufb33': 3, '1': 4, '\ud83d\ude00': 5, '\u0080': 6, '\u00f6': 7 })).toBe(
-      '{"\\r":2,"1":4,"\u0080":6,"ö":7,"€":1,"😀":5,"\ufb33":3}',
+    ).toBe(
+      '{"literals":[null,true,false],"numbers":[333333333.3333333,1e+30,4.5,0.002,1e-27],"string":"€$\\u000f\\nA\'B\\"\\\\\\"/"}',
     );
+    expect(
+      canonicalJson({ '\u20ac': 1, '\r': 2, '\ufb33': 3, '1': 4, '\ud83d\ude00': 5, '\u0080': 6, '\u00f6': 7 }),
+    ).toBe('{"\\r":2,"1":4,"\u0080":6,"ö":7,"€":1,"😀":5,"\ufb33":3}');
     expect(fingerprint({})).toBe('44136fa355b3678a1146ad16f7e8649e94fb4fc21fe77e8310c060f61caaff8a');
   });
 
@@ -85,7 +87,11 @@ describe('refusals', () => {
   it('have the right status and problem code', () => {
     const refusals = [keyInFlight('k', 1)];
     expect(
-      refusals.map(({ status, headers, body }) => [status, (JSON.parse(String(body)) as { type: string }).type, headers?.['retry-after']]),
+      refusals.map(({ status, headers, body }) => [
+        status,
+        (JSON.parse(String(body)) as { type: string }).type,
+        headers?.['retry-after'],
+      ]),
     ).toEqual([[409, 'urn:seamproof:problem:idempotency-key-in-flight', '1']]);
   });
 });

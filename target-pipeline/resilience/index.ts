@@ -1,4 +1,7 @@
-/** Tools that keep requests between services safe: bounded retries, circuit breakers, load shedding, deadlines and idempotency keys. */
+/**
+ * Tools that keep requests between services safe: bounded retries, circuit breakers, load shedding, deadlines and
+ * idempotency keys.
+ */
 export * from './backoff.ts';
 export * from './circuit-breaker.ts';
 export * from './deadline.ts';

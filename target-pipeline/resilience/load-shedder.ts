@@ -1,7 +1,7 @@
 /**
- * Limits how many requests a service handles at once, and how many wait in a queue. A request that doesn't fit is shed: refused at once,
- * before any work. A request that waits past its deadline is shed too, because its caller has given up. Work on such requests would keep
- * the service overloaded.
+ * Limits how many requests a service handles at once, and how many wait in a queue. A request that doesn't fit is shed:
+ * refused at once, before any work. A request that waits past its deadline is shed too, because its caller has given
+ * up. Work on such requests would keep the service overloaded.
  */
 import { type Clock, type OutgoingResponse, problemResponse } from '../runtime/index.ts';
 import type { Deadline } from './deadline.ts';
@@ -13,7 +13,9 @@ export interface LoadShedderOptions {
 
 export type ShedReason = 'queue-full' | 'deadline-passed' | 'caller-left';
 
-export type Admission<Result> = { readonly kind: 'done'; readonly value: Result } | { readonly kind: 'shed'; readonly reason: ShedReason };
+export type Admission<Result> =
+  | { readonly kind: 'done'; readonly value: Result }
+  | { readonly kind: 'shed'; readonly reason: ShedReason };
 
 export interface LoadShedder {
   /** Runs `work` when the request's turn comes, or sheds the request. Rejects if `work` does. */

@@ -1,4 +1,7 @@
-/** Decides from the response or error of one attempt whether the receiver carried out the request, or whether that is unknown. */
+/**
+ * Decides from the response or error of one attempt whether the receiver carried out the request, or whether that is
+ * unknown.
+ */
 import { problemCode, TransportError, type TransportResponse } from '../runtime/index.ts';
 import type { RequestResult } from './circuit-breaker.ts';
 
@@ -15,7 +18,10 @@ export type AttemptOutcome = {
       readonly body: string;
     }
   | {
-      /** `not-executed`: this attempt had no effect and never will. `unknown`: it may have had an effect, or may still have one. */
+      /**
+       * `not-executed`: this attempt had no effect and never will. `unknown`: it may have had an effect, or may still
+       * have one.
+       */
       readonly kind: 'not-executed' | 'unknown';
       readonly retryable: boolean;
       readonly reason: string;
@@ -25,8 +31,8 @@ export type AttemptOutcome = {
 );
 
 /**
- * Problem codes by which the receiver guarantees that nothing was done. A 503 without a code guarantees nothing, because any proxy on the
- * way may have sent it.
+ * Problem codes by which the receiver guarantees that nothing was done. A 503 without a code guarantees nothing,
+ * because any proxy on the way may have sent it.
  */
 const notExecutedCodes: ReadonlySet<string> = new Set(['overloaded', 'unavailable']);
 
@@ -42,7 +48,11 @@ export function outcomeOfResponse({ status, headers, body }: TransportResponse, 
   switch (status) {
     case 429:
     case 503:
-      return { ...undecided, kind: code !== undefined && notExecutedCodes.has(code) ? 'not-executed' : 'unknown', retryable: true };
+      return {
+        ...undecided,
+        kind: code !== undefined && notExecutedCodes.has(code) ? 'not-executed' : 'unknown',
+        retryable: true,
+      };
     case 408:
       // The code `invalid-request` means that the request did not arrive in full, so the receiver did not handle it.
       return { ...undecided, kind: code === 'invalid-request' ? 'not-executed' : 'unknown', retryable: true };
@@ -71,7 +81,10 @@ export function outcomeOfError(error: unknown): AttemptOutcome {
   }
 }
 
-/** Reads a Retry-After header, which holds seconds or an HTTP date (RFC 9110 §10.2.3). Returns 0 when it is absent or unreadable. */
+/**
+ * Reads a Retry-After header, which holds seconds or an HTTP date (RFC 9110 §10.2.3). Returns 0 when it is absent or
+ * unreadable.
+ */
 export function parseRetryAfter(value: string | undefined, wallMs: () => number): number {
   if (value === undefined) return 0;
   if (/^\d+$/.test(value)) return Number(value) * 1_000;

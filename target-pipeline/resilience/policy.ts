@@ -16,12 +16,14 @@ export interface RetryPolicy {
 export const defaultRetryPolicy: RetryPolicy = {
   attemptsMax: 3,
   attemptTimeoutMs: 1_000,
-  // Requests that failed together must spread over much more time than the delays of a busy machine, or they would still arrive together.
+  // Requests that failed together must spread over much more time than the delays of a busy machine, or they would
+  // still arrive together.
   backoff: { baseMs: 200, capMs: 1_000 },
-  // After the load has ended, only the floor allows retries of unfinished orders. At 1 a second, fifty orders left over from an outage took
-  // a minute.
+  // After the load has ended, only the floor allows retries of unfinished orders. At 1 a second, fifty orders left over
+  // from an outage took a minute.
   budget: { share: 0.2, floorPerSecond: 5, windowMs: 10_000 },
-  // When one of two nodes is down, a third of all attempts fail, because retries go to the other node. That must not open the breaker.
+  // When one of two nodes is down, a third of all attempts fail, because retries go to the other node. That must not
+  // open the breaker.
   breaker: { windowMs: 10_000, requestsMin: 20, failureShare: 0.6, openMs: 1_000, probes: 3 },
 };
 
@@ -43,7 +45,11 @@ export const retryLayer: RetryLayer = {
   wrapTransport: (transport) => transport,
 };
 
-export function createDefaultRetryingClient(runtime: Runtime, keyOfAttempt: KeyOfAttempt, layer: RetryLayer = retryLayer): RetryingClient {
+export function createDefaultRetryingClient(
+  runtime: Runtime,
+  keyOfAttempt: KeyOfAttempt,
+  layer: RetryLayer = retryLayer,
+): RetryingClient {
   const { clock, timers, metrics, log, random } = runtime;
   const { policy, createBackoff, createBudget, createBreaker, wrapTransport } = layer;
   return createRetryingClient(

@@ -1,7 +1,7 @@
 /**
- * Sorts nodes by preference. All requests for one subject (a payment, a SKU or an order) prefer the same node. There they wait for each
- * other instead of competing for a register, and need no prepare. Each round starts with the next node. Otherwise, while the preferred node
- * is down, every round would waste its first attempt and depend on retries.
+ * Sorts nodes by preference. All requests for one subject (a payment, a SKU or an order) prefer the same node. There
+ * they wait for each other instead of competing for a register, and need no prepare. Each round starts with the next
+ * node. Otherwise, while the preferred node is down, every round would waste its first attempt and depend on retries.
  */
 export function inPreferredOrder(nodes: readonly string[], subject: string, round: number): readonly string[] {
   let hash = 0;

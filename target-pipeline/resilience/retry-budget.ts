@@ -1,12 +1,12 @@
 /**
- * A retry budget. It limits retries to a share of the first attempts, so that retries add a bounded load to a failing service instead of
- * multiplying its load. Such a budget can be a leaky bucket or a sliding window. This one is a sliding window, because its limit holds at
- * every moment s:
+ * A retry budget. It limits retries to a share of the first attempts, so that retries add a bounded load to a failing
+ * service instead of multiplying its load. Such a budget can be a leaky bucket or a sliding window. This one is a
+ * sliding window, because its limit holds at every moment s:
  *
  *     R(s−τ, s] ≤ β·F(s−τ, s] + m·τ
  *
- * F is the number of first attempts, R the number of retries, τ the length of the window and β the share. The floor m lets a client with
- * little traffic retry at all. (Finagle's RetryBudget allows 20 % over 10 s, and 10 a second.)
+ * F is the number of first attempts, R the number of retries, τ the length of the window and β the share. The floor m
+ * lets a client with little traffic retry at all. (Finagle's RetryBudget allows 20 % over 10 s, and 10 a second.)
  */
 import type { Clock } from '../runtime/index.ts';
 
@@ -21,8 +21,8 @@ export interface RetryBudgetOptions {
 
 export interface RetryBudget {
   /**
-   * Records a first attempt that was sent at `sentAtMs` on the monotonic clock. Call this only when the attempt may have reached the
-   * network. Other attempts must not allow retries, because they put no load on the service.
+   * Records a first attempt that was sent at `sentAtMs` on the monotonic clock. Call this only when the attempt may
+   * have reached the network. Other attempts must not allow retries, because they put no load on the service.
    */
   recordFirstAttempt(sentAtMs: number): void;
   /** Takes one retry out of the budget, to be sent now. Returns false when the budget allows none. */
@@ -55,7 +55,9 @@ export function createRetryBudget({ share, floorPerSecond, windowMs }: RetryBudg
   };
 }
 
-/** Counts the instants in the window (now − windowMs, now]. The instants arrive nearly in order, and are kept sorted. */
+/**
+ * Counts the instants in the window (now − windowMs, now]. The instants arrive nearly in order, and are kept sorted.
+ */
 class SlidingCount {
   private readonly windowMs: number;
   private instantsMs: number[] = [];
@@ -79,7 +81,8 @@ class SlidingCount {
 
   private removeExpired(nowMs: number): void {
     const { instantsMs } = this;
-    while (this.oldest < instantsMs.length && (instantsMs[this.oldest] as number) <= nowMs - this.windowMs) this.oldest += 1;
+    while (this.oldest < instantsMs.length && (instantsMs[this.oldest] as number) <= nowMs - this.windowMs)
+      this.oldest += 1;
     if (this.oldest > 1_024 && this.oldest * 2 > instantsMs.length) {
       this.instantsMs = instantsMs.slice(this.oldest);
       this.oldest = 0;

@@ -22,7 +22,9 @@ const baseCall: ServiceCall = {
   round: 0,
 };
 
-/** The n-th attempt gets the n-th entry of `script`: a response, or a fault of the network. The last entry is repeated. */
+/**
+ * The n-th attempt gets the n-th entry of `script`: a response, or a fault of the network. The last entry is repeated.
+ */
 function setUp(script: readonly (OutgoingResponse | Fate)[], policy: RetryPolicy = generous) {
   const world = createVirtualWorld({ seed: 1 });
   const { runtime } = world.node('order-1');
@@ -43,7 +45,8 @@ function setUp(script: readonly (OutgoingResponse | Fate)[], policy: RetryPolicy
     if (planned.startsWith('request') || planned === 'refused') arrived += 1;
     return { fate: planned };
   };
-  const call = (changes: Partial<ServiceCall> = {}): Promise<CallOutcome> => world.until(client.call({ ...baseCall, ...changes }));
+  const call = (changes: Partial<ServiceCall> = {}): Promise<CallOutcome> =>
+    world.until(client.call({ ...baseCall, ...changes }));
   return { world, runtime, client, call, calls: world.network.calls as readonly VirtualCall[], executed };
 }
 
@@ -114,7 +117,10 @@ describe('the retrying client', () => {
     ['ambiguous', ['refused', 'response-broken', 'refused']],
     ['ambiguous', ['request-dropped', overloaded, overloaded]],
     ['ambiguous', [{ status: 503 }, overloaded, overloaded]],
-    ['not-sent', [problemResponse({ code: 'invalid-request', status: 408, detail: 'too slow' }), overloaded, overloaded]],
+    [
+      'not-sent',
+      [problemResponse({ code: 'invalid-request', status: 408, detail: 'too slow' }), overloaded, overloaded],
+    ],
     ['ambiguous', [{ status: 408 }, overloaded, overloaded]],
     ['ambiguous', [inFlight, inFlight, overloaded]],
     ['ambiguous', [overloaded, overloaded, { status: 500 }]],
@@ -134,19 +140,26 @@ describe('the retrying client', () => {
       'duplicated',
     );
     await fc.assert(
-      fc.asyncProperty(fc.array(event, { minLength: 1, maxLength: 4 }), fc.integer({ min: 1, max: 4_000 }), async (script, deadlineMs) => {
-        const { world, call, executed } = setUp(script);
-        const outcome = await call({ deadlineMs });
-        await world.advance(10_000);
-        if (outcome.kind === 'not-sent') expect(executed).toEqual([]);
-        if (outcome.kind === 'answered') expect(executed).not.toEqual([]);
-      }),
+      fc.asyncProperty(
+        fc.array(event, { minLength: 1, maxLength: 4 }),
+        fc.integer({ min: 1, max: 4_000 }),
+        async (script, deadlineMs) => {
+          const { world, call, executed } = setUp(script);
+          const outcome = await call({ deadlineMs });
+          await world.advance(10_000);
+          if (outcome.kind === 'not-sent') expect(executed).toEqual([]);
+          if (outcome.kind === 'answered') expect(executed).not.toEqual([]);
+        },
+      ),
     );
   });
 
   it('waits for the time in Retry-After, or for a random back-off without it', async () => {
     const gapAfter = async (headers: Record<string, string>): Promise<number> => {
-      const { call, calls } = setUp([{ ...overloaded, headers: { 'content-type': 'application/problem+json', ...headers } }, ok]);
+      const { call, calls } = setUp([
+        { ...overloaded, headers: { 'content-type': 'application/problem+json', ...headers } },
+        ok,
+      ]);
       await call();
       return (calls[1]?.atMs ?? 0) - (calls[0]?.atMs ?? 0);
     };
@@ -158,7 +171,10 @@ describe('the retrying client', () => {
 
   it('stops at once when the next retry would come after the deadline', async () => {
     const { call, calls, world } = setUp([{ ...overloaded, headers: { 'retry-after': '5' } }]);
-    expect(await call({ deadlineMs: 3_000 })).toMatchObject({ kind: 'not-sent', reason: expect.stringContaining('outlast the deadline') });
+    expect(await call({ deadlineMs: 3_000 })).toMatchObject({
+      kind: 'not-sent',
+      reason: expect.stringContaining('outlast the deadline'),
+    });
     expect([calls.length, world.nowMs()]).toEqual([1, 2]);
   });
 
@@ -220,7 +236,10 @@ describe('the retry budget in the client', () => {
 
   it('counts the first attempt of a later round as a retry', async () => {
     const { call, calls } = setUp([ok], tight);
-    expect(await call({ round: 1 })).toMatchObject({ kind: 'not-sent', reason: expect.stringContaining('retry budget') });
+    expect(await call({ round: 1 })).toMatchObject({
+      kind: 'not-sent',
+      reason: expect.stringContaining('retry budget'),
+    });
     expect(calls).toHaveLength(0);
     await call();
     await call();
@@ -244,7 +263,8 @@ describe('the retry budget in the client', () => {
     await world.advance(10_000);
     const firsts = calls.filter(({ headers }) => headers['x-attempt'] === '1').map(({ atMs }) => atMs);
     const retries = calls.filter(({ headers }) => headers['x-attempt'] !== '1').map(({ atMs }) => atMs);
-    const within = (instants: number[], now: number): number => instants.filter((at) => at > now - 10_000 && at <= now).length;
+    const within = (instants: number[], now: number): number =>
+      instants.filter((at) => at > now - 10_000 && at <= now).length;
     for (const now of retries) expect(within(retries, now)).toBeLessThanOrEqual(0.2 * within(firsts, now) + 10);
     expect(retries.length).toBeGreaterThan(350);
   });
@@ -255,7 +275,10 @@ describe('the circuit breaker in the client', () => {
     const { world, call, calls, runtime } = setUp(['refused']);
     for (let n = 0; n < 7; n++) await call();
     expect(calls).toHaveLength(20);
-    expect(await call()).toMatchObject({ kind: 'not-sent', reason: expect.stringContaining('circuit breaker of payment') });
+    expect(await call()).toMatchObject({
+      kind: 'not-sent',
+      reason: expect.stringContaining('circuit breaker of payment'),
+    });
     expect(await runtime.metrics.expose()).toContain('breaker_state{service="payment"} 2');
     expect(calls).toHaveLength(20);
     world.network.planCall = () => ({});
@@ -263,7 +286,9 @@ describe('the circuit breaker in the client', () => {
     for (let n = 0; n < 3; n++) expect((await call()).kind).toBe('answered');
     expect(await runtime.metrics.expose()).toContain('breaker_state{service="payment"} 0');
     expect(
-      world.logs.filter(({ event }) => event === 'breaker.changed').map(({ fields }) => `${fields['from']} → ${fields['to']}`),
+      world.logs
+        .filter(({ event }) => event === 'breaker.changed')
+        .map(({ fields }) => `${fields['from']} → ${fields['to']}`),
     ).toEqual(['closed → open', 'open → half-open', 'half-open → closed']);
   });
 
@@ -282,7 +307,10 @@ describe('the circuit breaker in the client', () => {
   });
 
   it('does not use up a probe for a bug in the program, nor for a retry that the budget refuses', async () => {
-    const { call, world } = setUp(['refused'], { ...defaultRetryPolicy, budget: { share: 0, floorPerSecond: 0, windowMs: 10_000 } });
+    const { call, world } = setUp(['refused'], {
+      ...defaultRetryPolicy,
+      budget: { share: 0, floorPerSecond: 0, windowMs: 10_000 },
+    });
     for (let n = 0; n < 20; n++) await call();
     expect(await call()).toMatchObject({ reason: expect.stringContaining('circuit breaker') });
     world.network.planCall = () => ({});

@@ -1,9 +1,11 @@
 /**
- * The saga's client for the payment and inventory services. It is the only layer that retries, because retries at several layers multiply.
+ * The saga's client for the payment and inventory services. It is the only layer that retries, because retries at
+ * several layers multiply.
  *
- * A call consists of one or more attempts, and each attempt is one request. The call ends with the first final response, after the last
- * attempt, at the deadline, when the retry budget or the circuit breaker refuses an attempt, or when its signal is aborted. If an attempt
- * may have had an effect, the outcome is `ambiguous`. That is not a failure: the caller must repeat the call later with the same key.
+ * A call consists of one or more attempts, and each attempt is one request. The call ends with the first final
+ * response, after the last attempt, at the deadline, when the retry budget or the circuit breaker refuses an attempt,
+ * or when its signal is aborted. If an attempt may have had an effect, the outcome is `ambiguous`. That is not a
+ * failure: the caller must repeat the call later with the same key.
  */
 
 import { defined } from '../runtime/defined.ts';
@@ -25,11 +27,16 @@ export interface ServiceCall {
   /** Sent as JSON, with exactly the same bytes in every attempt. */
   readonly body: unknown;
   readonly idempotencyKey: string;
-  /** Fencing token of the leader that makes the call. The receiver refuses it once it has seen a newer token in the same scope. */
+  /**
+   * Fencing token of the leader that makes the call. The receiver refuses it once it has seen a newer token in the same
+   * scope.
+   */
   readonly fence: { readonly scope: string; readonly token: number };
   /** Time for all attempts together, in milliseconds from now. */
   readonly deadlineMs: number;
-  /** How many calls the saga has made for this step before. If there were any, the first attempt also counts as a retry. */
+  /**
+   * How many calls the saga has made for this step before. If there were any, the first attempt also counts as a retry.
+   */
   readonly round: number;
   readonly signal?: AbortSignal;
 }
@@ -38,7 +45,8 @@ export interface ServiceCall {
  * The outcome of a call:
  * - `answered`: the receiver has decided, and this is its final response.
  * - `ambiguous`: an attempt may have had its effect, or may still have it later.
- * - `not-sent`: no attempt of this call had an effect, or will have one later. Calls of earlier rounds may have had one.
+ * - `not-sent`: no attempt of this call had an effect, or will have one later. Calls of earlier rounds may have had
+ *   one.
  */
 export type CallOutcome =
   | { readonly kind: 'answered'; readonly status: number; readonly body: string }
@@ -82,8 +90,12 @@ export function createRetryingClient(
   const { clock, timers, transport, metrics, log } = runtime;
   const { attemptsMax, attemptTimeoutMs, backoff, keyOfAttempt, createGuards } = options;
   const retriesTotal = metrics.counter('retries_total', 'Retries sent.', ['service']);
-  const retriesDenied = metrics.counter('retries_denied_total', 'Retries that the retry budget did not allow.', ['service']);
-  const budgetAvailable = metrics.gauge('retry_budget_available', 'Retries that the retry budget would allow now.', ['service']);
+  const retriesDenied = metrics.counter('retries_denied_total', 'Retries that the retry budget did not allow.', [
+    'service',
+  ]);
+  const budgetAvailable = metrics.gauge('retry_budget_available', 'Retries that the retry budget would allow now.', [
+    'service',
+  ]);
   const breakerState = metrics.gauge('breaker_state', 'Circuit breaker: 0 closed, 1 half-open, 2 open.', ['service']);
   const guardsByService = new Map<string, Guards>();
 
@@ -124,17 +136,21 @@ export function createRetryingClient(
         if (!guards.budget.tryRetry()) {
           reportResult('unknown');
           retriesDenied.inc({ service: request.service });
-          return stop(`the retry budget of ${request.service} does not allow attempt ${attempt} of round ${request.round}${lastFailure}`);
+          return stop(
+            `the retry budget of ${request.service} does not allow attempt ${attempt} of round ${request.round}${lastFailure}`,
+          );
         }
         retriesTotal.inc({ service: request.service });
       }
 
       const url = request.urls[(attempt - 1) % request.urls.length] as string;
       const sentAtMs = clock.monotonicMs();
-      const outcome = await send(request, url + request.path, body, attempt, Math.min(leftMs, attemptTimeoutMs)).catch((bug: unknown) => {
-        reportResult('unknown');
-        throw bug;
-      });
+      const outcome = await send(request, url + request.path, body, attempt, Math.min(leftMs, attemptTimeoutMs)).catch(
+        (bug: unknown) => {
+          reportResult('unknown');
+          throw bug;
+        },
+      );
       reportResult(outcome.breakerResult);
       if (isFirst && outcome.sent) guards.budget.recordFirstAttempt(sentAtMs);
       if (outcome.kind === 'final') return { kind: 'answered', status: outcome.status, body: outcome.body };
@@ -144,13 +160,21 @@ export function createRetryingClient(
 
       const waitMs = Math.max(backoff(attempt), outcome.retryAfterMs);
       if (waitMs >= remainingMs(deadline, clock))
-        return stop(`the wait of ${Math.ceil(waitMs)} ms before the next attempt would outlast the deadline${lastFailure}`);
+        return stop(
+          `the wait of ${Math.ceil(waitMs)} ms before the next attempt would outlast the deadline${lastFailure}`,
+        );
       // The signal ends this wait early. The start of the loop then stops the call.
       await timers.sleep(waitMs, request.signal).catch(() => undefined);
     }
   }
 
-  async function send(request: ServiceCall, url: string, body: string, attempt: number, deadlineMs: number): Promise<AttemptOutcome> {
+  async function send(
+    request: ServiceCall,
+    url: string,
+    body: string,
+    attempt: number,
+    deadlineMs: number,
+  ): Promise<AttemptOutcome> {
     const { method, idempotencyKey, round, fence, signal } = request;
     const headers = {
       'content-type': 'application/json',

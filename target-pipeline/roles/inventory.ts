@@ -1,4 +1,6 @@
-/** An inventory node. It keeps the stock. The elected leader of these nodes also runs the consumer that records sales. */
+/**
+ * An inventory node. It keeps the stock. The elected leader of these nodes also runs the consumer that records sales.
+ */
 import type { Components } from '../components.ts';
 import type { NodeConfig } from '../config.ts';
 import { Elector, leaseTiming, type Term } from '../coordination/index.ts';

@@ -56,7 +56,8 @@ export function createOrder(runtime: Runtime, config: NodeConfig, components: Co
     {
       method: 'GET',
       path: '/leader',
-      handle: async () => json(200, { known: leadership.knownLeader() ?? null, leading: leadership.leading()?.term.fence.token ?? null }),
+      handle: async () =>
+        json(200, { known: leadership.knownLeader() ?? null, leading: leadership.leading()?.term.fence.token ?? null }),
     },
   ]);
   const readable = quorumReadable(registers);
@@ -64,7 +65,9 @@ export function createOrder(runtime: Runtime, config: NodeConfig, components: Co
     handler: router,
     notReady: async () =>
       (await readable()) ??
-      (leadership.leading() === undefined && leadership.knownLeader() === undefined ? 'no leader is known yet' : undefined),
+      (leadership.leading() === undefined && leadership.knownLeader() === undefined
+        ? 'no leader is known yet'
+        : undefined),
     start: () => leadership.start(),
     stop: () => leadership.stop(),
     close: idle,

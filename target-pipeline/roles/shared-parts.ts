@@ -19,10 +19,15 @@ export function createRegisters(runtime: Runtime, config: NodeConfig, components
   });
 }
 
-/** Creates the node's clock for stamps. It logs a warning when a received stamp is far ahead of the node's wall clock. */
+/**
+ * Creates the node's clock for stamps. It logs a warning when a received stamp is far ahead of the node's wall clock.
+ */
 export function createClock(runtime: Runtime, config: NodeConfig, components: Components): HybridLogicalClock {
   const { clock, log, metrics } = runtime;
-  const farAhead = metrics.counter('clock_far_ahead_total', "Stamps whose cause was too far ahead of this node's clock.");
+  const farAhead = metrics.counter(
+    'clock_far_ahead_total',
+    "Stamps whose cause was too far ahead of this node's clock.",
+  );
   farAhead.inc({}, 0);
   let nextWarningAtMs = 0;
   return components.createClock({

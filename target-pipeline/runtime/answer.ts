@@ -1,9 +1,19 @@
-/** Parses requests and turns errors into responses. The real and the virtual transport share this code, so that they behave the same. */
+/**
+ * Parses requests and turns errors into responses. The real and the virtual transport share this code, so that they
+ * behave the same.
+ */
 import type { IncomingRequest, Logger, OutgoingResponse, RequestHandler } from './port.ts';
 import { problemResponse } from './problem.ts';
 
-/** If the handler throws, responds with status 500. The request may have had an effect, so the problem code is not a definite one. */
-export async function callHandler(handler: RequestHandler, request: IncomingRequest, log: Logger): Promise<OutgoingResponse> {
+/**
+ * If the handler throws, responds with status 500. The request may have had an effect, so the problem code is not a
+ * definite one.
+ */
+export async function callHandler(
+  handler: RequestHandler,
+  request: IncomingRequest,
+  log: Logger,
+): Promise<OutgoingResponse> {
   try {
     return await handler(request);
   } catch (error) {
@@ -14,7 +24,11 @@ export async function callHandler(handler: RequestHandler, request: IncomingRequ
       error: detail,
       ...(error instanceof Error && error.stack !== undefined ? { stack: error.stack } : {}),
     });
-    return problemResponse({ code: 'server-error', status: 500, detail: `${request.method} ${request.path} failed: ${detail}` });
+    return problemResponse({
+      code: 'server-error',
+      status: 500,
+      detail: `${request.method} ${request.path} failed: ${detail}`,
+    });
   }
 }
 
@@ -35,7 +49,10 @@ export interface RequestTarget {
   readonly query: URLSearchParams;
 }
 
-/** Splits a request target into path and query, and decodes both; `undefined` if it is not a path or its percent-encoding is invalid. */
+/**
+ * Splits a request target into path and query, and decodes both; `undefined` if it is not a path or its
+ * percent-encoding is invalid.
+ */
 export function parseRequestTarget(target: string): RequestTarget | undefined {
   if (!target.startsWith('/')) return undefined;
   const queryStart = target.indexOf('?');

@@ -1,6 +1,7 @@
 /**
- * The only interface between the services and the outside world. Services get clock, timers, randomness, transport, disk, log and metrics
- * from a `Runtime`, never from Node.js itself. So the same services run with real sockets (`real.ts`) and in virtual time (`virtual.ts`).
+ * The only interface between the services and the outside world. Services get clock, timers, randomness, transport,
+ * disk, log and metrics from a `Runtime`, never from Node.js itself. So the same services run with real sockets
+ * (`real.ts`) and in virtual time (`virtual.ts`).
  */
 
 export interface Runtime {
@@ -15,11 +16,14 @@ export interface Runtime {
 
 export interface Clock {
   /**
-   * Fractional milliseconds since an arbitrary start. This clock never jumps, and it continues while the process is stopped. Leases must
-   * use it, and no other clock.
+   * Fractional milliseconds since an arbitrary start. This clock never jumps, and it continues while the process is
+   * stopped. Leases must use it, and no other clock.
    */
   monotonicMs(): number;
-  /** Milliseconds since 1970 by this node's own clock, which may jump forwards or backwards. Use it only for timestamps and logs. */
+  /**
+   * Milliseconds since 1970 by this node's own clock, which may jump forwards or backwards. Use it only for timestamps
+   * and logs.
+   */
   wallMs(): number;
 }
 
@@ -37,7 +41,8 @@ export interface Random {
   id(): string;
 }
 
-// --- Transport -------------------------------------------------------------------------------------------------------------------
+// --- Transport
+// -------------------------------------------------------------------------------------------------------------------
 
 /** Header names are lower case. */
 export type Headers = Readonly<Record<string, string>>;
@@ -74,7 +79,9 @@ export interface ListenOptions {
 
 export interface Listener {
   readonly port: number;
-  /** Accepts no new requests, and waits up to `graceMs` for the requests in progress. Then it closes their connections. */
+  /**
+   * Accepts no new requests, and waits up to `graceMs` for the requests in progress. Then it closes their connections.
+   */
   close(options: { readonly graceMs: number }): Promise<void>;
 }
 
@@ -96,7 +103,8 @@ export interface TransportResponse {
 
 /**
  * Why the caller got no complete response.
- * - `refused`: the request was certainly not sent. No connection could be made, or the deadline passed while waiting for one.
+ * - `refused`: the request was certainly not sent. No connection could be made, or the deadline passed while waiting
+ *   for one.
  * - `timeout`: the deadline passed. The request may have been sent.
  * - `lost`: the connection broke, or a kept-alive connection had already been closed. The request may have been sent.
  * - `aborted`: the caller aborted the request through its signal. The request may have been sent.
@@ -115,22 +123,28 @@ export class TransportError extends Error {
 
 export interface Transport {
   listen(options: ListenOptions): Promise<Listener>;
-  /** Sends one request, and never repeats it by itself. Resolves for any status code; rejects only with `TransportError`. */
+  /**
+   * Sends one request, and never repeats it by itself. Resolves for any status code; rejects only with
+   * `TransportError`.
+   */
   request(request: OutgoingRequest): Promise<TransportResponse>;
   /** Closes the connections that this node opened. It does not close listeners; their owners do. */
   close(): Promise<void>;
 }
 
-// --- Disk ------------------------------------------------------------------------------------------------------------------------
+// --- Disk
+// ------------------------------------------------------------------------------------------------------------------------
 
 /** The owner of a file must wait for each operation on it to end before it starts the next. */
 export interface AppendFile {
   /**
-   * Writes `bytes` at the end of the file. They can be lost in a crash until `sync` resolves. After a failure, some of them may be written.
+   * Writes `bytes` at the end of the file. They can be lost in a crash until `sync` resolves. After a failure, some of
+   * them may be written.
    */
   append(bytes: Uint8Array): Promise<void>;
   /**
-   * Resolves once all changes of the contents are on stable storage (fdatasync). After a failure, unsynced bytes may or may not be there.
+   * Resolves once all changes of the contents are on stable storage (fdatasync). After a failure, unsynced bytes may or
+   * may not be there.
    */
   sync(): Promise<void>;
   truncate(sizeBytes: number): Promise<void>;
@@ -156,11 +170,15 @@ export interface Disk {
   syncDirectory(directory: string): Promise<void>;
 }
 
-// --- Log and metrics -------------------------------------------------------------------------------------------------------------
+// --- Log and metrics
+// -------------------------------------------------------------------------------------------------------------
 
 export type LogFields = Readonly<Record<string, unknown>>;
 
-/** Writes one JSON object per line, with `level`, `time`, `node`, `event` and the given fields. Fields must not use these four names. */
+/**
+ * Writes one JSON object per line, with `level`, `time`, `node`, `event` and the given fields. Fields must not use
+ * these four names.
+ */
 export interface Logger {
   info(event: string, fields?: LogFields): void;
   warn(event: string, fields?: LogFields): void;
@@ -186,7 +204,10 @@ export interface Metrics {
   counter(name: string, help: string, labelNames?: readonly string[]): Counter;
   gauge(name: string, help: string, labelNames?: readonly string[]): Gauge;
   histogram(name: string, help: string, labelNames?: readonly string[]): Histogram;
-  /** Calls `refresh` before each `expose`, to update gauges that change with time, such as ages. The returned function stops that. */
+  /**
+   * Calls `refresh` before each `expose`, to update gauges that change with time, such as ages. The returned function
+   * stops that.
+   */
   beforeExpose(refresh: () => void): () => void;
   /** All metrics in the Prometheus text format. */
   expose(): Promise<string>;

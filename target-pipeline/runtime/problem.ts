@@ -1,6 +1,7 @@
 /**
- * Every error response is an RFC 9457 problem document. Its `type` is the prefix below followed by an error code. The harness lists these
- * codes in its error registry, which also says whether an error is definite, that is, whether the request certainly had no effect.
+ * Every error response is an RFC 9457 problem document. Its `type` is the prefix below followed by an error code. The
+ * harness lists these codes in its error registry, which also says whether an error is definite, that is, whether the
+ * request certainly had no effect.
  */
 import type { Headers, OutgoingResponse } from './port.ts';
 
@@ -21,7 +22,13 @@ export function problemResponse(problem: Problem, headers: Headers = {}): Outgoi
   return {
     status,
     headers: { 'content-type': problemContentType, ...headers },
-    body: JSON.stringify({ ...extra, type: problemTypePrefix + code, title: code.replaceAll('-', ' '), status, detail }),
+    body: JSON.stringify({
+      ...extra,
+      type: problemTypePrefix + code,
+      title: code.replaceAll('-', ' '),
+      status,
+      detail,
+    }),
   };
 }
 
@@ -30,7 +37,8 @@ export function problemCode(body: string): string | undefined {
   if (!body.includes(problemTypePrefix)) return undefined;
   try {
     const document: unknown = JSON.parse(body);
-    if (typeof document !== 'object' || document === null || !('type' in document) || typeof document.type !== 'string') return undefined;
+    if (typeof document !== 'object' || document === null || !('type' in document) || typeof document.type !== 'string')
+      return undefined;
     return document.type.startsWith(problemTypePrefix) ? document.type.slice(problemTypePrefix.length) : undefined;
   } catch {
     return undefined;

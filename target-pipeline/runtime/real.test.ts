@@ -126,7 +126,11 @@ describe('the log of the real runtime', () => {
   it('has one JSON object per line, with level, time by the node clock, node, event and the given fields', () => {
     const lines: string[] = [];
     const clock = { monotonicMs: () => 0, wallMs: () => 1_234 };
-    const { log } = createRealRuntime({ node: 'replica-2', clock, logDestination: { write: (line) => lines.push(line) } });
+    const { log } = createRealRuntime({
+      node: 'replica-2',
+      clock,
+      logDestination: { write: (line) => lines.push(line) },
+    });
     log.warn('fence.rejected', { scope: 'orders', token: 3 });
     log.info('ready');
     log.error('broken');

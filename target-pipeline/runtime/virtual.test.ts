@@ -13,10 +13,16 @@ async function serve(
   node: VirtualNode,
   handler: (request: IncomingRequest) => OutgoingResponse | Promise<OutgoingResponse>,
 ): Promise<void> {
-  await node.runtime.transport.listen({ port: 80, host: '0.0.0.0', maxBodyBytes: 100, handler: async (request) => handler(request) });
+  await node.runtime.transport.listen({
+    port: 80,
+    host: '0.0.0.0',
+    maxBodyBytes: 100,
+    handler: async (request) => handler(request),
+  });
 }
 
-const get = (runtime: Runtime, url: string, deadlineMs = 1_000) => runtime.transport.request({ url, method: 'GET', deadlineMs });
+const get = (runtime: Runtime, url: string, deadlineMs = 1_000) =>
+  runtime.transport.request({ url, method: 'GET', deadlineMs });
 
 function twoNodes(): { world: VirtualWorld; a: VirtualNode; b: VirtualNode } {
   const world = createVirtualWorld({ seed: 1 });
@@ -71,7 +77,9 @@ describe('virtual time', () => {
           if (cancelled) cancel();
         }
         await world.advance(30);
-        const expected = [...plans.entries()].filter(([, { cancelled }]) => !cancelled).sort(([, a], [, b]) => a.ms - b.ms);
+        const expected = [...plans.entries()]
+          .filter(([, { cancelled }]) => !cancelled)
+          .sort(([, a], [, b]) => a.ms - b.ms);
         expect(fired).toEqual(expected.map(([index]) => index));
       }),
     );
@@ -111,7 +119,9 @@ describe('virtual time', () => {
 
   it('throws if a promise does not settle within the limit', async () => {
     const world = createVirtualWorld({ seed: 1 });
-    await expect(world.until(world.node('a').runtime.timers.sleep(100), 50)).rejects.toThrow('still pending after 50 ms');
+    await expect(world.until(world.node('a').runtime.timers.sleep(100), 50)).rejects.toThrow(
+      'still pending after 50 ms',
+    );
   });
 });
 
@@ -162,7 +172,13 @@ describe('virtual network', () => {
     }));
     world.network.planCall = () => ({ requestMs: 3, responseMs: 4 });
     const response = await world.until(
-      a.runtime.transport.request({ url: 'http://b:80/caf%C3%A9?q=1', method: 'PUT', headers: { 'X-Y': 'z' }, body: 'hi', deadlineMs: 50 }),
+      a.runtime.transport.request({
+        url: 'http://b:80/caf%C3%A9?q=1',
+        method: 'PUT',
+        headers: { 'X-Y': 'z' },
+        body: 'hi',
+        deadlineMs: 50,
+      }),
     );
     expect(response).toEqual({ status: 201, headers: {}, body: '["PUT","/café","1","z","hi"]' });
     expect(world.nowMs()).toBe(7);
@@ -223,7 +239,9 @@ describe('virtual network', () => {
       return new Promise(() => undefined);
     });
     const stop = new AbortController();
-    const outcome = outcomeOf(a.runtime.transport.request({ url: 'http://b:80/', method: 'GET', deadlineMs: 100, signal: stop.signal }));
+    const outcome = outcomeOf(
+      a.runtime.transport.request({ url: 'http://b:80/', method: 'GET', deadlineMs: 100, signal: stop.signal }),
+    );
     await world.advance(10);
     stop.abort();
     expect(await outcome).toBe('aborted');
@@ -265,7 +283,12 @@ describe('virtual network', () => {
       body: expect.stringContaining('urn:seamproof:problem:server-error'),
     });
     expect(world.logs.map(({ node, event }) => [node, event])).toEqual([['b', 'http.handler-failed']]);
-    const tooLarge = a.runtime.transport.request({ url: 'http://b:80/', method: 'POST', body: 'x'.repeat(101), deadlineMs: 50 });
+    const tooLarge = a.runtime.transport.request({
+      url: 'http://b:80/',
+      method: 'POST',
+      body: 'x'.repeat(101),
+      deadlineMs: 50,
+    });
     expect(await world.until(tooLarge)).toMatchObject({ status: 413 });
   });
 });
@@ -273,7 +296,8 @@ describe('virtual network', () => {
 describe('virtual disk', () => {
   const bytes = (text: string): Uint8Array => Buffer.from(text);
   const read = async (node: VirtualNode, path: string) =>
-    (await node.runtime.disk.readFile(path)) && Buffer.from((await node.runtime.disk.readFile(path)) as Uint8Array).toString();
+    (await node.runtime.disk.readFile(path)) &&
+    Buffer.from((await node.runtime.disk.readFile(path)) as Uint8Array).toString();
 
   async function fileWith(node: VirtualNode, synced: string, unsynced: string): Promise<void> {
     const { disk } = node.runtime;

@@ -1,6 +1,6 @@
 /**
- * The runtime for tests. It simulates many nodes in one process, with a network and disks that can fail. Virtual time passes only when the
- * test says so. All randomness comes from the seed, so a test does the same in every run.
+ * The runtime for tests. It simulates many nodes in one process, with a network and disks that can fail. Virtual time
+ * passes only when the test says so. All randomness comes from the seed, so a test does the same in every run.
  *
  *     const world = createVirtualWorld({ seed: 1 });
  *     const replica = world.node('replica-1');
@@ -58,7 +58,8 @@ export function createVirtualWorld({ seed, startWallMs = Date.UTC(2030, 0, 1) }:
     const write =
       (level: VirtualLogLine['level']) =>
       (event: string, fields: LogFields = {}) => {
-        if (process.crashCount === crashCount) logs.push({ node: process.name, level, event, atMs: timeline.nowMs, fields });
+        if (process.crashCount === crashCount)
+          logs.push({ node: process.name, level, event, atMs: timeline.nowMs, fields });
       };
     return { info: write('info'), warn: write('warn'), error: write('error') };
   };
@@ -87,7 +88,9 @@ export function createVirtualWorld({ seed, startWallMs = Date.UTC(2030, 0, 1) }:
       await timeline.settle();
       while (!settled) {
         if (!(await timeline.step(limitAtMs)))
-          throw new Error(`the promise is still pending after ${limitMs} ms of virtual time, and nothing else is planned in that time`);
+          throw new Error(
+            `the promise is still pending after ${limitMs} ms of virtual time, and nothing else is planned in that time`,
+          );
       }
       return promise;
     },

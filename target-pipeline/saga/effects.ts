@@ -1,7 +1,15 @@
 /** Sends the requests of a saga to other services, and interprets the responses. */
 import type { Term } from '../coordination/index.ts';
 import { inPreferredOrder, type RetryingClient } from '../resilience/index.ts';
-import { type Item, type OrderRecord, releaseStep, reserveStep, type StepRecord, stepNamed, wasConfirmed } from './order-record.ts';
+import {
+  type Item,
+  type OrderRecord,
+  releaseStep,
+  reserveStep,
+  type StepRecord,
+  stepNamed,
+  wasConfirmed,
+} from './order-record.ts';
 
 export interface FinalOutcome {
   readonly kind: 'final';
@@ -11,10 +19,14 @@ export interface FinalOutcome {
 }
 
 /**
- * The outcome of one attempt of a step. `final` never changes. `pending` means that the step may or may not have happened, so it must be
- * attempted again with the same idempotency key. `fenced` means that this node is no longer the leader.
+ * The outcome of one attempt of a step. `final` never changes. `pending` means that the step may or may not have
+ * happened, so it must be attempted again with the same idempotency key. `fenced` means that this node is no longer the
+ * leader.
  */
-export type StepOutcome = FinalOutcome | { readonly kind: 'pending'; readonly reason: string } | { readonly kind: 'fenced' };
+export type StepOutcome =
+  | FinalOutcome
+  | { readonly kind: 'pending'; readonly reason: string }
+  | { readonly kind: 'fenced' };
 
 export type CallResult = Awaited<ReturnType<RetryingClient['call']>>;
 
@@ -22,8 +34,8 @@ export type CallResult = Awaited<ReturnType<RetryingClient['call']>>;
 export type Verb = 'reserve' | 'release' | 'capture' | 'refund';
 
 /**
- * Decides what the result of a request means for the step. A seeded bug can replace this component. The rule: an unknown outcome is not a
- * failure, and neither is the response of a service that is temporarily unavailable.
+ * Decides what the result of a request means for the step. A seeded bug can replace this component. The rule: an
+ * unknown outcome is not a failure, and neither is the response of a service that is temporarily unavailable.
  */
 export type ClassifyCall = (result: CallResult, verb: Verb) => StepOutcome;
 
@@ -41,8 +53,9 @@ export interface EffectsOptions {
   readonly paymentUrls: readonly string[];
   readonly inventoryUrls: readonly string[];
   /**
-   * Decides which requests are sent to the same inventory node first. `sku`: all requests for one SKU, because requests on different nodes
-   * would compete for its register. `order`: all requests of one order. This is for inventory nodes that each manage their own stock.
+   * Decides which requests are sent to the same inventory node first. `sku`: all requests for one SKU, because requests
+   * on different nodes would compete for its register. `order`: all requests of one order. This is for inventory nodes
+   * that each manage their own stock.
    */
   readonly stockAffinity: 'sku' | 'order';
   /** Deadline of one step including all retries, milliseconds. */
@@ -73,7 +86,8 @@ export function createEffects(options: EffectsOptions): Effects {
     body: object,
     { term, record: { orderId }, round }: StepContext,
   ): Promise<StepOutcome> => {
-    // Checked before every request, because a deposed leader must not start anything new after a pause. Its earlier requests are fenced.
+    // Checked before every request, because a deposed leader must not start anything new after a pause. Its earlier
+    // requests are fenced.
     if (!term.isValid()) return { kind: 'pending', reason: 'this node is no longer the leader' };
     const result = await options.client.call({
       service,

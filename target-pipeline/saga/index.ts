@@ -1,5 +1,15 @@
-/** The order saga: its record and state machine, the requests it sends to other services, and the orchestrator that executes it. */
-export { type CallResult, type ClassifyCall, classifyCall, createEffects, type StepOutcome, type Verb } from './effects.ts';
+/**
+ * The order saga: its record and state machine, the requests it sends to other services, and the orchestrator that
+ * executes it.
+ */
+export {
+  type CallResult,
+  type ClassifyCall,
+  classifyCall,
+  createEffects,
+  type StepOutcome,
+  type Verb,
+} from './effects.ts';
 export { Orchestrator, orderKey } from './orchestrator.ts';
 export {
   isOpen,

@@ -1,7 +1,7 @@
 /**
- * Executes the sagas of one term: reserve stock → capture payment → confirm the order and publish events. Capturing the payment is the
- * pivot: if a step fails before it, the saga compensates; after it, steps are retried until they succeed. Each step is stored in the
- * order's record before it is attempted, so any later leader can continue the saga.
+ * Executes the sagas of one term: reserve stock → capture payment → confirm the order and publish events. Capturing the
+ * payment is the pivot: if a step fails before it, the saga compensates; after it, steps are retried until they
+ * succeed. Each step is stored in the order's record before it is attempted, so any later leader can continue the saga.
  *
  * Sources: Garcia-Molina and Salem 1987 for sagas, Mehrotra and others 1992 for the pivot.
  */
@@ -32,8 +32,9 @@ const changeTimeoutMs = 2000;
 /** Pause before a step is attempted again, milliseconds. It doubles with each round. */
 const roundPauseMs = { first: 100, max: 2000 };
 /**
- * How many of the unfinished sagas found by a scan are continued at the same time. With hundreds at once, a new leader would be too busy to
- * renew its lease, and so would the next one. No leader would stay, and the backlog would only grow.
+ * How many of the unfinished sagas found by a scan are continued at the same time. With hundreds at once, a new leader
+ * would be too busy to renew its lease, and so would the next one. No leader would stay, and the backlog would only
+ * grow.
  */
 const resumedSagasMax = 16;
 
@@ -69,7 +70,10 @@ export class Orchestrator {
     return this.#active.size;
   }
 
-  /** Until the term ends, scans regularly for unfinished sagas and continues them. The first scan finds those of the previous leader. */
+  /**
+   * Until the term ends, scans regularly for unfinished sagas and continues them. The first scan finds those of the
+   * previous leader.
+   */
   async sweep(): Promise<void> {
     const { term, sweepMs, registers, rules } = this.#options;
     while (term.isValid()) {
@@ -79,7 +83,9 @@ export class Orchestrator {
     }
   }
 
-  /** Executes the saga of one order in the background. Has no effect if that saga is already in progress or finished. */
+  /**
+   * Executes the saga of one order in the background. Has no effect if that saga is already in progress or finished.
+   */
   drive(orderId: string, known?: OrderRecord): void {
     if (this.#active.has(orderId) || !this.#options.term.isValid()) return;
     this.#active.set(orderId, this.#runtime.clock.monotonicMs());
@@ -99,7 +105,9 @@ export class Orchestrator {
       const next =
         known === undefined
           ? await this.#resumedSagas.run(() =>
-              this.#loadAndAdvance(orderId, record, round, (pauseRound) => this.#resumedSagas.releaseWhile(() => this.#pause(pauseRound))),
+              this.#loadAndAdvance(orderId, record, round, (pauseRound) =>
+                this.#resumedSagas.releaseWhile(() => this.#pause(pauseRound)),
+              ),
             )
           : await this.#loadAndAdvance(orderId, record, round, (pauseRound) => this.#pause(pauseRound));
       // A scan can return an order that only one replica accepted. If it was never chosen, the order doesn't exist.
@@ -132,7 +140,10 @@ export class Orchestrator {
     return outcome.kind === 'done' ? ((outcome.result as OrderRecord | null) ?? 'absent') : undefined;
   }
 
-  /** Executes the next step. Returns the new record, or `undefined` if the step may have failed and must be attempted again. */
+  /**
+   * Executes the next step. Returns the new record, or `undefined` if the step may have failed and must be attempted
+   * again.
+   */
   async #advance(record: OrderRecord, round: number, pause: Pause): Promise<OrderRecord | undefined> {
     switch (record.status) {
       case 'PENDING':
@@ -185,7 +196,8 @@ export class Orchestrator {
     ];
     const outcomes: FinalOutcome[] = [];
     for (const attempt of attempts) {
-      // Continue to count from the earlier rounds. An attempt with round 0 would count as a first attempt, which needs no retry budget.
+      // Continue to count from the earlier rounds. An attempt with round 0 would count as a first attempt, which needs
+      // no retry budget.
       const step = this.#endTermIfFenced(await rules.compensate((round) => attempt(firstRound + round), pause));
       if (step.kind !== 'final') return undefined;
       outcomes.push(step);
@@ -216,7 +228,8 @@ export class Orchestrator {
       publish: (event) => events.append(event),
       store: (outbox) =>
         this.#change(record.orderId, (current) => {
-          // The order may have changed meanwhile, for example because the customer cancelled it. Then continue with its current status.
+          // The order may have changed meanwhile, for example because the customer cancelled it. Then continue with its
+          // current status.
           const basis = rules.basis(record, current);
           const next = basis === undefined ? undefined : transition(basis, status, hlc, rejection);
           if (basis === undefined || next === undefined) return current;
@@ -234,7 +247,9 @@ export class Orchestrator {
         if (value === null) return { kind: 'keep', result: undefined };
         const current = value as OrderRecord;
         const next = edit(current);
-        return next === current ? { kind: 'keep', result: current } : { kind: 'set', value: next, open: isOpen(next), result: next };
+        return next === current
+          ? { kind: 'keep', result: current }
+          : { kind: 'set', value: next, open: isOpen(next), result: next };
       },
       changeTimeoutMs,
     );

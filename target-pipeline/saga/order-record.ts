@@ -1,6 +1,7 @@
 /**
- * The record of an order, which is the value of the register `order/<id>`. It contains the customer's request, the state of the saga, and
- * the events that are not yet published. Transitions are pure functions of the record. The table `successors` is the whole state machine.
+ * The record of an order, which is the value of the register `order/<id>`. It contains the customer's request, the
+ * state of the saga, and the events that are not yet published. Transitions are pure functions of the record. The table
+ * `successors` is the whole state machine.
  */
 import type { OrderEvent } from '../events/event.ts';
 import { defined } from '../runtime/defined.ts';
@@ -23,11 +24,17 @@ export interface Item {
   readonly quantity: number;
 }
 
-/** A step of a saga. It is stored with its idempotency key before it is attempted, so that a new leader repeats it with the same key. */
+/**
+ * A step of a saga. It is stored with its idempotency key before it is attempted, so that a new leader repeats it with
+ * the same key.
+ */
 export interface StepRecord {
   readonly step: string;
   readonly idempotencyKey: string;
-  /** Timestamp (hybrid logical clock) of the transition that planned the step. Everything that the step does refers to it as its cause. */
+  /**
+   * Timestamp (hybrid logical clock) of the transition that planned the step. Everything that the step does refers to
+   * it as its cause.
+   */
   readonly plannedAt: string;
 }
 
@@ -43,7 +50,10 @@ export interface OrderRecord {
   readonly steps: readonly StepRecord[];
   /** The reason, if the order is being rejected or was rejected. */
   readonly rejection?: 'insufficient-stock' | 'payment-declined';
-  /** The outbox: events that were stored together with the transition that caused them, and are not yet in the event log. */
+  /**
+   * The outbox: events that were stored together with the transition that caused them, and are not yet in the event
+   * log.
+   */
   readonly unpublished: readonly OrderEvent[];
 }
 
@@ -53,12 +63,21 @@ export interface OrderRequest {
   readonly amountCents: number;
 }
 
-/** Idempotency keys are `orderId:step:epoch`. The epoch is always 0, because no step is ever repeated with a different meaning. */
+/**
+ * Idempotency keys are `orderId:step:epoch`. The epoch is always 0, because no step is ever repeated with a different
+ * meaning.
+ */
 function planStep(orderId: string, step: string, hlc: string): StepRecord {
   return { step, idempotencyKey: `${orderId}:${step}:0`, plannedAt: hlc };
 }
 
-export function newOrder(orderId: string, idempotencyKey: string, fingerprint: string, request: OrderRequest, hlc: string): OrderRecord {
+export function newOrder(
+  orderId: string,
+  idempotencyKey: string,
+  fingerprint: string,
+  request: OrderRequest,
+  hlc: string,
+): OrderRecord {
   return {
     orderId,
     idempotencyKey,
@@ -148,6 +167,8 @@ export function isOpen(record: OrderRecord): boolean {
 export function stepNamed(record: OrderRecord, step: string): StepRecord {
   const stepRecord = record.steps.find((candidate) => candidate.step === step);
   if (stepRecord === undefined)
-    throw new Error(`order ${record.orderId} in ${record.status} has no step ${step}; it must be recorded before it is attempted`);
+    throw new Error(
+      `order ${record.orderId} in ${record.status} has no step ${step}; it must be recorded before it is attempted`,
+    );
   return stepRecord;
 }

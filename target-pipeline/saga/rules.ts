@@ -22,7 +22,10 @@ export const compensateUntilDone: Compensate = async (attempt, pause) => {
 export interface PendingTransition {
   /** The events that the transition causes. */
   readonly events: readonly OrderEvent[];
-  /** Stores the transition, with or without its events in the outbox. Resolves to the new record; `undefined` if the outcome is unknown. */
+  /**
+   * Stores the transition, with or without its events in the outbox. Resolves to the new record; `undefined` if the
+   * outcome is unknown.
+   */
   store(events: 'in-outbox' | 'left-out'): Promise<OrderRecord | undefined>;
   /** Appends the event to the event log. Resolves `true` if that succeeded. */
   publish(event: OrderEvent): Promise<boolean>;
@@ -30,7 +33,10 @@ export interface PendingTransition {
 
 export type MakeTransition = (transition: PendingTransition) => Promise<OrderRecord | undefined>;
 
-/** Stores the new state and its events in one write, so that neither is stored alone. The events are published from there later. */
+/**
+ * Stores the new state and its events in one write, so that neither is stored alone. The events are published from
+ * there later.
+ */
 export const eventsInOutbox: MakeTransition = ({ store }) => store('in-outbox');
 
 /** Returns the keys of orders whose sagas may be unfinished; `undefined` if no quorum of replicas responded. */
@@ -46,11 +52,14 @@ export interface SagaRules {
   readonly compensate: Compensate;
   readonly makeTransition: MakeTransition;
   readonly findUnfinished: FindUnfinished;
-  /** Must a cancelled order be refunded? A refund without a capture is harmless, and makes a capture that arrives later fail. */
+  /**
+   * Must a cancelled order be refunded? A refund without a capture is harmless, and makes a capture that arrives later
+   * fail.
+   */
   owesRefund(record: OrderRecord): boolean;
   /**
-   * The record to which a transition is applied; `undefined` if the transition must not be made. `known` is the record that the saga worked
-   * with, `current` is the stored one.
+   * The record to which a transition is applied; `undefined` if the transition must not be made. `known` is the record
+   * that the saga worked with, `current` is the stored one.
    */
   basis(known: OrderRecord, current: OrderRecord): OrderRecord | undefined;
 }

@@ -10,7 +10,11 @@ function start() {
   const { runtime } = createVirtualWorld({ seed: 1 }).node('order-1');
   const faults = createFaultSwitch(runtime.clock, runtime.disk, (ms) => runtime.timers.sleep(ms));
   const router = createRouter(faultRoutes(faults, key));
-  const call = async (method: string, body: unknown, headers: Readonly<Record<string, string>> = { 'x-fault-key': key }) => {
+  const call = async (
+    method: string,
+    body: unknown,
+    headers: Readonly<Record<string, string>> = { 'x-fault-key': key },
+  ) => {
     const response = await router({
       method,
       path: '/faults',
@@ -34,8 +38,12 @@ describe('the fault routes of a node', () => {
     expect(body).toMatchObject({ faults: { clock: { offsetMs: 5000 }, disk: { full: true } } });
     expect(faults.clock.wallMs()).toBe(before + 5000);
     await call('PATCH', { disk: { syncDelayMs: 20 } });
-    expect((await call('GET', {})).body).toMatchObject({ faults: { disk: { full: true, syncDelayMs: 20, holdSyncs: false } } });
-    expect((await call('PATCH', { disk: { full: false } })).body).toMatchObject({ faults: { disk: { full: false, syncDelayMs: 20 } } });
+    expect((await call('GET', {})).body).toMatchObject({
+      faults: { disk: { full: true, syncDelayMs: 20, holdSyncs: false } },
+    });
+    expect((await call('PATCH', { disk: { full: false } })).body).toMatchObject({
+      faults: { disk: { full: false, syncDelayMs: 20 } },
+    });
     await call('PATCH', { clock: { offsetMs: 0 } });
     expect(faults.clock.wallMs()).toBe(before);
   });
@@ -51,7 +59,12 @@ describe('the fault routes of a node', () => {
 
   it('refuse an invalid body and change nothing', async () => {
     const { faults, call } = start();
-    for (const body of [{ clock: { offset: 1 } }, { clock: { monotonicRate: 0 } }, { disk: { full: 'yes' } }, { network: {} }])
+    for (const body of [
+      { clock: { offset: 1 } },
+      { clock: { monotonicRate: 0 } },
+      { disk: { full: 'yes' } },
+      { network: {} },
+    ])
       expect((await call('PATCH', body)).status).toBe(400);
     expect(faults.state().faults).toMatchObject({ clock: { offsetMs: 0 }, disk: { full: false } });
   });

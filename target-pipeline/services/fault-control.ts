@@ -1,6 +1,6 @@
 /**
- * `GET` and `PATCH /faults` show and change the injected faults of this node's clock and disk. A node has these routes only if it was
- * started with a fault key. A request without this key gets a 404, as if the path did not exist.
+ * `GET` and `PATCH /faults` show and change the injected faults of this node's clock and disk. A node has these routes
+ * only if it was started with a fault key. A request without this key gets a 404, as if the path did not exist.
  */
 import { z } from 'zod';
 import type { FaultSwitch } from '../runtime/injected/index.ts';
@@ -13,7 +13,10 @@ const longestDelayMs = 60_000;
 const largestOffsetMs = 365 * 86_400_000;
 const rate = z.number().min(0).max(100);
 
-/** Fields that a body leaves out keep their values. The monotonic clock must not stand still, because that would stop the node for ever. */
+/**
+ * Fields that a body leaves out keep their values. The monotonic clock must not stand still, because that would stop
+ * the node for ever.
+ */
 const changeSchema = z.strictObject({
   clock: z
     .strictObject({

@@ -17,16 +17,24 @@ export class ProblemError extends Error {
   }
 }
 
-export type RouteHandler = (request: IncomingRequest, params: Readonly<Record<string, string>>) => Promise<OutgoingResponse>;
+export type RouteHandler = (
+  request: IncomingRequest,
+  params: Readonly<Record<string, string>>,
+) => Promise<OutgoingResponse>;
 
 export interface Route {
   readonly method: string;
-  /** For example `/orders/:id/cancel`. A parameter matches one segment; `*` at the end matches all remaining segments. */
+  /**
+   * For example `/orders/:id/cancel`. A parameter matches one segment; `*` at the end matches all remaining segments.
+   */
   readonly path: string;
   readonly handle: RouteHandler;
 }
 
-/** The first matching route handles a request. The response is 405 if the path exists only with other methods, and 404 if there is none. */
+/**
+ * The first matching route handles a request. The response is 405 if the path exists only with other methods, and 404
+ * if there is none.
+ */
 export function createRouter(routes: readonly Route[]): (request: IncomingRequest) => Promise<OutgoingResponse> {
   const compiled = routes.map((route) => ({ ...route, segments: route.path.split('/') }));
   return async (request) => {
@@ -46,9 +54,14 @@ export function createRouter(routes: readonly Route[]): (request: IncomingReques
         throw error;
       }
     }
-    if (allowed.length === 0) return problemResponse({ code: 'not-found', status: 404, detail: `There is no ${request.path} here.` });
+    if (allowed.length === 0)
+      return problemResponse({ code: 'not-found', status: 404, detail: `There is no ${request.path} here.` });
     return problemResponse(
-      { code: 'invalid-request', status: 405, detail: `${request.path} accepts ${allowed.join(', ')}, not ${request.method}.` },
+      {
+        code: 'invalid-request',
+        status: 405,
+        detail: `${request.path} accepts ${allowed.join(', ')}, not ${request.method}.`,
+      },
       { allow: allowed.join(', ') },
     );
   };
@@ -70,7 +83,10 @@ function match(pattern: readonly string[], segments: readonly string[]): Record<
   return pattern.length === segments.length ? params : undefined;
 }
 
-/** Valid bodies have far fewer levels. Without a limit, a body could exhaust the stack of the recursive functions that read it. */
+/**
+ * Valid bodies have far fewer levels. Without a limit, a body could exhaust the stack of the recursive functions that
+ * read it.
+ */
 const nestingMax = 100;
 
 function nestsDeeper(value: unknown, levels: number): boolean {
@@ -110,11 +126,16 @@ export function requireIdempotencyKey(request: IncomingRequest): string {
     throw new ProblemError({
       code: 'missing-idempotency-key',
       status: 400,
-      detail: 'This request has an effect, so it needs an Idempotency-Key header: any string that you use for this effect only.',
+      detail:
+        'This request has an effect, so it needs an Idempotency-Key header: any string that you use for this effect only.',
     });
   }
   if (!idempotencyKeyPattern.test(key)) {
-    throw new ProblemError({ code: 'invalid-request', status: 400, detail: 'Idempotency-Key must be 1 to 200 visible ASCII characters.' });
+    throw new ProblemError({
+      code: 'invalid-request',
+      status: 400,
+      detail: 'Idempotency-Key must be 1 to 200 visible ASCII characters.',
+    });
   }
   return key;
 }
@@ -127,7 +148,8 @@ export function requireFence(request: IncomingRequest): Fence {
     throw new ProblemError({
       code: 'invalid-request',
       status: 400,
-      detail: 'Only a leader sends this request, so it needs the headers X-Fencing-Scope and X-Fencing-Token (a positive whole number).',
+      detail:
+        'Only a leader sends this request, so it needs the headers X-Fencing-Scope and X-Fencing-Token (a positive whole number).',
     });
   }
   return { scope, token };
@@ -159,4 +181,6 @@ export function json(status: number, body: unknown, headers: Readonly<Record<str
 }
 
 /** The stamp of the transition or event that caused a request. */
-export const causeSchema = z.string().regex(/^[0-9a-f]{12}\.[0-9a-f]{4}\.[\w-]{1,64}$/, 'expected a hybrid logical clock stamp');
+export const causeSchema = z
+  .string()
+  .regex(/^[0-9a-f]{12}\.[0-9a-f]{4}\.[\w-]{1,64}$/, 'expected a hybrid logical clock stamp');

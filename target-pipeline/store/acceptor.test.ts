@@ -46,9 +46,16 @@ describe('promises and accepts', () => {
   it('promises a newer ballot; refuses an older or equal one, and returns the promised ballot', async () => {
     const { open } = replica();
     const acceptor = await open();
-    expect(await acceptor.prepare({ key: 'k', ballot: ballot(2), from: 'p' })).toEqual({ kind: 'promised', ballot: null, envelope: null });
+    expect(await acceptor.prepare({ key: 'k', ballot: ballot(2), from: 'p' })).toEqual({
+      kind: 'promised',
+      ballot: null,
+      envelope: null,
+    });
     for (const counter of [1, 2])
-      expect(await acceptor.prepare({ key: 'k', ballot: ballot(counter), from: 'q' })).toEqual({ kind: 'conflict', promised: ballot(2) });
+      expect(await acceptor.prepare({ key: 'k', ballot: ballot(counter), from: 'q' })).toEqual({
+        kind: 'conflict',
+        promised: ballot(2),
+      });
     expect((await acceptor.prepare({ key: 'other', ballot: ballot(1), from: 'q' })).kind).toBe('promised');
   });
 
@@ -60,9 +67,16 @@ describe('promises and accepts', () => {
       kind: 'conflict',
       promised: ballot(5),
     });
-    expect(await acceptor.accept({ key: 'k', ballot: ballot(5), envelope: envelope('mine'), from: 'p' })).toEqual({ kind: 'accepted' });
-    expect(await acceptor.accept({ key: 'k', ballot: ballot(7), envelope: envelope('newer'), from: 'q' })).toEqual({ kind: 'accepted' });
-    expect(await acceptor.prepare({ key: 'k', ballot: ballot(6), from: 'p' })).toEqual({ kind: 'conflict', promised: ballot(7) });
+    expect(await acceptor.accept({ key: 'k', ballot: ballot(5), envelope: envelope('mine'), from: 'p' })).toEqual({
+      kind: 'accepted',
+    });
+    expect(await acceptor.accept({ key: 'k', ballot: ballot(7), envelope: envelope('newer'), from: 'q' })).toEqual({
+      kind: 'accepted',
+    });
+    expect(await acceptor.prepare({ key: 'k', ballot: ballot(6), from: 'p' })).toEqual({
+      kind: 'conflict',
+      promised: ballot(7),
+    });
     expect(await acceptor.prepare({ key: 'k', ballot: ballot(8), from: 'p' })).toEqual({
       kind: 'promised',
       ballot: ballot(7),
@@ -85,7 +99,12 @@ describe('durability', () => {
   it.each<UnsyncedTail>(['lost', 'cut', 'garbled'])(
     'keeps everything it acknowledged if the power fails right after the response (unsynced data %s)',
     async (tail) => {
-      type Step = { readonly kind: 'prepare' | 'accept' | 'fence'; readonly key: string; readonly counter: number; readonly token: number };
+      type Step = {
+        readonly kind: 'prepare' | 'accept' | 'fence';
+        readonly key: string;
+        readonly counter: number;
+        readonly token: number;
+      };
       const step = fc.record<Step>({
         kind: fc.constantFrom('prepare', 'accept', 'fence'),
         key: fc.constantFrom('a', 'b'),
@@ -118,7 +137,9 @@ describe('durability', () => {
           acceptor = await restart(tail);
           expect(acceptor.fences()).toEqual(fenced === 0 ? {} : { orders: fenced });
           for (const key of ['a', 'b']) {
-            expect(await world.until(acceptor.read(key))).toEqual(accepted.get(key) ?? { ballot: null, envelope: null });
+            expect(await world.until(acceptor.read(key))).toEqual(
+              accepted.get(key) ?? { ballot: null, envelope: null },
+            );
             const highest = promised.get(key);
             if (highest !== undefined)
               expect(await world.until(acceptor.prepare({ key, ballot: highest, from: 'q' }))).toEqual({
@@ -143,7 +164,9 @@ describe('durability', () => {
     void acceptor.read('k').then(recordEnd('read'));
     void acceptor.scan({ prefix: 'k', limit: 10, openOnly: false }).then(recordEnd('scan'));
     void acceptor.prepare({ key: 'k', ballot: ballot(1), from: 'q' }).then(recordEnd('conflict on prepare'));
-    void acceptor.accept({ key: 'k', ballot: ballot(1), envelope: envelope('x'), from: 'q' }).then(recordEnd('conflict on accept'));
+    void acceptor
+      .accept({ key: 'k', ballot: ballot(1), envelope: envelope('x'), from: 'q' })
+      .then(recordEnd('conflict on accept'));
     void acceptor.raiseFence(fence(2), 'q').then(recordEnd('fence'));
     await world.advance(8);
     expect(finished).toEqual([]);
@@ -181,7 +204,8 @@ describe('durability', () => {
           from: 'p',
         }),
       );
-      if (counter % 100 === 99) await world.until(acceptor.prepare({ key: 'promised only', ballot: ballot(counter), from: 'p' }));
+      if (counter % 100 === 99)
+        await world.until(acceptor.prepare({ key: 'promised only', ballot: ballot(counter), from: 'p' }));
       if (counter % 20 === 0) acceptor = await restart();
       const [name = ''] = await node.runtime.disk.list('data');
       largestBytes = Math.max(largestBytes, (await node.runtime.disk.readFile(`data/${name}`))?.length ?? 0);
@@ -211,8 +235,13 @@ describe('fencing', () => {
     await (await open()).prepare({ key: 'k', ballot: ballot(1), fence: fence(7), from: 'p' });
     const acceptor = await restart();
     expect(acceptor.fences()).toEqual({ orders: 7 });
-    expect(await acceptor.prepare({ key: 'k', ballot: ballot(2), fence: fence(6), from: 'q' })).toEqual({ kind: 'fenced', highest: 7 });
-    expect(await acceptor.prepare({ key: 'k', ballot: ballot(2), fence: fence(7), from: 'p' })).toMatchObject({ kind: 'promised' });
+    expect(await acceptor.prepare({ key: 'k', ballot: ballot(2), fence: fence(6), from: 'q' })).toEqual({
+      kind: 'fenced',
+      highest: 7,
+    });
+    expect(await acceptor.prepare({ key: 'k', ballot: ballot(2), fence: fence(7), from: 'p' })).toMatchObject({
+      kind: 'promised',
+    });
   });
 
   it('refuses every prepare, accept and fence request with a stale token, whatever its ballot, and logs each refusal', async () => {
@@ -237,7 +266,9 @@ describe('fencing', () => {
     const { open } = replica();
     const acceptor = await open();
     await acceptor.raiseFence(fence(5), 'order-2');
-    expect((await acceptor.prepare({ key: 'k', ballot: ballot(1), fence: fence(1, 'consumer'), from: 'i' })).kind).toBe('promised');
+    expect((await acceptor.prepare({ key: 'k', ballot: ballot(1), fence: fence(1, 'consumer'), from: 'i' })).kind).toBe(
+      'promised',
+    );
     expect((await acceptor.prepare({ key: 'k', ballot: ballot(2), from: 'reader' })).kind).toBe('promised');
     expect(acceptor.fences()).toEqual({ orders: 5, consumer: 1 });
   });
@@ -277,8 +308,15 @@ describe('seeded bugs of the acceptor', () => {
       [rulesWith('fence-sequence-only', 'replica-1'), 'accepted'],
     ] as const) {
       const acceptor = await replica(rules).open();
-      await acceptor.accept({ key: 'k', ballot: ballot(1, 5), envelope: envelope('of the new leader'), from: 'order-2' });
-      expect((await acceptor.accept({ key: 'k', ballot: ballot(9, 4), envelope: envelope('stale'), from: 'order-1' })).kind).toBe(kind);
+      await acceptor.accept({
+        key: 'k',
+        ballot: ballot(1, 5),
+        envelope: envelope('of the new leader'),
+        from: 'order-2',
+      });
+      expect(
+        (await acceptor.accept({ key: 'k', ballot: ballot(9, 4), envelope: envelope('stale'), from: 'order-1' })).kind,
+      ).toBe(kind);
     }
   });
 });

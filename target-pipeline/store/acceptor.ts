@@ -1,8 +1,10 @@
 /**
- * The acceptor of one replica. It keeps promises, accepted values and fencing tokens, and writes each to disk before it acknowledges it.
+ * The acceptor of one replica. It keeps promises, accepted values and fencing tokens, and writes each to disk before it
+ * acknowledges it.
  *
- * Fencing: the acceptor stores the highest token of a scope before it acknowledges any request that carries that token. It checks the token
- * of prepares as well as accepts, because a promise to a deposed leader would force the new leader to retry.
+ * Fencing: the acceptor stores the highest token of a scope before it acknowledges any request that carries that token.
+ * It checks the token of prepares as well as accepts, because a promise to a deposed leader would force the new leader
+ * to retry.
  */
 import type { Runtime } from '../runtime/port.ts';
 import { type Ballot, compareBallots } from './ballot.ts';
@@ -52,7 +54,10 @@ interface Cell {
   envelope: Envelope | null;
 }
 
-/** Compaction starts when the log is this many times as large as after the last compaction, and has at least `compactBytesMin` bytes. */
+/**
+ * Compaction starts when the log is this many times as large as after the last compaction, and has at least
+ * `compactBytesMin` bytes.
+ */
 const compactRatio = 4;
 
 export interface AcceptorOptions {
@@ -71,7 +76,10 @@ export class Acceptor {
   #sortedKeys: readonly string[] = [];
   readonly #fences = new Map<string, number>();
   readonly #fenceRejected;
-  /** Log size after the last compaction. It is 0 after a start, so a log that is already large is compacted at the first append. */
+  /**
+   * Log size after the last compaction. It is 0 after a start, so a log that is already large is compacted at the first
+   * append.
+   */
   #lastCompactedBytes = 0;
   #compacting = false;
 
@@ -79,9 +87,11 @@ export class Acceptor {
     this.#runtime = runtime;
     this.#options = options;
     this.#log = log;
-    this.#fenceRejected = runtime.metrics.counter('fence_rejected_total', 'Requests rejected because their fencing token was stale.', [
-      'scope',
-    ]);
+    this.#fenceRejected = runtime.metrics.counter(
+      'fence_rejected_total',
+      'Requests rejected because their fencing token was stale.',
+      ['scope'],
+    );
     for (const record of records) this.#apply(decodeEntry(record));
   }
 
@@ -104,7 +114,8 @@ export class Acceptor {
     const tokenStored = this.#raiseFence(request.fence, request.from);
     const cell = this.#cell(request.key);
     if (!this.#options.rules.promises(request.ballot, cell.promised)) {
-      // This response reveals an earlier promise, and shows that the token was accepted. Both must be on disk before it is sent.
+      // This response reveals an earlier promise, and shows that the token was accepted. Both must be on disk before it
+      // is sent.
       const promised = cell.promised ?? request.ballot;
       await Promise.all([tokenStored, this.#log.settled()]);
       return { kind: 'conflict', promised };
@@ -161,7 +172,11 @@ export class Acceptor {
     const keys = openOnly ? this.#openKeys() : this.#allKeys();
     const cells: (Accepted & { key: string })[] = [];
     let next: string | undefined;
-    for (let at = firstNotBefore(keys, after === undefined || after < prefix ? prefix : after); at < keys.length; at += 1) {
+    for (
+      let at = firstNotBefore(keys, after === undefined || after < prefix ? prefix : after);
+      at < keys.length;
+      at += 1
+    ) {
       const key = keys[at] as string;
       if (!key.startsWith(prefix)) break;
       const { accepted, envelope } = this.#cell(key);
@@ -182,7 +197,10 @@ export class Acceptor {
     return open.sort();
   }
 
-  /** A list of all registers is read in many pages. Sorting the keys for each of them would take minutes after an hour of orders. */
+  /**
+   * A list of all registers is read in many pages. Sorting the keys for each of them would take minutes after an hour
+   * of orders.
+   */
   #allKeys(): readonly string[] {
     if (this.#sortedKeys.length < this.#cells.size) this.#sortedKeys = [...this.#cells.keys()].sort();
     return this.#sortedKeys;
@@ -270,14 +288,22 @@ export class Acceptor {
   }
 
   #compactWhenLarge(): void {
-    if (this.#compacting || this.#log.sizeBytes < Math.max(this.#options.compactBytesMin, compactRatio * this.#lastCompactedBytes)) return;
+    if (
+      this.#compacting ||
+      this.#log.sizeBytes < Math.max(this.#options.compactBytesMin, compactRatio * this.#lastCompactedBytes)
+    )
+      return;
     this.#compacting = true;
     const beforeBytes = this.#log.sizeBytes;
     this.#log
       .compact(this.#snapshot())
       .then(() => {
         this.#lastCompactedBytes = this.#log.sizeBytes;
-        this.#runtime.log.info('wal.compacted', { replica: this.#options.replica, beforeBytes, afterBytes: this.#lastCompactedBytes });
+        this.#runtime.log.info('wal.compacted', {
+          replica: this.#options.replica,
+          beforeBytes,
+          afterBytes: this.#lastCompactedBytes,
+        });
       })
       .catch((error: unknown) => {
         // Try again only after the log has grown by the usual factor, not at every append.

@@ -1,7 +1,7 @@
 /**
  * A ballot numbers one version of a register. Ballots are compared by fencing token, then by counter, then by proposer.
- * The token comes first, so every write of a new leader is newer than any write that the leader before it left unfinished. A read that
- * repairs a register can therefore never bring such a stale write back.
+ * The token comes first, so every write of a new leader is newer than any write that the leader before it left
+ * unfinished. A read that repairs a register can therefore never bring such a stale write back.
  */
 export type Ballot = readonly [token: number, counter: number, proposer: string];
 
@@ -12,7 +12,10 @@ export function compareBallots(a: Ballot | null, b: Ballot | null): number {
   return a[2] < b[2] ? -1 : a[2] > b[2] ? 1 : 0;
 }
 
-/** A ballot newer than `previous`. It has a higher token, or the same token and a counter that is higher by `counterStep`. */
+/**
+ * A ballot newer than `previous`. It has a higher token, or the same token and a counter that is higher by
+ * `counterStep`.
+ */
 export function nextBallot(previous: Ballot | null, token: number, proposer: string, counterStep: number): Ballot {
   if (previous === null || previous[0] < token) return [token, counterStep, proposer];
   return [previous[0], previous[1] + counterStep, proposer];
@@ -22,8 +25,9 @@ export function nextBallot(previous: Ballot | null, token: number, proposer: str
 const sequenceDigits = 12;
 
 /**
- * The ballot directly after this one: `order-1~x7Qa.0` is followed by `order-1~x7Qa.0+000000000001`, and so on. No other ballot lies
- * between the two, because no other attempt has the same id. So a promise for the first is a promise for all that follow it.
+ * The ballot directly after this one: `order-1~x7Qa.0` is followed by `order-1~x7Qa.0+000000000001`, and so on. No
+ * other ballot lies between the two, because no other attempt has the same id. So a promise for the first is a promise
+ * for all that follow it.
  */
 export function ballotDirectlyAfter([token, counter, proposer]: Ballot): Ballot {
   const [attemptId, sequence = '0'] = proposer.split('+');

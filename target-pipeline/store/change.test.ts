@@ -8,13 +8,17 @@ const set = (registers: Registers, key: string, value: unknown, deadlineMs = 1_0
 const increment = (registers: Registers, deadlineMs = 1_000): Promise<ChangeOutcome<number>> =>
   registers.change<number>(
     'k',
-    (value) => ({ kind: 'set', value: ((value as number | null) ?? 0) + 1, result: ((value as number | null) ?? 0) + 1 }),
+    (value) => ({
+      kind: 'set',
+      value: ((value as number | null) ?? 0) + 1,
+      result: ((value as number | null) ?? 0) + 1,
+    }),
     { deadlineMs },
   );
 
 /**
- * Drops the requests for which `isDropped` returns true. `earlier` is the number of earlier requests with the same verb to the same
- * replica.
+ * Drops the requests for which `isDropped` returns true. `earlier` is the number of earlier requests with the same verb
+ * to the same replica.
  */
 function dropRequests(
   cluster: Cluster,
@@ -45,7 +49,10 @@ describe('a change', () => {
       expect(await world.until(increment(cluster.registersOn(`writer-${n % 2}`)))).toEqual({ kind: 'done', result: n });
       const other = cluster.replicas[(n + 1) % 3];
       world.network.planCall = ({ to }) => (to === other ? { fate: 'request-dropped' } : {});
-      expect(await world.until(cluster.registersOn('reader').read('k', { deadlineMs: 1_000 }))).toEqual({ kind: 'done', result: n });
+      expect(await world.until(cluster.registersOn('reader').read('k', { deadlineMs: 1_000 }))).toEqual({
+        kind: 'done',
+        result: n,
+      });
     }
   });
 
@@ -60,17 +67,25 @@ describe('a change', () => {
   it('is indeterminate if an accept was sent but not acknowledged by a quorum, because a read may finish it', async () => {
     const cluster = await startCluster({ seed: 1 });
     dropRequests(cluster, ({ to, verb }) => to !== 'replica-1' && verb === 'accept');
-    expect((await cluster.world.until(set(cluster.registersOn('writer'), 'k', 'mine', 300))).kind).toBe('indeterminate');
+    expect((await cluster.world.until(set(cluster.registersOn('writer'), 'k', 'mine', 300))).kind).toBe(
+      'indeterminate',
+    );
     const reader = cluster.registersOn('reader');
     dropRequests(cluster, ({ to, verb }) => to === 'replica-3' && verb !== 'accept');
-    expect(await cluster.world.until(reader.read('k', { deadlineMs: 1_000 }))).toEqual({ kind: 'done', result: 'mine' });
+    expect(await cluster.world.until(reader.read('k', { deadlineMs: 1_000 }))).toEqual({
+      kind: 'done',
+      result: 'mine',
+    });
     expect(await valueWhenHealthy(cluster)).toBe('mine');
   });
 
   it('happens once, even if its responses are lost and another proposer finishes it', async () => {
     const cluster = await startCluster({ seed: 1 });
     const { world } = cluster;
-    dropRequests(cluster, ({ from, to, verb, earlier }) => from === 'writer' && verb === 'accept' && earlier === 0 && to !== 'replica-1');
+    dropRequests(
+      cluster,
+      ({ from, to, verb, earlier }) => from === 'writer' && verb === 'accept' && earlier === 0 && to !== 'replica-1',
+    );
     const outcome = increment(cluster.registersOn('writer'), 2_000);
     await world.advance(8);
     expect((await world.until(increment(cluster.registersOn('rival')))).kind).toBe('done');
@@ -81,9 +96,12 @@ describe('a change', () => {
   it('that kept the value is not overwritten later by its own first attempt', async () => {
     const cluster = await startCluster({ seed: 1 });
     const { world } = cluster;
-    // One replica holds a value that was never chosen. The first attempt starts from it; the second attempt doesn't see it.
+    // One replica holds a value that was never chosen. The first attempt starts from it; the second attempt doesn't see
+    // it.
     const stray = { value: 'stray', operationIds: ['someone.0'], open: false };
-    await world.until(cluster.acceptor('replica-1').accept({ key: 'k', ballot: [0, 1, 'someone'], envelope: stray, from: 'someone' }));
+    await world.until(
+      cluster.acceptor('replica-1').accept({ key: 'k', ballot: [0, 1, 'someone'], envelope: stray, from: 'someone' }),
+    );
     dropRequests(cluster, ({ to, verb, earlier }) => {
       if (verb === 'prepare') return to === (earlier === 0 ? 'replica-3' : 'replica-1');
       return verb === 'accept' && earlier === 0 && to !== 'replica-1';
@@ -93,13 +111,17 @@ describe('a change', () => {
         .registersOn('writer')
         .change<string>(
           'k',
-          (value) => (value === 'stray' ? { kind: 'set', value: 'mine', result: 'took it' } : { kind: 'keep', result: 'left it' }),
+          (value) =>
+            value === 'stray' ? { kind: 'set', value: 'mine', result: 'took it' } : { kind: 'keep', result: 'left it' },
           { deadlineMs: 2_000 },
         ),
     );
     expect(outcome).toEqual({ kind: 'done', result: 'left it' });
     dropRequests(cluster, ({ to, verb }) => to === 'replica-3' && verb !== 'accept');
-    expect(await world.until(cluster.registersOn('reader').read('k', { deadlineMs: 1_000 }))).toEqual({ kind: 'done', result: null });
+    expect(await world.until(cluster.registersOn('reader').read('k', { deadlineMs: 1_000 }))).toEqual({
+      kind: 'done',
+      result: null,
+    });
   });
 
   it('never uses a ballot twice, even after a restart and with a read quorum of one', async () => {
@@ -112,7 +134,8 @@ describe('a change', () => {
     void set(cluster.registersOn('writer'), 'k', 'before the restart');
     await world.advance(20);
     cluster.node('writer').crash();
-    world.network.planCall = ({ to, path }) => (path.includes('prepare') && to !== 'replica-3' ? { fate: 'request-dropped' } : {});
+    world.network.planCall = ({ to, path }) =>
+      path.includes('prepare') && to !== 'replica-3' ? { fate: 'request-dropped' } : {};
     expect((await world.until(set(cluster.registersOn('writer'), 'k', 'after the restart', 150))).kind).toBe('done');
     await world.advance(1_000);
     world.network.planCall = ({ to }) => (to === 'replica-3' ? {} : { requestMs: 20 });
@@ -203,7 +226,9 @@ describe('a fenced change', () => {
     const cluster = await startCluster({ seed: 1 });
     for (const replica of ['replica-1', 'replica-2']) await cluster.acceptor(replica).raiseFence(fence(5), 'order-2');
     const outcome = await cluster.world.until(
-      cluster.registersOn('order-1').change('k', () => ({ kind: 'set', value: 1, result: 1 }), { deadlineMs: 500, fence: fence(4) }),
+      cluster
+        .registersOn('order-1')
+        .change('k', () => ({ kind: 'set', value: 1, result: 1 }), { deadlineMs: 500, fence: fence(4) }),
     );
     expect(outcome).toEqual({ kind: 'fenced', highest: 5, mayHaveHappened: false });
     expect(await valueWhenHealthy(cluster)).toBeNull();
@@ -225,7 +250,9 @@ describe('a fenced change', () => {
     const cluster = await startCluster({ seed: 1 });
     await cluster.acceptor('replica-3').raiseFence(fence(5), 'order-2');
     const outcome = await cluster.world.until(
-      cluster.registersOn('order-1').change('k', () => ({ kind: 'set', value: 1, result: 1 }), { deadlineMs: 500, fence: fence(4) }),
+      cluster
+        .registersOn('order-1')
+        .change('k', () => ({ kind: 'set', value: 1, result: 1 }), { deadlineMs: 500, fence: fence(4) }),
     );
     expect(outcome).toEqual({ kind: 'done', result: 1 });
   });
@@ -233,7 +260,9 @@ describe('a fenced change', () => {
   it('raises the token on every replica it reaches', async () => {
     const cluster = await startCluster({ seed: 1 });
     await cluster.world.until(
-      cluster.registersOn('order-1').change('k', () => ({ kind: 'set', value: 1, result: 1 }), { deadlineMs: 500, fence: fence(4) }),
+      cluster
+        .registersOn('order-1')
+        .change('k', () => ({ kind: 'set', value: 1, result: 1 }), { deadlineMs: 500, fence: fence(4) }),
     );
     await cluster.world.advance(10);
     for (const replica of cluster.replicas) expect(cluster.acceptor(replica).fences()).toEqual({ orders: 4 });

@@ -1,15 +1,23 @@
 /**
  * One change of one register, from the first request to the outcome.
  *
- * After an accept that failed or timed out, the write may still happen, because another proposer may finish it. So every attempt writes an
- * id of its own into the envelope. A retry that finds such an id there knows that the change was made, and which attempt made it.
+ * After an accept that failed or timed out, the write may still happen, because another proposer may finish it. So
+ * every attempt writes an id of its own into the envelope. A retry that finds such an id there knows that the change
+ * was made, and which attempt made it.
  */
 import type { Histogram, Runtime } from '../runtime/port.ts';
 import { type Ballot, newerBallot, nextBallot } from './ballot.ts';
 import { type Attempt, type LastWrite, tokensAfter } from './last-write.ts';
 import type { ProposerRules } from './proposer-rules.ts';
 import type { Accepted, AcceptResponse, Envelope, Fence, PrepareResponse, ReplicaPeer } from './protocol.ts';
-import { gather, type PeerResult, pauseBeforeRetry, type QuorumSizes, responsesOf, slowReplicaGraceMs } from './quorum.ts';
+import {
+  gather,
+  type PeerResult,
+  pauseBeforeRetry,
+  type QuorumSizes,
+  responsesOf,
+  slowReplicaGraceMs,
+} from './quorum.ts';
 import type { Recent } from './recent.ts';
 import { settledValue } from './settled.ts';
 
@@ -24,7 +32,10 @@ export type ChangeOutcome<T> =
   | { readonly kind: 'unavailable'; readonly reason: string }
   /** Replicas were asked to accept the change, but too few confirmed it. It may or may not take effect. */
   | { readonly kind: 'indeterminate'; readonly reason: string }
-  /** A replica knows a higher fencing token, so the caller no longer leads. `mayHaveHappened` is true if an accept was sent before. */
+  /**
+   * A replica knows a higher fencing token, so the caller no longer leads. `mayHaveHappened` is true if an accept was
+   * sent before.
+   */
   | { readonly kind: 'fenced'; readonly highest: number; readonly mayHaveHappened: boolean };
 
 export interface ChangeOptions {
@@ -82,15 +93,26 @@ export class Change<T> {
     const { key, node, fence, knownBallots, lastWrites } = this.#parts;
     // Removed now, and replaced only by a write that succeeds. After any other outcome, the next change must prepare.
     const lastWrite = lastWrites.take(key);
-    let lastFailure: Retry = { kind: 'retry', reason: 'the deadline had passed before the first attempt', cause: 'outage' };
+    let lastFailure: Retry = {
+      kind: 'retry',
+      reason: 'the deadline had passed before the first attempt',
+      cause: 'outage',
+    };
     for (let number = 0; this.#remainingMs() > 0; number += 1) {
       if (number > 0) await pauseBeforeRetry(this.#runtime, number, lastFailure.cause);
       const attemptId = `${node}~${this.#operationId}.${number}`;
-      // The ballot contains the attempt's id, so no ballot is ever used for two values, not even after a restart.
-      // The counter grows faster with each attempt. Otherwise the winner's next ballot could be newer again before this prepare arrives.
-      const newBallot = nextBallot(knownBallots.get(key) ?? null, fence?.token ?? 0, attemptId, 1 + counterStepPerAttempt * number);
+      // The ballot contains the attempt's id, so no ballot is ever used for two values, not even after a restart. The
+      // counter grows faster with each attempt. Otherwise the winner's next ballot could be newer again before this
+      // prepare arrives.
+      const newBallot = nextBallot(
+        knownBallots.get(key) ?? null,
+        fence?.token ?? 0,
+        attemptId,
+        1 + counterStepPerAttempt * number,
+      );
       const attempt = { number, fence, newBallot, lastWrite };
-      const proposal = this.#proposeWithoutPrepare(attempt, attemptId) ?? (await this.#prepareAndPropose(attempt, attemptId));
+      const proposal =
+        this.#proposeWithoutPrepare(attempt, attemptId) ?? (await this.#prepareAndPropose(attempt, attemptId));
       const outcome = proposal.kind === 'proposal' ? await this.#write(proposal) : proposal;
       switch (outcome.kind) {
         case 'done':
@@ -117,7 +139,10 @@ export class Change<T> {
     return { kind: 'proposal', ...plan, ballot: unprepared.ballot, tokens: attempt.lastWrite?.tokens ?? new Map() };
   }
 
-  async #prepareAndPropose({ newBallot, lastWrite, fence }: Attempt, attemptId: string): Promise<Proposal<T> | Fenced | Retry> {
+  async #prepareAndPropose(
+    { newBallot, lastWrite, fence }: Attempt,
+    attemptId: string,
+  ): Promise<Proposal<T> | Fenced | Retry> {
     const prepared = await this.#prepare(newBallot);
     if (prepared.kind !== 'promised') return prepared;
     const { current, settled } = prepared;
@@ -125,7 +150,12 @@ export class Change<T> {
     return { kind: 'proposal', ...plan, ballot: newBallot, tokens: tokensAfter(lastWrite, current, fence) };
   }
 
-  async #write({ result, envelope, ballot, tokens }: Proposal<T>): Promise<{ kind: 'done'; result: T } | Fenced | Retry> {
+  async #write({
+    result,
+    envelope,
+    ballot,
+    tokens,
+  }: Proposal<T>): Promise<{ kind: 'done'; result: T } | Fenced | Retry> {
     if (envelope !== undefined) {
       const accepted = await this.#accept(ballot, envelope);
       if (accepted.kind !== 'accepted') return accepted;
@@ -138,18 +168,21 @@ export class Change<T> {
   #plan(current: Envelope | null, settled: boolean, attemptId: string): Plan<T> {
     const base = current ?? emptyEnvelope;
     for (const [id, result] of this.#resultsByAttemptId) {
-      // An earlier attempt took effect, but perhaps only on one replica. A write quorum must accept it before it is reported as done.
+      // An earlier attempt took effect, but perhaps only on one replica. A write quorum must accept it before it is
+      // reported as done.
       if (this.#parts.rules.recognizes(base, id)) return { result, envelope: settled ? undefined : base };
     }
     const decision = this.#parts.decide(base.value);
     if (decision.kind === 'keep') {
-      // A replica that did not respond to this prepare may hold an earlier attempt. So the kept value is written again under the newer
-      // ballot. Otherwise another proposer could finish the earlier attempt after this change had reported that the value was kept.
+      // A replica that did not respond to this prepare may hold an earlier attempt. So the kept value is written again
+      // under the newer ballot. Otherwise another proposer could finish the earlier attempt after this change had
+      // reported that the value was kept.
       const nothingToWrite = settled && this.#resultsByAttemptId.size === 0;
       return { result: decision.result, envelope: nothingToWrite ? undefined : base };
     }
     this.#resultsByAttemptId.set(attemptId, decision.result);
-    // A node makes one change of a register at a time. So its earlier changes have ended, and their ids are no longer needed.
+    // A node makes one change of a register at a time. So its earlier changes have ended, and their ids are no longer
+    // needed.
     const ofOtherNodes = base.operationIds.filter((id) => !id.startsWith(`${this.#parts.node}~`));
     return {
       result: decision.result,
@@ -166,7 +199,11 @@ export class Change<T> {
     );
     const promised = responsesOf(results).filter((response) => response.kind === 'promised');
     if (promised.length >= quorum.read)
-      return { kind: 'promised', current: rules.current(promised, quorum), settled: settledValue(promised, quorum) !== undefined };
+      return {
+        kind: 'promised',
+        current: rules.current(promised, quorum),
+        settled: settledValue(promised, quorum) !== undefined,
+      };
     return this.#refusal(results, 'prepared', quorum.read);
   }
 
@@ -174,7 +211,11 @@ export class Change<T> {
     const { key, node, quorum, writeSeconds } = this.#parts;
     const startedAtMs = this.#runtime.clock.monotonicMs();
     const request = { key, ballot, envelope, from: node, ...this.#fenceField() };
-    const results = await this.#requestAll((peer, deadlineMs) => peer.accept(request, deadlineMs), 'accepted', quorum.write);
+    const results = await this.#requestAll(
+      (peer, deadlineMs) => peer.accept(request, deadlineMs),
+      'accepted',
+      quorum.write,
+    );
     if (responsesOf(results).filter((response) => response.kind === 'accepted').length < quorum.write)
       return this.#refusal(results, 'accepted', quorum.write);
     writeSeconds.observe((this.#runtime.clock.monotonicMs() - startedAtMs) / 1000);
@@ -182,7 +223,10 @@ export class Change<T> {
     return { kind: 'accepted' };
   }
 
-  /** Sends a request to all replicas. Ends once `needed` responses are of the expected kind, or once that many can no longer arrive. */
+  /**
+   * Sends a request to all replicas. Ends once `needed` responses are of the expected kind, or once that many can no
+   * longer arrive.
+   */
   #requestAll<Response extends PrepareResponse | AcceptResponse>(
     send: (peer: ReplicaPeer, deadlineMs: number) => Promise<Response>,
     expectedKind: Response['kind'],
@@ -194,14 +238,24 @@ export class Change<T> {
       peers,
       (peer) => send(peer, deadlineMs),
       (results) => {
-        const successes = results.filter((result) => 'response' in result && result.response.kind === expectedKind).length;
+        const successes = results.filter(
+          (result) => 'response' in result && result.response.kind === expectedKind,
+        ).length;
         return successes >= needed || results.length - successes > peers.length - needed;
       },
-      { timers: this.#runtime.timers, durationMs: slowReplicaGraceMs, startsWhen: (results) => responsesOf(results).length >= needed },
+      {
+        timers: this.#runtime.timers,
+        durationMs: slowReplicaGraceMs,
+        startsWhen: (results) => responsesOf(results).length >= needed,
+      },
     );
   }
 
-  #refusal(results: readonly PeerResult<PrepareResponse | AcceptResponse>[], verb: string, needed: number): Fenced | Retry {
+  #refusal(
+    results: readonly PeerResult<PrepareResponse | AcceptResponse>[],
+    verb: string,
+    needed: number,
+  ): Fenced | Retry {
     let unreachable = 0;
     let conflicts = 0;
     let highestToken = 0;

@@ -9,7 +9,10 @@ import type { Fence, Registers } from './index.ts';
 const orders = (token: number): Fence => ({ scope: 'orders', token });
 const consumer: Fence = { scope: 'consumer', token: 1 };
 
-/** Appends a letter to the text in the register, and waits until all requests have ended. Returns the new text, or how the change failed. */
+/**
+ * Appends a letter to the text in the register, and waits until all requests have ended. Returns the new text, or how
+ * the change failed.
+ */
 async function append({ world }: Cluster, registers: Registers, letter: string, fence?: Fence): Promise<string> {
   const outcome = await world.until(
     registers.change(
@@ -74,7 +77,8 @@ describe("a change after the node's own write", () => {
   it('needs one prepare for each scope that writes through this node', async () => {
     const cluster = await startCluster({ seed: 1 });
     const writer = cluster.registersOn('writer');
-    for (const fence of [orders(4), consumer, orders(4), consumer, orders(4)]) await append(cluster, writer, 'a', fence);
+    for (const fence of [orders(4), consumer, orders(4), consumer, orders(4)])
+      await append(cluster, writer, 'a', fence);
     expect(prepareRounds(cluster)).toBe(2);
   });
 
@@ -91,7 +95,9 @@ describe("a change after the node's own write", () => {
     const cluster = await startCluster({ seed: 1 });
     const writer = cluster.registersOn('writer');
     await append(cluster, writer, 'a');
-    cluster.world.network.planCall = ({ path }) => ({ fate: path.includes('/accept/') ? 'response-dropped' : 'refused' });
+    cluster.world.network.planCall = ({ path }) => ({
+      fate: path.includes('/accept/') ? 'response-dropped' : 'refused',
+    });
     expect(await append(cluster, writer, 'b')).toBe('indeterminate');
     expect(await read(cluster)).toBe('ab');
     expect(await append(cluster, writer, 'c')).toBe('abc');

@@ -1,15 +1,21 @@
 /**
- * A node that wrote a register last can write it again without a prepare. It uses the ballot directly after that of its last write. If
- * another proposer has prepared since then, its ballot is newer than both, and replicas refuse the accept (decision 0011).
+ * A node that wrote a register last can write it again without a prepare. It uses the ballot directly after that of its
+ * last write. If another proposer has prepared since then, its ballot is newer than both, and replicas refuse the
+ * accept (decision 0011).
  */
 import { type Ballot, ballotDirectlyAfter, compareBallots } from './ballot.ts';
 import type { Accepted, Envelope, Fence } from './protocol.ts';
 
-/** A write of this node that a write quorum accepted. It is kept in memory only, so a node knows none after a restart. */
+/**
+ * A write of this node that a write quorum accepted. It is kept in memory only, so a node knows none after a restart.
+ */
 export interface LastWrite {
   readonly ballot: Ballot;
   readonly envelope: Envelope;
-  /** For each scope, the token with which this node prepared the register. No other node has written the register since then. */
+  /**
+   * For each scope, the token with which this node prepared the register. No other node has written the register since
+   * then.
+   */
   readonly tokens: ReadonlyMap<string, number>;
 }
 
@@ -43,8 +49,15 @@ export function continueLastWrite({ number, fence = unfenced, lastWrite }: Attem
   return { ballot: ballotDirectlyAfter(lastWrite.ballot), envelope: lastWrite.envelope };
 }
 
-/** The tokens of a write that started from `current`. Those of other scopes still count if no other node has written in between. */
-export function tokensAfter(lastWrite: LastWrite | undefined, current: Accepted, fence = unfenced): LastWrite['tokens'] {
+/**
+ * The tokens of a write that started from `current`. Those of other scopes still count if no other node has written in
+ * between.
+ */
+export function tokensAfter(
+  lastWrite: LastWrite | undefined,
+  current: Accepted,
+  fence = unfenced,
+): LastWrite['tokens'] {
   const isUnbroken = lastWrite !== undefined && compareBallots(current.ballot, lastWrite.ballot) === 0;
   return new Map(isUnbroken ? lastWrite.tokens : []).set(fence.scope, fence.token);
 }

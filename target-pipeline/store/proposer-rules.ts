@@ -1,4 +1,7 @@
-/** The decisions that a proposer bases on the responses of replicas. They are one component, which a seeded bug can replace. */
+/**
+ * The decisions that a proposer bases on the responses of replicas. They are one component, which a seeded bug can
+ * replace.
+ */
 import { type Attempt, continueLastWrite, type Unprepared } from './last-write.ts';
 import type { Accepted, Envelope } from './protocol.ts';
 import type { QuorumSizes } from './quorum.ts';
@@ -18,13 +21,15 @@ export interface ProposerRules {
 }
 
 export const proposerRules: ProposerRules = {
-  // The newest copy may come from an unfinished write. A read may return it only once it is chosen; a later read could otherwise miss it.
+  // The newest copy may come from an unfinished write. A read may return it only once it is chosen; a later read could
+  // otherwise miss it.
   readable: settledValue,
-  // The newest copy counts even if only one replica has it: the replicas that did not respond may have accepted it too, so it may be
-  // chosen.
+  // The newest copy counts even if only one replica has it: the replicas that did not respond may have accepted it too,
+  // so it may be chosen.
   current: newestOf,
   recognizes: ({ operationIds }, attemptId) => operationIds.includes(attemptId),
   withoutPrepare: continueLastWrite,
-  // Only the accept shows that the node's last write is still the current value. A change that keeps the value sends none.
+  // Only the accept shows that the node's last write is still the current value. A change that keeps the value sends
+  // none.
   keepsWithoutPrepare: false,
 };

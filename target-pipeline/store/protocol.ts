@@ -1,9 +1,9 @@
 /**
- * The requests of proposers and the responses of replicas: CASPaxos (Rystsov 2018), with a fencing token checked before the ballot.
- * Over HTTP they are sent as JSON.
+ * The requests of proposers and the responses of replicas: CASPaxos (Rystsov 2018), with a fencing token checked before
+ * the ballot. Over HTTP they are sent as JSON.
  *
- * A value is *chosen* once a write quorum of replicas has accepted it under the same ballot. From then on, every read returns it or a newer
- * value.
+ * A value is *chosen* once a write quorum of replicas has accepted it under the same ballot. From then on, every read
+ * returns it or a newer value.
  */
 import type { Ballot } from './ballot.ts';
 
@@ -18,7 +18,10 @@ export interface Envelope {
   readonly value: unknown;
   /** The id of each node's latest change. A proposer that got no response can see here whether its change was made. */
   readonly operationIds: readonly string[];
-  /** True if the value describes unfinished work, such as an order in progress. A new leader scans for these registers to continue it. */
+  /**
+   * True if the value describes unfinished work, such as an order in progress. A new leader scans for these registers
+   * to continue it.
+   */
   readonly open: boolean;
 }
 

@@ -51,7 +51,9 @@ describe('gathering responses', () => {
       () => false,
     );
     expect(responsesOf(results)).toEqual(['a']);
-    expect(results.filter((result) => 'failure' in result && result.failure instanceof ReplicaUnreachableError)).toHaveLength(2);
+    expect(
+      results.filter((result) => 'failure' in result && result.failure instanceof ReplicaUnreachableError),
+    ).toHaveLength(2);
   });
 
   it('waits only for the grace period when the missing responses are no longer needed', async () => {
@@ -62,7 +64,11 @@ describe('gathering responses', () => {
       return name;
     };
     const results = await world.until(
-      gather(peers, slow, () => false, { timers: runtime.timers, durationMs: 50, startsWhen: (results) => results.length >= 2 }),
+      gather(peers, slow, () => false, {
+        timers: runtime.timers,
+        durationMs: 50,
+        startsWhen: (results) => results.length >= 2,
+      }),
     );
     expect([responsesOf(results), world.nowMs()]).toEqual([['a', 'b'], 55]);
   });

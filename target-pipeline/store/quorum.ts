@@ -26,9 +26,10 @@ export function quorumProblem(sizes: QuorumSizes, replicas: number): string | un
 }
 
 /**
- * How many replicas must have stored a new fencing token before its leader may begin. The remaining replicas are then too few to prepare a
- * ballot and too few to accept a value under an older token. Stopping accepts alone is not enough: a deposed leader could still prepare a
- * new ballot and leave its value on one replica, and a later read would finish that write.
+ * How many replicas must have stored a new fencing token before its leader may begin. The remaining replicas are then
+ * too few to prepare a ballot and too few to accept a value under an older token. Stopping accepts alone is not enough:
+ * a deposed leader could still prepare a new ballot and leave its value on one replica, and a later read would finish
+ * that write.
  */
 export function fenceQuorum(sizes: QuorumSizes, replicas: number): number {
   return Math.max(replicas - sizes.read + 1, replicas - sizes.write + 1);
@@ -43,14 +44,17 @@ export const slowReplicaGraceMs = 50;
 
 export interface GracePeriod<Response> {
   readonly timers: Timers;
-  /** The grace period starts when this returns true. It keeps one silent replica from delaying a retry that can succeed without it. */
+  /**
+   * The grace period starts when this returns true. It keeps one silent replica from delaying a retry that can succeed
+   * without it.
+   */
   readonly startsWhen: (results: readonly PeerResult<Response>[]) => boolean;
   readonly durationMs: number;
 }
 
 /**
- * Sends a request to every peer at once. Resolves when `isEnough` returns true, when the grace period ends, or when every peer has
- * responded or failed. Later responses are ignored; their requests end by their own deadlines.
+ * Sends a request to every peer at once. Resolves when `isEnough` returns true, when the grace period ends, or when
+ * every peer has responded or failed. Later responses are ignored; their requests end by their own deadlines.
  */
 export function gather<Peer extends { readonly name: string }, Response>(
   peers: readonly Peer[],
@@ -71,13 +75,17 @@ export function gather<Peer extends { readonly name: string }, Response>(
       if (ended) return;
       results.push(result);
       if (results.length === peers.length || isEnough(results)) end();
-      else if (gracePeriod?.startsWhen(results) === true) cancelGrace ??= gracePeriod.timers.after(gracePeriod.durationMs, end);
+      else if (gracePeriod?.startsWhen(results) === true)
+        cancelGrace ??= gracePeriod.timers.after(gracePeriod.durationMs, end);
     };
     for (const peer of peers) {
       send(peer).then(
         (response) => add({ peer: peer.name, response }),
         (error: unknown) =>
-          add({ peer: peer.name, failure: error instanceof ReplicaUnreachableError ? error : new ReplicaUnreachableError(String(error)) }),
+          add({
+            peer: peer.name,
+            failure: error instanceof ReplicaUnreachableError ? error : new ReplicaUnreachableError(String(error)),
+          }),
       );
     }
   });
@@ -87,14 +95,19 @@ export function responsesOf<Response>(results: readonly PeerResult<Response>[]):
   return results.flatMap((result) => ('response' in result ? [result.response] : []));
 }
 
-/** The longest pause before a retry. `duel`: another proposer had a newer ballot. `outage`: too few replicas responded. */
+/**
+ * The longest pause before a retry. `duel`: another proposer had a newer ballot. `outage`: too few replicas responded.
+ */
 export const retryPauseMaxMs = { duel: 40, outage: 200 };
 const retryPauseFirstMs = 4;
 
 /**
- * Sleeps for a random time below `4 ms · 2^round`, limited by `retryPauseMaxMs`. The random time keeps competing proposers apart (full
- * jitter). After a duel the pause must stay short: the winner doesn't pause, so a loser that pauses for long would never get its turn.
+ * Sleeps for a random time below `4 ms · 2^round`, limited by `retryPauseMaxMs`. The random time keeps competing
+ * proposers apart (full jitter). After a duel the pause must stay short: the winner doesn't pause, so a loser that
+ * pauses for long would never get its turn.
  */
 export function pauseBeforeRetry(runtime: Runtime, round: number, cause: keyof typeof retryPauseMaxMs): Promise<void> {
-  return runtime.timers.sleep(runtime.random.uniform() * Math.min(retryPauseMaxMs[cause], retryPauseFirstMs * 2 ** round));
+  return runtime.timers.sleep(
+    runtime.random.uniform() * Math.min(retryPauseMaxMs[cause], retryPauseFirstMs * 2 ** round),
+  );
 }

@@ -13,7 +13,12 @@ async function replica() {
   const node = world.node('replica-1');
   const open = () =>
     world.until(
-      openRecoveringAcceptor(node.runtime, { replica: 'replica-1', directory: 'data', rules: acceptorRules, compactBytesMin: 1_000_000 }),
+      openRecoveringAcceptor(node.runtime, {
+        replica: 'replica-1',
+        directory: 'data',
+        rules: acceptorRules,
+        compactBytesMin: 1_000_000,
+      }),
     );
   return { world, node, open, acceptor: await open() };
 }
@@ -35,7 +40,11 @@ describe('a replica whose disk refuses a write', () => {
   it('rejects every request that waited for the same commit', async () => {
     const { world, node, acceptor } = await replica();
     node.disk.failNext('append');
-    const requests = [acceptor.accept(accept(1, 'one')), acceptor.raiseFence({ scope: 'orders', token: 7 }, 'p'), acceptor.read('k')];
+    const requests = [
+      acceptor.accept(accept(1, 'one')),
+      acceptor.raiseFence({ scope: 'orders', token: 7 }, 'p'),
+      acceptor.read('k'),
+    ];
     const outcomes = await world.until(Promise.allSettled(requests));
     expect(outcomes.map(({ status }) => status)).toEqual(['rejected', 'rejected', 'rejected']);
     await world.advance(1000);

@@ -1,9 +1,11 @@
 /**
- * An acceptor that recovers from a full disk. After a failed append, the acceptor's memory holds more than its disk, so it must not respond
- * any more. It is replaced by a new acceptor that reads its state from the disk, as after a restart.
+ * An acceptor that recovers from a full disk. After a failed append, the acceptor's memory holds more than its disk, so
+ * it must not respond any more. It is replaced by a new acceptor that reads its state from the disk, as after a
+ * restart.
  *
- * After a failed *sync* the log stays closed. The kernel may have dropped the data and still return it to readers (Rebello et al., "Can
- * Applications Recover from fsync Failures?", ATC 2020). An operator has to check the disk and restart the node.
+ * After a failed *sync* the log stays closed. The kernel may have dropped the data and still return it to readers
+ * (Rebello et al., "Can Applications Recover from fsync Failures?", ATC 2020). An operator has to check the disk and
+ * restart the node.
  */
 import type { Runtime } from '../runtime/port.ts';
 import { Acceptor, type AcceptorOptions } from './acceptor.ts';
@@ -17,7 +19,9 @@ export class ReplicaRefusesError extends Error {
   override readonly name = 'ReplicaRefusesError';
 }
 
-/** Pause before each attempt to open the log again. Each attempt reads the whole log, so it must not be made too often. */
+/**
+ * Pause before each attempt to open the log again. Each attempt reads the whole log, so it must not be made too often.
+ */
 const reopenPauseMs = 250;
 
 export async function openRecoveringAcceptor(runtime: Runtime, options: AcceptorOptions): Promise<AcceptorPort> {

@@ -30,7 +30,13 @@ function append(
   );
 }
 
-const faultyFates: readonly Fate[] = ['request-dropped', 'response-dropped', 'request-broken', 'response-broken', 'duplicated'];
+const faultyFates: readonly Fate[] = [
+  'request-dropped',
+  'response-dropped',
+  'request-broken',
+  'response-broken',
+  'duplicated',
+];
 
 interface Run {
   readonly violations: readonly string[];
@@ -38,8 +44,8 @@ interface Run {
 }
 
 /**
- * Three proposers append to one list and read it. Meanwhile messages are lost, delayed and duplicated, and replicas and proposers crash and
- * restart. After the faults have ended, the list is read one last time.
+ * Three proposers append to one list and read it. Meanwhile messages are lost, delayed and duplicated, and replicas and
+ * proposers crash and restart. After the faults have ended, the list is read one last time.
  */
 async function runListClients(options: ClusterOptions & { readonly withoutFaults?: boolean }): Promise<Run> {
   const cluster = await startCluster({ syncMs: 1, replicaTimeoutMs: 60, compactBytesMin: 3_000, ...options });
@@ -65,14 +71,16 @@ async function runListClients(options: ClusterOptions & { readonly withoutFaults
     run: Promise<ChangeOutcome<readonly string[] | undefined>>,
   ): Promise<number | undefined> => {
     const invokedMs = world.nowMs();
-    const index = operations.push({ id, kind, invokedMs, returnedMs: Number.POSITIVE_INFINITY, outcome: 'unknown' }) - 1;
+    const index =
+      operations.push({ id, kind, invokedMs, returnedMs: Number.POSITIVE_INFINITY, outcome: 'unknown' }) - 1;
     const outcome = await run;
     const label = outcome.kind === 'done' && outcome.result === undefined ? 'kept' : outcome.kind;
     outcomes[`${kind} ${label}`] = (outcomes[`${kind} ${label}`] ?? 0) + 1;
     const list = outcome.kind === 'done' ? outcome.result : undefined;
     const common = { id, kind, invokedMs, returnedMs: world.nowMs() };
     if (label === 'indeterminate') operations[index] = { ...common, outcome: 'unknown' };
-    else operations[index] = list === undefined ? { ...common, outcome: 'refused' } : { ...common, outcome: 'done', list };
+    else
+      operations[index] = list === undefined ? { ...common, outcome: 'refused' } : { ...common, outcome: 'done', list };
     return list?.length;
   };
   const read = async (registers: Registers): Promise<ChangeOutcome<readonly string[]>> => {
@@ -88,7 +96,9 @@ async function runListClients(options: ClusterOptions & { readonly withoutFaults
       const dice = random.uniform();
       if (dice < 0.4) lastSeen = (await record('read', id, read(registers))) ?? lastSeen;
       else if (dice < 0.7) lastSeen = (await record('append', id, append(registers, id, { deadlineMs }))) ?? lastSeen;
-      else lastSeen = (await record('append', id, append(registers, id, { deadlineMs, onlyAtLength: lastSeen ?? 0 }))) ?? lastSeen;
+      else
+        lastSeen =
+          (await record('append', id, append(registers, id, { deadlineMs, onlyAtLength: lastSeen ?? 0 }))) ?? lastSeen;
       await timers.sleep(randomBelow(15));
     }
   };
@@ -121,7 +131,11 @@ describe('the list checker', () => {
   it.each<[string, readonly ListOperation[], readonly string[]]>([
     ['an acknowledged append that is lost', [{ ...done, id: 'a', invokedMs: 0, returnedMs: 1, list: ['a'] }], []],
     ['an append that took effect twice', [], ['a', 'a']],
-    ['a refused append that took effect', [{ ...done, id: 'a', invokedMs: 0, returnedMs: 1, outcome: 'refused' }], ['a']],
+    [
+      'a refused append that took effect',
+      [{ ...done, id: 'a', invokedMs: 0, returnedMs: 1, outcome: 'refused' }],
+      ['a'],
+    ],
     [
       'a read of a value that never existed',
       [{ id: 'r', kind: 'read', outcome: 'done', invokedMs: 0, returnedMs: 1, list: ['b'] }],
@@ -157,7 +171,12 @@ describe('the list checker', () => {
 });
 
 describe('quorum registers with lost, late and duplicated messages and crashing replicas and proposers', () => {
-  const sizes: readonly { readonly replicas: number; readonly read: number; readonly write: number; readonly seeds: number }[] = [
+  const sizes: readonly {
+    readonly replicas: number;
+    readonly read: number;
+    readonly write: number;
+    readonly seeds: number;
+  }[] = [
     { replicas: 3, read: 2, write: 2, seeds: 100 },
     { replicas: 3, read: 1, write: 3, seeds: 30 },
     { replicas: 3, read: 3, write: 1, seeds: 30 },
@@ -172,7 +191,8 @@ describe('quorum registers with lost, late and duplicated messages and crashing 
       for (const seed of cases(seeds)) {
         const run = await runListClients({ seed, replicas, quorum: { read, write } });
         expect(run.violations, `seed ${seed}`).toEqual([]);
-        for (const [label, count] of Object.entries(run.outcomes)) outcomes.set(label, (outcomes.get(label) ?? 0) + count);
+        for (const [label, count] of Object.entries(run.outcomes))
+          outcomes.set(label, (outcomes.get(label) ?? 0) + count);
       }
       // The faults must have had an effect: every kind of outcome occurred.
       for (const label of ['read done', 'append done', 'append kept', 'append indeterminate', 'append unavailable'])
@@ -193,7 +213,11 @@ describe('quorum registers with lost, late and duplicated messages and crashing 
     const { chooseQuorum, proposerRules } = bug?.apply(components, 'order-1') ?? components;
     let seedsCaught = 0;
     for (let seed = 1; seed <= 60 && seedsCaught < 2; seed += 1) {
-      const { violations } = await runListClients({ seed, quorum: chooseQuorum({ read: 2, write: 2 }, 3), rules: proposerRules });
+      const { violations } = await runListClients({
+        seed,
+        quorum: chooseQuorum({ read: 2, write: 2 }, 3),
+        rules: proposerRules,
+      });
       if (violations.length > 0) seedsCaught += 1;
     }
     expect(seedsCaught).toBe(2);

@@ -1,6 +1,7 @@
 /**
- * Quorum registers: each key is one CASPaxos register (Rystsov 2018). Writes, conditional updates and atomic claims are all made with
- * `change(key, decide)`. `read` is a change that keeps the value. It writes nothing if a write quorum already agrees on the value.
+ * Quorum registers: each key is one CASPaxos register (Rystsov 2018). Writes, conditional updates and atomic claims are
+ * all made with `change(key, decide)`. `read` is a change that keeps the value. It writes nothing if a write quorum
+ * already agrees on the value.
  */
 import type { Histogram, Runtime } from '../runtime/port.ts';
 import type { Ballot } from './ballot.ts';
@@ -22,8 +23,8 @@ export interface RegistersOptions {
 }
 
 /**
- * Rounds in which a read only waits for an unfinished write. After them, the read finishes the write itself, which can force the writer to
- * retry.
+ * Rounds in which a read only waits for an unfinished write. After them, the read finishes the write itself, which can
+ * force the writer to retry.
  */
 const patientReadRounds = 3;
 /** How many keys' newest ballots are remembered. The next change of a forgotten key may need one more attempt. */
@@ -36,7 +37,10 @@ export class Registers {
   readonly #options: RegistersOptions;
   readonly #writeSeconds: Histogram;
   readonly #readSeconds: Histogram;
-  /** The last change queued for each key. Changes of one node wait for each other, because they would otherwise compete as proposers. */
+  /**
+   * The last change queued for each key. Changes of one node wait for each other, because they would otherwise compete
+   * as proposers.
+   */
   readonly #lastChanges = new Map<string, Promise<unknown>>();
   readonly #knownBallots = new Recent<Ballot>(knownBallotsMax);
   readonly #lastWrites = new Recent<LastWrite>(lastWritesMax);
@@ -44,7 +48,10 @@ export class Registers {
   constructor(runtime: Runtime, options: RegistersOptions) {
     this.#runtime = runtime;
     this.#options = options;
-    this.#writeSeconds = runtime.metrics.histogram('quorum_write_seconds', 'Time until a write quorum of replicas accepted a value.');
+    this.#writeSeconds = runtime.metrics.histogram(
+      'quorum_write_seconds',
+      'Time until a write quorum of replicas accepted a value.',
+    );
     this.#readSeconds = runtime.metrics.histogram(
       'quorum_read_seconds',
       'Time until a read quorum of replicas responded and the value was known.',
@@ -59,8 +66,14 @@ export class Registers {
     return this.#options.quorum;
   }
 
-  /** Atomically applies `decide` to the current value. `decide` must be pure, because it may be called several times. */
-  async change<T>(key: string, decide: (value: unknown) => Decision<T>, { deadlineMs, fence }: ChangeOptions): Promise<ChangeOutcome<T>> {
+  /**
+   * Atomically applies `decide` to the current value. `decide` must be pure, because it may be called several times.
+   */
+  async change<T>(
+    key: string,
+    decide: (value: unknown) => Decision<T>,
+    { deadlineMs, fence }: ChangeOptions,
+  ): Promise<ChangeOutcome<T>> {
     const previous = this.#lastChanges.get(key) ?? Promise.resolve();
     const change = new Change(this.#runtime, {
       ...this.#options,
@@ -82,7 +95,10 @@ export class Registers {
     }
   }
 
-  /** Reads the current value linearizably; `null` if it was never written. The outcome is never `fenced`: a read needs no token. */
+  /**
+   * Reads the current value linearizably; `null` if it was never written. The outcome is never `fenced`: a read needs
+   * no token.
+   */
   async read(key: string, options: { readonly deadlineMs: number }): Promise<ChangeOutcome<unknown>> {
     const { peers, quorum, rules, replicaTimeoutMs } = this.#options;
     const { clock, timers } = this.#runtime;
@@ -105,7 +121,8 @@ export class Registers {
       await pauseBeforeRetry(this.#runtime, round, 'duel');
     }
     const remainingMs = deadlineAtMs - clock.monotonicMs();
-    if (remainingMs <= 0) return { kind: 'unavailable', reason: `no read quorum of ${quorum.read} agreed in ${options.deadlineMs} ms` };
+    if (remainingMs <= 0)
+      return { kind: 'unavailable', reason: `no read quorum of ${quorum.read} agreed in ${options.deadlineMs} ms` };
     return this.change(key, (value) => ({ kind: 'keep', result: value }), { deadlineMs: remainingMs });
   }
 }

@@ -33,11 +33,20 @@ function bodyOfAccept(request: AcceptRequest): Body {
 function encodeAccept({ ballot, from, envelope: { operationIds, open, value } }: AcceptRequest): Body {
   const before = `${JSON.stringify({ ballot, from, envelope: { operationIds, open } }).slice(0, -afterValue.length)},"value":`;
   const bytes = Buffer.from(`${before}${JSON.stringify(value) ?? 'null'}${afterValue}`);
-  return { bytes, headers: { [valueBytesHeader]: String(bytes.length - Buffer.byteLength(before) - afterValue.length) } };
+  return {
+    bytes,
+    headers: { [valueBytesHeader]: String(bytes.length - Buffer.byteLength(before) - afterValue.length) },
+  };
 }
 
 export function createReplicaPeer(runtime: Runtime, name: string, url: string): ReplicaPeer {
-  const send = async (method: string, path: string, deadlineMs: number, body?: Body, fence?: Fence): Promise<TransportResponse> => {
+  const send = async (
+    method: string,
+    path: string,
+    deadlineMs: number,
+    body?: Body,
+    fence?: Fence,
+  ): Promise<TransportResponse> => {
     try {
       return await runtime.transport.request({
         url: `${url}/replica/${path}`,
@@ -55,9 +64,13 @@ export function createReplicaPeer(runtime: Runtime, name: string, url: string): 
     }
   };
 
-  const refusal = (response: TransportResponse): { kind: 'conflict'; promised: Ballot } | { kind: 'fenced'; highest: number } => {
-    if (response.status === 412) return { kind: 'fenced', highest: (JSON.parse(response.body) as { highest: number }).highest };
-    if (response.status === 409) return { kind: 'conflict', promised: (JSON.parse(response.body) as { promised: Ballot }).promised };
+  const refusal = (
+    response: TransportResponse,
+  ): { kind: 'conflict'; promised: Ballot } | { kind: 'fenced'; highest: number } => {
+    if (response.status === 412)
+      return { kind: 'fenced', highest: (JSON.parse(response.body) as { highest: number }).highest };
+    if (response.status === 409)
+      return { kind: 'conflict', promised: (JSON.parse(response.body) as { promised: Ballot }).promised };
     throw new ReplicaUnreachableError(`${name} responded with status ${response.status}`);
   };
 
@@ -70,22 +83,45 @@ export function createReplicaPeer(runtime: Runtime, name: string, url: string): 
   return {
     name,
     async prepare({ key, ballot, from, fence }, deadlineMs) {
-      const response = await send('POST', `prepare/${encodeURIComponent(key)}`, deadlineMs, encode({ ballot, from }), fence);
+      const response = await send(
+        'POST',
+        `prepare/${encodeURIComponent(key)}`,
+        deadlineMs,
+        encode({ ballot, from }),
+        fence,
+      );
       return response.status === 200 ? (JSON.parse(response.body) as PrepareResponse) : refusal(response);
     },
     async accept(request, deadlineMs) {
-      const response = await send('POST', `accept/${encodeURIComponent(request.key)}`, deadlineMs, bodyOfAccept(request), request.fence);
+      const response = await send(
+        'POST',
+        `accept/${encodeURIComponent(request.key)}`,
+        deadlineMs,
+        bodyOfAccept(request),
+        request.fence,
+      );
       return response.status === 200 ? (JSON.parse(response.body) as AcceptResponse) : refusal(response);
     },
     async raiseFence(fence, from, deadlineMs) {
-      const response = await send('POST', `fence/${encodeURIComponent(fence.scope)}`, deadlineMs, encode({ from }), fence);
+      const response = await send(
+        'POST',
+        `fence/${encodeURIComponent(fence.scope)}`,
+        deadlineMs,
+        encode({ from }),
+        fence,
+      );
       if (response.status === 200) return JSON.parse(response.body) as FenceResponse;
-      if (response.status === 412) return { kind: 'fenced', highest: (JSON.parse(response.body) as { highest: number }).highest };
+      if (response.status === 412)
+        return { kind: 'fenced', highest: (JSON.parse(response.body) as { highest: number }).highest };
       throw new ReplicaUnreachableError(`${name} responded with status ${response.status}`);
     },
     read: (key, deadlineMs) => bodyOf<Accepted>(send('GET', `read/${encodeURIComponent(key)}`, deadlineMs)),
     scan: (query, deadlineMs) => {
-      const search = new URLSearchParams({ prefix: query.prefix, limit: String(query.limit), open: String(query.openOnly) });
+      const search = new URLSearchParams({
+        prefix: query.prefix,
+        limit: String(query.limit),
+        open: String(query.openOnly),
+      });
       if (query.after !== undefined) search.set('after', query.after);
       return bodyOf<ScanPage>(send('GET', `scan?${search.toString()}`, deadlineMs));
     },

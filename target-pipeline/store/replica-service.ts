@@ -1,5 +1,6 @@
 /**
- * The HTTP interface of a replica: `/replica/<verb>/<key>`. Fencing tokens are sent as headers, so that a proxy on the link can see them.
+ * The HTTP interface of a replica: `/replica/<verb>/<key>`. Fencing tokens are sent as headers, so that a proxy on the
+ * link can see them.
  */
 import { z } from 'zod';
 import { defined } from '../runtime/defined.ts';
@@ -11,7 +12,9 @@ import { afterValue, SealedEnvelope, stringifyWithEnvelope, valueBytesHeader } f
 
 const ballotSchema = z.tuple([z.int().nonnegative(), z.int().positive(), z.string().min(1)]);
 const prepareSchema = z.object({ ballot: ballotSchema, from: z.string() });
-/** Any value is allowed. It came out of `JSON.parse`, and checking a large one again would take longer than storing it. */
+/**
+ * Any value is allowed. It came out of `JSON.parse`, and checking a large one again would take longer than storing it.
+ */
 const jsonValue = z.unknown().refine((value) => value !== undefined, 'missing');
 const acceptSchema = prepareSchema.extend({
   envelope: z.object({ value: jsonValue, operationIds: z.array(z.string()), open: z.boolean() }),
@@ -25,7 +28,8 @@ export function createReplicaService(acceptor: AcceptorPort): (request: Incoming
     try {
       return await serve(acceptor, request);
     } catch (error) {
-      if (error instanceof ReplicaRefusesError) return problemResponse({ code: 'unavailable', status: 503, detail: error.message });
+      if (error instanceof ReplicaRefusesError)
+        return problemResponse({ code: 'unavailable', status: 503, detail: error.message });
       throw error;
     }
   };
@@ -35,7 +39,8 @@ async function serve(acceptor: AcceptorPort, request: IncomingRequest): Promise<
   const [, , verb, ...rest] = request.path.split('/');
   const key = rest.join('/');
   const fence = fenceOf(request);
-  if (fence === 'malformed') return badRequest('X-Fencing-Token must be a positive whole number and come with X-Fencing-Scope.');
+  if (fence === 'malformed')
+    return badRequest('X-Fencing-Token must be a positive whole number and come with X-Fencing-Scope.');
   switch (`${request.method} ${verb ?? ''}`) {
     case 'POST prepare': {
       const body = parse(prepareSchema, textOf(request));
@@ -44,12 +49,14 @@ async function serve(acceptor: AcceptorPort, request: IncomingRequest): Promise<
     }
     case 'POST accept': {
       const body = parseAccept(request);
-      if (body === undefined) return badRequest('Expected a JSON body {ballot, envelope: {value, operationIds, open}, from}.');
+      if (body === undefined)
+        return badRequest('Expected a JSON body {ballot, envelope: {value, operationIds, open}, from}.');
       return httpResponse(await acceptor.accept({ key, ...body, ...defined({ fence }) }));
     }
     case 'POST fence': {
       const body = parse(fenceSchema, textOf(request));
-      if (body === undefined || fence === undefined) return badRequest('Expected a JSON body {from}, X-Fencing-Scope and X-Fencing-Token.');
+      if (body === undefined || fence === undefined)
+        return badRequest('Expected a JSON body {from}, X-Fencing-Scope and X-Fencing-Token.');
       return httpResponse(await acceptor.raiseFence(fence, body.from));
     }
     case 'GET read':
@@ -70,7 +77,11 @@ async function serve(acceptor: AcceptorPort, request: IncomingRequest): Promise<
     case 'GET fences':
       return jsonText(JSON.stringify(acceptor.fences()));
     default:
-      return problemResponse({ code: 'not-found', status: 404, detail: `A replica has no ${request.method} ${request.path}.` });
+      return problemResponse({
+        code: 'not-found',
+        status: 404,
+        detail: `A replica has no ${request.method} ${request.path}.`,
+      });
   }
 }
 
@@ -94,7 +105,9 @@ function parseAccept(request: IncomingRequest): Omit<AcceptRequest, 'key' | 'fen
   const start = end - Number(valueBytes);
   if (!Number.isInteger(start) || start < 0 || start >= end || textOf(request, end) !== afterValue) return undefined;
   const rest = parse(acceptSchema, `${textOf(request, 0, start)}null${afterValue}`);
-  return rest?.envelope.value === null ? { ...rest, envelope: new SealedEnvelope(rest.envelope, textOf(request, start, end)) } : undefined;
+  return rest?.envelope.value === null
+    ? { ...rest, envelope: new SealedEnvelope(rest.envelope, textOf(request, start, end)) }
+    : undefined;
 }
 
 function parse<Schema extends z.ZodType>(schema: Schema, text: string): z.infer<Schema> | undefined {

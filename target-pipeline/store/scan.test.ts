@@ -6,7 +6,8 @@ import { scanAllKeys, scanEntries, scanKeys } from './scan.ts';
 const scanOptions = { prefix: 'order/', openOnly: false, limit: 3, deadlineMs: 100 };
 
 /**
- * Writes orders 00 to 19; those with an even number are open. During each write one replica is down, and it is a different one each time.
+ * Writes orders 00 to 19; those with an even number are open. During each write one replica is down, and it is a
+ * different one each time.
  */
 async function clusterWithOrders(): Promise<Cluster> {
   const cluster = await startCluster({ seed: 1 });
@@ -31,7 +32,9 @@ describe('a scan over a read quorum', () => {
         const keys = await cluster.world.until(scanAllKeys(cluster.registersOn('reader'), { ...scanOptions, limit }));
         expect(keys).toEqual(Array.from({ length: 20 }, (_, n) => `order/${String(n).padStart(2, '0')}`));
       }
-      const open = await cluster.world.until(scanAllKeys(cluster.registersOn('reader'), { ...scanOptions, openOnly: true }));
+      const open = await cluster.world.until(
+        scanAllKeys(cluster.registersOn('reader'), { ...scanOptions, openOnly: true }),
+      );
       expect(open).toHaveLength(10);
     }
   });

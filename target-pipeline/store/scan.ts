@@ -1,6 +1,7 @@
 /**
- * Lists the registers whose keys begin with a prefix. A scan merges the lists of a read quorum. Each value that was chosen before the scan
- * began is on at least one of these replicas, so no key is missed. If the replicas disagree about a value, its register is read separately.
+ * Lists the registers whose keys begin with a prefix. A scan merges the lists of a read quorum. Each value that was
+ * chosen before the scan began is on at least one of these replicas, so no key is missed. If the replicas disagree
+ * about a value, its register is read separately.
  */
 
 import { defined } from '../runtime/defined.ts';
@@ -32,7 +33,10 @@ export async function scanKeys(registers: Registers, options: ScanOptions): Prom
 }
 
 /** All keys, sorted; `undefined` if fewer than R replicas responded. */
-export async function scanAllKeys(registers: Registers, options: Omit<ScanOptions, 'after'>): Promise<readonly string[] | undefined> {
+export async function scanAllKeys(
+  registers: Registers,
+  options: Omit<ScanOptions, 'after'>,
+): Promise<readonly string[] | undefined> {
   const keys: string[] = [];
   let after: string | undefined;
   do {
@@ -44,11 +48,16 @@ export async function scanAllKeys(registers: Registers, options: Omit<ScanOption
   return keys;
 }
 
-/** One page of keys and their values, read linearizably; `undefined` if no quorum could be read. Keys without a value are left out. */
+/**
+ * One page of keys and their values, read linearizably; `undefined` if no quorum could be read. Keys without a value
+ * are left out.
+ */
 export async function scanEntries(
   registers: Registers,
   options: ScanOptions,
-): Promise<{ readonly entries: readonly { readonly key: string; readonly value: unknown }[]; readonly next?: string } | undefined> {
+): Promise<
+  { readonly entries: readonly { readonly key: string; readonly value: unknown }[]; readonly next?: string } | undefined
+> {
   const pages = await scanReplicas(registers, options);
   if (pages === undefined) return undefined;
   const { keys, next } = mergePages(pages);
@@ -67,7 +76,10 @@ export async function scanEntries(
   return next === undefined ? { entries: present } : { entries: present, next };
 }
 
-async function scanReplicas(registers: Registers, { deadlineMs, ...query }: ScanOptions): Promise<readonly ScanPage[] | undefined> {
+async function scanReplicas(
+  registers: Registers,
+  { deadlineMs, ...query }: ScanOptions,
+): Promise<readonly ScanPage[] | undefined> {
   const { peers, quorum } = registers;
   const results = await gather(
     peers,
@@ -79,8 +91,8 @@ async function scanReplicas(registers: Registers, { deadlineMs, ...query }: Scan
 }
 
 /**
- * Merges the replicas' pages, up to the end of the page that ends first. The replica of that page may have more keys after it, so the
- * merged list could miss some there.
+ * Merges the replicas' pages, up to the end of the page that ends first. The replica of that page may have more keys
+ * after it, so the merged list could miss some there.
  */
 function mergePages(pages: readonly ScanPage[]): KeysPage {
   const ends = pages.flatMap((page) => (page.next === undefined ? [] : [page.next])).sort();

@@ -20,8 +20,17 @@ async function replica(compactBytesMin = 1_000_000) {
   };
   await start();
   const accept = async (key: string, body: string, headers: Record<string, string>): Promise<number> =>
-    (await world.until(runtime.transport.request({ url: `${url}/replica/accept/${key}`, method: 'POST', deadlineMs: 1000, headers, body })))
-      .status;
+    (
+      await world.until(
+        runtime.transport.request({
+          url: `${url}/replica/accept/${key}`,
+          method: 'POST',
+          deadlineMs: 1000,
+          headers,
+          body,
+        }),
+      )
+    ).status;
   const restart = (): Promise<void> => {
     node.crash();
     return start();
@@ -36,8 +45,13 @@ describe('a value that a replica keeps as text', () => {
     'comes back in reads, scans and promises after a restart, with compaction from %i bytes',
     async (compactBytes) => {
       const { world, peer, restart } = await replica(compactBytes);
-      const cells = values.map((value, at) => ({ key: `k${at}`, ballot, envelope: { value, operationIds: ['ä'], open: at === 1 } }));
-      for (const cell of cells) expect(await world.until(peer.accept({ ...cell, from: 'nöde' }, 1000))).toEqual({ kind: 'accepted' });
+      const cells = values.map((value, at) => ({
+        key: `k${at}`,
+        ballot,
+        envelope: { value, operationIds: ['ä'], open: at === 1 },
+      }));
+      for (const cell of cells)
+        expect(await world.until(peer.accept({ ...cell, from: 'nöde' }, 1000))).toEqual({ kind: 'accepted' });
       await restart();
       expect(await world.until(peer.scan({ prefix: '', limit: 9, openOnly: false }, 1000))).toEqual({ cells });
       expect(await world.until(peer.scan({ prefix: '', limit: 2, openOnly: false }, 1000))).toEqual({

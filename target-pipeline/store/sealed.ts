@@ -1,6 +1,6 @@
 /**
- * A replica never looks into a value, so it keeps the text that the proposer sent. To parse the stock of a popular SKU and write it out
- * again took a quarter of a replica's time.
+ * A replica never looks into a value, so it keeps the text that the proposer sent. To parse the stock of a popular SKU
+ * and write it out again took a quarter of a replica's time.
  */
 import type { Envelope } from './protocol.ts';
 
@@ -25,7 +25,10 @@ export class SealedEnvelope implements Envelope {
   }
 }
 
-/** Like `JSON.stringify`, for an object with an envelope that may be sealed. The object needs at least one other property. */
+/**
+ * Like `JSON.stringify`, for an object with an envelope that may be sealed. The object needs at least one other
+ * property.
+ */
 export function stringifyWithEnvelope<Holder extends { readonly envelope: Envelope | null }>(holder: Holder): string {
   const { envelope, ...rest } = holder;
   if (!(envelope instanceof SealedEnvelope)) return JSON.stringify(holder);

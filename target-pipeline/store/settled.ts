@@ -11,9 +11,9 @@ export function newestOf(copies: readonly Accepted[]): Accepted {
 }
 
 /**
- * Returns the newest of at least R copies if it is certainly the chosen one: W replicas accepted it under the same ballot, or no copy has a
- * value. Otherwise returns `undefined`.
- * No newer value can have been chosen before the read began: W replicas would hold it, and at least one of them is among the R.
+ * Returns the newest of at least R copies if it is certainly the chosen one: W replicas accepted it under the same
+ * ballot, or no copy has a value. Otherwise returns `undefined`. No newer value can have been chosen before the read
+ * began: W replicas would hold it, and at least one of them is among the R.
  */
 export function settledValue(copies: readonly Accepted[], quorum: QuorumSizes): Accepted | undefined {
   if (copies.length < quorum.read) return undefined;

@@ -115,7 +115,8 @@ describe('a write-ahead log', () => {
     const { log } = await open();
     await world.until(log.append('one'));
     const commit = await bytesOf(node);
-    // A process is killed after it wrote a commit and before it synced it. The next process finds the commit in the page cache.
+    // A process is killed after it wrote a commit and before it synced it. The next process finds the commit in the
+    // page cache.
     const file = await node.runtime.disk.openAppend(logFile);
     await file.append(commit);
     const { records } = await open();
@@ -160,31 +161,39 @@ describe('a write-ahead log', () => {
     const intactBytes = await bytesOf(node);
     const lastCommit = intactBytes.length / 3;
     await fc.assert(
-      fc.asyncProperty(fc.nat({ max: Math.floor(intactBytes.length - lastCommit - 5) }), fc.nat({ max: 7 }), async (at, bit) => {
-        const damaged = intactBytes.slice();
-        damaged[at] = (damaged[at] ?? 0) ^ (1 << bit);
-        await overwrite(world, node, damaged);
-        await expect(open()).rejects.toThrow(CorruptLogError);
-      }),
+      fc.asyncProperty(
+        fc.nat({ max: Math.floor(intactBytes.length - lastCommit - 5) }),
+        fc.nat({ max: 7 }),
+        async (at, bit) => {
+          const damaged = intactBytes.slice();
+          damaged[at] = (damaged[at] ?? 0) ^ (1 << bit);
+          await overwrite(world, node, damaged);
+          await expect(open()).rejects.toThrow(CorruptLogError);
+        },
+      ),
       { numRuns: 60 },
     );
     await overwrite(world, node, intactBytes);
     expect((await open()).records).toEqual(['one', 'two', 'three']);
   });
 
-  it.each(['append', 'sync'] as const)('rejects every request after a failed %s, and keeps all acknowledged records', async (operation) => {
-    const { world, node, open } = startMachine();
-    const { log } = await open();
-    await world.until(log.append('acknowledged'));
-    node.disk.failNext(operation);
-    const failed = [log.append('refused'), log.append('refused with it'), log.settled()].map((one) =>
-      one.catch((error: Error) => error.message),
-    );
-    expect(await world.until(Promise.all(failed))).toEqual(Array(3).fill(`injected ${operation} failure`));
-    for (const later of [log.append('later'), log.settled(), log.compact(['state'])]) await expect(later).rejects.toThrow('injected');
-    node.crash();
-    expect((await open()).records).toEqual(['acknowledged']);
-  });
+  it.each(['append', 'sync'] as const)(
+    'rejects every request after a failed %s, and keeps all acknowledged records',
+    async (operation) => {
+      const { world, node, open } = startMachine();
+      const { log } = await open();
+      await world.until(log.append('acknowledged'));
+      node.disk.failNext(operation);
+      const failed = [log.append('refused'), log.append('refused with it'), log.settled()].map((one) =>
+        one.catch((error: Error) => error.message),
+      );
+      expect(await world.until(Promise.all(failed))).toEqual(Array(3).fill(`injected ${operation} failure`));
+      for (const later of [log.append('later'), log.settled(), log.compact(['state'])])
+        await expect(later).rejects.toThrow('injected');
+      node.crash();
+      expect((await open()).records).toEqual(['acknowledged']);
+    },
+  );
 });
 
 describe('compaction', () => {
@@ -210,7 +219,9 @@ describe('compaction', () => {
     expect((await open()).records).toEqual(state);
   });
 
-  /** Appends numbers, and compacts after every fourth, until the power fails at `crashAtMs`. Then opens the log again. */
+  /**
+   * Appends numbers, and compacts after every fourth, until the power fails at `crashAtMs`. Then opens the log again.
+   */
   async function appendUntilCrash(
     crashAtMs: number,
     tail: UnsyncedTail,
@@ -281,31 +292,35 @@ describe('compaction', () => {
       [[['wal-0000000001', next]], ['a+b']],
     ];
     for (const [files, expected] of steps) {
-      for (const name of await node.runtime.disk.list(directory)) await node.runtime.disk.remove(`${directory}/${name}`);
+      for (const name of await node.runtime.disk.list(directory))
+        await node.runtime.disk.remove(`${directory}/${name}`);
       for (const [name, bytes] of files) await overwrite(world, node, bytes, `${directory}/${name}`);
       expect((await open()).records).toEqual(expected);
       expect(await node.runtime.disk.list(directory)).toHaveLength(1);
     }
   });
 
-  it.each(['append', 'sync'] as const)('leaves the log unchanged if the disk is full (a failed %s), and works later', async (operation) => {
-    const { world, node, open } = startMachine();
-    const { log } = await open();
-    await world.until(log.append('before'));
-    node.disk.failNext(operation);
-    const compacted = log.compact(['state']);
-    const meanwhile = log.append('meanwhile');
-    await expect(world.until(compacted)).rejects.toThrow(`injected ${operation} failure`);
-    await world.until(meanwhile);
-    expect(await node.runtime.disk.list(directory)).toEqual(['wal-0000000000']);
-    await world.until(log.append('after'));
-    node.crash();
-    const { log: reopened, records } = await open();
-    expect(records).toEqual(['before', 'meanwhile', 'after']);
-    await world.until(reopened.compact(['state']));
-    node.crash();
-    expect((await open()).records).toEqual(['state']);
-  });
+  it.each(['append', 'sync'] as const)(
+    'leaves the log unchanged if the disk is full (a failed %s), and works later',
+    async (operation) => {
+      const { world, node, open } = startMachine();
+      const { log } = await open();
+      await world.until(log.append('before'));
+      node.disk.failNext(operation);
+      const compacted = log.compact(['state']);
+      const meanwhile = log.append('meanwhile');
+      await expect(world.until(compacted)).rejects.toThrow(`injected ${operation} failure`);
+      await world.until(meanwhile);
+      expect(await node.runtime.disk.list(directory)).toEqual(['wal-0000000000']);
+      await world.until(log.append('after'));
+      node.crash();
+      const { log: reopened, records } = await open();
+      expect(records).toEqual(['before', 'meanwhile', 'after']);
+      await world.until(reopened.compact(['state']));
+      node.crash();
+      expect((await open()).records).toEqual(['state']);
+    },
+  );
 
   it('closes the log if the new file cannot be renamed; the log is complete when it is opened again', async () => {
     const { world, node, open } = startMachine();

@@ -1,15 +1,17 @@
 /**
  * A write-ahead log with group commit and compaction.
  *
- * `append` resolves once the record is on disk. Records that arrive while a sync runs are written together in the next commit.
+ * `append` resolves once the record is on disk. Records that arrive while a sync runs are written together in the next
+ * commit.
  *
- * A commit is `length (u32) · crc32 (u32) · records`, little endian; each record is preceded by its own length. A crash can leave the last
- * commit incomplete (a torn tail), which is cut off when the log is opened. Damage that is followed by a valid commit is corruption, not a
- * torn tail. The pages of a commit may reach the disk in any order, so a torn commit can have an intact end. One checksum covers the whole
- * commit, so that such an end does not look like a valid commit.
+ * A commit is `length (u32) · crc32 (u32) · records`, little endian; each record is preceded by its own length. A crash
+ * can leave the last commit incomplete (a torn tail), which is cut off when the log is opened. Damage that is followed
+ * by a valid commit is corruption, not a torn tail. The pages of a commit may reach the disk in any order, so a torn
+ * commit can have an intact end. One checksum covers the whole commit, so that such an end does not look like a valid
+ * commit.
  *
- * The file is called `wal-<generation>`. Compaction writes the whole state to a new file, syncs it, and only then renames it to the next
- * generation. So a crash at any point leaves one complete log.
+ * The file is called `wal-<generation>`. Compaction writes the whole state to a new file, syncs it, and only then
+ * renames it to the next generation. So a crash at any point leaves one complete log.
  */
 import { crc32 } from 'node:zlib';
 import type { AppendFile, Runtime } from '../runtime/port.ts';
@@ -24,21 +26,27 @@ export class CorruptLogError extends Error {
   override readonly name = 'CorruptLogError';
 }
 
-/** The disk refused a write, for example because it is full. No waiting record was stored, and the log must be opened again. */
+/**
+ * The disk refused a write, for example because it is full. No waiting record was stored, and the log must be opened
+ * again.
+ */
 export class AppendRefusedError extends Error {
   override readonly name = 'AppendRefusedError';
 }
 
 export interface WriteAheadLog {
-  /** Resolves once this record and all records before it are on disk. If the disk fails, it rejects and the log takes no more records. */
+  /**
+   * Resolves once this record and all records before it are on disk. If the disk fails, it rejects and the log takes no
+   * more records.
+   */
   append(record: string): Promise<void>;
   /** Resolves once all records appended so far are on disk. */
   settled(): Promise<void>;
   /** Size of the current file. */
   readonly sizeBytes: number;
   /**
-   * Replaces all records by `snapshot`, which must contain the state of every record appended before the call. If the disk has no room for
-   * the snapshot, it rejects and the log continues unchanged.
+   * Replaces all records by `snapshot`, which must contain the state of every record appended before the call. If the
+   * disk has no room for the snapshot, it rejects and the log continues unchanged.
    */
   compact(snapshot: Iterable<string>): Promise<void>;
   close(): Promise<void>;
@@ -84,8 +92,8 @@ function encodeSnapshot(records: Iterable<string>): Uint8Array {
 }
 
 /**
- * The payload of the commit at `offset`, or `undefined` if no valid commit starts there. A length of 0 is invalid: a crash can leave a file
- * that has grown but contains only zeros.
+ * The payload of the commit at `offset`, or `undefined` if no valid commit starts there. A length of 0 is invalid: a
+ * crash can leave a file that has grown but contains only zeros.
  */
 function commitAt(buffer: Buffer, offset: number): Buffer | undefined {
   if (offset + headerBytes > buffer.length) return undefined;
@@ -116,7 +124,10 @@ function parseLog(buffer: Buffer): ParsedLog {
   return { records, validBytes: offset };
 }
 
-/** Is there a valid commit after the damage? If so, the damage is no torn tail, and cutting it off would lose acknowledged records. */
+/**
+ * Is there a valid commit after the damage? If so, the damage is no torn tail, and cutting it off would lose
+ * acknowledged records.
+ */
 function validCommitAfter(buffer: Buffer, damagedAt: number): boolean {
   for (let offset = damagedAt + 1; offset + headerBytes <= buffer.length; offset += 1) {
     if (commitAt(buffer, offset) !== undefined) return true;
@@ -128,7 +139,10 @@ function generationName(generation: number): string {
   return `wal-${String(generation).padStart(10, '0')}`;
 }
 
-/** Opens the newest generation in `directory` and cuts off a torn tail. Throws `CorruptLogError` if the file is damaged before its tail. */
+/**
+ * Opens the newest generation in `directory` and cuts off a torn tail. Throws `CorruptLogError` if the file is damaged
+ * before its tail.
+ */
 export async function openWriteAheadLog(runtime: Runtime, directory: string): Promise<OpenedLog> {
   const { disk } = runtime;
   await disk.mkdirp(directory);
@@ -154,7 +168,8 @@ export async function openWriteAheadLog(runtime: Runtime, directory: string): Pr
   }
   const file = await disk.openAppend(path);
   if (cutBytes > 0) await file.truncate(validBytes);
-  // A killed process may have left a commit that is only in the page cache. It must be on disk before its records are returned.
+  // A killed process may have left a commit that is only in the page cache. It must be on disk before its records are
+  // returned.
   await file.sync();
   await disk.syncDirectory(directory);
   return { log: new GroupCommitLog(runtime, directory, newest, file, validBytes), records, cutBytes };
@@ -184,7 +199,10 @@ interface NextGeneration {
   readonly sizeBytes: number;
 }
 
-/** Only one loop writes to the file. It writes one commit after another, and switches to a compacted file between two commits. */
+/**
+ * Only one loop writes to the file. It writes one commit after another, and switches to a compacted file between two
+ * commits.
+ */
 class GroupCommitLog implements WriteAheadLog {
   sizeBytes: number;
   readonly #runtime: Runtime;
@@ -216,7 +234,10 @@ class GroupCommitLog implements WriteAheadLog {
     return this.#loop === undefined ? Promise.resolve() : this.#nextCommit();
   }
 
-  /** The pending records are in the snapshot and are written again after it. That is harmless: applying a record twice changes nothing. */
+  /**
+   * The pending records are in the snapshot and are written again after it. That is harmless: applying a record twice
+   * changes nothing.
+   */
   compact(snapshot: Iterable<string>): Promise<void> {
     if (this.#failure !== undefined) return Promise.reject(this.#failure);
     if (this.#compaction !== undefined) return Promise.reject(new Error('a compaction is already waiting'));
@@ -251,8 +272,8 @@ class GroupCommitLog implements WriteAheadLog {
         if (next !== undefined) compaction?.waiter.resolve();
         for (const waiter of waiters) waiter.resolve();
       } catch (error) {
-        // After a failed sync, the kernel may have dropped data. After a failed append, the file may end with part of a commit. Either way,
-        // a later record in this file could be lost, so the log takes no more.
+        // After a failed sync, the kernel may have dropped data. After a failed append, the file may end with part of a
+        // commit. Either way, a later record in this file could be lost, so the log takes no more.
         this.#failure = error instanceof Error ? error : new Error(String(error));
         compaction?.waiter.reject(this.#failure);
         this.#compaction?.waiter.reject(this.#failure);
@@ -279,7 +300,10 @@ class GroupCommitLog implements WriteAheadLog {
     this.sizeBytes += commit.length;
   }
 
-  /** Writes the snapshot to a temporary file. The log itself does not change before that file is renamed, so a failure here is harmless. */
+  /**
+   * Writes the snapshot to a temporary file. The log itself does not change before that file is renamed, so a failure
+   * here is harmless.
+   */
   async #writeNextGeneration({ snapshot, waiter }: Compaction): Promise<NextGeneration | undefined> {
     const { disk } = this.#runtime;
     const path = `${this.#directory}/compacting`;
@@ -301,10 +325,12 @@ class GroupCommitLog implements WriteAheadLog {
 
   async #switchGeneration(next: NextGeneration): Promise<void> {
     const { disk } = this.#runtime;
-    await disk.rename(next.path, `${this.#directory}/${generationName(this.#generation + 1)}`).catch((error: unknown) => {
-      // The file may or may not have been renamed. Opening the log again finds out from the directory.
-      throw new AppendRefusedError(String(error), { cause: error });
-    });
+    await disk
+      .rename(next.path, `${this.#directory}/${generationName(this.#generation + 1)}`)
+      .catch((error: unknown) => {
+        // The file may or may not have been renamed. Opening the log again finds out from the directory.
+        throw new AppendRefusedError(String(error), { cause: error });
+      });
     await disk.syncDirectory(this.#directory);
     const old = { file: this.#file, path: `${this.#directory}/${generationName(this.#generation)}` };
     this.#file = next.file;

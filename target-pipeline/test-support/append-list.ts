@@ -1,7 +1,7 @@
 /**
- * Checks whether a history of appends to one list, and of reads of the whole list, is linearizable. The final list shows the order in which
- * the appends took effect, so no search is needed. It must contain every acknowledged append once and no refused one, and its order must
- * agree with real time.
+ * Checks whether a history of appends to one list, and of reads of the whole list, is linearizable. The final list
+ * shows the order in which the appends took effect, so no search is needed. It must contain every acknowledged append
+ * once and no refused one, and its order must agree with real time.
  */
 export interface ListOperation {
   readonly id: string;
@@ -20,17 +20,24 @@ export function listViolations(operations: readonly ListOperation[], final: read
   const violations: string[] = [];
   if (position.size !== final.length) violations.push(`an append took effect twice: ${final.join(' ')}`);
   for (const { id, kind, outcome, list } of operations) {
-    if (kind === 'append' && outcome === 'refused' && position.has(id)) violations.push(`${id} was refused, but took effect`);
-    if (kind === 'append' && outcome === 'done' && !position.has(id)) violations.push(`${id} was acknowledged, but is lost`);
+    if (kind === 'append' && outcome === 'refused' && position.has(id))
+      violations.push(`${id} was refused, but took effect`);
+    if (kind === 'append' && outcome === 'done' && !position.has(id))
+      violations.push(`${id} was acknowledged, but is lost`);
     if (list?.some((item, index) => final[index] !== item))
       violations.push(`${id} returned ${list.join(' ')}, which is not a prefix of ${final.join(' ')}`);
-    if (kind === 'append' && list !== undefined && list.at(-1) !== id) violations.push(`${id} returned a list that does not end with it`);
+    if (kind === 'append' && list !== undefined && list.at(-1) !== id)
+      violations.push(`${id} returned a list that does not end with it`);
   }
-  // Real-time order: an operation that began after another one had returned must come after it in the final list. An append has the
-  // position of its item, and a read comes directly after the last item that it returned.
+  // Real-time order: an operation that began after another one had returned must come after it in the final list. An
+  // append has the position of its item, and a read comes directly after the last item that it returned.
   const positioned = operations.flatMap((operation) => {
     const at =
-      operation.kind === 'read' ? (operation.list === undefined ? undefined : operation.list.length - 0.5) : position.get(operation.id);
+      operation.kind === 'read'
+        ? operation.list === undefined
+          ? undefined
+          : operation.list.length - 0.5
+        : position.get(operation.id);
     return at === undefined ? [] : [{ ...operation, at }];
   });
   for (const earlier of positioned) {

@@ -1,6 +1,6 @@
 /**
- * Checks the ledger of the pipeline after it has settled. Every order must be finished, all money and all stock must belong to an order,
- * and nothing may have been done twice. The ledger is read through the pipeline's own API.
+ * Checks the ledger of the pipeline after it has settled. Every order must be finished, all money and all stock must
+ * belong to an order, and nothing may have been done twice. The ledger is read through the pipeline's own API.
  */
 import type { OrderRecord } from '../saga/index.ts';
 import { successors } from '../saga/order-record.ts';
@@ -42,7 +42,9 @@ async function readSection<Entry>(pipeline: Pipeline, name: string): Promise<rea
   const entries: Entry[] = [];
   let query = '';
   for (;;) {
-    const { status, body } = await pipeline.world.until(pipeline.call(namesOf('order')[0] ?? '', 'GET', `/ledger/${name}${query}`));
+    const { status, body } = await pipeline.world.until(
+      pipeline.call(namesOf('order')[0] ?? '', 'GET', `/ledger/${name}${query}`),
+    );
     if (status !== 200) throw new Error(`the ledger responded with ${status}: ${JSON.stringify(body)}`);
     entries.push(...(body['entries'] as Entry[]));
     if (typeof body['next'] !== 'string') return entries;
@@ -50,9 +52,13 @@ async function readSection<Entry>(pipeline: Pipeline, name: string): Promise<rea
   }
 }
 
-const isFinished = ({ status }: LedgerOrder): boolean => status === 'CONFIRMED' || status === 'REJECTED' || status === 'CANCELLED';
+const isFinished = ({ status }: LedgerOrder): boolean =>
+  status === 'CONFIRMED' || status === 'REJECTED' || status === 'CANCELLED';
 
-/** Audits repeatedly until there is no violation, or until `limitMs` have passed: sagas and the consumer may need time to finish. */
+/**
+ * Audits repeatedly until there is no violation, or until `limitMs` have passed: sagas and the consumer may need time
+ * to finish.
+ */
 export async function settleAndAudit(pipeline: Pipeline, limitMs = 60_000): Promise<Audit> {
   const giveUpAtMs = pipeline.world.nowMs() + limitMs;
   for (;;) {
@@ -90,7 +96,8 @@ function orderViolations(orders: readonly LedgerOrder[]): readonly string[] {
     for (const [index, { status, hlc }] of transitions.entries()) {
       const before = transitions[index - 1];
       if (before === undefined) continue;
-      if (!successors[before.status].includes(status)) found.push(`order ${orderId} went from ${before.status} to ${status}`);
+      if (!successors[before.status].includes(status))
+        found.push(`order ${orderId} went from ${before.status} to ${status}`);
       if (hlc <= before.hlc) found.push(`order ${orderId} became ${status} before it became ${before.status}`);
     }
     return found;
@@ -102,12 +109,18 @@ function moneyViolations(orders: readonly LedgerOrder[], payments: readonly Ledg
   const found: string[] = [];
   for (const { orderId, records } of payments) {
     const order = byOrder.get(orderId);
-    const net = records.reduce((sum, { kind, amountCents }) => sum + (kind === 'capture' ? amountCents : -amountCents), 0);
+    const net = records.reduce(
+      (sum, { kind, amountCents }) => sum + (kind === 'capture' ? amountCents : -amountCents),
+      0,
+    );
     const owed = order?.status === 'CONFIRMED' ? order.amountCents : 0;
     if (net !== owed)
-      found.push(`order ${orderId} is ${order?.status ?? 'absent'}, so its payments must add up to ${owed} cents, not ${net}`);
+      found.push(
+        `order ${orderId} is ${order?.status ?? 'absent'}, so its payments must add up to ${owed} cents, not ${net}`,
+      );
     for (const kind of ['capture', 'refund'])
-      if (records.filter((record) => record.kind === kind).length > 1) found.push(`order ${orderId} has more than one ${kind}`);
+      if (records.filter((record) => record.kind === kind).length > 1)
+        found.push(`order ${orderId} has more than one ${kind}`);
   }
   const paid = new Set(payments.map(({ orderId }) => orderId));
   for (const { orderId, status } of orders)
@@ -142,7 +155,10 @@ function eventViolations(orders: readonly LedgerOrder[], events: readonly Ledger
   return found;
 }
 
-/** Checks that each effect is stamped after the transition that caused it and before the one that follows, and that events are in order. */
+/**
+ * Checks that each effect is stamped after the transition that caused it and before the one that follows, and that
+ * events are in order.
+ */
 function causalViolations(
   orders: readonly LedgerOrder[],
   payments: readonly LedgerPayment[],
@@ -150,11 +166,13 @@ function causalViolations(
 ): readonly string[] {
   const found: string[] = [];
   for (const { orderId, transitions } of orders) {
-    const stampOf = (status: string): string | undefined => transitions.find((transition) => transition.status === status)?.hlc;
+    const stampOf = (status: string): string | undefined =>
+      transitions.find((transition) => transition.status === status)?.hlc;
     const effects = payments.filter((payment) => payment.orderId === orderId).flatMap(({ records }) => records);
     for (const { kind, hlc } of effects) {
       const [cause, consequence] = kind === 'capture' ? ['RESERVED', 'CONFIRMED'] : ['CANCELLING', 'CANCELLED'];
-      if (hlc <= (stampOf(cause) ?? '')) found.push(`the ${kind} of order ${orderId} is stamped before the order became ${cause}`);
+      if (hlc <= (stampOf(cause) ?? ''))
+        found.push(`the ${kind} of order ${orderId} is stamped before the order became ${cause}`);
       // 'g' sorts after every stamp, because stamps begin with a hexadecimal digit.
       if (hlc >= (stampOf(consequence) ?? 'g')) found.push(`order ${orderId} became ${consequence} before its ${kind}`);
     }

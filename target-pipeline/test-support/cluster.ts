@@ -1,4 +1,7 @@
-/** Starts replicas on virtual nodes, for tests of the quorum registers. The registers reach the replicas over the virtual network. */
+/**
+ * Starts replicas on virtual nodes, for tests of the quorum registers. The registers reach the replicas over the
+ * virtual network.
+ */
 import { createVirtualWorld, type UnsyncedTail, type VirtualNode, type VirtualWorld } from '../runtime/virtual.ts';
 import { Acceptor } from '../store/acceptor.ts';
 import {
@@ -53,7 +56,12 @@ export async function startCluster(options: ClusterOptions): Promise<Cluster> {
   const startReplica = async (replica: string): Promise<void> => {
     const { runtime, disk } = world.node(replica);
     disk.syncMs = syncMs;
-    const acceptor = await Acceptor.open(runtime, { replica, directory: 'data', rules: rulesOf(replica), compactBytesMin });
+    const acceptor = await Acceptor.open(runtime, {
+      replica,
+      directory: 'data',
+      rules: rulesOf(replica),
+      compactBytesMin,
+    });
     acceptors.set(replica, acceptor);
     await runtime.transport.listen({ port, host: '', maxBodyBytes: 1 << 25, handler: createReplicaService(acceptor) });
   };

@@ -11,18 +11,27 @@ export const basket = {
   amountCents: 500,
 };
 
-export const place = (pipeline: Pipeline, node: string, key: string, body: unknown = basket, wait = true): Promise<ApiResponse> =>
-  pipeline.call(node, 'POST', `/orders${wait ? '?wait=terminal' : ''}`, { key, body });
+export const place = (
+  pipeline: Pipeline,
+  node: string,
+  key: string,
+  body: unknown = basket,
+  wait = true,
+): Promise<ApiResponse> => pipeline.call(node, 'POST', `/orders${wait ? '?wait=terminal' : ''}`, { key, body });
 
 /** Sends a request to one node after the other, with the same key, until the response is final. */
 async function retryUntilFinal(pipeline: Pipeline, send: (node: string) => Promise<ApiResponse>): Promise<ApiResponse> {
   const { timers } = pipeline.world.node('customer').runtime;
   for (let attempt = 0; ; attempt += 1) {
     const node = namesOf('order')[attempt % 3] as string;
-    const response = await send(node).catch((error: unknown) => (error instanceof TransportError ? undefined : Promise.reject(error)));
+    const response = await send(node).catch((error: unknown) =>
+      error instanceof TransportError ? undefined : Promise.reject(error),
+    );
     if (response !== undefined && response.status < 500) return response;
     if (attempt > 60)
-      throw new Error(`still ${response?.status ?? 'no response'} after ${attempt} attempts: ${JSON.stringify(response?.body)}`);
+      throw new Error(
+        `still ${response?.status ?? 'no response'} after ${attempt} attempts: ${JSON.stringify(response?.body)}`,
+      );
     await timers.sleep(150);
   }
 }

@@ -1,4 +1,7 @@
-/** Starts the whole pipeline on virtual time. All nodes run the same code as in production, and communicate over a virtual network. */
+/**
+ * Starts the whole pipeline on virtual time. All nodes run the same code as in production, and communicate over a
+ * virtual network.
+ */
 import { bugs } from '../bugs/index.ts';
 import { components } from '../components.ts';
 import { readConfig } from '../config.ts';
@@ -11,7 +14,8 @@ const topology = { replica: 3, order: 3, payment: 2, inventory: 2 } as const;
 type Role = keyof typeof topology;
 const port = 80;
 
-export const namesOf = (role: Role): readonly string[] => Array.from({ length: topology[role] }, (_, index) => `${role}-${index + 1}`);
+export const namesOf = (role: Role): readonly string[] =>
+  Array.from({ length: topology[role] }, (_, index) => `${role}-${index + 1}`);
 const urlsOf = (role: Role): string =>
   namesOf(role)
     .map((name) => `${name}=http://${name}:${port}`)
@@ -86,7 +90,11 @@ export async function startPipeline({ seed, environment = {}, bug: bugName }: Pi
       ...(body === undefined ? {} : { body: typeof body === 'string' ? body : JSON.stringify(body) }),
       deadlineMs,
     });
-    return { status: response.status, headers: response.headers, body: JSON.parse(response.body) as Record<string, unknown> };
+    return {
+      status: response.status,
+      headers: response.headers,
+      body: JSON.parse(response.body) as Record<string, unknown>,
+    };
   };
 
   return {

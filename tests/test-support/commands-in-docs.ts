@@ -43,7 +43,8 @@ function codeIn(markdown: string): readonly Code[] {
       begun = text.endsWith('\\') ? whole : undefined;
       if (begun === undefined) found.push({ ...whole, isInline: false });
     } else {
-      for (const [, inline = ''] of text.matchAll(/`([^`]+)`/g)) found.push({ line: index + 1, text: inline, isInline: true });
+      for (const [, inline = ''] of text.matchAll(/`([^`]+)`/g))
+        found.push({ line: index + 1, text: inline, isInline: true });
     }
   }
   return found;
@@ -55,7 +56,12 @@ function wordsOf(line: string): readonly (readonly string[])[] {
   for (const [word] of line.matchAll(/&&|\|\|?|;|<[^<>]+>|>>?|(?:'[^']*'|"[^"]*"|[^\s'"|;>&]|&(?!&))+/g)) {
     if (word.startsWith('#')) break;
     if (/^(?:&&|\|\|?|;|>>?)$/.test(word)) commands.push([]);
-    else commands.at(-1)?.push(word.replaceAll(/'([^']*)'|"([^"]*)"/g, (_, single: string | undefined, double = '') => single ?? double));
+    else
+      commands
+        .at(-1)
+        ?.push(
+          word.replaceAll(/'([^']*)'|"([^"]*)"/g, (_, single: string | undefined, double = '') => single ?? double),
+        );
   }
   return commands;
 }

@@ -1,4 +1,7 @@
-/** An image with the databases of this machine, made without a registry: their files, the libraries that they load, and the npm package `pg`. */
+/**
+ * An image with the databases of this machine, made without a registry: their files, the libraries that they load, and
+ * the npm package `pg`.
+ */
 import { execFileSync } from 'node:child_process';
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';

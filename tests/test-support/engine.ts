@@ -13,7 +13,10 @@ export function hasEngine(): boolean {
     docker('version', '--format', '{{.Server.Version}}');
     return true;
   } catch {
-    return lacking('tests of --driver docker', '`scripts/container-engine.sh up` installs and starts a container engine');
+    return lacking(
+      'tests of --driver docker',
+      '`scripts/container-engine.sh up` installs and starts a container engine',
+    );
   }
 }
 

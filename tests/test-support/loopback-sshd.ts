@@ -1,4 +1,7 @@
-/** One real sshd on a loopback address of this machine. It shares the machine's processes; `ssh-hosts.ts` has hosts of their own. */
+/**
+ * One real sshd on a loopback address of this machine. It shares the machine's processes; `ssh-hosts.ts` has hosts of
+ * their own.
+ */
 import { execFileSync, spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
@@ -37,7 +40,10 @@ export async function startLoopbackSshd(directory: string, address = '127.0.0.1'
   for (const needed of [file('home'), '/run/sshd']) mkdirSync(needed, { recursive: true });
   const sshd = spawn('/usr/sbin/sshd', ['-D', '-e', '-f', file('sshd_config')], { stdio: 'ignore' });
   const gone = once(sshd, 'exit');
-  await untilTrue('sshd listens', async () => spawnSync('ssh-keyscan', ['-p', String(port), address]).stdout.length > 0);
+  await untilTrue(
+    'sshd listens',
+    async () => spawnSync('ssh-keyscan', ['-p', String(port), address]).stdout.length > 0,
+  );
   return {
     port,
     flags: `--driver ssh --nodes root@[${address}]:${port} --ssh-key ${file('key')} --ssh-known-hosts ${file('known_hosts')}`,

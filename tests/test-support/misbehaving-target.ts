@@ -36,7 +36,10 @@ export default defineTarget({
     argv: [nodeExecutable, path.join(import.meta.dirname, 'promises.mjs'), host, String(port), 'kept'],
   }),
   client: { connect: ({ url }) => ({ url }), close: () => Promise.reject(new Error('it is closed already')) },
-  options: { given: { default: 1, description: 'The run sets it' }, usual: { default: 'kept', description: 'The run leaves it' } },
+  options: {
+    given: { default: 1, description: 'The run sets it' },
+    usual: { default: 'kept', description: 'The run leaves it' },
+  },
   setup: (_session, { initial }) => {
     console.log(`initial: ${JSON.stringify(initial)}`);
   },

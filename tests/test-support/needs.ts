@@ -1,10 +1,16 @@
-/** What tests need besides Node.js. A test that lacks something is skipped, and the last lines of the output say how to get it. */
+/**
+ * What tests need besides Node.js. A test that lacks something is skipped, and the last lines of the output say how to
+ * get it.
+ */
 import { spawnSync } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import path from 'node:path';
 import { note } from './notes.ts';
 
-/** Skips `tests` for lack of something that can be installed. CI installs everything, so with `CI_REQUIRE_ALL=1` this throws instead. */
+/**
+ * Skips `tests` for lack of something that can be installed. CI installs everything, so with `CI_REQUIRE_ALL=1` this
+ * throws instead.
+ */
 export function lacking(tests: string, advice: string): false {
   if (process.env['CI_REQUIRE_ALL'] === '1') throw new Error(`CI_REQUIRE_ALL=1, but ${tests} can't run: ${advice}`);
   return impossible(tests, advice);
@@ -30,7 +36,9 @@ export const sharedData = {
   cases: process.env['SEAMPROOF_CASES'] ?? path.join(shared, 'cases'),
 } as const;
 
-/** A fresh clone has no shared data, and passes. Where there is some, a missing `file` must not skip tests unnoticed. */
+/**
+ * A fresh clone has no shared data, and passes. Where there is some, a missing `file` must not skip tests unnoticed.
+ */
 export function hasSharedData(collection: keyof typeof sharedData, file: string): boolean {
   if (existsSync(path.join(sharedData[collection], file))) return true;
   const tests = `tests with the ${collection}`;

@@ -62,7 +62,9 @@ export async function startRealPipeline(settings: Readonly<Record<string, string
   const ports = await freePorts(names.length);
   const directory = mkdtempSync(path.join(tmpdir(), 'seamproof-nodes-'));
   const urls = (role: string): string =>
-    names.flatMap((name, index) => (name.startsWith(role) ? [`${name}=http://127.0.0.1:${ports[index]}`] : [])).join(',');
+    names
+      .flatMap((name, index) => (name.startsWith(role) ? [`${name}=http://127.0.0.1:${ports[index]}`] : []))
+      .join(',');
   const peers = {
     REPLICA_URLS: urls('replica'),
     ORDER_URLS: urls('order'),
@@ -115,10 +117,15 @@ async function untilReady(node: NodeProcess): Promise<void> {
 }
 
 /** Asks again and again; throws what `explain` says when it takes too long. */
-export async function untilTrue(what: string, isTrue: () => Promise<boolean>, explain: () => string = () => ''): Promise<void> {
+export async function untilTrue(
+  what: string,
+  isTrue: () => Promise<boolean>,
+  explain: () => string = () => '',
+): Promise<void> {
   const giveUpAtMs = performance.now() + readyWithinMs;
   while (!(await isTrue())) {
-    if (performance.now() > giveUpAtMs) throw new Error(`after ${readyWithinMs} ms it is still not so that ${what}\n${explain()}`);
+    if (performance.now() > giveUpAtMs)
+      throw new Error(`after ${readyWithinMs} ms it is still not so that ${what}\n${explain()}`);
     await new Promise((resolve) => setTimeout(resolve, 50));
   }
 }

@@ -19,7 +19,10 @@ export function findPostgresql(): string | undefined {
   const versions = existsSync(packages) ? readdirSync(packages).map((version) => `${packages}/${version}/bin`) : [];
   const found = versions.find((directory) => existsSync(`${directory}/postgres`));
   if (found !== undefined && isRoot()) return found;
-  lacking('tests with PostgreSQL', 'apt-get install postgresql, and run them as root, which can start it as its own user');
+  lacking(
+    'tests with PostgreSQL',
+    'apt-get install postgresql, and run them as root, which can start it as its own user',
+  );
   return undefined;
 }
 
@@ -65,7 +68,10 @@ function isRoot(): boolean {
   return execFileSync('id', ['-u'], { encoding: 'utf8' }).trim() === '0';
 }
 
-/** Unlike a port that the system picks, it is never given twice, and no outgoing connection takes it before its server has started. */
+/**
+ * Unlike a port that the system picks, it is never given twice, and no outgoing connection takes it before its server
+ * has started.
+ */
 export async function freePort(): Promise<number> {
   const [port = 0] = await freePorts(1);
   return port;

@@ -6,6 +6,12 @@ export default defineTarget({
   nodes: { store: 1 },
   options: { promises: { default: 'kept', description: 'whether the store keeps its promises: kept or broken' } },
   start: (_node, { host, port, nodeExecutable }, { targetOptions }) => ({
-    argv: [nodeExecutable, path.join(import.meta.dirname, 'promises.mjs'), host, String(port), String(targetOptions['promises'])],
+    argv: [
+      nodeExecutable,
+      path.join(import.meta.dirname, 'promises.mjs'),
+      host,
+      String(port),
+      String(targetOptions['promises']),
+    ],
   }),
 });

@@ -1,6 +1,6 @@
 /**
- * A store with the usual HTTP interface of every workload. It keeps each promise, or breaks each: `node promises.mjs <host> <port> kept|broken`.
- * What it breaks shows within a few seconds.
+ * A store with the usual HTTP interface of every workload. It keeps each promise, or breaks each:
+ * `node promises.mjs <host> <port> kept|broken`. What it breaks shows within a few seconds.
  */
 import { createServer } from 'node:http';
 
@@ -105,6 +105,10 @@ createServer(async (request, response) => {
     response.writeHead(404).end();
     return;
   }
-  const { status = 200, ...body } = route(`${collection}/${key}`, text === '' ? {} : JSON.parse(text), Number(searchParams.get('from')));
+  const { status = 200, ...body } = route(
+    `${collection}/${key}`,
+    text === '' ? {} : JSON.parse(text),
+    Number(searchParams.get('from')),
+  );
   response.writeHead(status, { 'content-type': 'application/json' }).end(JSON.stringify(body));
 }).listen(Number(port), host);

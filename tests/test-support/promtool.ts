@@ -40,7 +40,11 @@ function queryOf(alert: string, seconds: number): string {
 }
 
 /** What the tool objects to; nothing when all is as expected. */
-function evaluate(series: readonly Series[], seconds: number, expected: (alert: string) => readonly [string, number]): string {
+function evaluate(
+  series: readonly Series[],
+  seconds: number,
+  expected: (alert: string) => readonly [string, number],
+): string {
   const directory = mkdtempSync(path.join(tmpdir(), 'seamproof-alerts-'));
   try {
     const file = path.join(directory, 'test.json');
@@ -53,7 +57,10 @@ function evaluate(series: readonly Series[], seconds: number, expected: (alert: 
       }));
     const test = { interval: '1s', input_series: series, promql_expr_test: queries };
     writeFileSync(file, JSON.stringify({ rule_files: [rulesPath], evaluation_interval: '1s', tests: [test] }));
-    const { status, stdout, stderr } = spawnSync('promtool', ['test', 'rules', file], { encoding: 'utf8', maxBuffer: 1 << 26 });
+    const { status, stdout, stderr } = spawnSync('promtool', ['test', 'rules', file], {
+      encoding: 'utf8',
+      maxBuffer: 1 << 26,
+    });
     return status === 0 ? '' : stdout + stderr;
   } finally {
     rmSync(directory, { recursive: true, force: true });
@@ -65,8 +72,14 @@ export function checkRules(): string {
   return execFileSync('promtool', ['check', 'rules', rulesPath], { encoding: 'utf8' });
 }
 
-/** What was scraped of the nodes, as Prometheus would have seen it: the latest sample of each second, nothing where a scrape failed. */
-export function seriesOf(samples: readonly SignalSample[]): { readonly series: readonly Series[]; readonly seconds: number } {
+/**
+ * What was scraped of the nodes, as Prometheus would have seen it: the latest sample of each second, nothing where a
+ * scrape failed.
+ */
+export function seriesOf(samples: readonly SignalSample[]): {
+  readonly series: readonly Series[];
+  readonly seconds: number;
+} {
   const from = Math.min(...samples.map(({ time }) => time));
   const secondOf = (time: number): number => Math.floor((time - from) / 1e9);
   const seconds = Math.max(...samples.map(({ time }) => secondOf(time)));

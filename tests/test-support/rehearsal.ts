@@ -1,4 +1,7 @@
-/** Checks command lines without starting a node. The harness parses them, resolves their settings and plans the faults, and then stops. */
+/**
+ * Checks command lines without starting a node. The harness parses them, resolves their settings and plans the faults,
+ * and then stops.
+ */
 import { cpSync, mkdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { testCommand } from '../../harness/cli/commands/test.ts';
@@ -39,7 +42,8 @@ export async function writeExampleFiles(directory: string): Promise<void> {
   symlinkSync(path.join(root, 'node_modules'), path.join(directory, 'node_modules'));
   writeFileSync(path.join(directory, 'nodes.txt'), 'ada@host-1\nada@host-2\n');
   mkdirSync(path.join(directory, 'runs/latest'), { recursive: true });
-  for (const [name, lines] of Object.entries(histories)) writeFileSync(path.join(directory, name), `${lines.join('\n')}\n`);
+  for (const [name, lines] of Object.entries(histories))
+    writeFileSync(path.join(directory, name), `${lines.join('\n')}\n`);
   const [, table = '', map = ''] =
     /\n( {4}who,.*?)\n```ts\n(.*?)```/s.exec(readFileSync(path.join(root, 'docs/checking-histories.md'), 'utf8')) ?? [];
   writeFileSync(path.join(directory, 'calls.csv'), table.replaceAll(' ', ''));
@@ -65,7 +69,9 @@ export async function listCommandsAndFlags(
   directory: string,
 ): Promise<{ readonly commands: readonly string[]; readonly flags: readonly string[] }> {
   const help = await parse(['--help'], directory);
-  const commands = [...(/^Commands\n(.*?)\n\n/ms.exec(help)?.[1] ?? '').matchAll(/^ {2}([a-z]+) /gm)].map(([, name = '']) => name);
+  const commands = [...(/^Commands\n(.*?)\n\n/ms.exec(help)?.[1] ?? '').matchAll(/^ {2}([a-z]+) /gm)].map(
+    ([, name = '']) => name,
+  );
   const pages = await Promise.all(commands.map((command) => parse([command, '--help'], directory)));
   return { commands, flags: [...new Set(pages.join('').match(/^ {2}--[a-z-]+/gm))].map((flag) => flag.trim()) };
 }
@@ -78,16 +84,21 @@ async function parse(words: readonly string[], directory: string): Promise<strin
   const onCommand = (): never => {
     throw new Parsed();
   };
-  await dispatch(words, { io, environment: {}, runAgain, workingDirectory: directory, onCommand }).catch((error: unknown) => {
-    if (!(error instanceof Parsed)) throw error;
-  });
+  await dispatch(words, { io, environment: {}, runAgain, workingDirectory: directory, onCommand }).catch(
+    (error: unknown) => {
+      if (!(error instanceof Parsed)) throw error;
+    },
+  );
   return printed.join('');
 }
 
 /** Loaded only once, because that starts another process to list the seeded bugs. */
 let everything: ReturnType<typeof loadKnown> | undefined;
 
-/** Runs `harness test … --dry-run`. It rejects unknown names, and faults that the target doesn't support. Resolves with the schedule. */
+/**
+ * Runs `harness test … --dry-run`. It rejects unknown names, and faults that the target doesn't support. Resolves with
+ * the schedule.
+ */
 async function planRun(settings: readonly string[], directory: string): Promise<string> {
   const { io, printed } = silentIo();
   const { args } = await parseArguments(['test', ...settings, '--dry-run'], [testCommand]);
@@ -122,7 +133,10 @@ function silentIo(): { readonly io: RunIo; readonly printed: readonly string[] }
   return { io, printed };
 }
 
-/** The same settings as flags of `harness test`, which can print its schedule and stop. A comparison has one set for each value. */
+/**
+ * The same settings as flags of `harness test`, which can print its schedule and stop. A comparison has one set for
+ * each value.
+ */
 function settingsIn([command = '', ...words]: readonly string[]): readonly (readonly string[])[] {
   const firstFlag = words.findIndex((word) => word.startsWith('--'));
   const flags = firstFlag < 0 ? [] : words.slice(firstFlag).filter((word) => word !== '--dry-run');
@@ -146,5 +160,8 @@ function settingsIn([command = '', ...words]: readonly string[]): readonly (read
 function withoutOwnFlags(flags: readonly string[]): { readonly vary: string; readonly rest: readonly string[] } {
   const isOwn = (word: string | undefined): boolean => word === '--vary' || word === '--figures';
   const vary = flags[flags.indexOf('--vary') + 1] ?? '';
-  return { vary: flags.includes('--vary') ? vary : '', rest: flags.filter((word, at) => !isOwn(word) && !isOwn(flags[at - 1])) };
+  return {
+    vary: flags.includes('--vary') ? vary : '',
+    rest: flags.filter((word, at) => !isOwn(word) && !isOwn(flags[at - 1])),
+  };
 }

@@ -15,7 +15,10 @@ export interface RunningPipeline {
   readonly image: string;
   /** The container of a node. */
   containerOf(node: string): string;
-  /** Describes each container with its state and its packet filters. The result is the same after a run that left no traces. */
+  /**
+   * Describes each container with its state and its packet filters. The result is the same after a run that left no
+   * traces.
+   */
   look(): readonly string[];
   /** Removes the containers, and everything else with the label of the project. */
   remove(): void;
@@ -35,8 +38,15 @@ export async function startPipeline(): Promise<RunningPipeline> {
     const peers = nodes.filter(({ role }) => role === of).map(({ name }) => `${name}=http://${name}:8080`);
     return [`${of.toUpperCase()}_URLS`, peers.join(',')];
   });
-  const environmentOf = ({ name, role }: (typeof nodes)[number]) => ({ NODE_NAME: name, ROLE: role, ...Object.fromEntries(urls) });
-  return startContainers(await imageWith(bundle), Object.fromEntries(nodes.map((node) => [node.name, environmentOf(node)])));
+  const environmentOf = ({ name, role }: (typeof nodes)[number]) => ({
+    NODE_NAME: name,
+    ROLE: role,
+    ...Object.fromEntries(urls),
+  });
+  return startContainers(
+    await imageWith(bundle),
+    Object.fromEntries(nodes.map((node) => [node.name, environmentOf(node)])),
+  );
 }
 
 /** A container for each node, given by its name with its environment. Nodes reach each other by name, at port 8080. */

@@ -12,19 +12,27 @@ export interface SshHosts {
   /** For `harness test`. */
   readonly flags: string;
   readonly knownHosts: string;
-  readonly hosts: readonly { readonly address: string; readonly pid: number; readonly namespace: string; readonly home: string }[];
+  readonly hosts: readonly {
+    readonly address: string;
+    readonly pid: number;
+    readonly namespace: string;
+    readonly home: string;
+  }[];
   stop(): Promise<void>;
 }
 
 export function hasSshHosts(): boolean {
   const tests = 'tests of --driver ssh';
-  if (process.platform !== 'linux' || process.getuid?.() !== 0) return lacking(tests, 'run them as root on Linux, for network namespaces');
+  if (process.platform !== 'linux' || process.getuid?.() !== 0)
+    return lacking(tests, 'run them as root on Linux, for network namespaces');
   const programs = ['/usr/sbin/sshd', '/usr/bin/ssh-keygen', '/usr/bin/unshare', '/bin/csh'];
   return programs.every((file) => existsSync(file)) || lacking(tests, 'node scripts/install-sshd.mjs');
 }
 
 export async function startSshHosts(directory: string, count: number): Promise<SshHosts> {
-  const child: ChildProcess = spawn(process.execPath, [script, directory, String(count)], { stdio: ['pipe', 'pipe', 'inherit'] });
+  const child: ChildProcess = spawn(process.execPath, [script, directory, String(count)], {
+    stdio: ['pipe', 'pipe', 'inherit'],
+  });
   const exited = once(child, 'exit');
   let printed = '';
   const line = new Promise<string>((resolve, reject) => {
@@ -54,7 +62,10 @@ interface HostProcess {
 
 /** The processes of a host, seen from outside. */
 export function processesOn({ namespace }: SshHosts['hosts'][number]): readonly HostProcess[] {
-  const pids = execFileSync('ip', ['netns', 'pids', namespace], { encoding: 'utf8' }).split('\n').filter(Boolean).map(Number);
+  const pids = execFileSync('ip', ['netns', 'pids', namespace], { encoding: 'utf8' })
+    .split('\n')
+    .filter(Boolean)
+    .map(Number);
   return pids.flatMap((pid) => {
     try {
       return [{ pid, command: readFileSync(`/proc/${pid}/cmdline`, 'utf8').replaceAll('\0', ' ').trim() }];

@@ -1,4 +1,7 @@
-/** `store.cjs` in containers that run already, at a port that the harness knows. So it can lead what they send each other through proxies. */
+/**
+ * `store.cjs` in containers that run already, at a port that the harness knows. So it can lead what they send each
+ * other through proxies.
+ */
 import { defineTarget } from 'seamproof/target';
 import example from '../../examples/lagging-store/target.ts';
 

@@ -1,4 +1,7 @@
-/** The API of examples/lagging-store without its lag: one node keeps the registers, and whoever has a PRIMARY_URL hands everything on to it. */
+/**
+ * The API of examples/lagging-store without its lag: one node keeps the registers, and whoever has a PRIMARY_URL hands
+ * everything on to it.
+ */
 const { createServer } = require('node:http');
 
 const { HOST, PORT, PRIMARY_URL } = process.env;
@@ -6,7 +9,11 @@ const values = new Map();
 
 async function answerTo({ method, url }, body) {
   if (PRIMARY_URL) {
-    const answer = await fetch(PRIMARY_URL + url, { method, ...(body === '' ? {} : { body }), signal: AbortSignal.timeout(1000) });
+    const answer = await fetch(PRIMARY_URL + url, {
+      method,
+      ...(body === '' ? {} : { body }),
+      signal: AbortSignal.timeout(1000),
+    });
     return [answer.status, await answer.text()];
   }
   if (method === 'PUT') values.set(url, body);

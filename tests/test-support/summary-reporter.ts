@@ -1,6 +1,6 @@
 /**
- * Ends the output with what was skipped or repeated. If `TEST_RESULTS` names a folder, it also leaves its counts and times there, for
- * `scripts/summarize-tests.mjs`: CI runs several Vitest processes, and sums them up.
+ * Ends the output with what was skipped or repeated. If `TEST_RESULTS` names a folder, it also leaves its counts and
+ * times there, for `scripts/summarize-tests.mjs`: CI runs several Vitest processes, and sums them up.
  */
 import { writeFileSync } from 'node:fs';
 import path from 'node:path';
@@ -44,7 +44,9 @@ export class SummaryReporter implements Reporter {
 
 /** The failed tests, and the errors outside of tests: in a hook, or while the file was loaded. */
 function failuresOf(file: TestModule): readonly string[] {
-  const ofTests = [...file.children.allTests('failed')].map((test) => `${test.fullName}\n${test.result().errors?.[0]?.message}`);
+  const ofTests = [...file.children.allTests('failed')].map(
+    (test) => `${test.fullName}\n${test.result().errors?.[0]?.message}`,
+  );
   const others = [file, ...file.children.allSuites()].flatMap((suite) => suite.errors().map(({ message }) => message));
   return [...ofTests, ...others];
 }

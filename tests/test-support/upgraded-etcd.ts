@@ -1,4 +1,7 @@
-/** etcd in two versions. Both are the same program, but the second one writes its log as JSON, so that a test can tell which one ran. */
+/**
+ * etcd in two versions. Both are the same program, but the second one writes its log as JSON, so that a test can tell
+ * which one ran.
+ */
 import { defineTarget } from 'seamproof/target';
 import { cluster } from '../../examples/etcd/cluster.ts';
 

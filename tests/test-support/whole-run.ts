@@ -48,7 +48,10 @@ export function temporaryDirectory(): { readonly path: string; remove(): void } 
   return { path: directory, remove: () => rmSync(directory, { recursive: true, force: true }) };
 }
 
-/** `stdin`: a file descriptor to read from. `ownGroup`: the harness gets a process group of its own, as a shell gives to each job. */
+/**
+ * `stdin`: a file descriptor to read from. `ownGroup`: the harness gets a process group of its own, as a shell gives to
+ * each job.
+ */
 export function startHarness(
   directory: string,
   line: string,
@@ -56,7 +59,9 @@ export function startHarness(
   stdin: 'ignore' | number = 'ignore',
   ownGroup = false,
 ): RunningHarness {
-  const inherited = Object.entries(process.env).filter(([name]) => !/^(SEAMPROOF_|NO_COLOR$|FORCE_COLOR$|CI$)/.test(name));
+  const inherited = Object.entries(process.env).filter(
+    ([name]) => !/^(SEAMPROOF_|NO_COLOR$|FORCE_COLOR$|CI$)/.test(name),
+  );
   const child = spawn(process.execPath, [main, ...line.split(' ').filter(Boolean)], {
     cwd: directory,
     env: { ...Object.fromEntries(inherited), ...environment },
@@ -94,7 +99,9 @@ export function startHarness(
         };
         watchers.add(look);
         look();
-        void finished.then(({ code }) => reject(new Error(`the run ended with ${code} before it printed ${pattern}:\n${output.stderr}`)));
+        void finished.then(({ code }) =>
+          reject(new Error(`the run ended with ${code} before it printed ${pattern}:\n${output.stderr}`)),
+        );
       }),
   };
 }
@@ -115,24 +122,35 @@ export async function killWithGuardian(directory: string, { child, finished }: R
   await finished;
 }
 
-export function runHarness(directory: string, line: string, environment: Readonly<Record<string, string>> = {}): Promise<FinishedRun> {
+export function runHarness(
+  directory: string,
+  line: string,
+  environment: Readonly<Record<string, string>> = {},
+): Promise<FinishedRun> {
   return startHarness(directory, line, environment).finished;
 }
 
 /**
- * Runs a line that should end with `expected`. On a starved machine, a run that should be valid is rightly unknown, and says that the harness
- * stalled. Such a run is repeated once, and the summary counts it. Nothing else is ever repeated.
+ * Runs a line that should end with `expected`. On a starved machine, a run that should be valid is rightly unknown, and
+ * says that the harness stalled. Such a run is repeated once, and the summary counts it. Nothing else is ever repeated.
  */
 export async function runExpecting(expected: string, directory: string, line: string): Promise<FinishedRun> {
   const run = await runHarness(directory, line);
-  if (expected !== 'valid' || run.code !== 2 || !`${run.stdout}${run.stderr}`.includes('the harness itself was stalled')) return run;
+  if (
+    expected !== 'valid' ||
+    run.code !== 2 ||
+    !`${run.stdout}${run.stderr}`.includes('the harness itself was stalled')
+  )
+    return run;
   note('Repeated', `because the harness stalled: harness ${line}`);
   return runHarness(directory, line);
 }
 
 const store = `--target ${path.join(import.meta.dirname, 'store-on-hosts-target.ts')} --workload registers`;
 
-/** Flags for a store of three nodes that needs only Node.js. It starts much faster than the reference pipeline's ten. */
+/**
+ * Flags for a store of three nodes that needs only Node.js. It starts much faster than the reference pipeline's ten.
+ */
 export const threeNodes = {
   idle: `${store} --nemesis none --rate 5`,
   /** Pauses a node early, and for most of the run. */
@@ -148,7 +166,10 @@ export async function processesOf(runDirectory: string): Promise<readonly number
 
 /** Processes of nodes whose run lies below `directory`; empty when nothing was left behind. */
 export function nodesLeft(directory: string): readonly string[] {
-  const list = execFileSync('ps', ['-eww', '-o', 'pid=,state=,args=', 'e'], { encoding: 'utf8', maxBuffer: 64 * 1024 * 1024 });
+  const list = execFileSync('ps', ['-eww', '-o', 'pid=,state=,args=', 'e'], {
+    encoding: 'utf8',
+    maxBuffer: 64 * 1024 * 1024,
+  });
   return list.split('\n').filter((line) => line.includes(`DATA_DIR=${directory}`));
 }
 
@@ -157,6 +178,8 @@ function readLines<Line>(file: string): readonly Line[] {
   return text.split('\n').flatMap((line) => (line === '' ? [] : [JSON.parse(line) as Line]));
 }
 
-export const readTrafficOf = (runDirectory: string): readonly TrafficRecord[] => readLines(path.join(runDirectory, 'traffic.jsonl'));
+export const readTrafficOf = (runDirectory: string): readonly TrafficRecord[] =>
+  readLines(path.join(runDirectory, 'traffic.jsonl'));
 
-export const readHistoryOf = (runDirectory: string): readonly Operation[] => readLines(path.join(runDirectory, 'history.jsonl'));
+export const readHistoryOf = (runDirectory: string): readonly Operation[] =>
+  readLines(path.join(runDirectory, 'history.jsonl'));

@@ -42,7 +42,11 @@ const steps: readonly (readonly [string, string, unknown, unknown])[] = [
   ['unique-ids', 'generate', null, 2],
 ];
 
-export async function performWorkloads<Session>(client: OwnClient<Session>, session: Session, library: (name: string) => Promise<unknown>) {
+export async function performWorkloads<Session>(
+  client: OwnClient<Session>,
+  session: Session,
+  library: (name: string) => Promise<unknown>,
+) {
   const done = new Set<string>();
   for (const [name, f, value, expected] of steps) {
     const workload = registry.workloads.find((known) => known.name === name);
@@ -54,7 +58,10 @@ export async function performWorkloads<Session>(client: OwnClient<Session>, sess
     const perform = async (): Promise<unknown> => {
       const answer = await calls?.operations[f]?.(operation, client.forOperation?.(session) ?? session, context);
       // Through JSON, as from the thread of the client.
-      return workload?.functions[f]?.result(answer === undefined ? undefined : JSON.parse(JSON.stringify(answer)), operation);
+      return workload?.functions[f]?.result(
+        answer === undefined ? undefined : JSON.parse(JSON.stringify(answer)),
+        operation,
+      );
     };
     const result = await perform().catch((error: Error) => error.message);
     expect(result, `${name} ${f} ${JSON.stringify(value)}`).toEqual(expected);

@@ -1,4 +1,7 @@
-/** The action for GitHub: its step runs here as GitHub would run it, with a stand-in for the command that prints its arguments. */
+/**
+ * The action for GitHub: its step runs here as GitHub would run it, with a stand-in for the command that prints its
+ * arguments.
+ */
 import { execFileSync } from 'node:child_process';
 import { chmodSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -16,7 +19,11 @@ it('passes on the flags as words, and never runs or expands them', () => {
   const npx = path.join(directory, 'npx');
   writeFileSync(npx, '#!/bin/sh\nfor word in "$@"; do printf "%s\\n" "$word"; done\n');
   chmodSync(npx, 0o755);
-  const env = { PATH: `${directory}:${process.env['PATH'] ?? ''}`, FLAGS: '--time 60 --target ./* $(id) `id`;id', NAME: 'my seams' };
+  const env = {
+    PATH: `${directory}:${process.env['PATH'] ?? ''}`,
+    FLAGS: '--time 60 --target ./* $(id) `id`;id',
+    NAME: 'my seams',
+  };
   const words = execFileSync('bash', ['-e', '-c', script], { cwd: root, env, encoding: 'utf8' }).trimEnd().split('\n');
   expect(words.join('|')).toBe(
     '--no-install|harness|test|--time|60|--target|./*|$(id)|`id`;id|--name|my seams|--add-reporter|github,trend',

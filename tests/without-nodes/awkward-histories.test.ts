@@ -1,4 +1,7 @@
-/** Histories as people, other recorders and spreadsheets write them, each with its right verdict. They are not part of this project. */
+/**
+ * Histories as people, other recorders and spreadsheets write them, each with its right verdict. They are not part of
+ * this project.
+ */
 
 import { closeSync, openSync, readFileSync } from 'node:fs';
 import path from 'node:path';
@@ -16,7 +19,10 @@ interface Case {
   readonly file: string;
   readonly args: string;
   readonly verdicts: readonly string[];
-  /** Words that the output must contain. `a|b` means one of the two, `a & b` both, and `!a` that it must not contain `a`. `within 15 s` says how long it may take. */
+  /**
+   * Words that the output must contain. `a|b` means one of the two, `a & b` both, and `!a` that it must not contain
+   * `a`. `within 15 s` says how long it may take.
+   */
   readonly named: string;
 }
 
@@ -57,7 +63,8 @@ describe.runIf(present)('harness check is right about', () => {
         verdicts.map((verdict) => exitCodes[verdict]),
         stdout + stderr,
       ).toContain(code);
-      if (named !== '-' && seconds === undefined) expect(names(stdout + stderr, named), `${named} in: ${stdout}${stderr}`).toBe(true);
+      if (named !== '-' && seconds === undefined)
+        expect(names(stdout + stderr, named), `${named} in: ${stdout}${stderr}`).toBe(true);
     });
   }
 });

@@ -57,7 +57,8 @@ describe('import boundaries', () => {
 
   it('refuse an import from a folder that may not know the other, rule by rule', () => {
     for (const [, , to] of forbidden) write(to, 'export const one = 1;\n');
-    for (const [, from, to] of forbidden) write(from, `export { one } from '${path.posix.relative(path.posix.dirname(from), to)}';\n`);
+    for (const [, from, to] of forbidden)
+      write(from, `export { one } from '${path.posix.relative(path.posix.dirname(from), to)}';\n`);
     const { status, said } = check();
     expect(status).toBe(1);
     for (const [rule, from, to] of forbidden) expect(said).toContain(`  ${from} → ${to}\n      ${rule}:`);

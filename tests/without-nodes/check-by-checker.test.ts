@@ -53,14 +53,20 @@ const jsonLines = (...calls: readonly TimedCall[]): string =>
 
 it('never calls a run valid that was cut off', async () => {
   mkdirSync(path.join(directory.path, 'cut'));
-  writeFileSync(path.join(directory.path, 'cut', 'history.jsonl'), jsonLines([0, 'write', 1, 1, 1, 2], [1, 'read', null, 1, 3, 4]));
+  writeFileSync(
+    path.join(directory.path, 'cut', 'history.jsonl'),
+    jsonLines([0, 'write', 1, 1, 1, 2], [1, 'read', null, 1, 3, 4]),
+  );
   const { code, stdout } = await runHarness(directory.path, 'check cut --checker linearizable');
   expect([code, stdout]).toEqual([2, expect.stringContaining('the run was cut off')]);
 });
 
 it('says how it read the file, and shortens a long value', async () => {
   const long = 'x '.repeat(50_000);
-  writeFileSync(path.join(directory.path, 'long.jsonl'), jsonLines([0, 'add', long, long, 1, 2], [1, 'read', null, [], 5, 6]));
+  writeFileSync(
+    path.join(directory.path, 'long.jsonl'),
+    jsonLines([0, 'add', long, long, 1, 2], [1, 'read', null, [], 5, 6]),
+  );
   const { code, stdout } = await runHarness(directory.path, 'check long.jsonl --checker set');
   expect([code, stdout]).toEqual([1, expect.stringContaining('jsonl, in the order of its times')]);
   expect(stdout.length).toBeLessThan(3_000);

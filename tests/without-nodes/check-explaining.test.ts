@@ -35,14 +35,22 @@ it.each([
   ['register', 'x'.repeat(100_000), '--initial any'],
   ['set', Array.from({ length: 20 }, (_, at) => `${at} ${'x'.repeat(5_000)}`), '--initial '],
 ])('shortens a long initial state of a %s in its advice', async (model, value, advice) => {
-  const { code, stdout, stderr } = await check(`--model ${model}`, call('read', null, value), call('read', null, value));
+  const { code, stdout, stderr } = await check(
+    `--model ${model}`,
+    call('read', null, value),
+    call('read', null, value),
+  );
   expect([code, stderr]).toEqual([1, expect.stringContaining(advice)]);
   expect(stdout.length + stderr.length).toBeLessThan(10_000);
 });
 
 it('takes a compare-and-set that was answered with "fail" as refused', async () => {
-  expect(await check('', call('write', 1, 1), call('cas', [5, 2], 'fail'), call('read', null, 1))).toMatchObject({ code: 0 });
-  expect(await check('', call('write', 1, 1), call('cas', [1, 'fail'], 'fail'), call('read', null, 'fail'))).toMatchObject({ code: 0 });
+  expect(await check('', call('write', 1, 1), call('cas', [5, 2], 'fail'), call('read', null, 1))).toMatchObject({
+    code: 0,
+  });
+  expect(
+    await check('', call('write', 1, 1), call('cas', [1, 'fail'], 'fail'), call('read', null, 'fail')),
+  ).toMatchObject({ code: 0 });
 });
 
 it('says why two orders count if whole operations all have the same time', async () => {
@@ -54,7 +62,11 @@ it('says why two orders count if whole operations all have the same time', async
 it('chooses the initial state that explains most by time, not by line', async () => {
   const timed = (process: number, from: number, events: readonly object[]) =>
     events.map((one, at) => ({ ...one, process, time: from + at }));
-  const { stderr } = await check('--initial any', timed(0, 10, call('read', null, 1)), timed(1, 0, call('read', null, 2)));
+  const { stderr } = await check(
+    '--initial any',
+    timed(0, 10, call('read', null, 1)),
+    timed(1, 0, call('read', null, 2)),
+  );
   expect(stderr).toContain('begins with 2');
 });
 

@@ -1,4 +1,7 @@
-/** `checkFile` of the built package, and `--map`. Only here do the user's functions and the check run in different threads. */
+/**
+ * `checkFile` of the built package, and `--map`. Only here do the user's functions and the check run in different
+ * threads.
+ */
 import { writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { pathToFileURL } from 'node:url';
@@ -19,18 +22,23 @@ function write(name: string, text: string): string {
   return file;
 }
 
-const lostAdd = (): string => write('set.json', JSON.stringify(eventsOf([0, 'add', 1, 1, 1, 2], [1, 'read', null, [], 3, 4])));
+const lostAdd = (): string =>
+  write('set.json', JSON.stringify(eventsOf([0, 'add', 1, 1, 1, 2], [1, 'read', null, [], 3, 4])));
 
 it('checks with a model and with a checker, and refuses what is no history', async () => {
   const { verdict, notes, result } = await checkFile(lostAdd(), { model: 'set' });
   expect([verdict, notes, result.firstImpossible?.description]).toEqual(['invalid', [], 'read() → []']);
   expect((await checkFile(lostAdd(), { checker: checkers['set'] })).verdict).toBe('invalid');
-  await expect(checkFile(lostAdd(), { isolation: 'serializable' })).rejects.toMatchObject({ problem: { code: 'history-unreadable' } });
+  await expect(checkFile(lostAdd(), { isolation: 'serializable' })).rejects.toMatchObject({
+    problem: { code: 'history-unreadable' },
+  });
 });
 
 it('runs a map and a checker that use variables of the caller', async () => {
   const question = 'Was anything read?';
-  const evidence = [{ kind: 'violation' as const, summary: 'Nothing.', operations: [], data: { unclonable: () => question } }];
+  const evidence = [
+    { kind: 'violation' as const, summary: 'Nothing.', operations: [], data: { unclonable: () => question } },
+  ];
   let mapped = 0;
   const { result } = await checkFile(lostAdd(), {
     map: (event: Library.MappedEvent) => ({ ...event, index: mapped++ }),
@@ -51,12 +59,17 @@ it('runs a map and a checker that use variables of the caller', async () => {
 
 it('rejects with the error of a checker', async () => {
   const error = new Error('broken');
-  await expect(checkFile(lostAdd(), { checker: { name: 'own', question: '?', check: () => Promise.reject(error) } })).rejects.toBe(error);
+  await expect(
+    checkFile(lostAdd(), { checker: { name: 'own', question: '?', check: () => Promise.reject(error) } }),
+  ).rejects.toBe(error);
 });
 
 it('ends at the time limit if a checker never does', async () => {
   const checker = { name: 'own', question: '?', check: () => new Promise<never>(() => undefined) };
-  expect((await checkFile(lostAdd(), { checker, timeMs: 1 })).result).toMatchObject({ verdict: 'unknown', question: '?' });
+  expect((await checkFile(lostAdd(), { checker, timeMs: 1 })).result).toMatchObject({
+    verdict: 'unknown',
+    question: '?',
+  });
 });
 
 const goodMap = `export default (row: Record<string, string>) =>

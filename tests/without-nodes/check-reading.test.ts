@@ -32,7 +32,10 @@ function makePipe(): string {
 it('begins its verdict with a line that was left out', async () => {
   writeFileSync(path.join(directory.path, 'torn.jsonl'), `${history(1)}{"process":0,"ty`);
   const { code, stdout } = await runHarness(directory.path, 'check torn.jsonl --quiet');
-  expect([code, stdout]).toEqual([0, expect.stringContaining('VALID  Line 5 breaks off and was left out. Linearizable')]);
+  expect([code, stdout]).toEqual([
+    0,
+    expect.stringContaining('VALID  Line 5 breaks off and was left out. Linearizable'),
+  ]);
 });
 
 it('begins its verdict on transactions with a line that was left out', async () => {
@@ -44,21 +47,27 @@ it('begins its verdict on transactions with a line that was left out', async () 
   expect([code, stdout]).toEqual([0, expect.stringContaining('VALID  Line 5 breaks off and was left out.')]);
 });
 
-it.each(['', '--checker linearizable', '--model list-append'])('says what to do with a gzip file that breaks off %s', async (flags) => {
-  writeFileSync(path.join(directory.path, 'torn.gz'), gzipSync(history(1)).subarray(0, -12));
-  const { code, stderr } = await runHarness(directory.path, `check torn.gz ${flags}`);
-  expect([code, stderr]).toEqual([64, expect.stringContaining('gzip -dc')]);
-});
+it.each(['', '--checker linearizable', '--model list-append'])(
+  'says what to do with a gzip file that breaks off %s',
+  async (flags) => {
+    writeFileSync(path.join(directory.path, 'torn.gz'), gzipSync(history(1)).subarray(0, -12));
+    const { code, stderr } = await runHarness(directory.path, `check torn.gz ${flags}`);
+    expect([code, stderr]).toEqual([64, expect.stringContaining('gzip -dc')]);
+  },
+);
 
-it.each(['-', 'pipe', '- --model list-append', '- --checker bank'])('keeps its time limit while its input stalls: %s', async (input) => {
-  // A pipe that is also open for writing never ends.
-  const stalled = openSync(makePipe(), 'r+');
-  onTestFinished(() => closeSync(stalled));
-  const running = startHarness(directory.path, `check ${input} --time-limit 100ms`, {}, stalled);
-  onTestFinished(() => void running.child.kill('SIGKILL'));
-  const { code, stdout } = await running.finished;
-  expect([code, stdout]).toEqual([2, expect.stringContaining('the time limit of 100 ms ran out while reading')]);
-});
+it.each(['-', 'pipe', '- --model list-append', '- --checker bank'])(
+  'keeps its time limit while its input stalls: %s',
+  async (input) => {
+    // A pipe that is also open for writing never ends.
+    const stalled = openSync(makePipe(), 'r+');
+    onTestFinished(() => closeSync(stalled));
+    const running = startHarness(directory.path, `check ${input} --time-limit 100ms`, {}, stalled);
+    onTestFinished(() => void running.child.kill('SIGKILL'));
+    const { code, stdout } = await running.finished;
+    expect([code, stdout]).toEqual([2, expect.stringContaining('the time limit of 100 ms ran out while reading')]);
+  },
+);
 
 it('reads a named pipe from its beginning', async () => {
   const written = writeFile(makePipe(), history(2));

@@ -40,8 +40,9 @@ const staleRead = [
 ] as const;
 
 /**
- * Writes a history that the search cannot decide in time: a counter is read while 99 large amounts are being added. To tell
- * which of them the read saw is the subset-sum problem. The amounts are even and the result is odd, so no lucky guess ends the search.
+ * Writes a history that the search cannot decide in time: a counter is read while 99 large amounts are being added. To
+ * tell which of them the read saw is the subset-sum problem. The amounts are even and the result is odd, so no lucky
+ * guess ends the search.
  */
 function writeUndecidable(name: string): void {
   let random = 1;
@@ -72,12 +73,18 @@ describe('harness check', () => {
 
   it('exits with 0 when an order explains every result, and with 2 when there is no result to explain', async () => {
     write('valid.jsonl', [...staleRead.slice(0, 4), [2, 'invoke', 'read', null], [2, 'ok', 'read', 2]]);
-    expect(await check('valid.jsonl --quiet')).toMatchObject({ code: 0, stdout: expect.stringMatching(/^✓ VALID {2}Linearizable.*\n$/) });
+    expect(await check('valid.jsonl --quiet')).toMatchObject({
+      code: 0,
+      stdout: expect.stringMatching(/^✓ VALID {2}Linearizable.*\n$/),
+    });
     write('vacuous.jsonl', [
       [0, 'invoke', 'write', 1],
       [0, 'info', 'write', 1],
     ]);
-    expect(await check('vacuous.jsonl')).toMatchObject({ code: 2, stdout: expect.stringContaining('Nothing to judge') });
+    expect(await check('vacuous.jsonl')).toMatchObject({
+      code: 2,
+      stdout: expect.stringContaining('Nothing to judge'),
+    });
   });
 
   it('prints one JSON object with evidence, timings and the options it judged by', async () => {
@@ -111,7 +118,10 @@ describe('harness check', () => {
 
   it('reports a last line that is cut off, and checks the rest', async () => {
     write('torn.jsonl', staleRead, '{"index":6,"time":6000,"proc');
-    expect(await answer('torn.jsonl')).toMatchObject({ code: 1, stderr: expect.stringContaining('Line 7, the last, breaks off') });
+    expect(await answer('torn.jsonl')).toMatchObject({
+      code: 1,
+      stderr: expect.stringContaining('Line 7, the last, breaks off'),
+    });
   });
 
   it('names the setting with which an invalid history is valid, and keeps its verdict', async () => {
@@ -122,14 +132,22 @@ describe('harness check', () => {
       [0, 'ok', 'read', 3],
     ]);
     const { code, stdout, stderr } = await check('zero.jsonl --json');
-    expect([code, JSON.parse(stdout)]).toEqual([1, expect.objectContaining({ verdict: 'invalid', validWith: ['--initial', '0'] })]);
+    expect([code, JSON.parse(stdout)]).toEqual([
+      1,
+      expect.objectContaining({ verdict: 'invalid', validWith: ['--initial', '0'] }),
+    ]);
     expect(stderr).toContain('With --initial 0, this history is valid.');
     expect((await answer('zero.jsonl --initial 0')).code).toBe(0);
     expect((await answer('zero.jsonl --initial any')).code).toBe(0);
   });
 
   it('judges a failed cas and a read of null as --failed-cas and --nil-reads say', async () => {
-    write('cas.jsonl', [...staleRead.slice(0, 2), [1, 'invoke', 'read', null], [1, 'ok', 'read', 1], [0, 'invoke', 'cas', [1, 2]]]);
+    write('cas.jsonl', [
+      ...staleRead.slice(0, 2),
+      [1, 'invoke', 'read', null],
+      [1, 'ok', 'read', 1],
+      [0, 'invoke', 'cas', [1, 2]],
+    ]);
     appendFileSync(
       path.join(directory.path, 'cas.jsonl'),
       '{"index":5,"time":5000,"process":0,"type":"fail","f":"cas","value":[1,2],"error":{"code":"cas-mismatch","message":"it held another value"}}\n',
@@ -167,7 +185,10 @@ describe('harness check', () => {
   it('spreads keys over threads, with the same answer and the same evidence as without', async () => {
     const calls = Array.from({ length: 3_000 }, (_, at) => {
       const key = `key-${at % 7}`;
-      return (['write', 'read'] as const).flatMap((f) => [[0, 'invoke', f, at, key] as const, [0, 'ok', f, at, key] as const]);
+      return (['write', 'read'] as const).flatMap((f) => [
+        [0, 'invoke', f, at, key] as const,
+        [0, 'ok', f, at, key] as const,
+      ]);
     }).flat();
     write('threads.jsonl', [...calls, ...calls.slice(0, 10_000)]);
     const valid = await Promise.all([1, 3].map((workers) => check(`threads.jsonl --workers ${workers} --quiet`)));
@@ -179,9 +200,12 @@ describe('harness check', () => {
       ...calls.slice(0, 10_000),
       ...staleRead.map(([process, type, f, value]) => [process, type, f, value, 'key-3'] as const),
     ]);
-    const [alone, spread] = await Promise.all([1, 3].map((workers) => check(`violation.jsonl --workers ${workers} --json`)));
+    const [alone, spread] = await Promise.all(
+      [1, 3].map((workers) => check(`violation.jsonl --workers ${workers} --json`)),
+    );
     expect([alone?.code, spread?.code]).toEqual([1, 1]);
-    const evidence = (run: FinishedRun | undefined): unknown => (JSON.parse(run?.stdout ?? '') as { evidence: unknown }).evidence;
+    const evidence = (run: FinishedRun | undefined): unknown =>
+      (JSON.parse(run?.stdout ?? '') as { evidence: unknown }).evidence;
     expect(evidence(spread)).toEqual(evidence(alone));
   });
 
@@ -194,11 +218,17 @@ describe('harness check', () => {
       [0, 'invoke', 'read', ['a', null]],
       [0, 'ok', 'read', ['a', 1]],
     ]);
-    expect(await answer('tuples.jsonl')).toMatchObject({ code: 0, stderr: expect.stringContaining('pairs [key value]') });
+    expect(await answer('tuples.jsonl')).toMatchObject({
+      code: 0,
+      stderr: expect.stringContaining('pairs [key value]'),
+    });
     expect(await answer('tuples.jsonl --partition tuple')).toMatchObject({ code: 0, stderr: '' });
     expect((await answer('tuples.jsonl --partition key')).code).toBe(1);
     write('plain.jsonl', staleRead);
-    expect(await answer('plain.jsonl --partition tuple')).toMatchObject({ code: 64, stderr: expect.stringContaining('line 1') });
+    expect(await answer('plain.jsonl --partition tuple')).toMatchObject({
+      code: 64,
+      stderr: expect.stringContaining('line 1'),
+    });
   });
 
   it('judges the registers of a run that was killed before it wrote the name of its workload', async () => {
@@ -238,24 +268,27 @@ describe('harness check', () => {
     ['type.jsonl', 'type.jsonl, line 2: got "okk"'],
     ['orphan.jsonl', 'orphan.jsonl, line 3'],
     ['prose.txt', 'line 1'],
-  ])('"harness check %s" exits with 64, says where the mistake is and what was expected, and shows no stack trace', async (line, said) => {
-    write('stale.jsonl', staleRead);
-    write('type.jsonl', [
-      [0, 'invoke', 'read', null],
-      [0, 'okk', 'read', null],
-    ]);
-    write('orphan.jsonl', [
-      [0, 'invoke', 'read', null],
-      [0, 'ok', 'read', null],
-      [3, 'ok', 'read', null],
-    ]);
-    writeFileSync(path.join(directory.path, 'prose.txt'), 'Dear diary,\n');
-    const { code, stdout, stderr } = await (/^(?:nowhere|type)|--html/.test(line) ? check : answer)(line);
-    expect({ code, stdout }).toEqual({ code: 64, stdout: '' });
-    expect(stderr).toContain(said);
-    expect(stderr).toMatch(/^harness: .* \[[a-z-]+\]$/m);
-    expect(stderr).not.toMatch(/^\s+at /m);
-  });
+  ])(
+    '"harness check %s" exits with 64, says where the mistake is and what was expected, and shows no stack trace',
+    async (line, said) => {
+      write('stale.jsonl', staleRead);
+      write('type.jsonl', [
+        [0, 'invoke', 'read', null],
+        [0, 'okk', 'read', null],
+      ]);
+      write('orphan.jsonl', [
+        [0, 'invoke', 'read', null],
+        [0, 'ok', 'read', null],
+        [3, 'ok', 'read', null],
+      ]);
+      writeFileSync(path.join(directory.path, 'prose.txt'), 'Dear diary,\n');
+      const { code, stdout, stderr } = await (/^(?:nowhere|type)|--html/.test(line) ? check : answer)(line);
+      expect({ code, stdout }).toEqual({ code: 64, stdout: '' });
+      expect(stderr).toContain(said);
+      expect(stderr).toMatch(/^harness: .* \[[a-z-]+\]$/m);
+      expect(stderr).not.toMatch(/^\s+at /m);
+    },
+  );
 
   it('gives the verdict unknown if times go backwards and the verdict depends on them, unless --order chooses', async () => {
     // By the lines, the read began after the second write had ended. By the times, it ended before that write began.
@@ -272,7 +305,10 @@ describe('harness check', () => {
     const lines = events.map(([process, type, f, value, time]) => JSON.stringify({ process, type, f, value, time }));
     writeFileSync(path.join(directory.path, 'backwards.jsonl'), `${lines.join('\n')}\n`);
     const { code, stdout, stderr } = await answer('backwards.jsonl');
-    expect([code, stdout]).toEqual([2, expect.stringContaining('invalid by the order of the lines, but valid by the times')]);
+    expect([code, stdout]).toEqual([
+      2,
+      expect.stringContaining('invalid by the order of the lines, but valid by the times'),
+    ]);
     expect(stderr).toContain('Times go backwards on line 3');
     expect(await answer('backwards.jsonl --order times')).toMatchObject({ code: 0 });
     expect(await answer('backwards.jsonl --order recorded')).toMatchObject({ code: 1 });
@@ -286,7 +322,10 @@ describe('harness check', () => {
 
   it('shows its progress, and can be interrupted', async () => {
     writeUndecidable('hard.jsonl');
-    const running = startHarness(directory.path, 'check hard.jsonl --model counter --time-limit 10m --memory-limit 4GB');
+    const running = startHarness(
+      directory.path,
+      'check hard.jsonl --model counter --time-limit 10m --memory-limit 4GB',
+    );
     await running.seen(/checking 200 lines · .* of at most 600 s/);
     running.child.kill('SIGINT');
     expect(await running.finished).toMatchObject({ code: 130, stdout: '' });
@@ -298,7 +337,10 @@ describe('the library', () => {
     const text = readFileSync(path.join(root, 'docs/checking-histories.md'), 'utf8');
     const examples = [...text.matchAll(/```js\n(.*?)```/gs)].map(([, example = '']) => example);
     const outcomes = examples.map((example) => {
-      const printed = execFileSync(process.execPath, ['--input-type=module', '-e', example], { cwd: root, encoding: 'utf8' });
+      const printed = execFileSync(process.execPath, ['--input-type=module', '-e', example], {
+        cwd: root,
+        encoding: 'utf8',
+      });
       const promised = [...example.matchAll(/console\.log\(.*\/\/ (.*)$/gm)].map(([, line]) => line);
       expect(printed.trimEnd().split('\n')).toEqual(promised);
       return promised.length;
@@ -311,7 +353,12 @@ describe.runIf(present)('real histories', () => {
   it.each([
     ['etcd/etcd_001.log', '', 1, 'It returned 4, but only 1 was possible.'],
     ['etcd/etcd_005.log', '', 0, 'Linearizable'],
-    ['knossos/cas-register/bad-analysis.edn', '--initial 0 --nil-reads any', 1, 'It returned 2, but only 0 or 1 were possible.'],
+    [
+      'knossos/cas-register/bad-analysis.edn',
+      '--initial 0 --nil-reads any',
+      1,
+      'It returned 2, but only 0 or 1 were possible.',
+    ],
     ['knossos/cas-register/memstress3-0.edn', '--initial 0 --nil-reads any', 0, 'Linearizable'],
     ['knossos/mutex/etcd.edn', '--model mutex', 1, 'succeeded, which no order of the operations allows'],
     ['kv/c01-bad.txt', '--model key-value', 1, 'on key "7"'],

@@ -27,7 +27,9 @@ afterEach(() => {
 
 /** This process's environment without the variables that set colours or settings of the harness. */
 function cleanEnvironment(extra: Readonly<Record<string, string>> = {}): NodeJS.ProcessEnv {
-  const inherited = Object.entries(process.env).filter(([name]) => !/^(SEAMPROOF_|NO_COLOR$|FORCE_COLOR$|CI$)/.test(name));
+  const inherited = Object.entries(process.env).filter(
+    ([name]) => !/^(SEAMPROOF_|NO_COLOR$|FORCE_COLOR$|CI$)/.test(name),
+  );
   return { ...Object.fromEntries(inherited), ...extra };
 }
 
@@ -90,7 +92,10 @@ describe('mistakes in usage', () => {
   });
 
   it('are also found in environment variables and in the configuration file', async () => {
-    expect(await harness('test', { SEAMPROOF_TIEM: '5' })).toMatchObject({ code: 64, stderr: expect.stringContaining('SEAMPROOF_TIME') });
+    expect(await harness('test', { SEAMPROOF_TIEM: '5' })).toMatchObject({
+      code: 64,
+      stderr: expect.stringContaining('SEAMPROOF_TIME'),
+    });
     writeFileSync(path.join(directory, 'harness.config.ts'), 'export default { nemesys: "none" };\n');
     expect(await harness('test')).toMatchObject({ code: 64, stderr: expect.stringContaining('nemesis') });
   });
@@ -124,20 +129,22 @@ describe('the rest of the command', () => {
     expect(await harness('--version')).toMatchObject({ code: 0, stdout: expect.stringMatching(/^\d+\.\d+\.\d+\n$/) });
   });
 
-  it.each([['--version'], ['--help'], ['test', '--help'], ['--get-yargs-completions', 'harness', 'check', '--model', '']])(
-    'answers %s without the parts of Node.js that take long to load',
-    (...words) => {
-      const watch = `delete globalThis.Intl;
+  it.each([
+    ['--version'],
+    ['--help'],
+    ['test', '--help'],
+    ['--get-yargs-completions', 'harness', 'check', '--model', ''],
+  ])('answers %s without the parts of Node.js that take long to load', (...words) => {
+    const watch = `delete globalThis.Intl;
         process.on('exit', () => console.log(JSON.stringify(process.moduleLoadList.filter((one) => / (?:crypto|child_process)$/.test(one)))));`;
-      const preload = path.join(directory, 'watch.cjs');
-      writeFileSync(preload, watch);
-      const stdout = execFileSync(process.execPath, ['--require', preload, main, ...words], {
-        env: cleanEnvironment({}),
-        encoding: 'utf8',
-      });
-      expect(stdout).toMatch(/.\n\[\]\n$/);
-    },
-  );
+    const preload = path.join(directory, 'watch.cjs');
+    writeFileSync(preload, watch);
+    const stdout = execFileSync(process.execPath, ['--require', preload, main, ...words], {
+      env: cleanEnvironment({}),
+      encoding: 'utf8',
+    });
+    expect(stdout).toMatch(/.\n\[\]\n$/);
+  });
 
   it('prints a completion script that bash understands', async () => {
     const { stdout } = await harness('completion', { SHELL: '/bin/bash' });
@@ -151,6 +158,8 @@ describe('the rest of the command', () => {
 
   it('is found by npx in its own repository, without a registry', () => {
     const environment = cleanEnvironment({ npm_config_offline: 'true' });
-    expect(execFileSync('npx', ['harness', '--version'], { cwd: root, env: environment, encoding: 'utf8' })).toMatch(/^\d+\.\d+\.\d+\n$/);
+    expect(execFileSync('npx', ['harness', '--version'], { cwd: root, env: environment, encoding: 'utf8' })).toMatch(
+      /^\d+\.\d+\.\d+\n$/,
+    );
   });
 });

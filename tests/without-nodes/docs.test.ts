@@ -1,4 +1,7 @@
-/** The docs, as far as a machine can hold them to the product: each command is one that `harness` takes, and each link leads somewhere. */
+/**
+ * The docs, as far as a machine can hold them to the product: each command is one that `harness` takes, and each link
+ * leads somewhere.
+ */
 import { existsSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import path from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
@@ -15,7 +18,9 @@ const pages = [
 ].filter((name) => name.endsWith('.md'));
 const textOf = (page: string): string => readFileSync(path.join(root, page), 'utf8');
 
-const shown = pages.flatMap((page) => commandsIn(page, textOf(page))).map((command) => ({ ...command, line: command.words.join(' ') }));
+const shown = pages
+  .flatMap((page) => commandsIn(page, textOf(page)))
+  .map((command) => ({ ...command, line: command.words.join(' ') }));
 type Shown = (typeof shown)[number];
 const commands = shown.filter(({ isFragment }) => !isFragment);
 const fragments = shown.filter(({ isFragment }) => isFragment);
@@ -64,7 +69,8 @@ describe('the commands in the docs', () => {
   it.each(fragments)('have flags that exist: $place: $line', async ({ words }) => {
     const flags = words.filter((word) => word.startsWith('--')).map((word) => word.split('=')[0]);
     expect(known.flags).toEqual(expect.arrayContaining(flags));
-    const namesSomething = words.length > 1 && ['--nemesis', '--bug', '--workload', '--checkers'].includes(words[0] ?? '');
+    const namesSomething =
+      words.length > 1 && ['--nemesis', '--bug', '--workload', '--checkers'].includes(words[0] ?? '');
     if (!namesSomething) return;
     const ofTheExample = ['test', '--target', './target.ts', '--workload', 'registers', ...words];
     await rehearse(['test', ...words], stage.path).catch(() => rehearse(ofTheExample, stage.path));

@@ -18,7 +18,10 @@ const writeSkew = `{:index 0, :process 0, :type :invoke, :f :txn, :value [[:r :a
 mkdirSync(path.join(directory.path, 'store/latest'), { recursive: true });
 writeFileSync(path.join(directory.path, 'store/latest/history.edn'), writeSkew);
 writeFileSync(path.join(directory.path, 'skew.edn'), writeSkew);
-writeFileSync(path.join(directory.path, 'odd.edn'), `${writeSkew}{:index 4, :process 3, :type :ok, :f :txn, :value [[:r :bob []]]}\n`);
+writeFileSync(
+  path.join(directory.path, 'odd.edn'),
+  `${writeSkew}{:index 4, :process 3, :type :ok, :f :txn, :value [[:r :bob []]]}\n`,
+);
 
 describe('harness check on transactions', () => {
   it('names the levels that hold, and tells step by step why the promised one does not', async () => {

@@ -1,6 +1,6 @@
 /**
- * What the command prints, kept in `saved/`: a change of a name, of an order or of a schedule shows up as a change of a file. Where it is
- * meant, write the files again:
+ * What the command prints, kept in `saved/`: a change of a name, of an order or of a schedule shows up as a change of a
+ * file. Where it is meant, write the files again:
  *
  *     npx vitest run --project without-nodes saved-output --update
  */
@@ -33,7 +33,9 @@ async function transcript(lines: readonly string[]): Promise<string> {
   const parts: string[] = [];
   for (const line of lines) {
     const printed = await print(line);
-    parts.push(`$ harness ${line}\n${line.endsWith('--json') ? `${JSON.stringify(JSON.parse(printed), null, 2)}\n` : printed}`);
+    parts.push(
+      `$ harness ${line}\n${line.endsWith('--json') ? `${JSON.stringify(JSON.parse(printed), null, 2)}\n` : printed}`,
+    );
   }
   return parts.join('\n');
 }
@@ -48,7 +50,9 @@ it('gives the same help, for itself and for each of its commands', async () => {
   const [, commands = ''] = /^Commands\n(.*?)\n\n/ms.exec(await print('--help')) ?? [];
   const names = Array.from(commands.matchAll(/^ {2}([a-z]+)/gm), ([, name]) => name);
   expect(names).toContain('test');
-  await expect(await transcript(['--help', ...names.map((name) => `${name} --help`)])).toMatchFileSnapshot('saved/help.txt');
+  await expect(await transcript(['--help', ...names.map((name) => `${name} --help`)])).toMatchFileSnapshot(
+    'saved/help.txt',
+  );
 });
 
 /** The reference pipeline has only one version, its nodes share a network, and they can't leave. */

@@ -23,7 +23,9 @@ function find(pattern: RegExp, among: readonly string[]): readonly string[] {
   return among.flatMap((file) =>
     readFileSync(file, 'utf8')
       .split('\n')
-      .flatMap((line, index) => (pattern.test(line) ? [`${path.relative(root, file)}:${index + 1}: ${line.trim()}`] : [])),
+      .flatMap((line, index) =>
+        pattern.test(line) ? [`${path.relative(root, file)}:${index + 1}: ${line.trim()}`] : [],
+      ),
   );
 }
 

@@ -1,4 +1,7 @@
-/** Text in a history or in the name of its file can't act on a terminal or a CI system, and can't pass for words of the harness. */
+/**
+ * Text in a history or in the name of its file can't act on a terminal or a CI system, and can't pass for words of the
+ * harness.
+ */
 import { writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
@@ -34,14 +37,17 @@ function expectOnlyText({ stdout, stderr }: FinishedRun): void {
 }
 
 describe('harness check', () => {
-  it.each(['ok', 'fail'] as const)('shows values, keys, clients and the file as text, after a write that ended with %s', async (ends) => {
-    writeHistory(ends);
-    const run = await runHarness(directory.path, `check ${fileName}`);
-    expect(run.code).toBe(1);
-    expect(run.stdout).toContain('forged\\u001b[2J');
-    expect(run.stderr).toContain('forged\\u001b[2J');
-    expectOnlyText(run);
-  });
+  it.each(['ok', 'fail'] as const)(
+    'shows values, keys, clients and the file as text, after a write that ended with %s',
+    async (ends) => {
+      writeHistory(ends);
+      const run = await runHarness(directory.path, `check ${fileName}`);
+      expect(run.code).toBe(1);
+      expect(run.stdout).toContain('forged\\u001b[2J');
+      expect(run.stderr).toContain('forged\\u001b[2J');
+      expectOnlyText(run);
+    },
+  );
 
   it('uses its own colours, and none of the history', async () => {
     writeHistory('ok');
@@ -59,7 +65,10 @@ describe('harness check', () => {
   });
 
   it('shows them as text in error messages', async () => {
-    writeFileSync(path.join(directory.path, 'broken.jsonl'), `${JSON.stringify({ process: 0, type: 'invoke', f: harmful, value: 1 })}\n`);
+    writeFileSync(
+      path.join(directory.path, 'broken.jsonl'),
+      `${JSON.stringify({ process: 0, type: 'invoke', f: harmful, value: 1 })}\n`,
+    );
     const run = await runHarness(directory.path, 'check broken.jsonl');
     expect(run).toMatchObject({ code: 64, stderr: expect.stringContaining('forged\\u001b[2J') });
     expectOnlyText(run);

@@ -1,6 +1,6 @@
 /**
- * Decides by brute force which levels a small history keeps, from the definitions alone: it runs the transactions in every order, and for
- * snapshots with every order of their begins and commits. It knows no graphs and no cycles.
+ * Decides by brute force which levels a small history keeps, from the definitions alone: it runs the transactions in
+ * every order, and for snapshots with every order of their begins and commits. It knows no graphs and no cycles.
  */
 import type { Level } from '../levels.ts';
 import type { Result, SmallHistory, SmallOperation, SmallTransaction } from './small-history.ts';
@@ -9,7 +9,8 @@ type State = ReadonlyMap<number, readonly number[]>;
 type Order = (before: SmallTransaction, after: SmallTransaction) => boolean;
 
 const byNothing: Order = () => false;
-const byClient: Order = (before, after) => before.outcome === 'ok' && before.client === after.client && before.end < after.begin;
+const byClient: Order = (before, after) =>
+  before.outcome === 'ok' && before.client === after.client && before.end < after.begin;
 const byTime: Order = (before, after) => before.outcome === 'ok' && before.end < after.begin;
 
 export function oracle(history: SmallHistory): Readonly<Record<Level, boolean>> {
@@ -63,7 +64,12 @@ export function oracle(history: SmallHistory): Readonly<Record<Level, boolean>> 
   }
   const writtenBy = ({ operations }: SmallTransaction): ReadonlySet<number> =>
     new Set(operations.filter(({ f }) => f === 'write').map(({ key }) => key));
-  const hasSnapshots = (waiting: readonly SmallTransaction[], open: readonly Open[], state: State, order: Order): boolean => {
+  const hasSnapshots = (
+    waiting: readonly SmallTransaction[],
+    open: readonly Open[],
+    state: State,
+    order: Order,
+  ): boolean => {
     if (waiting.length === 0 && open.length === 0) return true;
     for (const next of waiting) {
       if ([...waiting, ...open.map(({ transaction }) => transaction)].some((other) => order(other, next))) continue;
@@ -169,13 +175,16 @@ class Axioms {
   /** Every list that was read is a beginning of the final one. Registers don't show the order of writes. */
   hasOrderOfWrites(): boolean {
     if (!this.#isList) return true;
-    const lists = this.#order.flatMap((transaction) => transaction.operations.filter((one) => this.#known(transaction, one)));
+    const lists = this.#order.flatMap((transaction) =>
+      transaction.operations.filter((one) => this.#known(transaction, one)),
+    );
     const isBeginning = (one: SmallOperation, other: SmallOperation): boolean => {
       const [short = [], long = []] = [one.result, other.result] as (readonly number[])[];
       return one.key !== other.key || short.every((value, at) => at >= long.length || value === long[at]);
     };
     // Whose writes were read has committed.
-    if (lists.some(({ result }) => ((result ?? []) as readonly number[]).some((value) => this.#doubtful.has(value)))) return false;
+    if (lists.some(({ result }) => ((result ?? []) as readonly number[]).some((value) => this.#doubtful.has(value))))
+      return false;
     if (!lists.every((one) => lists.every((other) => isBeginning(one, other)))) return false;
     return this.#order.every((transaction) =>
       transaction.operations.every((operation) => {
@@ -192,7 +201,9 @@ class Axioms {
       operations.some((one) => one.f === 'write' && one.key === key && one.value === value),
     );
     if (writer < 0) return undefined;
-    const own = (this.#order[writer] as SmallTransaction).operations.filter((one) => one.f === 'write' && one.key === key);
+    const own = (this.#order[writer] as SmallTransaction).operations.filter(
+      (one) => one.f === 'write' && one.key === key,
+    );
     return { writer, isPassing: own.at(-1)?.value !== value };
   }
 
@@ -205,8 +216,12 @@ class Axioms {
       const { key, result } = operation;
       const list = this.#isList ? ((result ?? []) as readonly number[]) : result === null ? [] : [result as number];
       if (list.some((value) => this.#failed.has(value))) return undefined;
-      const own = transaction.operations.slice(0, at).flatMap((one) => (one.f === 'write' && one.key === key ? [one.value as number] : []));
-      const later = transaction.operations.slice(at).flatMap((one) => (one.f === 'write' && one.key === key ? [one.value as number] : []));
+      const own = transaction.operations
+        .slice(0, at)
+        .flatMap((one) => (one.f === 'write' && one.key === key ? [one.value as number] : []));
+      const later = transaction.operations
+        .slice(at)
+        .flatMap((one) => (one.f === 'write' && one.key === key ? [one.value as number] : []));
       if (list.some((value) => later.includes(value))) return undefined;
       const expected = this.#isList ? own : own.slice(-1);
       const seesOwn = own.length > 0 && JSON.stringify(list.slice(-expected.length)) === JSON.stringify(expected);
@@ -228,7 +243,8 @@ class Axioms {
   keeps(level: 'read-committed' | 'read-atomic' | 'causal'): boolean {
     if (!this.hasOrderOfWrites()) return false;
     const order = this.#order;
-    for (const [at, one] of order.entries()) if (order.slice(0, at).some((before) => byClient(one, before))) return false;
+    for (const [at, one] of order.entries())
+      if (order.slice(0, at).some((before) => byClient(one, before))) return false;
     const reads: (readonly { readonly key: number; readonly writer: number }[])[] = [];
     for (const reader of order.keys()) {
       const own = this.#reads(reader, true);
@@ -236,19 +252,24 @@ class Axioms {
       reads.push(own);
     }
     const knows = order.map((after, reader) =>
-      order.map((before, writer) => byClient(before, after) || reads[reader]?.some((read) => read.writer === writer) === true),
+      order.map(
+        (before, writer) => byClient(before, after) || reads[reader]?.some((read) => read.writer === writer) === true,
+      ),
     );
     if (level === 'causal')
       for (const middle of order.keys())
         for (const reader of order.keys())
           for (const writer of order.keys())
-            if (knows[reader]?.[middle] === true && knows[middle]?.[writer] === true) (knows[reader] as boolean[])[writer] = true;
+            if (knows[reader]?.[middle] === true && knows[middle]?.[writer] === true)
+              (knows[reader] as boolean[])[writer] = true;
     return reads.every((own, reader) =>
       own.every(({ key, writer }, position) =>
         order.every((other, number) => {
           if (number === writer || number === reader || !writtenKeys(other).includes(key)) return true;
           const isKnown =
-            level === 'read-committed' ? own.slice(0, position).some((read) => read.writer === number) : knows[reader]?.[number] === true;
+            level === 'read-committed'
+              ? own.slice(0, position).some((read) => read.writer === number)
+              : knows[reader]?.[number] === true;
           return !isKnown || number < writer;
         }),
       ),

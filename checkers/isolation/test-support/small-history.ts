@@ -38,8 +38,15 @@ interface Running {
   left: number;
 }
 
-/** With `isCorrect`, the database really gives each transaction a snapshot, and refuses those that would lose an update. */
-export function smallHistory(random: Random, model: TransactionModel, transactions: number, isCorrect = false): SmallHistory {
+/**
+ * With `isCorrect`, the database really gives each transaction a snapshot, and refuses those that would lose an update.
+ */
+export function smallHistory(
+  random: Random,
+  model: TransactionModel,
+  transactions: number,
+  isCorrect = false,
+): SmallHistory {
   const clients = isCorrect ? 8 : 1 + random.below(3);
   const keys = isCorrect ? 20 : 1 + random.below(2);
   /** How often a read ignores the snapshot. */
@@ -61,7 +68,15 @@ export function smallHistory(random: Random, model: TransactionModel, transactio
       started++;
       const outcome = random.pick(['ok', 'ok', 'ok', 'ok', 'ok', 'ok', 'info', 'fail'] as const);
       const snapshot = new Map(committed);
-      running[client] = { client, begin: position++, operations: [], snapshot, own: new Map(), outcome, left: 1 + random.below(3) };
+      running[client] = {
+        client,
+        begin: position++,
+        operations: [],
+        snapshot,
+        own: new Map(),
+        outcome,
+        left: 1 + random.below(3),
+      };
       continue;
     }
     if (current.left > 0) {
@@ -83,8 +98,11 @@ export function smallHistory(random: Random, model: TransactionModel, transactio
       continue;
     }
     const { begin, operations, snapshot, own, outcome } = current;
-    const overlaps = [...own.keys()].some((key) => (committed.get(key) ?? []).length !== (snapshot.get(key) ?? []).length);
-    const takesEffect = outcome === 'ok' || (outcome === 'info' && random.below(2) === 0) || (!isCorrect && random.below(30) === 0);
+    const overlaps = [...own.keys()].some(
+      (key) => (committed.get(key) ?? []).length !== (snapshot.get(key) ?? []).length,
+    );
+    const takesEffect =
+      outcome === 'ok' || (outcome === 'info' && random.below(2) === 0) || (!isCorrect && random.below(30) === 0);
     const isRefused = overlaps && !mayLoseUpdates;
     if (takesEffect && !isRefused)
       for (const [key, values] of own) {

@@ -5,7 +5,11 @@ import { checkLinearizable, type LinearizabilityOptions } from '../index.ts';
 import { limits } from '../test-support/budgets.ts';
 import { allowedResults } from './allowed-results.ts';
 
-function allowed<S>(text: string, model: Model<S>, more: Partial<LinearizabilityOptions<S>> = {}): readonly unknown[] | undefined {
+function allowed<S>(
+  text: string,
+  model: Model<S>,
+  more: Partial<LinearizabilityOptions<S>> = {},
+): readonly unknown[] | undefined {
   const operations = history(text);
   const options = { model, limits, ...more };
   const result = checkLinearizable(operations, options);
@@ -31,13 +35,17 @@ describe('the list of results that would have been possible instead of an imposs
   });
 
   it('omits the value of a failed write, even if the write failed only later', () => {
-    expect(allowed(`${twoWrites}\n41 3 invoke write 9\n50 2 invoke read null\n60 2 ok read 1\n70 3 fail write 9`, models.register)).toEqual(
-      [2],
-    );
+    expect(
+      allowed(
+        `${twoWrites}\n41 3 invoke write 9\n50 2 invoke read null\n60 2 ok read 1\n70 3 fail write 9`,
+        models.register,
+      ),
+    ).toEqual([2]);
   });
 
   it('has the value of a write that began exactly when the impossible operation completed, but not of a later write', () => {
-    const ending = (at: number): string => `${twoWrites}\n50 2 invoke read null\n60 2 ok read 1\n${at} 3 invoke write 9`;
+    const ending = (at: number): string =>
+      `${twoWrites}\n50 2 invoke read null\n60 2 ok read 1\n${at} 3 invoke write 9`;
     expect(allowed(ending(60), models.register)).toEqual([2, 9]);
     expect(allowed(ending(61), models.register)).toEqual([2]);
   });
@@ -59,8 +67,13 @@ describe('the list of results that would have been possible instead of an imposs
   it('is absent if operations append to values, if a read of null may have observed nothing, or if there are too many values', () => {
     const grown = '10 0 invoke append "a"\n20 0 ok append "a"\n30 0 invoke get null\n40 0 ok get "b"';
     expect(allowed(grown, models['key-value'])).toBeUndefined();
-    expect(allowed(`${twoWrites}\n50 2 invoke read null\n60 2 ok read 1`, models.register, { nilReads: 'any' })).toBeUndefined();
-    const many = Array.from({ length: 30 }, (_, at) => `${10 * at} 0 invoke write ${at}\n${10 * at + 5} 0 ok write ${at}`).join('\n');
+    expect(
+      allowed(`${twoWrites}\n50 2 invoke read null\n60 2 ok read 1`, models.register, { nilReads: 'any' }),
+    ).toBeUndefined();
+    const many = Array.from(
+      { length: 30 },
+      (_, at) => `${10 * at} 0 invoke write ${at}\n${10 * at + 5} 0 ok write ${at}`,
+    ).join('\n');
     expect(allowed(`${many}\n900 2 invoke read null\n960 2 ok read 1`, models.register)).toBeUndefined();
   });
 

@@ -20,8 +20,9 @@ import { endedCalls, operationsOn, withResultsOf } from '../ties/prefix.ts';
 const maxCandidates = 24;
 
 /**
- * The results that the first impossible operation could have had, given the operations before it. `undefined` when they can't be
- * determined: the model is neither a register nor a collection, there are too many values, or the checks together exceed the limits.
+ * The results that the first impossible operation could have had, given the operations before it. `undefined` when they
+ * can't be determined: the model is neither a register nor a collection, there are too many values, or the checks
+ * together exceed the limits.
  */
 export function allowedResults<S>(
   operations: readonly Operation[],
@@ -35,7 +36,9 @@ export function allowedResults<S>(
   // The candidates come from the invocations, so they would miss values that only completions name.
   if (cut === undefined || namesValuesLater(operations, options.model)) return undefined;
   const { positions, exact } = realTimeOrder(operations);
-  const prefix = exact ? prefixUpTo(operations, positions, cut, result.key) : tiedPrefixUpTo(operations, options, cut, result.key);
+  const prefix = exact
+    ? prefixUpTo(operations, positions, cut, result.key)
+    : tiedPrefixUpTo(operations, options, cut, result.key);
   const invoked = prefix.find(({ index, type }) => index === invocation && type === 'invoke');
   const replacement = invoked === undefined ? undefined : replacementFor(invoked, cut, options.model);
   const candidates = replacement === undefined ? undefined : candidatesOf(prefix, options);
@@ -54,7 +57,11 @@ export function allowedResults<S>(
       if (operation === invoked) return { ...operation, f, value: input };
       return operation === cut ? { ...operation, f, type: 'ok' as const, value: output } : operation;
     });
-    const { verdict } = checkLinearizable(modified, { ...options, evidence: 'none', limits: { ...options.limits, timeMs } });
+    const { verdict } = checkLinearizable(modified, {
+      ...options,
+      evidence: 'none',
+      limits: { ...options.limits, timeMs },
+    });
     if (verdict === 'unknown') return undefined;
     if (verdict === 'valid') allowed.push(value);
     quickestMs = Math.min(quickestMs, performance.now() - startedAt);
@@ -70,8 +77,8 @@ function inOrder(a: unknown, b: unknown): number {
 }
 
 /**
- * The history of the object up to the completion `cut`. Operations that complete later are still open in it. Operations that fail later are
- * left out, because they never took effect.
+ * The history of the object up to the completion `cut`. Operations that complete later are still open in it. Operations
+ * that fail later are left out, because they never took effect.
  */
 function prefixUpTo(
   operations: readonly Operation[],
@@ -102,7 +109,10 @@ function prefixUpTo(
   return prefix.filter((operation) => !failedLater.has(operation));
 }
 
-/** The same if several clients did more than one operation at one time. The cut is the one with which the operation was blamed. */
+/**
+ * The same if several clients did more than one operation at one time. The cut is the one with which the operation was
+ * blamed.
+ */
 function tiedPrefixUpTo<S>(
   operations: readonly Operation[],
   options: LinearizabilityOptions<S>,
@@ -113,7 +123,10 @@ function tiedPrefixUpTo<S>(
   if ('problem' in whole) return [];
   const own = prepare(operationsOn(whole, key), options) as PartitionedHistory;
   const ended = endedCalls(own, options.model);
-  const known = ended.slice(0, ended.findIndex((call) => own.operations[own.calls.completions[call] as number] === cut) + 1);
+  const known = ended.slice(
+    0,
+    ended.findIndex((call) => own.operations[own.calls.completions[call] as number] === cut) + 1,
+  );
   return known.length === 0 ? [] : withResultsOf(own, known);
 }
 
@@ -128,14 +141,22 @@ function replacementFor<S>(invoked: Operation, cut: Operation, model: Model<S>):
     // A successful cas also changes the value, so a value that a read could have found may be impossible for it.
     if (f === 'cas' && call.output !== MISMATCH && Array.isArray(input))
       return (value) => ({ f, input: [value, input[1] as unknown], output: null });
-    return read === undefined || (f !== read && f !== 'cas') ? undefined : (value) => ({ f: read, input: null, output: value });
+    return read === undefined || (f !== read && f !== 'cas')
+      ? undefined
+      : (value) => ({ f: read, input: null, output: value });
   }
   const kind = model.collection?.as(call)?.kind;
   return kind === 'remove' || kind === 'empty' ? (value) => ({ f, input, output: value }) : undefined;
 }
 
-/** Every value that the object can hold. `undefined` when an operation, such as an append, does not name the value it leaves. */
-function candidatesOf<S>(prefix: readonly Operation[], options: LinearizabilityOptions<S>): readonly unknown[] | undefined {
+/**
+ * Every value that the object can hold. `undefined` when an operation, such as an append, does not name the value it
+ * leaves.
+ */
+function candidatesOf<S>(
+  prefix: readonly Operation[],
+  options: LinearizabilityOptions<S>,
+): readonly unknown[] | undefined {
   const { model, initial, nilReads } = options;
   const values = new Map<string, unknown>();
   const add = (value: unknown): void => void values.set(canonical(value), value);

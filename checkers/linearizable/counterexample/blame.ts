@@ -19,7 +19,9 @@ export interface JudgedPartition<S> {
 }
 
 export interface Blame {
-  /** A position in the partition's events. Given all results of the history, the completion there has no linearization. */
+  /**
+   * A position in the partition's events. Given all results of the history, the completion there has no linearization.
+   */
   readonly event: number;
   /** It is the first at which the results so far contradict each other. */
   readonly isConfirmed: boolean;
@@ -54,7 +56,8 @@ export function blamedCompletion<S>(judged: JudgedPartition<S>, conflict: Confli
 }
 
 /**
- * The parts of one object, such as the elements of a set, are decided one by one. Returns the part with the first conflict: `found` or one of the `others`.
+ * The parts of one object, such as the elements of a set, are decided one by one. Returns the part with the first
+ * conflict: `found` or one of the `others`.
  */
 export function firstBlamed<S>(found: Blamed<S>, others: Iterable<Partition>, budget: Budget): Blamed<S> {
   const { history, model, initial } = found;
@@ -77,8 +80,8 @@ export function firstBlamed<S>(found: Blamed<S>, others: Iterable<Partition>, bu
 }
 
 /**
- * The last completion, up to position `end`, whose result a decision can have used to reject the one at `event`. Those are the results of operations that
- * are open then, and change the state in a way that only their results tell.
+ * The last completion, up to position `end`, whose result a decision can have used to reject the one at `event`. Those
+ * are the results of operations that are open then, and change the state in a way that only their results tell.
  */
 function lastResultUsed<S>({ history, partition, model }: JudgedPartition<S>, event: number, end: number): number {
   // A write or a cas leaves the same value, whatever it returns.
@@ -94,13 +97,22 @@ function lastResultUsed<S>({ history, partition, model }: JudgedPartition<S>, ev
   return last;
 }
 
-/** Decides the events up to this position. The operations that are open then have no result, and need not take effect. */
-function decideAsSeenAt<S>({ history, partition, model, initial }: JudgedPartition<S>, end: number, budget: Budget): Decision {
+/**
+ * Decides the events up to this position. The operations that are open then have no result, and need not take effect.
+ */
+function decideAsSeenAt<S>(
+  { history, partition, model, initial }: JudgedPartition<S>,
+  end: number,
+  budget: Budget,
+): Decision {
   const open = new Set<number>();
   const calls: number[] = [];
   const events: number[] = [];
   const completedAt: number[] = [];
-  /** For the calls and events that are kept: local call → its new number, and new position → position in the whole partition. */
+  /**
+   * For the calls and events that are kept: local call → its new number, and new position → position in the whole
+   * partition.
+   */
   const renumbered = new Int32Array(partition.count);
   const positions: number[] = [];
   for (let position = 0; position <= end; position++) {
@@ -130,5 +142,7 @@ function decideAsSeenAt<S>({ history, partition, model, initial }: JudgedPartiti
     events: Int32Array.from(events),
     completedAt: Int32Array.from(completedAt),
   });
-  return decision.outcome === 'not-linearizable' ? { ...decision, event: positions[decision.event] as number } : decision;
+  return decision.outcome === 'not-linearizable'
+    ? { ...decision, event: positions[decision.event] as number }
+    : decision;
 }

@@ -8,12 +8,16 @@ import { ask, type Cut, type Excerpt, excerpt } from './excerpt.ts';
 
 /** The limit for one question, in units of 512 search steps. */
 export const QUESTION_STEPS = 400;
-/** The limit for all questions about one violation, in the same unit. When it is reached, the evidence stays as it is. */
+/**
+ * The limit for all questions about one violation, in the same unit. When it is reached, the evidence stays as it is.
+ */
 const TOTAL_STEPS = 8_000;
 /** Preparing a question with this many calls takes about as long as one unit. */
 const CALLS_PER_STEP = 100;
 
-/** Limits the work for all questions together, so that finding evidence can't take much longer than finding the verdict. */
+/**
+ * Limits the work for all questions together, so that finding evidence can't take much longer than finding the verdict.
+ */
 export class QuestionBudget {
   #steps: number;
   readonly #within: Budget;
@@ -40,12 +44,15 @@ export class QuestionBudget {
 }
 
 /**
- * The limit for `contradictsItself`, in the same unit. It is low because most contradictions show at once. For the others, a search with
- * more configurations is faster.
+ * The limit for `contradictsItself`, in the same unit. It is low because most contradictions show at once. For the
+ * others, a search with more configurations is faster.
  */
 const CERTAINTY_STEPS = 200;
 
-/** Do the last operations before the cut contradict each other, whatever happened before? Then the completion at the cut is impossible. */
+/**
+ * Do the last operations before the cut contradict each other, whatever happened before? Then the completion at the cut
+ * is impossible.
+ */
 export function contradictsItself<S>(cut: Cut<S>, within: Budget): boolean {
   return recentContradiction(cut, new QuestionBudget(CERTAINTY_STEPS, within)) !== undefined;
 }
@@ -62,7 +69,8 @@ export interface Contradiction {
 export function recentContradiction<S>(cut: Cut<S>, questions = new QuestionBudget()): Contradiction | undefined {
   const completed: number[] = [];
   for (let position = cut.event; position >= 0; position--) {
-    if (((cut.partition.events[position] as number) & 1) === 1) completed.push((cut.partition.events[position] as number) >> 1);
+    if (((cut.partition.events[position] as number) & 1) === 1)
+      completed.push((cut.partition.events[position] as number) >> 1);
   }
   for (let size = 1; !questions.exhausted; size *= 2) {
     const required = completed.slice(0, size);

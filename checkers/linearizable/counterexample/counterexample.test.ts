@@ -19,7 +19,14 @@ function indexes(calls: readonly NamedCall[] | undefined): (number | undefined)[
 
 describe('the evidence of a stale read', () => {
   const quiet = Array.from({ length: 50 }, (_, at): [string, unknown, unknown?] => ['read', null, at < 0 ? null : 1]);
-  const operations = sequential(['write', 1], ...quiet, ['write', 2], ['read', null, 2], ['read', null, 1], ['read', null, 2]);
+  const operations = sequential(
+    ['write', 1],
+    ...quiet,
+    ['write', 2],
+    ['read', null, 2],
+    ['read', null, 1],
+    ['read', null, 2],
+  );
   const result = checkCounted(operations, { model: register, limits });
 
   it('names the first impossible operation, although later ones are impossible too', () => {
@@ -43,7 +50,11 @@ describe('the evidence of a stale read', () => {
 });
 
 it('the same history always gets the same evidence', () => {
-  const operations = randomHistory(register, vocabularies['cas-register'], randomFrom(7), { calls: 60, processes: 5, oneWrongIn: 2 });
+  const operations = randomHistory(register, vocabularies['cas-register'], randomFrom(7), {
+    calls: 60,
+    processes: 5,
+    oneWrongIn: 2,
+  });
   const first = checkCounted(operations, { model: register, limits });
   expect(first.verdict).toBe('invalid');
   expect(checkCounted(operations, { model: register, limits })).toEqual(first);
@@ -64,7 +75,9 @@ it('reads that are open when the impossible one returns do not hide the evidence
   const lines: Line[] = [{ process: 99, type: 'invoke', f: 'read' }];
   for (let at = 0; at < 2_000; at++) {
     const processes = Array.from({ length: 12 }, (_, process) => process);
-    lines.push(...processes.map((process) => ({ process, type: 'invoke', f: 'write', value: at * 12 + process }) as const));
+    lines.push(
+      ...processes.map((process) => ({ process, type: 'invoke', f: 'write', value: at * 12 + process }) as const),
+    );
     lines.push(...processes.map((process) => ({ process, type: 'ok', f: 'write' }) as const));
   }
   lines.push({ process: 1, type: 'invoke', f: 'read' }, { process: 1, type: 'ok', f: 'read', value: 3 });
@@ -74,7 +87,10 @@ it('reads that are open when the impossible one returns do not hide the evidence
   expect(result.minimalSubHistory?.length).toBeLessThanOrEqual(8);
 });
 
-/** Tries by brute force to explain the core. Other operations may take effect at any point of their interval, or not at all. */
+/**
+ * Tries by brute force to explain the core. Other operations may take effect at any point of their interval, or not at
+ * all.
+ */
 function coreIsLinearizable(
   operations: readonly Operation[],
   model: Model<unknown>,
@@ -94,7 +110,12 @@ function coreIsLinearizable(
       const end = ends.get(invoke.index);
       const completed = end?.type === 'ok' ? end : undefined;
       return {
-        call: { f: invoke.f, key: invoke.key, input: invoke.value, output: completed === undefined ? UNKNOWN_OUTPUT : completed.value },
+        call: {
+          f: invoke.f,
+          key: invoke.key,
+          input: invoke.value,
+          output: completed === undefined ? UNKNOWN_OUTPUT : completed.value,
+        },
         from: invoke.time,
         to: completed?.time ?? Number.POSITIVE_INFINITY,
         required: kept.has(invoke.index),
@@ -110,7 +131,8 @@ function coreIsLinearizable(
     if (!left.some(({ required }) => required)) return true;
     return left.some((next) => {
       const rest = left.filter((other) => other !== next);
-      // A required operation that completed before the invocation of `next` must take effect first. Others may be left out.
+      // A required operation that completed before the invocation of `next` must take effect first. Others may be left
+      // out.
       if (rest.some((other) => other.required && isBefore(other, next))) return false;
       const part = model.partition === undefined ? next.call.key : model.partition(next.call);
       const after = model.step(states.has(part) ? states.get(part) : model.init(initial), next.call);
@@ -132,7 +154,11 @@ it('the core of a large set has only the element that a read lacks', () => {
     return [...wave.map(adding('invoke')), ...wave.map(adding('ok'))];
   });
   const read = { process: 20, f: 'read' };
-  const operations = history(...waves, { ...read, type: 'invoke' }, { ...read, type: 'ok', value: added.filter((at) => at !== 32) });
+  const operations = history(
+    ...waves,
+    { ...read, type: 'invoke' },
+    { ...read, type: 'ok', value: added.filter((at) => at !== 32) },
+  );
   const { minimal } = checkCounted(operations, { model: models.set, limits });
   expect(minimal?.core.map(({ description }) => description.slice(0, 7))).toEqual(['add(32)', 'read() ']);
 });
@@ -158,7 +184,10 @@ it('a contradiction shows the impossible operation also if its core does without
     [0, 'ok', 'dequeue', null],
   ] as const;
   const operations = steps.map(([process, type, f, value], index) => ({ index, time: index, process, type, f, value }));
-  const { firstImpossible, minimal, minimalSubHistory } = checkCounted(operations, { model: models['fifo-queue'], limits });
+  const { firstImpossible, minimal, minimalSubHistory } = checkCounted(operations, {
+    model: models['fifo-queue'],
+    limits,
+  });
   expect(firstImpossible?.completion).toBe(5);
   expect(indexes(minimal?.core)).toEqual([
     [0, 2],
@@ -188,7 +217,10 @@ describe('on random histories', () => {
     const seeds = [777_123_530, 424_242_921, ...cases(800)];
     for (const seed of seeds) {
       const random = randomFrom(seed);
-      const operations = randomHistory(model, vocabulary, random, { calls: 2 + random.below(6), processes: 1 + random.below(3) });
+      const operations = randomHistory(model, vocabulary, random, {
+        calls: 2 + random.below(6),
+        processes: 1 + random.below(3),
+      });
       const result = checkCounted(operations, { model, initial: vocabulary.initial, limits });
       if (result.verdict !== 'invalid') continue;
       invalid++;
@@ -201,10 +233,15 @@ describe('on random histories', () => {
       // A counterexample uses no result that came after the impossible completion.
       const inOrder = [...realTimeOrder(operations).positions];
       const later = new Set(inOrder.slice(inOrder.indexOf(result.firstImpossible?.completion as number) + 1));
-      const known = operations.map((one): Operation => (one.type === 'ok' && later.has(one.index) ? { ...one, type: 'info' } : one));
+      const known = operations.map(
+        (one): Operation => (one.type === 'ok' && later.has(one.index) ? { ...one, type: 'info' } : one),
+      );
       for (const left of isVerified ? core : []) {
         const rest = core.filter((call) => call !== left);
-        expect(coreIsLinearizable(known, model, vocabulary.initial, rest), `seed ${seed} without ${left.description}`).toBe(true);
+        expect(
+          coreIsLinearizable(known, model, vocabulary.initial, rest),
+          `seed ${seed} without ${left.description}`,
+        ).toBe(true);
       }
     }
     expectOften(invalid, seeds.length / 40);
@@ -230,28 +267,36 @@ describe('on random histories', () => {
     expect(minimal?.verified).toBe(true);
   });
 
-  it.each(names)('of a %s the first impossible completion ends the shortest history without a linearization', (name) => {
-    const model = models[name] as Model<unknown>;
-    const vocabulary = vocabularies[name];
-    for (const seed of cases(300)) {
-      const random = randomFrom(seed);
-      const operations = randomHistory(model, vocabulary, random, {
-        calls: 2 + random.below(6),
-        processes: 1 + random.below(3),
-        distinctTimes: true,
-      });
-      const result = checkCounted(operations, { model, initial: vocabulary.initial, limits });
-      if (result.verdict !== 'invalid') continue;
-      const cutAt = earliestCut(withoutFailed(operations), (part) => oracle(part, model, vocabulary.initial));
-      const perKey = model.partition === undefined && operations.some((operation) => operation.key !== undefined);
-      // With several keys, the result reports the first impossible completion of one key, which may not be the first of all.
-      if (!perKey) expect(result.firstImpossible?.completion, `seed ${seed}`).toBe(cutAt);
-    }
-  });
+  it.each(names)(
+    'of a %s the first impossible completion ends the shortest history without a linearization',
+    (name) => {
+      const model = models[name] as Model<unknown>;
+      const vocabulary = vocabularies[name];
+      for (const seed of cases(300)) {
+        const random = randomFrom(seed);
+        const operations = randomHistory(model, vocabulary, random, {
+          calls: 2 + random.below(6),
+          processes: 1 + random.below(3),
+          distinctTimes: true,
+        });
+        const result = checkCounted(operations, { model, initial: vocabulary.initial, limits });
+        if (result.verdict !== 'invalid') continue;
+        const cutAt = earliestCut(withoutFailed(operations), (part) => oracle(part, model, vocabulary.initial));
+        const perKey = model.partition === undefined && operations.some((operation) => operation.key !== undefined);
+        // With several keys, the result reports the first impossible completion of one key, which may not be the first
+        // of all.
+        if (!perKey) expect(result.firstImpossible?.completion, `seed ${seed}`).toBe(cutAt);
+      }
+    },
+  );
 });
 
-function earliestCut(operations: readonly Operation[], isLinearizable: (part: readonly Operation[]) => boolean): number {
-  for (let end = 1; end <= operations.length; end++) if (!isLinearizable(operations.slice(0, end))) return operations[end - 1]?.index ?? -1;
+function earliestCut(
+  operations: readonly Operation[],
+  isLinearizable: (part: readonly Operation[]) => boolean,
+): number {
+  for (let end = 1; end <= operations.length; end++)
+    if (!isLinearizable(operations.slice(0, end))) return operations[end - 1]?.index ?? -1;
   return -1;
 }
 
@@ -260,7 +305,8 @@ function withoutFailed(operations: readonly Operation[]): Operation[] {
   return operations.filter((operation, position) => {
     if (operation.type === 'fail') return false;
     return (
-      operation.type !== 'invoke' || operations.slice(position + 1).find((other) => other.process === operation.process)?.type !== 'fail'
+      operation.type !== 'invoke' ||
+      operations.slice(position + 1).find((other) => other.process === operation.process)?.type !== 'fail'
     );
   });
 }

@@ -16,11 +16,19 @@ type Found = Pick<LinearizabilityResult, 'longestPartials' | 'minimalSubHistory'
 const CONTRADICTION_LIMITS = { timeMs: 2_000, memoryBytes: 256e6 };
 
 /** Describes the call that completes at this position of the partition's events. */
-export function nameCallCompletingAt<S>(history: PartitionedHistory, partition: Partition, model: Model<S>, event: number): NamedCall {
+export function nameCallCompletingAt<S>(
+  history: PartitionedHistory,
+  partition: Partition,
+  model: Model<S>,
+  event: number,
+): NamedCall {
   return nameCall(history, model, partition.calls[(partition.events[event] as number) >> 1] as number);
 }
 
-/** `event`: position in the partition's events of the first completion that can't be explained. `within`: limits of the whole search for the counterexample. */
+/**
+ * `event`: position in the partition's events of the first completion that can't be explained. `within`: limits of the
+ * whole search for the counterexample.
+ */
 export function findCounterexample<S>(
   history: PartitionedHistory,
   partition: Partition,
@@ -34,9 +42,13 @@ export function findCounterexample<S>(
   // A part of a finer partition has a state that no user knows, such as one element of a set.
   const recorded = (local: number): Call => history.callOf(partition.calls[local] as number);
   const longestPartials = history.isFiner ? [] : ordersBefore(cut, recorded, name, within);
-  const found = { ...(abortedReads.length === 0 ? {} : { abortedReads }), ...(longestPartials.length === 0 ? {} : { longestPartials }) };
+  const found = {
+    ...(abortedReads.length === 0 ? {} : { abortedReads }),
+    ...(longestPartials.length === 0 ? {} : { longestPartials }),
+  };
   if (minimal === undefined) return found;
-  // A core can do without the impossible operation if that only had to return something else to explain it. A reader still has to see its result.
+  // A core can do without the impossible operation if that only had to return something else to explain it. A reader
+  // still has to see its result.
   const impossible = (partition.events[event] as number) >> 1;
   const needed = new Set(minimal.core.includes(impossible) ? minimal.context : [...minimal.context, impossible]);
   return { ...found, ...withIndexes(minimal.core.map(name), [...needed].map(name), minimal.verified) };
@@ -55,7 +67,12 @@ export function withIndexes(core: readonly NamedCall[], context: readonly NamedC
 }
 
 /** Finds completed reads of values that only failed calls can have put there. */
-function findAbortedReads<S>(history: PartitionedHistory, partition: Partition, model: Model<S>, initial: unknown): readonly AbortedRead[] {
+function findAbortedReads<S>(
+  history: PartitionedHistory,
+  partition: Partition,
+  model: Model<S>,
+  initial: unknown,
+): readonly AbortedRead[] {
   const { operations, calls } = history;
   // A finer partition has another name than its object.
   const key = history.callOf(partition.calls[0] as number).key;
@@ -79,14 +96,22 @@ function findAbortedReads<S>(history: PartitionedHistory, partition: Partition, 
     const put = valuePutBy(model, history.callOf(call));
     if (put === undefined) {
       if (model.asRegister !== undefined && model.nature?.(history.callOf(call)) !== 'read') unnamed ??= call;
-      if (calls.outcomes[call] === OK) for (const value of valuesSeenBy(model, history.callOf(call))) reads.push({ call, value });
+      if (calls.outcomes[call] === OK)
+        for (const value of valuesSeenBy(model, history.callOf(call))) reads.push({ call, value });
     } else if (failed.has(put)) possible.set(put, Math.min(call, possible.get(put) ?? call));
   }
   // A read can't have seen a write that began after it.
-  const mayHaveSeen = (read: number, write: number | undefined): boolean => write !== undefined && beganBefore(history, write, read);
+  const mayHaveSeen = (read: number, write: number | undefined): boolean =>
+    write !== undefined && beganBefore(history, write, read);
   return reads.flatMap(({ call, value }) => {
     const write = failed.get(value);
-    if (write === undefined || !mayHaveSeen(call, write) || mayHaveSeen(call, possible.get(value)) || mayHaveSeen(call, unnamed)) return [];
+    if (
+      write === undefined ||
+      !mayHaveSeen(call, write) ||
+      mayHaveSeen(call, possible.get(value)) ||
+      mayHaveSeen(call, unnamed)
+    )
+      return [];
     return [{ read: nameCall(history, model, call), write: nameFailed(history, model, write) }];
   });
 }

@@ -31,7 +31,10 @@ export interface Cut<S> {
 interface WrittenValues {
   /** Local call → the number of the value it writes, or -1 if it writes none. */
   readonly byCall: Int32Array;
-  /** Value → position of the first completion of a plain write of it. (A cas does not count: it depends on the value before.) */
+  /**
+   * Value → position of the first completion of a plain write of it. (A cas does not count: it depends on the value
+   * before.)
+   */
   readonly writtenBy: ReadonlyMap<number, number>;
   readonly values: Interner;
 }
@@ -45,7 +48,10 @@ export function cutAt<S>(
   return cutWith(callOf, partition, { model, initial, event });
 }
 
-/** A cut that ignores what operations return after it. A counterexample must not need results that the clients got only later. */
+/**
+ * A cut that ignores what operations return after it. A counterexample must not need results that the clients got only
+ * later.
+ */
 export function cutAsSeenAt<S>(
   history: Pick<PartitionedHistory, 'callOf'>,
   partition: Partition,
@@ -53,7 +59,9 @@ export function cutAsSeenAt<S>(
 ): Cut<S> {
   const callOf = (local: number): Call => {
     const call = history.callOf(partition.calls[local] as number);
-    return (partition.completedAt[local] as number) <= event || call.output === MISMATCH ? call : { ...call, output: UNKNOWN_OUTPUT };
+    return (partition.completedAt[local] as number) <= event || call.output === MISMATCH
+      ? call
+      : { ...call, output: UNKNOWN_OUTPUT };
   };
   return cutWith(callOf, partition, { model, initial, event });
 }
@@ -67,7 +75,11 @@ export function cutWith<S>(
   return { callOf, partition, model, initial, event, invokedAt, written: writtenValues(callOf, partition, model) };
 }
 
-function writtenValues<S>(callOf: Cut<S>['callOf'], partition: Partition, { asRegister, nature }: Model<S>): WrittenValues | undefined {
+function writtenValues<S>(
+  callOf: Cut<S>['callOf'],
+  partition: Partition,
+  { asRegister, nature }: Model<S>,
+): WrittenValues | undefined {
   if (asRegister === undefined) return undefined;
   const values = new Interner();
   const byCall = new Int32Array(partition.count).fill(-1);
@@ -80,7 +92,8 @@ function writtenValues<S>(callOf: Cut<S>['callOf'], partition: Partition, { asRe
     if (action?.kind !== 'write' && action?.kind !== 'cas') continue;
     const value = values.intern(action.value);
     byCall[local] = value;
-    if (action.kind === 'write') writtenBy.set(value, Math.min(writtenBy.get(value) ?? NEVER, partition.completedAt[local] as number));
+    if (action.kind === 'write')
+      writtenBy.set(value, Math.min(writtenBy.get(value) ?? NEVER, partition.completedAt[local] as number));
   }
   return { byCall, writtenBy, values };
 }
@@ -94,8 +107,8 @@ export interface Excerpt {
   /** The excerpt begins at the start of the history. */
   readonly complete: boolean;
   /**
-   * Every linearization of the excerpt extends to one from the start of the history. If false, a linearization may use an operation twice:
-   * once to reach the initial state, and again within the excerpt.
+   * Every linearization of the excerpt extends to one from the start of the history. If false, a linearization may use
+   * an operation twice: once to reach the initial state, and again within the excerpt.
    */
   readonly exact: boolean;
 }
@@ -115,18 +128,25 @@ export function excerpt<S>(cut: Cut<S>, required: ReadonlySet<number>, overlappi
   const { invokedAt, callOf } = cut;
   const first = minOf([...required].map((local) => invokedAt[local] as number));
   const start = cut.written === undefined ? quietPosition(cut, first, overlapping) : first;
-  const nearby = start === first ? overlapping : Array.from(invokedAt.keys()).filter((local) => (invokedAt[local] as number) < cut.event);
+  const nearby =
+    start === first
+      ? overlapping
+      : Array.from(invokedAt.keys()).filter((local) => (invokedAt[local] as number) < cut.event);
   const within = nearby.filter((local) => completionOf(cut, local) >= start);
   const before = statesBefore(cut, start, within.map(callOf));
   const constraining = within.filter((local) => constrains(cut, required, local));
   // There are too many possible initial states.
   if (before === undefined) return fullExcerpt(cut, required);
-  // No call of the excerpt was invoked before its start. So the calls that led to the register's value are all outside, and are used once.
+  // No call of the excerpt was invoked before its start. So the calls that led to the register's value are all outside,
+  // and are used once.
   const isSeparate = cut.written !== undefined && constraining.every((local) => (invokedAt[local] as number) >= start);
   return assemble(cut, constraining, required, { ...before, exact: before.exact || isSeparate }, start === 0);
 }
 
-/** The excerpt from the start of the history, without the call `omitted`. It is always exact, but slow for a long history. */
+/**
+ * The excerpt from the start of the history, without the call `omitted`. It is always exact, but slow for a long
+ * history.
+ */
 export function fullExcerpt<S>(cut: Cut<S>, required: ReadonlySet<number>, omitted?: number): Excerpt {
   const { invokedAt, model } = cut;
   const all = Array.from(invokedAt.keys()).filter(
@@ -144,14 +164,16 @@ function constrains<S>({ model, callOf }: Cut<S>, required: ReadonlySet<number>,
 const MAX_LOOK_BACK = 10_000;
 
 /**
- * The latest position up to `first` at which no operation is open. An excerpt of a general object must begin at such a position. An
- * operation that is open there may have taken effect before another one that had already completed, and most objects, unlike a register,
- * depend on that order. If an `info` operation stays open for too long, the excerpt may use it twice, before and after its start. That can
- * only make more histories explainable.
+ * The latest position up to `first` at which no operation is open. An excerpt of a general object must begin at such a
+ * position. An operation that is open there may have taken effect before another one that had already completed, and
+ * most objects, unlike a register, depend on that order. If an `info` operation stays open for too long, the excerpt
+ * may use it twice, before and after its start. That can only make more histories explainable.
  */
 function quietPosition<S>(cut: Cut<S>, first: number, overlapping: readonly number[]): number {
   const { events, completedAt } = cut.partition;
-  const open = overlapping.filter((local) => (cut.invokedAt[local] as number) < first && completionOf(cut, local) >= first);
+  const open = overlapping.filter(
+    (local) => (cut.invokedAt[local] as number) < first && completionOf(cut, local) >= first,
+  );
   const lookBack = (counts: (local: number) => boolean, end: number): number | undefined => {
     let left = open.filter(counts).length;
     for (let position = first; position > end; position--) {
@@ -161,7 +183,11 @@ function quietPosition<S>(cut: Cut<S>, first: number, overlapping: readonly numb
     }
     return end === 0 ? 0 : undefined;
   };
-  return lookBack(() => true, Math.max(0, first - MAX_LOOK_BACK)) ?? lookBack((local) => completedAt[local] !== NEVER, 0) ?? 0;
+  return (
+    lookBack(() => true, Math.max(0, first - MAX_LOOK_BACK)) ??
+    lookBack((local) => completedAt[local] !== NEVER, 0) ??
+    0
+  );
 }
 
 function completionOf<S>({ partition, event }: Cut<S>, local: number): number {
@@ -203,8 +229,8 @@ function assemble<S>(
 }
 
 /**
- * Every state that the object can have at position `start`, if each earlier call may take effect or not, with the last call that leads to
- * it. `undefined`: there are too many states.
+ * Every state that the object can have at position `start`, if each earlier call may take effect or not, with the last
+ * call that leads to it. `undefined`: there are too many states.
  */
 function statesBefore<S>(cut: Cut<S>, start: number, calls: readonly Call[]): StatesBefore<S> | undefined {
   return cut.written === undefined ? reachableStates(cut, start) : registerValues(cut, start, calls, cut.written);
@@ -238,7 +264,10 @@ function reachableStates<S>(cut: Cut<S>, start: number): StatesBefore<S> | undef
   return { states: new Map([...states.values()].map(({ state, producer }) => [state, producer])), exact };
 }
 
-/** A register can have held any value written before. Of the values that no call of the excerpt observes, one represents all. */
+/**
+ * A register can have held any value written before. Of the values that no call of the excerpt observes, one represents
+ * all.
+ */
 function registerValues<S>(
   cut: Cut<S>,
   start: number,
@@ -280,7 +309,10 @@ export function ask(question: Excerpt, budget: Budget): ExcerptOutcome {
   return outcome === 'linearizable' ? 'linearizable' : outcome === 'not-linearizable' ? 'contradiction' : 'undecided';
 }
 
-/** The calls that the shortest linearization uses besides the required ones, and the call that leads to its initial state. */
+/**
+ * The calls that the shortest linearization uses besides the required ones, and the call that leads to its initial
+ * state.
+ */
 export function supportOf(question: Excerpt, required: ReadonlySet<number>, budget: Budget): readonly number[] {
   let best: readonly number[] | undefined;
   for (const state of question.problem.initialStates) {

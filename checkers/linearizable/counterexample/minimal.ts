@@ -17,7 +17,10 @@ export interface Minimal {
   readonly verified: boolean;
 }
 
-/** The limit for proving that a contradiction about one element is minimal for the whole object, in units of 512 search steps. */
+/**
+ * The limit for proving that a contradiction about one element is minimal for the whole object, in units of 512 search
+ * steps.
+ */
 const WHOLE_STEPS = 20;
 
 export function minimalContradiction<S>(cut: Cut<S>, within: Budget): Minimal | undefined {
@@ -29,7 +32,10 @@ export function minimalContradiction<S>(cut: Cut<S>, within: Budget): Minimal | 
 
 function smallestOfElements<S>(cut: Cut<S>, within: Budget): Minimal | undefined {
   let smallest: Minimal | undefined;
-  for (const { cut: alone, locals, contradiction } of contradictingElements(cut, new QuestionBudget(undefined, within))) {
+  for (const { cut: alone, locals, contradiction } of contradictingElements(
+    cut,
+    new QuestionBudget(undefined, within),
+  )) {
     const { core, context, verified } = minimize(alone, contradiction);
     if (core.length >= (smallest?.core.length ?? Number.POSITIVE_INFINITY)) continue;
     const inWhole = (local: number): number => locals[local] as number;
@@ -52,7 +58,10 @@ export function isMinimal<S>(cut: Cut<S>, core: readonly number[], questions: Qu
   });
 }
 
-/** Reduces the contradicting operations to a minimal core: it tries to leave out large groups first, then single operations. */
+/**
+ * Reduces the contradicting operations to a minimal core: it tries to leave out large groups first, then single
+ * operations.
+ */
 function minimize<S>(cut: Cut<S>, { questions, required, nearby }: Contradiction): Minimal {
   let core = [...required];
   const contradictsWithout = (dropped: ReadonlySet<number>): boolean => {
@@ -65,7 +74,8 @@ function minimize<S>(cut: Cut<S>, { questions, required, nearby }: Contradiction
   };
   for (let size = core.length >> 1; size > 1; size >>= 1) {
     // Oldest operations first: they are the least likely to be part of the contradiction.
-    for (let end = core.length; end > 0; end -= size) contradictsWithout(new Set(core.slice(Math.max(0, end - size), end)));
+    for (let end = core.length; end > 0; end -= size)
+      contradictsWithout(new Set(core.slice(Math.max(0, end - size), end)));
   }
   // One pass is enough: an operation that the contradiction needs now is also needed after others are left out.
   for (const local of [...core].reverse()) contradictsWithout(new Set([local]));
@@ -87,14 +97,19 @@ function minimize<S>(cut: Cut<S>, { questions, required, nearby }: Contradiction
     // The exact question shows that the core does not need this operation.
     if (answer === 'contradiction') core = [...rest];
     else if (answer === 'undecided') verified = false;
-    else for (const local of supportOf(question, rest, questions.budget(question))) if (!core.includes(local)) context.add(local);
+    else
+      for (const local of supportOf(question, rest, questions.budget(question)))
+        if (!core.includes(local)) context.add(local);
   }
   const final = excerpt(cut, new Set(core), nearby);
   for (const producer of final.producers.values()) if (isObserved(cut, producer, core)) context.add(producer);
   return { core, context: [...context], verified };
 }
 
-/** Did an operation of the core observe the register value that `producer` wrote? Then the reader needs to see that write. */
+/**
+ * Did an operation of the core observe the register value that `producer` wrote? Then the reader needs to see that
+ * write.
+ */
 function isObserved<S>({ model, callOf }: Cut<S>, producer: number, core: readonly number[]): boolean {
   const actionOf = (local: number) => model.asRegister?.(callOf(local));
   const produced = actionOf(producer);

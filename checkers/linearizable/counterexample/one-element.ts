@@ -27,8 +27,8 @@ export function* contradictingElements<S>(cut: Cut<S>, questions: QuestionBudget
 }
 
 /**
- * The elements for which the impossible operation would be wrong if all operations had taken effect in the order of their completions. Nearly
- * always, one of these is to blame.
+ * The elements for which the impossible operation would be wrong if all operations had taken effect in the order of
+ * their completions. Nearly always, one of these is to blame.
  */
 function suspects<S>({ partition, event, model, initial, callOf }: Cut<S>): readonly unknown[] {
   const { elements } = model;
@@ -84,5 +84,8 @@ function reduceTo<S>(cut: Cut<S>, element: unknown): Pick<ContradictingElement<S
     events: Int32Array.from(events),
     completedAt: Int32Array.from(completedAt),
   };
-  return { cut: cutWith((number) => calls[number] as Call, alone, { model, initial, event: events.length - 1 }), locals };
+  return {
+    cut: cutWith((number) => calls[number] as Call, alone, { model, initial, event: events.length - 1 }),
+    locals,
+  };
 }

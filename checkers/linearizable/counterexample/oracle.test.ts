@@ -19,10 +19,15 @@ interface Subject {
   readonly impossible: NamedCall;
 }
 
-/** The history of the object up to the completion of the impossible operation. Operations that complete later are still open. */
+/**
+ * The history of the object up to the completion of the impossible operation. Operations that complete later are still
+ * open.
+ */
 function upTo({ history, impossible }: Subject): readonly Operation[] {
   const key = history.find(({ index }) => index === impossible.invocation)?.key;
-  const failed = new Set(history.filter(({ type }) => type === 'fail').map((operation) => invocationOf(operation, history)));
+  const failed = new Set(
+    history.filter(({ type }) => type === 'fail').map((operation) => invocationOf(operation, history)),
+  );
   const { positions } = realTimeOrder(history);
   const end = positions.findIndex((position) => history[position]?.index === impossible.completion);
   const past = new Set(positions.subarray(0, end + 1));
@@ -36,21 +41,32 @@ const completionOf = ({ process, index }: Operation, history: readonly Operation
   history.find((other) => other.process === process && other.index > index);
 
 /** The same history, in which the impossible operation has another input and output. */
-function changed({ impossible }: Subject, history: readonly Operation[], to: { f: string; input: unknown; output: unknown }): Operation[] {
+function changed(
+  { impossible }: Subject,
+  history: readonly Operation[],
+  to: { f: string; input: unknown; output: unknown },
+): Operation[] {
   return history.map((operation) => {
     if (operation.index === impossible.invocation) return { ...operation, f: to.f, value: to.input };
     return operation.index === impossible.completion ? { ...operation, f: to.f, value: to.output } : operation;
   });
 }
 
-function expectAllowed(subject: Subject, allowed: readonly unknown[], candidates: readonly unknown[], label: string): void {
+function expectAllowed(
+  subject: Subject,
+  allowed: readonly unknown[],
+  candidates: readonly unknown[],
+  label: string,
+): void {
   const { model, initial, impossible, history } = subject;
   const { f, value } = history.find(({ index }) => index === impossible.invocation) as Operation;
   const prefix = upTo(subject);
   const isRemoval = model.collection !== undefined;
   const possible = candidates.filter((found) => {
     const to =
-      f === 'cas' ? { f, input: [found, (value as unknown[])[1]], output: null } : { f, input: isRemoval ? value : null, output: found };
+      f === 'cas'
+        ? { f, input: [found, (value as unknown[])[1]], output: null }
+        : { f, input: isRemoval ? value : null, output: found };
     return oracle(changed(subject, prefix, to), model, initial);
   });
   expect(allowed.map(canonical).sort(), label).toEqual(possible.map(canonical).sort());
@@ -88,12 +104,14 @@ function expectOrder(subject: Subject, { calls, state }: PartialLinearization, l
 }
 
 function expectAborted({ history, model, initial }: Subject, { read, write }: AbortedRead, label: string): void {
-  const at = (index: number | undefined): Operation => history.find((operation) => operation.index === index) as Operation;
+  const at = (index: number | undefined): Operation =>
+    history.find((operation) => operation.index === index) as Operation;
   expect(at(write.completion).type, label).toBe('fail');
   expect(at(write.invocation).time, label).toBeLessThanOrEqual(at(read.completion).time);
   // The read stays impossible if every other operation may have had any result, or no effect.
   const alone = history.map(
-    (operation): Operation => (operation.type === 'ok' && operation.index !== read.completion ? { ...operation, type: 'info' } : operation),
+    (operation): Operation =>
+      operation.type === 'ok' && operation.index !== read.completion ? { ...operation, type: 'info' } : operation,
   );
   expect(oracle(alone, model, initial), label).toBe(false);
 }

@@ -51,7 +51,8 @@ export function ordersBefore<S>(
 
 /** Orders of the completed operations, possibly with others that were open. */
 function possibleOrders<S>(cut: Cut<S>, completed: readonly number[], within: Budget): readonly (readonly number[])[] {
-  // With many operations at a time, a search may take long, and the order of their completions often is a linearization.
+  // With many operations at a time, a search may take long, and the order of their completions often is a
+  // linearization.
   if (completed.length > SEARCHED && stateAfter(completed, cut) !== undefined) return [completed];
   if (completed.length > MAX_SEARCHED) return [];
   const impossible = (cut.partition.events[cut.event] as number) >> 1;
@@ -63,8 +64,8 @@ function possibleOrders<S>(cut: Cut<S>, completed: readonly number[], within: Bu
 }
 
 /**
- * Follows the order with the model as users know it: the search merges states that it need not tell apart. `undefined`: the order needs another
- * result of an operation than the one that it returned later, and would confuse a reader.
+ * Follows the order with the model as users know it: the search merges states that it need not tell apart. `undefined`:
+ * the order needs another result of an operation than the one that it returned later, and would confuse a reader.
  */
 function stateAfter<S>(
   order: readonly number[],

@@ -18,7 +18,13 @@ it('a conflict that the interval bounds miss is found, and never before the firs
   let found = 0;
   const seeds = cases(600);
   for (const seed of seeds) {
-    const operations = crowdedHistory(registersWithFewValues, { seed, clients: 6, operations: 40, oneLostIn: 30, fault: otherValues });
+    const operations = crowdedHistory(registersWithFewValues, {
+      seed,
+      clients: 6,
+      operations: 40,
+      oneLostIn: 30,
+      fault: otherValues,
+    });
     const history = prepare(operations, { model, limits });
     if ('problem' in history) throw new Error(`seed ${seed} gives no history`);
     const partition = history.partition(0);
@@ -29,7 +35,12 @@ it('a conflict that the interval bounds miss is found, and never before the firs
       () => null,
     );
     if (calls === undefined || !new IntervalBounds(calls, partition.events.length).narrow()) continue;
-    const { conflict } = cellConflict(calls, partition, () => modelProblem(history, partition, model, undefined), unlimited);
+    const { conflict } = cellConflict(
+      calls,
+      partition,
+      () => modelProblem(history, partition, model, undefined),
+      unlimited,
+    );
     const expected = decider(history, searched, undefined, unlimited)(partition);
     if (expected.outcome === 'not-linearizable') {
       found++;

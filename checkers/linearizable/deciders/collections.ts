@@ -1,7 +1,15 @@
-/** The deciders of queues, stacks and bags: monitors if all values are distinct, and special searches if they repeat. */
+/**
+ * The deciders of queues, stacks and bags: monitors if all values are distinct, and special searches if they repeat.
+ */
 import type { CollectionOrder } from '../../models/index.ts';
 import { type Decider, exactly, invalidAt, valid } from './decider.ts';
-import { canChooseRemovals, collectionMonitors, firstConflict, takeValues, withEveryUnknownRemoval } from './monitors/index.ts';
+import {
+  canChooseRemovals,
+  collectionMonitors,
+  firstConflict,
+  takeValues,
+  withEveryUnknownRemoval,
+} from './monitors/index.ts';
 import { bisectConflict, decideBag, decideQueue, miscount } from './repeated/index.ts';
 import { stackConflict } from './stack/conflict.ts';
 
@@ -29,9 +37,14 @@ export const collectionMonitor = (order: CollectionOrder): Decider => ({
     };
     if (isLinearizable(length)) return valid();
     const relaxed = withEveryUnknownRemoval(spans);
-    const certain = firstConflict((end) => earlier(conflictBefore(relaxed, end), takeValues(spans, order, end).conflict), length);
+    const certain = firstConflict(
+      (end) => earlier(conflictBefore(relaxed, end), takeValues(spans, order, end).conflict),
+      length,
+    );
     if (certain !== -1) return invalidAt(certain, isLinearizable(certain));
-    return canChooseRemovals(spans, (chosen) => conflictBefore(chosen, length) === -1, input.context.budget) ? valid() : 'pass';
+    return canChooseRemovals(spans, (chosen) => conflictBefore(chosen, length) === -1, input.context.budget)
+      ? valid()
+      : 'pass';
   },
 });
 
@@ -45,7 +58,9 @@ const byPrefixes = (name: string, judgePrefix: typeof decideQueue): Decider => (
   decide(input) {
     const calls = input.repeatedValues();
     if (calls === undefined) return 'pass';
-    const { event, isFirst, steps } = bisectConflict(input.partition, (end) => judgePrefix(calls, end, input.context.budget));
+    const { event, isFirst, steps } = bisectConflict(input.partition, (end) =>
+      judgePrefix(calls, end, input.context.budget),
+    );
     if (event === undefined) return 'pass';
     return event === -1 ? valid(steps) : invalidAt(event, isFirst, steps);
   },

@@ -22,7 +22,8 @@ export interface Work {
   readonly mostHeld: number;
 }
 
-export type Proof = Work & ({ readonly outcome: 'linearizable' } | ({ readonly outcome: 'not-linearizable' } & Conflict));
+export type Proof = Work &
+  ({ readonly outcome: 'linearizable' } | ({ readonly outcome: 'not-linearizable' } & Conflict));
 
 export interface Decider {
   readonly name: string;
@@ -32,7 +33,11 @@ export interface Decider {
   decide<S>(input: DeciderInput<S>): Proof | 'pass';
 }
 
-export const valid = (configurations: number = 0, mostHeld: number = 0): Proof => ({ outcome: 'linearizable', configurations, mostHeld });
+export const valid = (configurations: number = 0, mostHeld: number = 0): Proof => ({
+  outcome: 'linearizable',
+  configurations,
+  mostHeld,
+});
 
 export function invalidAt(event: number, isFirst: boolean, configurations: number = 0): Proof {
   return { outcome: 'not-linearizable', event, isFirst, configurations, mostHeld: 0 };
@@ -73,7 +78,8 @@ export class DeciderInput<S> {
   /** The calls on a collection, if no value is inserted twice. */
   distinctValues(): CollectionSpans | undefined {
     const { history, model } = this.context;
-    if (this.#distinct === null) this.#distinct = model.collection && collectionSpans(history, this.partition, model.collection.as);
+    if (this.#distinct === null)
+      this.#distinct = model.collection && collectionSpans(history, this.partition, model.collection.as);
     return this.#distinct;
   }
 
@@ -81,7 +87,8 @@ export class DeciderInput<S> {
   repeatedValues(): CollectionCalls | undefined {
     const { history, model } = this.context;
     if (this.distinctValues() !== undefined) return undefined;
-    if (this.#repeated === null) this.#repeated = model.collection && collectionCalls(history, this.partition, model.collection.as);
+    if (this.#repeated === null)
+      this.#repeated = model.collection && collectionCalls(history, this.partition, model.collection.as);
     return this.#repeated;
   }
 

@@ -19,14 +19,20 @@ import { count, exhaustion, linearizable, unknown } from '../verdicts.ts';
 type Options<S> = Pick<LinearizabilityOptions<S>, 'model' | 'initial' | 'limits'>;
 
 /**
- * Returns the same result as `checkLinearizable`, unless the history may be invalid or needs the slow path: then `undefined`. The events have to be in the
- * order in which they happened (see `fastPathOrder`). Reads of null count as values, and failed operations are ignored.
+ * Returns the same result as `checkLinearizable`, unless the history may be invalid or needs the slow path: then
+ * `undefined`. The events have to be in the order in which they happened (see `fastPathOrder`). Reads of null count as
+ * values, and failed operations are ignored.
  */
-export function linearizeColumns<S>(columns: EventColumns, { model, initial, limits }: Options<S>): LinearizabilityResult | undefined {
+export function linearizeColumns<S>(
+  columns: EventColumns,
+  { model, initial, limits }: Options<S>,
+): LinearizabilityResult | undefined {
   const history = partitionColumns(columns, model);
   if (history === undefined || history.constraining === 0) return undefined;
   const hasSeveralKeys = history.partitionCount > 1;
-  const timeMs = hasSeveralKeys ? Math.min(limits.timeMs, oneThreadMs + oneThreadMsPerEvent * columns.length) : limits.timeMs;
+  const timeMs = hasSeveralKeys
+    ? Math.min(limits.timeMs, oneThreadMs + oneThreadMsPerEvent * columns.length)
+    : limits.timeMs;
   const decide = decider(history, model, initial, budgetOf({ ...limits, timeMs }), { locates: false });
   let configurations = 0;
   let mostHeld = 0;
@@ -112,7 +118,11 @@ function keysOf({ keys }: EventColumns, { invocations, completions }: Calls): (c
   };
 }
 
-function callsOf({ table, functions, values }: EventColumns, calls: Calls, keyOf: (call: number) => number): (call: number) => Call {
+function callsOf(
+  { table, functions, values }: EventColumns,
+  calls: Calls,
+  keyOf: (call: number) => number,
+): (call: number) => Call {
   const { invocations, completions, outcomes } = calls;
   return (call) => {
     const invokedAt = invocations[call] as number;

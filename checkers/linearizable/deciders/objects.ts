@@ -1,7 +1,14 @@
 /** The deciders of registers, sets, logs and counters: monitors, and for several cells also a search and CDCL. */
 import { cellConflict } from './cell-conflict.ts';
 import { type Decider, type DeciderInput, exactly, invalidAt, type Proof, valid } from './decider.ts';
-import { type CellCalls, cellCalls, elementCalls, growingCalls, growingConflict, wrongTotal } from './monitors/index.ts';
+import {
+  type CellCalls,
+  cellCalls,
+  elementCalls,
+  growingCalls,
+  growingConflict,
+  wrongTotal,
+} from './monitors/index.ts';
 import { firstImpossibleCompletion, hasUniqueWrites } from './register-monitor.ts';
 
 export const registerMonitor: Decider = {
@@ -39,7 +46,8 @@ export const registerCells: Decider = {
   decide(input) {
     const { history, model, initial } = input.context;
     const { cells } = model;
-    const calls = cells && cellCalls(history, input.partition, cells.as, (cell) => cells.initial(model.init(initial), cell));
+    const calls =
+      cells && cellCalls(history, input.partition, cells.as, (cell) => cells.initial(model.init(initial), cell));
     return decideCells(calls, input);
   },
 };

@@ -2,13 +2,14 @@
  * The zone algorithm: decides registers whose values are each written at most once, in linear time (Gibbons and Korach,
  * "Testing shared memories", 1997, §4.2).
  *
- * The write of a value and all its reads form a cluster. A linearization is an order of clusters. Let `finish` be the earliest completion
- * in a cluster, and `start` its latest invocation.
+ * The write of a value and all its reads form a cluster. A linearization is an order of clusters. Let `finish` be the
+ * earliest completion in a cluster, and `start` its latest invocation.
  * - If `finish < start`, the register certainly held the value between them: a *forward* zone.
  * - Otherwise the whole cluster can take effect at any one point of `[start, finish]`: a *backward* zone.
  *
- * The history is linearizable exactly when no read precedes its write, no two forward zones overlap, and no backward zone lies within a
- * forward one. In the last two cases, each of the two clusters has an operation that precedes one of the other cluster.
+ * The history is linearizable exactly when no read precedes its write, no two forward zones overlap, and no backward
+ * zone lies within a forward one. In the last two cases, each of the two clusters has an operation that precedes one of
+ * the other cluster.
  *
  * A write that never completed is open until the end if its value was read. If not, it need not have taken effect.
  */
@@ -18,7 +19,10 @@ import { REGISTER_READ, REGISTER_WRITE, type RegisterColumns } from '../prepare/
 import { NEVER } from '../search/problem.ts';
 import { firstConflict } from './monitors/index.ts';
 
-/** True if the relevant calls are reads and writes only, no value is written twice, and the initial value is never written. */
+/**
+ * True if the relevant calls are reads and writes only, no value is written twice, and the initial value is never
+ * written.
+ */
 export function hasUniqueWrites({ kinds, first, valueCount, initial }: RegisterColumns, relevant: Uint8Array): boolean {
   const written = new Uint8Array(valueCount);
   written[initial] = 1;
@@ -31,14 +35,21 @@ export function hasUniqueWrites({ kinds, first, valueCount, initial }: RegisterC
 }
 
 /** The position of the first completion that can't be explained, or -1. */
-export function firstImpossibleCompletion(columns: RegisterColumns, relevant: Uint8Array, partition: Partition): number {
+export function firstImpossibleCompletion(
+  columns: RegisterColumns,
+  relevant: Uint8Array,
+  partition: Partition,
+): number {
   const invokedAt = invocationPositions(partition);
-  return firstConflict((end) => conflictBefore(columns, relevant, invokedAt, partition.completedAt, end), partition.events.length);
+  return firstConflict(
+    (end) => conflictBefore(columns, relevant, invokedAt, partition.completedAt, end),
+    partition.events.length,
+  );
 }
 
 /**
- * Judges the history before position `end`. Calls that complete later count as open. Returns the position of a completion at which a
- * conflict certainly exists, or -1 if there is no conflict.
+ * Judges the history before position `end`. Calls that complete later count as open. Returns the position of a
+ * completion at which a conflict certainly exists, or -1 if there is no conflict.
  */
 function conflictBefore(
   { kinds, first, valueCount: clusters, initial }: RegisterColumns,
@@ -94,7 +105,9 @@ function conflictBefore(
     if (value === -1) continue;
     const done = finish[value] as number;
     if (reach > done)
-      addConflict(Math.max(done, startKnownAt[value] as number, finish[reaching] as number, startKnownAt[reaching] as number));
+      addConflict(
+        Math.max(done, startKnownAt[value] as number, finish[reaching] as number, startKnownAt[reaching] as number),
+      );
     const latest = start[value] as number;
     if (done < latest && latest > reach) {
       reach = latest;

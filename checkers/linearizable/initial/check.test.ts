@@ -31,39 +31,45 @@ const everyInitial: Partial<Record<ModelName, readonly unknown[]>> = {
 };
 
 describe('an unknown initial state', () => {
-  it.each(modelsFromAnyState)('of a %s gives the same verdict as a brute-force search of all initial states', async (name) => {
-    const model = models[name] as Model<unknown>;
-    const initials = everyInitial[name] ?? [];
-    const seen = { valid: 0, invalid: 0, unknown: 0 };
-    const seeds = cases(250);
-    for (const seed of seeds) {
-      const random = randomFrom(seed);
-      const usual = vocabularies[name];
-      // A counter needs two reads for a verdict, so it gets more of them, and begins at a count that a read can return.
-      const invent = () => (name === 'counter' && random.below(2) === 0 ? { f: 'read', input: null } : usual.invent(random));
-      const vocabulary = { ...usual, invent, initial: name === 'counter' ? random.below(4) : random.pick(initials) };
-      const operations = randomHistory(model, vocabulary, random, {
-        calls: 2 + random.below(5),
-        processes: 1 + random.below(4),
-        oneWrongIn: 4,
-      });
-      const options = { model, limits, evidence: 'none', workers: 1 } as const;
-      const { verdict, reason } = await checkFromInitialStates(operations, { ...options, initially: { any: true } });
-      seen[verdict]++;
-      if (verdict === 'unknown') {
-        expect(reason?.kind, `seed ${seed}`).toBe('vacuous');
-        continue;
+  it.each(modelsFromAnyState)(
+    'of a %s gives the same verdict as a brute-force search of all initial states',
+    async (name) => {
+      const model = models[name] as Model<unknown>;
+      const initials = everyInitial[name] ?? [];
+      const seen = { valid: 0, invalid: 0, unknown: 0 };
+      const seeds = cases(250);
+      for (const seed of seeds) {
+        const random = randomFrom(seed);
+        const usual = vocabularies[name];
+        // A counter needs two reads for a verdict, so it gets more of them, and begins at a count that a read can
+        // return.
+        const invent = () =>
+          name === 'counter' && random.below(2) === 0 ? { f: 'read', input: null } : usual.invent(random);
+        const vocabulary = { ...usual, invent, initial: name === 'counter' ? random.below(4) : random.pick(initials) };
+        const operations = randomHistory(model, vocabulary, random, {
+          calls: 2 + random.below(5),
+          processes: 1 + random.below(4),
+          oneWrongIn: 4,
+        });
+        const options = { model, limits, evidence: 'none', workers: 1 } as const;
+        const { verdict, reason } = await checkFromInitialStates(operations, { ...options, initially: { any: true } });
+        seen[verdict]++;
+        if (verdict === 'unknown') {
+          expect(reason?.kind, `seed ${seed}`).toBe('vacuous');
+          continue;
+        }
+        const keys = [...new Set(operations.map(({ key }) => key))];
+        const isLinearizable = keys.every((key) => {
+          const ofKey = operations.filter((operation) => operation.key === key);
+          return initials.some((initial) => oracle(ofKey, model, initial));
+        });
+        if ((verdict === 'valid') !== isLinearizable)
+          expect(verdict, `seed ${seed}: ${JSON.stringify(operations)}`).toBe(isLinearizable);
       }
-      const keys = [...new Set(operations.map(({ key }) => key))];
-      const isLinearizable = keys.every((key) => {
-        const ofKey = operations.filter((operation) => operation.key === key);
-        return initials.some((initial) => oracle(ofKey, model, initial));
-      });
-      if ((verdict === 'valid') !== isLinearizable) expect(verdict, `seed ${seed}: ${JSON.stringify(operations)}`).toBe(isLinearizable);
-    }
-    expectOften(seen.valid, seeds.length / 10);
-    expectOften(seen.invalid, seeds.length / 100);
-  });
+      expectOften(seen.valid, seeds.length / 10);
+      expectOften(seen.invalid, seeds.length / 100);
+    },
+  );
 
   it('of a register may be one that no operation names, if a failed compare-and-set observes', async () => {
     const model = models['cas-register'];
@@ -78,10 +84,16 @@ describe('an unknown initial state', () => {
           : operation,
       );
       const options = { model, limits, failedCas: 'observe', evidence: 'none' } as const;
-      const { verdict } = await checkFromInitialStates(operations, { ...options, initially: { any: true }, workers: 1 });
+      const { verdict } = await checkFromInitialStates(operations, {
+        ...options,
+        initially: { any: true },
+        workers: 1,
+      });
       seen[verdict]++;
       if (verdict === 'unknown') continue;
-      const verdicts = [null, 0, 1, 2, 'other'].map((initial) => checkCounted(operations, { ...options, initial }).verdict);
+      const verdicts = [null, 0, 1, 2, 'other'].map(
+        (initial) => checkCounted(operations, { ...options, initial }).verdict,
+      );
       const expected = verdicts.includes('valid') ? 'valid' : 'invalid';
       if (verdict !== expected) expect(verdict, `seed ${seed}: ${JSON.stringify(operations)}`).toBe(expected);
     }
@@ -90,14 +102,19 @@ describe('an unknown initial state', () => {
   });
 
   it('may differ by key, and is part of the result', async () => {
-    const { verdict, initialStates } = await check(history(...read('a', 7), ...read('b', 3), ...write('a', 1), ...read('a', 1)), {
-      any: true,
-    });
+    const { verdict, initialStates } = await check(
+      history(...read('a', 7), ...read('b', 3), ...write('a', 1), ...read('a', 1)),
+      {
+        any: true,
+      },
+    );
     expect([verdict, ...initialStates]).toEqual(['valid', ['a', 7], ['b', 3]]);
   });
 
   it('explains no value that is read again after another one', async () => {
-    const result = await check(history(...read('a', 7), ...write('a', 1), ...read('a', 1), ...read('a', 7)), { any: true });
+    const result = await check(history(...read('a', 7), ...write('a', 1), ...read('a', 1), ...read('a', 7)), {
+      any: true,
+    });
     expect(result).toMatchObject({ verdict: 'invalid', key: 'a', firstImpossible: { completion: 7 } });
     expect(result.minimal).toBeDefined();
     expect((await check(history(...read('a', 7), ...read('a', 8)), { any: true })).verdict).toBe('invalid');
@@ -105,7 +122,10 @@ describe('an unknown initial state', () => {
 
   it('of a counter is not looked for among fractions', async () => {
     const operations = history(...on('a', 'add', 0.1), ...read('a', 0.3));
-    expect(await check(operations, { any: true }, 'counter')).toMatchObject({ verdict: 'unknown', reason: { kind: 'vacuous' } });
+    expect(await check(operations, { any: true }, 'counter')).toMatchObject({
+      verdict: 'unknown',
+      reason: { kind: 'vacuous' },
+    });
   });
 });
 

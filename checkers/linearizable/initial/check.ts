@@ -3,7 +3,8 @@
  *
  *     await checkFromInitialStates(history, { model: models.register, limits, initially: { any: true } })
  *
- * Objects with the same initial state are judged together. If several initial states are possible for an object, each is tried.
+ * Objects with the same initial state are judged together. If several initial states are possible for an object, each
+ * is tried.
  */
 import { type Operation, shortValue } from '../../../core/history/index.ts';
 import { canonical } from '../../models/index.ts';
@@ -43,7 +44,10 @@ export interface FromInitialStates<S> extends ParallelOptions<S> {
 }
 
 export interface FromInitialResult extends LinearizabilityResult {
-  /** The initial states that explain the history: key → state. If the history is invalid, the state that explains most of the violated key. */
+  /**
+   * The initial states that explain the history: key → state. If the history is invalid, the state that explains most
+   * of the violated key.
+   */
   readonly initialStates: ReadonlyMap<string | undefined, unknown>;
 }
 
@@ -59,7 +63,10 @@ export async function checkFromInitialStates<S>(
   return { ...result, initialStates: result.initialStates ?? new Map() };
 }
 
-async function checkOneMeaning<S>(operations: readonly Operation[], options: FromInitialStates<S>): Promise<FromInitialResult> {
+async function checkOneMeaning<S>(
+  operations: readonly Operation[],
+  options: FromInitialStates<S>,
+): Promise<FromInitialResult> {
   const history = prepare(operations, options);
   const none = { initialStates: new Map<string | undefined, unknown>() };
   if ('problem' in history) return { ...notAHistory(history.problem), ...none };
@@ -67,7 +74,8 @@ async function checkOneMeaning<S>(operations: readonly Operation[], options: Fro
   if (examined.constraining === 0) return { ...vacuous(examined), ...none };
   const deadline = performance.now() + options.limits.timeMs;
   if (history.isOrderExact) return new InitialStateSearch(history, options, deadline).run();
-  // If several clients did more than one operation at one instant, their order concerns all objects at once: see `../ties/`.
+  // If several clients did more than one operation at one instant, their order concerns all objects at once: see
+  // `../ties/`.
   const inOrder = operations.map((operation, position) => ({ ...operation, time: position }));
   const { onViolation: _, ...quiet } = options;
   const recorded = prepare(inOrder, options) as PartitionedHistory;
@@ -79,10 +87,15 @@ async function checkOneMeaning<S>(operations: readonly Operation[], options: Fro
   const initialOf = (partition: Partition): unknown => apart.initialStates.get(objectOf(history, partition, model));
   const together = searchTies(history, model, initialOf, budgetOf({ ...limits, timeMs: deadline - performance.now() }));
   if (together.outcome === 'linearizable') return apart;
-  if (together.outcome === 'exhausted') return { ...unknown(exhaustion(together.reason, undefined, limits), apart.examined), ...none };
+  if (together.outcome === 'exhausted')
+    return { ...unknown(exhaustion(together.reason, undefined, limits), apart.examined), ...none };
   // Other initial states might explain each object too, and not contradict each other.
   if (options.initially.any === true) return { ...unclearOrder(apart.examined), ...none };
-  return { ...notLinearizable(undefined, nameCall(history, model, together.call), apart.examined), mayNotBeFirst: true, ...none };
+  return {
+    ...notLinearizable(undefined, nameCall(history, model, together.call), apart.examined),
+    mayNotBeFirst: true,
+    ...none,
+  };
 }
 
 /** Objects that begin in the same state. */
@@ -111,7 +124,10 @@ class InitialStateSearch<S> {
 
   async run(): Promise<FromInitialResult> {
     const { groups, open } = this.#initialStates();
-    const parts = operationsOfParts(this.#history, this.#options, [...groups.map(({ keys }) => keys), ...open.map(({ key }) => [key])]);
+    const parts = operationsOfParts(this.#history, this.#options, [
+      ...groups.map(({ keys }) => keys),
+      ...open.map(({ key }) => [key]),
+    ]);
     for (const [at, { initial, keys }] of groups.entries()) {
       const result = await this.#judge(parts[at] as readonly Operation[], initial);
       if (result.verdict === 'invalid') return this.#violation(result, initial);
@@ -166,7 +182,9 @@ class InitialStateSearch<S> {
     operations: readonly Operation[],
     candidates: readonly unknown[],
   ): Promise<FromInitialResult | undefined> {
-    let furthest: { readonly result: LinearizabilityResult; readonly completion: number; readonly initial: unknown } | undefined;
+    let furthest:
+      | { readonly result: LinearizabilityResult; readonly completion: number; readonly initial: unknown }
+      | undefined;
     let undecided: LinearizabilityResult | undefined;
     for (const initial of candidates) {
       const result = await this.#judge(operations, initial, 'none');
@@ -183,10 +201,17 @@ class InitialStateSearch<S> {
     if (this.#options.evidence === 'none') return this.#violation(furthest.result, furthest.initial);
     const withCounterexample = await this.#judge(operations, furthest.initial);
     // The time may be over before the violation is found again.
-    return this.#violation(withCounterexample.verdict === 'invalid' ? withCounterexample : furthest.result, furthest.initial);
+    return this.#violation(
+      withCounterexample.verdict === 'invalid' ? withCounterexample : furthest.result,
+      furthest.initial,
+    );
   }
 
-  async #judge(operations: readonly Operation[], initial: unknown, evidence = this.#options.evidence): Promise<LinearizabilityResult> {
+  async #judge(
+    operations: readonly Operation[],
+    initial: unknown,
+    evidence = this.#options.evidence,
+  ): Promise<LinearizabilityResult> {
     const { initially: _, onViolation, limits, ...options } = this.#options;
     const timeMs = this.#deadline - performance.now();
     if (timeMs <= 0) return unknown(exhaustion('time', undefined, limits), count(this.#history));
@@ -204,12 +229,18 @@ class InitialStateSearch<S> {
     return result;
   }
 
-  /** Is there an order that explains these operations? If a limit was reached, the whole history is undecided unless a violation follows. */
+  /**
+   * Is there an order that explains these operations? If a limit was reached, the whole history is undecided unless a
+   * violation follows.
+   */
   #isLinearizable({ verdict, reason }: LinearizabilityResult): boolean {
     if (verdict === 'valid') this.#hasAnswers = true;
     if (verdict === 'valid' || reason?.kind === 'vacuous') return true;
     const { limits } = this.#options;
-    this.#undecided ??= unknown(exhaustion(reason?.kind === 'memory-limit' ? 'memory' : 'time', undefined, limits), count(this.#history));
+    this.#undecided ??= unknown(
+      exhaustion(reason?.kind === 'memory-limit' ? 'memory' : 'time', undefined, limits),
+      count(this.#history),
+    );
     return false;
   }
 
@@ -223,7 +254,8 @@ class InitialStateSearch<S> {
 }
 
 function onlyInitialStates(examined: LinearizabilityResult['examined']): LinearizabilityResult {
-  const message = 'Nothing to judge: the initial state is unknown, and some initial state would explain any result of these operations.';
+  const message =
+    'Nothing to judge: the initial state is unknown, and some initial state would explain any result of these operations.';
   return unknown({ kind: 'vacuous', message }, examined);
 }
 
@@ -244,7 +276,10 @@ function operationsOfParts<S>(
     const call = calls.callAt[position] as number;
     if (call === -1) continue;
     const completion = calls.completions[call] as number;
-    const key = keyOf(operations[calls.invocations[call] as number] as Operation, completion === -1 ? undefined : operations[completion]);
+    const key = keyOf(
+      operations[calls.invocations[call] as number] as Operation,
+      completion === -1 ? undefined : operations[completion],
+    );
     const part = partOf.get(model.partition === undefined ? key : undefined);
     if (part !== undefined) found[part]?.push(operation);
   }

@@ -5,10 +5,15 @@ import { invocationPositions, type Partition, type PartitionedHistory } from '..
 import { NEVER } from '../search/problem.ts';
 
 /**
- * Could an answer have been wrong? A single answer may only show the unknown initial state. It can be wrong only after a write that had
- * completed. Even that is not enough for a counter: some initial count explains every total.
+ * Could an answer have been wrong? A single answer may only show the unknown initial state. It can be wrong only after
+ * a write that had completed. Even that is not enough for a counter: some initial count explains every total.
  */
-export function couldBeWrong<S>(history: PartitionedHistory, partition: Partition, model: Model<S>, isInitialKnown: boolean): boolean {
+export function couldBeWrong<S>(
+  history: PartitionedHistory,
+  partition: Partition,
+  model: Model<S>,
+  isInitialKnown: boolean,
+): boolean {
   let answer: number | undefined;
   let changedAt = NEVER;
   for (let local = 0; local < partition.count; local++) {
@@ -20,5 +25,9 @@ export function couldBeWrong<S>(history: PartitionedHistory, partition: Partitio
       answer = local;
     } else if (model.nature?.(call) !== 'read') changedAt = Math.min(changedAt, completedAt);
   }
-  return answer !== undefined && model.counting === undefined && changedAt < (invocationPositions(partition)[answer] as number);
+  return (
+    answer !== undefined &&
+    model.counting === undefined &&
+    changedAt < (invocationPositions(partition)[answer] as number)
+  );
 }

@@ -1,4 +1,7 @@
-/** The `Problem` of one object while its history is still being recorded. (`../prepare/formulate.ts` makes the problem of a finished history.) */
+/**
+ * The `Problem` of one object while its history is still being recorded. (`../prepare/formulate.ts` makes the problem
+ * of a finished history.)
+ */
 import type { Call, Model } from '../../models/index.ts';
 import { DistinctCalls } from '../prepare/formulate.ts';
 import type { Partition } from '../prepare/partitions.ts';
@@ -25,7 +28,10 @@ export class GrowingProblem<S> implements Problem {
     return this.#events.subarray(0, this.#eventCount);
   }
 
-  /** Adds an invocation and returns the operation's number. `completed`: a number that grows with the completion time, or `NEVER`. */
+  /**
+   * Adds an invocation and returns the operation's number. `completed`: a number that grows with the completion time,
+   * or `NEVER`.
+   */
   invoke(call: Call, completed: number): number {
     const operation = this.#operationCount++;
     if (operation === this.actions.length) {

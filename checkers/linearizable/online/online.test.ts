@@ -31,16 +31,27 @@ function watch(operations: readonly Operation[], options: Partial<Linearizabilit
 }
 
 it('finds a violation while the history is being recorded', () => {
-  const recorded = history(...call(0, 'write', 1), ...call(1, 'write', 2), ...call(2, 'read', null, 1), ...call(0, 'write', 3));
+  const recorded = history(
+    ...call(0, 'write', 1),
+    ...call(1, 'write', 2),
+    ...call(2, 'read', null, 1),
+    ...call(0, 'write', 3),
+  );
   const online = new OnlineLinearizability({ model, limits });
   const answers = recorded.map((operation) => online.append(operation)?.summary);
   const violation = 'Not linearizable: no order of the operations explains read() → 1 (index 5).';
-  // The violation is certain one record after the completion of the read: until then, a concurrent write at the same time could follow.
+  // The violation is certain one record after the completion of the read: until then, a concurrent write at the same
+  // time could follow.
   expect(answers).toEqual([undefined, undefined, undefined, undefined, undefined, undefined, violation, violation]);
-  expect(online.end()).toMatchObject({ verdict: 'invalid', firstImpossible: { invocation: 4, completion: 5, process: 2 } });
+  expect(online.end()).toMatchObject({
+    verdict: 'invalid',
+    firstImpossible: { invocation: 4, completion: 5, process: 2 },
+  });
 });
 
-/** How many records it takes until every operation invoked up to the time of the impossible completion has an outcome. */
+/**
+ * How many records it takes until every operation invoked up to the time of the impossible completion has an outcome.
+ */
 function horizonPasses(operations: readonly Operation[], { firstImpossible }: LinearizabilityResult): number {
   const impossible = operations[firstImpossible?.completion as number] as Operation;
   const open = new Set<Operation['process']>();
@@ -63,7 +74,8 @@ function beginsAgainAtOnce(operations: readonly Operation[]): boolean {
 }
 
 /**
- * Compares the online check with the check of the finished history. The online check must find a violation in time, but never too early.
+ * Compares the online check with the check of the finished history. The online check must find a violation in time, but
+ * never too early.
  */
 function compare(operations: readonly Operation[], options: LinearizabilityOptions<unknown>, label: string) {
   const expected = checkCounted(operations, { ...options, evidence: 'none', writeAnswers: 'ignore' });
@@ -71,7 +83,8 @@ function compare(operations: readonly Operation[], options: LinearizabilityOptio
   if (watch(operations, options).result.verdict === 'invalid')
     expect(checkCounted(operations, { ...options, evidence: 'none' }).verdict, label).toBe('invalid');
   if (beginsAgainAtOnce(operations)) {
-    // The online check takes these operations of one client for concurrent. So it may find less, or later, but nothing that isn't there.
+    // The online check takes these operations of one client for concurrent. So it may find less, or later, but nothing
+    // that isn't there.
     expect([expected.verdict, 'unknown'], label).toContain(result.verdict);
     return { result, isEarly: false };
   }
@@ -79,15 +92,17 @@ function compare(operations: readonly Operation[], options: LinearizabilityOptio
   if (expected.verdict === 'invalid') {
     // If several objects have violations, the two checks may report different ones.
     if (expected.examined.partitions === 1) {
-      // The online check stops at the first completion that has no linearization, even if that only shows in a result that came later. The other
-      // check then names the operation with that result.
+      // The online check stops at the first completion that has no linearization, even if that only shows in a result
+      // that came later. The other check then names the operation with that result.
       const [found, blamed] = [result.firstImpossible, expected.firstImpossible];
       if (options.model.asRegister !== undefined) expect(found, label).toEqual(blamed);
       else expect(found?.completion, label).toBeLessThanOrEqual(blamed?.completion as number);
     }
     expect(after ?? Number.POSITIVE_INFINITY, label).toBeLessThanOrEqual(horizonPasses(operations, expected));
     if (after !== undefined)
-      expect(checkCounted(operations.slice(0, after), { ...options, writeAnswers: 'ignore' }).verdict, label).toBe('invalid');
+      expect(checkCounted(operations.slice(0, after), { ...options, writeAnswers: 'ignore' }).verdict, label).toBe(
+        'invalid',
+      );
   } else if (options.model.finer === undefined) {
     const { configurations: _, mostHeld: __, ...examined } = expected.examined;
     expect(result, label).toMatchObject({ summary: expected.summary, examined });
@@ -100,20 +115,32 @@ describe('on random histories the online check finds violations in time and agre
   const manyValues: Vocabulary = {
     invent: (random) => {
       const f = random.pick(['read', 'write', 'write', 'cas', 'cas']);
-      return { f, input: f === 'read' ? null : f === 'write' ? random.below(12) : [random.below(12), random.below(12)] };
+      return {
+        f,
+        input: f === 'read' ? null : f === 'write' ? random.below(12) : [random.below(12), random.below(12)],
+      };
     },
     outputs: (f) => (f === 'read' ? [null, ...Array(12).keys()] : [null]),
   };
   const observed = (operations: readonly Operation[]): Operation[] =>
     operations.map((operation) =>
-      operation.type === 'fail' ? { ...operation, error: { code: 'cas-mismatch', message: 'it holds another value' } } : operation,
+      operation.type === 'fail'
+        ? { ...operation, error: { code: 'cas-mismatch', message: 'it holds another value' } }
+        : operation,
     );
 
   it.each<[string, ModelName, Vocabulary, Partial<LinearizabilityOptions<unknown>>]>([
-    ...(Object.keys(models) as ModelName[]).map((name) => [name, name, vocabularies[name], {}] as [string, ModelName, Vocabulary, object]),
+    ...(Object.keys(models) as ModelName[]).map(
+      (name) => [name, name, vocabularies[name], {}] as [string, ModelName, Vocabulary, object],
+    ),
     ['cas-register with many values', 'cas-register', manyValues, {}],
     ['cas-register with failed cas as observations', 'cas-register', manyValues, { failedCas: 'observe' }],
-    ['cas-register with reads of null that observe nothing', 'cas-register', vocabularies['cas-register'], { nilReads: 'any' }],
+    [
+      'cas-register with reads of null that observe nothing',
+      'cas-register',
+      vocabularies['cas-register'],
+      { nilReads: 'any' },
+    ],
   ])('%s', (_, name, vocabulary, semantics) => {
     const options = { model: models[name] as Model<unknown>, initial: vocabulary.initial, limits, ...semantics };
     const seen = { valid: 0, early: 0 };
@@ -136,23 +163,29 @@ describe('on random histories the online check finds violations in time and agre
     expectOften(seen.early, seeds.length / 50);
   });
 
-  it.each(['multi-register', 'counter'] as const)('a %s with so many open operations that a second, wider search is needed', (name) => {
-    const options = { model: models[name] as Model<unknown>, initial: vocabularies[name].initial, limits };
-    let widened = 0;
-    // Few histories need the wider search. With seed 39, those of both models do.
-    for (const seed of [39, ...(deep ? cases(60) : [])]) {
-      const shape = { calls: 100, processes: 14, oneWrongIn: 200, oneLostIn: 60, distinctTimes: true };
-      const operations = randomHistory(options.model, vocabularies[name], randomFrom(seed), shape);
-      if (compare(operations, options, `seed ${seed}`).result.examined.mostHeld > 32) widened++;
-    }
-    expect(widened).toBeGreaterThan(0);
-  });
+  it.each(['multi-register', 'counter'] as const)(
+    'a %s with so many open operations that a second, wider search is needed',
+    (name) => {
+      const options = { model: models[name] as Model<unknown>, initial: vocabularies[name].initial, limits };
+      let widened = 0;
+      // Few histories need the wider search. With seed 39, those of both models do.
+      for (const seed of [39, ...(deep ? cases(60) : [])]) {
+        const shape = { calls: 100, processes: 14, oneWrongIn: 200, oneLostIn: 60, distinctTimes: true };
+        const operations = randomHistory(options.model, vocabularies[name], randomFrom(seed), shape);
+        if (compare(operations, options, `seed ${seed}`).result.examined.mostHeld > 32) widened++;
+      }
+      expect(widened).toBeGreaterThan(0);
+    },
+  );
 });
 
 describe('an operation with an unknown outcome', () => {
   it('may be observed much later, but takes effect only once', () => {
     const lost = [invoke(9, 'write', 7), info(9, 'write')];
-    const busy = Array.from({ length: 200 }, (_, at) => [...call(0, 'write', at % 5), ...call(1, 'read', null, at % 5)]).flat();
+    const busy = Array.from({ length: 200 }, (_, at) => [
+      ...call(0, 'write', at % 5),
+      ...call(1, 'read', null, at % 5),
+    ]).flat();
     const seen = [...lost, ...busy, ...call(1, 'read', null, 7)];
     expect(watch(history(...seen)).result.verdict).toBe('valid');
     const undone = [...seen, ...call(1, 'read', null, 4), ...call(0, 'write', 1)];
@@ -172,7 +205,10 @@ describe('an operation with an unknown outcome', () => {
   it('delays the judgement of later operations until it ends', () => {
     const stale = [...call(0, 'write', 1), ...call(0, 'write', 2), ...call(1, 'read', null, 1)];
     const lines = [invoke(5, 'write', 3), ...stale, ...call(0, 'write', 4), info(5, 'write')];
-    expect(watch(history(...lines))).toMatchObject({ after: lines.length, result: { firstImpossible: { completion: 6 } } });
+    expect(watch(history(...lines))).toMatchObject({
+      after: lines.length,
+      result: { firstImpossible: { completion: 6 } },
+    });
     // Here the open write may have written the 1 again, which explains the read.
     const again = [invoke(5, 'write', 1), ...stale, ...call(0, 'write', 4), info(5, 'write')];
     expect(watch(history(...again)).result.verdict).toBe('valid');
@@ -187,15 +223,25 @@ it('a read of a value that only a failed write can have written is a violation',
 it('an operation that ends at the time when another begins is concurrent with it, even if its line comes first', () => {
   const at = (time: number, lines: readonly Line[]): Line[] => lines.map((line) => ({ ...line, time }));
   const read = at(2, call(1, 'read', null, 5));
-  expect(watch(history(...read, ...at(2, [invoke(0, 'write', 5)]), ...at(3, [ok(0, 'write')]))).result.verdict).toBe('valid');
+  expect(watch(history(...read, ...at(2, [invoke(0, 'write', 5)]), ...at(3, [ok(0, 'write')]))).result.verdict).toBe(
+    'valid',
+  );
   expect(watch(history(...read, ...at(3, call(0, 'write', 5)))).result.verdict).toBe('invalid');
 });
 
 describe('an inconsistent history is an input error, not a violation', () => {
   it.each<[string, Line[], string]>([
     ['a completion without an invocation', [ok(3, 'write')], 'has no open operation'],
-    ['an invocation while another one of the process is open', [invoke(3, 'write', 1), invoke(3, 'write', 2)], 'is still open'],
-    ['an invocation after an info of the process', [invoke(3, 'write', 1), info(3, 'write'), invoke(3, 'read')], 'its number is retired'],
+    [
+      'an invocation while another one of the process is open',
+      [invoke(3, 'write', 1), invoke(3, 'write', 2)],
+      'is still open',
+    ],
+    [
+      'an invocation after an info of the process',
+      [invoke(3, 'write', 1), info(3, 'write'), invoke(3, 'read')],
+      'its number is retired',
+    ],
     ['a time before that of the previous record', [{ ...invoke(3, 'read'), time: -5 }], 'time goes backwards'],
     ['an unknown function', [invoke(3, 'increment')], 'the model cas-register has no function "increment"'],
     ['a malformed argument', call(3, 'cas', 1), 'expected the input of a cas to be [expected, new], got 1'],
@@ -204,7 +250,10 @@ describe('an inconsistent history is an input error, not a violation', () => {
     const after = [...call(0, 'write', 1), ...call(0, 'write', 2), ...call(1, 'read', null, 1)];
     const operations = history(...call(0, 'write', 0), ...lines, ...after);
     const { result } = watch(operations);
-    expect(result).toMatchObject({ verdict: 'unknown', reason: { kind: 'invalid-history', message: expect.stringContaining(message) } });
+    expect(result).toMatchObject({
+      verdict: 'unknown',
+      reason: { kind: 'invalid-history', message: expect.stringContaining(message) },
+    });
     expect(result).toEqual(checkCounted(operations, { model, limits }));
   });
 });
@@ -282,7 +331,10 @@ describe('an operation with two meanings', () => {
 
   it("doesn't hide a violation on another key", () => {
     const on = (key: string, lines: readonly Line[]): Line[] => lines.map((line) => ({ ...line, key }));
-    const lines = [...on('a', call(0, 'write', 3, 4)), ...on('b', [...call(0, 'write', 1), ...call(0, 'read', null, 2)])];
+    const lines = [
+      ...on('a', call(0, 'write', 3, 4)),
+      ...on('b', [...call(0, 'write', 1), ...call(0, 'read', null, 2)]),
+    ];
     expect(watch(history(...lines)).result).toMatchObject({ verdict: 'invalid', key: 'b' });
   });
 });

@@ -2,9 +2,9 @@
  * Incremental just-in-time linearization judges a history while it is being recorded. It processes each operation once,
  * so it finds a violation soon after it happened, in a history of any length.
  *
- * The meaning of an operation depends on its outcome, and that outcome affects which results other operations can have. So the search only
- * processes events before the *horizon*: the invocation of the oldest operation that is still open. Clients have a timeout, which limits
- * how long a violation can stay unnoticed.
+ * The meaning of an operation depends on its outcome, and that outcome affects which results other operations can have.
+ * So the search only processes events before the *horizon*: the invocation of the oldest operation that is still open.
+ * Clients have a timeout, which limits how long a violation can stay unnoticed.
  */
 import { NEMESIS, type Operation, type Process } from '../../../core/history/index.ts';
 import type { CheckLimits } from '../../checker.ts';
@@ -53,9 +53,10 @@ interface RecordedCall<S> {
  *     }
  *     return online.end();
  *
- * `limits.timeMs` is the longest time that one `append` may take, in milliseconds. `limits.memoryBytes` limits the memory of all searches
- * together, approximately. The check gives up an object that exceeds a limit (see `undecided`) and continues with the others. If the state
- * of an object grows with the history, as for a log or a set, each operation on it takes more and more time.
+ * `limits.timeMs` is the longest time that one `append` may take, in milliseconds. `limits.memoryBytes` limits the
+ * memory of all searches together, approximately. The check gives up an object that exceeds a limit (see `undecided`)
+ * and continues with the others. If the state of an object grows with the history, as for a log or a set, each
+ * operation on it takes more and more time.
  */
 export class OnlineLinearizability<S> {
   readonly #reading: Reading<S>;
@@ -73,10 +74,15 @@ export class OnlineLinearizability<S> {
   /** Events in real-time order. Those before `#next` have been processed. */
   #queue: RecordedCall<S>[] = [];
   #next = 0;
-  /** Completions at the current time. Intervals are closed, so completions come after all invocations of the same time. */
+  /**
+   * Completions at the current time. Intervals are closed, so completions come after all invocations of the same time.
+   */
   #completing: RecordedCall<S>[] = [];
   #time = Number.NEGATIVE_INFINITY;
-  /** False: a client began an operation at the very time at which its previous one ended. Here the two count as concurrent, though they aren't. */
+  /**
+   * False: a client began an operation at the very time at which its previous one ended. Here the two count as
+   * concurrent, though they aren't.
+   */
   #isOrderExact = true;
   /** Some result could have been wrong. */
   #hasAnswers = false;
@@ -88,7 +94,8 @@ export class OnlineLinearizability<S> {
   constructor(options: Omit<LinearizabilityOptions<S>, 'evidence'>) {
     const { model, initial, limits, nilReads = 'value', failedCas = 'ignore' } = options;
     this.#meanings = options;
-    // `finer` partitions don't apply: only at the end is it known that the history has none of the functions they exclude.
+    // `finer` partitions don't apply: only at the end is it known that the history has none of the functions they
+    // exclude.
     this.#reading = { model, semantics: { nilReads, failedCas }, partitionBy: model.partition?.bind(model) };
     this.#initial = initial;
     this.#limits = limits;
@@ -102,8 +109,8 @@ export class OnlineLinearizability<S> {
   }
 
   /**
-   * Returns a result as soon as later records can't change it, and the same result from then on. It is `invalid` with the first impossible
-   * operation, or `unknown` if the history is inconsistent.
+   * Returns a result as soon as later records can't change it, and the same result from then on. It is `invalid` with
+   * the first impossible operation, or `unknown` if the history is inconsistent.
    */
   append(operation: Operation): LinearizabilityResult | undefined {
     const position = this.#position++;
@@ -131,7 +138,8 @@ export class OnlineLinearizability<S> {
     return this.#answer;
   }
 
-  // --- Recording ---------------------------------------------------------------------------------------------------------------
+  // --- Recording
+  // ---------------------------------------------------------------------------------------------------------------
 
   #invoke(invocation: Operation, position: number): void {
     const call = {
@@ -202,7 +210,8 @@ export class OnlineLinearizability<S> {
     this.#completing = [];
   }
 
-  // --- Judging -----------------------------------------------------------------------------------------------------------------
+  // --- Judging
+  // -----------------------------------------------------------------------------------------------------------------
 
   /** Processes all events before the horizon. */
   #judge(): LinearizabilityResult | undefined {

@@ -41,7 +41,10 @@ export class Unobserved {
     return all;
   }
 
-  /** The calls that the search must know when the `info` call `call` is invoked: `call` itself too, unless it has to wait. */
+  /**
+   * The calls that the search must know when the `info` call `call` is invoked: `call` itself too, unless it has to
+   * wait.
+   */
   releasedByInfo(call: Call): readonly Call[] {
     const action = this.#releasesAll ? undefined : this.#asRegister?.(call);
     if (action?.kind !== 'write' && action?.kind !== 'cas') return [...this.releasedBy(call), call];
@@ -55,7 +58,10 @@ export class Unobserved {
     return [];
   }
 
-  /** Releases the waiting calls that write this value. A released cas observes a value too, so that value releases further calls. */
+  /**
+   * Releases the waiting calls that write this value. A released cas observes a value too, so that value releases
+   * further calls.
+   */
   #observe(value: unknown): readonly Call[] {
     const found: Call[] = [];
     const values = [value];

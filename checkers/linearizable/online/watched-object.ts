@@ -21,7 +21,8 @@ export class WatchedObject<S> {
 
   constructor(key: string | undefined, model: Model<S>, initial: unknown, budget: Budget) {
     const problem = new GrowingProblem(model, initial);
-    const isImpossible = (event: number): boolean => contradictsItself(cutAt(problem, problem.soFar(), { model, initial, event }), budget);
+    const isImpossible = (event: number): boolean =>
+      contradictsItself(cutAt(problem, problem.soFar(), { model, initial, event }), budget);
     this.key = key;
     this.#problem = problem;
     this.#search = new WideningSearch(problem, { budget, isImpossible });
@@ -37,8 +38,8 @@ export class WatchedObject<S> {
   }
 
   /**
-   * Adds the next invocation in real-time order and returns the operation's number for `complete`. `completed`: a number that grows with
-   * the completion time.
+   * Adds the next invocation in real-time order and returns the operation's number for `complete`. `completed`: a
+   * number that grows with the completion time.
    */
   invoke(call: Call, completed: number): number {
     for (const info of this.#unobserved.releasedBy(call)) this.#problem.invoke(info, NEVER);
@@ -51,8 +52,8 @@ export class WatchedObject<S> {
   }
 
   /**
-   * Adds a completion and continues the search: does the history still have a linearization? After an outcome other than `linearizable`,
-   * don't call this method again.
+   * Adds a completion and continues the search: does the history still have a linearization? After an outcome other
+   * than `linearizable`, don't call this method again.
    */
   complete(operation: number): WideningOutcome {
     this.#problem.complete(operation);

@@ -17,8 +17,9 @@ import type { FromWorker } from './protocol.ts';
 import { type KeyWorker, spreadKeys } from './spread.ts';
 
 /**
- * Sending most keys to another thread takes longer than judging them. Threads help only if the search is long, which the check can't know
- * in advance. So it begins in the caller's thread, with enough time for a history that needs little search.
+ * Sending most keys to another thread takes longer than judging them. Threads help only if the search is long, which
+ * the check can't know in advance. So it begins in the caller's thread, with enough time for a history that needs
+ * little search.
  */
 const callerThreadMs = 500;
 const callerThreadMsPerOperation = 1.5e-3;
@@ -28,7 +29,8 @@ const maxWorkers = 8;
 
 export interface ParallelOptions<S> extends LinearizabilityOptions<S> {
   /**
-   * The maximum number of threads. 1: only the caller's thread. Default: one for each processor, up to 8, used only if a check takes long.
+   * The maximum number of threads. 1: only the caller's thread. Default: one for each processor, up to 8, used only if
+   * a check takes long.
    */
   readonly workers?: number;
 }
@@ -40,7 +42,8 @@ export async function checkLinearizableInParallel<S>(
 ): Promise<LinearizabilityResult> {
   const meanings = judgeMeanings(operations, options);
   let next = meanings.next();
-  while (next.done !== true) next = meanings.next(await checkOneMeaningInParallel(next.value.operations, next.value.options));
+  while (next.done !== true)
+    next = meanings.next(await checkOneMeaningInParallel(next.value.operations, next.value.options));
   return next.value;
 }
 
@@ -50,7 +53,8 @@ export async function checkOneMeaningInParallel<S>(
   { workers: requestedWorkers, ...options }: ParallelOptions<S>,
 ): Promise<LinearizabilityResult> {
   const workers = requestedWorkers ?? defaultWorkers();
-  if (workers < 2 || !isKeyed(options.model) || !hasSeveralKeys(operations)) return checkOneMeaning(operations, options);
+  if (workers < 2 || !isKeyed(options.model) || !hasSeveralKeys(operations))
+    return checkOneMeaning(operations, options);
   const { limits } = options;
   if (requestedWorkers === undefined || operations.length < manyOperations) {
     const timeMs = Math.min(callerThreadMs + callerThreadMsPerOperation * operations.length, limits.timeMs);
@@ -62,7 +66,8 @@ export async function checkOneMeaningInParallel<S>(
   try {
     return (await spreadKeys(operations, options, workers, startWorker)) ?? checkOneMeaning(operations, options);
   } catch (error) {
-    // The history has a value that can't be sent to another thread, for example a function. This thread can still judge it.
+    // The history has a value that can't be sent to another thread, for example a function. This thread can still judge
+    // it.
     if (error instanceof DOMException && error.name === 'DataCloneError') return checkOneMeaning(operations, options);
     throw error;
   }
@@ -73,7 +78,8 @@ function defaultWorkers(): number {
 }
 
 /**
- * True if threads can judge the keys separately: the model is a built-in one, which a thread finds by name, and has one state for each key.
+ * True if threads can judge the keys separately: the model is a built-in one, which a thread finds by name, and has one
+ * state for each key.
  */
 function isKeyed<S>(model: Model<S>): boolean {
   const known: unknown = modelNamed(model.name);
@@ -92,7 +98,9 @@ function startWorker(): KeyWorker {
     post: (message, transfer) => worker.postMessage(message, transfer),
     listen(onMessage) {
       worker.on('message', (message: FromWorker) => onMessage(message));
-      worker.on('error', (error: unknown) => onMessage({ kind: 'died', error: error instanceof Error ? error : new Error(String(error)) }));
+      worker.on('error', (error: unknown) =>
+        onMessage({ kind: 'died', error: error instanceof Error ? error : new Error(String(error)) }),
+      );
     },
     stop: async () => {
       await worker.terminate();

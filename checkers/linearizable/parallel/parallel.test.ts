@@ -1,4 +1,7 @@
-/** Message channels replace the threads here. They clone and transfer messages as real threads do. Tests of whole runs use real threads. */
+/**
+ * Message channels replace the threads here. They clone and transfer messages as real threads do. Tests of whole runs
+ * use real threads.
+ */
 import { MessageChannel } from 'node:worker_threads';
 import { describe, expect, it } from 'vitest';
 import { NEMESIS, type Operation } from '../../../core/history/index.ts';
@@ -72,7 +75,10 @@ it('`mostHeld` is the largest number of all threads', async () => {
     { process: 4, type: 'ok', f: 'cas' },
     { process: 5, type: 'ok', f: 'cas' },
   ];
-  const operations = history(...[...crowd, ...seen].map(at('a')), ...write('b', 1).map((line) => ({ ...line, process: 9 })));
+  const operations = history(
+    ...[...crowd, ...seen].map(at('a')),
+    ...write('b', 1).map((line) => ({ ...line, process: 9 })),
+  );
   const alone = checkLinearizable(operations, options).examined.mostHeld;
   expect(alone).toBeGreaterThan(1);
   expect((await spreadKeys(operations, options, 2, inProcess()))?.examined.mostHeld).toBe(alone);
@@ -85,7 +91,14 @@ describe('a history split into shards by key', () => {
       { process: 7, type: 'invoke', f: 'write', value: JSON.parse('{"__proto__":[1],"x":"😀"}'), key: '__proto__' },
       { process: 3, type: 'invoke', f: 'cas', value: [1, 2], key: 'b' },
       { process: 7, type: 'ok', f: 'write', value: null },
-      { process: 3, type: 'fail', f: 'cas', value: 5, key: 'b', error: { code: 'cas-mismatch', message: 'cas-mismatch' } },
+      {
+        process: 3,
+        type: 'fail',
+        f: 'cas',
+        value: 5,
+        key: 'b',
+        error: { code: 'cas-mismatch', message: 'cas-mismatch' },
+      },
       { process: 3, type: 'invoke', f: 'read', value: null },
     );
     const paired = pairPositions(operations);
@@ -99,7 +112,9 @@ describe('a history split into shards by key', () => {
 
   it('has shards of similar size, and each key is in one shard only', () => {
     const sizes = [50, 30, 30, 20, 10, 10, 10, 1];
-    const operations = history(...sizes.flatMap((size, key) => Array.from({ length: size }, () => write(`key-${key}`, 1)).flat()));
+    const operations = history(
+      ...sizes.flatMap((size, key) => Array.from({ length: size }, () => write(`key-${key}`, 1)).flat()),
+    );
     const paired = pairPositions(operations);
     if ('problem' in paired) throw new Error('no history');
     const shards = shardByKey(operations, paired.calls, 3);
@@ -111,8 +126,11 @@ describe('a history split into shards by key', () => {
 });
 
 describe('keys judged by several threads', () => {
-  const spread = <S>(operations: readonly Operation[], more: Partial<LinearizabilityOptions<S>> = {}, start = inProcess()) =>
-    spreadKeys(operations, { ...options, ...more } as LinearizabilityOptions<unknown>, 3, start);
+  const spread = <S>(
+    operations: readonly Operation[],
+    more: Partial<LinearizabilityOptions<S>> = {},
+    start = inProcess(),
+  ) => spreadKeys(operations, { ...options, ...more } as LinearizabilityOptions<unknown>, 3, start);
 
   it('get the same result as in one thread, with the same counts and summary', async () => {
     expect(await spread(valid)).toEqual(checkLinearizable(valid, options));
@@ -148,7 +166,9 @@ describe('keys judged by several threads', () => {
       const chosen = modelNamed(name);
       if (chosen === undefined) throw new Error(name);
       const [insert = '', look = insert] = chosen.functions;
-      const operations = history(...['a', 'b', 'c'].flatMap((key) => [...on(key, insert, 1, 1), ...on(key, look, 1, 1)]));
+      const operations = history(
+        ...['a', 'b', 'c'].flatMap((key) => [...on(key, insert, 1, 1), ...on(key, look, 1, 1)]),
+      );
       const alone = checkLinearizable(operations, { ...options, model: chosen });
       expect(await spread(operations, { model: chosen }), name).toMatchObject({ verdict: alone.verdict });
     }
@@ -157,7 +177,11 @@ describe('keys judged by several threads', () => {
   it('give a result at the first violation, even if another thread never responds', async () => {
     const stopped: number[] = [];
     // The first thread gets the largest shard, and never responds.
-    const operations = history(...Array.from({ length: 9 }, () => write('a', 1)).flat(), ...stale('b'), ...write('c', 1));
+    const operations = history(
+      ...Array.from({ length: 9 }, () => write('a', 1)).flat(),
+      ...stale('b'),
+      ...write('c', 1),
+    );
     const result = await spread(
       operations,
       {},
@@ -178,9 +202,13 @@ describe('keys judged by several threads', () => {
   });
 
   it('are invalid if one thread finds a violation and another runs out of memory, and unknown without the violation', async () => {
-    const dying = (stopped: number[] = []) => inProcess(stopped, (slot) => (slot === 0 ? { dieAt: 'judge', error: outOfMemory } : {}));
+    const dying = (stopped: number[] = []) =>
+      inProcess(stopped, (slot) => (slot === 0 ? { dieAt: 'judge', error: outOfMemory } : {}));
     const large = Array.from({ length: 9 }, () => write('a', 1)).flat();
-    expect(await spread(history(...large, ...stale('b'), ...write('c', 1)), {}, dying())).toMatchObject({ verdict: 'invalid', key: 'b' });
+    expect(await spread(history(...large, ...stale('b'), ...write('c', 1)), {}, dying())).toMatchObject({
+      verdict: 'invalid',
+      key: 'b',
+    });
     const stopped: number[] = [];
     expect(await spread(history(...large, ...write('b', 1), ...write('c', 1)), {}, dying(stopped))).toMatchObject({
       verdict: 'unknown',
@@ -193,7 +221,10 @@ describe('keys judged by several threads', () => {
     const operations = history(...stale('a'), ...on('b', 'fly', 1), ...on('c', 'swim', 1));
     expect(await spread(operations)).toEqual(checkLinearizable(operations, options));
     const orphan = history(...stale('a'), ...write('b', 1), { process: 9, type: 'ok', f: 'write', value: 1, key: 'b' });
-    expect(await spread(orphan)).toMatchObject({ verdict: 'unknown', reason: { kind: 'invalid-history', position: 8 } });
+    expect(await spread(orphan)).toMatchObject({
+      verdict: 'unknown',
+      reason: { kind: 'invalid-history', position: 8 },
+    });
   });
 
   it('share one memory limit and one deadline', () => {
@@ -208,8 +239,14 @@ describe('keys judged by several threads', () => {
   });
 
   it('are unknown if no operation of any key constrains the state', async () => {
-    const open = history(...['a', 'b'].flatMap((key, at): Line[] => [{ process: at, type: 'invoke', f: 'write', value: 1, key }]));
-    expect(await spread(open)).toMatchObject({ verdict: 'unknown', reason: { kind: 'vacuous' }, examined: { operations: 2, info: 2 } });
+    const open = history(
+      ...['a', 'b'].flatMap((key, at): Line[] => [{ process: at, type: 'invoke', f: 'write', value: 1, key }]),
+    );
+    expect(await spread(open)).toMatchObject({
+      verdict: 'unknown',
+      reason: { kind: 'vacuous' },
+      examined: { operations: 2, info: 2 },
+    });
   });
 
   it('give no result for a history with one key, and all threads stop if one fails', async () => {
@@ -227,7 +264,16 @@ describe('keys judged by several threads', () => {
 });
 
 it('a shard keeps the client of an operation, which decides its order at equal times', () => {
-  const invocation: Operation = { index: 0, time: 0, process: 5, client: 1, type: 'invoke', f: 'read', value: null, key: 'a' };
+  const invocation: Operation = {
+    index: 0,
+    time: 0,
+    process: 5,
+    client: 1,
+    type: 'invoke',
+    f: 'read',
+    value: null,
+    key: 'a',
+  };
   const operations: readonly Operation[] = [invocation, { ...invocation, index: 1, type: 'ok' }];
   const paired = pairPositions(operations);
   if (!('calls' in paired)) throw new Error(paired.problem.message);

@@ -1,6 +1,7 @@
 /**
- * The messages between the main thread and the threads that judge keys. Every thread first splits its shard into partitions, which finds
- * all input errors. Only then do the threads judge. Otherwise a violation in one shard could hide an input error in another.
+ * The messages between the main thread and the threads that judge keys. Every thread first splits its shard into
+ * partitions, which finds all input errors. Only then do the threads judge. Otherwise a violation in one shard could
+ * hide an input error in another.
  */
 
 import type { SharedLimits } from '../budget.ts';
@@ -10,7 +11,8 @@ import type { Examined } from '../verdicts.ts';
 import type { Shard } from './shards.ts';
 
 /** The options of a check, in a form that can be sent to a thread: the name of the model replaces the model. */
-export interface ShardQuestion extends Pick<LinearizabilityOptions<unknown>, 'initial' | 'nilReads' | 'failedCas' | 'limits' | 'evidence'> {
+export interface ShardQuestion
+  extends Pick<LinearizabilityOptions<unknown>, 'initial' | 'nilReads' | 'failedCas' | 'limits' | 'evidence'> {
   readonly model: string;
 }
 

@@ -1,4 +1,6 @@
-/** Runs in each thread: splits the shard it receives into partitions, reports their counts, and judges them on request. */
+/**
+ * Runs in each thread: splits the shard it receives into partitions, reports their counts, and judges them on request.
+ */
 import { modelNamed } from '../../models/index.ts';
 import { sharedBudget } from '../budget.ts';
 import { judge, prepare } from '../judge.ts';
@@ -29,7 +31,9 @@ function cutShard(
   const history = prepare([...operationsOf(shard)], options);
   if ('problem' in history) {
     const { problem } = history;
-    return { answer: { kind: 'problem', problem: { ...problem, position: shard.positions[problem.position] as number } } };
+    return {
+      answer: { kind: 'problem', problem: { ...problem, position: shard.positions[problem.position] as number } },
+    };
   }
   const examined = count(history);
   return {

@@ -1,6 +1,7 @@
 /**
- * Splits a history by key into shards, one for each thread. A shard consists of columns (typed arrays), which can be transferred to another
- * thread without a copy. It omits fields that the check does not use: the node, the intended start time and the text of an error.
+ * Splits a history by key into shards, one for each thread. A shard consists of columns (typed arrays), which can be
+ * transferred to another thread without a copy. It omits fields that the check does not use: the node, the intended
+ * start time and the text of an error.
  */
 import type { Operation, OperationType } from '../../../core/history/index.ts';
 import type { Calls } from '../prepare/calls.ts';
@@ -75,7 +76,11 @@ interface Draft {
   readonly names: string[];
 }
 
-type Filling = Shard & { readonly values: unknown[]; readonly errors: Map<number, string>; readonly clients: Map<number, number> };
+type Filling = Shard & {
+  readonly values: unknown[];
+  readonly errors: Map<number, string>;
+  readonly clients: Map<number, number>;
+};
 
 function emptyShard(size: number, names: readonly string[], functions: readonly string[]): Filling {
   return {

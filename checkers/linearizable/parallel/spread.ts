@@ -2,7 +2,15 @@
 import type { Operation } from '../../../core/history/index.ts';
 import { type HistoryProblem, pairPositions } from '../prepare/calls.ts';
 import type { LinearizabilityOptions, LinearizabilityResult, UnknownReason } from '../result.ts';
-import { type Examined, linearizable, notAHistory, nothingExamined, nothingRead, unknown, vacuous } from '../verdicts.ts';
+import {
+  type Examined,
+  linearizable,
+  notAHistory,
+  nothingExamined,
+  nothingRead,
+  unknown,
+  vacuous,
+} from '../verdicts.ts';
 import type { FromWorker, ShardQuestion, ToWorker } from './protocol.ts';
 import { buffersOf, shardByKey } from './shards.ts';
 
@@ -18,7 +26,10 @@ export interface Died {
   readonly error: Error;
 }
 
-/** Judges the keys of a history in several threads. `undefined`: the history has only one key, so threads can't share the work. */
+/**
+ * Judges the keys of a history in several threads. `undefined`: the history has only one key, so threads can't share
+ * the work.
+ */
 export async function spreadKeys<S>(
   operations: readonly Operation[],
   options: LinearizabilityOptions<S>,
@@ -63,8 +74,8 @@ interface Listener {
 }
 
 /**
- * Waits until all threads have split their shards, then tells them to judge. Calls `settle` after the counterexample of the first violation, or
- * after the last result.
+ * Waits until all threads have split their shards, then tells them to judge. Calls `settle` after the counterexample of
+ * the first violation, or after the last result.
  */
 function collect(
   threads: readonly KeyWorker[],

@@ -38,11 +38,14 @@ describe('the completion', () => {
     expect(verdict('append-log', ['append', 'a', 0], ['append', 'b', 0], ['read', null, ['a', 'b']])).toBe('invalid');
   });
 
-  it.each(['false', { success: false }, { swapped: false, current: 1 }, [false, 1]])('of a cas may refuse it with %j', (refusal) => {
-    expect(verdict('cas-register', ['write', 1], ['cas', [5, 2], refusal], ['read', null, 1])).toBe('valid');
-    expect(verdict('cas-register', ['write', 5], ['cas', [5, 2], refusal], ['read', null, 5])).toBe('invalid');
-    expect(verdict('cas-register', ['write', 1], ['cas', [5, 2], refusal], ['read', null, 2])).toBe('invalid');
-  });
+  it.each(['false', { success: false }, { swapped: false, current: 1 }, [false, 1]])(
+    'of a cas may refuse it with %j',
+    (refusal) => {
+      expect(verdict('cas-register', ['write', 1], ['cas', [5, 2], refusal], ['read', null, 1])).toBe('valid');
+      expect(verdict('cas-register', ['write', 5], ['cas', [5, 2], refusal], ['read', null, 5])).toBe('invalid');
+      expect(verdict('cas-register', ['write', 1], ['cas', [5, 2], refusal], ['read', null, 2])).toBe('invalid');
+    },
+  );
 
   it('of a cas may repeat values that are true or false', () => {
     expect(verdict('cas-register', ['write', true], ['cas', [true, 1], [true, 1]], ['read', null, 1])).toBe('valid');

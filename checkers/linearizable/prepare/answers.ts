@@ -22,29 +22,37 @@ export function readAnswer(call: Call): Call {
 }
 
 /**
- * Does a compare-and-set answer that it found another value than the expected one? Some recorders keep the whole response: `{"success": false}`, or
- * `[false, 1]` with the value that it found.
+ * Does a compare-and-set answer that it found another value than the expected one? Some recorders keep the whole
+ * response: `{"success": false}`, or `[false, 1]` with the value that it found.
  */
 export function isRefusal(input: unknown, output: unknown): boolean {
   if (typeof output !== 'object' || output === null)
-    return output === false || output === 'false' || (isFailure(output) && !(Array.isArray(input) && input.includes(output)));
+    return (
+      output === false || output === 'false' || (isFailure(output) && !(Array.isArray(input) && input.includes(output)))
+    );
   // Most answers repeat the pair of the invocation. This spares them two copies.
   if (Array.isArray(output) && !output.includes(false)) return false;
   const truths = Object.values(output).filter((part) => typeof part === 'boolean');
   // Otherwise this may be a value of the register.
-  const hasTruths = Array.isArray(input) && input.some((part) => typeof part === 'boolean' || (typeof part === 'object' && part !== null));
+  const hasTruths =
+    Array.isArray(input) &&
+    input.some((part) => typeof part === 'boolean' || (typeof part === 'object' && part !== null));
   return truths.length === 1 && truths[0] === false && !hasTruths;
 }
 
 /**
- * Does a compare-and-set leave a part of its pair to the completion? An expected value of `null` alone is not open: it expects an empty register.
+ * Does a compare-and-set leave a part of its pair to the completion? An expected value of `null` alone is not open: it
+ * expects an empty register.
  */
 export function isOpenCas(input: unknown): boolean {
   if (!Array.isArray(input)) return input === null || input === undefined;
   return isOpen(input[1]) || (input[0] !== null && isOpen(input[0]));
 }
 
-/** The pair of an open compare-and-set, as its completion names it. `undefined`: it is not open, or the completion says something else. */
+/**
+ * The pair of an open compare-and-set, as its completion names it. `undefined`: it is not open, or the completion says
+ * something else.
+ */
 export function filledCas(input: unknown, output: unknown): unknown {
   return Array.isArray(output) && output.length === 2 && isOpenCas(input) ? fillIn(input, output) : undefined;
 }
@@ -59,10 +67,14 @@ const isFailure = (output: unknown): boolean => output === 'fail' || output === 
 
 const successNames = /^(?:ok|success|succeeded|applied|acquired|released|reserved|committed)$/i;
 
-/** Is the answer `false`, `fail`, or a response such as `{"success": false}`? Then the operation may not have happened. */
+/**
+ * Is the answer `false`, `fail`, or a response such as `{"success": false}`? Then the operation may not have happened.
+ */
 export function isDenial(output: unknown): boolean {
   if (typeof output !== 'object' || output === null) return output === false || output === 'false' || isFailure(output);
-  return !Array.isArray(output) && Object.entries(output).some(([name, part]) => part === false && successNames.test(name));
+  return (
+    !Array.isArray(output) && Object.entries(output).some(([name, part]) => part === false && successNames.test(name))
+  );
 }
 
 /** Functions that never change the state. `false` is a possible result of theirs, not a refusal. */

@@ -33,7 +33,9 @@ export interface HistoryProblem {
   readonly message: string;
 }
 
-/** `hasTies`: two records of clients have the same time. Without ties, the order of the records is that of real time. */
+/**
+ * `hasTies`: two records of clients have the same time. Without ties, the order of the records is that of real time.
+ */
 export type PairedCalls = { readonly calls: Calls; readonly hasTies: boolean } | { readonly problem: HistoryProblem };
 
 /** A process whose last operation ended as `info`. It can't invoke again. */
@@ -57,7 +59,11 @@ export function pairPositions(operations: readonly Operation[]): PairedCalls {
     const { process, type } = operation;
     if (process === NEMESIS) continue;
     const open = Number.isInteger(process) && process >= 0 ? pending.get(process) : IDLE;
-    const message = problemWith(operation, time, open < 0 ? open : (operations[invocations[open] as number] as Operation));
+    const message = problemWith(
+      operation,
+      time,
+      open < 0 ? open : (operations[invocations[open] as number] as Operation),
+    );
     if (message !== undefined) return { problem: { position, index: operation.index, message } };
     hasTies ||= operation.time === time;
     time = operation.time;
@@ -85,14 +91,15 @@ export function pairPositions(operations: readonly Operation[]): PairedCalls {
 }
 
 /**
- * Why this record can't follow the records before it. `time`: the time of the previous client record. `open`: the open invocation of the
- * record's process, or `IDLE` or `RETIRED`.
+ * Why this record can't follow the records before it. `time`: the time of the previous client record. `open`: the open
+ * invocation of the record's process, or `IDLE` or `RETIRED`.
  */
 export function problemWith(operation: Operation, time: number, open: Operation | number): string | undefined {
   const { process, type, f } = operation;
   if (!Number.isInteger(process) || Number(process) < 0)
     return `expected process to be a whole number or "${NEMESIS}", got ${shortValue(process)}`;
-  if (!Number.isFinite(operation.time)) return `expected time to be a number of nanoseconds, got ${String(operation.time)}`;
+  if (!Number.isFinite(operation.time))
+    return `expected time to be a number of nanoseconds, got ${String(operation.time)}`;
   if (operation.time < time) return `time goes backwards: ${operation.time} ns after ${time} ns`;
   if (type === 'invoke') {
     if (open === IDLE) return undefined;
@@ -100,7 +107,8 @@ export function problemWith(operation: Operation, time: number, open: Operation 
       return `process ${process} invokes ${shortText(f)}, but its last operation ended as info: its number is retired, and the client needs a new one`;
     return `process ${process} invokes ${shortText(f)} while its ${describe(open as Operation)} is still open`;
   }
-  if (type !== 'ok' && type !== 'fail' && type !== 'info') return `expected type to be invoke, ok, fail or info, got ${shortValue(type)}`;
+  if (type !== 'ok' && type !== 'fail' && type !== 'info')
+    return `expected type to be invoke, ok, fail or info, got ${shortValue(type)}`;
   if (typeof open === 'number')
     return `process ${process} completes ${shortText(f)} (${type}) but has no open operation: the invocation is missing, or was completed before`;
   if (open.f !== f) return `process ${process} completes ${shortText(f)}, but its open operation is ${describe(open)}`;
@@ -112,7 +120,10 @@ export function problemWith(operation: Operation, time: number, open: Operation 
 
 const describe = ({ f, index }: Operation): string => `${shortText(f)} invoked at index ${index}`;
 
-/** Process → its open call, `IDLE` or `RETIRED`. An array holds small process numbers, which are the usual ones; a map holds the others. */
+/**
+ * Process → its open call, `IDLE` or `RETIRED`. An array holds small process numbers, which are the usual ones; a map
+ * holds the others.
+ */
 class PendingCalls {
   #small = pooledInts(1024).fill(IDLE);
   readonly #large = new Map<number, number>();
@@ -129,8 +140,8 @@ class PendingCalls {
 }
 
 /**
- * What equal times mean: the operations overlap (`concurrent`), or the history has them in the order in which they happened (`recorded`).
- * With `client` they overlap, and if only one client can keep its order, it is this one.
+ * What equal times mean: the operations overlap (`concurrent`), or the history has them in the order in which they
+ * happened (`recorded`). With `client` they overlap, and if only one client can keep its order, it is this one.
  */
 export type Ties = 'concurrent' | 'recorded' | { readonly client: Process };
 
@@ -138,17 +149,18 @@ export interface RealTimeOrder {
   /** Positions of the history, in the order in which the events happened. */
   readonly positions: Int32Array;
   /**
-   * False if several clients each completed one operation and invoked another at the same instant. Then no order of events can keep each
-   * client's own operations apart and let those of different clients overlap. This order lets them all overlap. So a history that it can't
-   * explain is not linearizable, but a history that it explains may not be linearizable either: see `ties/`.
+   * False if several clients each completed one operation and invoked another at the same instant. Then no order of
+   * events can keep each client's own operations apart and let those of different clients overlap. This order lets them
+   * all overlap. So a history that it can't explain is not linearizable, but a history that it explains may not be
+   * linearizable either: see `ties/`.
    */
   readonly exact: boolean;
 }
 
 /**
- * Orders the events by time. Events at the same time are concurrent, whatever their order in the file, but each client's own operations follow
- * one another. Two client events at the same time stay concurrent if a nemesis record with another time stands between them, because the
- * nemesis may use another clock.
+ * Orders the events by time. Events at the same time are concurrent, whatever their order in the file, but each
+ * client's own operations follow one another. Two client events at the same time stay concurrent if a nemesis record
+ * with another time stands between them, because the nemesis may use another clock.
  */
 export function realTimeOrder(operations: readonly Operation[], ties: Ties = 'concurrent'): RealTimeOrder {
   const positions = pooledInts(operations.length);
@@ -171,7 +183,8 @@ export function realTimeOrder(operations: readonly Operation[], ties: Ties = 'co
       const add = (belongs: (operation: Operation) => boolean): void => {
         for (let at = from; at < to; at++) if (belongs(operations[at] as Operation)) positions[filled++] = at;
       };
-      // All other clients invoke first and complete last. So their operations overlap those of the one client that began again.
+      // All other clients invoke first and complete last. So their operations overlap those of the one client that
+      // began again.
       add((one) => one.type === 'invoke' && clientOf(one) !== sequential);
       add((one) => clientOf(one) === sequential);
       add((one) => one.type !== 'invoke' && clientOf(one) !== sequential);
@@ -197,4 +210,5 @@ function clientsThatBeganAgain(operations: readonly Operation[], from: number, t
 
 export const clientOf = ({ client, process }: Operation): Process => client ?? process;
 
-const isConcurrent = (instant: number, { time, process }: Operation): boolean => time === instant || process === NEMESIS;
+const isConcurrent = (instant: number, { time, process }: Operation): boolean =>
+  time === instant || process === NEMESIS;

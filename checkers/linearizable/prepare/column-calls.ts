@@ -46,7 +46,8 @@ export function pairColumns(columns: EventColumns): outcome.Calls | undefined {
     if (key !== ABSENT && keys?.[invokedAt] !== key && keys?.[invokedAt] !== ABSENT) return undefined;
     const isOk = types[at] === OK;
     // An answer that repeats the argument only confirms it.
-    if (isOk && value !== NULL && value !== values[invokedAt] && (takesValue(f) || table.at(f) === 'cas')) return undefined;
+    if (isOk && value !== NULL && value !== values[invokedAt] && (takesValue(f) || table.at(f) === 'cas'))
+      return undefined;
     completions[call] = at;
     outcomes[call] = isOk ? outcome.OK : types[at] === FAIL ? outcome.FAIL : outcome.INFO;
     callAt[at] = call;

@@ -9,9 +9,20 @@ import type { Partition, PartitionedHistory } from './partitions.ts';
 import type { RegisterColumns } from './register-columns.ts';
 
 /** The problem for a partition under any model. */
-export function modelProblem<S>(history: PartitionedHistory, partition: Partition, model: Model<S>, initial: unknown): Problem {
+export function modelProblem<S>(
+  history: PartitionedHistory,
+  partition: Partition,
+  model: Model<S>,
+  initial: unknown,
+): Problem {
   const calls = Array.from(partition.calls, (call) => history.callOf(call));
-  const { problem, intern } = problemOfCalls(calls, partition.events, partition.completedAt, obligations(partition.completedAt), model);
+  const { problem, intern } = problemOfCalls(
+    calls,
+    partition.events,
+    partition.completedAt,
+    obligations(partition.completedAt),
+    model,
+  );
   return { ...problem, initialStates: [intern(model.init(initial))] };
 }
 

@@ -37,20 +37,29 @@ describe('a write whose value would have been known only at its end, but whose o
   });
 
   it('leaves the verdict open if no other write shows whether null is a value', () => {
-    expect(check('register', ...lost([1, 'write', [null, 3]]), ...done([2, 'read', null, [1, 3]])).verdict).toBe('unknown');
-    expect(check('register', ...lost([1, 'write', [null, 3]]), ...done([2, 'read', null, [1, 4]])).verdict).toBe('invalid');
+    expect(check('register', ...lost([1, 'write', [null, 3]]), ...done([2, 'read', null, [1, 3]])).verdict).toBe(
+      'unknown',
+    );
+    expect(check('register', ...lost([1, 'write', [null, 3]]), ...done([2, 'read', null, [1, 4]])).verdict).toBe(
+      'invalid',
+    );
     expect(check('register', ...lost([1, 'write', null]), ...done([2, 'read', null, null])).verdict).toBe('valid');
   });
 
   it('comes after its invocation', () => {
     const read = done([2, 'read', null, 45]);
-    expect(check('register', ...done([0, 'write', null, 44]), ...read, ...lost([1, 'write', null])).verdict).toBe('invalid');
+    expect(check('register', ...done([0, 'write', null, 44]), ...read, ...lost([1, 'write', null])).verdict).toBe(
+      'invalid',
+    );
   });
 
   it('leaves the verdict open if only its value could explain a value that was written before', () => {
     const before = [...done([0, 'write', null, 1]), ...done([0, 'write', null, 2]), ...lost([1, 'write', null])];
     const result = check('register', ...before, ...done([2, 'read', null, 1]));
-    expect(result).toMatchObject({ verdict: 'unknown', summary: expect.stringContaining('which value write(null) (index 4) left behind') });
+    expect(result).toMatchObject({
+      verdict: 'unknown',
+      summary: expect.stringContaining('which value write(null) (index 4) left behind'),
+    });
   });
 
   it('wrote null if all other values were known from the beginning', () => {

@@ -1,6 +1,7 @@
 /**
- * Finds writes whose value the recorder never learned. Some recorders know a value, or its version, only when the operation has ended. Without
- * an outcome they never learn it. So such a write can explain a value that no other operation wrote.
+ * Finds writes whose value the recorder never learned. Some recorders know a value, or its version, only when the
+ * operation has ended. Without an outcome they never learn it. So such a write can explain a value that no other
+ * operation wrote.
  */
 import { NEMESIS, type Operation, type Process } from '../../../core/history/index.ts';
 import { isOpen } from '../../models/fill-in.ts';
@@ -9,11 +10,14 @@ import { completedTransaction, isOpenTransaction } from '../../models/micro-oper
 import { isOpenCas, readAnswer, writing } from './answers.ts';
 
 export interface OpenValues {
-  /** Each unknown value has become one that was read and that nobody else wrote. If this history is valid, so is the recorded one. */
+  /**
+   * Each unknown value has become one that was read and that nobody else wrote. If this history is valid, so is the
+   * recorded one.
+   */
   readonly guessed: readonly Operation[];
   /**
-   * Each such write may have written all values that were read. If even this has no linearization, the recorded history has none. Absent: there
-   * are too many values, or the model adds the value to others.
+   * Each such write may have written all values that were read. If even this has no linearization, the recorded history
+   * has none. Absent: there are too many values, or the model adds the value to others.
    */
   readonly loose?: readonly Operation[];
   /** The first of these writes. */
@@ -44,7 +48,9 @@ export function openValues<S>(operations: readonly Operation[], model: Model<S>)
   const { writes, seen, written, mayBeNull } = survey(operations, model);
   const [first] = writes;
   if (first === undefined) return undefined;
-  const loose = writes.every(({ invocation }) => putsInPlace(invocation, model)) ? loosen(operations, writes, seen, model) : undefined;
+  const loose = writes.every(({ invocation }) => putsInPlace(invocation, model))
+    ? loosen(operations, writes, seen, model)
+    : undefined;
   return {
     guessed: guess(operations, writes, seen, written),
     first: first.invocation,
@@ -73,7 +79,10 @@ export function namesValuesLater<S>(operations: readonly Operation[], model: Mod
   return areNamedLater || mayBeNull;
 }
 
-/** The argument with which this write would have left the value behind. `undefined`: it can't, or the value doesn't tell the argument. */
+/**
+ * The argument with which this write would have left the value behind. `undefined`: it can't, or the value doesn't tell
+ * the argument.
+ */
 function argumentFor({ f, value: open }: Operation, value: unknown): unknown {
   if (f === 'cas') return Array.isArray(open) && fits(open[1], value) ? [open[0], value] : undefined;
   return f !== 'txn' && fits(open, value) ? value : undefined;
@@ -139,7 +148,10 @@ const nameOf = (key: string | undefined, value: unknown): string => `${key ?? ''
 const valuesIn = <S>(value: unknown, { asRegister, collection }: Model<S>): readonly unknown[] =>
   asRegister === undefined && collection === undefined && Array.isArray(value) ? value : [value];
 
-/** Gives each value that nobody else wrote to the earliest write that can have written it. Writes without a value are left out. */
+/**
+ * Gives each value that nobody else wrote to the earliest write that can have written it. Writes without a value are
+ * left out.
+ */
 function guess(
   operations: readonly Operation[],
   writes: readonly OpenWrite[],
@@ -153,7 +165,8 @@ function guess(
     const name = nameOf(key, value);
     if (explained.has(name)) continue;
     const write = [...free].find(
-      (one) => one.position < position && one.invocation.key === key && argumentFor(one.invocation, value) !== undefined,
+      (one) =>
+        one.position < position && one.invocation.key === key && argumentFor(one.invocation, value) !== undefined,
     );
     if (write === undefined) continue;
     explained.add(name);
@@ -182,7 +195,9 @@ function loosen<S>(
   let next = operations.reduce((largest, { process }) => Math.max(largest, Number(process) || 0), 0) + 1;
   const added = new Map<number, readonly Operation[]>();
   for (const { position, invocation } of writes) {
-    const possible = values.filter(({ key, value }) => key === invocation.key && argumentFor(invocation, value) !== undefined);
+    const possible = values.filter(
+      ({ key, value }) => key === invocation.key && argumentFor(invocation, value) !== undefined,
+    );
     added.set(
       position,
       possible.map(({ value }) => ({ ...invocation, process: next++, value: argumentFor(invocation, value) })),
@@ -199,5 +214,7 @@ function fits(open: unknown, value: unknown): boolean {
   if (open === null || open === undefined) return value !== null && value !== undefined;
   if (typeof open !== 'object' || typeof value !== 'object' || value === null) return sameValue(open, value);
   const parts = new Map(Object.entries(value));
-  return parts.size === Object.keys(open).length && Object.entries(open).every(([name, part]) => fits(part, parts.get(name)));
+  return (
+    parts.size === Object.keys(open).length && Object.entries(open).every(([name, part]) => fits(part, parts.get(name)))
+  );
 }

@@ -1,7 +1,7 @@
 /**
- * Finds writes that were answered with another value than they were given, such as write 3 → ok 4. The answer has two possible meanings: it
- * only confirms the write (with a version, a number of rows, or the previous value), or it is the value that was really written. Likewise, any
- * operation that was answered with `false` may not have happened.
+ * Finds writes that were answered with another value than they were given, such as write 3 → ok 4. The answer has two
+ * possible meanings: it only confirms the write (with a version, a number of rows, or the previous value), or it is the
+ * value that was really written. Likewise, any operation that was answered with `false` may not have happened.
  */
 import { NEMESIS, type Operation } from '../../../core/history/index.ts';
 import { fillIn, isAcknowledgement, isOpen } from '../../models/fill-in.ts';
@@ -9,7 +9,9 @@ import { canonical, type Model, sameValue } from '../../models/index.ts';
 import { withAnsweredWrites } from '../../models/micro-operations.ts';
 import { filledCas, isDenial, isRefusal, observing, writing } from './answers.ts';
 
-/** What an answer means if it doesn't just confirm: the operation wrote this value, found this value, or did not happen. */
+/**
+ * What an answer means if it doesn't just confirm: the operation wrote this value, found this value, or did not happen.
+ */
 export type OtherMeaning = 'written' | 'found' | 'refused';
 
 export interface OtherValues {
@@ -17,7 +19,10 @@ export interface OtherValues {
   readonly operations: readonly Operation[];
   /** The first of these answers. */
   readonly first: { readonly invocation: Operation; readonly completion: Operation; readonly meaning: OtherMeaning };
-  /** Each answer also is one that usually confirms. So the other meaning counts only if the history would otherwise be invalid. */
+  /**
+   * Each answer also is one that usually confirms. So the other meaning counts only if the history would otherwise be
+   * invalid.
+   */
   readonly isUnlikely: boolean;
 }
 
@@ -44,7 +49,10 @@ export function otherValues<S>(operations: readonly Operation[], model: Model<S>
   const found: Found[] = [];
   /** Third meanings of some answers. */
   const unlikely: Found[] = [];
-  /** Compare-and-sets that were answered with 0. `undefined`: another answer than 0 or 1 shows that these are no numbers of changed rows. */
+  /**
+   * Compare-and-sets that were answered with 0. `undefined`: another answer than 0 or 1 shows that these are no numbers
+   * of changed rows.
+   */
   let withoutRows: Found[] | undefined = [];
   let constant: unknown;
   let isConstant = true;
@@ -67,15 +75,18 @@ export function otherValues<S>(operations: readonly Operation[], model: Model<S>
     constant ??= value;
     isConstant &&= value === constant;
     if (f === 'cas') {
-      if (value === 0) withoutRows?.push({ invokedAt, completedAt, meaning: 'refused', isUnlikely: isPartOf(input, value) });
+      if (value === 0)
+        withoutRows?.push({ invokedAt, completedAt, meaning: 'refused', isUnlikely: isPartOf(input, value) });
       else if (value !== 1) withoutRows = undefined;
     }
     if (isEqual(input, value)) continue;
     const meaning = otherMeaning(f, input, value);
     if (meaning !== undefined) found.push({ invokedAt, completedAt, meaning });
-    else if (f === 'write' && isWithin(input, value)) found.push({ invokedAt, completedAt, meaning: 'written', isUnlikely: true });
+    else if (f === 'write' && isWithin(input, value))
+      found.push({ invokedAt, completedAt, meaning: 'written', isUnlikely: true });
     const argument = f === 'cas' ? withNewValue(input, value) : undefined;
-    if (argument !== undefined) unlikely.push({ invokedAt, completedAt, meaning: 'written', argument, isUnlikely: true });
+    if (argument !== undefined)
+      unlikely.push({ invokedAt, completedAt, meaning: 'written', argument, isUnlikely: true });
   }
   const refused = found.filter(({ meaning }) => meaning === 'refused');
   const named = found.filter(({ meaning }) => meaning !== 'refused');
@@ -88,7 +99,8 @@ export function otherValues<S>(operations: readonly Operation[], model: Model<S>
 
 /** The pair of a compare-and-set whose new value is open, if the answer is that value alone. */
 function withNewValue(input: unknown, output: unknown): readonly unknown[] | undefined {
-  if (!Array.isArray(input) || !isOpen(input[1]) || isPartOf(input, output) || filledCas(input, output) !== undefined) return undefined;
+  if (!Array.isArray(input) || !isOpen(input[1]) || isPartOf(input, output) || filledCas(input, output) !== undefined)
+    return undefined;
   const filled = fillIn(input[1], output);
   return filled === undefined ? undefined : [input[0], filled];
 }
@@ -96,7 +108,9 @@ function withNewValue(input: unknown, output: unknown): readonly unknown[] | und
 /** Lets an acquisition fail that returned `false` where the model expects a token. Such an answer can't confirm it. */
 export function withoutRefusedLocks<S>(operations: readonly Operation[], { name }: Model<S>): readonly Operation[] {
   if (name !== 'fenced-mutex') return operations;
-  return operations.map((one) => (one.type === 'ok' && one.f === 'acquire' && isDenial(one.value) ? { ...one, type: 'fail' } : one));
+  return operations.map((one) =>
+    one.type === 'ok' && one.f === 'acquire' && isDenial(one.value) ? { ...one, type: 'fail' } : one,
+  );
 }
 
 function withOtherMeaning(operations: readonly Operation[], found: readonly Found[]): readonly OtherValues[] {
@@ -115,12 +129,18 @@ function withOtherMeaning(operations: readonly Operation[], found: readonly Foun
       changed[completedAt] = { ...completion, f: 'read' };
     }
   }
-  const [invocation, completion] = [operations[first.invokedAt], operations[first.completedAt]] as [Operation, Operation];
+  const [invocation, completion] = [operations[first.invokedAt], operations[first.completedAt]] as [
+    Operation,
+    Operation,
+  ];
   const isUnlikely = found.every((one) => one.isUnlikely === true);
   return [{ operations: changed, first: { invocation, completion, meaning: first.meaning }, isUnlikely }];
 }
 
-/** A counter answers an addition with the new count, and a string store answers an append with the new string or its length. */
+/**
+ * A counter answers an addition with the new count, and a string store answers an append with the new string or its
+ * length.
+ */
 function answersWithValue<S>({ name, functions }: Model<S>, f: string): boolean {
   if (!functions.includes(f)) return false;
   return !(f === 'add' && name === 'counter') && !(f === 'append' && name.startsWith('key-value'));
@@ -129,7 +149,12 @@ function answersWithValue<S>({ name, functions }: Model<S>, f: string): boolean 
 /** Like `sameValue`, but fast for the usual answers: the same number, or the same pair of numbers. */
 export function isEqual(input: unknown, output: unknown): boolean {
   if (input === output) return true;
-  if (Array.isArray(input) && Array.isArray(output) && input.length === output.length && input.every((part, at) => part === output[at]))
+  if (
+    Array.isArray(input) &&
+    Array.isArray(output) &&
+    input.length === output.length &&
+    input.every((part, at) => part === output[at])
+  )
     return true;
   return typeof input === 'object' && typeof output === 'object' && sameValue(input, output);
 }
@@ -152,14 +177,21 @@ function otherMeaningOfCas(input: unknown, output: unknown): OtherMeaning | unde
   return isPartOf(input, output) || !input.some((part) => haveSameForm(part, output)) ? undefined : 'found';
 }
 
-const isPartOf = (input: unknown, value: unknown): boolean => Array.isArray(input) && input.some((part) => sameValue(part, value));
+const isPartOf = (input: unknown, value: unknown): boolean =>
+  Array.isArray(input) && input.some((part) => sameValue(part, value));
 
-/** Is the input a part of the answer? Then the rest may be a version that belongs to the value, or a remark of the recorder. */
+/**
+ * Is the input a part of the answer? Then the rest may be a version that belongs to the value, or a remark of the
+ * recorder.
+ */
 function isWithin(input: unknown, answer: unknown): boolean {
   if (typeof answer !== 'object' || answer === null || isEqual(input, answer)) return false;
   if (typeof input !== 'object' || input === null) return Object.values(answer).includes(input);
   const parts = new Map(Object.entries(answer));
-  return !Array.isArray(input) && Object.entries(input).every(([name, part]) => parts.has(name) && sameValue(parts.get(name), part));
+  return (
+    !Array.isArray(input) &&
+    Object.entries(input).every(([name, part]) => parts.has(name) && sameValue(parts.get(name), part))
+  );
 }
 
 /** Could both be values of the same object? A number can't replace a text. */

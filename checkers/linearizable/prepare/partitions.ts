@@ -8,7 +8,15 @@ import type { Call, Model } from '../../models/index.ts';
 import { pooledInts } from '../search/pooled.ts';
 import { NEVER } from '../search/problem.ts';
 import { type Calls, FAIL, type HistoryProblem, INFO, OK, pairPositions, realTimeOrder, type Ties } from './calls.ts';
-import { isObservedMismatch, judgedCall, keyOf, type Reading, type Semantics, subjectOf, unknownFunction } from './semantics.ts';
+import {
+  isObservedMismatch,
+  judgedCall,
+  keyOf,
+  type Reading,
+  type Semantics,
+  subjectOf,
+  unknownFunction,
+} from './semantics.ts';
 
 /** The calls of one partition. Their *local* numbers count from 0, in the order of their invocations. */
 export interface Partition {
@@ -38,7 +46,10 @@ export interface PartitionedHistory {
   readonly operations: readonly Operation[];
   readonly calls: Calls;
   readonly partitionCount: number;
-  /** Call → its index in a list of all partitions' calls, one partition after another. -1 for calls that constrain nothing. */
+  /**
+   * Call → its index in a list of all partitions' calls, one partition after another. -1 for calls that constrain
+   * nothing.
+   */
   readonly placeOf: Int32Array;
   /** Length of that list. */
   readonly placed: number;
@@ -51,7 +62,10 @@ export interface PartitionedHistory {
   readonly isOrderExact: boolean;
   /** True for a failed call that counts as an observation. */
   isObserved(call: number): boolean;
-  /** Creates one partition. Creating all of them in advance would take more memory than the history when there are very many keys. */
+  /**
+   * Creates one partition. Creating all of them in advance would take more memory than the history when there are very
+   * many keys.
+   */
   partition(number: number): Partition;
   /** The call as the model sees it. */
   callOf(call: number): Call;
@@ -67,8 +81,13 @@ export function partitionHistory<S>(
   if ('problem' in paired) return paired;
   const { calls, hasTies } = paired;
   const callOf = (call: number): Call =>
-    judgedCall(operations[calls.invocations[call] as number] as Operation, completionOf(operations, calls, call), reading);
-  const isObserved = (call: number): boolean => isObservedMismatch(completionOf(operations, calls, call) as Operation, semantics);
+    judgedCall(
+      operations[calls.invocations[call] as number] as Operation,
+      completionOf(operations, calls, call),
+      reading,
+    );
+  const isObserved = (call: number): boolean =>
+    isObservedMismatch(completionOf(operations, calls, call) as Operation, semantics);
   const isFiner = model.finer !== undefined && !operations.some(({ f }) => model.finer?.without.includes(f));
   const partitionBy = isFiner ? model.finer?.partition : model.partition?.bind(model);
   const reading = { model, semantics, partitionBy };
@@ -151,7 +170,8 @@ function assign<S>(
   for (let call = 0; call < calls.count; call++) {
     const position = calls.invocations[call] as number;
     const invocation = operations[position] as Operation;
-    if (!isAmong(model.functions, invocation.f)) return problemAt(operations, position, unknownFunction(model, invocation.f));
+    if (!isAmong(model.functions, invocation.f))
+      return problemAt(operations, position, unknownFunction(model, invocation.f));
     const outcome = calls.outcomes[call] as number;
     members.outcomes[outcome] = (members.outcomes[outcome] as number) + 1;
     const completion = completionOf(operations, calls, call);
@@ -175,8 +195,8 @@ function isAmong(names: readonly string[], name: string): boolean {
 }
 
 /**
- * Puts the calls of all partitions into one array, and their events into another. A partition is a view of its part of these arrays.
- * `positions`: the real-time order, or `undefined` if it is that of the history.
+ * Puts the calls of all partitions into one array, and their events into another. A partition is a view of its part of
+ * these arrays. `positions`: the real-time order, or `undefined` if it is that of the history.
  */
 export function distribute(
   positions: Int32Array | undefined,
@@ -239,6 +259,10 @@ function beginnings(counts: readonly number[]): Int32Array {
   return found;
 }
 
-function problemAt(operations: readonly Operation[], position: number, message: string): { readonly problem: HistoryProblem } {
+function problemAt(
+  operations: readonly Operation[],
+  position: number,
+  message: string,
+): { readonly problem: HistoryProblem } {
   return { problem: { position, index: (operations[position] as Operation).index, message } };
 }

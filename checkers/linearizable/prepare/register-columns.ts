@@ -12,7 +12,13 @@ export const REGISTER_CAS = 3;
 const NOT_A_REGISTER = 4;
 
 const kindNumber = (kind: RegisterAction['kind']): number =>
-  kind === 'read' ? REGISTER_READ : kind === 'write' ? REGISTER_WRITE : kind === 'cas' ? REGISTER_CAS : REGISTER_DIFFERS;
+  kind === 'read'
+    ? REGISTER_READ
+    : kind === 'write'
+      ? REGISTER_WRITE
+      : kind === 'cas'
+        ? REGISTER_CAS
+        : REGISTER_DIFFERS;
 
 export interface RegisterColumns {
   readonly kinds: Uint8Array;
@@ -27,8 +33,8 @@ export interface RegisterColumns {
 }
 
 /**
- * The columns of all partitions, one partition after another. The constructor fills them in one pass over the history. Reading a long
- * history key by key would take several times as long, because of its random memory access.
+ * The columns of all partitions, one partition after another. The constructor fills them in one pass over the history.
+ * Reading a long history key by key would take several times as long, because of its random memory access.
  */
 export class RegisterTable {
   readonly #kinds: Uint8Array;
@@ -37,8 +43,8 @@ export class RegisterTable {
   readonly #values = new Interner();
   readonly #initial: number;
   /**
-   * Value number in the history → value number in the current partition. An entry is valid only if its entry in `#stamps` equals `#stamp`.
-   * Others are left from earlier partitions.
+   * Value number in the history → value number in the current partition. An entry is valid only if its entry in
+   * `#stamps` equals `#stamp`. Others are left from earlier partitions.
    */
   readonly #local: Int32Array;
   readonly #stamps: Int32Array;
@@ -67,8 +73,8 @@ export class RegisterTable {
   }
 
   /**
-   * The columns of one partition. `undefined` if some call, such as an append, can't be described as a register action. Call this once for
-   * a partition, because it renumbers the values in place.
+   * The columns of one partition. `undefined` if some call, such as an append, can't be described as a register action.
+   * Call this once for a partition, because it renumbers the values in place.
    */
   columnsOf({ count, offset }: Partition): RegisterColumns | undefined {
     const kinds = this.#kinds.subarray(offset, offset + count);
@@ -77,7 +83,14 @@ export class RegisterTable {
     const second = this.#second.subarray(offset, offset + count);
     // The only partition has all values, so their numbers are already its own.
     if (count === this.#kinds.length)
-      return { kinds, first, second, valueCount: this.#values.size, initial: this.#initial, valueAt: (number) => this.#values.at(number) };
+      return {
+        kinds,
+        first,
+        second,
+        valueCount: this.#values.size,
+        initial: this.#initial,
+        valueAt: (number) => this.#values.at(number),
+      };
     const values: number[] = [];
     this.#stamp++;
     const initial = this.#localNumber(this.#initial, values);
@@ -85,7 +98,14 @@ export class RegisterTable {
       first[local] = this.#localNumber(first[local] as number, values);
       if (kinds[local] === REGISTER_CAS) second[local] = this.#localNumber(second[local] as number, values);
     }
-    return { kinds, first, second, valueCount: values.length, initial, valueAt: (number) => this.#values.at(values[number] as number) };
+    return {
+      kinds,
+      first,
+      second,
+      valueCount: values.length,
+      initial,
+      valueAt: (number) => this.#values.at(values[number] as number),
+    };
   }
 
   #localNumber(value: number, values: number[]): number {
@@ -99,10 +119,14 @@ export class RegisterTable {
 }
 
 /**
- * Marks the relevant calls with 1. An `info` call is irrelevant if no relevant call observed its new value. (A cas observes the value it
- * expects.) If an order of the calls explains the history, it still does so after this call is removed.
+ * Marks the relevant calls with 1. An `info` call is irrelevant if no relevant call observed its new value. (A cas
+ * observes the value it expects.) If an order of the calls explains the history, it still does so after this call is
+ * removed.
  */
-export function relevantCalls({ kinds, first, second, valueCount }: RegisterColumns, completedAt: Int32Array): Uint8Array {
+export function relevantCalls(
+  { kinds, first, second, valueCount }: RegisterColumns,
+  completedAt: Int32Array,
+): Uint8Array {
   const relevant = pooledBytes(kinds.length).fill(1);
   if (!completedAt.includes(NEVER)) return relevant;
   const observed = pooledBytes(valueCount);

@@ -25,7 +25,12 @@ const ok = (process: number, f: string, value: unknown = null, time?: number): L
   value,
   ...(time === undefined ? {} : { time }),
 });
-const info = (process: number, f: string): Line => ({ process, type: 'info', f, error: { code: 'timeout', message: 'no answer' } });
+const info = (process: number, f: string): Line => ({
+  process,
+  type: 'info',
+  f,
+  error: { code: 'timeout', message: 'no answer' },
+});
 const fail = (process: number, f: string, code: string, value: unknown = null): Line => ({
   process,
   type: 'fail',
@@ -46,12 +51,26 @@ describe('an operation with an unknown outcome', () => {
   });
 
   it('may take effect much later', () => {
-    const late = [invoke(1, 'write', 2), ok(1, 'write'), invoke(1, 'read'), ok(1, 'read', 2), invoke(1, 'read'), ok(1, 'read', 1)];
+    const late = [
+      invoke(1, 'write', 2),
+      ok(1, 'write'),
+      invoke(1, 'read'),
+      ok(1, 'read', 2),
+      invoke(1, 'read'),
+      ok(1, 'read', 1),
+    ];
     expect(check(history(...lostWrite, ...late)).verdict).toBe('valid');
   });
 
   it('takes effect at most once', () => {
-    const twice = [invoke(1, 'read'), ok(1, 'read', 1), invoke(1, 'write', 2), ok(1, 'write'), invoke(1, 'read'), ok(1, 'read', 1)];
+    const twice = [
+      invoke(1, 'read'),
+      ok(1, 'read', 1),
+      invoke(1, 'write', 2),
+      ok(1, 'write'),
+      invoke(1, 'read'),
+      ok(1, 'read', 1),
+    ];
     expect(check(history(...lostWrite, ...twice)).verdict).toBe('invalid');
   });
 
@@ -67,25 +86,45 @@ describe('an operation with an unknown outcome', () => {
     const lostCas = [invoke(0, 'cas', [1, 2]), info(0, 'cas'), invoke(1, 'write', 3), ok(1, 'write')];
     expect(check(history(...lostCas, invoke(1, 'read'), ok(1, 'read', 2))).verdict).toBe('invalid');
     expect(
-      check(history(invoke(2, 'write', 1), ok(2, 'write'), invoke(0, 'cas', [1, 2]), info(0, 'cas'), invoke(1, 'read'), ok(1, 'read', 2)))
-        .verdict,
+      check(
+        history(
+          invoke(2, 'write', 1),
+          ok(2, 'write'),
+          invoke(0, 'cas', [1, 2]),
+          info(0, 'cas'),
+          invoke(1, 'read'),
+          ok(1, 'read', 2),
+        ),
+      ).verdict,
     ).toBe('valid');
   });
 
   it('can be one of thousands with the same argument without slowing the check', () => {
-    const lost = Array.from({ length: 3_000 }, (_, process) => [invoke(process, 'write', process % 3), info(process, 'write')]).flat();
-    const reads = Array.from({ length: 300 }, (_, at) => [invoke(9_000, 'read'), ok(9_000, 'read', [0, 1, 0, 2, 1][at % 5])]).flat();
+    const lost = Array.from({ length: 3_000 }, (_, process) => [
+      invoke(process, 'write', process % 3),
+      info(process, 'write'),
+    ]).flat();
+    const reads = Array.from({ length: 300 }, (_, at) => [
+      invoke(9_000, 'read'),
+      ok(9_000, 'read', [0, 1, 0, 2, 1][at % 5]),
+    ]).flat();
     const cas = [invoke(9_001, 'cas', [7, 8]), info(9_001, 'cas')];
     expect(check(history(...cas, ...lost, ...reads))).toMatchObject({ verdict: 'valid' });
-    expect(check(history(...cas, ...lost, ...reads, invoke(9_000, 'read'), ok(9_000, 'read', 8)))).toMatchObject({ verdict: 'invalid' });
+    expect(check(history(...cas, ...lost, ...reads, invoke(9_000, 'read'), ok(9_000, 'read', 8)))).toMatchObject({
+      verdict: 'invalid',
+    });
   });
 });
 
 describe('an operation that failed', () => {
   it('never took effect, and the evidence lists a read of its value as an aborted read', () => {
-    const result = check(history(invoke(0, 'write', 1), fail(0, 'write', 'unavailable'), invoke(1, 'read'), ok(1, 'read', 1)));
+    const result = check(
+      history(invoke(0, 'write', 1), fail(0, 'write', 'unavailable'), invoke(1, 'read'), ok(1, 'read', 1)),
+    );
     expect(result.verdict).toBe('invalid');
-    expect(result.abortedReads).toMatchObject([{ read: { invocation: 2, completion: 3 }, write: { invocation: 0, completion: 1 } }]);
+    expect(result.abortedReads).toMatchObject([
+      { read: { invocation: 2, completion: 3 }, write: { invocation: 0, completion: 1 } },
+    ]);
   });
 
   it('is not part of an aborted read if another write wrote the same value', () => {
@@ -108,14 +147,24 @@ describe('an operation that failed', () => {
   it('is not part of an aborted read if an append can have made the same value', () => {
     const put = [invoke(0, 'put', 'a'), fail(0, 'put', 'unavailable'), invoke(0, 'append', 'a'), ok(0, 'append')];
     const operations = history(...put, invoke(0, 'get'), ok(0, 'get', 'a'), invoke(0, 'get'), ok(0, 'get', 'z'));
-    const { verdict, abortedReads } = checkLinearizable(operations, { model: models['key-value'] as Model<unknown>, limits });
+    const { verdict, abortedReads } = checkLinearizable(operations, {
+      model: models['key-value'] as Model<unknown>,
+      limits,
+    });
     expect([verdict, abortedReads]).toEqual(['invalid', undefined]);
   });
 
   it('is part of an aborted read if other writes of the value began only after the read', () => {
     const seen = [invoke(1, 'read'), ok(1, 'read', 1)];
     const result = check(
-      history(invoke(0, 'write', 1), fail(0, 'write', 'unavailable'), ...seen, invoke(0, 'write', 1), ok(0, 'write'), ...seen),
+      history(
+        invoke(0, 'write', 1),
+        fail(0, 'write', 'unavailable'),
+        ...seen,
+        invoke(0, 'write', 1),
+        ok(0, 'write'),
+        ...seen,
+      ),
     );
     expect(result.abortedReads).toMatchObject([{ read: { invocation: 2 }, write: { invocation: 0 } }]);
   });
@@ -126,7 +175,12 @@ describe('an operation that failed', () => {
     ['append-log', 'append', 7, 'read', [7]],
     ['cas-register', 'cas', [null, 7], 'read', 7],
   ])('whose value was seen is named in a %s', (name, put, input, look, output) => {
-    const operations = history(invoke(0, put, input), fail(0, put, 'unavailable'), invoke(1, look), ok(1, look, output));
+    const operations = history(
+      invoke(0, put, input),
+      fail(0, put, 'unavailable'),
+      invoke(1, look),
+      ok(1, look, output),
+    );
     const { verdict, abortedReads } = checkLinearizable(operations, { model: models[name] as Model<unknown>, limits });
     expect(verdict).toBe('invalid');
     expect(abortedReads).toMatchObject([{ read: { invocation: 2 }, write: { invocation: 0 } }]);
@@ -135,7 +189,12 @@ describe('an operation that failed', () => {
 
   describe('because a cas did not match', () => {
     const matching = (reported: unknown) =>
-      history(invoke(0, 'write', 1), ok(0, 'write'), invoke(1, 'cas', [1, 2]), fail(1, 'cas', 'cas-mismatch', reported));
+      history(
+        invoke(0, 'write', 1),
+        ok(0, 'write'),
+        invoke(1, 'cas', [1, 2]),
+        fail(1, 'cas', 'cas-mismatch', reported),
+      );
 
     it('is ignored by default', () => {
       expect(check(matching([1, 2]))).toMatchObject({
@@ -186,7 +245,12 @@ describe('an operation that failed', () => {
     });
 
     it('is ignored if it failed for another reason', () => {
-      const operations = history(invoke(0, 'write', 1), ok(0, 'write'), invoke(1, 'cas', [1, 2]), fail(1, 'cas', 'unavailable'));
+      const operations = history(
+        invoke(0, 'write', 1),
+        ok(0, 'write'),
+        invoke(1, 'cas', [1, 2]),
+        fail(1, 'cas', 'unavailable'),
+      );
       expect(check(operations, { failedCas: 'observe' }).verdict).toBe('unknown');
     });
   });
@@ -194,20 +258,41 @@ describe('an operation that failed', () => {
 
 describe('real time', () => {
   it('does not order events at the same time, whatever their order in the file', () => {
-    const touching = history(invoke(0, 'write', 1, 0), ok(0, 'write', null, 10), invoke(1, 'read', null, 10), ok(1, 'read', null, 20));
-    const apart = history(invoke(0, 'write', 1, 0), ok(0, 'write', null, 10), invoke(1, 'read', null, 11), ok(1, 'read', null, 20));
+    const touching = history(
+      invoke(0, 'write', 1, 0),
+      ok(0, 'write', null, 10),
+      invoke(1, 'read', null, 10),
+      ok(1, 'read', null, 20),
+    );
+    const apart = history(
+      invoke(0, 'write', 1, 0),
+      ok(0, 'write', null, 10),
+      invoke(1, 'read', null, 11),
+      ok(1, 'read', null, 20),
+    );
     expect(check(touching).verdict).toBe('valid');
     expect(check(apart).verdict).toBe('invalid');
   });
 
   it('does not order them even if the nemesis recorded a fault between them, with another clock', () => {
     const fault: Line = { process: 'nemesis', type: 'info', f: 'pause', time: 11 };
-    const seen = history(invoke(0, 'read', null, 0), ok(0, 'read', 1, 10), fault, invoke(1, 'write', 1, 10), ok(1, 'write', null, 20));
+    const seen = history(
+      invoke(0, 'read', null, 0),
+      ok(0, 'read', 1, 10),
+      fault,
+      invoke(1, 'write', 1, 10),
+      ok(1, 'write', null, 20),
+    );
     expect(check(seen).verdict).toBe('valid');
   });
 
   it('means the same to the monitor that decides histories of distinct writes', () => {
-    const touching = history(invoke(0, 'write', 1, 0), ok(0, 'write', null, 10), invoke(1, 'read', null, 10), ok(1, 'read', null, 20));
+    const touching = history(
+      invoke(0, 'write', 1, 0),
+      ok(0, 'write', null, 10),
+      invoke(1, 'read', null, 10),
+      ok(1, 'read', null, 20),
+    );
     expect(checkLinearizable(touching, { model: models.register, limits }).verdict).toBe('valid');
   });
 });
@@ -221,7 +306,9 @@ describe('a read of null', () => {
 
   it('observes nothing under `nilReads: any`', () => {
     expect(check(readsNil, { nilReads: 'any' }).verdict).toBe('unknown');
-    expect(check(sequential(['write', 1], ['read', null, null], ['read', null, 1]), { nilReads: 'any' }).verdict).toBe('valid');
+    expect(check(sequential(['write', 1], ['read', null, null], ['read', null, 1]), { nilReads: 'any' }).verdict).toBe(
+      'valid',
+    );
   });
 });
 
@@ -233,7 +320,11 @@ describe('keys', () => {
       { ...invoke(0, 'read'), key: '__proto__' },
       { ...ok(0, 'read', 1), key: '__proto__' },
     ];
-    expect(check(history(...lines))).toMatchObject({ verdict: 'invalid', key: '__proto__', examined: { partitions: 2 } });
+    expect(check(history(...lines))).toMatchObject({
+      verdict: 'invalid',
+      key: '__proto__',
+      examined: { partitions: 2 },
+    });
     expect(check(history(...lines.slice(0, 3))).verdict).toBe('unknown');
   });
 
@@ -275,12 +366,32 @@ describe('an inconsistent history is an input error and never a violation', () =
       1,
       /while its write invoked at index 0 is still open/,
     ],
-    ['an invocation after an info of the process', history(invoke(0, 'write', 1), info(0, 'write'), invoke(0, 'read')), 2, /retired/],
-    ['a completion of another function', history(invoke(0, 'write', 1), ok(0, 'read', 1)), 1, /its open operation is write/],
+    [
+      'an invocation after an info of the process',
+      history(invoke(0, 'write', 1), info(0, 'write'), invoke(0, 'read')),
+      2,
+      /retired/,
+    ],
+    [
+      'a completion of another function',
+      history(invoke(0, 'write', 1), ok(0, 'read', 1)),
+      1,
+      /its open operation is write/,
+    ],
     ['times that go backwards', history(invoke(0, 'write', 1, 10), ok(0, 'write', null, 5)), 1, /backwards/],
     ['a time that is not a number', history(invoke(0, 'write', 1, Number.NaN)), 0, /expected time/],
-    ['an operation with two keys', history({ ...invoke(0, 'write', 1), key: 'a' }, { ...ok(0, 'write'), key: 'b' }), 1, /two keys/],
-    ['a function that the model does not know', history(invoke(0, 'enqueue', 1), ok(0, 'enqueue')), 0, /no function "enqueue"/],
+    [
+      'an operation with two keys',
+      history({ ...invoke(0, 'write', 1), key: 'a' }, { ...ok(0, 'write'), key: 'b' }),
+      1,
+      /two keys/,
+    ],
+    [
+      'a function that the model does not know',
+      history(invoke(0, 'enqueue', 1), ok(0, 'enqueue')),
+      0,
+      /no function "enqueue"/,
+    ],
     ['a cas without a pair', history(invoke(0, 'cas', 1), ok(0, 'cas')), 0, /\[expected, new\]/],
   ])('%s', (_, operations, index, message) => {
     const result = check(operations);

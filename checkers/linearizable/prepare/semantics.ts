@@ -7,11 +7,16 @@ import { INFO } from './calls.ts';
 export interface Semantics {
   /** What a completed read of `null` means. `value`: the register held `null`. `any`: the read observed nothing. */
   readonly nilReads: 'any' | 'value';
-  /** What a cas means that failed because it found another value. `ignore`: nothing. `observe`: the register held that other value. */
+  /**
+   * What a cas means that failed because it found another value. `ignore`: nothing. `observe`: the register held that
+   * other value.
+   */
   readonly failedCas: 'ignore' | 'observe';
 }
 
-/** The partition that an operation constrains, or why the operation is malformed. `undefined`: it constrains nothing. */
+/**
+ * The partition that an operation constrains, or why the operation is malformed. `undefined`: it constrains nothing.
+ */
 export type Subject = { readonly key: string | undefined } | { readonly malformed: string } | undefined;
 
 export interface Reading<S> {
@@ -31,7 +36,8 @@ export function subjectOf<S>(call: Call, outcome: number, { model, semantics, pa
   return { key: partitionBy === undefined ? call.key : partitionBy(call) };
 }
 
-const isNilRead = ({ f, output }: Call): boolean => (f === 'read' || f === 'get') && (output === null || output === undefined);
+const isNilRead = ({ f, output }: Call): boolean =>
+  (f === 'read' || f === 'get') && (output === null || output === undefined);
 
 export function unknownFunction<S>(model: Model<S>, f: string): string {
   return `the model ${model.name} has no function ${shortValue(f)}; it knows ${model.functions.join(', ')}`;
@@ -44,7 +50,10 @@ export function isObservedMismatch({ f, error }: Operation, semantics: Semantics
   return error === undefined || mismatch.test(error.code) || mismatch.test(error.message);
 }
 
-/** Reasons that say so, such as `cas-mismatch` or `precondition-failed`. After any other, such as a lost connection, nothing was compared. */
+/**
+ * Reasons that say so, such as `cas-mismatch` or `precondition-failed`. After any other, such as a lost connection,
+ * nothing was compared.
+ */
 const mismatch = /mismatch|precondition|(?:not|n't)[ -](?:match|equal|succeed)/i;
 
 export function keyOf(invocation: Operation, completion: Operation | undefined): string | undefined {
@@ -52,7 +61,11 @@ export function keyOf(invocation: Operation, completion: Operation | undefined):
 }
 
 /** The operation as the model judges it. */
-export function judgedCall<S>(invocation: Operation, completion: Operation | undefined, { model, semantics }: Reading<S>): Call {
+export function judgedCall<S>(
+  invocation: Operation,
+  completion: Operation | undefined,
+  { model, semantics }: Reading<S>,
+): Call {
   const call = modelCall(invocation, completion);
   return model.interpret === undefined ? call : model.interpret(call, semantics.nilReads);
 }
@@ -67,8 +80,8 @@ export function modelCall(invocation: Operation, completion: Operation | undefin
 }
 
 /**
- * A failed cas that reports a value counts as a read of that value. One that reports nothing, or repeats its input, found some value other
- * than the expected one.
+ * A failed cas that reports a value counts as a read of that value. One that reports nothing, or repeats its input,
+ * found some value other than the expected one.
  */
 function failedCas(key: string | undefined, input: unknown, reported: unknown): Call {
   if (reported === null || reported === undefined || reported === false || sameValue(reported, input))

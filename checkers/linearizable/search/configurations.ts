@@ -2,17 +2,18 @@
  * A set of configurations with subsumption (an antichain). A configuration is one way to explain the events so far: the
  * state of the model, and what the open operations can and must still do.
  *
- * Each configuration is a row `[state, overwritten, available…, needed…]`. `available` and `needed` are bit masks with one bit for each
- * slot of the window (see `window.ts`).
- * - needed: the result of the operation still has to be explained (a read has to see its value, an update has to take effect).
- * - available: the operation can still take effect. If it is not needed, it may also never do so. Reads change nothing and are never
- *   available.
- * - overwritten: the event at which an overwrite last took effect, or -1. Operations that were open at that event may still take effect
- *   just before that overwrite: it hides the state they leave.
+ * Each configuration is a row `[state, overwritten, available…, needed…]`. `available` and `needed` are bit masks with
+ * one bit for each slot of the window (see `window.ts`).
+ * - needed: the result of the operation still has to be explained (a read has to see its value, an update has to take
+ *   effect).
+ * - available: the operation can still take effect. If it is not needed, it may also never do so. Reads change nothing
+ *   and are never available.
+ * - overwritten: the event at which an overwrite last took effect, or -1. Operations that were open at that event may
+ *   still take effect just before that overwrite: it hides the state they leave.
  *
- * The set drops superfluous rows. Row B is superfluous if a row A has the same state, was overwritten at the same event or later, has all
- * the available operations of B, and needs no operation that B does not need. Then A can explain every continuation of the history that B
- * can explain. The comparison is exact: it never relies on hashes.
+ * The set drops superfluous rows. Row B is superfluous if a row A has the same state, was overwritten at the same event
+ * or later, has all the available operations of B, and needs no operation that B does not need. Then A can explain
+ * every continuation of the history that B can explain. The comparison is exact: it never relies on hashes.
  */
 import { pooledInts } from './pooled.ts';
 import type { Trace } from './trace.ts';
@@ -66,7 +67,10 @@ export class Configurations {
     return this.rows[at * this.stride] === DROPPED;
   }
 
-  /** Adds the row at `from`, unless an existing row makes it superfluous. Drops the rows that the new row makes superfluous. */
+  /**
+   * Adds the row at `from`, unless an existing row makes it superfluous. Drops the rows that the new row makes
+   * superfluous.
+   */
   insert(row: Int32Array, from: number, trace: Trace | undefined): void {
     const state = row[from] as number;
     if (state >= this.#heads.length) this.#growHeads(state);
@@ -142,8 +146,8 @@ export class Configurations {
   }
 
   /**
-   * Keeps the `limit` most promising rows: few needed operations and many available ones. After this, call `clear` before the next
-   * `insert`.
+   * Keeps the `limit` most promising rows: few needed operations and many available ones. After this, call `clear`
+   * before the next `insert`.
    */
   keepPromising(limit: number): void {
     const { count } = this;

@@ -1,4 +1,7 @@
-/** Compares the depth-first search with a brute-force oracle, on random small histories with `info`, failures and equal times. */
+/**
+ * Compares the depth-first search with a brute-force oracle, on random small histories with `info`, failures and equal
+ * times.
+ */
 import { describe, expect, it } from 'vitest';
 import { cases } from '../../../tests/test-support/cases.ts';
 import { type Model, type ModelName, models } from '../../models/index.ts';
@@ -25,11 +28,14 @@ function compareWithOracle(model: Model<unknown>, vocabulary: Vocabulary, explai
   const seeds = cases(800);
   for (const seed of seeds) {
     const random = randomFrom(seed);
-    const operations = randomHistory(model, vocabulary, random, { calls: 2 + random.below(5), processes: 1 + random.below(4) });
+    const operations = randomHistory(model, vocabulary, random, {
+      calls: 2 + random.below(5),
+      processes: 1 + random.below(4),
+    });
     const history = prepare(operations, { model, limits });
     if ('problem' in history || !history.isOrderExact) continue;
-    const found = Array.from({ length: history.partitionCount }, (_, number) => history.partition(number)).every((partition) =>
-      explains(history, partition),
+    const found = Array.from({ length: history.partitionCount }, (_, number) => history.partition(number)).every(
+      (partition) => explains(history, partition),
     );
     const isValid = oracle(operations, model, vocabulary.initial);
     seen[isValid ? 'valid' : 'invalid']++;
@@ -42,7 +48,11 @@ function compareWithOracle(model: Model<unknown>, vocabulary: Vocabulary, explai
 const transactions: Vocabulary = {
   invent: (random) => ({
     f: 'txn',
-    input: Array.from({ length: 1 + random.below(2) }, () => [random.pick(['r', 'w']), random.pick(['x', 'y']), random.below(3)]),
+    input: Array.from({ length: 1 + random.below(2) }, () => [
+      random.pick(['r', 'w']),
+      random.pick(['x', 'y']),
+      random.below(3),
+    ]),
   }),
   outputs: () => [null],
 };
@@ -66,7 +76,12 @@ describe('the depth-first search finds a linearization exactly if there is one',
   it.each([
     ['several registers', 'multi-register', vocabularies['multi-register'], registerCells({ x: 0, y: 0 })],
     ['transactions', 'multi-register', transactions, registerCells(undefined)],
-    ['a set', 'set', vocabularies.set, (history: PartitionedHistory, partition: Partition) => elementCalls(history, partition, undefined)],
+    [
+      'a set',
+      'set',
+      vocabularies.set,
+      (history: PartitionedHistory, partition: Partition) => elementCalls(history, partition, undefined),
+    ],
   ] as const)('of %s, if it avoids early writes', (_, name, vocabulary, callsOf) => {
     const model = models[name] as Model<unknown>;
     compareWithOracle(model, vocabulary, (history, partition) => {

@@ -2,19 +2,24 @@
  * Depth-first search with backtracking and memoisation for one linearization (Wing and Gong, "Testing and verifying
  * concurrent objects", 1993, with the cache of Lowe, "Testing for linearizability", 2017, §3).
  *
- * Unlike the search over events (`search.ts`), it follows one configuration only and steps back when no operation can come next. That is
- * much faster if a `Forecast` recognises wrong steps early. It never proves a violation.
+ * Unlike the search over events (`search.ts`), it follows one configuration only and steps back when no operation can
+ * come next. That is much faster if a `Forecast` recognises wrong steps early. It never proves a violation.
  */
 import type { Budget } from '../budget.ts';
 import { type Problem, READ } from './problem.ts';
 
-/** Tells which steps make a linearization impossible. A wrong forecast can hide a linearization, but never make one up. */
+/**
+ * Tells which steps make a linearization impossible. A wrong forecast can hide a linearization, but never make one up.
+ */
 export interface Forecast<C> {
   /** What the forecast has to know about the state before the first operation. */
   readonly initial: C;
   /** The same after `call` has taken effect. */
   after(contents: C, call: number): C;
-  /** `pending`: operations that can take effect now. All others either have, or are invoked at event `position` or later. */
+  /**
+   * `pending`: operations that can take effect now. All others either have, or are invoked at event `position` or
+   * later.
+   */
   isTooEarly(call: number, contents: C, pending: readonly number[], position: number): boolean;
 }
 

@@ -62,7 +62,9 @@ export class EarlyWrites implements Forecast<Contents> {
       return numberOf(cell.initial);
     });
     this.#contents = contents;
-    this.#writers = cells.map(({ writers, written }) => this.#byInvocation(writers, written).map(([, writer]) => writer));
+    this.#writers = cells.map(({ writers, written }) =>
+      this.#byInvocation(writers, written).map(([, writer]) => writer),
+    );
   }
 
   after(contents: Contents, call: number): Contents {
@@ -75,7 +77,10 @@ export class EarlyWrites implements Forecast<Contents> {
     const others = pending.filter((other) => other !== call);
     return (this.#writes[call] as number[]).some((written) => {
       const overwritten = contents[this.#cellOf(written)] as number;
-      return overwritten !== written && (this.#isStillRead(overwritten, others, position) || this.#isHidden(written, others, position));
+      return (
+        overwritten !== written &&
+        (this.#isStillRead(overwritten, others, position) || this.#isHidden(written, others, position))
+      );
     });
   }
 
@@ -108,7 +113,10 @@ export class EarlyWrites implements Forecast<Contents> {
     return false;
   }
 
-  /** The last invocation from event `position` on of an operation that reads this content and completes before event `end`, or -1. */
+  /**
+   * The last invocation from event `position` on of an operation that reads this content and completes before event
+   * `end`, or -1.
+   */
   #lastRead(content: number, position: number, end: number): number {
     const { readers } = this.#contents[content] as Content;
     let last = -1;

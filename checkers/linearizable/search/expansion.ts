@@ -4,18 +4,21 @@
  * can help.
  *
  * The expansion skips many orders. Why it loses no linearization:
- * 1. An operation that the current state accepts and that leaves it unchanged is explained at once, without a new branch. A read is then
- *    finished. A write of the current value is no longer needed, but stays available, because its effect may be useful later.
- * 2. When an overwrite takes effect, every other open overwrite could have taken effect just before it, without a visible trace. So none of
- *    them is needed any more.
- * 3. Consider a sequence of operations that begins with an overwrite and is followed by another overwrite. No operation outside the
- *    sequence sees its states: the sequence is *hidden*. It can take effect before *any* later overwrite, if all its operations are open at
- *    that point. So the expansion never tries such a sequence in advance. It tries one when an operation of the sequence completes, and
- *    puts it before the last overwrite, which leaves the current state unchanged. Visibly, the expansion tries only updates of the current
- *    state, then at most one overwrite, then updates of the new state.
- * 4. Of several available operations with the same action, the expansion uses the one that is least useful later. Operation A is at most as
- *    useful as B if A completes earlier, A is needed if B is, and A could not be hidden before the last overwrite if B could not. Every
- *    linearization that uses B now and A later also works the other way round.
+ * 1. An operation that the current state accepts and that leaves it unchanged is explained at once, without a new
+ *    branch. A read is then finished. A write of the current value is no longer needed, but stays available, because
+ *    its effect may be useful later.
+ * 2. When an overwrite takes effect, every other open overwrite could have taken effect just before it, without a
+ *    visible trace. So none of them is needed any more.
+ * 3. Consider a sequence of operations that begins with an overwrite and is followed by another overwrite. No operation
+ *    outside the sequence sees its states: the sequence is *hidden*. It can take effect before *any* later overwrite,
+ *    if all its operations are open at that point. So the expansion never tries such a sequence in advance. It tries
+ *    one when an operation of the sequence completes, and puts it before the last overwrite, which leaves the current
+ *    state unchanged. Visibly, the expansion tries only updates of the current state, then at most one overwrite, then
+ *    updates of the new state.
+ * 4. Of several available operations with the same action, the expansion uses the one that is least useful later.
+ *    Operation A is at most as useful as B if A completes earlier, A is needed if B is, and A could not be hidden
+ *    before the last overwrite if B could not. Every linearization that uses B now and A later also works the other way
+ *    round.
  */
 
 import type { Budget } from '../budget.ts';
@@ -53,7 +56,10 @@ export class Expansion {
   #hiddenRow: Int32Array;
   #target = 0;
   #event = 0;
-  /** Action → the ranks of its operations that have been tried (see `#isTried`). Valid only if `#triedSerial` equals `#serial`. */
+  /**
+   * Action → the ranks of its operations that have been tried (see `#isTried`). Valid only if `#triedSerial` equals
+   * `#serial`.
+   */
   #tried = pooledInts(64);
   #triedSerial = pooledInts(64);
   #serial = 0;
@@ -103,7 +109,10 @@ export class Expansion {
     yield* this.#after.partials();
   }
 
-  /** Fills `survivors` with the configurations that follow from `current` when the operation in slot `target` completes at `event`. */
+  /**
+   * Fills `survivors` with the configurations that follow from `current` when the operation in slot `target` completes
+   * at `event`.
+   */
   complete(target: number, event: number, current: Configurations, survivors: Configurations): Stopped | undefined {
     this.#target = target;
     this.#event = event;
@@ -127,7 +136,8 @@ export class Expansion {
   }
 
   /**
-   * Begins with a configuration as it was before the completion. It may survive unchanged, with a hidden sequence, or after an expansion.
+   * Begins with a configuration as it was before the completion. It may survive unchanged, with a hidden sequence, or
+   * after an expansion.
    */
   #begin(current: Configurations, at: number): void {
     const { rows, stride, words, traces } = current;
@@ -147,12 +157,16 @@ export class Expansion {
     }
     // The target is needed, or this is its last chance to take effect.
     this.#before.insert(rows, base, traces?.[at]);
-    if (rows[base + 1] !== -1 && (this.#window.invokedBefore(rows[base + 1] as number, this.#target >> 5) & bit) !== 0) {
+    if (
+      rows[base + 1] !== -1 &&
+      (this.#window.invokedBefore(rows[base + 1] as number, this.#target >> 5) & bit) !== 0
+    ) {
       this.#tryHidden(rows, base, nature === OVERWRITE, traces?.[at]);
     }
   }
 
-  // --- Visible operations ------------------------------------------------------------------------------------------------------
+  // --- Visible operations
+  // ------------------------------------------------------------------------------------------------------
 
   #expand(stage: Configurations, at: number): void {
     const window = this.#window;
@@ -190,8 +204,9 @@ export class Expansion {
   }
 
   /**
-   * Was another operation of this action tried that is at most as useful later? In `rank`, bit 1 means that the operation is needed,and bit
-   * 0 that it can't be hidden before the last overwrite. Callers pass operations in the order of their completions.
+   * Was another operation of this action tried that is at most as useful later? In `rank`, bit 1 means that the
+   * operation is needed,and bit 0 that it can't be hidden before the last overwrite. Callers pass operations in the
+   * order of their completions.
    */
   #isTried(action: number, rank: number): boolean {
     const seen = this.#triedSerial[action] === this.#serial ? (this.#tried[action] as number) : 0;
@@ -231,22 +246,27 @@ export class Expansion {
     const isLinearizable = ((row[words + targetWord] as number) & targetBit) === 0;
     const done = slot === this.#target || (isLinearizable && targetNature === READ);
     if (overwrites && enabledUpdates === 0 && !done) return;
-    const trace = traces === undefined ? undefined : traceApplied(window, { rows, base, words }, slot, next, traces[at]);
+    const trace =
+      traces === undefined ? undefined : traceApplied(window, { rows, base, words }, slot, next, traces[at]);
     if (done) {
       this.#survivors.insert(row, 0, trace);
       return;
     }
     (overwrites ? this.#after : stage).insert(row, 0, trace);
-    // An update that does not change this state may take effect here. The search also keeps it open, for an effect in another state.
+    // An update that does not change this state may take effect here. The search also keeps it open, for an effect in
+    // another state.
     if (isLinearizable && targetNature === UPDATE) {
       row[targetWord] = (row[targetWord] as number) & ~targetBit;
       this.#survivors.insert(row, 0, trace);
     }
   }
 
-  // --- Hidden sequences, before the last overwrite -----------------------------------------------------------------------------
+  // --- Hidden sequences, before the last overwrite
+  // -----------------------------------------------------------------------------
 
-  /** Tries hidden sequences that contain the target. All their operations were open when the last overwrite took effect. */
+  /**
+   * Tries hidden sequences that contain the target. All their operations were open when the last overwrite took effect.
+   */
   #tryHidden(rows: Int32Array, base: number, targetBegins: boolean, trace: Trace | undefined): void {
     const window = this.#window;
     const { order, orderCount, slotAction, slotNature } = window;
@@ -258,9 +278,17 @@ export class Expansion {
       const slot = order[i] as number;
       if (slotNature[slot] !== OVERWRITE || (targetBegins && slot !== this.#target)) continue;
       const bit = 1 << (slot & 31);
-      if (((rows[base + AVAILABLE + (slot >> 5)] as number) & window.invokedBefore(overwritten, slot >> 5) & bit) === 0) continue;
+      if (((rows[base + AVAILABLE + (slot >> 5)] as number) & window.invokedBefore(overwritten, slot >> 5) & bit) === 0)
+        continue;
       if (this.#isTried(slotAction[slot] as number, 0)) continue;
-      this.#applyHidden(rows, base, slot, this.#problem.space.next(visibleState, slotAction[slot] as number), visibleState, trace);
+      this.#applyHidden(
+        rows,
+        base,
+        slot,
+        this.#problem.space.next(visibleState, slotAction[slot] as number),
+        visibleState,
+        trace,
+      );
       if (this.#stopped !== undefined) return;
     }
     for (let at = 0; at < this.#hiddenSequences.count; at++) {
@@ -283,7 +311,8 @@ export class Expansion {
       const { rows, traces } = this.#hiddenSequences;
       const word = AVAILABLE + (slot >> 5);
       const bit = 1 << (slot & 31);
-      if (((rows[base + word] as number) & window.invokedBefore(rows[base + 1] as number, slot >> 5) & bit) === 0) continue;
+      if (((rows[base + word] as number) & window.invokedBefore(rows[base + 1] as number, slot >> 5) & bit) === 0)
+        continue;
       const state = rows[base] as number;
       const next = this.#problem.space.next(state, slotAction[slot] as number);
       if (next === -1 || (next === state && slot !== this.#target)) continue;
@@ -294,8 +323,18 @@ export class Expansion {
     }
   }
 
-  /** Appends the operation in `slot` to a hidden sequence. If the sequence then contains the target, the configuration survives. */
-  #applyHidden(rows: Int32Array, base: number, slot: number, next: number, visibleState: number, trace: Trace | undefined): void {
+  /**
+   * Appends the operation in `slot` to a hidden sequence. If the sequence then contains the target, the configuration
+   * survives.
+   */
+  #applyHidden(
+    rows: Int32Array,
+    base: number,
+    slot: number,
+    next: number,
+    visibleState: number,
+    trace: Trace | undefined,
+  ): void {
     const window = this.#window;
     const { stride, words } = this.#hiddenSequences;
     const row = this.#hiddenRow;
@@ -308,7 +347,8 @@ export class Expansion {
       const invokedBefore = window.invokedBefore(overwritten, i);
       const available = (row[AVAILABLE + i] as number) & own;
       row[AVAILABLE + i] = available;
-      row[AVAILABLE + words + i] = (row[AVAILABLE + words + i] as number) & own & ~(window.unchanging(next, i) & invokedBefore);
+      row[AVAILABLE + words + i] =
+        (row[AVAILABLE + words + i] as number) & own & ~(window.unchanging(next, i) & invokedBefore);
       enabledUpdates |= available & invokedBefore & window.updates(next, i);
     }
     if (this.#isBudgetExceeded() || this.#usesLastInfo(slot, row)) return;
@@ -318,17 +358,23 @@ export class Expansion {
     const isLinearizable = ((row[words + targetWord] as number) & targetBit) === 0;
     const hiddenTrace = this.#traced ? traceHidden(window, { rows, base, words }, slot, next, trace) : undefined;
     if (enabledUpdates !== 0) this.#hiddenSequences.insert(row, 0, hiddenTrace);
-    const isTargetHidden = targetNature === UPDATE ? ((row[targetWord] as number) & targetBit) === 0 || isLinearizable : isLinearizable;
+    const isTargetHidden =
+      targetNature === UPDATE ? ((row[targetWord] as number) & targetBit) === 0 || isLinearizable : isLinearizable;
     if (!isTargetHidden) return;
     row[0] = visibleState;
     row[targetWord] = (row[targetWord] as number) & ~targetBit;
     this.#survivors.insert(row, 0, hiddenTrace);
   }
 
-  // --- Both --------------------------------------------------------------------------------------------------------------------
+  // --- Both
+  // --------------------------------------------------------------------------------------------------------------------
 
   #usesLastInfo(slot: number, row: Int32Array): boolean {
-    if (this.#problem.completedAt[this.#window.slotOperation[slot] as number] !== NEVER || !this.#needsMoreInfo(slot, row)) return false;
+    if (
+      this.#problem.completedAt[this.#window.slotOperation[slot] as number] !== NEVER ||
+      !this.#needsMoreInfo(slot, row)
+    )
+      return false;
     this.#stopped = { wanted: this.#window.slotAction[slot] as number };
     return true;
   }

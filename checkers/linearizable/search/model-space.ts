@@ -11,7 +11,9 @@ export interface ModelSpace<S> extends StateSpace {
   intern(state: S): number;
 }
 
-/** `calls`: action → call. It may grow later. The space computes each step of the model when the search first needs it. */
+/**
+ * `calls`: action → call. It may grow later. The space computes each step of the model when the search first needs it.
+ */
 export function modelSpace<S>(model: Model<S>, calls: readonly Call[]): ModelSpace<S> {
   const states: S[] = [];
   const numbers = new Map<string, number>();
@@ -45,10 +47,14 @@ export function modelSpace<S>(model: Model<S>, calls: readonly Call[]): ModelSpa
       // A read returns its state, and the name of a long text is slow to make.
       const number = next === REJECTED ? -1 : typeof next === 'string' && next === before ? state : intern(next);
       if (nature(action) === READ && number !== -1 && number !== state) {
-        throw new Error(`The model ${model.name} calls ${model.describeCall(calls[action] as Call)} a read, but it changed the state.`);
+        throw new Error(
+          `The model ${model.name} calls ${model.describeCall(calls[action] as Call)} a read, but it changed the state.`,
+        );
       }
       if (nature(action) === OVERWRITE && number === -1) {
-        throw new Error(`The model ${model.name} calls ${model.describeCall(calls[action] as Call)} an overwrite, but rejected it.`);
+        throw new Error(
+          `The model ${model.name} calls ${model.describeCall(calls[action] as Call)} an overwrite, but rejected it.`,
+        );
       }
       steps.set(state, action, number);
       return number;
@@ -62,7 +68,10 @@ export function modelSpace<S>(model: Model<S>, calls: readonly Call[]): ModelSpa
 
 const UNSEEN = -2;
 
-/** A hash table (state, action) → next state, with open addressing in a typed array. It stores the full key, so lookups are exact. */
+/**
+ * A hash table (state, action) → next state, with open addressing in a typed array. It stores the full key, so lookups
+ * are exact.
+ */
 class StepTable {
   #slots = new Int32Array(3 * 256).fill(-1);
   #capacity = 256;

@@ -24,17 +24,23 @@ export interface StateSpace {
   describe(state: number): string;
 }
 
-/** A problem may grow between two runs of the search (see `../online/growing-problem.ts`). Existing entries never change. */
+/**
+ * A problem may grow between two runs of the search (see `../online/growing-problem.ts`). Existing entries never
+ * change.
+ */
 export interface Problem {
   /** Operation → action. */
   readonly actions: Int32Array;
   /** Invocations (`operation << 1`) and completions (`operation << 1 | 1`), in real-time order. */
   readonly events: Int32Array;
-  /** Operation → when it completes, or `NEVER`. Only the order of these numbers matters, for example positions in `events`. */
+  /**
+   * Operation → when it completes, or `NEVER`. Only the order of these numbers matters, for example positions in
+   * `events`.
+   */
   readonly completedAt: Int32Array;
   /**
-   * 1: the operation must take effect before its completion. 0: it may take effect or not. That holds for `info` operations, and for
-   * operations that the search for evidence has relaxed.
+   * 1: the operation must take effect before its completion. 0: it may take effect or not. That holds for `info`
+   * operations, and for operations that the search for evidence has relaxed.
    */
   readonly obliged: Uint8Array;
   readonly space: StateSpace;

@@ -1,9 +1,16 @@
 /**
- * The state space of a register. A state is the number of a value, and a step only compares two numbers, so no table of steps is needed.
+ * The state space of a register. A state is the number of a value, and a step only compares two numbers, so no table of
+ * steps is needed.
  */
 
 import { canonical } from '../../models/index.ts';
-import { REGISTER_CAS, REGISTER_DIFFERS, REGISTER_READ, REGISTER_WRITE, type RegisterColumns } from '../prepare/register-columns.ts';
+import {
+  REGISTER_CAS,
+  REGISTER_DIFFERS,
+  REGISTER_READ,
+  REGISTER_WRITE,
+  type RegisterColumns,
+} from '../prepare/register-columns.ts';
 import { pooledBytes, pooledInts } from './pooled.ts';
 import { OVERWRITE, READ, type StateSpace, UPDATE } from './problem.ts';
 
@@ -36,7 +43,8 @@ export function registerSpace({ kinds, first, second, valueCount, valueAt }: Reg
     kindOf[action] = kind;
     firstOf[action] = first[local] as number;
     secondOf[action] = second[local] as number;
-    natures[action] = kind === REGISTER_WRITE ? OVERWRITE : kind === REGISTER_CAS && first[local] !== second[local] ? UPDATE : READ;
+    natures[action] =
+      kind === REGISTER_WRITE ? OVERWRITE : kind === REGISTER_CAS && first[local] !== second[local] ? UPDATE : READ;
   }
   return {
     actions,

@@ -1,11 +1,12 @@
 /**
- * Decides linearizability by a forward search over events (just-in-time linearization, Lowe, "Testing for linearizability", 2017, §4).
+ * Decides linearizability by a forward search over events (just-in-time linearization, Lowe, "Testing for
+ * linearizability", 2017, §4).
  *
- * The search walks the events in real-time order and keeps every configuration that explains the results so far. At an invocation, the
- * operation becomes available. At a completion, the search extends each configuration by open operations until the completing operation has
- * taken effect, and drops configurations where that is impossible. If none is left, the history is not linearizable, and this completion is
- * the first that can't be explained.
- * The search linearizes an operation only when a completion needs it, because an open operation can still take effect later.
+ * The search walks the events in real-time order and keeps every configuration that explains the results so far. At an
+ * invocation, the operation becomes available. At a completion, the search extends each configuration by open
+ * operations until the completing operation has taken effect, and drops configurations where that is impossible. If
+ * none is left, the history is not linearizable, and this completion is the first that can't be explained. The search
+ * linearizes an operation only when a completion needs it, because an open operation can still take effect later.
  * `expansion.ts` extends the configurations, and explains which orders it skips.
  */
 import type { Budget } from '../budget.ts';
@@ -16,7 +17,12 @@ import type { Trace } from './trace.ts';
 import { Window } from './window.ts';
 
 export type SearchOutcome =
-  | { readonly outcome: 'linearizable'; readonly configurations: number; readonly mostHeld: number; readonly partials: readonly Partial[] }
+  | {
+      readonly outcome: 'linearizable';
+      readonly configurations: number;
+      readonly mostHeld: number;
+      readonly partials: readonly Partial[];
+    }
   /** `event`: position of the first completion that no configuration survives. */
   | {
       readonly outcome: 'not-linearizable';
@@ -26,8 +32,18 @@ export type SearchOutcome =
       readonly partials: readonly Partial[];
     }
   /** No kept configuration survives this completion, but one that the search gave up might have survived. */
-  | { readonly outcome: 'too-narrow'; readonly event: number; readonly configurations: number; readonly mostHeld: number }
-  | { readonly outcome: 'exhausted'; readonly reason: 'time' | 'memory'; readonly configurations: number; readonly mostHeld: number };
+  | {
+      readonly outcome: 'too-narrow';
+      readonly event: number;
+      readonly configurations: number;
+      readonly mostHeld: number;
+    }
+  | {
+      readonly outcome: 'exhausted';
+      readonly reason: 'time' | 'memory';
+      readonly configurations: number;
+      readonly mostHeld: number;
+    };
 
 /** A last configuration of the search: its state, and the steps that led to it. */
 export interface Partial {
@@ -63,7 +79,10 @@ export class Search {
   #survivors: Configurations;
   /** Action → slots of its open `info` operations. Such operations are interchangeable. */
   readonly #infoSlots = new Map<number, number[]>();
-  /** Action → its open `info` operations without a slot. One gets a slot when a configuration has used all slots of the action. */
+  /**
+   * Action → its open `info` operations without a slot. One gets a slot when a configuration has used all slots of the
+   * action.
+   */
   readonly #infoWaiting = new Map<number, WaitingCall[]>();
   #completionsSeen = 0;
   /** The first event that the search has not processed. */
@@ -90,7 +109,10 @@ export class Search {
     }
   }
 
-  /** Processes all events of the problem. After `linearizable`, the caller may add events to the problem and call `run` again. */
+  /**
+   * Processes all events of the problem. After `linearizable`, the caller may add events to the problem and call `run`
+   * again.
+   */
   run(): SearchOutcome {
     const { events } = this.#problem;
     for (let event = this.#nextEvent; event < events.length; event++) {
@@ -113,14 +135,20 @@ export class Search {
     }
     this.#nextEvent = events.length;
     const { configurations } = this.#expansion;
-    return { outcome: 'linearizable', configurations, mostHeld: this.#mostHeld, partials: this.#partials(this.#current) };
+    return {
+      outcome: 'linearizable',
+      configurations,
+      mostHeld: this.#mostHeld,
+      partials: this.#partials(this.#current),
+    };
   }
 
   #partials(set: Configurations): Partial[] {
     return this.#traced ? [...set.partials()] : [];
   }
 
-  // --- Invocations -------------------------------------------------------------------------------------------------------------
+  // --- Invocations
+  // -------------------------------------------------------------------------------------------------------------
 
   #invoke(operation: number, event: number): void {
     if (this.#problem.completedAt[operation] === NEVER) {
@@ -175,7 +203,8 @@ export class Search {
     this.#expansion.widen(words);
   }
 
-  // --- Completions -------------------------------------------------------------------------------------------------------------
+  // --- Completions
+  // -------------------------------------------------------------------------------------------------------------
 
   #complete(operation: number, event: number): 'none-left' | 'time' | 'memory' | undefined {
     const window = this.#window;
@@ -185,7 +214,8 @@ export class Search {
         const stopped = this.#expansion.complete(slot, event, this.#current, this.#survivors);
         if (stopped === undefined) break;
         if (typeof stopped === 'string') return stopped;
-        // A configuration can use one more of the waiting `info` operations. `#current` is unchanged, so open that operation and try again.
+        // A configuration can use one more of the waiting `info` operations. `#current` is unchanged, so open that
+        // operation and try again.
         this.#open(this.#infoWaiting.get(stopped.wanted)?.shift() as WaitingCall);
       }
       if (this.#survivors.live === 0) return 'none-left';
@@ -208,23 +238,30 @@ export class Search {
     const word = AVAILABLE + (slot >> 5);
     const bit = 1 << (slot & 31);
     for (let at = 0; at < count; at++) {
-      if ((((rows[at * stride + word] as number) | (rows[at * stride + words + word] as number)) & bit) !== 0) return false;
+      if ((((rows[at * stride + word] as number) | (rows[at * stride + words + word] as number)) & bit) !== 0)
+        return false;
     }
     return true;
   }
 
-  // --- `info` operations -------------------------------------------------------------------------------------------------------
+  // --- `info` operations
+  // -------------------------------------------------------------------------------------------------------
 
-  /** True if every configuration can still use one of these slots. Then one more operation of the same action can wait. */
+  /**
+   * True if every configuration can still use one of these slots. Then one more operation of the same action can wait.
+   */
   #anyIsAvailableEverywhere(slots: readonly number[]): boolean {
     const { rows, count, stride } = this.#current;
     for (let at = 0; at < count; at++) {
-      if (!slots.some((slot) => ((rows[at * stride + AVAILABLE + (slot >> 5)] as number) & (1 << (slot & 31))) !== 0)) return false;
+      if (!slots.some((slot) => ((rows[at * stride + AVAILABLE + (slot >> 5)] as number) & (1 << (slot & 31))) !== 0))
+        return false;
     }
     return true;
   }
 
-  /** True if `row` has used all slots with the action of `slot`, and more operations with this action wait for a slot. */
+  /**
+   * True if `row` has used all slots with the action of `slot`, and more operations with this action wait for a slot.
+   */
   #needsMoreInfo(slot: number, row: Int32Array): boolean {
     const action = this.#window.slotAction[slot] as number;
     if ((this.#infoWaiting.get(action)?.length ?? 0) === 0) return false;

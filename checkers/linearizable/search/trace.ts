@@ -7,7 +7,8 @@ export interface Trace {
   /**
    * - `applied`: the operation took effect after all earlier steps.
    * - `hidden`: it took effect just before the last overwrite, after other operations that are hidden there.
-   * - `explained`: its result is explained here. It takes effect here, unless another step of the trace applies or hides it.
+   * - `explained`: its result is explained here. It takes effect here, unless another step of the trace applies or
+   *   hides it.
    * - `explained-hidden`: the same, just before the last overwrite.
    */
   readonly how: 'applied' | 'hidden' | 'explained' | 'explained-hidden';
@@ -20,7 +21,9 @@ export function linearization(newest: Trace | undefined): number[] {
   const steps: Trace[] = [];
   for (let trace = newest; trace !== undefined; trace = trace.previous) steps.push(trace);
   steps.reverse();
-  const settled = new Set(steps.filter((step) => step.how === 'applied' || step.how === 'hidden').map((step) => step.operation));
+  const settled = new Set(
+    steps.filter((step) => step.how === 'applied' || step.how === 'hidden').map((step) => step.operation),
+  );
   const order: number[] = [];
   let lastOverwrite = 0;
   for (const { operation, how, overwrites } of steps) {

@@ -1,6 +1,6 @@
 /**
- * Extends the trace of a configuration when an operation takes effect: by that operation, and by all other operations whose results the new
- * state explains. Only searches for evidence use this.
+ * Extends the trace of a configuration when an operation takes effect: by that operation, and by all other operations
+ * whose results the new state explains. Only searches for evidence use this.
  */
 import { AVAILABLE } from './configurations.ts';
 import { OVERWRITE, READ } from './problem.ts';
@@ -15,16 +15,28 @@ interface Row {
 }
 
 /** The operation in `slot` takes effect after all earlier steps, and leads to `state`. */
-export function traceApplied(window: Window, row: Row, slot: number, state: number, previous: Trace | undefined): Trace {
+export function traceApplied(
+  window: Window,
+  row: Row,
+  slot: number,
+  state: number,
+  previous: Trace | undefined,
+): Trace {
   const overwrites = window.slotNature[slot] === OVERWRITE;
   let trace: Trace = { operation: window.slotOperation[slot] as number, how: 'applied', overwrites, previous };
   for (const other of neededIn(row)) {
     if (other === slot) continue;
     const operation = window.slotOperation[other] as number;
     const otherOverwrites = window.slotNature[other] === OVERWRITE;
-    if (overwrites && otherOverwrites) trace = { operation, how: 'explained-hidden', overwrites: true, previous: trace };
+    if (overwrites && otherOverwrites)
+      trace = { operation, how: 'explained-hidden', overwrites: true, previous: trace };
     else if ((window.unchanging(state, other >> 5) & (1 << (other & 31))) !== 0) {
-      trace = { operation, how: window.slotNature[other] === READ ? 'applied' : 'explained', overwrites: otherOverwrites, previous: trace };
+      trace = {
+        operation,
+        how: window.slotNature[other] === READ ? 'applied' : 'explained',
+        overwrites: otherOverwrites,
+        previous: trace,
+      };
     }
   }
   return trace;

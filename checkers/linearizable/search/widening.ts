@@ -43,7 +43,10 @@ export class WideningSearch {
     this.#search = this.#begin();
   }
 
-  /** Decides all events of the problem. After `linearizable`, the caller may add events to the problem and call `run` again. */
+  /**
+   * Decides all events of the problem. After `linearizable`, the caller may add events to the problem and call `run`
+   * again.
+   */
   run(): WideningOutcome {
     for (;;) {
       const found = this.#search.run();

@@ -38,7 +38,8 @@ export class Window {
   #updates = pooledInts(64);
   #stamps = pooledInts(64);
   #stamp = 1;
-  // By earlier event: the results of `invokedBefore` and `earliestEquivalent`. Configurations refer to few such events at a time.
+  // By earlier event: the results of `invokedBefore` and `earliestEquivalent`. Configurations refer to few such events
+  // at a time.
   readonly #pastEvents = pooledInts(PASTS).fill(-1);
   readonly #pastStamps = pooledInts(PASTS);
   readonly #pastEquivalents = pooledInts(PASTS);
@@ -104,7 +105,9 @@ export class Window {
     this.#stamp++;
   }
 
-  /** Inserts the slot into `order`. Operations that never complete stay last, in the order in which they were opened. */
+  /**
+   * Inserts the slot into `order`. Operations that never complete stay last, in the order in which they were opened.
+   */
   #queue(slot: number, deadline: number): void {
     const { order, slotOperation } = this;
     const { completedAt } = this.#problem;
@@ -139,8 +142,8 @@ export class Window {
   }
 
   /**
-   * The earliest event with the same `invokedBefore` as this one, or -1 if no operation in the window was invoked before it. Configurations
-   * store this event, so that equivalent events compare as equal.
+   * The earliest event with the same `invokedBefore` as this one, or -1 if no operation in the window was invoked
+   * before it. Configurations store this event, so that equivalent events compare as equal.
    */
   earliestEquivalent(event: number): number {
     if (event === -1 || this.hasWaitingInfo) return event;

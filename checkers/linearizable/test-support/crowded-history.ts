@@ -33,7 +33,10 @@ interface OpenCall {
   hasEffect: boolean;
 }
 
-export function crowdedHistory(create: () => LiveObject, { seed, clients, operations, oneLostIn, fault }: Crowd): Operation[] {
+export function crowdedHistory(
+  create: () => LiveObject,
+  { seed, clients, operations, oneLostIn, fault }: Crowd,
+): Operation[] {
   const random = randomFrom(seed);
   const object = create();
   const history: Operation[] = [];
@@ -72,7 +75,8 @@ export function crowdedHistory(create: () => LiveObject, { seed, clients, operat
       continue;
     } else if (call.output === refused) record(call, 'fail', call.input);
     else {
-      const wrong: unknown = seeded || fault === undefined || 4 * invoked < 3 * operations ? call.output : fault(call.f, call.output);
+      const wrong: unknown =
+        seeded || fault === undefined || 4 * invoked < 3 * operations ? call.output : fault(call.f, call.output);
       seeded ||= wrong !== call.output;
       record(call, 'ok', wrong);
     }

@@ -39,7 +39,9 @@ export function log(): LiveObject {
   let next = 0;
   return {
     invent: (random) =>
-      random.below(10) === 0 ? { f: 'read', input: Math.max(0, values.length - random.below(20)) } : { f: 'append', input: next++ },
+      random.below(10) === 0
+        ? { f: 'read', input: Math.max(0, values.length - random.below(20)) }
+        : { f: 'append', input: next++ },
     apply: (f, input) => (f === 'append' ? values.push(input) - 1 : values.slice(Number(input))),
   };
 }
@@ -107,5 +109,7 @@ export function registersWithFewValues(): LiveObject {
 /** A mistake for these registers: a transaction reads other values. */
 export const otherValues = (_: string, output: unknown): unknown => {
   const steps = output as [string, string, number | null][];
-  return steps.some(([f]) => f === 'r') ? steps.map(([f, name, value]) => [f, name, f === 'r' ? ((value ?? 0) + 1) % 4 : value]) : output;
+  return steps.some(([f]) => f === 'r')
+    ? steps.map(([f, name, value]) => [f, name, f === 'r' ? ((value ?? 0) + 1) % 4 : value])
+    : output;
 };

@@ -1,6 +1,7 @@
 /**
- * A second oracle, for histories that are too long for brute force. It searches forward over the events and keeps every possible set of
- * open operations that have taken effect. It has none of the checker's optimisations, and shares only the models with it.
+ * A second oracle, for histories that are too long for brute force. It searches forward over the events and keeps every
+ * possible set of open operations that have taken effect. It has none of the checker's optimisations, and shares only
+ * the models with it.
  */
 import type { Operation } from '../../../core/history/index.ts';
 import { type Call, type Model, REJECTED, UNKNOWN_OUTPUT } from '../../models/index.ts';

@@ -1,7 +1,7 @@
 /**
- * Checks the definition of linearizability by brute force: is there an order of the operations that the model accepts, in which each takes
- * effect between its invocation and its completion? It shares only the models with the checker, so that the two can't have the same bug.
- * For histories of up to a dozen operations.
+ * Checks the definition of linearizability by brute force: is there an order of the operations that the model accepts,
+ * in which each takes effect between its invocation and its completion? It shares only the models with the checker, so
+ * that the two can't have the same bug. For histories of up to a dozen operations.
  */
 import type { Operation } from '../../../core/history/index.ts';
 import { type Call, type Model, REJECTED, UNKNOWN_OUTPUT } from '../../models/index.ts';
@@ -61,7 +61,8 @@ export function oracle<S>(operations: readonly Operation[], model: Model<S>, ini
   const explore = (left: readonly Interval[], states: ReadonlyMap<string | undefined, S>): boolean => {
     if (!left.some((interval) => interval.required)) return true;
     return left.some((next) => {
-      // An operation that completed strictly before the invocation of `next` has to take effect first, and so has an earlier one of its client.
+      // An operation that completed strictly before the invocation of `next` has to take effect first, and so has an
+      // earlier one of its client.
       if (left.some((other) => other.to < next.from || isEarlierOfSameClient(other, next))) return false;
       const part = model.partition === undefined ? next.call.key : model.partition(next.call);
       const state = states.has(part) ? (states.get(part) as S) : model.init(initial);

@@ -1,6 +1,7 @@
 /**
- * Makes random small histories. Clients call a correct object, and some of its results are then replaced by wrong ones. Clocks are coarse,
- * so events can have equal times. An operation ends as ok, fail or info, or never. An `info` operation may take effect much later.
+ * Makes random small histories. Clients call a correct object, and some of its results are then replaced by wrong ones.
+ * Clocks are coarse, so events can have equal times. An operation ends as ok, fail or info, or never. An `info`
+ * operation may take effect much later.
  */
 import { uniformInt } from 'pure-rand/distribution/uniformInt';
 import { xoroshiro128plus } from 'pure-rand/generator/xoroshiro128plus';
@@ -49,7 +50,12 @@ export interface HistoryOptions {
   readonly oneLostIn?: number;
 }
 
-export function randomHistory<S>(model: Model<S>, vocabulary: Vocabulary, random: Random, options: HistoryOptions): Operation[] {
+export function randomHistory<S>(
+  model: Model<S>,
+  vocabulary: Vocabulary,
+  random: Random,
+  options: HistoryOptions,
+): Operation[] {
   const operations: Operation[] = [];
   const states = new Map<string | undefined, S>();
   const open = new Map<number, OpenCall>();

@@ -25,12 +25,16 @@ export function preparedStack(history: Parameters<typeof prepare>[0]): Partition
 }
 
 export function stackCallsOf(prepared: PartitionedHistory): CollectionCalls {
-  return collectionCalls(prepared, prepared.partition(0), (stack.collection as NonNullable<typeof stack.collection>).as) as CollectionCalls;
+  return collectionCalls(
+    prepared,
+    prepared.partition(0),
+    (stack.collection as NonNullable<typeof stack.collection>).as,
+  ) as CollectionCalls;
 }
 
 export function* randomStacks(seeds: readonly number[]): Generator<RandomStack> {
-  // With seed 25,900, a pop has to make room for another one before a third, which does the same and was invoked later, can.
-  // With seed 965, only the invocation of a pop that removes a value above another shows the conflict.
+  // With seed 25,900, a pop has to make room for another one before a third, which does the same and was invoked later,
+  // can. With seed 965, only the invocation of a pop that removes a value above another shows the conflict.
   for (const seed of [25_900, 965, ...seeds]) {
     const random = randomFrom(seed);
     const values = [0, 1, 2].slice(0, 1 + (seed % 3));
@@ -40,7 +44,11 @@ export function* randomStacks(seeds: readonly number[]): Generator<RandomStack> 
     };
     const often = { oneWrongIn: 3 + random.below(20), oneLostIn: 3 + random.below(20) };
     const prepared = preparedStack(
-      randomHistory(stack, vocabulary, random, { calls: 4 + random.below(10), processes: 2 + random.below(5), ...often }),
+      randomHistory(stack, vocabulary, random, {
+        calls: 4 + random.below(10),
+        processes: 2 + random.below(5),
+        ...often,
+      }),
     );
     if (prepared.partitionCount === 0) continue;
     const partition = prepared.partition(0);

@@ -12,12 +12,16 @@ const maybeKey = (random: Random): { readonly key?: string } => random.pick([{},
 
 const registerCall = (random: Random, fs: readonly string[]) => {
   const f = random.pick(fs);
-  const input = f === 'read' ? null : f === 'write' ? random.pick(small) : [random.pick([null, ...small]), random.pick(small)];
+  const input =
+    f === 'read' ? null : f === 'write' ? random.pick(small) : [random.pick([null, ...small]), random.pick(small)];
   return { f, input };
 };
 
 export const vocabularies: Readonly<Record<ModelName, Vocabulary>> = {
-  register: { invent: (random) => ({ ...registerCall(random, ['read', 'write']), ...maybeKey(random) }), outputs: () => [null, ...small] },
+  register: {
+    invent: (random) => ({ ...registerCall(random, ['read', 'write']), ...maybeKey(random) }),
+    outputs: () => [null, ...small],
+  },
   'cas-register': {
     invent: (random) => registerCall(random, ['read', 'write', 'cas']),
     outputs: (f) => (f === 'read' ? [null, ...small] : [null]),
@@ -28,7 +32,11 @@ export const vocabularies: Readonly<Record<ModelName, Vocabulary>> = {
         ? { f: 'read', input: null }
         : {
             f: 'write',
-            input: random.pick([{ x: random.pick(small) }, { y: random.pick(small) }, { x: random.pick(small), y: random.pick(small) }]),
+            input: random.pick([
+              { x: random.pick(small) },
+              { y: random.pick(small) },
+              { x: random.pick(small), y: random.pick(small) },
+            ]),
           },
     outputs: (f) => (f === 'read' ? small.flatMap((x) => small.map((y) => ({ x, y }))) : [null]),
     initial: { x: 0, y: 0 },

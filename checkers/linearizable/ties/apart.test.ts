@@ -14,12 +14,15 @@ function precedences(history: readonly Operation[], isBefore: (end: Operation, b
   return calls.flatMap(({ completion: end }) =>
     end === undefined || end.type === 'info'
       ? []
-      : calls.filter(({ invocation }) => isBefore(end, invocation)).map(({ invocation }) => `${end.index}<${invocation.index}`),
+      : calls
+          .filter(({ invocation }) => isBefore(end, invocation))
+          .map(({ invocation }) => `${end.index}<${invocation.index}`),
   );
 }
 
 const byTime = (end: Operation, begin: Operation) => end.time < begin.time;
-const really = (end: Operation, begin: Operation) => byTime(end, begin) || (end.process === begin.process && end.index < begin.index);
+const really = (end: Operation, begin: Operation) =>
+  byTime(end, begin) || (end.process === begin.process && end.index < begin.index);
 
 it('the times show exactly what is certain: earlier times, and the order of each client', () => {
   let withSeveral = 0;

@@ -1,11 +1,15 @@
-/** For checkers that only compare times: moves events with equal times a little apart, so that the times show the order of a client. */
+/**
+ * For checkers that only compare times: moves events with equal times a little apart, so that the times show the order
+ * of a client.
+ */
 import { NEMESIS, type Operation, type Process } from '../../../core/history/index.ts';
 import { clientOf, realTimeOrder, type Ties } from '../prepare/calls.ts';
 
 export interface TimesApart {
   /**
-   * In each of these histories, an operation ends before another begins only if it really did. Together they show the order of every client.
-   * If there are several, each call has a process of its own, because calls of one client may overlap in them.
+   * In each of these histories, an operation ends before another begins only if it really did. Together they show the
+   * order of every client. If there are several, each call has a process of its own, because calls of one client may
+   * overlap in them.
    */
   readonly certain: Iterable<readonly Operation[]>;
   /** Present if there are several of them. It has the order of the lines, which is stricter than each. */
@@ -48,7 +52,10 @@ function withOwnProcesses(operations: readonly Operation[]): readonly Operation[
 }
 
 function spread(operations: readonly Operation[], ties: Ties): readonly Operation[] {
-  const ordered = Array.from(realTimeOrder(operations, ties).positions, (position) => operations[position] as Operation);
+  const ordered = Array.from(
+    realTimeOrder(operations, ties).positions,
+    (position) => operations[position] as Operation,
+  );
   const ofClients = [...ordered.keys()].filter((position) => ordered[position]?.process !== NEMESIS);
   const times = ofClients.map((position) => (ordered[position] as Operation).time);
   for (let from = 0, to = 0; from < times.length; from = to) {

@@ -30,7 +30,9 @@ export class TiedBlame<S> {
   /** The first call with which the results so far contradict each other. `undefined`: the budget ended first. */
   firstImpossible(suspectIndex: number | undefined): number | undefined {
     const { operations, calls } = this.#history;
-    const suspect = this.#ended.findIndex((call) => operations[calls.invocations[call] as number]?.index === suspectIndex);
+    const suspect = this.#ended.findIndex(
+      (call) => operations[calls.invocations[call] as number]?.index === suspectIndex,
+    );
     const guesses = [suspect - 1, suspect];
     let [explained, certain] = [0, this.#ended.length - 1];
     while (explained < certain) {
@@ -44,7 +46,9 @@ export class TiedBlame<S> {
     return this.#ended[certain];
   }
 
-  /** A few calls up to `impossible` that contradict each other, whatever the others did. `undefined`: none were found. */
+  /**
+   * A few calls up to `impossible` that contradict each other, whatever the others did. `undefined`: none were found.
+   */
   core(impossible: number): readonly number[] | undefined {
     const upTo = this.#ended.slice(0, this.#ended.indexOf(impossible) + 1);
     let core = windows.map((length) => upTo.slice(-length)).find((last) => this.#contradict(last) === true);

@@ -15,7 +15,11 @@ import { likelyOrder } from './likely-order.ts';
 import { searchTies, stepsBetweenChecks } from './search.ts';
 
 /** An `invalid` result names some operation of the violation. It has no key if no object alone shows the violation. */
-export function decideTies<S>(loose: PartitionedHistory, options: LinearizabilityOptions<S>, budget: Budget): LinearizabilityResult {
+export function decideTies<S>(
+  loose: PartitionedHistory,
+  options: LinearizabilityOptions<S>,
+  budget: Budget,
+): LinearizabilityResult {
   const { model, initial, limits } = options;
   const judgeWith = (ties: Ties, operations = loose.operations): LinearizabilityResult =>
     judge(prepare(operations, options, ties) as PartitionedHistory, { ...options, evidence: 'none' }, budget);
@@ -34,11 +38,17 @@ export function decideTies<S>(loose: PartitionedHistory, options: Linearizabilit
     const found = searchTies(loose, model, () => initial, within);
     if (found.outcome === 'linearizable') return overlapping;
     if (found.outcome === 'exhausted') return undecided(found.reason);
-    return notLinearizable(found.partition && objectOf(loose, found.partition, model), nameCall(loose, model, found.call), count(loose));
+    return notLinearizable(
+      found.partition && objectOf(loose, found.partition, model),
+      nameCall(loose, model, found.call),
+      count(loose),
+    );
   };
   const likely = likelyOrder(loose, model, budget);
   if (likely !== undefined && judgeWith('recorded', likely).verdict === 'valid') return overlapping;
-  const quick = search(eitherBudget(budget, countedBudget((quickSteps + quickStepsPerCall * loose.placed) / stepsBetweenChecks)));
+  const quick = search(
+    eitherBudget(budget, countedBudget((quickSteps + quickStepsPerCall * loose.placed) / stepsBetweenChecks)),
+  );
   if (quick.verdict !== 'unknown') return quick;
   // Most violations need the order of one client only.
   for (const client of clientsOf(loose.operations)) {

@@ -9,7 +9,10 @@ import type { PartitionedHistory } from '../prepare/partitions.ts';
 
 /** Says which calls have taken effect. */
 export interface Frontier {
-  /** The completion at this event waits for one of the `pending` calls. At the end of the events, all calls that had to take effect have. */
+  /**
+   * The completion at this event waits for one of the `pending` calls. At the end of the events, all calls that had to
+   * take effect have.
+   */
   readonly position: number;
   /** Calls that began before `position` and still have to take effect, in the order of their completions. */
   readonly pending: readonly number[];
@@ -31,7 +34,10 @@ export class ClientOrder {
   #usedBytes = 0;
   #furthest = 0;
 
-  /** `events`: `call << 1` for an invocation and `call << 1 | 1` for a completion, with the numbers of the calls in the whole history. */
+  /**
+   * `events`: `call << 1` for an invocation and `call << 1 | 1` for a completion, with the numbers of the calls in the
+   * whole history.
+   */
   constructor(history: PartitionedHistory, events: Int32Array) {
     this.#history = history;
     this.#events = events;

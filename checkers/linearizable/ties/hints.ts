@@ -26,7 +26,11 @@ interface Stay {
   out?: number;
 }
 
-function byRemovals<S>(history: PartitionedHistory, { calls }: Partition, { order, as }: NonNullable<Model<S>['collection']>): Forbids {
+function byRemovals<S>(
+  history: PartitionedHistory,
+  { calls }: Partition,
+  { order, as }: NonNullable<Model<S>['collection']>,
+): Forbids {
   const byValue = new Map<string, Stay>();
   const stays = new Map<number, Stay>();
   const empties = new Set<number>();
@@ -59,8 +63,15 @@ function byRemovals<S>(history: PartitionedHistory, { calls }: Partition, { orde
   };
 }
 
-/** A read comes after the values that it has, and before all others. So each call has a rank: the size of the object at its moment. */
-function byReads<S>(history: PartitionedHistory, { calls }: Partition, { order, as }: NonNullable<Model<S>['growing']>): Forbids {
+/**
+ * A read comes after the values that it has, and before all others. So each call has a rank: the size of the object at
+ * its moment.
+ */
+function byReads<S>(
+  history: PartitionedHistory,
+  { calls }: Partition,
+  { order, as }: NonNullable<Model<S>['growing']>,
+): Forbids {
   /** Value → the least size of the object with it. */
   const sizes = new Map<string, number>();
   const ranks = new Map<number, number>();
@@ -98,5 +109,6 @@ function byReads<S>(history: PartitionedHistory, { calls }: Partition, { order, 
   const stage = (call: number): number => (contains.has(call) ? 2 * Number(contains.get(call)?.isThere) : 1);
   const element = (call: number): string | undefined => contains.get(call)?.value ?? inserts.get(call);
   return (one, other) =>
-    range(other)[1] < range(one)[0] || (element(one) !== undefined && element(one) === element(other) && stage(other) < stage(one));
+    range(other)[1] < range(one)[0] ||
+    (element(one) !== undefined && element(one) === element(other) && stage(other) < stage(one));
 }

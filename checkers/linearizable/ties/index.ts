@@ -15,7 +15,11 @@ import { operationsOn } from './prefix.ts';
 /** A caller that wants no evidence often has more histories to check. */
 const quietBlameMs = 1_000;
 
-export function judgeTies<S>(history: PartitionedHistory, given: LinearizabilityOptions<S>, budget: Budget): LinearizabilityResult {
+export function judgeTies<S>(
+  history: PartitionedHistory,
+  given: LinearizabilityOptions<S>,
+  budget: Budget,
+): LinearizabilityResult {
   const { onViolation, ...options } = given;
   const startedAt = performance.now();
   const decided = decideTies(history, options, budget);
@@ -34,10 +38,15 @@ export function judgeTies<S>(history: PartitionedHistory, given: Linearizability
   if (isQuiet) return found;
   const usual = usualEvidence(own, name(call), options, within);
   const core = usual.minimal === undefined ? blame.core(call) : undefined;
-  const evidence = core === undefined ? usual : { ...usual, ...withIndexes(core.map(name), blame.sourcesOf(core).map(name), false) };
+  const evidence =
+    core === undefined ? usual : { ...usual, ...withIndexes(core.map(name), blame.sourcesOf(core).map(name), false) };
   const { minimal } = evidence;
   if (minimal === undefined || minimal.verified) return { ...found, ...evidence };
-  return { ...found, ...evidence, minimal: { ...minimal, verified: needsEachCall(own.operations, minimal.core, options, within) } };
+  return {
+    ...found,
+    ...evidence,
+    minimal: { ...minimal, verified: needsEachCall(own.operations, minimal.core, options, within) },
+  };
 }
 
 type Evidence = Pick<LinearizabilityResult, 'longestPartials' | 'minimal' | 'minimalSubHistory' | 'abortedReads'>;
@@ -50,7 +59,11 @@ function usualEvidence<S>(
   budget: Budget,
 ): Evidence {
   if (budget.exceeded(() => 0) !== undefined) return {};
-  const usual = judge(prepare(history.operations, options, { client: impossible.process }) as PartitionedHistory, options, budget);
+  const usual = judge(
+    prepare(history.operations, options, { client: impossible.process }) as PartitionedHistory,
+    options,
+    budget,
+  );
   if (usual.firstImpossible?.invocation !== impossible.invocation) return {};
   const { minimal, minimalSubHistory, abortedReads } = usual;
   const longestPartials = usual.longestPartials?.filter((order) => keepsOrderOfClients(history, order)) ?? [];
@@ -70,10 +83,12 @@ function keepsOrderOfClients({ operations, calls, placeOf }: PartitionedHistory,
   for (const [position, operation] of operations.entries()) {
     const call = calls.callAt[position] as number;
     if (call === -1 || placeOf[call] === -1) continue;
-    const place = places.get((operations[calls.invocations[call] as number] as Operation).index) ?? Number.POSITIVE_INFINITY;
+    const place =
+      places.get((operations[calls.invocations[call] as number] as Operation).index) ?? Number.POSITIVE_INFINITY;
     const before = latest.get(clientOf(operation)) ?? -1;
     if (operation.type === 'invoke' && place < before) return false;
-    if (operation.type !== 'invoke' && calls.outcomes[call] !== INFO) latest.set(clientOf(operation), Math.max(before, place));
+    if (operation.type !== 'invoke' && calls.outcomes[call] !== INFO)
+      latest.set(clientOf(operation), Math.max(before, place));
   }
   return true;
 }

@@ -25,7 +25,10 @@ export function jointConflict<S>(
   const objectOf = new Int32Array(history.calls.count);
   for (const number of objects.keys()) for (const call of history.partition(number).calls) objectOf[call] = number;
   const lists = new NumberedLists(objects.length);
-  /** Where each object stands at the end of the path. `take` puts the old place back when the search returns from a step. */
+  /**
+   * Where each object stands at the end of the path. `take` puts the old place back when the search returns from a
+   * step.
+   */
   const places = objects.map(({ start }) => start);
 
   const attempt = (call: number): ObjectPlace | undefined => {
@@ -37,12 +40,17 @@ export function jointConflict<S>(
     const [before, next] = [places[number] as ObjectPlace, attempt(call)];
     if (next === undefined || objects[number]?.canFinish(next) !== true) return;
     places[number] = next;
-    yield { frontier: order.after(frontier, call), states: lists.with(states, number, 1 + 2 * next.state + Number(next.isAfterOptional)) };
+    yield {
+      frontier: order.after(frontier, call),
+      states: lists.with(states, number, 1 + 2 * next.state + Number(next.isAfterOptional)),
+    };
     places[number] = before;
   }
   function* following(place: JointPlace): Generator<JointPlace> {
     const ready = order.ready(place.frontier);
-    const read = ready.find((call) => objects[objectOf[call] as number]?.isRead(call) === true && attempt(call) !== undefined);
+    const read = ready.find(
+      (call) => objects[objectOf[call] as number]?.isRead(call) === true && attempt(call) !== undefined,
+    );
     if (read !== undefined) return yield* take(place, read);
     for (const call of ready) yield* take(place, call);
     for (const call of order.spare(place.frontier)) yield* take(place, call);
@@ -67,7 +75,10 @@ function eventsOf({ operations, calls, placeOf }: PartitionedHistory): Int32Arra
   return Int32Array.from(events);
 }
 
-/** Gives equal lists the same number, without a copy of each: a list is a tree of numbered pairs. 0 is the list of zeros. */
+/**
+ * Gives equal lists the same number, without a copy of each: a list is a tree of numbered pairs. 0 is the list of
+ * zeros.
+ */
 class NumberedLists {
   readonly #depth: number;
   readonly #pairs: (readonly [number, number])[] = [[0, 0]];

@@ -13,8 +13,15 @@ import { type Forbids, hintsFor, type Precedes } from './hints.ts';
 /** The time for a tick grows with the square of its events. A longer one keeps the order of its lines. */
 const mostEventsOfTick = 1_000;
 
-/** The operations in the guessed order. Each client keeps its own. `undefined`: the model has no hints, or the budget ended. */
-export function likelyOrder<S>(history: PartitionedHistory, model: Model<S>, budget: Budget): readonly Operation[] | undefined {
+/**
+ * The operations in the guessed order. Each client keeps its own. `undefined`: the model has no hints, or the budget
+ * ended.
+ */
+export function likelyOrder<S>(
+  history: PartitionedHistory,
+  model: Model<S>,
+  budget: Budget,
+): readonly Operation[] | undefined {
   const hints = hintsFor(model);
   if (hints === undefined) return undefined;
   const forbidsOf: Forbids[] = [];
@@ -52,7 +59,10 @@ class GuessedOrder {
     this.#placeOf = new Float64Array(history.operations.length).fill(Number.POSITIVE_INFINITY);
   }
 
-  /** Operations begin as early as their clients allow. They end only when a client has to go on, so that as many as possible overlap. */
+  /**
+   * Operations begin as early as their clients allow. They end only when a client has to go on, so that as many as
+   * possible overlap.
+   */
   addTick(positions: readonly number[]): void {
     const waiting = new Map<Process | undefined, number[]>();
     for (const position of positions) {
@@ -61,13 +71,15 @@ class GuessedOrder {
       waiting.set(client, own);
       own.push(position);
     }
-    const isInvocation = (position: number | undefined): boolean => position !== undefined && this.#at(position).type === 'invoke';
+    const isInvocation = (position: number | undefined): boolean =>
+      position !== undefined && this.#at(position).type === 'invoke';
     for (const own of waiting.values()) while (isInvocation(own[0])) this.#add(own.shift() as number);
     while (waiting.size > 1) {
       const goingOn = [...waiting.values()].filter((own) => own.some(isInvocation));
       if (goingOn.length === 0) break;
       const notBegun = goingOn.flat().filter(isInvocation);
-      const own = goingOn.find(([completion]) => this.#mayEndBefore(completion as number, notBegun)) ?? (goingOn[0] as number[]);
+      const own =
+        goingOn.find(([completion]) => this.#mayEndBefore(completion as number, notBegun)) ?? (goingOn[0] as number[]);
       do this.#add(own.shift() as number);
       while (isInvocation(own[0]));
     }

@@ -12,7 +12,10 @@ export class LostValues {
   readonly #partition: Partition;
   readonly #localOf: (call: number) => number;
   readonly #invokedAt: Int32Array;
-  /** Value → the local calls that have to find it, that have to write it, and that may write it. Each in the order of their invocations. */
+  /**
+   * Value → the local calls that have to find it, that have to write it, and that may write it. Each in the order of
+   * their invocations.
+   */
   readonly #readers: number[][] = [];
   readonly #writers: number[][] = [];
   readonly #optionalWriters: number[][] = [];
@@ -34,11 +37,14 @@ export class LostValues {
     }
   }
 
-  /** The register no longer holds `value`. True if a call still has to find it, and no call can write it again in time. */
+  /**
+   * The register no longer holds `value`. True if a call still has to find it, and no call can write it again in time.
+   */
   isMissed(value: number, { position, pending, used }: Frontier): boolean {
     const { completedAt, calls } = this.#partition;
     const waiting = pending.map(this.#localOf);
-    const reader = waiting.find((local) => this.#found(local) === value) ?? this.#firstAfter(this.#readers[value], position);
+    const reader =
+      waiting.find((local) => this.#found(local) === value) ?? this.#firstAfter(this.#readers[value], position);
     if (reader === undefined || waiting.some((local) => this.#written(local) === value)) return false;
     const isInTime = (local: number): boolean => (this.#invokedAt[local] as number) < (completedAt[reader] as number);
     const writer = this.#firstAfter(this.#writers[value], position);

@@ -12,7 +12,9 @@ import type { LinearizabilityOptions, NamedCall } from '../result.ts';
 /** The limit for the proof, in units of 512 search steps. */
 const PROOF_STEPS = 200;
 
-/** It tries one order in which the events may have happened. So false proves nothing: another order may explain more. */
+/**
+ * It tries one order in which the events may have happened. So false proves nothing: another order may explain more.
+ */
 export function needsEachCall<S>(
   recorded: readonly Operation[],
   core: readonly NamedCall[],
@@ -24,7 +26,8 @@ export function needsEachCall<S>(
   const operations = widened(recorded);
   const history = prepare(operations, options, 'recorded') as PartitionedHistory;
   const indexes = new Set(core.map(({ invocation }) => invocation));
-  const isInCore = (call: number): boolean => indexes.has((operations[history.calls.invocations[call] as number] as Operation).index);
+  const isInCore = (call: number): boolean =>
+    indexes.has((operations[history.calls.invocations[call] as number] as Operation).index);
   for (let number = 0; number < history.partitionCount; number++) {
     const partition = history.partition(number);
     const locals = Array.from(partition.calls.keys()).filter((local) => isInCore(partition.calls[local] as number));
@@ -36,7 +39,10 @@ export function needsEachCall<S>(
   return false;
 }
 
-/** The order of the lines, but at each time the calls begin as early and end as late as the other events of their client allow. */
+/**
+ * The order of the lines, but at each time the calls begin as early and end as late as the other events of their client
+ * allow.
+ */
 function widened(recorded: readonly Operation[]): readonly Operation[] {
   const events = recorded.filter(({ process }) => process !== NEMESIS).map((operation) => ({ operation, rank: 1 }));
   const previous = new Map<Process, (typeof events)[number]>();
@@ -48,5 +54,7 @@ function widened(recorded: readonly Operation[]): readonly Operation[] {
     if (before?.operation.time === time && before.rank === 2) before.rank = 1;
     previous.set(clientOf(event.operation), event);
   }
-  return events.sort((a, b) => a.operation.time - b.operation.time || a.rank - b.rank).map(({ operation }) => operation);
+  return events
+    .sort((a, b) => a.operation.time - b.operation.time || a.rank - b.rank)
+    .map(({ operation }) => operation);
 }

@@ -2,7 +2,8 @@
  * Depth-first search for an order of the calls on one object in which each client keeps its own order. It skips no
  * linearization:
  * - A read that fits takes effect at once, because it changes nothing.
- * - A call with an unknown outcome is of no use if it changes nothing, or if an overwrite comes next. No other call waits for it.
+ * - A call with an unknown outcome is of no use if it changes nothing, or if an overwrite comes next. No other call
+ *   waits for it.
  * - Of several such calls that do the same, one is enough.
  */
 import type { Model } from '../../models/index.ts';
@@ -37,7 +38,11 @@ export class ObjectSearch<S> {
   readonly #lostValues: LostValues | undefined;
   readonly #explorer: Explorer<ObjectPlace>;
 
-  constructor(history: PartitionedHistory, { partition, model, initial, columns }: SearchedObject<S>, onStep: (bytes: number) => void) {
+  constructor(
+    history: PartitionedHistory,
+    { partition, model, initial, columns }: SearchedObject<S>,
+    onStep: (bytes: number) => void,
+  ) {
     const { calls, events, offset, count } = partition;
     this.#localOf = (call) => (history.placeOf[call] as number) - offset;
     this.#problem =
@@ -49,10 +54,15 @@ export class ObjectSearch<S> {
       history,
       events.map((event) => ((calls[event >> 1] as number) << 1) | (event & 1)),
     );
-    this.start = { frontier: this.#order.start(), state: this.#problem.initialStates[0] as number, isAfterOptional: false };
+    this.start = {
+      frontier: this.#order.start(),
+      state: this.#problem.initialStates[0] as number,
+      isAfterOptional: false,
+    };
     this.#explorer = new Explorer(
       {
-        nameOf: ({ frontier, state, isAfterOptional }) => `${state}${isAfterOptional ? '?' : ' '}${this.#order.nameOf(frontier)}`,
+        nameOf: ({ frontier, state, isAfterOptional }) =>
+          `${state}${isAfterOptional ? '?' : ' '}${this.#order.nameOf(frontier)}`,
         isEnd: ({ frontier }) => this.#order.isAtEnd(frontier),
         following: (place) => this.#following(place),
       },
@@ -104,7 +114,8 @@ export class ObjectSearch<S> {
   }
 
   #afterReads(from: ObjectPlace): ObjectPlace {
-    const fits = (call: number): boolean => this.isRead(call) && this.#problem.space.next(from.state, this.#actionOf(call)) !== -1;
+    const fits = (call: number): boolean =>
+      this.isRead(call) && this.#problem.space.next(from.state, this.#actionOf(call)) !== -1;
     let place = from;
     for (;;) {
       const reads = this.#order.ready(place.frontier).filter(fits);

@@ -12,7 +12,10 @@ import { jointConflict } from './joint-search.ts';
 import { ObjectSearch } from './object-search.ts';
 import { endedCalls } from './prefix.ts';
 
-/** `call`: no order gets past its completion. `partition`: the one that has no linearization. Absent: each has one, but they contradict each other. */
+/**
+ * `call`: no order gets past its completion. `partition`: the one that has no linearization. Absent: each has one, but
+ * they contradict each other.
+ */
 export type TiedOutcome =
   | { readonly outcome: 'linearizable' }
   | { readonly outcome: 'not-linearizable'; readonly call: number; readonly partition?: Partition }
@@ -66,7 +69,8 @@ export function searchTies<S>(
 function beginningWith(value: unknown, columns: RegisterColumns | undefined): RegisterColumns | undefined {
   if (columns === undefined) return undefined;
   const { valueCount, valueAt } = columns;
-  for (let initial = 0; initial < valueCount; initial++) if (sameValue(valueAt(initial), value)) return { ...columns, initial };
+  for (let initial = 0; initial < valueCount; initial++)
+    if (sameValue(valueAt(initial), value)) return { ...columns, initial };
   return {
     ...columns,
     initial: valueCount,

@@ -40,9 +40,15 @@ describe('a long run with a clock in milliseconds', () => {
   it.each([1, 10])('is invalid if a client misses its own write within one tick, with %i keys', (keys) => {
     const history = run(keys, 1e6);
     const at = history.findIndex(({ time }) => time === 50);
-    const stale = atOneTime([99, 'write', -1, 'k0'], [99, 'write', -2, 'k0'], [99, 'read', -1, 'k0']).map((one) => ({ ...one, time: 50 }));
+    const stale = atOneTime([99, 'write', -1, 'k0'], [99, 'write', -2, 'k0'], [99, 'read', -1, 'k0']).map((one) => ({
+      ...one,
+      time: 50,
+    }));
     const changed = history.toSpliced(at, 0, ...stale).map((operation, index) => ({ ...operation, index }));
-    expect(checkCounted(changed, { model, limits })).toMatchObject({ verdict: 'invalid', firstImpossible: { invocation: at + 4 } });
+    expect(checkCounted(changed, { model, limits })).toMatchObject({
+      verdict: 'invalid',
+      firstImpossible: { invocation: at + 4 },
+    });
   });
 });
 
@@ -66,6 +72,8 @@ describe('with a clock in milliseconds and 20 clients, the results tell the orde
     expect(checkCounted(inOrder(history), { ...options, evidence: 'none' }).verdict).toBe('invalid');
     expect(checkCounted(inOrder(likely), options).verdict).toBe('valid');
     expect(checkCounted(history, options).verdict).toBe('valid');
-    expect(likelyOrder(prepare(history, options) as PartitionedHistory, options.model, countedBudget(3))).toBeUndefined();
+    expect(
+      likelyOrder(prepare(history, options) as PartitionedHistory, options.model, countedBudget(3)),
+    ).toBeUndefined();
   });
 });

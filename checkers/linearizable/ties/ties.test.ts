@@ -42,11 +42,19 @@ describe('if several clients do more than one operation at the same time', () =>
 
   it('two clients must agree on the order of two writes', () => {
     const history = atOneTime([0, 'write', 1], [0, 'write', 2], [1, 'read', 2], [1, 'read', 1]);
-    expect(checkCounted(history, { model, limits })).toMatchObject({ verdict: 'invalid', firstImpossible: { invocation: 6 } });
+    expect(checkCounted(history, { model, limits })).toMatchObject({
+      verdict: 'invalid',
+      firstImpossible: { invocation: 6 },
+    });
   });
 
   it("two clients can't both miss the other's write, although each key has a linearization", () => {
-    const history = atOneTime([0, 'write', 1, 'x'], [0, 'read', null, 'y'], [1, 'write', 1, 'y'], [1, 'read', null, 'x']);
+    const history = atOneTime(
+      [0, 'write', 1, 'x'],
+      [0, 'read', null, 'y'],
+      [1, 'write', 1, 'y'],
+      [1, 'read', null, 'x'],
+    );
     const result = checkCounted(history, { model, limits });
     expect([result.verdict, result.key, result.firstImpossible?.invocation]).toEqual(['invalid', undefined, 6]);
     expect(result.minimal?.core.map(({ invocation }) => invocation)).toEqual([0, 2, 4, 6]);
@@ -62,7 +70,13 @@ describe('if several clients do more than one operation at the same time', () =>
     ['valid', 1],
     ['invalid', 7],
   ])('keys with their own initial states need one order too: %s', async (verdict, read) => {
-    const history = atOneTime([0, 'write', 1, 'x'], [0, 'read', 8, 'y'], [0, 'read', 1, 'y'], [1, 'write', 1, 'y'], [1, 'read', read, 'x']);
+    const history = atOneTime(
+      [0, 'write', 1, 'x'],
+      [0, 'read', 8, 'y'],
+      [0, 'read', 1, 'y'],
+      [1, 'write', 1, 'y'],
+      [1, 'read', read, 'x'],
+    );
     const result = await checkFromInitialStates(history, { model, limits, initially: { byKey: { x: 7, y: 8 } } });
     expect(result.verdict).toBe(verdict);
     expect(result.firstImpossible?.description ?? '').not.toContain('write');
@@ -78,7 +92,13 @@ describe('with a coarse clock the checker agrees with the oracle', () => {
     const seeds = cases(400);
     for (const seed of seeds) {
       const random = randomFrom(seed);
-      const shape = { calls: 5 + random.below(4), processes: 2 + random.below(2), distinctTimes: true, oneWrongIn: 4, oneLostIn: 20 };
+      const shape = {
+        calls: 5 + random.below(4),
+        processes: 2 + random.below(2),
+        distinctTimes: true,
+        oneWrongIn: 4,
+        oneLostIn: 20,
+      };
       const history = coarse(randomHistory(judged, vocabularies[name], random, shape), 6 + random.below(12));
       if (realTimeOrder(history).exact) continue;
       const label = `seed ${seed}: ${JSON.stringify(history)}`;
@@ -107,7 +127,8 @@ function expectTrueCounterexample(
 ) {
   const { model: judged, initial } = options;
   const own = history.filter((operation) => result.key === undefined || operation.key === result.key);
-  const invocationOf = (end: Operation) => own.findLast((one) => one.process === end.process && one.index < end.index) as Operation;
+  const invocationOf = (end: Operation) =>
+    own.findLast((one) => one.process === end.process && one.index < end.index) as Operation;
   const isAnswer = (end: Operation) =>
     provesSomething(judged, judgedCall(invocationOf(end), end, { model: judged, semantics, partitionBy: undefined }));
   const blamed = own.find(({ index }) => index === result.firstImpossible?.completion) as Operation;
@@ -165,7 +186,9 @@ it('finds that a client contradicts itself, also if the search for all clients w
     time: 5,
     value: one.f === 'dequeue' && one.type === 'invoke' ? null : one.value,
   }));
-  const history = [...crowded, ...own].sort((a, b) => a.time - b.time).map((operation, index) => ({ ...operation, index }));
+  const history = [...crowded, ...own]
+    .sort((a, b) => a.time - b.time)
+    .map((operation, index) => ({ ...operation, index }));
   const result = checkCounted(history, { model: models['unordered-queue'], limits, evidence: 'none' });
   expect(result).toMatchObject({ verdict: 'invalid', firstImpossible: { process: 99 } });
 });

@@ -12,7 +12,11 @@ export interface Contents {
 
 /** The contents in a request or an answer. */
 export function contentsOf(value: unknown): Contents {
-  return { customer: stringField(value, 'customer'), amountCents: numberField(value, 'amountCents'), items: itemsOf(value) };
+  return {
+    customer: stringField(value, 'customer'),
+    amountCents: numberField(value, 'amountCents'),
+    items: itemsOf(value),
+  };
 }
 
 /** The first detail in which both are known and differ, in words. */
@@ -32,14 +36,19 @@ export class Placements {
   readonly #byKey: ReadonlyMap<string | undefined, readonly OrderCall[]>;
   readonly #keyOfOrder = new Map<string, string>();
 
-  /** `copied`: keys of requests that a fault delivered once more. Then also a failed placement may have made the order. */
+  /**
+   * `copied`: keys of requests that a fault delivered once more. Then also a failed placement may have made the order.
+   */
   constructor(calls: readonly OrderCall[], orders: readonly LedgerOrder[], copied: ReadonlySet<string>) {
     const placements = calls.filter(({ f }) => f === 'place-order');
-    const mayCount = ({ completion, idempotencyKey = '' }: OrderCall): boolean => completion?.type !== 'fail' || copied.has(idempotencyKey);
+    const mayCount = ({ completion, idempotencyKey = '' }: OrderCall): boolean =>
+      completion?.type !== 'fail' || copied.has(idempotencyKey);
     this.#byKey = groupBy(placements.filter(mayCount), ({ idempotencyKey }) => idempotencyKey);
-    for (const { orderId, idempotencyKey } of orders) if (idempotencyKey !== '') this.#keyOfOrder.set(orderId, idempotencyKey);
+    for (const { orderId, idempotencyKey } of orders)
+      if (idempotencyKey !== '') this.#keyOfOrder.set(orderId, idempotencyKey);
     for (const { orderId, idempotencyKey, completion } of placements)
-      if (completion?.type === 'ok' && orderId !== undefined && idempotencyKey !== undefined) this.#keyOfOrder.set(orderId, idempotencyKey);
+      if (completion?.type === 'ok' && orderId !== undefined && idempotencyKey !== undefined)
+        this.#keyOfOrder.set(orderId, idempotencyKey);
   }
 
   /** Empty when it isn't known who placed the order. */

@@ -1,8 +1,8 @@
 /**
  * Answers: what the shop tells a customer agrees with what the customer asked for, and with what the shop promises.
  *
- * The other order checkers judge whether the records of the shop agree with each other. They can do so and still be wrong for the customer:
- * another amount, another order, a refusal without a reason.
+ * The other order checkers judge whether the records of the shop agree with each other. They can do so and still be
+ * wrong for the customer: another amount, another order, a refusal without a reason.
  */
 import { partOf, type RunEvidence } from '../../../core/evidence/index.ts';
 import { type OrderPromises, ordersPart } from '../../../core/evidence/orders.ts';
@@ -28,7 +28,14 @@ import { checkRepeats } from './repeats.ts';
 
 const question = 'Did every answer to a customer agree with what was asked for, and had every refusal a reason?';
 
-export const answers: Checker = { name: 'answers', question, clauses, reads: isCopy, applies: concernsOrders, check: checkAnswers };
+export const answers: Checker = {
+  name: 'answers',
+  question,
+  clauses,
+  reads: isCopy,
+  applies: concernsOrders,
+  check: checkAnswers,
+};
 
 export function checkAnswers(evidence: RunEvidence): CheckResult {
   const { ledger, target } = partOf(evidence, ordersPart);
@@ -39,7 +46,9 @@ export function checkAnswers(evidence: RunEvidence): CheckResult {
   const placements = new Placements(calls, ledger?.orders ?? [], copied);
   let compared = 0;
   // On a clock that runs faster, the shop may keep its promise and still seem to answer early.
-  const promises = evidence.faults.some(mayHaveChangedClockRate) ? { ...target.orders, waitsForEndMs: 0 } : target.orders;
+  const promises = evidence.faults.some(mayHaveChangedClockRate)
+    ? { ...target.orders, waitsForEndMs: 0 }
+    : target.orders;
   for (const call of answered) compared += Number(checkAnswer(call, placements, promises, findings));
   const callsByOrder = groupBy(answered, ({ orderId = '' }) => orderId);
   const hasItems = showsItems(ledger);
@@ -62,7 +71,13 @@ export function checkAnswers(evidence: RunEvidence): CheckResult {
     ledger === undefined || evidence.attached === true
       ? {}
       : checkReasons(ledger, callsByOrder, placements, { orders: target.orders, endedAt }, findings);
-  const examined = { answers: answered.length, comparedAnswers: compared, comparedOrders: recorded, repeatedKeys, ...reasons };
+  const examined = {
+    answers: answered.length,
+    comparedAnswers: compared,
+    comparedOrders: recorded,
+    repeatedKeys,
+    ...reasons,
+  };
   if (findings.total > 0) return invalidResult(question, findings, examined);
   const result = resultMaker(question, examined);
   if (compared === 0) return result('unknown', 'No answer could be compared with what a customer had asked for.');
@@ -70,7 +85,12 @@ export function checkAnswers(evidence: RunEvidence): CheckResult {
 }
 
 /** Returns whether there was something to compare. */
-function checkAnswer(call: OrderCall, placements: Placements, promises: OrderPromises, findings: Findings<Clause>): boolean {
+function checkAnswer(
+  call: OrderCall,
+  placements: Placements,
+  promises: OrderPromises,
+  findings: Findings<Clause>,
+): boolean {
   const { f, invocation, completion } = call;
   const value = completion?.value;
   if (f === 'place-order') {

@@ -1,10 +1,10 @@
 /**
- * Rules about refusals: an order is rejected only if its payment was declined, or if its stock can have been short at some moment. And a
- * payment above the limit is never accepted.
+ * Rules about refusals: an order is rejected only if its payment was declined, or if its stock can have been short at
+ * some moment. And a payment above the limit is never accepted.
  *
- * How much stock was free at which moment can't be seen from outside. So each order counts as holding its units from the moment when a
- * customer first asked for it until an answer said that it was rejected or cancelled. If even then enough was left, the shop
- * had no reason to refuse.
+ * How much stock was free at which moment can't be seen from outside. So each order counts as holding its units from
+ * the moment when a customer first asked for it until an answer said that it was rejected or cancelled. If even then
+ * enough was left, the shop had no reason to refuse.
  */
 import type { LedgerOrder, OrderLedger, OrderPromises } from '../../../core/evidence/orders.ts';
 import { type Findings, operationIndexes, stringField } from '../../evidence/index.ts';
@@ -37,11 +37,14 @@ export function checkReasons(
   { orders: promises, endedAt }: { readonly orders: OrderPromises; readonly endedAt: number },
   findings: Findings<Clause>,
 ): ReasonsExamined {
-  const courses = ledger.orders.map((order) => courseOf(order, callsByOrder.get(order.orderId) ?? [], placements.of(order.orderId)));
+  const courses = ledger.orders.map((order) =>
+    courseOf(order, callsByOrder.get(order.orderId) ?? [], placements.of(order.orderId)),
+  );
   const shortage = new Shortage(courses, ledger);
   const hasItems = showsItems(ledger);
   const { declinesAboveCents } = promises;
-  const mayBeDeclined = ({ amountCents }: LedgerOrder): boolean => declinesAboveCents === undefined || amountCents > declinesAboveCents;
+  const mayBeDeclined = ({ amountCents }: LedgerOrder): boolean =>
+    declinesAboveCents === undefined || amountCents > declinesAboveCents;
   let [rejectionsExplained, declinesExpected] = [0, 0];
   for (const course of courses) {
     const { order, shown, placements: asked } = course;
@@ -76,14 +79,23 @@ export function checkReasons(
 }
 
 function courseOf(order: LedgerOrder, calls: readonly OrderCall[], placements: readonly OrderCall[]): Course {
-  const from = placements.reduce((earliest, { invocation }) => Math.min(earliest, invocation.time), Number.POSITIVE_INFINITY);
+  const from = placements.reduce(
+    (earliest, { invocation }) => Math.min(earliest, invocation.time),
+    Number.POSITIVE_INFINITY,
+  );
   let shown: OrderCall | undefined;
   for (const call of calls) {
     if (call.completion === undefined || (call.status !== 'REJECTED' && call.status !== 'CANCELLED')) continue;
     if (call.completion.time < (shown?.completion?.time ?? Number.POSITIVE_INFINITY)) shown = call;
   }
   // An order that no customer of this run placed may have held its units from the start.
-  return { order, placements, from: placements.length === 0 ? 0 : from, to: shown?.completion?.time ?? Number.POSITIVE_INFINITY, shown };
+  return {
+    order,
+    placements,
+    from: placements.length === 0 ? 0 : from,
+    to: shown?.completion?.time ?? Number.POSITIVE_INFINITY,
+    shown,
+  };
 }
 
 /** Running sums of units, by time. */
@@ -120,10 +132,17 @@ class Shortage {
 
   constructor(courses: readonly Course[], ledger: OrderLedger) {
     // With eventual stock, a node refuses by what it knows, which may be less than there is.
-    this.#initial = stockMayBeEventual(ledger) ? new Map() : new Map(ledger.stock?.map(({ sku, initial }) => [sku, initial]));
+    this.#initial = stockMayBeEventual(ledger)
+      ? new Map()
+      : new Map(ledger.stock?.map(({ sku, initial }) => [sku, initial]));
     const begun = new Map<string, (readonly [number, number])[]>();
     const ended = new Map<string, (readonly [number, number])[]>();
-    const add = (entries: Map<string, (readonly [number, number])[]>, sku: string, time: number, units: number): void => {
+    const add = (
+      entries: Map<string, (readonly [number, number])[]>,
+      sku: string,
+      time: number,
+      units: number,
+    ): void => {
       const ofSku = entries.get(sku);
       if (ofSku === undefined) entries.set(sku, [[time, units]]);
       else ofSku.push([time, units]);

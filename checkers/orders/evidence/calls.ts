@@ -1,4 +1,7 @@
-/** The operations of customers in the order workload, and their results: `place-order`, `cancel-order`, `read-order`, `read-stock`. */
+/**
+ * The operations of customers in the order workload, and their results: `place-order`, `cancel-order`, `read-order`,
+ * `read-stock`.
+ */
 
 import type { RunEvidence } from '../../../core/evidence/index.ts';
 import { partOf } from '../../../core/evidence/index.ts';
@@ -26,20 +29,26 @@ function isOrderStatus(value: unknown): value is OrderStatus {
 }
 
 /**
- * Is this a run of the order workload? Other workloads, such as registers, have no orders to check. Orders in the final state count as a
- * sign only when the harness started the pipeline: an attached pipeline may hold orders of earlier users.
+ * Is this a run of the order workload? Other workloads, such as registers, have no orders to check. Orders in the final
+ * state count as a sign only when the harness started the pipeline: an attached pipeline may hold orders of earlier
+ * users.
  */
 export function concernsOrders(evidence: RunEvidence): boolean {
   if (evidence.attached !== true && (partOf(evidence, ordersPart).ledger?.orders.length ?? 0) > 0) return true;
   return evidence.workload === 'orders' || evidence.history.some((operation) => orderFunctions.has(operation.f));
 }
 
-/** A target without stock may leave the items of its orders out of the final state. That doesn't say that they have none. */
+/**
+ * A target without stock may leave the items of its orders out of the final state. That doesn't say that they have
+ * none.
+ */
 export function showsItems(ledger: OrderLedger | undefined): boolean {
   return ledger !== undefined && (ledger.stock !== undefined || ledger.orders.some(({ items }) => items.length > 0));
 }
 
-/** Can stock be eventual, so that each inventory node decides by what it knows? Only the final state can rule that out. */
+/**
+ * Can stock be eventual, so that each inventory node decides by what it knows? Only the final state can rule that out.
+ */
 export function stockMayBeEventual(ledger: OrderLedger | undefined): boolean {
   return ledger === undefined || (ledger.stock ?? []).some(({ oversoldUnits }) => oversoldUnits !== undefined);
 }
@@ -48,7 +57,10 @@ export function stockMayBeEventual(ledger: OrderLedger | undefined): boolean {
 export interface OrderCall extends RecordedCall {
   readonly f: string;
   readonly orderId?: string;
-  /** The key of the placement or cancellation. With it, an order is found even if the response to its placement was lost. */
+  /**
+   * The key of the placement or cancellation. With it, an order is found even if the response to its placement was
+   * lost.
+   */
   readonly idempotencyKey?: string;
   /** The status that the customer was told, on `ok`. */
   readonly status?: OrderStatus;
@@ -67,9 +79,12 @@ export function orderCalls(history: readonly Operation[]): readonly OrderCall[] 
       const { invocation, completion } = call;
       const placed = invocation.f === 'place-order';
       const orderId =
-        stringField(completion?.value, 'orderId') ?? stringField(invocation.value, 'orderId') ?? (placed ? undefined : invocation.key);
+        stringField(completion?.value, 'orderId') ??
+        stringField(invocation.value, 'orderId') ??
+        (placed ? undefined : invocation.key);
       const idempotencyKey =
-        stringField(invocation.value, 'idempotencyKey') ?? (placed ? invocation.key : stringField(invocation.value, 'cancelKey'));
+        stringField(invocation.value, 'idempotencyKey') ??
+        (placed ? invocation.key : stringField(invocation.value, 'cancelKey'));
       const status = statusOf(completion);
       return {
         ...call,
@@ -79,13 +94,21 @@ export function orderCalls(history: readonly Operation[]): readonly OrderCall[] 
     });
 }
 
-/** A failed cancellation did nothing, unless a fault delivered a copy of it that took effect. `copied` has the keys of such copies. */
-export function mayHaveCancelled({ f, completion, idempotencyKey = '' }: OrderCall, copied: ReadonlySet<string>): boolean {
+/**
+ * A failed cancellation did nothing, unless a fault delivered a copy of it that took effect. `copied` has the keys of
+ * such copies.
+ */
+export function mayHaveCancelled(
+  { f, completion, idempotencyKey = '' }: OrderCall,
+  copied: ReadonlySet<string>,
+): boolean {
   return f === 'cancel-order' && (completion?.type !== 'fail' || copied.has(idempotencyKey));
 }
 
 /** Quantities by SKU. Lines of the same SKU are added up. */
-export function quantitiesBySku(items: readonly { readonly sku: string; readonly quantity: number }[]): ReadonlyMap<string, number> {
+export function quantitiesBySku(
+  items: readonly { readonly sku: string; readonly quantity: number }[],
+): ReadonlyMap<string, number> {
   const quantities = new Map<string, number>();
   for (const { sku, quantity } of items) quantities.set(sku, (quantities.get(sku) ?? 0) + quantity);
   return quantities;
@@ -115,7 +138,8 @@ export function firstCallsByOrder(
   const first = new Map<string, OrderCall>();
   for (const call of calls) {
     const orderId = call.orderId ?? idsByKey.get(call.idempotencyKey ?? '');
-    if (call.f === f && call.completion?.type !== 'fail' && orderId !== undefined && !first.has(orderId)) first.set(orderId, call);
+    if (call.f === f && call.completion?.type !== 'fail' && orderId !== undefined && !first.has(orderId))
+      first.set(orderId, call);
   }
   return first;
 }

@@ -3,12 +3,22 @@ import { describe, expect, it } from 'vitest';
 import type { OrderStatus } from '../../../core/evidence/orders.ts';
 import { mayMove, reachable, terminalStatuses } from './states.ts';
 
-const statuses: readonly OrderStatus[] = ['PENDING', 'RESERVED', 'CONFIRMED', 'CANCELLING', 'REJECTING', 'CANCELLED', 'REJECTED'];
+const statuses: readonly OrderStatus[] = [
+  'PENDING',
+  'RESERVED',
+  'CONFIRMED',
+  'CANCELLING',
+  'REJECTING',
+  'CANCELLED',
+  'REJECTED',
+];
 const anyStatus = fc.constantFrom(...statuses);
 
 describe('order states', () => {
   it('form a graph without cycles: an order never returns to a state that it left', () => {
-    fc.assert(fc.property(anyStatus, anyStatus, (from, to) => from === to || !(reachable(from, to) && reachable(to, from))));
+    fc.assert(
+      fc.property(anyStatus, anyStatus, (from, to) => from === to || !(reachable(from, to) && reachable(to, from))),
+    );
   });
 
   it('can reach exactly what a chain of steps leads to', () => {

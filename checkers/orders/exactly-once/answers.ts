@@ -1,6 +1,6 @@
 /**
- * Rules about responses, by idempotency key. Every final response to one key is the same. A key stands for one request: the same key with
- * another body is refused (IETF draft "The Idempotency-Key HTTP Header Field", section 2.6).
+ * Rules about responses, by idempotency key. Every final response to one key is the same. A key stands for one request:
+ * the same key with another body is refused (IETF draft "The Idempotency-Key HTTP Header Field", section 2.6).
  */
 import { type Findings, groupBy, isFinalAnswer } from '../../evidence/index.ts';
 import type { EffectCall } from '../evidence/index.ts';
@@ -26,12 +26,15 @@ export function checkAnswers(
     if (bodies.size > 1) {
       keysWithOtherBodies += 1;
       const accepted = answered[0]?.record.requestDigest;
-      otherBodiesRefused += calls.filter(({ record }) => isRefusal(record.status) && record.requestDigest !== accepted).length;
+      otherBodiesRefused += calls.filter(
+        ({ record }) => isRefusal(record.status) && record.requestDigest !== accepted,
+      ).length;
       checkOneBody(key, answered, findings);
     }
     if (stockIsEventual && answered.some(concernsStock)) continue;
     // Many services respond with 201 the first time, and with 200 and another body to a repetition.
-    for (const sameStatus of groupBy(answered, ({ record }) => record.status).values()) checkOneAnswer(key, sameStatus, findings);
+    for (const sameStatus of groupBy(answered, ({ record }) => record.status).values())
+      checkOneAnswer(key, sameStatus, findings);
   }
   return { keysWithOtherBodies, otherBodiesRefused };
 }
@@ -69,7 +72,10 @@ function checkOneAnswer(key: string, answered: readonly EffectCall[], findings: 
 }
 
 /** The first request for each value. Requests without a value are skipped. */
-function distinctBy(calls: readonly EffectCall[], read: (call: EffectCall) => string | undefined): readonly EffectCall[] {
+function distinctBy(
+  calls: readonly EffectCall[],
+  read: (call: EffectCall) => string | undefined,
+): readonly EffectCall[] {
   const firsts = new Map<string, EffectCall>();
   for (const call of calls) {
     const value = read(call);

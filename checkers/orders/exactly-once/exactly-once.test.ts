@@ -14,7 +14,16 @@ import {
 } from '../../test-support/duplicates.ts';
 import { unanswered, undelivered } from '../../test-support/effects.ts';
 import { clausesOf, evidenceOf, noLimits } from '../../test-support/evidence.ts';
-import { barePayments, confirmed, goldenLedger, order, payment, placing, stock, withoutLedger } from '../../test-support/orders.ts';
+import {
+  barePayments,
+  confirmed,
+  goldenLedger,
+  order,
+  payment,
+  placing,
+  stock,
+  withoutLedger,
+} from '../../test-support/orders.ts';
 import { checkExactlyOnce, exactlyOnce } from './index.ts';
 
 const judge = (...parts: Parameters<typeof run>) => checkExactlyOnce(run(...parts));
@@ -55,31 +64,54 @@ describe('exactly-once, a correct run', () => {
 describe('exactly-once, the proofs it shows', () => {
   it('include at least one of each kind, however many there are of another', () => {
     const orders = Array.from({ length: 30 }, (_, count) => `o${count}`);
-    const payments = [...goldenLedger.payments, ...orders.map((orderId) => payment(orderId, ['capture', 1, 300], ['refund', 1, 310]))];
-    const refunds = orders.flatMap((orderId) => [400, 500].map((at) => ({ orderId, step: 'refund', at, faults: ['response-dropped'] })));
-    const result = judge([...golden, ...(reserves[0] === undefined ? [] : [{ ...reserves[0], at: 95 }]), ...refunds], { payments });
-    expect(result.evidence.filter(({ kind }) => kind === 'proof').map(({ data }) => data?.['step'])).toContain(reserveStep);
+    const payments = [
+      ...goldenLedger.payments,
+      ...orders.map((orderId) => payment(orderId, ['capture', 1, 300], ['refund', 1, 310])),
+    ];
+    const refunds = orders.flatMap((orderId) =>
+      [400, 500].map((at) => ({ orderId, step: 'refund', at, faults: ['response-dropped'] })),
+    );
+    const result = judge([...golden, ...(reserves[0] === undefined ? [] : [{ ...reserves[0], at: 95 }]), ...refunds], {
+      payments,
+    });
+    expect(result.evidence.filter(({ kind }) => kind === 'proof').map(({ data }) => data?.['step'])).toContain(
+      reserveStep,
+    );
   });
 });
 
 describe('exactly-once, records', () => {
-  const payments = (...records: Parameters<typeof payment>[1][]) => [payment('b', ...records), ...goldenLedger.payments.slice(0, 1)];
+  const payments = (...records: Parameters<typeof payment>[1][]) => [
+    payment('b', ...records),
+    ...goldenLedger.payments.slice(0, 1),
+  ];
 
   it('is violated when a step left two records, under one key or under two', () => {
     const twice = payments(['capture', 200, 215], ['refund', 200, 235], ['refund', 200, 236]);
     expect(clausesOf(judge(golden, { payments: twice }))).toEqual(['effect-twice']);
     const [b, ...rest] = twice;
-    const keyed = b === undefined ? [] : [{ ...b, records: b.records.map((record, at) => ({ ...record, idempotencyKey: `fresh-${at}` })) }];
-    const fresh = judge([...without(again), { ...again, idempotencyKey: 'fresh-2' }], { payments: [...keyed, ...rest] });
+    const keyed =
+      b === undefined
+        ? []
+        : [{ ...b, records: b.records.map((record, at) => ({ ...record, idempotencyKey: `fresh-${at}` })) }];
+    const fresh = judge([...without(again), { ...again, idempotencyKey: 'fresh-2' }], {
+      payments: [...keyed, ...rest],
+    });
     expect(clausesOf(fresh)).toEqual(['effect-twice']);
     expect(fresh.summary).toContain('refund of order b happened 2 times');
     expect(fresh.evidence[0]?.traffic).toEqual([5, 7]);
   });
 
   it('adds up the records of several payment nodes', () => {
-    const split = [payment('b', ['capture', 200, 215]), payment('b', ['refund', 200, 235]), ...goldenLedger.payments.slice(0, 1)];
+    const split = [
+      payment('b', ['capture', 200, 215]),
+      payment('b', ['refund', 200, 235]),
+      ...goldenLedger.payments.slice(0, 1),
+    ];
     expect(judge(golden, { payments: split }).verdict).toBe('valid');
-    expect(clausesOf(judge(golden, { payments: [...split, payment('b', ['refund', 200, 236])] }))).toEqual(['effect-twice']);
+    expect(clausesOf(judge(golden, { payments: [...split, payment('b', ['refund', 200, 236])] }))).toEqual([
+      'effect-twice',
+    ]);
   });
 
   it('is violated when two steps used one key', () => {
@@ -98,7 +130,9 @@ describe('exactly-once, records', () => {
     const reservations = [...stock.reservations, { orderId: 'a', quantity: 2, state: 'committed' as const }];
     const twice = { stock: [{ ...stock, reservations }] };
     expect(clausesOf(judge(golden, twice))).toEqual(['effect-twice']);
-    const orders = goldenLedger.orders.map((each) => (each.orderId === 'a' ? { ...each, items: [...each.items, ...each.items] } : each));
+    const orders = goldenLedger.orders.map((each) =>
+      each.orderId === 'a' ? { ...each, items: [...each.items, ...each.items] } : each,
+    );
     expect(judge(golden, { ...twice, orders }).verdict).toBe('valid');
   });
 
@@ -110,7 +144,11 @@ describe('exactly-once, records', () => {
       payments: [...goldenLedger.payments, payment('a2', ['capture', 100, 615])],
       stock: [{ ...stock, available: 6, sold: 4, reservations }],
     };
-    const effects = [...golden, { orderId: 'a2', step: reserveStep, at: 91 }, { orderId: 'a2', step: 'capture', at: 92 }];
+    const effects = [
+      ...golden,
+      { orderId: 'a2', step: reserveStep, at: 91 },
+      { orderId: 'a2', step: 'capture', at: 92 },
+    ];
     const result = judge(effects, ledger);
     expect(clausesOf(result)).toEqual(['effect-twice']);
     expect(result.summary).toBe('Placing an order once under key key-a created 2 orders: a, a2.');
@@ -152,7 +190,10 @@ describe('exactly-once, records', () => {
   });
 
   it('requires no request for a record where the observed requests name no known orders', () => {
-    const traffic = run().traffic.map((record) => ({ ...record, path: record.path.replace('/payments/', '/payments/charge-of-') }));
+    const traffic = run().traffic.map((record) => ({
+      ...record,
+      path: record.path.replace('/payments/', '/payments/charge-of-'),
+    }));
     expect(checkExactlyOnce({ ...run(), traffic }).verdict).toBe('valid');
   });
 
@@ -178,21 +219,34 @@ describe('exactly-once, records', () => {
       ...goldenLedger.orders.filter(({ orderId }) => orderId !== 'b'),
     ];
     const voided = [{ orderId: 'b', voided: true, records: [] }, ...goldenLedger.payments.slice(0, 1)];
-    expect(judge([...golden, { ...captureA, at: 99 }], { orders: early, payments: voided }, [placing('a', 100, 2, 100)]).verdict).toBe(
-      'valid',
-    );
+    expect(
+      judge([...golden, { ...captureA, at: 99 }], { orders: early, payments: voided }, [placing('a', 100, 2, 100)])
+        .verdict,
+    ).toBe('valid');
   });
 
   it('is violated when a failed placement was charged, unless it was refunded or another attempt may have made it', () => {
     const failing = { ...placing('c', 400, 50, 300), outcome: 'fail' as const, result: null, code: 'payment-declined' };
-    const charge = (...records: Parameters<typeof payment>[1][]) => ({ payments: [...goldenLedger.payments, payment('c', ...records)] });
+    const charge = (...records: Parameters<typeof payment>[1][]) => ({
+      payments: [...goldenLedger.payments, payment('c', ...records)],
+    });
     const asked = [...golden, { orderId: 'c', step: 'capture', at: 50 }, { orderId: 'c', step: 'refund', at: 55 }];
     expect(clausesOf(judge(asked, charge(['capture', 400, 315]), [failing]))).toEqual(['failed-yet-charged']);
     expect(judge(asked, charge(['capture', 400, 315], ['refund', 400, 316]), [failing]).verdict).toBe('valid');
-    const copy = { orderId: 'c', step: 'placing', at: 60, idempotencyKey: 'key-c', kind: undefined, faults: ['duplicated', 'copy'] };
+    const copy = {
+      orderId: 'c',
+      step: 'placing',
+      at: 60,
+      idempotencyKey: 'key-c',
+      kind: undefined,
+      faults: ['duplicated', 'copy'],
+    };
     expect(judge([...asked, copy], charge(['capture', 400, 315]), [failing]).verdict).toBe('valid');
     expect(
-      judge(asked, charge(['capture', 400, 315]), [failing, { ...failing, from: 350, to: 360, outcome: 'info', code: 'timeout' }]).verdict,
+      judge(asked, charge(['capture', 400, 315]), [
+        failing,
+        { ...failing, from: 350, to: 360, outcome: 'info', code: 'timeout' },
+      ]).verdict,
     ).toBe('valid');
   });
 });
@@ -205,16 +259,28 @@ describe('exactly-once, responses', () => {
   });
 
   it('allows different responses about eventual stock, since each node decides alone, but does not count them as proof', () => {
-    const elsewhere = { orderId: 'a', step: reserveStep, at: 20, to: 'inventory-2', responseDigest: 'stamped by inventory-2' };
+    const elsewhere = {
+      orderId: 'a',
+      step: reserveStep,
+      at: 20,
+      to: 'inventory-2',
+      responseDigest: 'stamped by inventory-2',
+    };
     const eventual = { stock: [{ ...stock, oversoldUnits: 0 }] };
-    expect(judge([...golden, elsewhere], eventual)).toMatchObject({ verdict: 'valid', examined: { provenReservations: 0 } });
+    expect(judge([...golden, elsewhere], eventual)).toMatchObject({
+      verdict: 'valid',
+      examined: { provenReservations: 0 },
+    });
     expect(clausesOf(judge([...golden, elsewhere]))).toEqual(['answers-differ']);
     expect(checkExactlyOnce(withoutLedger(run([...golden, elsewhere]))).verdict).toBe('unknown');
-    expect(clausesOf(judge([...golden, { ...again, at: 99, responseDigest: 'another' }], eventual))).toEqual(['answers-differ']);
+    expect(clausesOf(judge([...golden, { ...again, at: 99, responseDigest: 'another' }], eventual))).toEqual([
+      'answers-differ',
+    ]);
   });
 
   it('ignores responses that are not final: in flight, shed, fenced, injected by a fault, cut short', () => {
-    const also = (fields: object) => judge([...golden, { ...again, at: 99, responseDigest: 'another', ...fields }]).verdict;
+    const also = (fields: object) =>
+      judge([...golden, { ...again, at: 99, responseDigest: 'another', ...fields }]).verdict;
     expect(also({ status: 409, problem: 'idempotency-key-in-flight' })).toBe('valid');
     expect(also({ status: 503, problem: 'overloaded' })).toBe('valid');
     expect(also({ status: 412, problem: 'fenced' })).toBe('valid');
@@ -237,7 +303,10 @@ describe('exactly-once, responses', () => {
       status: 422,
       problem: 'idempotency-key-reused',
     };
-    expect(judge([...golden, refused])).toMatchObject({ verdict: 'valid', examined: { keysWithOtherBodies: 1, otherBodiesRefused: 1 } });
+    expect(judge([...golden, refused])).toMatchObject({
+      verdict: 'valid',
+      examined: { keysWithOtherBodies: 1, otherBodiesRefused: 1 },
+    });
     const counted = (status: number | undefined) =>
       judge([...golden, refused, { ...refused, at: 100, status }]).examined['otherBodiesRefused'];
     expect([400, 500, undefined].map(counted)).toEqual([2, 1, 1]);
@@ -248,7 +317,10 @@ describe('exactly-once, responses', () => {
 
 describe('exactly-once, without proof', () => {
   it('is unknown when no key was delivered twice', () => {
-    expect(judge(without(again))).toMatchObject({ verdict: 'unknown', summary: expect.stringContaining('None of 7 keys') as string });
+    expect(judge(without(again))).toMatchObject({
+      verdict: 'unknown',
+      summary: expect.stringContaining('None of 7 keys') as string,
+    });
   });
 
   it('is unknown when a key was delivered twice, but one delivery failed, was not answered, or had another body', () => {
@@ -302,7 +374,8 @@ describe('exactly-once, a payment service of the usual kind', () => {
     ...one,
     records: one.records.map((record) => ({
       ...record,
-      idempotencyKey: record.kind === 'refund' ? usual.idempotencyKey : one.orderId === 'a' ? capture.idempotencyKey : '',
+      idempotencyKey:
+        record.kind === 'refund' ? usual.idempotencyKey : one.orderId === 'a' ? capture.idempotencyKey : '',
     })),
   }));
 
@@ -323,7 +396,13 @@ describe('exactly-once, a payment service of the usual kind', () => {
   });
 
   it('may pass a key on to another service, which is no second delivery', () => {
-    const passedOn = { ...capture, from: 'payment-1', to: 'inventory-1', requestDigest: 'its own', responseDigest: 'its own' };
+    const passedOn = {
+      ...capture,
+      from: 'payment-1',
+      to: 'inventory-1',
+      requestDigest: 'its own',
+      responseDigest: 'its own',
+    };
     const result = judge([capture, passedOn, { ...lost, ...usual }, { ...again, ...usual }], { payments });
     expect(result).toMatchObject({ verdict: 'valid', examined: { keysDeliveredTwice: 1 } });
   });

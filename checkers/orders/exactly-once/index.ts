@@ -1,8 +1,8 @@
 /**
  * Exactly once: each step of a saga takes effect once, even if its request is delivered several times.
  *
- * A response can be lost, so a caller has to repeat its request. The receiver must recognise the idempotency key and not repeat the effect.
- * Only a key that was delivered twice can show that, so a run without one is `unknown`.
+ * A response can be lost, so a caller has to repeat its request. The receiver must recognise the idempotency key and
+ * not repeat the effect. Only a key that was delivered twice can show that, so a run without one is `unknown`.
  */
 
 import { lostResponse } from '../../../core/evidence/facts.ts';
@@ -22,8 +22,8 @@ import { checkAcknowledged, checkCauses, checkRecords } from './records.ts';
 const question = 'Did each logical effect happen exactly once, however often it was asked for?';
 
 /**
- * Faults that make a request be delivered and answered twice. `retry-storm` is not one of them: it makes many requests, but cuts most of
- * them before they are answered. The checker still reports violations in such runs.
+ * Faults that make a request be delivered and answered twice. `retry-storm` is not one of them: it makes many requests,
+ * but cuts most of them before they are answered. The checker still reports violations in such runs.
  */
 const duplicatingNemeses: ReadonlySet<string> = new Set(['lost-response', 'duplicate', 'random-pair']);
 
@@ -40,7 +40,10 @@ export const exactlyOnce: Checker = {
   check: checkExactlyOnce,
 };
 
-/** Were all these faults aimed at something other than effects, such as a COMMIT? Then the run did not ask for this proof. */
+/**
+ * Were all these faults aimed at something other than effects, such as a COMMIT? Then the run did not ask for this
+ * proof.
+ */
 function isAimedElsewhere(faults: RunEvidence['faults']): boolean {
   const duplicating = faults.filter(({ nemesis }) => duplicatingNemeses.has(nemesis));
   return duplicating.length > 0 && duplicating.every((fault) => factsOf(fault, lostResponse)?.otherKind !== undefined);
@@ -87,9 +90,13 @@ export function checkExactlyOnce(evidence: RunEvidence): CheckResult {
     examined,
     evidence: duplicates.proofs,
   });
-  if (ledger === undefined) return result('unknown', 'The run has no final state, so the recorded effects are unknown.');
+  if (ledger === undefined)
+    return result('unknown', 'The run has no final state, so the recorded effects are unknown.');
   if (evidence.attached === true)
-    return result('unknown', 'Requests between services were not observed, so it is unknown whether any was delivered twice.');
+    return result(
+      'unknown',
+      'Requests between services were not observed, so it is unknown whether any was delivered twice.',
+    );
   if (effects.length === 0) return result('unknown', 'No service sent another a request with an effect.');
   const unseen = recordIndex === undefined ? undefined : unseenKindIn(recordIndex, callsByKey);
   if (unseen !== undefined)
@@ -98,7 +105,10 @@ export function checkExactlyOnce(evidence: RunEvidence): CheckResult {
       `No request with an effect had the key of a ${unseen}, so none was put to the test. The target must name these requests too.`,
     );
   if (duplicates.keys === 0)
-    return result('unknown', `None of ${callsByKey.size} keys was delivered twice, so no service had to recognise a duplicate.`);
+    return result(
+      'unknown',
+      `None of ${callsByKey.size} keys was delivered twice, so no service had to recognise a duplicate.`,
+    );
   if (duplicates.proven === 0) {
     return result(
       'unknown',

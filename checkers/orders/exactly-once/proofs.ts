@@ -31,19 +31,29 @@ export function findDuplicates(
       record.responseDigest === first?.record.responseDigest || record.status !== first?.record.status;
     const answered = delivered.filter((call) => isFinalAnswer(call.record) && agrees(call));
     const second = answered[1];
-    if (first === undefined || second === undefined || recordIndex === undefined || recordsOf(key, first, recordIndex) !== 1) continue;
+    if (
+      first === undefined ||
+      second === undefined ||
+      recordIndex === undefined ||
+      recordsOf(key, first, recordIndex) !== 1
+    )
+      continue;
     proven.push({ key, first: withStep(first, key, recordIndex), delivered, answered: answered.length });
   }
   const sorted = proven.toSorted((a, b) => priorityOf(b) - priorityOf(a));
   // Show at least one proof of each kind.
-  const shown = sorted.filter((proof, at) => at < shownProofs || sorted.findIndex((other) => verbOf(other) === verbOf(proof)) === at);
+  const shown = sorted.filter(
+    (proof, at) => at < shownProofs || sorted.findIndex((other) => verbOf(other) === verbOf(proof)) === at,
+  );
   return { keys, proofs: shown.map(asEvidence), proven: proven.length, provenByVerb: countByVerb(proven) };
 }
 
 /** The record of a payment says what a request was for, if the request itself doesn't. */
 function withStep(call: EffectCall, key: string, { paymentsByKey }: RecordIndex): EffectCall {
   const [payment] = paymentsByKey.get(key) ?? [];
-  return call.step !== undefined || payment === undefined ? call : { ...call, orderId: payment.orderId, step: payment.kind };
+  return call.step !== undefined || payment === undefined
+    ? call
+    : { ...call, orderId: payment.orderId, step: payment.kind };
 }
 
 const verbs = ['refund', 'capture', 'reserve', 'release'] as const;

@@ -35,7 +35,8 @@ export function indexRecords(ledger: OrderLedger): RecordIndex {
   }
   const reservationsByStep = new Map<string, OrderReservation[]>();
   for (const { sku, reservations } of ledger.stock ?? []) {
-    for (const { orderId, state } of reservations) add(reservationsByStep, stepName(orderId, `reserve-${sku}`), { orderId, sku, state });
+    for (const { orderId, state } of reservations)
+      add(reservationsByStep, stepName(orderId, `reserve-${sku}`), { orderId, sku, state });
   }
   return { payments, paymentsByStep, paymentsByKey, reservationsByStep };
 }

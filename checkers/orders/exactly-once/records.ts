@@ -22,14 +22,22 @@ export function checkRecords(
   calls: readonly OrderCall[],
   findings: Findings<Clause>,
 ): void {
-  const origins = { capture: firstCallsByOrder('place-order', calls, ledger), refund: firstCallsByOrder('cancel-order', calls, ledger) };
+  const origins = {
+    capture: firstCallsByOrder('place-order', calls, ledger),
+    refund: firstCallsByOrder('cancel-order', calls, ledger),
+  };
   for (const payments of recordIndex.paymentsByStep.values()) checkOneRecord(payments, callsByStep, origins, findings);
   for (const [key, payments] of recordIndex.paymentsByKey) checkOneUseOfKey(key, payments, findings);
   checkReservations(ledger, recordIndex, callsByStep, findings);
 }
 
 /** An order that names a SKU on two lines may have a reservation for each. */
-function checkReservations(ledger: OrderLedger, recordIndex: RecordIndex, callsByStep: CallsByStep, findings: Findings<Clause>): void {
+function checkReservations(
+  ledger: OrderLedger,
+  recordIndex: RecordIndex,
+  callsByStep: CallsByStep,
+  findings: Findings<Clause>,
+): void {
   const orders = new Map(ledger.orders.map((order) => [order.orderId, order]));
   for (const [step, reservations] of recordIndex.reservationsByStep) {
     const [first] = reservations;
@@ -55,8 +63,8 @@ function checkOneRecord(
   if (first === undefined || payments.length === 1) return;
   const { orderId, kind } = first;
   const traffic = idsOf(callsByStep.get(stepName(orderId, kind)) ?? []);
-  // Requests that name their order only in their body can't be found. Then the beginning of the customer's operation tells when it happened:
-  // its end comes after the retry, when the fault may be over.
+  // Requests that name their order only in their body can't be found. Then the beginning of the customer's operation
+  // tells when it happened: its end comes after the retry, when the fault may be over.
   const invocation = traffic.length === 0 ? origins[kind].get(orderId)?.invocation : undefined;
   const origin = invocation === undefined ? undefined : { invocation };
   findings.violation(
@@ -85,14 +93,22 @@ function checkOneUseOfKey(key: string, payments: readonly OrderPayment[], findin
 }
 
 /**
- * Looks for records that no request can have made. It skips a service when the traffic has no request to it at all: the requests then took
- * a path that was not observed. It also skips requests that name no known order, because they can't be matched to a record.
+ * Looks for records that no request can have made. It skips a service when the traffic has no request to it at all: the
+ * requests then took a path that was not observed. It also skips requests that name no known order, because they can't
+ * be matched to a record.
  */
-export function checkCauses({ orders }: OrderLedger, recordIndex: RecordIndex, callsByStep: CallsByStep, findings: Findings<Clause>): void {
+export function checkCauses(
+  { orders }: OrderLedger,
+  recordIndex: RecordIndex,
+  callsByStep: CallsByStep,
+  findings: Findings<Clause>,
+): void {
   const known = new Set(orders.map(({ orderId }) => orderId));
   const observedSteps = new Set(
     [...callsByStep.values()].flatMap((calls) =>
-      calls.flatMap(({ orderId, step }) => (orderId !== undefined && step !== undefined && known.has(orderId) ? [step] : [])),
+      calls.flatMap(({ orderId, step }) =>
+        orderId !== undefined && step !== undefined && known.has(orderId) ? [step] : [],
+      ),
     ),
   );
   const paymentsObserved = observedSteps.has('capture') || observedSteps.has('refund');
@@ -114,8 +130,8 @@ export function checkCauses({ orders }: OrderLedger, recordIndex: RecordIndex, c
   }
   if (reservationsObserved) {
     for (const [step, reservations] of recordIndex.reservationsByStep) {
-      // Skip released reservations: a release that comes first leaves a record that blocks a late reserve, so nothing need have been
-      // reserved.
+      // Skip released reservations: a release that comes first leaves a record that blocks a late reserve, so nothing
+      // need have been reserved.
       const held = reservations.find(({ state }) => state !== 'released');
       if (held !== undefined) check(step, `A reservation of ${held.sku} for order ${held.orderId}`, { ...held });
     }
@@ -138,7 +154,8 @@ export function checkAcknowledged(
     const { orderId, status, transitions } = order;
     // An order that costs nothing needs neither a capture nor a refund.
     if (order.amountCents === 0) continue;
-    const confirmed = reportedConfirmed.has(orderId) || transitions.some((transition) => transition.status === 'CONFIRMED');
+    const confirmed =
+      reportedConfirmed.has(orderId) || transitions.some((transition) => transition.status === 'CONFIRMED');
     if (confirmed && countOf(orderId, 'capture') === 0) reportMissing(order, 'capture', 'was confirmed', findings);
     if (status === 'CANCELLED' && countOf(orderId, 'capture') > 0 && countOf(orderId, 'refund') === 0) {
       reportMissing(order, 'refund', 'was captured and then cancelled', findings);
@@ -152,7 +169,11 @@ export function checkAcknowledged(
   checkFailedPlacements(ledger, recordIndex, placements, copied, findings);
 }
 
-function checkPlacedOnce({ orders }: OrderLedger, placements: ReadonlyMap<string, readonly OrderCall[]>, findings: Findings<Clause>): void {
+function checkPlacedOnce(
+  { orders }: OrderLedger,
+  placements: ReadonlyMap<string, readonly OrderCall[]>,
+  findings: Findings<Clause>,
+): void {
   for (const [key, sameKey] of groupBy(orders, ({ idempotencyKey }) => idempotencyKey)) {
     const calls = placements.get(key);
     if (calls === undefined || sameKey.length === 1) continue;
@@ -165,14 +186,22 @@ function checkPlacedOnce({ orders }: OrderLedger, placements: ReadonlyMap<string
   }
 }
 
-function reportMissing({ orderId, status, transitions }: LedgerOrder, step: string, reason: string, findings: Findings<Clause>): void {
+function reportMissing(
+  { orderId, status, transitions }: LedgerOrder,
+  step: string,
+  reason: string,
+  findings: Findings<Clause>,
+): void {
   findings.violation('effect-missing', {
     summary: `Order ${orderId} ${reason}, but the ledger has no ${step} for it.`,
     data: { orderId, step, status, transitions },
   });
 }
 
-/** A placement failed only if all its attempts failed. Any other attempt, or a copy that a fault delivered, may have made the order. */
+/**
+ * A placement failed only if all its attempts failed. Any other attempt, or a copy that a fault delivered, may have
+ * made the order.
+ */
 function checkFailedPlacements(
   ledger: OrderLedger,
   recordIndex: RecordIndex,
@@ -192,7 +221,10 @@ function checkFailedPlacements(
     )
       continue;
     const sumOf = (kind: OrderPayment['kind']): number =>
-      (recordIndex.paymentsByStep.get(stepName(order.orderId, kind)) ?? []).reduce((sum, { amountCents }) => sum + amountCents, 0);
+      (recordIndex.paymentsByStep.get(stepName(order.orderId, kind)) ?? []).reduce(
+        (sum, { amountCents }) => sum + amountCents,
+        0,
+      );
     const keptCents = sumOf('capture') - sumOf('refund');
     if (keptCents === 0) continue;
     findings.violation('failed-yet-charged', {

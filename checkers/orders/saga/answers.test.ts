@@ -26,7 +26,9 @@ describe('saga, responses to customers', () => {
 
   it('reports a stuck order that was never acknowledged, but not as a violation', () => {
     const calls = goldenCalls.filter((_, at) => at !== 2);
-    const result = checkSaga(orderRun({ orders: withOrder(order('c', 400, 50, ['PENDING', 'REJECTING'], 300)) }, calls));
+    const result = checkSaga(
+      orderRun({ orders: withOrder(order('c', 400, 50, ['PENDING', 'REJECTING'], 300)) }, calls),
+    );
     expect(result.verdict).toBe('valid');
     expect(result.examined['unfinished']).toBe(1);
     expect(result.evidence[0]?.summary).toContain('never acknowledged');
@@ -46,7 +48,9 @@ describe('saga, responses to customers', () => {
       at === 2 ? { ...call, outcome: 'fail' as const, result: null, code: 'overloaded' } : call,
     );
     const judgeWith = (faults: readonly string[], fields: object = {}) => {
-      const traffic = effectsOf([{ orderId: 'c', step: 'placing', at: 60, idempotencyKey: 'key-c', kind: undefined, faults, ...fields }]);
+      const traffic = effectsOf([
+        { orderId: 'c', step: 'placing', at: 60, idempotencyKey: 'key-c', kind: undefined, faults, ...fields },
+      ]);
       return clausesOf(checkSaga({ ...orderRun({}, failing), traffic }));
     };
     expect(judgeWith(['duplicated', 'copy'])).toEqual([]);
@@ -60,16 +64,27 @@ describe('saga, responses to customers', () => {
     expect(checkSaga(orderRun({}, failing('insufficient-stock'))).verdict).toBe('valid');
     // The response may come before the order is fully undone, and the run may end in between.
     const undoing = withOrder(order('c', 400, 50, ['PENDING', 'REJECTING'], 300));
-    expect(checkSaga(cutShort(orderRun({ orders: undoing }, failing('insufficient-stock'))))).toMatchObject({ verdict: 'unknown' });
+    expect(checkSaga(cutShort(orderRun({ orders: undoing }, failing('insufficient-stock'))))).toMatchObject({
+      verdict: 'unknown',
+    });
     const orders = withOrder(order('c', 400, 0, confirmed, 300));
     const payments = [...goldenLedger.payments, payment('c', ['capture', 400, 315])];
     expect(
-      clausesOf(checkSaga(orderRun({ orders, payments, stock: [{ ...stock, reservations: [] }] }, failing('insufficient-stock')))),
+      clausesOf(
+        checkSaga(
+          orderRun({ orders, payments, stock: [{ ...stock, reservations: [] }] }, failing('insufficient-stock')),
+        ),
+      ),
     ).toEqual(['failed-yet-happened']);
   });
 
   it('allows the order of a failed placement when another attempt with the same key may have made it', () => {
-    const again = { ...placing('c', 400, 50, 700), outcome: 'fail' as const, result: null, code: 'idempotency-key-reused' };
+    const again = {
+      ...placing('c', 400, 50, 700),
+      outcome: 'fail' as const,
+      result: null,
+      code: 'idempotency-key-reused',
+    };
     expect(checkSaga(orderRun({}, [...goldenCalls, again])).verdict).toBe('valid');
     const { outcome: _o, to: _t, ...open } = placing('c', 400, 50, 300);
     expect(checkSaga(orderRun({}, [...goldenCalls.filter((_, at) => at !== 2), open, again])).verdict).toBe('valid');
@@ -88,7 +103,9 @@ describe('saga, responses to customers', () => {
       return checkSaga(orderRun(ledger, [...goldenCalls.filter(({ f }) => f !== 'cancel-order'), failing, ...others]));
     };
     expect(clausesOf(cancelling('overloaded'))).toEqual(['failed-yet-happened']);
-    expect(cancelling('overloaded').summary).toBe('Cancelling order b was recorded as failed (overloaded), but it is CANCELLED.');
+    expect(cancelling('overloaded').summary).toBe(
+      'Cancelling order b was recorded as failed (overloaded), but it is CANCELLED.',
+    );
     expect(cancelling('not-cancellable').verdict).toBe('valid');
     expect(cancelling('overloaded', {}, { f: 'cancel-order', key: 'b', from: 600 }).verdict).toBe('valid');
     expect(cancelling('overloaded', { stock: [{ ...stock, oversoldUnits: 1 }] }).verdict).toBe('valid');

@@ -2,8 +2,8 @@
  * Rules about responses to customers, compared with real time and with the final state:
  * - a failed placement left no order, and a failed cancellation cancelled none;
  * - reads of one order never go backwards, and show only states that the order itself recorded;
- * - a stock read adds up and has no negative count. With eventual stock, which only the ledger can show, `available` may be negative for a
- *   while.
+ * - a stock read adds up and has no negative count. With eventual stock, which only the ledger can show, `available`
+ *   may be negative for a while.
  */
 
 import type { TrafficRecord } from '../../../core/evidence/index.ts';
@@ -45,10 +45,15 @@ export function checkAnswers(
   };
 }
 
-/** Error codes of a placement that leaves a rejected order in the ledger. Such an order has no effect once it is undone. */
+/**
+ * Error codes of a placement that leaves a rejected order in the ledger. Such an order has no effect once it is undone.
+ */
 const refusesByRejecting: ReadonlySet<string> = new Set(['insufficient-stock', 'payment-declined']);
 
-/** A failed placement may have an order only if another attempt with the same key, or a copy that a fault delivered, may have made it. */
+/**
+ * A failed placement may have an order only if another attempt with the same key, or a copy that a fault delivered, may
+ * have made it.
+ */
 function checkFailedPlacements(
   placements: readonly OrderCall[],
   copied: ReadonlySet<string>,
@@ -59,7 +64,8 @@ function checkFailedPlacements(
   const byKey = groupBy(placements, ({ idempotencyKey }) => idempotencyKey);
   for (const [key, sameKey] of byKey) {
     const order = key === undefined ? undefined : orderByKey.get(key);
-    if (key === undefined || order === undefined || copied.has(key) || sameKey.some((call) => mayHaveMade(call, order))) continue;
+    if (key === undefined || order === undefined || copied.has(key) || sameKey.some((call) => mayHaveMade(call, order)))
+      continue;
     findings.violation('failed-yet-happened', {
       summary: `Placing order ${order.orderId} was recorded as failed (${sameKey[0]?.completion?.error?.code ?? 'no code'}), but it exists and is ${order.status}.`,
       operations: operationIndexes(...sameKey),
@@ -75,8 +81,8 @@ function mayHaveMade({ completion }: OrderCall, order: LedgerOrder): boolean {
 }
 
 /**
- * A confirmed order is cancelled only by a cancellation, or by the shop when it was oversold. A `not-cancellable` error is no
- * contradiction: the order may already have been cancelled.
+ * A confirmed order is cancelled only by a cancellation, or by the shop when it was oversold. A `not-cancellable` error
+ * is no contradiction: the order may already have been cancelled.
  */
 function checkFailedCancellations(
   calls: readonly OrderCall[],
@@ -91,8 +97,16 @@ function checkFailedCancellations(
   for (const { orderId, status, transitions } of ledger.orders) {
     const callsOfOrder = byOrder.get(orderId);
     const isCancelled = status === 'CANCELLING' || status === 'CANCELLED';
-    if (callsOfOrder === undefined || !isCancelled || !transitions.some((transition) => transition.status === 'CONFIRMED')) continue;
-    if (callsOfOrder.some((call) => mayHaveCancelled(call, copied) || call.completion?.error?.code === 'not-cancellable')) continue;
+    if (
+      callsOfOrder === undefined ||
+      !isCancelled ||
+      !transitions.some((transition) => transition.status === 'CONFIRMED')
+    )
+      continue;
+    if (
+      callsOfOrder.some((call) => mayHaveCancelled(call, copied) || call.completion?.error?.code === 'not-cancellable')
+    )
+      continue;
     findings.violation('failed-yet-happened', {
       summary: `Cancelling order ${orderId} was recorded as failed (${callsOfOrder[0]?.completion?.error?.code ?? 'no code'}), but it is ${status}.`,
       operations: operationIndexes(...callsOfOrder),
@@ -108,7 +122,10 @@ interface ReportedState {
   readonly status: OrderStatus;
   readonly beganAt: number;
   readonly endedAt: number;
-  /** Did the order have this state *during* the operation? Only a read proves that: a placement may get its first response again. */
+  /**
+   * Did the order have this state *during* the operation? Only a read proves that: a placement may get its first
+   * response again.
+   */
   readonly fresh: boolean;
 }
 
@@ -119,8 +136,8 @@ function reportedStateOf(call: OrderCall): readonly ReportedState[] {
 }
 
 /**
- * If a response told a customer a state of the order before a read began, the read must return that state or one that can follow it. Equal
- * times are concurrent.
+ * If a response told a customer a state of the order before a read began, the read must return that state or one that
+ * can follow it. Equal times are concurrent.
  */
 function checkNeverBackwards(reportedStates: readonly ReportedState[], findings: Findings<Clause>): void {
   for (const [orderId, callsOfOrder] of groupBy(reportedStates, (sighting) => sighting.orderId)) {
@@ -145,8 +162,14 @@ function checkNeverBackwards(reportedStates: readonly ReportedState[], findings:
 }
 
 /** If the order did not record a state that a customer saw, a write overwrote that state. */
-function checkRecorded(reportedStates: readonly ReportedState[], ledger: OrderLedger, findings: Findings<Clause>): void {
-  const recorded = new Map(ledger.orders.map(({ orderId, transitions }) => [orderId, new Set(transitions.map(({ status }) => status))]));
+function checkRecorded(
+  reportedStates: readonly ReportedState[],
+  ledger: OrderLedger,
+  findings: Findings<Clause>,
+): void {
+  const recorded = new Map(
+    ledger.orders.map(({ orderId, transitions }) => [orderId, new Set(transitions.map(({ status }) => status))]),
+  );
   for (const { orderId, status, call } of reportedStates) {
     const recordedStates = recorded.get(orderId);
     if (recordedStates === undefined || recordedStates.size === 0 || recordedStates.has(status)) continue;
@@ -160,7 +183,9 @@ function checkRecorded(reportedStates: readonly ReportedState[], ledger: OrderLe
 
 function checkStockRead(call: OrderCall, mayOversell: boolean, findings: Findings<Clause>): void {
   const value = call.completion?.value;
-  const [initial, available, reserved, sold] = ['initial', 'available', 'reserved', 'sold'].map((name) => numberField(value, name));
+  const [initial, available, reserved, sold] = ['initial', 'available', 'reserved', 'sold'].map((name) =>
+    numberField(value, name),
+  );
   if (initial === undefined || available === undefined || reserved === undefined || sold === undefined) return;
   const data = { sku: call.invocation.key, initial, available, reserved, sold };
   const sku = call.invocation.key ?? 'a SKU';

@@ -1,6 +1,7 @@
 /**
- * Rule: every effect has a cause, and comes after it. Payments, reservations and events exist only for recorded orders. Money is captured
- * only after the order was recorded, and never after its payment was voided. (`money.ts` checks that a refund comes after its capture.)
+ * Rule: every effect has a cause, and comes after it. Payments, reservations and events exist only for recorded orders.
+ * Money is captured only after the order was recorded, and never after its payment was voided. (`money.ts` checks that
+ * a refund comes after its capture.)
  */
 import type { LedgerOrder, OrderLedger } from '../../../core/evidence/orders.ts';
 import type { Findings } from '../../evidence/index.ts';
@@ -28,7 +29,11 @@ export function checkCauses(ledger: OrderLedger, findings: Findings<Clause>): vo
   }
 }
 
-function checkPayments(ledger: OrderLedger, orders: ReadonlyMap<string, LedgerOrder>, findings: Findings<Clause>): void {
+function checkPayments(
+  ledger: OrderLedger,
+  orders: ReadonlyMap<string, LedgerOrder>,
+  findings: Findings<Clause>,
+): void {
   // A different payment node may hold the record of the refund.
   const refunded = new Set(
     ledger.payments.flatMap(({ orderId, records }) => (records.some(({ kind }) => kind === 'refund') ? [orderId] : [])),
@@ -44,8 +49,8 @@ function checkPayments(ledger: OrderLedger, orders: ReadonlyMap<string, LedgerOr
       });
     }
     if (capture === undefined) continue;
-    // A refund also voids the payment, to block later captures. If a payment is voided and has no refund, there was nothing to refund when
-    // the cancellation came, so the capture came after it.
+    // A refund also voids the payment, to block later captures. If a payment is voided and has no refund, there was
+    // nothing to refund when the cancellation came, so the capture came after it.
     if (voided && !refunded.has(orderId)) {
       findings.violation('capture-after-void', {
         summary: `Order ${orderId} has a capture of ${capture.amountCents} cents, but its payment had been voided before. A voided payment must refuse every capture.`,

@@ -1,9 +1,10 @@
 /**
- * Saga: an order is either completely done or completely undone, even if some of its steps failed (Garcia-Molina and Salem, "Sagas", SIGMOD
- * 1987).
+ * Saga: an order is either completely done or completely undone, even if some of its steps failed (Garcia-Molina and
+ * Salem, "Sagas", SIGMOD 1987).
  *
- * The checker reads the final state, after faults are healed and the pipeline is quiet, and the responses that customers got during the
- * run. A placement with outcome `info` may or may not have made an order. If the final state has one, the same rules apply to it.
+ * The checker reads the final state, after faults are healed and the pipeline is quiet, and the responses that
+ * customers got during the run. A placement with outcome `info` may or may not have made an order. If the final state
+ * has one, the same rules apply to it.
  */
 
 import type { RunEvidence } from '../../../core/evidence/index.ts';
@@ -25,7 +26,14 @@ import { checkFinished, describeUnfinished, unfinishedOrders, unrecordedOrders }
 
 const question = 'Is every order all done or all undone, with money and stock to match?';
 
-export const saga: Checker = { name: 'saga', question, clauses, reads: isCopy, applies: concernsOrders, check: checkSaga };
+export const saga: Checker = {
+  name: 'saga',
+  question,
+  clauses,
+  reads: isCopy,
+  applies: concernsOrders,
+  check: checkSaga,
+};
 
 export function checkSaga(evidence: RunEvidence): CheckResult {
   const { ledger } = partOf(evidence, ordersPart);
@@ -59,7 +67,8 @@ export function checkSaga(evidence: RunEvidence): CheckResult {
     .map(describeUnfinished);
   if (findings.total > 0) return invalidResult(question, findings, examined, context);
   const result = resultMaker(question, examined, context);
-  if (ledger === undefined) return result('unknown', 'The run has no final state, so it is unknown how the orders ended.');
+  if (ledger === undefined)
+    return result('unknown', 'The run has no final state, so it is unknown how the orders ended.');
   if (progress?.settled === false) return result('unknown', progress.reason);
   const unrecorded = unrecordedOrders(calls, ledger);
   if (unrecorded.length > 0) {
@@ -69,7 +78,8 @@ export function checkSaga(evidence: RunEvidence): CheckResult {
       `The ledger does not have ${unrecorded.length} acknowledged orders, for example ${example}, so it is unknown how they ended.`,
     );
   }
-  if (answers.acknowledgedOrders === 0) return result('unknown', 'No order was acknowledged, so no saga was exercised.');
+  if (answers.acknowledgedOrders === 0)
+    return result('unknown', 'No order was acknowledged, so no saga was exercised.');
   return result(
     'valid',
     `All ${answers.acknowledgedOrders} acknowledged orders have ended (${examined.confirmed} confirmed, ${examined.cancelled} cancelled, ` +
@@ -79,6 +89,7 @@ export function checkSaga(evidence: RunEvidence): CheckResult {
 
 /** Reported only for eventual stock. Otherwise, overselling is a violation. */
 function oversoldIn(ledger: OrderLedger | undefined): Readonly<Record<string, number>> {
-  const units = ledger?.stock?.flatMap(({ oversoldUnits }) => (oversoldUnits === undefined ? [] : [oversoldUnits])) ?? [];
+  const units =
+    ledger?.stock?.flatMap(({ oversoldUnits }) => (oversoldUnits === undefined ? [] : [oversoldUnits])) ?? [];
   return units.length === 0 ? {} : { oversoldUnits: units.reduce((sum, one) => sum + one, 0) };
 }

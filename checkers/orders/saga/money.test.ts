@@ -1,6 +1,15 @@
 import { describe, expect, it } from 'vitest';
 import { clausesOf } from '../../test-support/evidence.ts';
-import { barePayments, confirmed, goldenCalls, goldenLedger, order, orderRun, payment, withOrder } from '../../test-support/orders.ts';
+import {
+  barePayments,
+  confirmed,
+  goldenCalls,
+  goldenLedger,
+  order,
+  orderRun,
+  payment,
+  withOrder,
+} from '../../test-support/orders.ts';
 import { checkSaga } from './index.ts';
 
 describe('saga, money', () => {
@@ -40,7 +49,9 @@ describe('saga, money', () => {
   });
 
   it('is violated when a cancelled order keeps what it captured', () => {
-    const payments = goldenLedger.payments.map((each) => (each.orderId === 'b' ? payment('b', ['capture', 200, 215]) : each));
+    const payments = goldenLedger.payments.map((each) =>
+      each.orderId === 'b' ? payment('b', ['capture', 200, 215]) : each,
+    );
     expect(clausesOf(checkSaga(orderRun({ payments })))).toEqual(['cancelled-money', 'money-balance']);
   });
 

@@ -1,7 +1,8 @@
 /**
  * Rules about money:
  * - all captures − all refunds = the value of all confirmed orders;
- * - a confirmed order has exactly one capture, of its full amount, and no refund; a cancelled or rejected order keeps no money;
+ * - a confirmed order has exactly one capture, of its full amount, and no refund; a cancelled or rejected order keeps
+ *   no money;
  * - at every moment, 0 ≤ refunded ≤ captured.
  */
 import type { LedgerOrder, LedgerPayment, OrderLedger } from '../../../core/evidence/orders.ts';
@@ -47,22 +48,31 @@ function expectedCents(order: LedgerOrder): number | undefined {
 export function checkMoney(ledger: OrderLedger, progress: Progress, findings: Findings<Clause>): void {
   const records = recordsByOrder(ledger);
   for (const order of ledger.orders) {
-    // While the pipeline is busy, a confirmed order may be cancelled between two reads. Cancelled and rejected orders never change again.
-    if (progress.settled || order.status !== 'CONFIRMED') checkOrderMoney(order, records.get(order.orderId) ?? [], findings);
+    // While the pipeline is busy, a confirmed order may be cancelled between two reads. Cancelled and rejected orders
+    // never change again.
+    if (progress.settled || order.status !== 'CONFIRMED')
+      checkOrderMoney(order, records.get(order.orderId) ?? [], findings);
   }
   for (const [orderId, recordsOfOrder] of records) checkNeverMoreRefunded(orderId, recordsOfOrder, findings);
   // Last, because a wrong order says more than a wrong total.
   if (progress.settled) checkBalance(ledger, records, findings);
 }
 
-function checkBalance(ledger: OrderLedger, records: ReadonlyMap<string, readonly PaymentRecord[]>, findings: Findings<Clause>): void {
+function checkBalance(
+  ledger: OrderLedger,
+  records: ReadonlyMap<string, readonly PaymentRecord[]>,
+  findings: Findings<Clause>,
+): void {
   let capturedCents = 0;
   let refundedCents = 0;
   for (const recordsOfOrder of records.values()) {
     capturedCents += sumOf(recordsOfOrder, 'capture');
     refundedCents += sumOf(recordsOfOrder, 'refund');
   }
-  const confirmedCents = ledger.orders.reduce((sum, order) => (order.status === 'CONFIRMED' ? sum + order.amountCents : sum), 0);
+  const confirmedCents = ledger.orders.reduce(
+    (sum, order) => (order.status === 'CONFIRMED' ? sum + order.amountCents : sum),
+    0,
+  );
   const excessCents = capturedCents - refundedCents - confirmedCents;
   if (excessCents === 0) return;
   const suspects = suspectsOf(ledger, records);
@@ -80,7 +90,9 @@ function suspectsOf(ledger: OrderLedger, records: ReadonlyMap<string, readonly P
   const known = new Set(ledger.orders.map(({ orderId }) => orderId));
   const withWrongPayments = ledger.orders.flatMap((order) => {
     const recordsOfOrder = records.get(order.orderId) ?? [];
-    return sumOf(recordsOfOrder, 'capture') - sumOf(recordsOfOrder, 'refund') === (expectedCents(order) ?? 0) ? [] : [order.orderId];
+    return sumOf(recordsOfOrder, 'capture') - sumOf(recordsOfOrder, 'refund') === (expectedCents(order) ?? 0)
+      ? []
+      : [order.orderId];
   });
   const withoutOrder = [...records.keys()].filter((orderId) => !known.has(orderId));
   return [...withWrongPayments, ...withoutOrder];
@@ -128,7 +140,8 @@ function checkNeverMoreRefunded(orderId: string, records: readonly PaymentRecord
     });
     return;
   }
-  // The sums can be right even if a refund came before its capture. Equal stamps leave the order open, so captures go first.
+  // The sums can be right even if a refund came before its capture. Equal stamps leave the order open, so captures go
+  // first.
   const inOrder = [...records].sort((a, b) =>
     a.hlc < b.hlc ? -1 : a.hlc > b.hlc ? 1 : a.kind === b.kind ? 0 : a.kind === 'capture' ? -1 : 1,
   );

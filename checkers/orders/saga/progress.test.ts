@@ -8,7 +8,12 @@ describe('saga, a pipeline that had no time to finish its work', () => {
     orders: [...goldenLedger.orders, order('d', 800, 1, ['PENDING', 'RESERVED'], 400)],
     payments: [...goldenLedger.payments, payment('d', ['capture', 800, 415])],
     stock: [
-      { ...stock, available: 7, reserved: 1, reservations: [...stock.reservations, { orderId: 'd', quantity: 1, state: 'reserved' }] },
+      {
+        ...stock,
+        available: 7,
+        reserved: 1,
+        reservations: [...stock.reservations, { orderId: 'd', quantity: 1, state: 'reserved' }],
+      },
     ],
   });
 
@@ -21,10 +26,16 @@ describe('saga, a pipeline that had no time to finish its work', () => {
   });
 
   it('is unknown where confirmed orders have not been committed yet', () => {
-    const reservations = stock.reservations.map((each) => (each.orderId === 'a' ? { ...each, state: 'reserved' as const } : each));
+    const reservations = stock.reservations.map((each) =>
+      each.orderId === 'a' ? { ...each, state: 'reserved' as const } : each,
+    );
     const lagging = orderRun({ stock: [{ ...stock, sold: 0, reserved: 2, reservations }] });
     expect(checkSaga(cutShort(lagging, 5000)).verdict).toBe('unknown');
-    expect(clausesOf(checkSaga(cutShort(lagging, 20_000)))).toEqual(['confirmed-stock', 'sold-as-confirmed', 'stock-still-reserved']);
+    expect(clausesOf(checkSaga(cutShort(lagging, 20_000)))).toEqual([
+      'confirmed-stock',
+      'sold-as-confirmed',
+      'stock-still-reserved',
+    ]);
   });
 
   it('is unknown while oversold eventual stock is not taken back yet, and violated once there was time for it', () => {
@@ -52,14 +63,23 @@ describe('saga, a pipeline that had no time to finish its work', () => {
   });
 
   it('is unknown where the ledger itself says that confirmed units are not sold yet', () => {
-    const notSoldYet = { stock: [{ ...stock, available: 10, sold: 0, reservations: [] }], unrest: '2 confirmed units not sold yet' };
+    const notSoldYet = {
+      stock: [{ ...stock, available: 10, sold: 0, reservations: [] }],
+      unrest: '2 confirmed units not sold yet',
+    };
     expect(checkSaga(cutShort(orderRun(notSoldYet), 5000)).verdict).toBe('unknown');
-    expect(clausesOf(checkSaga(cutShort(orderRun(notSoldYet), 20_000)))).toEqual(['confirmed-stock', 'sold-as-confirmed']);
+    expect(clausesOf(checkSaga(cutShort(orderRun(notSoldYet), 20_000)))).toEqual([
+      'confirmed-stock',
+      'sold-as-confirmed',
+    ]);
   });
 
   it('is violated by an error that more time cannot repair', () => {
     const { ledger } = unfinished;
-    const payments = [...(ledger?.payments ?? []).filter(({ orderId }) => orderId !== 'b'), payment('b', ['capture', 200, 215])];
+    const payments = [
+      ...(ledger?.payments ?? []).filter(({ orderId }) => orderId !== 'b'),
+      payment('b', ['capture', 200, 215]),
+    ];
     const wrongForever = ledger === undefined ? unfinished : { ...unfinished, ledger: { ...ledger, payments } };
     expect(clausesOf(checkSaga(cutShort(wrongForever, 5000)))).toEqual(['cancelled-money']);
   });

@@ -1,8 +1,8 @@
 /**
- * Had the pipeline finished its work when the final state was read? Some rules hold only then: every order has ended, and money and stock
- * agree with that. If the pipeline had enough time and makes no more progress, unfinished work is a violation. The result is `unknown` if
- * the run was interrupted, if the pipeline is slow but still makes progress, or if its leader changed recently (which happens on a machine
- * that is too busy for the leases).
+ * Had the pipeline finished its work when the final state was read? Some rules hold only then: every order has ended,
+ * and money and stock agree with that. If the pipeline had enough time and makes no more progress, unfinished work is a
+ * violation. The result is `unknown` if the run was interrupted, if the pipeline is slow but still makes progress, or
+ * if its leader changed recently (which happens on a machine that is too busy for the leases).
  */
 import type { RunEvidence } from '../../../core/evidence/index.ts';
 import type { OrderLedger } from '../../../core/evidence/orders.ts';
@@ -21,7 +21,9 @@ export function progressOf(evidence: RunEvidence, ledger: OrderLedger): Progress
   const isQuiet = unfinished === 0 && reserved === 0;
   // With eventual stock, units may still have to be sold or taken back even if none are reserved.
   if (isQuiet && ledger.unrest === undefined) return { settled: true };
-  const remainingWork = isQuiet ? `${ledger.unrest ?? ''}.` : `${unfinished} orders are unfinished and ${reserved} SKUs have reservations.`;
+  const remainingWork = isQuiet
+    ? `${ledger.unrest ?? ''}.`
+    : `${unfinished} orders are unfinished and ${reserved} SKUs have reservations.`;
   const quiesceWindow = evidence.windows.findLast(({ name }) => name === 'quiesce');
   const givenMs = quiesceWindow === undefined ? 0 : (quiesceWindow.to - quiesceWindow.from) / 1e6;
   if (ledger.unchangedForMs !== undefined && ledger.unchangedForMs < settleLimitMs && givenMs >= settleLimitMs) {

@@ -23,7 +23,9 @@ describe('saga, a correct run', () => {
   });
 
   it('is valid when an order with an unknown outcome exists, and when it does not', () => {
-    const calls = goldenCalls.map((call, at) => (at === 2 ? { ...call, outcome: 'info' as const, result: null, code: 'timeout' } : call));
+    const calls = goldenCalls.map((call, at) =>
+      at === 2 ? { ...call, outcome: 'info' as const, result: null, code: 'timeout' } : call,
+    );
     expect(checkSaga(orderRun({}, calls)).verdict).toBe('valid');
     expect(checkSaga(orderRun({ orders: goldenLedger.orders.slice(0, 2) }, calls)).verdict).toBe('valid');
   });
@@ -32,17 +34,24 @@ describe('saga, a correct run', () => {
 describe('saga, not exercised', () => {
   it('is unknown without a final state, but reads that contradict each other are still violations', () => {
     expect(checkSaga(withoutLedger(orderRun())).verdict).toBe('unknown');
-    expect(checkSaga(withoutLedger(orderRun({}, [...goldenCalls, reading('a', 'RESERVED', 411)]))).verdict).toBe('invalid');
+    expect(checkSaga(withoutLedger(orderRun({}, [...goldenCalls, reading('a', 'RESERVED', 411)]))).verdict).toBe(
+      'invalid',
+    );
   });
 
   it('allows a negative stock read when no ledger shows whether stock is eventual', () => {
     expect(checkSaga(withoutLedger(orderRun({}, [...goldenCalls, readingStock(-1, 5, 6)]))).verdict).toBe('unknown');
-    expect(clausesOf(checkSaga(withoutLedger(orderRun({}, [...goldenCalls, readingStock(5, -1, 6)]))))).toEqual(['stock-read-negative']);
+    expect(clausesOf(checkSaga(withoutLedger(orderRun({}, [...goldenCalls, readingStock(5, -1, 6)]))))).toEqual([
+      'stock-read-negative',
+    ]);
   });
 
   it('is unknown when the ledger does not have an acknowledged order', () => {
     const orders = goldenLedger.orders.filter(({ orderId }) => orderId !== 'c');
-    expect(checkSaga(orderRun({ orders }))).toMatchObject({ verdict: 'unknown', summary: expect.stringContaining('1 acknowledged order') });
+    expect(checkSaga(orderRun({ orders }))).toMatchObject({
+      verdict: 'unknown',
+      summary: expect.stringContaining('1 acknowledged order'),
+    });
   });
 
   it('is unknown when no order was acknowledged', () => {

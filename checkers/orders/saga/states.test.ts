@@ -20,14 +20,18 @@ describe('saga, states', () => {
 
   it('is violated when an order does not begin as PENDING', () => {
     expect(
-      clausesOf(checkSaga(orderRun({ orders: withOrder(order('c', 400, 50, ['REJECTING', 'REJECTED'], 300)) }, goldenCalls.slice(0, 2)))),
+      clausesOf(
+        checkSaga(
+          orderRun({ orders: withOrder(order('c', 400, 50, ['REJECTING', 'REJECTED'], 300)) }, goldenCalls.slice(0, 2)),
+        ),
+      ),
     ).toEqual(['state-path']);
   });
 
   it('is violated when the status is not the last state recorded', () => {
     const [, , c] = goldenLedger.orders;
-    expect(c === undefined ? [] : clausesOf(checkSaga(orderRun({ orders: withOrder({ ...c, status: 'CANCELLED' }) })))).toEqual([
-      'state-path',
-    ]);
+    expect(
+      c === undefined ? [] : clausesOf(checkSaga(orderRun({ orders: withOrder({ ...c, status: 'CANCELLED' }) }))),
+    ).toEqual(['state-path']);
   });
 });

@@ -1,4 +1,7 @@
-/** Rules about the states that an order records: each step is allowed, no step leaves a terminal state, and the stamps increase. */
+/**
+ * Rules about the states that an order records: each step is allowed, no step leaves a terminal state, and the stamps
+ * increase.
+ */
 import type { LedgerOrder } from '../../../core/evidence/orders.ts';
 import type { Findings } from '../../evidence/index.ts';
 import { mayMove } from '../evidence/index.ts';

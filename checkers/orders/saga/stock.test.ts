@@ -30,29 +30,44 @@ describe('saga, stock', () => {
 
   it('is violated when confirmed orders need more than the initial stock', () => {
     const orders = withOrder(order('a', 100, 12, confirmed, 100));
-    const oversold = { ...stock, available: -2, sold: 12, reservations: [{ orderId: 'a', quantity: 12, state: 'committed' as const }] };
-    expect(clausesOf(checkSaga(orderRun({ orders, stock: [oversold] }, goldenCalls.slice(1))))).toEqual(['oversold', 'stock-negative']);
+    const oversold = {
+      ...stock,
+      available: -2,
+      sold: 12,
+      reservations: [{ orderId: 'a', quantity: 12, state: 'committed' as const }],
+    };
+    expect(clausesOf(checkSaga(orderRun({ orders, stock: [oversold] }, goldenCalls.slice(1))))).toEqual([
+      'oversold',
+      'stock-negative',
+    ]);
   });
 
   it('is violated when a confirmed order has no committed reservation', () => {
     expect(stockAs({ reservations: [{ orderId: 'a', quantity: 2, state: 'released' }] })).toEqual(['confirmed-stock']);
     expect(stockAs({ reservations: [{ orderId: 'a', quantity: 1, state: 'committed' }] })).toEqual(['confirmed-stock']);
-    expect(stockAs({ reservations: [1, 1].map((quantity) => ({ orderId: 'a', quantity, state: 'committed' as const })) })).toEqual([
-      'confirmed-stock',
-    ]);
+    expect(
+      stockAs({ reservations: [1, 1].map((quantity) => ({ orderId: 'a', quantity, state: 'committed' as const })) }),
+    ).toEqual(['confirmed-stock']);
   });
 
   it('is violated when a confirmed order never reserved stock, even if the counters agree', () => {
     const orders = [...goldenLedger.orders, order('d', 800, 2, confirmed, 400)];
     const payments = [...goldenLedger.payments, payment('d', ['capture', 800, 415])];
     const reservations = ['a', 'c'].map((orderId) => ({ orderId, quantity: 2, state: 'committed' as const }));
-    const result = checkSaga(orderRun({ orders, payments, stock: [{ ...stock, available: 6, sold: 4, reservations }] }));
+    const result = checkSaga(
+      orderRun({ orders, payments, stock: [{ ...stock, available: 6, sold: 4, reservations }] }),
+    );
     expect(clausesOf(result)).toEqual(['cancelled-stock', 'confirmed-stock']);
-    expect(result.evidence.find(({ data }) => data?.['clause'] === 'confirmed-stock')?.data).toMatchObject({ orderId: 'd', wanted: 2 });
+    expect(result.evidence.find(({ data }) => data?.['clause'] === 'confirmed-stock')?.data).toMatchObject({
+      orderId: 'd',
+      wanted: 2,
+    });
   });
 
   it('is violated when a cancelled order holds stock', () => {
-    expect(stockAs({ reservations: [{ orderId: 'b', quantity: 2, state: 'committed' }], sold: 2 })).toContain('cancelled-stock');
+    expect(stockAs({ reservations: [{ orderId: 'b', quantity: 2, state: 'committed' }], sold: 2 })).toContain(
+      'cancelled-stock',
+    );
   });
 
   it('is violated when confirmed orders sold a SKU that the inventory does not have', () => {
@@ -68,7 +83,9 @@ describe('saga, stock', () => {
   });
 
   it('is violated by a stock read that is negative or does not add up', () => {
-    expect(clausesOf(checkSaga(orderRun({}, [...goldenCalls, readingStock(-1, 5, 6)])))).toEqual(['stock-read-negative']);
+    expect(clausesOf(checkSaga(orderRun({}, [...goldenCalls, readingStock(-1, 5, 6)])))).toEqual([
+      'stock-read-negative',
+    ]);
     expect(clausesOf(checkSaga(orderRun({}, [...goldenCalls, readingStock(5, 3, 1)])))).toEqual(['stock-read-sum']);
   });
 
@@ -77,6 +94,8 @@ describe('saga, stock', () => {
     const eventual = checkSaga(orderRun({ stock: [{ ...stock, oversoldUnits: 1 }] }, [...goldenCalls, oversold]));
     expect([eventual.verdict, eventual.examined['oversoldUnits']]).toEqual(['valid', 1]);
     const notTakenBack = { ...stock, available: -1, sold: stock.sold + stock.available + 1, oversoldUnits: 1 };
-    expect(clausesOf(checkSaga(orderRun({ stock: [notTakenBack] }, [...goldenCalls, oversold])))).toContain('stock-negative');
+    expect(clausesOf(checkSaga(orderRun({ stock: [notTakenBack] }, [...goldenCalls, oversold])))).toContain(
+      'stock-negative',
+    );
   });
 });

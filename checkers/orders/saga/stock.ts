@@ -16,7 +16,9 @@ type Reservation = LedgerStock['reservations'][number];
 
 export function checkStock(ledger: OrderLedger, progress: Progress, findings: Findings<Clause>): void {
   if (ledger.stock === undefined) return;
-  const sold = quantitiesBySku(ledger.orders.filter(({ status }) => status === 'CONFIRMED').flatMap(({ items }) => items));
+  const sold = quantitiesBySku(
+    ledger.orders.filter(({ status }) => status === 'CONFIRMED').flatMap(({ items }) => items),
+  );
   const ordersById = new Map(ledger.orders.map((order) => [order.orderId, order]));
   const confirmedBySku = groupBy(
     ledger.orders.flatMap((order) =>
@@ -56,7 +58,10 @@ function checkCounters(stock: LedgerStock, progress: Progress, findings: Finding
   const counts = mayBeTakenBack(stock, progress) ? { reserved, sold } : { available, reserved, sold };
   const negative = Object.entries(counts).find(([, count]) => !(count >= 0));
   if (negative !== undefined) {
-    findings.violation('stock-negative', { summary: `Stock of ${sku}: ${negative[0]} is ${negative[1]}; no count may be negative.`, data });
+    findings.violation('stock-negative', {
+      summary: `Stock of ${sku}: ${negative[0]} is ${negative[1]}; no count may be negative.`,
+      data,
+    });
   }
   if (initial !== available + reserved + sold) {
     findings.violation('stock-sum', {
@@ -102,16 +107,18 @@ function checkSold(
 }
 
 /**
- * Confirmed orders without a committed reservation, and committed reservations without a confirmed order. One of them explains the
- * difference.
+ * Confirmed orders without a committed reservation, and committed reservations without a confirmed order. One of them
+ * explains the difference.
  */
 function suspectsOf(stock: LedgerStock, confirmed: readonly LedgerOrder[]): readonly string[] {
-  const committed = new Set(stock.reservations.filter(({ state }) => state === 'committed').map(({ orderId }) => orderId));
-  const wanted = new Set(confirmed.map(({ orderId }) => orderId));
-  return [...[...wanted].filter((orderId) => !committed.has(orderId)), ...[...committed].filter((orderId) => !wanted.has(orderId))].slice(
-    0,
-    20,
+  const committed = new Set(
+    stock.reservations.filter(({ state }) => state === 'committed').map(({ orderId }) => orderId),
   );
+  const wanted = new Set(confirmed.map(({ orderId }) => orderId));
+  return [
+    ...[...wanted].filter((orderId) => !committed.has(orderId)),
+    ...[...committed].filter((orderId) => !wanted.has(orderId)),
+  ].slice(0, 20);
 }
 
 function checkReservations(
@@ -122,7 +129,10 @@ function checkReservations(
   findings: Findings<Clause>,
 ): void {
   const byOrder = groupBy(stock.reservations, ({ orderId }) => orderId);
-  const committedQuantity = stock.reservations.reduce((sum, { state, quantity }) => (state === 'committed' ? sum + quantity : sum), 0);
+  const committedQuantity = stock.reservations.reduce(
+    (sum, { state, quantity }) => (state === 'committed' ? sum + quantity : sum),
+    0,
+  );
   // Old, final reservations may have been folded into the counters. If none was, a missing reservation was never made.
   const complete = committedQuantity === stock.sold;
   for (const order of confirmed) {
@@ -131,11 +141,17 @@ function checkReservations(
   for (const [orderId, reservations] of byOrder) {
     const order = ordersById.get(orderId);
     if (progress.settled && order?.status === 'CONFIRMED') checkConfirmed(stock, order, reservations, findings);
-    if (order?.status === 'CANCELLED' || order?.status === 'REJECTED') checkGivenBack(stock, order, reservations, findings);
+    if (order?.status === 'CANCELLED' || order?.status === 'REJECTED')
+      checkGivenBack(stock, order, reservations, findings);
   }
 }
 
-function checkConfirmed(stock: LedgerStock, order: LedgerOrder, reservations: readonly Reservation[], findings: Findings<Clause>): void {
+function checkConfirmed(
+  stock: LedgerStock,
+  order: LedgerOrder,
+  reservations: readonly Reservation[],
+  findings: Findings<Clause>,
+): void {
   const lines = order.items.filter(({ sku }) => sku === stock.sku);
   const wanted = lines.reduce((sum, { quantity }) => sum + quantity, 0);
   const committed = reservations.filter(({ state }) => state === 'committed');
@@ -150,7 +166,12 @@ function checkConfirmed(stock: LedgerStock, order: LedgerOrder, reservations: re
   });
 }
 
-function checkGivenBack(stock: LedgerStock, order: LedgerOrder, reservations: readonly Reservation[], findings: Findings<Clause>): void {
+function checkGivenBack(
+  stock: LedgerStock,
+  order: LedgerOrder,
+  reservations: readonly Reservation[],
+  findings: Findings<Clause>,
+): void {
   const holding = reservations.filter(({ state, quantity }) => state !== 'released' && quantity > 0);
   if (holding.length === 0) return;
   findings.violation('cancelled-stock', {

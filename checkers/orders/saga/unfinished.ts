@@ -15,14 +15,15 @@ export interface Unfinished {
 function acknowledgedOrders(calls: readonly OrderCall[]): ReadonlyMap<string, OrderCall> {
   const acknowledged = new Map<string, OrderCall>();
   for (const call of calls) {
-    if (call.f === 'place-order' && call.completion?.type === 'ok' && call.orderId !== undefined) acknowledged.set(call.orderId, call);
+    if (call.f === 'place-order' && call.completion?.type === 'ok' && call.orderId !== undefined)
+      acknowledged.set(call.orderId, call);
   }
   return acknowledged;
 }
 
 /**
- * Acknowledged orders that the ledger does not have. `acknowledged-loss` reports them as lost; for the saga checker, it is unknown how they
- * ended.
+ * Acknowledged orders that the ledger does not have. `acknowledged-loss` reports them as lost; for the saga checker, it
+ * is unknown how they ended.
  */
 export function unrecordedOrders(calls: readonly OrderCall[], ledger: OrderLedger): readonly string[] {
   const recorded = new Set(ledger.orders.map(({ orderId }) => orderId));

@@ -5,17 +5,33 @@ import type { Golden } from './golden.ts';
 
 const [a] = goldenLedger.orders;
 const holding = (...quantities: readonly number[]) =>
-  orderRun({ orders: a === undefined ? [] : withOrder({ ...a, items: quantities.map((quantity) => ({ sku, quantity })) }) });
+  orderRun({
+    orders: a === undefined ? [] : withOrder({ ...a, items: quantities.map((quantity) => ({ sku, quantity })) }),
+  });
 const unanswered = (at: number) =>
-  goldenCalls.map((call, position) => (position === at ? { ...call, outcome: 'info' as const, result: null, code: 'timeout' } : call));
-const notFound = (from: number): CallRecord => ({ f: 'read-order', key: 'a', from, to: from + 5, outcome: 'fail', code: 'not-found' });
+  goldenCalls.map((call, position) =>
+    position === at ? { ...call, outcome: 'info' as const, result: null, code: 'timeout' } : call,
+  );
+const notFound = (from: number): CallRecord => ({
+  f: 'read-order',
+  key: 'a',
+  from,
+  to: from + 5,
+  outcome: 'fail',
+  code: 'not-found',
+});
 const cancelOfB = goldenCalls.findIndex(({ f }) => f === 'cancel-order');
 
 export const acknowledgedLossGolden: Golden = {
   clauses: {
     'order-lost': {
       broken: orderRun({ orders: goldenLedger.orders.slice(0, 2) }),
-      legal: { 'an order whose placement has an unknown outcome': orderRun({ orders: goldenLedger.orders.slice(0, 2) }, unanswered(2)) },
+      legal: {
+        'an order whose placement has an unknown outcome': orderRun(
+          { orders: goldenLedger.orders.slice(0, 2) },
+          unanswered(2),
+        ),
+      },
     },
     'order-not-found': {
       broken: orderRun({}, [...goldenCalls, notFound(111)]),

@@ -25,11 +25,27 @@ const run = (calls: readonly CallRecord[] = goldenCalls, ledger: Ledger = {}): R
   target: { orders: promises },
 });
 const [a, b, c, ...others] = goldenCalls as readonly [CallRecord, CallRecord, CallRecord, ...CallRecord[]];
-const read = (key: string, result: object): CallRecord => ({ f: 'read-order', key, from: 700, to: 710, outcome: 'ok', result });
+const read = (key: string, result: object): CallRecord => ({
+  f: 'read-order',
+  key,
+  from: 700,
+  to: 710,
+  outcome: 'ok',
+  result,
+});
 const requestOf = ({ value }: CallRecord): object => value as object;
 const unanswered = (call: CallRecord): CallRecord => ({ ...call, outcome: 'info', result: null, code: 'timeout' });
-const again = (call: CallRecord, change: object): CallRecord => ({ ...call, value: { ...requestOf(call), ...change }, from: 800, to: 810 });
-const refused: Pick<CallRecord, 'outcome' | 'code' | 'result'> = { outcome: 'fail', code: 'idempotency-key-reused', result: null };
+const again = (call: CallRecord, change: object): CallRecord => ({
+  ...call,
+  value: { ...requestOf(call), ...change },
+  from: 800,
+  to: 810,
+});
+const refused: Pick<CallRecord, 'outcome' | 'code' | 'result'> = {
+  outcome: 'fail',
+  code: 'idempotency-key-reused',
+  result: null,
+};
 const waiting = (status: string, to: number): CallRecord => ({
   ...a,
   value: { ...requestOf(a), wait: 'terminal' },
@@ -77,13 +93,21 @@ export const answersGolden: Golden = {
             ],
           }),
         ]),
-        'another body under the same key that was refused': run([...goldenCalls, { ...again(a, { amountCents: 101 }), ...refused }]),
+        'another body under the same key that was refused': run([
+          ...goldenCalls,
+          { ...again(a, { amountCents: 101 }), ...refused },
+        ]),
       },
     },
     'recorded-otherwise': {
       broken: run([unanswered(a), b, c], { orders: withOrder(order('a', 101, 2, confirmed, 100)) }),
       legal: {
-        'one of two bodies without an answer took effect': run([unanswered(again(a, { amountCents: 101 })), unanswered(a), b, c]),
+        'one of two bodies without an answer took effect': run([
+          unanswered(again(a, { amountCents: 101 })),
+          unanswered(a),
+          b,
+          c,
+        ]),
       },
     },
     'ordered-twice': {
@@ -93,10 +117,13 @@ export const answersGolden: Golden = {
     'repeat-refused': {
       broken: run([...goldenCalls, { ...again(a, {}), ...refused }]),
       legal: {
-        'a refusal because another body came first': run([unanswered(again(a, { amountCents: 101 })), { ...a, ...refused }, b, c], {
-          orders: withOrder(order('a', 101, 2, confirmed, 100)),
-          payments: withPayments('a', payment('a', ['capture', 101, 115])),
-        }),
+        'a refusal because another body came first': run(
+          [unanswered(again(a, { amountCents: 101 })), { ...a, ...refused }, b, c],
+          {
+            orders: withOrder(order('a', 101, 2, confirmed, 100)),
+            payments: withPayments('a', payment('a', ['capture', 101, 115])),
+          },
+        ),
       },
     },
     'answered-too-early': {
@@ -121,7 +148,9 @@ export const answersGolden: Golden = {
     'accepted-though-declined': {
       broken: run([placing('a', 301, 2, 100), b, c], { orders: withOrder(order('a', 301, 2, confirmed, 100)) }),
       legal: {
-        'an amount at the limit': run([placing('a', 300, 2, 100), b, c], { orders: withOrder(order('a', 300, 2, confirmed, 100)) }),
+        'an amount at the limit': run([placing('a', 300, 2, 100), b, c], {
+          orders: withOrder(order('a', 300, 2, confirmed, 100)),
+        }),
       },
     },
   },

@@ -1,4 +1,6 @@
-/** Variants of the golden storm: fifty captures a second, two seconds without a response, retries within their budget. */
+/**
+ * Variants of the golden storm: fifty captures a second, two seconds without a response, retries within their budget.
+ */
 
 import type { RunEvidence, TrafficRecord } from '../../../core/evidence/index.ts';
 import type { RetryStormFacts } from '../../../core/evidence/retries.ts';
@@ -25,7 +27,10 @@ import type { Golden } from './golden.ts';
 
 /** One operation that failed in the stall gets this many attempts. The others are retried as the budget allows. */
 const triedOften = (attempts: number) =>
-  storm({ retry: (attempt, operation) => (operation === 601 && attempt < attempts ? 100 * millisecond : budgeted(attempt, operation)) });
+  storm({
+    retry: (attempt, operation) =>
+      operation === 601 && attempt < attempts ? 100 * millisecond : budgeted(attempt, operation),
+  });
 
 /** Traffic without retries. `withRetries` adds some: requests of the stall, sent again at other times. */
 const unretried = stormTraffic({ retry: () => undefined });
@@ -35,7 +40,10 @@ const withRetries = (retries: readonly TrafficRecord[], facts: Partial<RetryStor
   traffic: [...unretried, ...retries.map((record, at) => ({ ...record, id: unretried.length + at, attempt: 2 }))],
 });
 
-/** Twenty retries use up the budget, and twenty more follow after `apart` nanoseconds. The budget counts the last ten seconds. */
+/**
+ * Twenty retries use up the budget, and twenty more follow after `apart` nanoseconds. The budget counts the last ten
+ * seconds.
+ */
 const twoBursts = (apart: number, secondCaller = 'order-1') =>
   withRetries(
     stalled.slice(0, 40).map((record, at) => ({
@@ -54,7 +62,9 @@ const burst = (capacityPerSecond: number): RunEvidence => {
   const run = storm({}, { capacityPerSecond });
   const more = run.traffic
     .filter(({ receivedAt }) => receivedAt >= 40 * second && receivedAt < 60 * second)
-    .flatMap((record) => [1, 2].map((copy) => ({ ...record, path: record.path.replace('/o', `/o${copy}-`), fencingToken: copy })));
+    .flatMap((record) =>
+      [1, 2].map((copy) => ({ ...record, path: record.path.replace('/o', `/o${copy}-`), fencingToken: copy })),
+    );
   return { ...run, traffic: [...run.traffic, ...more] };
 };
 
@@ -106,7 +116,9 @@ export const boundedRetriesGolden: Golden<Clause> = {
       },
     },
     'D3-end-to-end': {
-      broken: nested((attempt, operation) => (attempt < 9 && operation % 10 !== 0 ? spread(operation) : budgeted(attempt, operation))),
+      broken: nested((attempt, operation) =>
+        attempt < 9 && operation % 10 !== 0 ? spread(operation) : budgeted(attempt, operation),
+      ),
       legal: { 'layers that together retry no more than one budget allows': nested(budgeted) },
     },
     'D4-capacity': { broken: burst(100), legal: { 'as many requests as the callee can carry out': burst(149) } },
@@ -124,7 +136,9 @@ export const boundedRetriesGolden: Golden<Clause> = {
       legal: {
         'a new random wait for each request': comingBack((at) => (1 + ((at * 7919) % 50)) * millisecond),
         'long waits that differ by a tenth': comingBack((at) => (900 + ((at * 7919) % 200)) * millisecond),
-        'a caller that stood still, and then sent everything at once': standingStill(comingBack((at) => (50 + (at % 5)) * millisecond)),
+        'a caller that stood still, and then sent everything at once': standingStill(
+          comingBack((at) => (50 + (at % 5)) * millisecond),
+        ),
       },
     },
   },
@@ -133,6 +147,9 @@ export const boundedRetriesGolden: Golden<Clause> = {
     'nobody retried': storm({ retry: () => undefined }),
     'goodput did not fall': storm({ answers: () => true }),
     'no clean window': { ...storm(), windows: [] },
-    'without a budget it does no harm either': storm({}, { control: { amplification: 1.5, recovered: true, recoveryMs: 100 } }),
+    'without a budget it does no harm either': storm(
+      {},
+      { control: { amplification: 1.5, recovered: true, recoveryMs: 100 } },
+    ),
   },
 };

@@ -20,7 +20,9 @@ import type { Golden } from './golden.ts';
 const [a] = goldenLedger.orders;
 const twoLines = a === undefined ? [] : withOrder({ ...a, items: [1, 1].map((quantity) => ({ sku, quantity })) });
 const reservedTwice = {
-  stock: [{ ...stock, reservations: [1, 1].map((quantity) => ({ orderId: 'a', quantity, state: 'committed' as const })) }],
+  stock: [
+    { ...stock, reservations: [1, 1].map((quantity) => ({ orderId: 'a', quantity, state: 'committed' as const })) },
+  ],
 };
 
 /** Order `a` was captured with this idempotency key. */
@@ -37,7 +39,10 @@ const capturedUnder = (idempotencyKey: string) =>
 const declined = (path: Parameters<typeof order>[3], ...records: Parameters<typeof payment>[1][]) =>
   duplicateRun(
     [...goldenEffects, { orderId: 'c', step: 'capture', at: 50 }, { orderId: 'c', step: 'refund', at: 55 }],
-    { orders: withOrder(order('c', 400, 50, path, 300)), payments: [...goldenLedger.payments, payment('c', ...records)] },
+    {
+      orders: withOrder(order('c', 400, 50, path, 300)),
+      payments: [...goldenLedger.payments, payment('c', ...records)],
+    },
     [{ ...placing('c', 400, 50, 300), outcome: 'fail', result: null, code: 'payment-declined' }],
   );
 
@@ -50,7 +55,12 @@ export const exactlyOnceGolden: Golden<Clause> = {
       broken: duplicateRun(goldenEffects, {
         payments: withPayments('b', payment('b', ['capture', 200, 215], ['refund', 200, 235], ['refund', 200, 236])),
       }),
-      legal: { 'a SKU reserved once for each line that names it': duplicateRun(goldenEffects, { orders: twoLines, ...reservedTwice }) },
+      legal: {
+        'a SKU reserved once for each line that names it': duplicateRun(goldenEffects, {
+          orders: twoLines,
+          ...reservedTwice,
+        }),
+      },
     },
     'effect-missing': {
       broken: duplicateRun(goldenEffects, { payments: withPayments('a') }),

@@ -5,10 +5,13 @@ import { type CallSketch, finalReadsFrom, logOf } from '../evidence.ts';
 import { cell, changeCalls, evidenceFrom, golden, isStale, key, times, toEveryReplica } from '../leader-change.ts';
 import type { Golden } from './golden.ts';
 
-const elected = (node: string, token: number, scope = 'orders') => logOf(node, 'leader.elected', { scope, token, holder: node }, 3);
-const raised = (from: number, to: number) => logOf('replica-1', 'fence.raised', { replica: 'replica-1', scope: 'orders', from, to });
+const elected = (node: string, token: number, scope = 'orders') =>
+  logOf(node, 'leader.elected', { scope, token, holder: node }, 3);
+const raised = (from: number, to: number) =>
+  logOf('replica-1', 'fence.raised', { replica: 'replica-1', scope: 'orders', from, to });
 const withLogs = (...logs: typeof golden.logs) => evidenceFrom({ logs: [...golden.logs, ...logs] });
-const withCalls = (calls: readonly CallSketch[], cells = golden.cells) => evidenceFrom({ calls: [...golden.calls, ...calls], cells });
+const withCalls = (calls: readonly CallSketch[], cells = golden.cells) =>
+  evidenceFrom({ calls: [...golden.calls, ...calls], cells });
 
 const acceptedStale = (...replicas: readonly string[]) =>
   evidenceFrom({
@@ -30,9 +33,17 @@ const overtaken = toEveryReplica({
   status: 200,
 });
 
-/** The final reads with another cell at the first or the last replica. The other replicas hold the successor's write. */
-const firstCell = (version: Parameters<typeof cell>[1], value: unknown) => [cell('replica-1', version, value), ...golden.cells.slice(1)];
-const lastCell = (version: Parameters<typeof cell>[1], value: unknown) => [...golden.cells.slice(0, 2), cell('replica-3', version, value)];
+/**
+ * The final reads with another cell at the first or the last replica. The other replicas hold the successor's write.
+ */
+const firstCell = (version: Parameters<typeof cell>[1], value: unknown) => [
+  cell('replica-1', version, value),
+  ...golden.cells.slice(1),
+];
+const lastCell = (version: Parameters<typeof cell>[1], value: unknown) => [
+  ...golden.cells.slice(0, 2),
+  cell('replica-3', version, value),
+];
 
 /** A write to another key, acknowledged by all replicas at the moment when the final reads begin. */
 const atTheReads = toEveryReplica({
@@ -51,7 +62,10 @@ const seenByOne = [
   ...['replica-2', 'replica-3'].map((replica) => ({ replica, key: 'order/b', version: null, value: null })),
 ];
 
-/** A second key, which the successor never wrote. Every replica refused a stale write to it, but one replica holds that write anyway. */
+/**
+ * A second key, which the successor never wrote. Every replica refused a stale write to it, but one replica holds that
+ * write anyway.
+ */
 const otherKey = 'order/b';
 const staleElsewhere = changeCalls(golden.calls.filter(isStale), isStale, (call) => ({ ...call, key: otherKey }));
 const heldElsewhere = [
@@ -95,11 +109,23 @@ export const fencingGolden: Golden<Clause> = {
       broken: evidenceFrom({
         calls: [
           ...golden.calls,
-          { kind: 'replica-fence', from: 'order-3', to: 'replica-1', token: 7, at: 3000, answeredAt: 3010, status: 200 },
+          {
+            kind: 'replica-fence',
+            from: 'order-3',
+            to: 'replica-1',
+            token: 7,
+            at: 3000,
+            answeredAt: 3010,
+            status: 200,
+          },
         ],
         logs: [...golden.logs, raised(0, 7)],
       }),
-      legal: { 'a raised fence that a crash undid before it was acknowledged': evidenceFrom({ logs: [raised(0, 5), ...golden.logs] }) },
+      legal: {
+        'a raised fence that a crash undid before it was acknowledged': evidenceFrom({
+          logs: [raised(0, 5), ...golden.logs],
+        }),
+      },
     },
     'final-read-hides-acknowledged-write': {
       broken: evidenceFrom({ cells: golden.cells.map(({ replica }) => cell(replica, [5, 1, 'order-1'], 'first')) }),
@@ -117,7 +143,15 @@ export const fencingGolden: Golden<Clause> = {
         ),
         'an earlier write of the same leader that was never answered': withCalls(
           [
-            { kind: 'replica-write', from: 'order-1', to: 'replica-1', token: 5, key: otherKey, digest: 'early', at: 200 },
+            {
+              kind: 'replica-write',
+              from: 'order-1',
+              to: 'replica-1',
+              token: 5,
+              key: otherKey,
+              digest: 'early',
+              at: 200,
+            },
             ...staleElsewhere,
           ],
           heldElsewhere,
@@ -125,8 +159,15 @@ export const fencingGolden: Golden<Clause> = {
       },
     },
     'stale-write-held': {
-      broken: evidenceFrom({ calls: golden.calls.filter(({ digest }) => digest !== 'first'), cells: lastCell([5, 9, 'order-1'], 'stale') }),
-      legal: { 'a version that a write before the fence may have left': evidenceFrom({ cells: lastCell([5, 9, 'order-1'], 'stale') }) },
+      broken: evidenceFrom({
+        calls: golden.calls.filter(({ digest }) => digest !== 'first'),
+        cells: lastCell([5, 9, 'order-1'], 'stale'),
+      }),
+      legal: {
+        'a version that a write before the fence may have left': evidenceFrom({
+          cells: lastCell([5, 9, 'order-1'], 'stale'),
+        }),
+      },
     },
     'final-reads-differ': {
       broken: evidenceFrom({ cells: firstCell([6, 2, 'order-2'], 'newer') }),

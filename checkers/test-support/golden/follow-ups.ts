@@ -25,6 +25,9 @@ export const followUpsGolden: Golden = {
   vacuous: {
     'names no follow-ups': withoutLedger(invoiced('a')),
     '1 follow-ups are missing': cutShort(invoiced('b')),
-    'No order came far enough': orderRun({ orders: [], followUps: [{ name: 'invoice', after: 'CONFIRMED', orderIds: [] }] }),
+    'No order came far enough': orderRun({
+      orders: [],
+      followUps: [{ name: 'invoice', after: 'CONFIRMED', orderIds: [] }],
+    }),
   },
 };

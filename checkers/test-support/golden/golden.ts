@@ -1,6 +1,6 @@
 /**
- * Golden evidence for one checker. For each rule there is evidence that breaks this rule and no other, and legal evidence that comes close to
- * breaking it. There is also evidence that shows nothing.
+ * Golden evidence for one checker. For each rule there is evidence that breaks this rule and no other, and legal
+ * evidence that comes close to breaking it. There is also evidence that shows nothing.
  */
 import type { RunEvidence } from '../../../core/evidence/index.ts';
 

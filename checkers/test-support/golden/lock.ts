@@ -3,7 +3,13 @@ import { evidenceOf } from '../evidence.ts';
 import type { Golden } from './golden.ts';
 
 /** One operation of a process: when it began and ended, and the token that it got or showed. */
-type Step = readonly [process: number, f: 'acquire' | 'use' | 'release', from: number, to: number, token?: number | undefined];
+type Step = readonly [
+  process: number,
+  f: 'acquire' | 'use' | 'release',
+  from: number,
+  to: number,
+  token?: number | undefined,
+];
 
 function run(...steps: readonly Step[]) {
   const halves = steps.flatMap(([process, f, from, to, token = null]): Omit<Operation, 'index'>[] => [
@@ -22,12 +28,29 @@ const turn = (process: number, at: number, token?: number): readonly Step[] => [
 export const lockGolden: Golden = {
   clauses: {
     'held-twice': {
-      broken: run([1, 'acquire', 0, 1], [2, 'acquire', 2, 3], [1, 'use', 4, 5], [1, 'release', 6, 7], [2, 'release', 8, 9]),
+      broken: run(
+        [1, 'acquire', 0, 1],
+        [2, 'acquire', 2, 3],
+        [1, 'use', 4, 5],
+        [1, 'release', 6, 7],
+        [2, 'release', 8, 9],
+      ),
       legal: {
         'one after the other': run(...turn(1, 0), ...turn(2, 10)),
-        'a release that took effect before its response': run([1, 'acquire', 0, 1], [1, 'use', 2, 3], [1, 'release', 4, 9], ...turn(2, 5)),
+        'a release that took effect before its response': run(
+          [1, 'acquire', 0, 1],
+          [1, 'use', 2, 3],
+          [1, 'release', 4, 9],
+          ...turn(2, 5),
+        ),
         'a holder that never did anything again': run([1, 'acquire', 0, 1], ...turn(2, 10)),
-        'an old holder whose token was refused': run([1, 'acquire', 0, 1, 1], ...turn(2, 10, 2), [1, 'release', 20, 21, 1]),
+        'an old holder whose token was refused': run([1, 'acquire', 0, 1, 1], ...turn(2, 10, 2), [
+          1,
+          'release',
+          20,
+          21,
+          1,
+        ]),
       },
     },
     'token-not-newer': {
@@ -37,7 +60,12 @@ export const lockGolden: Golden = {
     'old-token-accepted': {
       broken: run([1, 'acquire', 0, 1, 1], ...turn(2, 10, 2), [1, 'use', 20, 21, 1]),
       legal: {
-        'two uses at the same time': run([1, 'acquire', 0, 1, 1], [2, 'acquire', 2, 3, 2], [2, 'use', 4, 9, 2], [1, 'use', 5, 8, 1]),
+        'two uses at the same time': run(
+          [1, 'acquire', 0, 1, 1],
+          [2, 'acquire', 2, 3, 2],
+          [2, 'use', 4, 9, 2],
+          [1, 'use', 5, 8, 1],
+        ),
       },
     },
   },

@@ -4,7 +4,12 @@ import type { Golden } from './golden.ts';
 type Entries = readonly (readonly [number, unknown])[];
 const run = (...calls: readonly CallRecord[]) => evidenceOf({ history: historyOf(calls) });
 /** Each operation takes five ticks. `offset`: what the client learns, `null` for nothing. */
-const append = (value: unknown, offset: number | null, from: number, outcome: CallRecord['outcome'] = 'ok'): CallRecord => ({
+const append = (
+  value: unknown,
+  offset: number | null,
+  from: number,
+  outcome: CallRecord['outcome'] = 'ok',
+): CallRecord => ({
   f: 'append',
   value,
   from,
@@ -32,7 +37,12 @@ export const logGolden: Golden = {
       broken: run(a, b, poll([[1, 'b']], 30)),
       legal: {
         'a poll that got only the first part': run(a, b, poll([[0, 'a']], 30), poll(both, 40)),
-        'an append with an unknown outcome that no poll shows': run(a, b, append('c', null, 25, 'info'), poll(both, 40)),
+        'an append with an unknown outcome that no poll shows': run(
+          a,
+          b,
+          append('c', null, 25, 'info'),
+          poll(both, 40),
+        ),
         'a poll that began when the append was acknowledged': run(a, b, poll([], 25, 1), poll(both, 40)),
         'a gap that no entry was ever seen in': run(
           a,
@@ -51,7 +61,10 @@ export const logGolden: Golden = {
       broken: run(a, b, poll([[1, 'b']], 30), poll(both, 40)),
       legal: {
         'a poll that began further on': run(a, b, poll([[1, 'b']], 30, 1), poll(both, 40)),
-        'an empty poll where reads may lag': { ...run(a, b, poll([], 30), poll(both, 40)), target: { readsMayLag: true } },
+        'an empty poll where reads may lag': {
+          ...run(a, b, poll([], 30), poll(both, 40)),
+          target: { readsMayLag: true },
+        },
       },
     },
     duplicated: {

@@ -15,7 +15,13 @@ const operation = (f: string, value: unknown, from: number, outcome: Outcome = '
   to: from + 5,
   outcome,
 });
-const returning = (f: string, result: unknown, from: number): CallRecord => ({ f, from, to: from + 5, outcome: 'ok', result });
+const returning = (f: string, result: unknown, from: number): CallRecord => ({
+  f,
+  from,
+  to: from + 5,
+  outcome: 'ok',
+  result,
+});
 const add = (value: unknown, from: number, outcome?: Outcome) => operation('add', value, from, outcome);
 const read = (result: unknown, from: number) => returning('read', result, from);
 
@@ -24,7 +30,11 @@ export const setGolden: Golden = {
     lost: {
       broken: run(add(1, 10), add(2, 12), read([2], 20)),
       legal: {
-        'an addition with an unknown outcome that never took effect': run(add(1, 10, 'info'), add(2, 12), read([2], 20)),
+        'an addition with an unknown outcome that never took effect': run(
+          add(1, 10, 'info'),
+          add(2, 12),
+          read([2], 20),
+        ),
         'a read that began when the addition was acknowledged': run(add(1, 10), read([], 15), read([1], 30)),
         'an element that was late': run(add(1, 10), read([], 20), read([1], 30)),
       },
@@ -33,7 +43,12 @@ export const setGolden: Golden = {
       broken: run(add(1, 10), read([1, 9], 20)),
       legal: {
         'a read that ended when the addition began': run(add(1, 10), read([1, 2], 20), add(2, 25), read([1, 2], 40)),
-        'an addition with an unknown outcome that took effect late': run(add(1, 10), add(9, 12, 'info'), read([1], 20), read([1, 9], 30)),
+        'an addition with an unknown outcome that took effect late': run(
+          add(1, 10),
+          add(9, 12, 'info'),
+          read([1], 20),
+          read([1, 9], 30),
+        ),
       },
     },
     duplicated: {
@@ -53,7 +68,11 @@ export const counterGolden: Golden = {
       broken: run(add(1, 10), read(0, 20)),
       legal: {
         'a read that began when the addition was acknowledged': run(add(1, 10), read(0, 15)),
-        'an addition with an unknown outcome that took effect between two reads': run(add(3, 10, 'info'), read(0, 20), read(3, 30)),
+        'an addition with an unknown outcome that took effect between two reads': run(
+          add(3, 10, 'info'),
+          read(0, 20),
+          read(3, 30),
+        ),
       },
     },
   },
@@ -68,15 +87,33 @@ export const queueGolden: Golden = {
   clauses: {
     lost: {
       broken: run(put('a', 10), put('b', 20), take('a', 30), empty),
-      legal: { 'a value whose enqueue has an unknown outcome': run(put('a', 10), put('b', 20, 'info'), take('a', 30), empty) },
+      legal: {
+        'a value whose enqueue has an unknown outcome': run(put('a', 10), put('b', 20, 'info'), take('a', 30), empty),
+      },
     },
     duplicated: {
       broken: run(put('a', 10), take('a', 20), take('a', 30), empty),
-      legal: { 'a value that may have been enqueued twice': run(put('a', 10), put('a', 12, 'info'), take('a', 20), take('a', 30), empty) },
+      legal: {
+        'a value that may have been enqueued twice': run(
+          put('a', 10),
+          put('a', 12, 'info'),
+          take('a', 20),
+          take('a', 30),
+          empty,
+        ),
+      },
     },
     unexpected: {
       broken: run(put('a', 10), take('a', 20), put('z', 25, 'fail'), take('z', 31), empty),
-      legal: { 'an enqueue with an unknown outcome': run(put('a', 10), take('a', 20), put('z', 25, 'info'), take('z', 31), empty) },
+      legal: {
+        'an enqueue with an unknown outcome': run(
+          put('a', 10),
+          take('a', 20),
+          put('z', 25, 'info'),
+          take('z', 31),
+          empty,
+        ),
+      },
     },
     'out-before-in': {
       broken: run(put('a', 26), take('a', 20), empty),
@@ -89,7 +126,10 @@ export const queueGolden: Golden = {
   },
 };
 
-const id = (value: unknown, from: number, key?: string) => ({ ...returning('generate', value, from), ...defined({ key }) });
+const id = (value: unknown, from: number, key?: string) => ({
+  ...returning('generate', value, from),
+  ...defined({ key }),
+});
 const order = placing('a', 100, 1, 10);
 
 export const uniqueIdsGolden: Golden = {
@@ -111,7 +151,12 @@ export const uniqueIdsGolden: Golden = {
 
 const moved = operation('transfer', { from: 'a', to: 'b', amount: 3 }, 10);
 const accounts = (...reads: readonly unknown[]) =>
-  run(read({ a: 10, b: 10 }, 1), moved, read({ a: 7, b: 13 }, 20), ...reads.map((balances, at) => read(balances, 30 + 10 * at)));
+  run(
+    read({ a: 10, b: 10 }, 1),
+    moved,
+    read({ a: 7, b: 13 }, 20),
+    ...reads.map((balances, at) => read(balances, 30 + 10 * at)),
+  );
 
 export const bankGolden: Golden = {
   clauses: {
@@ -123,9 +168,18 @@ export const bankGolden: Golden = {
         'accounts that the target has of its own': { ...accounts({ a: 7, b: 13 }), initial: { 0: 100, 1: 100 } },
       },
     },
-    'negative-balance': { broken: accounts({ a: -1, b: 21 }), legal: { 'an account that is empty': accounts({ a: 0, b: 20 }) } },
-    'balance-missing': { broken: accounts({ a: null, b: 20 }), legal: { 'a read that returned nothing': accounts(null) } },
-    'accounts-differ': { broken: accounts({ a: 20 }), legal: { 'the accounts in another order': accounts({ b: 13, a: 7 }) } },
+    'negative-balance': {
+      broken: accounts({ a: -1, b: 21 }),
+      legal: { 'an account that is empty': accounts({ a: 0, b: 20 }) },
+    },
+    'balance-missing': {
+      broken: accounts({ a: null, b: 20 }),
+      legal: { 'a read that returned nothing': accounts(null) },
+    },
+    'accounts-differ': {
+      broken: accounts({ a: 20 }),
+      legal: { 'the accounts in another order': accounts({ b: 13, a: 7 }) },
+    },
   },
   vacuous: {
     'too few to compare': run(read({ a: 10, b: 10 }, 1)),

@@ -3,10 +3,14 @@ import type { LedgerPayment } from '../../../core/evidence/orders.ts';
 import { confirmed, cutShort, goldenLedger, order, orderRun, payment, withOrder, withPayments } from '../orders.ts';
 import type { GoldenClause } from './golden.ts';
 
-const paid = (orderId: string, ...payments: readonly LedgerPayment[]) => orderRun({ payments: withPayments(orderId, ...payments) });
+const paid = (orderId: string, ...payments: readonly LedgerPayment[]) =>
+  orderRun({ payments: withPayments(orderId, ...payments) });
 const voided = (account: LedgerPayment): LedgerPayment => ({ ...account, voided: true });
 
-/** An order that was never acknowledged and is being cancelled. It need not be finished, and its refund may still be pending. */
+/**
+ * An order that was never acknowledged and is being cancelled. It need not be finished, and its refund may still be
+ * pending.
+ */
 const cancelling = (...records: Parameters<typeof payment>[1][]) => ({
   orders: [...goldenLedger.orders, order('d', 800, 0, [...confirmed, 'CANCELLING'], 400)],
   payments: [...goldenLedger.payments, payment('d', ...records)],
@@ -35,13 +39,23 @@ export const sagaMoney = {
         orders: withOrder(order('a', 0, 2, confirmed, 100)),
         payments: withPayments('a'),
       }),
-      'an account that another payment node opened and never used': paid('a', payment('a', ['capture', 100, 115]), payment('a')),
+      'an account that another payment node opened and never used': paid(
+        'a',
+        payment('a', ['capture', 100, 115]),
+        payment('a'),
+      ),
     },
   },
   'cancelled-money': {
-    // Cut short, because `money-balance` would be broken too. It is checked only if the target finished its pending work.
+    // Cut short, because `money-balance` would be broken too. It is checked only if the target finished its pending
+    // work.
     broken: cutShort(orderRun({ ...cancelling(), payments: withPayments('b', payment('b', ['capture', 200, 215])) })),
-    legal: { 'a refund in two parts': paid('b', payment('b', ['capture', 200, 215], ['refund', 150, 235], ['refund', 50, 236])) },
+    legal: {
+      'a refund in two parts': paid(
+        'b',
+        payment('b', ['capture', 200, 215], ['refund', 150, 235], ['refund', 50, 236]),
+      ),
+    },
   },
   'refunded-beyond-captured': {
     broken: cutShort(orderRun(cancelling(['capture', 800, 415], ['refund', 801, 435]))),
@@ -49,7 +63,12 @@ export const sagaMoney = {
   },
   'refund-before-capture': {
     broken: paid('b', payment('b', ['capture', 200, 215], ['refund', 200, 214])),
-    legal: { 'a refund with the timestamp of its capture': paid('b', payment('b', ['refund', 200, 215], ['capture', 200, 215])) },
+    legal: {
+      'a refund with the timestamp of its capture': paid(
+        'b',
+        payment('b', ['refund', 200, 215], ['capture', 200, 215]),
+      ),
+    },
   },
   'capture-after-void': {
     broken: paid('a', voided(payment('a', ['capture', 100, 115]))),

@@ -1,4 +1,7 @@
-/** States of the golden orders, and the states that customers read: `a` ended as CONFIRMED, `b` as CANCELLED, `c` as REJECTED. */
+/**
+ * States of the golden orders, and the states that customers read: `a` ended as CONFIRMED, `b` as CANCELLED, `c` as
+ * REJECTED.
+ */
 import type { LedgerOrder } from '../../../core/evidence/orders.ts';
 import type { CallRecord } from '../evidence.ts';
 import { goldenCalls, goldenLedger, order, orderRun, placing, reading, stamp, withOrder } from '../orders.ts';
@@ -40,7 +43,9 @@ export const sagaStates = {
   'seen-but-never-recorded': {
     broken: withCalls(reading('c', 'RESERVED', 600)),
     legal: {
-      'a target that keeps no record of states': orderRun({ orders: goldenLedger.orders.map((each) => ({ ...each, transitions: [] })) }),
+      'a target that keeps no record of states': orderRun({
+        orders: goldenLedger.orders.map((each) => ({ ...each, transitions: [] })),
+      }),
     },
   },
   'failed-yet-happened': {
@@ -48,7 +53,12 @@ export const sagaStates = {
       {},
       goldenCalls.map((call, at) => (at === 2 ? { ...call, ...refused } : call)),
     ),
-    legal: { 'a second placement with the idempotency key of an existing order': withCalls({ ...placing('c', 400, 50, 700), ...refused }) },
+    legal: {
+      'a second placement with the idempotency key of an existing order': withCalls({
+        ...placing('c', 400, 50, 700),
+        ...refused,
+      }),
+    },
   },
   'event-without-order': {
     broken: orderRun({ events: event('ghost') }),

@@ -1,6 +1,20 @@
-/** Stock of the golden orders: of ten mugs, two were sold to `a`, and three were reserved for `b` and released again. */
+/**
+ * Stock of the golden orders: of ten mugs, two were sold to `a`, and three were reserved for `b` and released again.
+ */
 import type { LedgerStock } from '../../../core/evidence/orders.ts';
-import { confirmed, cutShort, goldenCalls, order, orderRun, payment, readingStock, rejected, sku, stock, withOrder } from '../orders.ts';
+import {
+  confirmed,
+  cutShort,
+  goldenCalls,
+  order,
+  orderRun,
+  payment,
+  readingStock,
+  rejected,
+  sku,
+  stock,
+  withOrder,
+} from '../orders.ts';
 import type { GoldenClause } from './golden.ts';
 
 const kept = (parts: Partial<LedgerStock>) => orderRun({ stock: [{ ...stock, ...parts }] });
@@ -9,12 +23,15 @@ const reservation = (orderId: string, quantity: number, state: LedgerStock['rese
   quantity,
   state,
 });
-const also = (...reservations: LedgerStock['reservations']) => kept({ reservations: [...stock.reservations, ...reservations] });
+const also = (...reservations: LedgerStock['reservations']) =>
+  kept({ reservations: [...stock.reservations, ...reservations] });
 const withRead = (...counts: Parameters<typeof readingStock>) => [...goldenCalls, readingStock(...counts)];
 
 /** Reads with counts that can't add up. But each read lacks one of them, so its sum can't be checked. */
 const partlyTold = ['initial', 'available', 'reserved', 'sold'].reduce((calls, missing) => {
-  const counts = Object.entries({ initial: 10, available: 5, reserved: 5, sold: 5 }).filter(([name]) => name !== missing);
+  const counts = Object.entries({ initial: 10, available: 5, reserved: 5, sold: 5 }).filter(
+    ([name]) => name !== missing,
+  );
   return [...calls, { ...readingStock(0, 0, 0), result: Object.fromEntries(counts) }];
 }, goldenCalls);
 
@@ -46,7 +63,9 @@ export const sagaStock = {
   },
   'stock-without-order': {
     broken: also(reservation('ghost', 1, 'reserved')),
-    legal: { 'a released reservation that only blocks a late reserve request': also(reservation('ghost', 1, 'released')) },
+    legal: {
+      'a released reservation that only blocks a late reserve request': also(reservation('ghost', 1, 'released')),
+    },
   },
   'stock-read-sum': {
     broken: orderRun({}, withRead(5, 3, 1)),
@@ -85,7 +104,10 @@ export const sagaStock = {
   },
   'sold-unknown-sku': {
     broken: orderRun({
-      orders: [...withOrder(order('c', 400, 50, rejected, 300)), { ...order('d', 800, 1, confirmed, 400), items: unknownSku }],
+      orders: [
+        ...withOrder(order('c', 400, 50, rejected, 300)),
+        { ...order('d', 800, 1, confirmed, 400), items: unknownSku },
+      ],
       payments: [...(orderRun().ledger?.payments ?? []), payment('d', ['capture', 800, 415])],
     }),
     legal: {

@@ -1,5 +1,16 @@
 /** Reads an entry of EDN whose fields have their usual names and simple values. */
-import { CLOSE_BRACE, CLOSE_BRACKET, COLON, COMMA, isDigit, MINUS, OPEN_BRACE, OPEN_BRACKET, QUOTE, SPACE } from './characters.ts';
+import {
+  CLOSE_BRACE,
+  CLOSE_BRACKET,
+  COLON,
+  COMMA,
+  isDigit,
+  MINUS,
+  OPEN_BRACE,
+  OPEN_BRACKET,
+  QUOTE,
+  SPACE,
+} from './characters.ts';
 import type { FastFields } from './fields.ts';
 import type { FastScanner } from './text.ts';
 

@@ -10,7 +10,8 @@ const firstEntries: Readonly<Record<HistoryFormat, string>> = {
 };
 
 /** The full parser reads an entry with this space. `FastEntryReader` doesn't take it. */
-const withSpace = (entry: string, format: HistoryFormat): string => (format === 'edn' ? entry.replace('{', '{ ') : `${entry} `);
+const withSpace = (entry: string, format: HistoryFormat): string =>
+  format === 'edn' ? entry.replace('{', '{ ') : `${entry} `;
 
 function read(entry: string, format: HistoryFormat, before = firstEntries[format]): HistoryReading | string {
   try {
@@ -27,11 +28,25 @@ const inAllFormats = String.raw`
   "" ¦ "a" ¦ "é" ¦ "a\n" ¦ "\u0061" ¦ "a	b" ¦ "a""b" ¦ "nil" ¦ "1" ¦ "{" ¦ "]" ¦ "a ¦ "a text of more than forty characters, which are many" ¦
   {} ¦ {"a":1} ¦ {:a 1} ¦ #{2 1} ¦ #x [1] ¦ (1 2) ¦ [] ¦ [1] ¦ [1,2] ¦ [1, 2] ¦ [1 2] ¦ [1  2] ¦ [1,2,3] ¦ [1 2 3] ¦ [1,] ¦ [,1] ¦ [1,,2] ¦ [1 ] ¦ [ 1] ¦
   [1 ,2] ¦ [1[2]] ¦ [[1,"a"],[null]] ¦ [[1 :a] [nil]] ¦ [1 ¦ ] ¦ [1,2 ¦ [1;2] ¦ [1 #_2]`;
-const values: readonly string[] = ['', `${'['.repeat(30)}${']'.repeat(30)}`, ...inAllFormats.split('¦').map((value) => value.trim())];
+const values: readonly string[] = [
+  '',
+  `${'['.repeat(30)}${']'.repeat(30)}`,
+  ...inAllFormats.split('¦').map((value) => value.trim()),
+];
 
 const fields = 'index time process type f value key node intended error call output Value other'.split(' ');
 
-const beginnings = ['INFO  jepsen.util - 1', 'INFO - x1', 'INFO\t1', 'a :b 1', '1', '  1', 'INFO - :nemesis', 'INFO -', 'INFO 2 :ok 1'];
+const beginnings = [
+  'INFO  jepsen.util - 1',
+  'INFO - x1',
+  'INFO\t1',
+  'a :b 1',
+  '1',
+  '  1',
+  'INFO - :nemesis',
+  'INFO -',
+  'INFO 2 :ok 1',
+];
 
 describe('an entry that is read without the full parser', () => {
   it.each(['jsonl', 'edn'] as const)('means the same, whichever value a field has, in %s', (format) => {
@@ -98,6 +113,8 @@ describe('an entry that is read without the full parser', () => {
 
   it('keeps its line', () => {
     const entry = '{"process":1,"type":"ok","f":"write","value":3}';
-    expect(parseHistory(`\n${firstEntries.jsonl}\n\n${entry}\n{}\n`.replace('{}', ' ') + entry).lines).toEqual([2, 4, 6]);
+    expect(parseHistory(`\n${firstEntries.jsonl}\n\n${entry}\n{}\n`.replace('{}', ' ') + entry).lines).toEqual([
+      2, 4, 6,
+    ]);
   });
 });

@@ -1,6 +1,6 @@
 /**
- * Takes entries in the usual form straight from a piece of the file. All others are left to the full parsers, which understand many more forms and
- * need several times as long. Both must find the same operation in the same entry.
+ * Takes entries in the usual form straight from a piece of the file. All others are left to the full parsers, which
+ * understand many more forms and need several times as long. Both must find the same operation in the same entry.
  */
 import type { HistoryFormat } from '../beginning.ts';
 import type { EntryParser } from '../entries.ts';
@@ -30,7 +30,10 @@ export class FastEntryReader {
     this.#builder = builder;
   }
 
-  /** Returns the position after the entry that begins at `from`. `undefined`: it needs the slow path. `end`: the position of a later line end. */
+  /**
+   * Returns the position after the entry that begins at `from`. `undefined`: it needs the slow path. `end`: the
+   * position of a later line end.
+   */
   read(text: string, from: number, end: number): number | undefined {
     if (!this.#entries.areEvents) return undefined;
     this.#fields.clear();

@@ -1,4 +1,7 @@
-/** The fields of the entry that the fast path read last. One object serves all entries, because a new one for each would take time. */
+/**
+ * The fields of the entry that the fast path read last. One object serves all entries, because a new one for each would
+ * take time.
+ */
 import type { RawOperation } from '../raw-operation.ts';
 
 export class FastFields implements RawOperation {

@@ -1,6 +1,7 @@
 /**
- * Reads entries of JSON that have the same fields in the same order as the first one. One regular expression matches a whole entry. The engine
- * compiles it at once, whereas code that reads character by character is slow for the first ten thousand lines.
+ * Reads entries of JSON that have the same fields in the same order as the first one. One regular expression matches a
+ * whole entry. The engine compiles it at once, whereas code that reads character by character is slow for the first ten
+ * thousand lines.
  */
 import type { FastFields } from './fields.ts';
 
@@ -30,7 +31,17 @@ const maxWords = 4096;
 export class JsonLayout {
   readonly #pattern: RegExp;
   /** Field → its first group in the pattern, or 0 if the entries lack it. */
-  readonly #groups: Record<Name, number> = { index: 0, time: 0, process: 0, intended: 0, type: 0, f: 0, key: 0, node: 0, value: 0 };
+  readonly #groups: Record<Name, number> = {
+    index: 0,
+    time: 0,
+    process: 0,
+    intended: 0,
+    type: 0,
+    f: 0,
+    key: 0,
+    node: 0,
+    value: 0,
+  };
   /** The same few words come in all entries, so each is in memory only once. */
   readonly #words = new Map<string, string>();
   #patience = patience;
@@ -46,7 +57,10 @@ export class JsonLayout {
     this.#pattern = new RegExp(`\\{${names.map((name) => `"${name}": ?${patterns[name]}`).join(', ?')}\\}`, 'y');
   }
 
-  /** Returns the position after the entry that begins at `from`. `undefined`: it doesn't fit, and `fields` are as before. */
+  /**
+   * Returns the position after the entry that begins at `from`. `undefined`: it doesn't fit, and `fields` are as
+   * before.
+   */
   read(text: string, from: number, fields: FastFields): number | undefined {
     if (this.#patience === 0) return undefined;
     this.#pattern.lastIndex = from;

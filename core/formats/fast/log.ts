@@ -28,8 +28,9 @@ function readError(text: FastScanner, fields: FastFields): boolean {
 }
 
 /**
- * Finds the number of the process, which stands before the first word with a colon. `undefined`: there is none, or only white space stands before
- * it. Such a line may belong to a report below the log. A line that may be a comment is left to the full parser too.
+ * Finds the number of the process, which stands before the first word with a colon. `undefined`: there is none, or only
+ * white space stands before it. Such a line may belong to a report below the log. A line that may be a comment is left
+ * to the full parser too.
  */
 function findProcess(text: FastScanner): number | undefined {
   const start = text.at;

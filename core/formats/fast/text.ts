@@ -1,8 +1,9 @@
 /**
- * Reads the simple parts of an entry, character by character: short numbers, strings without escapes, and words. Most entries have nothing else,
- * and this takes much less time and memory than a full parser.
+ * Reads the simple parts of an entry, character by character: short numbers, strings without escapes, and words. Most
+ * entries have nothing else, and this takes much less time and memory than a full parser.
  *
- * Anything else needs the slow path. Then the position moves to the last line end, where nothing matches any more, so a caller needs no checks in between.
+ * Anything else needs the slow path. Then the position moves to the last line end, where nothing matches any more, so a
+ * caller needs no checks in between.
  */
 import { BACKSLASH, isDigit, MINUS, POINT, QUOTE, SPACE, ZERO } from './characters.ts';
 
@@ -60,10 +61,12 @@ export class FastScanner {
     const from = isNegative ? this.at + 1 : this.at;
     let at = from;
     let value = 0;
-    for (let next = text.charCodeAt(at); isDigit(next); next = text.charCodeAt(++at)) value = value * 10 + (next - ZERO);
+    for (let next = text.charCodeAt(at); isDigit(next); next = text.charCodeAt(++at))
+      value = value * 10 + (next - ZERO);
     const length = at - from;
     // JSON has no numbers such as 007, and -0 isn't 0.
-    if (length === 0 || length > maxDigits || (text.charCodeAt(from) === ZERO && (length > 1 || isNegative))) return this.giveUp();
+    if (length === 0 || length > maxDigits || (text.charCodeAt(from) === ZERO && (length > 1 || isNegative)))
+      return this.giveUp();
     this.at = at;
     const size = text.charCodeAt(at) === POINT ? this.#withFraction(value, length) : value;
     return isNegative && size !== undefined ? -size : size;
@@ -104,7 +107,8 @@ export class FastScanner {
     const from = this.at;
     let at = from;
     let hash = 0;
-    for (let next = text.charCodeAt(at); isNameCharacter(next); next = text.charCodeAt(++at)) hash = (hash * 31 + next) | 0;
+    for (let next = text.charCodeAt(at); isNameCharacter(next); next = text.charCodeAt(++at))
+      hash = (hash * 31 + next) | 0;
     if (at === from) return this.giveUp();
     this.at = at;
     return this.#word(from, at, hash);
@@ -131,5 +135,8 @@ export class FastScanner {
 const isNameCharacter = (code: number): boolean =>
   (code >= 97 && code <= 122) || code === MINUS || isDigit(code) || (code >= 65 && code <= 90) || code === 95;
 
-/** Copies a part of a text. The engine would keep the whole text in memory for it. The part has no quotes and no escapes. */
+/**
+ * Copies a part of a text. The engine would keep the whole text in memory for it. The part has no quotes and no
+ * escapes.
+ */
 const detached = (part: string): string => JSON.parse(`"${part}"`) as string;

@@ -1,6 +1,6 @@
 /**
- * Decides what `"ok": false` means for a compare-and-set that gives no error and no other outcome. It may have found another value, or its request
- * may have been lost. So it doesn't count as an observation, unless the user says so.
+ * Decides what `"ok": false` means for a compare-and-set that gives no error and no other outcome. It may have found
+ * another value, or its request may have been lost. So it doesn't count as an observation, unless the user says so.
  */
 import type { Remarks } from './remarks.ts';
 
@@ -10,7 +10,8 @@ export function settleBareFailures(remarks: Remarks): void {
   const failed = bareFailures.filter(({ f }) => f === 'cas');
   const [first] = failed;
   if (first === undefined) return;
-  // A write compares nothing, and a cas that says "ok" beside the answer `false` doesn't report its comparison in that field.
+  // A write compares nothing, and a cas that says "ok" beside the answer `false` doesn't report its comparison in that
+  // field.
   const aboutRequests =
     bareFailures.find(({ f }) => f === 'write' || f === 'put') ??
     completions.find((one) => one.f === 'cas' && one.saysOk && remarks.current(one).value === false);
@@ -27,6 +28,7 @@ export function settleBareFailures(remarks: Remarks): void {
   for (const cas of failed) remarks.correct(cas, 'info');
   remarks.note(
     'bare failure',
-    () => `${subject} has no known outcome: line ${aboutRequests.line} shows that this field tells whether a request got through.`,
+    () =>
+      `${subject} has no known outcome: line ${aboutRequests.line} shows that this field tells whether a request got through.`,
   );
 }

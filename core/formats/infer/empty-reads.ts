@@ -1,6 +1,6 @@
 /**
- * Finds reads without a value whose result is only the raw response, such as `{"status": 200}` or `[]`. Other reads show that: they have their value
- * in `value`, and such a result beside it.
+ * Finds reads without a value whose result is only the raw response, such as `{"status": 200}` or `[]`. Other reads
+ * show that: they have their value in `value`, and such a result beside it.
  */
 
 import { show } from '../raw-operation.ts';
@@ -15,7 +15,9 @@ const NO_CONTENT = 204;
 
 /** Returns the completions whose results are still open. */
 export function settleEmptyReads(remarks: Remarks, completions: readonly Remarked[]): readonly Remarked[] {
-  const reads = completions.filter((one) => observing.has(one.f) && !isAbsent(one.output) && remarks.current(one).type === 'ok');
+  const reads = completions.filter(
+    (one) => observing.has(one.f) && !isAbsent(one.output) && remarks.current(one).type === 'ok',
+  );
   if (reads.length === 0) return completions;
   const full = reads.filter((read) => hasResponse(remarks, read));
   const example = full[0]?.value ?? valueWithoutResult(remarks, reads);
@@ -25,7 +27,8 @@ export function settleEmptyReads(remarks: Remarks, completions: readonly Remarke
   const kinds = new Set(full.map(({ output }) => typeof output));
   const usualCodes = new Set([NOT_FOUND, ...full.flatMap(({ output }) => codesIn(output))]);
   const mayBeResponse = (output: unknown): boolean =>
-    kinds.has(typeof output) || ((typeof output === 'object' || typeof output === 'boolean') && valueIn(remarks, output) === undefined);
+    kinds.has(typeof output) ||
+    ((typeof output === 'object' || typeof output === 'boolean') && valueIn(remarks, output) === undefined);
   const settled = new Set<Remarked>();
   for (const read of reads) {
     const { value, output } = read;
@@ -42,7 +45,9 @@ export function settleEmptyReads(remarks: Remarks, completions: readonly Remarke
 /** The value of the first read that has no result. `reads`: those that have one. */
 function valueWithoutResult({ operations }: Remarks, reads: readonly Remarked[]): unknown {
   const withResult = new Set(reads.map(({ position }) => position));
-  return operations.find(({ type, f, value }, at) => type === 'ok' && observing.has(f) && !isAbsent(value) && !withResult.has(at))?.value;
+  return operations.find(
+    ({ type, f, value }, at) => type === 'ok' && observing.has(f) && !isAbsent(value) && !withResult.has(at),
+  )?.value;
 }
 
 function repeatsValue({ value, output }: Remarked): boolean {
@@ -62,18 +67,30 @@ const isForResultWords = ({ written }: Remarks, output: unknown, usual: Readonly
   typeof output === 'string' &&
   (written.parts.has(output) || wordIn(output) !== undefined || (!usual.has(textOf(output)) && !/\d/.test(output)));
 
-const namesOutcome = (response: Readonly<Record<string, unknown>>): boolean => (response['status'] ?? response['outcome']) !== undefined;
+const namesOutcome = (response: Readonly<Record<string, unknown>>): boolean =>
+  (response['status'] ?? response['outcome']) !== undefined;
 
 /** For a response that no read with a value has. `example`: the value of another read. */
-function settleOtherResponse(remarks: Remarks, read: Remarked, example: unknown, usualCodes: ReadonlySet<number>): void {
+function settleOtherResponse(
+  remarks: Remarks,
+  read: Remarked,
+  example: unknown,
+  usualCodes: ReadonlySet<number>,
+): void {
   const { output } = read;
   const sign = `the result ${show(output)}`;
   const stated = isObject(output) ? respell(output).value : undefined;
-  const looksLikeValue = typeof example === 'object' && Array.isArray(example) === Array.isArray(output) && partsOf(output).length > 0;
-  const found = isAbsent(stated) ? (looksLikeValue && typeof output === 'object' ? output : valueIn(remarks, output)) : stated;
+  const looksLikeValue =
+    typeof example === 'object' && Array.isArray(example) === Array.isArray(output) && partsOf(output).length > 0;
+  const found = isAbsent(stated)
+    ? looksLikeValue && typeof output === 'object'
+      ? output
+      : valueIn(remarks, output)
+    : stated;
   // Often only the responses with an error have a code.
   const isUsualCode = (code: number): boolean =>
-    usualCodes.has(code) || (usualCodes.size > 1 ? code === NO_CONTENT : isSuccessCode(code) || reportsMissingKey(output));
+    usualCodes.has(code) ||
+    (usualCodes.size > 1 ? code === NO_CONTENT : isSuccessCode(code) || reportsMissingKey(output));
   const hasOtherCode = !codesIn(output).every(isUsualCode);
   if (codesIn(output).some((code) => code >= 500 && code < 600)) remarks.correct(read, 'info');
   else if (mayBeFailure(output) || hasOtherCode)

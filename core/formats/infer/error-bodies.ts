@@ -1,4 +1,7 @@
-/** Recognises the response of a server that did not do what it was asked, such as `{"code": 14, "message": "leader changed"}`. */
+/**
+ * Recognises the response of a server that did not do what it was asked, such as
+ * `{"code": 14, "message": "leader changed"}`.
+ */
 import { isError } from './outcomes.ts';
 import { isObject, partsOf } from './remarks.ts';
 import { NOT_FOUND, wordIn } from './result-words.ts';
@@ -7,8 +10,11 @@ import { respell } from './spelling.ts';
 /** The statuses in a response. Some servers write them as texts. */
 export function codesIn(output: unknown): readonly number[] {
   if (!isObject(output)) return [];
-  const isCode = (code: unknown): boolean => typeof code === 'number' || (typeof code === 'string' && /^\d{1,5}$/.test(code));
-  return Object.entries(output).flatMap(([name, code]) => (/code|status/i.test(name) && isCode(code) ? [Number(code)] : []));
+  const isCode = (code: unknown): boolean =>
+    typeof code === 'number' || (typeof code === 'string' && /^\d{1,5}$/.test(code));
+  return Object.entries(output).flatMap(([name, code]) =>
+    /code|status/i.test(name) && isCode(code) ? [Number(code)] : [],
+  );
 }
 
 /** For gRPC or for HTTP. */
@@ -21,7 +27,8 @@ export function reportsError(response: Readonly<Record<string, unknown>>): boole
 }
 
 export const reportsMissingKey = (response: unknown): boolean =>
-  codesIn(response).includes(NOT_FOUND) || partsOf(response).some((part) => typeof part === 'string' && wordIn(part) === 'no key');
+  codesIn(response).includes(NOT_FOUND) ||
+  partsOf(response).some((part) => typeof part === 'string' && wordIn(part) === 'no key');
 
 const partOfError = /err|code|status|message|detail|cause|reason|index|time|path|^ok$|success/i;
 

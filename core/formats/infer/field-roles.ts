@@ -2,9 +2,11 @@
 import { wordsOf } from './other-fields.ts';
 
 /** These names aren't always the result: `ret` may be a return code, and `res` a resource. */
-const resultNames = /^(?:ret|retval|out|res|resp|response|reply|answer|got|observed|(?:return|returned|read|result|output) ?val(?:ue)?)$/;
+const resultNames =
+  /^(?:ret|retval|out|res|resp|response|reply|answer|got|observed|(?:return|returned|read|result|output) ?val(?:ue)?)$/;
 /** If such a field is false, the system answered no. */
-const effectNames = /^(?:(?:is|was) )?(?:applied|acquired|granted|released|reserved|written|stored|succeeded|successful)$/;
+const effectNames =
+  /^(?:(?:is|was) )?(?:applied|acquired|granted|released|reserved|written|stored|succeeded|successful)$/;
 const swapNames = /^(?:(?:is|was) )?(?:swapped|exchanged|matched|cas (?:ok|success|succeeded))$/;
 /** If such a field is false, the client doesn't know of an effect. */
 const confirmedNames = /^(?:(?:is|was) )?(?:ack|acked|acknowledged|confirmed|committed)$/;

@@ -1,4 +1,6 @@
-/** Finds outcomes in flags and codes that the reader doesn't use, such as `"swapped": false` or `"status_code": 503`. */
+/**
+ * Finds outcomes in flags and codes that the reader doesn't use, such as `"swapped": false` or `"status_code": 503`.
+ */
 
 import { show } from '../raw-operation.ts';
 import { isSuccessCode } from './error-bodies.ts';
@@ -21,7 +23,8 @@ interface Usage {
 /** Returns a function that settles the flags of one completion. */
 export function flagSettler(remarks: Remarks, roleOf: RoleOf): (completion: Remarked) => void {
   const withSuccess = new Set<string>();
-  for (const { others = [] } of remarks.completions) for (const [name, value] of others) if (isSuccess(value)) withSuccess.add(name);
+  for (const { others = [] } of remarks.completions)
+    for (const [name, value] of others) if (isSuccess(value)) withSuccess.add(name);
   const usage = { roleOf, isUnused: unusedTest(remarks), withSuccess };
   return (completion) => {
     for (const [name, value] of completion.others ?? []) settleFlag(remarks, completion, name, value, usage);
@@ -35,7 +38,8 @@ type IsUnused = (name: string, f: string) => boolean;
 function unusedTest({ completions }: Remarks): IsUnused {
   const tests = new Map<string, (f: string) => boolean>();
   return (name, f) => {
-    const test = tests.get(name) ?? unusedBy(completions, ({ others }) => truthOf(others?.find(([one]) => one === name)?.[1]));
+    const test =
+      tests.get(name) ?? unusedBy(completions, ({ others }) => truthOf(others?.find(([one]) => one === name)?.[1]));
     tests.set(name, test);
     return test(f);
   };
@@ -52,11 +56,19 @@ function settleFlag(remarks: Remarks, completion: Remarked, name: string, value:
     if (saysOk || String(value) === '1') remarks.guess(completion, sign(), { type: 'info' });
     else {
       remarks.correct(completion, 'info');
-      remarks.note('flag', () => `On line ${line}, ${show(name)} is ${show(value)}. Such an operation has no known outcome.`);
+      remarks.note(
+        'flag',
+        () => `On line ${line}, ${show(name)} is ${show(value)}. Such an operation has no known outcome.`,
+      );
     }
-  } else if (truth === false && !observing.has(f) && (role === 'effect' || role === 'confirmed' || (role === 'swap' && f === 'cas'))) {
+  } else if (
+    truth === false &&
+    !observing.has(f) &&
+    (role === 'effect' || role === 'confirmed' || (role === 'swap' && f === 'cas'))
+  ) {
     // Another flag may have denied the operation already.
-    if (isOfOtherFunction(name, f) || (remarks.current(completion).value === false && completion.value !== false)) return;
+    if (isOfOtherFunction(name, f) || (remarks.current(completion).value === false && completion.value !== false))
+      return;
     settleDenial(remarks, completion, name, sign(), usage);
   } else if (role === 'status' && typeof value === 'number') settleStatus(remarks, completion, name, value, usage);
   else if (f === 'cas' && isNoRows(name, value)) remarks.guess(completion, sign(), { type: 'fail' });
@@ -68,9 +80,16 @@ function settleFlag(remarks: Remarks, completion: Remarked, name: string, value:
 }
 
 /** For a flag of a change that is false. */
-function settleDenial(remarks: Remarks, completion: Remarked, name: string, sign: string, { roleOf, isUnused }: Usage): void {
+function settleDenial(
+  remarks: Remarks,
+  completion: Remarked,
+  name: string,
+  sign: string,
+  { roleOf, isUnused }: Usage,
+): void {
   const { f, output, others = [] } = completion;
-  const isOwn = (one: string): boolean => (f === 'cas' ? roleOf(one) === 'swap' : isAcquire(f) && /acquired|granted/i.test(one));
+  const isOwn = (one: string): boolean =>
+    f === 'cas' ? roleOf(one) === 'swap' : isAcquire(f) && /acquired|granted/i.test(one);
   const confirms = ([one, value]: readonly [string, unknown]): boolean =>
     truthOf(value) === true && (isOwn(one) || (roleOf(one) === 'effect' && !isOfOtherFunction(one, f)));
   // The flag that is named after the function outweighs all others.
@@ -81,7 +100,13 @@ function settleDenial(remarks: Remarks, completion: Remarked, name: string, sign
   else remarks.deny(completion);
 }
 
-function settleStatus(remarks: Remarks, completion: Remarked, name: string, code: number, { withSuccess }: Usage): void {
+function settleStatus(
+  remarks: Remarks,
+  completion: Remarked,
+  name: string,
+  code: number,
+  { withSuccess }: Usage,
+): void {
   const { f, value, line, saysOk } = completion;
   if (isSuccess(code)) return;
   const isHttpError = code >= 400 && code < 600;
@@ -89,7 +114,8 @@ function settleStatus(remarks: Remarks, completion: Remarked, name: string, code
   else if (isHttpError && !saysOk && withSuccess.has(name)) {
     remarks.correct(completion, 'info');
     remarks.note('flag', () => `On line ${line}, ${show(name)} is ${code}. Such an operation has no known outcome.`);
-  } else if (isHttpError || withSuccess.has(name)) remarks.guess(completion, `${show(name)}: ${code}`, { type: 'info' });
+  } else if (isHttpError || withSuccess.has(name))
+    remarks.guess(completion, `${show(name)}: ${code}`, { type: 'info' });
   else if (!observing.has(f)) noteUnused(remarks, completion, name, code);
 }
 
@@ -106,7 +132,9 @@ const mostNotes = 5;
 export function noteUnused(remarks: Remarks, { f, line }: Remarked, name: string, value: unknown): void {
   if (remarks.notes.length >= mostNotes) return;
   const advice =
-    observing.has(f) && value === false ? 'found nothing, record the value null' : 'did not succeed, record the type fail or info';
+    observing.has(f) && value === false
+      ? 'found nothing, record the value null'
+      : 'did not succeed, record the type fail or info';
   remarks.note(
     `field ${name}`,
     () => `The field ${show(name)} was not used. If ${show(value)} on line ${line} means that the ${f} ${advice}.`,

@@ -1,6 +1,6 @@
 /**
- * Keeps the other meanings of completions whose outcome the reader could only guess. No list of words is complete, so a guess must not decide a
- * verdict.
+ * Keeps the other meanings of completions whose outcome the reader could only guess. No list of words is complete, so a
+ * guess must not decide a verdict.
  */
 import type { Operation } from '../../history/operation.ts';
 import { HistoryFormatError } from '../raw-operation.ts';
@@ -25,7 +25,10 @@ export interface Guesses<Reading> {
   readonly completions: readonly Guess[];
   /** The history in which these guesses are wrong. A verdict has to hold for it too. */
   readonly atFaceValue?: Reading;
-  /** The history in which these operations claim least. Some guesses may be right and others wrong, so a violation has to show in it too. */
+  /**
+   * The history in which these operations claim least. Some guesses may be right and others wrong, so a violation has
+   * to show in it too.
+   */
   readonly cautious?: Reading;
 }
 
@@ -49,7 +52,8 @@ export function guessesOf<Reading>(
     });
     if (differing.length === 0) return {};
     const changed = [...operations];
-    for (const { position, [name]: ending } of differing) changed[position] = { ...(operations[position] as Operation), ...ending };
+    for (const { position, [name]: ending } of differing)
+      changed[position] = { ...(operations[position] as Operation), ...ending };
     try {
       return { [name]: arrange(changed) };
     } catch (error) {

@@ -1,6 +1,6 @@
 /**
- * Finds reads that seem to have failed, but found that their key is missing. Many clients report that as an error. If such a read counted as
- * unknown, a lost write would stay hidden.
+ * Finds reads that seem to have failed, but found that their key is missing. Many clients report that as an error. If
+ * such a read counted as unknown, a lost write would stay hidden.
  */
 
 import { show } from '../raw-operation.ts';
@@ -13,7 +13,8 @@ import { observing } from './spelling.ts';
 const absence =
   /\b(?:not ?found|no such|(?:not|n t) exists?|nonexistent|missing|cache miss|no (?:rows?|documents?|results?|node)|404)\b|^(?:\S+ ){0,3}(?:nil|empty)$/;
 /** If one of these is missing, the request did not reach the data. */
-const infrastructure = /\b(?:host|hostname|leader|primary|server|peer|replica|route|address|service|endpoint|connection|session|quorum)\b/;
+const infrastructure =
+  /\b(?:host|hostname|leader|primary|server|peer|replica|route|address|service|endpoint|connection|session|quorum)\b/;
 
 /** The statuses of gRPC for a deadline that passed, and for a service that is unavailable. */
 const unanswered: ReadonlySet<unknown> = new Set([4, 14]);
@@ -22,9 +23,13 @@ export function settleMissingKeys(remarks: Remarks): void {
   const reads = remarks.failures.filter(({ f }) => observing.has(f));
   if (reads.length === 0) return;
   // If a read succeeded without a value, the file doesn't use `"ok": false` for that.
-  const hasEmptyReads = remarks.operations.some(({ type, f, value }) => type === 'ok' && observing.has(f) && value === null);
+  const hasEmptyReads = remarks.operations.some(
+    ({ type, f, value }) => type === 'ok' && observing.has(f) && value === null,
+  );
   // The same holds if a plain write says it.
-  const isFlagOfRequests = remarks.failures.some(({ f, isBareFailure }) => isBareFailure && (f === 'write' || f === 'put'));
+  const isFlagOfRequests = remarks.failures.some(
+    ({ f, isBareFailure }) => isBareFailure && (f === 'write' || f === 'put'),
+  );
   for (const read of reads) {
     const { value, code, reason, isBareFailure } = read;
     if (reason !== undefined) settleError(remarks, read);
@@ -34,7 +39,10 @@ export function settleMissingKeys(remarks: Remarks): void {
   }
   const failed = reads.find(({ reason }) => reason !== undefined);
   if (failed !== undefined && !remarks.operations.some(({ type }) => type === 'ok'))
-    remarks.note('error', () => `No operation succeeded. If ${show(failed.reason)} on line ${failed.line} is no error, remove that field.`);
+    remarks.note(
+      'error',
+      () => `No operation succeeded. If ${show(failed.reason)} on line ${failed.line} is no error, remove that field.`,
+    );
 }
 
 function settleError(remarks: Remarks, read: Remarked): void {
@@ -47,10 +55,15 @@ function settleError(remarks: Remarks, read: Remarked): void {
   // A stored document may have the same text in a field `error`, and a server that is broken may say anything.
   // A message or a path beside the code may tell of something else that is missing.
   const isDoubtful =
-    code >= 500 || namesInfrastructure || texts.some((text) => remarks.written.parts.has(text) || (/[ /]/.test(text) && !saysNoKey(text)));
+    code >= 500 ||
+    namesInfrastructure ||
+    texts.some((text) => remarks.written.parts.has(text) || (/[ /]/.test(text) && !saysNoKey(text)));
   if (texts.some(saysNoKey) && !isDoubtful) {
     remarks.correct(read, 'ok', null);
-    remarks.note('missing key', () => `On line ${line}, the error ${show(reason)} was taken to mean that the ${f} found nothing.`);
+    remarks.note(
+      'missing key',
+      () => `On line ${line}, the error ${show(reason)} was taken to mean that the ${f} found nothing.`,
+    );
   } else if (texts.some(saysNoKey) || tellsOfAbsence(message)) guess(remarks, read, `the error ${show(reason)}`);
 }
 
@@ -68,5 +81,10 @@ function saysNoKey(text: string): boolean {
 }
 
 function guess(remarks: Remarks, read: Remarked, sign: string): void {
-  remarks.guess(read, sign, { type: remarks.current(read).type }, { atFaceValue: { type: 'ok', value: null }, isAboutMissingKey: true });
+  remarks.guess(
+    read,
+    sign,
+    { type: remarks.current(read).type },
+    { atFaceValue: { type: 'ok', value: null }, isAboutMissingKey: true },
+  );
 }

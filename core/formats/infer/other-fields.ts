@@ -48,8 +48,8 @@ function findKind(name: string): Kind {
 }
 
 /**
- * Adds `others` to the fields that the reader found. `isRespelled`: it has already looked for other names of those. `given` returns the value of a
- * field in the file.
+ * Adds `others` to the fields that the reader found. `isRespelled`: it has already looked for other names of those.
+ * `given` returns the value of a field in the file.
  */
 export function withOthers(
   raw: RawOperation,

@@ -26,7 +26,11 @@ describe.each(Object.entries(forms))('a result in %s', (_, parse) => {
   });
 
   it.each<[string, string, object[]]>([
-    ['"ok" was written, but reads have their value apart', 'ok null', [write('ok', 'ok'), read('ok', 'ok'), read(null, 'ok')]],
+    [
+      '"ok" was written, but reads have their value apart',
+      'ok null',
+      [write('ok', 'ok'), read('ok', 'ok'), read(null, 'ok')],
+    ],
     ['no read has a value', 'ok null', [write(1, 'ok'), read(null, 'ok')]],
     ['the register holds numbers', 'info null', [write(1), read(null, 1), read(null, 'timeout')]],
     ['it reads as an error', 'info null', [write('a'), read(null, 'a'), read(null, 'ERR no leader')]],
@@ -44,13 +48,19 @@ describe.each(Object.entries(forms))('a result in %s', (_, parse) => {
     ['a write repeats it', 'ok "failed"', [write('new', 'new'), write('failed', 'failed')]],
     ['no write says "ok"', 'ok "etag-b"', [write(1, 'etag-a'), write(2, 'etag-b')]],
     ['it confirms', 'ok "created"', [write(1, 'ok'), write(2, 'created')]],
-    ['it is a stored document', 'ok {"status":"failed"}', [write({ status: 'failed' }), read(null, { status: 'failed' })]],
+    [
+      'it is a stored document',
+      'ok {"status":"failed"}',
+      [write({ status: 'failed' }), read(null, { status: 'failed' })],
+    ],
   ])('is no outcome if %s', (_why, end, entries) => {
     expect(last(entries)).toBe(end);
   });
 
   it('is refused if it may as well be a value as an outcome', () => {
-    expect(() => parse([write('ok'), write(1), read(1, 'ok'), read(null, 1), read(null, 'ok')])).toThrow(/all values or all outcomes/);
+    expect(() => parse([write('ok'), write(1), read(1, 'ok'), read(null, 1), read(null, 'ok')])).toThrow(
+      /all values or all outcomes/,
+    );
   });
 
   it.each<[unknown, string]>([

@@ -1,6 +1,7 @@
 /**
- * Finds outcomes in the field for results, such as `"result": "timeout"`. A register may also hold that text. So the other entries decide: what
- * they wrote, and how they use the field. Where they leave a doubt, the outcome is only a guess.
+ * Finds outcomes in the field for results, such as `"result": "timeout"`. A register may also hold that text. So the
+ * other entries decide: what they wrote, and how they use the field. Where they leave a doubt, the outcome is only a
+ * guess.
  */
 
 import { HistoryFormatError, show } from '../raw-operation.ts';
@@ -10,13 +11,25 @@ import { isNoRows } from './other-fields.ts';
 import { isAbsent, truthOf } from './outcomes.ts';
 import { type NamedClients, namesOtherHolder, returnsOwners } from './owner-names.ts';
 import { isObject, type Remarked, type Remarks } from './remarks.ts';
-import { isBadNews, isOutcomeWord, isTrouble, mayRefuse, NOT_FOUND, type ResultWord, readsAsError, wordIn } from './result-words.ts';
+import {
+  isBadNews,
+  isOutcomeWord,
+  isTrouble,
+  mayRefuse,
+  NOT_FOUND,
+  type ResultWord,
+  readsAsError,
+  wordIn,
+} from './result-words.ts';
 import { observing, respell } from './spelling.ts';
 import { isAcquire, isConditional, passOver, unusedBy } from './unused-flags.ts';
 
 /** How a file uses its field for results. */
 interface Usage {
-  /** A read has its value in another field, and "ok" in this one, or another word that no operation wrote, such as "hit". */
+  /**
+   * A read has its value in another field, and "ok" in this one, or another word that no operation wrote, such as
+   * "hit".
+   */
   readonly readsSayOk: boolean;
   /** A read has its value in this field. */
   readonly readsHaveValues: boolean;
@@ -26,7 +39,10 @@ interface Usage {
   readonly confirmations: ReadonlyMap<string, ReadonlySet<string>>;
   /** True for a function whose responses have `"ok": false` without meaning it. */
   readonly ignoresOk: (f: string) => boolean;
-  /** The results that stand beside the value of a read. They name no failure. A 0 doesn't count, because Go writes it for a failed read. */
+  /**
+   * The results that stand beside the value of a read. They name no failure. A 0 doesn't count, because Go writes it
+   * for a failed read.
+   */
   readonly besideValues: ReadonlySet<unknown>;
   /** The texts that acquires return are the names of their owners. */
   readonly namesOwners: boolean;
@@ -56,17 +72,23 @@ function usageOf(remarks: Remarks, completions: readonly Remarked[], clients: Na
   const isOk = (output: unknown): boolean => typeof output === 'string' && wordIn(output) === 'ok';
   const reads = completions.filter(({ f, output }) => observing.has(f) && !isAbsent(output));
   const isRemark = ({ value, output }: Remarked): boolean =>
-    typeof output === 'string' && /^[a-z_ -]+$/i.test(output) && output !== value && !parts.has(output) && !isTrouble(wordIn(output));
+    typeof output === 'string' &&
+    /^[a-z_ -]+$/i.test(output) &&
+    output !== value &&
+    !parts.has(output) &&
+    !isTrouble(wordIn(output));
   const readsSayOk = reads.some((read) => !isAbsent(read.value) && (isOk(read.output) || isRemark(read)));
   const isValue = (output: unknown): boolean =>
     typeof output !== 'string' || (parts.has(output) && (!readsSayOk || wordIn(output) === undefined));
   const sayOk = new Set<string>();
   const confirmations = new Map<string, Set<string>>();
   for (const { f, output } of completions) {
-    if (observing.has(f) || typeof output !== 'string' || parts.has(output) || confirmations.get(f)?.has(output)) continue;
+    if (observing.has(f) || typeof output !== 'string' || parts.has(output) || confirmations.get(f)?.has(output))
+      continue;
     const word = wordIn(output);
     if (word === 'ok') sayOk.add(f);
-    if (word === 'ok' || word === 'confirmation') confirmations.set(f, (confirmations.get(f) ?? new Set<string>()).add(output));
+    if (word === 'ok' || word === 'confirmation')
+      confirmations.set(f, (confirmations.get(f) ?? new Set<string>()).add(output));
   }
   const texts = [...parts].filter((part) => typeof part === 'string');
   return {
@@ -90,13 +112,16 @@ const plainChanges: ReadonlySet<string> = new Set(['write', 'put', 'set', 'add',
 function silentFunctions({ operations }: Remarks, completions: readonly Remarked[]): ReadonlySet<string> {
   const withResult = new Set(completions.filter(({ output }) => !isAbsent(output)).map(({ position }) => position));
   const silent = new Set<string>();
-  for (const [at, { type, f }] of operations.entries()) if (type === 'ok' && plainChanges.has(f) && !withResult.has(at)) silent.add(f);
+  for (const [at, { type, f }] of operations.entries())
+    if (type === 'ok' && plainChanges.has(f) && !withResult.has(at)) silent.add(f);
   return silent;
 }
 
 /** A read that only says `{"ok": false}` means it, so that shows nothing about unused fields. */
 function okIn({ f, output }: Remarked): boolean | undefined {
-  return isObject(output) && (!observing.has(f) || Object.keys(output).length > 1) ? truthOf(respell(output).succeeded) : undefined;
+  return isObject(output) && (!observing.has(f) || Object.keys(output).length > 1)
+    ? truthOf(respell(output).succeeded)
+    : undefined;
 }
 
 const signOf = (result: unknown): string => `the result ${show(result)}`;
@@ -108,7 +133,8 @@ function settleRead(remarks: Remarks, completion: Remarked, text: string, usage:
   if (!isAbsent(value)) {
     const word = value === text ? undefined : wordIn(text);
     if (isOutcomeWord(word)) remarks.correct(completion, word);
-    else if (isTrouble(word)) remarks.guess(completion, signOf(text), word === 'no key' ? { type: 'ok', value: null } : { type: 'info' });
+    else if (isTrouble(word))
+      remarks.guess(completion, signOf(text), word === 'no key' ? { type: 'ok', value: null } : { type: 'info' });
     return;
   }
   const word = outcomeOfRead(completion, text, remarks.written.parts.has(text), usage);
@@ -119,7 +145,13 @@ function settleRead(remarks: Remarks, completion: Remarked, text: string, usage:
   if (foundNothing) remarks.correct(completion, 'ok');
   else if (isOutcomeWord(word) && !mayBeValue) remarks.correct(completion, word);
   // If the text is neither an error nor a value, it is this system's way to say that nothing was there.
-  else remarks.guess(completion, signOf(text), { type: word === 'fail' ? 'fail' : 'info' }, mayBeValue ? {} : readOfNothing);
+  else
+    remarks.guess(
+      completion,
+      signOf(text),
+      { type: word === 'fail' ? 'fail' : 'info' },
+      mayBeValue ? {} : readOfNothing,
+    );
   if (!foundNothing && (mayBeValue || !isOutcomeWord(word))) return;
   remarks.note(`read ${foundNothing}`, () => {
     const meaning = foundNothing ? 'found nothing' : 'says nothing about the state';
@@ -142,7 +174,9 @@ function outcomeOfRead({ f, line }: Remarked, text: string, isWritten: boolean, 
   if (isBadNews(word)) return !storesTexts || (readsAsError(text) && !storesErrors) ? word : undefined;
   if (word === 'no key' || word === 'no rows') return word;
   // Among values, "OK" is a violation: the client may have got the response to another request.
-  return word === 'ok' && !readsHaveValues && (!storesTexts || (sayOk.size > 0 && /^ok$/i.test(text))) ? word : undefined;
+  return word === 'ok' && !readsHaveValues && (!storesTexts || (sayOk.size > 0 && /^ok$/i.test(text)))
+    ? word
+    : undefined;
 }
 
 function settleChange(remarks: Remarks, completion: Remarked, text: string, usage: Usage): void {
@@ -164,7 +198,10 @@ function settleChange(remarks: Remarks, completion: Remarked, text: string, usag
   else settleOtherWord(remarks, completion, text, usage);
 }
 
-/** If "failed" is not the outcome, it is the value that the cas found. The cas had no effect then either, unless it expected or wrote that. */
+/**
+ * If "failed" is not the outcome, it is the value that the cas found. The cas had no effect then either, unless it
+ * expected or wrote that.
+ */
 function settleFailedCas(remarks: Remarks, completion: Remarked, text: string, { sayOk }: Usage): void {
   const { value, saysOk } = completion;
   const mayBeOwn = Array.isArray(value) ? value.flat().includes(text) : remarks.written.parts.has(text);
@@ -173,7 +210,10 @@ function settleFailedCas(remarks: Remarks, completion: Remarked, text: string, {
   else remarks.correct(completion, 'fail');
 }
 
-/** For a text of a change that names no trouble. It may still be an error or a refusal, if the file has other words for success. */
+/**
+ * For a text of a change that names no trouble. It may still be an error or a refusal, if the file has other words for
+ * success.
+ */
 function settleOtherWord(remarks: Remarks, completion: Remarked, text: string, usage: Usage): void {
   const { confirmations, besideValues, namesOwners, clients, succeedSilently } = usage;
   const { f } = completion;
@@ -194,7 +234,12 @@ function settleOtherWord(remarks: Remarks, completion: Remarked, text: string, u
 const isHttpError = (status: unknown): boolean => typeof status === 'number' && status >= 300 && status < 600;
 
 /** For a response such as `{"ok": false}` or `{"status": 503}`. */
-function settleResponse(remarks: Remarks, completion: Remarked, response: Readonly<Record<string, unknown>>, usage: Usage): void {
+function settleResponse(
+  remarks: Remarks,
+  completion: Remarked,
+  response: Readonly<Record<string, unknown>>,
+  usage: Usage,
+): void {
   const { f, value } = completion;
   const isRead = observing.has(f);
   const { succeeded, value: found } = respell(response);
@@ -214,11 +259,16 @@ function settleResponse(remarks: Remarks, completion: Remarked, response: Readon
   else if (f === 'cas' && Object.entries(response).some(([name, count]) => isNoRows(name, count)))
     remarks.guess(completion, signOf(response), { type: 'fail' });
   else if (truthOf(succeeded) !== false) return;
-  // Beside a value, `"ok": false` may be only Go's value for an unused field. Alone, it may say that the key was missing.
+  // Beside a value, `"ok": false` may be only Go's value for an unused field. Alone, it may say that the key was
+  // missing.
   else if (isRead) {
     if (!hasObjects && isAbsent(value) && found === undefined && Object.keys(response).length === 1)
       remarks.guess(completion, signOf(response), { type: 'info' }, readOfNothing);
   } else if (usage.ignoresOk(f) && !isConditional(f)) passOver(remarks, completion, signOf(response));
-  else if (remarks.current(completion).value !== response && textOf(value ?? null) !== textOf(response) && !(hasObjects && f === 'cas'))
+  else if (
+    remarks.current(completion).value !== response &&
+    textOf(value ?? null) !== textOf(response) &&
+    !(hasObjects && f === 'cas')
+  )
     remarks.deny(completion, { ok: false });
 }

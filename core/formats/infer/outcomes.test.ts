@@ -1,13 +1,17 @@
 import { describe, expect, it } from 'vitest';
 import { parseHistory } from '../read.ts';
 
-const read = (...entries: readonly object[]) => parseHistory(entries.map((one) => JSON.stringify(one)).join('\n')).operations;
+const read = (...entries: readonly object[]) =>
+  parseHistory(entries.map((one) => JSON.stringify(one)).join('\n')).operations;
 const write = { process: 0, f: 'write', value: 1 };
 
 const forms = {
   'one entry for a whole operation': (fields: object) => read({ ...write, call: 10, return: 20, ...fields })[1],
   'an entry for a return': (fields: object) =>
-    read({ ...write, ...fields, type: 'invoke', time: 10, status: null }, { ...write, type: 'return', time: 20, ...fields })[1],
+    read(
+      { ...write, ...fields, type: 'invoke', time: 10, status: null },
+      { ...write, type: 'return', time: 20, ...fields },
+    )[1],
 };
 
 describe.each(Object.entries(forms))('%s', (_, completionOf) => {
@@ -78,12 +82,18 @@ it.each<[string, unknown, unknown, object]>([
   ['write', null, 3, { result: 1 }],
   ['contains', 1, false, { ok: false }],
 ])('a %s of %j that ended as ok with the value %j keeps it beside %j', (f, input, value, fields) => {
-  const [, completion] = read({ process: 0, type: 'invoke', f, value: input }, { process: 0, type: 'ok', f, value, ...fields });
+  const [, completion] = read(
+    { process: 0, type: 'invoke', f, value: input },
+    { process: 0, type: 'ok', f, value, ...fields },
+  );
   expect(completion).toMatchObject({ type: 'ok', value });
 });
 
 it('the status counts if the field type names the function', () => {
-  expect(read({ client: 0, type: 'write', value: 1, status: 'failed', call: 1, return: 2 })[1]).toMatchObject({ f: 'write', type: 'fail' });
+  expect(read({ client: 0, type: 'write', value: 1, status: 'failed', call: 1, return: 2 })[1]).toMatchObject({
+    f: 'write',
+    type: 'fail',
+  });
 });
 
 it('a status beside the type ok is not the outcome', () => {
@@ -91,12 +101,15 @@ it('a status beside the type ok is not the outcome', () => {
 });
 
 it('a completion in EDN that says :ok false has that answer', () => {
-  const text = '{:process 0 :type :invoke :f :cas :value [1 2] :time 1} {:process 0 :type :ok :f :cas :value [1 2] :ok false :time 2}';
+  const text =
+    '{:process 0 :type :invoke :f :cas :value [1 2] :time 1} {:process 0 :type :ok :f :cas :value [1 2] :ok false :time 2}';
   expect(parseHistory(text).operations[1]).toMatchObject({ type: 'ok', value: false });
 });
 
 it('a call and a return in different units are refused', () => {
-  expect(() => read({ ...write, start_ms: 1, end_ns: 2_000_000 })).toThrow(/expected the call and the return in one unit/);
+  expect(() => read({ ...write, start_ms: 1, end_ns: 2_000_000 })).toThrow(
+    /expected the call and the return in one unit/,
+  );
 });
 
 it('a note says what is missing if entries have only a duration', () => {

@@ -6,23 +6,40 @@ import { isObject, partsOf } from './remarks.ts';
 import { isTrouble, NOT_FOUND, wordIn } from './result-words.ts';
 import { meaningOf, observing, RETURNED, respell, typeOf } from './spelling.ts';
 
-/** An event with the type and the value that its other fields give it. `argumentOf` finds the value of the invocation of a completion. */
-export function withOutcome(event: RawOperation, line: number, argumentOf: (completion: RawOperation) => unknown): RawOperation {
+/**
+ * An event with the type and the value that its other fields give it. `argumentOf` finds the value of the invocation of
+ * a completion.
+ */
+export function withOutcome(
+  event: RawOperation,
+  line: number,
+  argumentOf: (completion: RawOperation) => unknown,
+): RawOperation {
   const { type, f, value, input, output, succeeded, status, gaveUp } = event;
   if ((input ?? output ?? succeeded ?? status ?? gaveUp) === undefined && type !== RETURNED) return event;
   if (type === 'invoke') return { ...event, value: value ?? input };
   // A value that differs from the argument is the result. What stands beside it is then the raw response, or a remark.
   const isResult =
-    !isNull(value) && !isNull(output) && !(output === false && f === 'cas') && textOf(value) !== textOf(argumentOf(event) ?? null);
+    !isNull(value) &&
+    !isNull(output) &&
+    !(output === false && f === 'cas') &&
+    textOf(value) !== textOf(argumentOf(event) ?? null);
   const plain = isResult ? { ...event, output: outcomeIn(output) === undefined ? undefined : output } : event;
-  return { ...event, ...(type === 'ok' || type === RETURNED ? completionOf(plain, line) : { value: resultOf(plain, line) }) };
+  return {
+    ...event,
+    ...(type === 'ok' || type === RETURNED ? completionOf(plain, line) : { value: resultOf(plain, line) }),
+  };
 }
 
-export function completionOf(entry: RawOperation, line: number): { readonly type: OperationType; readonly value: unknown } {
+export function completionOf(
+  entry: RawOperation,
+  line: number,
+): { readonly type: OperationType; readonly value: unknown } {
   const { f, type, status, succeeded } = entry;
   if (observing.has(f) && [type, status].includes(NOT_FOUND)) return { type: 'ok', value: null };
   const outcome = outcomeOf(entry, line);
-  // It ended as `ok` and did not succeed, so that is its answer. The checker knows what `false` may mean for each function.
+  // It ended as `ok` and did not succeed, so that is its answer. The checker knows what `false` may mean for each
+  // function.
   const isDenied = outcome === 'ok' && truthOf(succeeded) === false && !observing.has(f);
   return { type: outcome, value: isDenied ? false : resultOf(entry, line) };
 }
@@ -33,7 +50,9 @@ export function remarkOn(entry: RawOperation, event: RawOperation): Remark | und
   const { f } = event;
   if (event.type !== 'ok') return event.type === 'invoke' ? undefined : remarkOnFailure(entry, f);
   if (observing.has(f) && [type, status].includes(NOT_FOUND)) return undefined;
-  const isOpen = !isAbsent(output) && (observing.has(f) || typeof output === 'string' || typeof output === 'object' || output === false);
+  const isOpen =
+    !isAbsent(output) &&
+    (observing.has(f) || typeof output === 'string' || typeof output === 'object' || output === false);
   const code = codeOf(entry);
   if (!isOpen && others === undefined && code !== 0) return undefined;
   const saysOk = truthOf(succeeded) === true || [type, status].some((word) => isOutcome(word, f));
@@ -61,7 +80,10 @@ export function codeOf({ type, status }: RawOperation): number | undefined {
 
 const isOutcome = (word: unknown, f: unknown): boolean => !isAbsent(word) && word !== f && word !== RETURNED;
 
-function outcomeOf({ f, type, status, succeeded, gaveUp, error, value, output }: RawOperation, line: number): OperationType {
+function outcomeOf(
+  { f, type, status, succeeded, gaveUp, error, value, output }: RawOperation,
+  line: number,
+): OperationType {
   const stated = [type, status].flatMap((word) => (isOutcome(word, f) ? [statedBy(word, f, error, line)] : []));
   const unsuccessful = stated.find((outcome) => outcome !== 'ok');
   if (unsuccessful !== undefined) return unsuccessful;
@@ -88,7 +110,8 @@ function responseIn(f: unknown, output: unknown): RawOperation {
   if (typeof output !== 'object' || output === null || Array.isArray(output)) return {};
   // A stored document may have a field `error`, too.
   const isDocument =
-    observing.has(f) && Object.keys(output).some((name) => meaningOf(name) === undefined && !/^(?:exists|found)$/i.test(name));
+    observing.has(f) &&
+    Object.keys(output).some((name) => meaningOf(name) === undefined && !/^(?:exists|found)$/i.test(name));
   return isDocument ? {} : respell(output);
 }
 
@@ -118,7 +141,10 @@ export function truthOf(given: unknown): boolean | undefined {
 const isNull = (given: unknown): boolean => given === undefined || given === null;
 export const isAbsent = (given: unknown): boolean => isNull(given) || given === '';
 
-/** Go prints an absent error as `<nil>`, Python as `None`, and gRPC as `OK`. But `{}` is an error: Go and JavaScript write theirs so in JSON. */
+/**
+ * Go prints an absent error as `<nil>`, Python as `None`, and gRPC as `OK`. But `{}` is an error: Go and JavaScript
+ * write theirs so in JSON.
+ */
 const noError = /^(?:<?nil>?|null|none|undefined|false|0|-|:?(?:err_?)?ok|success|no[ _-]?error)$/i;
 
 export function isError(error: unknown): boolean {
@@ -127,19 +153,34 @@ export function isError(error: unknown): boolean {
 }
 
 /** Functions whose value may be more than their argument. `true` beside it says nothing more. */
-const withTellingValue: ReadonlySet<unknown> = new Set(['write', 'put', 'enqueue', 'push', 'append', 'acquire', 'lock']);
+const withTellingValue: ReadonlySet<unknown> = new Set([
+  'write',
+  'put',
+  'enqueue',
+  'push',
+  'append',
+  'acquire',
+  'lock',
+]);
 
-/** True for a read of a log that has an offset as its value, and a list as its result. A list of rows is the raw response of a database. */
+/**
+ * True for a read of a log that has an offset as its value, and a list as its result. A list of rows is the raw
+ * response of a database.
+ */
 export const readsFrom = ({ value, output }: RawOperation): boolean =>
   typeof value === 'number' && Array.isArray(output) && output.every((part) => typeof part !== 'object');
 
-/** The value of a completion. If it has both a value and a result, the value usually repeats the argument, and the result is the answer. */
+/**
+ * The value of a completion. If it has both a value and a result, the value usually repeats the argument, and the
+ * result is the answer.
+ */
 function resultOf({ f, value, output }: RawOperation, line: number): unknown {
   if (isNull(value)) return output ?? null;
   if (isAbsent(output) || outcomeIn(output) !== undefined) return value;
   if (f === 'txn' || f === 'drain') return Array.isArray(output) || output === false ? output : value;
   const isResponse = typeof output === 'object' && !Array.isArray(output);
-  if (!observing.has(f)) return (isResponse && f !== 'cas') || (output === true && withTellingValue.has(f)) ? value : output;
+  if (!observing.has(f))
+    return (isResponse && f !== 'cas') || (output === true && withTellingValue.has(f)) ? value : output;
   // Go writes 0 or an empty text for an argument that a read doesn't have.
   if ((value === 0 && typeof output === 'number') || value === '' || readsFrom({ value, output })) return output;
   if (isResponse || typeof output === 'boolean' || textOf(value) === textOf(output)) return value;

@@ -1,4 +1,7 @@
-/** Tells whether the texts that acquires return name the owners of the lock, such as "alice". Other texts may say that the lock was refused. */
+/**
+ * Tells whether the texts that acquires return name the owners of the lock, such as "alice". Other texts may say that
+ * the lock was refused.
+ */
 import type { Process } from '../../history/operation.ts';
 import type { Remarked, Remarks } from './remarks.ts';
 import { longestRead, wordIn } from './result-words.ts';
@@ -10,11 +13,12 @@ export type NamedClients = ReadonlyMap<string, Process>;
 /** A lock may have a word each for yes, no and perhaps. In a short history, each client may get another one of them. */
 const mostOutcomes = 3;
 
-const contention = /\b(?:no|nope|not)\b|busy|held|taken|conflict|conten|wait|block|lock|lost|already|use|again|retry|owned|occupied/i;
+const contention =
+  /\b(?:no|nope|not)\b|busy|held|taken|conflict|conten|wait|block|lock|lost|already|use|again|retry|owned|occupied/i;
 
 /**
- * True if all acquires have the type `ok`, and each client always gets one text that no other client gets. That text must be the client's own
- * name, or there must be too many texts for them to be outcomes.
+ * True if all acquires have the type `ok`, and each client always gets one text that no other client gets. That text
+ * must be the client's own name, or there must be too many texts for them to be outcomes.
  */
 export function returnsOwners(remarks: Remarks, completions: readonly Remarked[], clients: NamedClients): boolean {
   const names = new Map<Process, string>();
@@ -36,7 +40,10 @@ export function returnsOwners(remarks: Remarks, completions: readonly Remarked[]
 
 const heldElsewhere = /held|busy|taken|owned|occupied|already|in use|locked.by/i;
 
-/** True if an acquire of this process may answer that another client has the lock. Otherwise a text with digits would count as a token. */
+/**
+ * True if an acquire of this process may answer that another client has the lock. Otherwise a text with digits would
+ * count as a token.
+ */
 export function namesOtherHolder(text: string, process: Process, clients: NamedClients): boolean {
   return (clients.get(text) ?? process) !== process || heldElsewhere.test(text.slice(0, longestRead));
 }

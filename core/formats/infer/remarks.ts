@@ -1,6 +1,7 @@
 /**
- * Keeps the parts of a completion whose meaning only the whole file shows. The result "ok" may be a value or an outcome, and a field with an
- * unknown name may be the result. The entry first counts as `ok`, and is corrected after the last one was read.
+ * Keeps the parts of a completion whose meaning only the whole file shows. The result "ok" may be a value or an
+ * outcome, and a field with an unknown name may be the result. The entry first counts as `ok`, and is corrected after
+ * the last one was read.
  */
 import type { Operation, OperationType } from '../../history/operation.ts';
 import type { Remark } from '../raw-operation.ts';
@@ -69,7 +70,10 @@ export class Remarks {
     this.#otherEndings.delete(completion.position);
   }
 
-  /** Like `correct`, but keeps the other meanings. `sign`: what the guess rests on. By default, the face value is the entry as it was read. */
+  /**
+   * Like `correct`, but keeps the other meanings. `sign`: what the guess rests on. By default, the face value is the
+   * entry as it was read.
+   */
   guess(
     completion: Remarked,
     sign: string,
@@ -87,7 +91,9 @@ export class Remarks {
     });
   }
 
-  /** The operation returned, and says that it had no effect. The checker knows what `false` may mean for each function. */
+  /**
+   * The operation returned, and says that it had no effect. The checker knows what `false` may mean for each function.
+   */
   deny(completion: Remarked, answer: unknown = false): void {
     if (withOwnResults.has(completion.f) || observing.has(completion.f)) this.correct(completion, 'info');
     else this.correct(completion, 'ok', answer);
@@ -120,7 +126,8 @@ function writtenIn(operations: readonly Operation[], completions: readonly Remar
   };
   let next = 0;
   for (const [position, { process, type, f, value }] of operations.entries()) {
-    // Some recorders know a value only at the completion. Its result doesn't count, because the meaning of that is still open.
+    // Some recorders know a value only at the completion. Its result doesn't count, because the meaning of that is
+    // still open.
     const stated = completions[next]?.position === position ? completions[next++]?.value : value;
     if (typeof process === 'number' && !observing.has(f) && (type === 'invoke' || type === 'ok')) add(stated);
   }

@@ -2,11 +2,20 @@
 import { typeOf } from './spelling.ts';
 
 /**
- * `ok`, `fail` and `info` are the words for these outcomes. `error`: a message, which doesn't exclude an effect. `refusal`: the system answered
- * no. `no key`: the key doesn't exist. `nothing`: no value was there, in a word that may also be a value.
- * `no rows`: a statement found or changed none. `confirmation`: another word for success.
+ * `ok`, `fail` and `info` are the words for these outcomes. `error`: a message, which doesn't exclude an effect.
+ * `refusal`: the system answered no. `no key`: the key doesn't exist. `nothing`: no value was there, in a word that may
+ * also be a value. `no rows`: a statement found or changed none. `confirmation`: another word for success.
  */
-export type ResultWord = 'ok' | 'fail' | 'info' | 'error' | 'refusal' | 'no key' | 'nothing' | 'no rows' | 'confirmation';
+export type ResultWord =
+  | 'ok'
+  | 'fail'
+  | 'info'
+  | 'error'
+  | 'refusal'
+  | 'no key'
+  | 'nothing'
+  | 'no rows'
+  | 'confirmation';
 
 const anyOf = (words: string): RegExp => new RegExp(`^(?:${words.replaceAll(' ', '|')})$`);
 
@@ -14,7 +23,9 @@ const confirmations =
   'done acked ack acknowledged accepted applied committed created updated inserted replaced deleted removed added appended stored saved ' +
   'written set swapped queued enqueued pushed acquired granted locked released unlocked reserved';
 const confirmation = anyOf(`${confirmations} found hit yes true`);
-const refusal = anyOf(`not(?:${confirmations.replaceAll(' ', '|')}) refused denied (?:cas|value)?mismatch nomatch preconditionfailed`);
+const refusal = anyOf(
+  `not(?:${confirmations.replaceAll(' ', '|')}) refused denied (?:cas|value)?mismatch nomatch preconditionfailed`,
+);
 const nothing = anyOf('missing miss absent empty nothing nil null none');
 /** The whole text must say this: "host not found" is an error. */
 const entry = '(?:key|value|entry|item|record|row)';
@@ -76,7 +87,8 @@ function wordOfStatus(code: number, reason: string, isHttp: boolean): ResultWord
 }
 
 /** True for the words that name an outcome. All others only suggest one. */
-export const isOutcomeWord = (word: ResultWord | undefined): word is 'fail' | 'info' => word === 'fail' || word === 'info';
+export const isOutcomeWord = (word: ResultWord | undefined): word is 'fail' | 'info' =>
+  word === 'fail' || word === 'info';
 
 /** Also true for a missing key, which is an answer for a read, but may be an error for a change. */
 export const isTrouble = (word: ResultWord | undefined): boolean => word === 'no key' || isBadNews(word);

@@ -1,12 +1,14 @@
 /**
- * Understands entries whose fields have other names or spellings: capitals, the colons of Clojure's keywords, numbers or dates as text, and
- * units in the name of a time, such as `start_ms`.
+ * Understands entries whose fields have other names or spellings: capitals, the colons of Clojure's keywords, numbers
+ * or dates as text, and units in the name of a time, such as `start_ms`.
  */
 import { NEMESIS, type OperationType } from '../../history/operation.ts';
 import type { RawOperation } from '../raw-operation.ts';
 import { readTime, type TimeUnit } from '../times.ts';
 
-/** Field → its names, without capitals, spaces and underscores. If an entry has several of them, the first one counts. */
+/**
+ * Field → its names, without capitals, spaces and underscores. If an entry has several of them, the first one counts.
+ */
 const namesOf: Readonly<Partial<Record<keyof RawOperation, string>>> = {
   index: 'index',
   process: 'process client clientid processid thread threadid worker workerid session sessionid',
@@ -86,13 +88,18 @@ export const ownNames: ReadonlySet<unknown> = new Set([
 type OtherFields = Readonly<Partial<Record<'result' | 'ok' | 'success', unknown>>>;
 
 /**
- * True for an entry as this tool and most others write it. Only others take the time to be respelled. `names`: the names of its fields in the
- * file.
+ * True for an entry as this tool and most others write it. Only others take the time to be respelled. `names`: the
+ * names of its fields in the file.
  */
 export function isUsual(entry: RawOperation & OtherFields, names: () => Iterable<unknown>): boolean {
   const { index, process, type, time, f, value, output, result, ok, success } = entry;
   if (ok !== undefined || success !== undefined) return false;
-  if (typeof index === 'string' || !types.has(type) || (typeof process !== 'number' && process !== NEMESIS) || typeof f !== 'string')
+  if (
+    typeof index === 'string' ||
+    !types.has(type) ||
+    (typeof process !== 'number' && process !== NEMESIS) ||
+    typeof f !== 'string'
+  )
     return false;
   const hasTime = typeof time === 'number' || typeof time === 'bigint';
   if (hasTime && value !== undefined && output === undefined && result === undefined) return true;
@@ -109,9 +116,15 @@ export function respell(entry: object): RawOperation {
   for (const [name, value] of Object.entries(entry)) {
     const meaning = meaningOf(name);
     // A field such as `timeout` may also be a setting.
-    if (meaning === undefined || value === undefined || (meaning.field === 'gaveUp' && value !== true && value !== 'True')) continue;
+    if (
+      meaning === undefined ||
+      value === undefined ||
+      (meaning.field === 'gaveUp' && value !== true && value !== 'True')
+    )
+      continue;
     const { field, rank, unit } = meaning;
-    const isBetter = raw[field] === undefined || raw[field] === null || (value !== null && rank < (ranks[field] as number));
+    const isBetter =
+      raw[field] === undefined || raw[field] === null || (value !== null && rank < (ranks[field] as number));
     if (!isBetter) continue;
     raw[field] = isTime(field) && typeof value === 'string' ? (readTime(value.trim()) ?? value) : value;
     ranks[field] = rank;
@@ -126,7 +139,8 @@ export function respell(entry: object): RawOperation {
   if (typeof type === 'string')
     raw['type'] = returning.has(lettersOf(type)) && raw['process'] !== NEMESIS ? RETURNED : (typeOf(type) ?? type);
   if (typeof type === 'string' && /^:?(?:error|failed|failure)$/i.test(type)) raw['isTypeVague'] = true;
-  // A status beside `ok` or `invoke` may be anything, such as the state of an order. Other types leave the outcome open.
+  // A status beside `ok` or `invoke` may be anything, such as the state of an order. Other types leave the outcome
+  // open.
   raw['status'] = types.has(raw['type']) ? undefined : statusOf(entry, type);
   if (typeof f === 'string') raw['f'] = functionOf(f.trim());
   return f === undefined ? withNestedFunction(raw) : raw;
@@ -136,7 +150,10 @@ function statusOf(entry: object, type: unknown): unknown {
   return Object.entries(entry).find(([name, word]) => /^:?(?:status|outcome)$/i.test(name) && word !== type)?.[1];
 }
 
-/** The invocation of a whole operation has no value if its function only observes. So the name of such a function must be known here. */
+/**
+ * The invocation of a whole operation has no value if its function only observes. So the name of such a function must
+ * be known here.
+ */
 function functionOf(name: string): string {
   const word = withoutColon(name);
   return observing.has(word.toLowerCase()) ? word.toLowerCase() : word;
@@ -149,7 +166,10 @@ function withNestedFunction(raw: RawOperation): RawOperation {
   return f === undefined ? raw : { ...raw, f, key: raw.key ?? key, input: value ?? input ?? null };
 }
 
-/** Other words for the type of an event or the outcome of an operation. Words that don't exclude an effect, such as `error`, are `info`. */
+/**
+ * Other words for the type of an event or the outcome of an operation. Words that don't exclude an effect, such as
+ * `error`, are `info`.
+ */
 const typeWords: Readonly<Record<OperationType, string>> = {
   invoke: 'invoke invocation call begin start request',
   ok: 'ok success succeeded successful complete completed return returned response',
@@ -157,7 +177,9 @@ const typeWords: Readonly<Record<OperationType, string>> = {
   info: 'info unknown indeterminate pending timeout timedout crashed error',
 };
 const typesByWord = new Map(
-  Object.entries(typeWords).flatMap(([type, words]) => words.split(' ').map((word) => [word, type as OperationType] as const)),
+  Object.entries(typeWords).flatMap(([type, words]) =>
+    words.split(' ').map((word) => [word, type as OperationType] as const),
+  ),
 );
 
 /** The type of a completion whose word doesn't say how the operation ended. Its other fields decide that. */

@@ -31,7 +31,10 @@ describe.each(Object.entries(forms))('an unknown field in %s', (_, parse) => {
       { ...read, ret: 0 },
       { ...write, ret: 0 },
     ]);
-    expect([endsOf(reading), reading.warnings]).toEqual([['ok null', 'ok 1'], [expect.stringContaining('field "ret"')]]);
+    expect([endsOf(reading), reading.warnings]).toEqual([
+      ['ok null', 'ok 1'],
+      [expect.stringContaining('field "ret"')],
+    ]);
   });
 
   it('is not the result if reads return a written word', () => {
@@ -61,9 +64,12 @@ describe.each(Object.entries(forms))('an unknown field in %s', (_, parse) => {
     expect(endsOf(parse([entry]))).toEqual([end]);
   });
 
-  it.each([{ seen: [1] }, { seen: 1, lane: 1 }])('is refused if no read has a result, and %j may hold it in several ways', (fields) => {
-    expect(() => parse([write, { ...read, ...fields }])).toThrow(/Line \d: .*Rename "seen"/);
-  });
+  it.each([{ seen: [1] }, { seen: 1, lane: 1 }])(
+    'is refused if no read has a result, and %j may hold it in several ways',
+    (fields) => {
+      expect(() => parse([write, { ...read, ...fields }])).toThrow(/Line \d: .*Rename "seen"/);
+    },
+  );
 
   it('is refused if it holds the values of all operations', () => {
     expect(() =>

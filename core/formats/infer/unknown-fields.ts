@@ -1,6 +1,6 @@
 /**
- * Looks for results and outcomes in fields that the reader doesn't use. If a name and the other entries make the meaning clear, the field counts.
- * If they only suggest it, a note or a refusal names the field.
+ * Looks for results and outcomes in fields that the reader doesn't use. If a name and the other entries make the
+ * meaning clear, the field counts. If they only suggest it, a note or a refusal names the field.
  */
 
 import { HistoryFormatError, show } from '../raw-operation.ts';
@@ -37,7 +37,8 @@ interface FieldOfReads {
 function fieldOfReads(remarks: Remarks, roleOf: RoleOf): FieldOfReads | undefined {
   const isResult = (value: unknown): boolean =>
     !isAbsent(value) && (typeof value !== 'string' || wordIn(value) === undefined || remarks.written.parts.has(value));
-  if (remarks.operations.some(({ type, f, value }) => type === 'ok' && observing.has(f) && isResult(value))) return undefined;
+  if (remarks.operations.some(({ type, f, value }) => type === 'ok' && observing.has(f) && isResult(value)))
+    return undefined;
   const fields = remarks.completions
     .filter(({ f }) => observing.has(f))
     .flatMap(({ f, line, others = [] }) => others.map(([name, value]) => ({ f, line, name, value })));
@@ -46,13 +47,22 @@ function fieldOfReads(remarks: Remarks, roleOf: RoleOf): FieldOfReads | undefine
     const { name, f, value } = named;
     const isCode = isConstant(remarks, name, value);
     if (isCode && !isWritten(remarks, value)) {
-      remarks.note('results', () => `The field ${show(name)} is the same in all operations, so it was not taken as the result of a ${f}.`);
+      remarks.note(
+        'results',
+        () => `The field ${show(name)} is the same in all operations, so it was not taken as the result of a ${f}.`,
+      );
       return { name, isResult: 'unlikely' };
     }
     remarks.note('results', () => `The field ${show(name)} was taken as the result of each ${f}.`);
-    return { name, isResult: !isCode && fields.some((one) => one.name === name && isWritten(remarks, one.value)) ? 'clear' : 'likely' };
+    return {
+      name,
+      isResult:
+        !isCode && fields.some((one) => one.name === name && isWritten(remarks, one.value)) ? 'clear' : 'likely',
+    };
   }
-  const unknown = fields.filter(({ name, value }) => roleOf(name) === 'unknown' && isResult(value) && !isNoRows(name, value));
+  const unknown = fields.filter(
+    ({ name, value }) => roleOf(name) === 'unknown' && isResult(value) && !isNoRows(name, value),
+  );
   const [first] = unknown;
   if (first === undefined) return undefined;
   const holdsResult = resultTest(remarks);
@@ -60,14 +70,19 @@ function fieldOfReads(remarks: Remarks, roleOf: RoleOf): FieldOfReads | undefine
   const [likely] = candidates;
   if (likely !== undefined) {
     // Two readings are enough only for one field with plain values. A response or a word in it would need more.
-    const isPlain = (value: unknown): boolean => remarks.written.parts.has(value) || (typeof value === 'number' && value >= 0);
+    const isPlain = (value: unknown): boolean =>
+      remarks.written.parts.has(value) || (typeof value === 'number' && value >= 0);
     const hasTwoReadings =
       remarks.written.parts.size > 0 &&
       candidates.every(({ name }) => name === likely.name) &&
       fields.every(({ name, value }) => name !== likely.name || isPlain(value));
     if (hasTwoReadings) return { name: likely.name, isResult: 'unlikely' };
     const expected = `the result of the ${likely.f} in a field "value" or "result". Rename ${show(likely.name)} if it is the result, or else remove it`;
-    throw new HistoryFormatError(likely.line, expected, `${show(likely.value)} in that field, and no ${likely.f} with a result`);
+    throw new HistoryFormatError(
+      likely.line,
+      expected,
+      `${show(likely.value)} in that field, and no ${likely.f} with a result`,
+    );
   }
   const names = [...new Set(unknown.map(({ name }) => name))].slice(0, mostNamed).map(show).join(' or ');
   remarks.note(
@@ -84,23 +99,34 @@ function isConstant({ completions }: Remarks, name: string, value: unknown): boo
   return completions.every(isSame) && completions.some(({ f }) => !observing.has(f));
 }
 
-/** A field of a read is likely its result if it has a written value, and isn't just a field that all operations have. */
+/**
+ * A field of a read is likely its result if it has a written value, and isn't just a field that all operations have.
+ */
 function resultTest(remarks: Remarks): (name: string, value: unknown) => boolean {
   const { completions, written } = remarks;
   const ofChanges = new Set<string>();
   for (const { f, value: argument, others = [] } of completions)
-    for (const [name, value] of others) if (!observing.has(f) && value !== argument) ofChanges.add(`${typeof value} ${name}`);
+    for (const [name, value] of others)
+      if (!observing.has(f) && value !== argument) ofChanges.add(`${typeof value} ${name}`);
   // If no write has a value either, they are all in such a field.
   // No operation writes the sum that a counter returns.
-  const hasSums = remarks.operations.some(({ f, value }) => f === 'inc' || f === 'dec' || (f === 'add' && typeof value === 'number'));
+  const hasSums = remarks.operations.some(
+    ({ f, value }) => f === 'inc' || f === 'dec' || (f === 'add' && typeof value === 'number'),
+  );
   const mayBeState = (value: unknown): boolean => isWritten(remarks, value) || (hasSums && typeof value === 'number');
   return (name, value) => (ofChanges.has(`${typeof value} ${name}`) ? written.parts.size === 0 : mayBeState(value));
 }
 
-const isWritten = (remarks: Remarks, value: unknown): boolean => partsOf(value).some((part) => remarks.written.parts.has(part));
+const isWritten = (remarks: Remarks, value: unknown): boolean =>
+  partsOf(value).some((part) => remarks.written.parts.has(part));
 
 /** Unless the field clearly is the result, the read may as well have found nothing. */
-function takeResult(remarks: Remarks, completion: Remarked, { name, isResult }: FieldOfReads, result: unknown): Remarked {
+function takeResult(
+  remarks: Remarks,
+  completion: Remarked,
+  { name, isResult }: FieldOfReads,
+  result: unknown,
+): Remarked {
   if (isResult === 'clear') remarks.correct(completion, 'ok', result);
   else {
     const [value, other] = isResult === 'likely' ? [result, null] : [null, result];
@@ -111,10 +137,16 @@ function takeResult(remarks: Remarks, completion: Remarked, { name, isResult }: 
   return isAbsent(completion.output) ? { ...completion, output: result } : { ...completion, value: result };
 }
 
-function withResult(remarks: Remarks, completion: Remarked, ofReads: FieldOfReads | undefined, roleOf: RoleOf): Remarked {
+function withResult(
+  remarks: Remarks,
+  completion: Remarked,
+  ofReads: FieldOfReads | undefined,
+  roleOf: RoleOf,
+): Remarked {
   const { f, value, output, others = [] } = completion;
   const isRead = observing.has(f);
-  const [name, result] = others.find(([one]) => (isRead && ofReads !== undefined ? one === ofReads.name : roleOf(one) === 'result')) ?? [];
+  const [name, result] =
+    others.find(([one]) => (isRead && ofReads !== undefined ? one === ofReads.name : roleOf(one) === 'result')) ?? [];
   if (name === undefined) return completion;
   if (isRead && name === ofReads?.name) return takeResult(remarks, completion, ofReads, result);
   if (!isAbsent(output)) return completion;
@@ -122,7 +154,8 @@ function withResult(remarks: Remarks, completion: Remarked, ofReads: FieldOfRead
     return isTrouble(wordIn(result)) || wordIn(result) === 'ok' ? { ...completion, output: result } : completion;
   if (isRead) return completion;
   if (isObject(result)) return { ...completion, output: result };
-  // Other results of a change add nothing that must be judged, except for a compare-and-set, which may return what it found.
+  // Other results of a change add nothing that must be judged, except for a compare-and-set, which may return what it
+  // found.
   if (result === false || (result === true && f === 'contains')) remarks.correct(completion, 'ok', result);
   else if (f === 'cas' && result !== true && result !== value) noteUnused(remarks, completion, name, result);
   return completion;

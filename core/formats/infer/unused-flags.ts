@@ -1,4 +1,7 @@
-/** Finds flags that are false only because a function doesn't use them. Go writes every field of a struct, unless it has `omitempty`. */
+/**
+ * Finds flags that are false only because a function doesn't use them. Go writes every field of a struct, unless it has
+ * `omitempty`.
+ */
 import type { Remarked, Remarks } from './remarks.ts';
 import { observing } from './spelling.ts';
 
@@ -13,10 +16,13 @@ export const isOfOtherFunction = (name: string, f: string): boolean =>
   isRelease(f) ? /acquired|granted/i.test(name) : isAcquire(f) && /released/i.test(name);
 
 /**
- * Returns a test for the functions that seem not to use a flag: it is never true for them, and reads have it as false, too. `flagOf` returns the
- * flag of a completion.
+ * Returns a test for the functions that seem not to use a flag: it is never true for them, and reads have it as false,
+ * too. `flagOf` returns the flag of a completion.
  */
-export function unusedBy(completions: readonly Remarked[], flagOf: (completion: Remarked) => boolean | undefined): (f: string) => boolean {
+export function unusedBy(
+  completions: readonly Remarked[],
+  flagOf: (completion: Remarked) => boolean | undefined,
+): (f: string) => boolean {
   const users = new Set<string>();
   let isFalseInReads = false;
   for (const completion of completions) {

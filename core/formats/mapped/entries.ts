@@ -98,6 +98,7 @@ function titleRow(text: string, line: number): { readonly delimiter: string; rea
     .reduce((best, one) => (one.titles.length > best.titles.length ? one : best));
   if (titles.length < 2) throw new HistoryFormatError(line, 'JSON, JSON lines or the title row of a table', show(text));
   const twice = titles.find((title, column) => title !== '' && titles.indexOf(title) < column);
-  if (twice !== undefined) throw new HistoryFormatError(line, 'a title of its own for each column', `${show(twice)} twice`);
+  if (twice !== undefined)
+    throw new HistoryFormatError(line, 'a title of its own for each column', `${show(twice)} twice`);
   return { delimiter, titles };
 }

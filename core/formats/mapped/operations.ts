@@ -35,7 +35,10 @@ export interface MappedOperation extends Common {
 
 /** Declared as a method, so that the user's function can give `entry` the type that its file has. */
 interface Mapping {
-  map(entry: unknown, position: number): MappedEvent | MappedOperation | readonly (MappedEvent | MappedOperation)[] | null;
+  map(
+    entry: unknown,
+    position: number,
+  ): MappedEvent | MappedOperation | readonly (MappedEvent | MappedOperation)[] | null;
 }
 
 /** Turns an entry of a file into what it describes. `null` leaves the entry out. */
@@ -55,9 +58,16 @@ const isCompletion = (value: unknown): boolean => value === 'ok' || value === 'f
 const json: Rule = ['a value that JSON can hold, or null', (value) => partThatIsNoJson(value) === undefined];
 
 const common: Readonly<Record<keyof Common, Rule>> = {
-  process: ['a whole number or a name', (value) => isName(value) || (Number.isSafeInteger(value) && Number(value) >= 0)],
+  process: [
+    'a whole number or a name',
+    (value) => isName(value) || (Number.isSafeInteger(value) && Number(value) >= 0),
+  ],
   f: ['the name of a function', isName],
-  key: ['a string, a number or null', (value) => value === null || typeof value === 'string' || Number.isFinite(value), 'optional'],
+  key: [
+    'a string, a number or null',
+    (value) => value === null || typeof value === 'string' || Number.isFinite(value),
+    'optional',
+  ],
   error: ['a string or null', (value) => value === null || typeof value === 'string', 'optional'],
 };
 
@@ -85,28 +95,39 @@ export function readReturned(returned: unknown, line: number): readonly MappedEn
 }
 
 function readOne(returned: unknown, line: number): MappedEntry {
-  const refusal = (expected: string, got: string): HistoryFormatError => new HistoryFormatError(line, expected, `${got} from the map`);
+  const refusal = (expected: string, got: string): HistoryFormatError =>
+    new HistoryFormatError(line, expected, `${got} from the map`);
   if (!isPlainObject(returned))
-    throw refusal('an operation such as { process, type, f, value }, a list of them, or null to leave the entry out', describe(returned));
+    throw refusal(
+      'an operation such as { process, type, f, value }, a list of them, or null to leave the entry out',
+      describe(returned),
+    );
   const isWhole = 'call' in returned;
   const rules: Readonly<Record<string, Rule>> = isWhole ? wholeRules : eventRules;
   const extra = Object.keys(returned).find((name) => !Object.hasOwn(rules, name));
-  if (extra !== undefined) throw refusal(`only the fields ${Object.keys(rules).join(', ')}`, `the field ${show(extra)}`);
+  if (extra !== undefined)
+    throw refusal(`only the fields ${Object.keys(rules).join(', ')}`, `the field ${show(extra)}`);
   for (const [name, [expected, holds, need]] of Object.entries(rules)) {
     if (name in returned ? holds(returned[name]) : need === 'optional') continue;
-    throw refusal(`${name} to be ${expected}`, name in returned ? `${name}: ${describe(returned[name])}` : `no ${name}`);
+    throw refusal(
+      `${name} to be ${expected}`,
+      name in returned ? `${name}: ${describe(returned[name])}` : `no ${name}`,
+    );
   }
   const { type, error = null, process, f, key, call, input, output, return: end } = returned;
-  if (type === 'ok' && error !== null) throw refusal('an error only with the type fail or info', 'an error with the type ok');
+  if (type === 'ok' && error !== null)
+    throw refusal('an error only with the type fail or info', 'an error with the type ok');
   // A copy, because the map may return the same object each time.
   if (!isWhole) return { events: [{ ...returned, value: copyOf(returned['value']) }], isWhole, line };
-  if (end === null && type !== 'info') throw refusal('the type info for an operation that never returned', `the type ${show(type)}`);
+  if (end === null && type !== 'info')
+    throw refusal('the type info for an operation that never returned', `the type ${show(type)}`);
   const invocation = { process, f, key, type: 'invoke', value: copyOf(input), time: call };
   const completion = { process, f, key, type, value: copyOf(output), time: end, error };
   return { events: end === null ? [invocation] : [invocation, completion], isWhole, line };
 }
 
-const copyOf = (value: unknown): unknown => (typeof value === 'object' && value !== null ? structuredClone(value) : value);
+const copyOf = (value: unknown): unknown =>
+  typeof value === 'object' && value !== null ? structuredClone(value) : value;
 
 function isPlainObject(value: unknown): value is Readonly<Record<string, unknown>> {
   return Object.prototype.toString.call(value) === '[object Object]';
@@ -116,7 +137,8 @@ const describe = (value: unknown): string => partThatIsNoJson(value) ?? show(val
 
 /** Names the first part that JSON can't hold. Checkers compare values as JSON, where `NaN` would equal `null`. */
 export function partThatIsNoJson(value: unknown, depth = 0): string | undefined {
-  if (value === null || typeof value === 'string' || typeof value === 'boolean' || Number.isFinite(value)) return undefined;
+  if (value === null || typeof value === 'string' || typeof value === 'boolean' || Number.isFinite(value))
+    return undefined;
   if (value === undefined || typeof value === 'number') return String(value);
   if (typeof value !== 'object') return `a ${typeof value}`;
   if (!Array.isArray(value) && !isPlainObject(value)) return `a ${Object.prototype.toString.call(value).slice(8, -1)}`;

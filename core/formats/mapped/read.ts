@@ -21,7 +21,8 @@ export async function readMapped(
   const flush = async (): Promise<void> => {
     for (const { events, isWhole, line } of await map(batch)) {
       areWhole ??= isWhole;
-      if (isWhole !== areWhole) throw new HistoryFormatError(line, 'either events or whole operations', 'both from the map');
+      if (isWhole !== areWhole)
+        throw new HistoryFormatError(line, 'either events or whole operations', 'both from the map');
       for (const event of events) builder.add(event, line);
     }
     batch = [];
@@ -38,7 +39,8 @@ async function wholeText(chunks: AsyncIterable<string>): Promise<string> {
   let text = '';
   for await (const chunk of chunks) {
     if (text === '') refuseBinary(chunk);
-    if (text.length + chunk.length > constants.MAX_STRING_LENGTH) throw new HistoryFormatError(1, 'at most 500 MB for a map', 'more');
+    if (text.length + chunk.length > constants.MAX_STRING_LENGTH)
+      throw new HistoryFormatError(1, 'at most 500 MB for a map', 'more');
     text += chunk;
   }
   return text.replace(/^\uFEFF/, '');

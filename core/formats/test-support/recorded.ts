@@ -3,7 +3,8 @@ import { type HistoryReading, parseHistory } from '../read.ts';
 
 type Entry = { readonly f?: unknown; readonly value?: unknown };
 
-const parse = (entries: readonly object[]): HistoryReading => parseHistory(entries.map((one) => `${JSON.stringify(one)}\n`).join(''));
+const parse = (entries: readonly object[]): HistoryReading =>
+  parseHistory(entries.map((one) => `${JSON.stringify(one)}\n`).join(''));
 
 const events =
   (type: string) =>

@@ -1,7 +1,9 @@
 /**
- * Reads two text formats of transactions on registers, which list the transactions of one client after the other and have no times.
+ * Reads two text formats of transactions on registers, which list the transactions of one client after the other and
+ * have no times.
  *
- * - Plume: `w(2,1,0,7)` is a write (or `r`, a read) of key 2, value 1, by client 0 in its transaction 7. Transaction -1 was aborted.
+ * - Plume: `w(2,1,0,7)` is a write (or `r`, a read) of key 2, value 1, by client 0 in its transaction 7. Transaction -1
+ *   was aborted.
  * - AWDIT: `w 0 1` is a write of key 0, value 1. `-----` parts the transactions of a client, `=====` the clients.
  *
  * Every key starts at 0.
@@ -14,7 +16,10 @@ import { TransactionRecorder } from './recorder.ts';
 
 export type ClientText = 'plume' | 'awdit';
 
-const operations = { plume: /^([rw])\(\s*(\d+)\s*,\s*(-?\d+)\s*,\s*(\d+)\s*,\s*(-?\d+)\s*\)$/, awdit: /^([rw])\s+(\d+)\s+(-?\d+)$/ };
+const operations = {
+  plume: /^([rw])\(\s*(\d+)\s*,\s*(-?\d+)\s*,\s*(\d+)\s*,\s*(-?\d+)\s*\)$/,
+  awdit: /^([rw])\s+(\d+)\s+(-?\d+)$/,
+};
 const expected = {
   plume: 'an operation such as w(2,1,0,7): write or read, key, value, client, transaction',
   awdit: 'an operation such as w 0 1, or ----- or =====',
@@ -54,8 +59,10 @@ export class ClientTextReader {
       if (text.startsWith('=')) this.#client = String(Number(this.#client) + 1);
       return;
     }
-    const [, f, key = '', value = '', client = this.#client, transaction = this.#transaction] = operations[this.#format].exec(text) ?? [];
-    if (f === undefined) throw new HistoryFormatError(this.#line, expected[this.#format], JSON.stringify(text.slice(0, 60)));
+    const [, f, key = '', value = '', client = this.#client, transaction = this.#transaction] =
+      operations[this.#format].exec(text) ?? [];
+    if (f === undefined)
+      throw new HistoryFormatError(this.#line, expected[this.#format], JSON.stringify(text.slice(0, 60)));
     if (client !== this.#client || transaction !== this.#transaction) this.#endTransaction();
     this.#client = client;
     this.#transaction = transaction;

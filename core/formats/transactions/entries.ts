@@ -10,7 +10,17 @@ import { NIL, READ, type TransactionModel, WRITE } from '../../history/transacti
 import { isTornEdn, isTornJson, neverEnds, withoutZeros } from '../ending.ts';
 import { refuseTooLong } from '../limits.ts';
 import { type EntryType, TransactionRecorder } from './recorder.ts';
-import { CLOSE_BRACE, CLOSE_BRACKET, CLOSE_LIST, incomplete, OPEN_BRACE, OPEN_BRACKET, OPEN_LIST, QUOTE, Scanner } from './scanner.ts';
+import {
+  CLOSE_BRACE,
+  CLOSE_BRACKET,
+  CLOSE_LIST,
+  incomplete,
+  OPEN_BRACE,
+  OPEN_BRACKET,
+  OPEN_LIST,
+  QUOTE,
+  Scanner,
+} from './scanner.ts';
 
 const entryTypes: readonly EntryType[] = ['invoke', 'ok', 'fail', 'info'];
 const [V, T, P, F, I] = Buffer.from('vtpfi') as unknown as readonly [number, number, number, number, number];
@@ -50,7 +60,8 @@ export class EntryReader {
         const byte = scanner.next();
         if (byte === OPEN_BRACE) this.#readEntry();
         // The entries may be the elements of one array.
-        else if (byte === OPEN_BRACKET || byte === CLOSE_BRACKET || byte === OPEN_LIST || byte === CLOSE_LIST) scanner.at++;
+        else if (byte === OPEN_BRACKET || byte === CLOSE_BRACKET || byte === OPEN_LIST || byte === CLOSE_LIST)
+          scanner.at++;
         else if (byte === 0 && scanner.at >= end) return end;
         else throw scanner.unexpected('an operation, that is a map', scanner.readText().slice(0, 40));
       }
@@ -62,7 +73,10 @@ export class EntryReader {
       scanner.next();
       this.#refuseUnlessTorn();
       this.recorder.table.tornLine = scanner.line;
-      this.recorder.table.problems.push({ line: scanner.line, message: 'the last entry breaks off, so it was left out' });
+      this.recorder.table.problems.push({
+        line: scanner.line,
+        message: 'the last entry breaks off, so it was left out',
+      });
       return end;
     }
   }
@@ -134,7 +148,8 @@ export class EntryReader {
       // Other operations in the same file belong to other checks.
       if (!this.#isTransaction) return;
     }
-    if (index >= 0 && index <= this.#lastIndex) throw this.#error(line, `an index above ${this.#lastIndex}`, String(index));
+    if (index >= 0 && index <= this.#lastIndex)
+      throw this.#error(line, `an index above ${this.#lastIndex}`, String(index));
     if (index >= 0) this.#lastIndex = index;
     const { clients } = this.recorder.table;
     const client = this.#client === noClient ? clients.numberOf('') : this.#client;

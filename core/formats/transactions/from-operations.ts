@@ -1,4 +1,7 @@
-/** Takes transactions from operations that are already objects: from a run, or from a program that records its own history. */
+/**
+ * Takes transactions from operations that are already objects: from a run, or from a program that records its own
+ * history.
+ */
 import { NEMESIS, type Operation } from '../../history/operation.ts';
 import { largestPlainValue } from '../../history/transactions/names.ts';
 import { EITHER, LIST, REGISTER } from '../../history/transactions/staged.ts';

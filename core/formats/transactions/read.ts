@@ -27,7 +27,10 @@ export async function readTransactions(
       format = transactionFormat(part.toString('utf8', 0, Math.min(kept, sampleBytes)));
       if (format === undefined)
         throw new HistoryFormatError(1, 'transactions such as [["append", 1, 2], ["r", 3, [4]]]', 'a file without any');
-      reader = format === 'plume' || format === 'awdit' ? new ClientTextReader(format) : new EntryReader(format === 'elle-json', model);
+      reader =
+        format === 'plume' || format === 'awdit'
+          ? new ClientTextReader(format)
+          : new EntryReader(format === 'elle-json', model);
     }
     part[kept] = 0;
     const done = reader.read(part, kept, isLast);

@@ -23,14 +23,15 @@ export class TransactionRecorder {
   }
 
   /**
-   * Takes the entry whose operations are in `staged`. `hasOperations`: the entry says what the transaction did. A completion without that
-   * ends the transaction of its invocation. `place` is the line or the index of the entry.
+   * Takes the entry whose operations are in `staged`. `hasOperations`: the entry says what the transaction did. A
+   * completion without that ends the transaction of its invocation. `place` is the line or the index of the entry.
    */
   record(type: EntryType, client: number, place: number, hasOperations: boolean): void {
     const { table, staged } = this;
     if (hasOperations) this.#chooseModel(place);
     if (type === 'invoke') {
-      if (this.#hasInvocations === false) throw unexpected(place, 'only completions, as in the lines before', 'an invocation');
+      if (this.#hasInvocations === false)
+        throw unexpected(place, 'only completions, as in the lines before', 'an invocation');
       this.#hasInvocations = true;
       this.#noteOverlap(client, place);
       const transaction = table.invoke(client, place);

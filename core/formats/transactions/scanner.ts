@@ -1,9 +1,9 @@
 /**
- * Reads the forms that JSON and EDN have in common: lists, maps, words and numbers. It works on bytes and makes no objects, because a
- * history can have hundreds of megabytes.
+ * Reads the forms that JSON and EDN have in common: lists, maps, words and numbers. It works on bytes and makes no
+ * objects, because a history can have hundreds of megabytes.
  *
- * `bytes` is a part of the file. A form that goes on after its end throws `incomplete`; the caller then reads the entry again with more
- * bytes. The byte after the part is 0, so that loops need no other check for the end.
+ * `bytes` is a part of the file. A form that goes on after its end throws `incomplete`; the caller then reads the entry
+ * again with more bytes. The byte after the part is 0, so that loops need no other check for the end.
  */
 
 import { largestPlainValue } from '../../history/transactions/names.ts';
@@ -155,8 +155,8 @@ export class Scanner {
   }
 
   /**
-   * Reads small whole numbers as long as they follow one another with a comma or a space between them. Most of a long history consists of
-   * them. The last one stays unread, because only what follows tells whether it is complete.
+   * Reads small whole numbers as long as they follow one another with a comma or a space between them. Most of a long
+   * history consists of them. The last one stays unread, because only what follows tells whether it is complete.
    */
   readPlainNumbers(staged: StagedOperations): void {
     const { bytes } = this;

@@ -71,7 +71,8 @@ describe('a history of transactions', () => {
         ),
     ],
   ])('is read from JSON as %s', async (_, written) => {
-    const entry = (process: number, type: string, value: unknown): string => JSON.stringify({ process, type, f: 'txn', value });
+    const entry = (process: number, type: string, value: unknown): string =>
+      JSON.stringify({ process, type, f: 'txn', value });
     const lines = [
       entry(0, 'invoke', [
         ['w', 'a "b"', -3],
@@ -112,7 +113,9 @@ describe('a history of transactions', () => {
   it('is recognised by its beginning', async () => {
     expect(await holdsTransactions(fileWith(edn))).toBe(true);
     expect(await holdsTransactions(fileWith(gzipSync(edn)))).toBe(true);
-    expect(await holdsTransactions(fileWith('{"index":0,"process":1,"type":"invoke","f":"cas","value":[1,2]}\n'))).toBe(false);
+    expect(await holdsTransactions(fileWith('{"index":0,"process":1,"type":"invoke","f":"cas","value":[1,2]}\n'))).toBe(
+      false,
+    );
     expect(await holdsTransactions(fileWith(''))).toBe(false);
   });
 
@@ -126,7 +129,9 @@ describe('a history of transactions', () => {
     '{:process 0, :type :invoke, :f :txn, :value [[:append 1 1]]}\n',
     '{"process":0,"type":"invoke","f":"txn","value":[["append",1,1]]}\n',
   ])('is refused if an entry before the last one lacks its closing bracket: %s', async (entry) => {
-    await expect(readTransactions(fileWith(entry + entry.replace('}', '') + entry))).rejects.toThrow(/Line 2: .*never ends/);
+    await expect(readTransactions(fileWith(entry + entry.replace('}', '') + entry))).rejects.toThrow(
+      /Line 2: .*never ends/,
+    );
   });
 
   const invocation = '{:process 0, :type :invoke, :f :txn, :value [[:append 1 1]]}\n';
@@ -151,7 +156,11 @@ describe('a history of transactions', () => {
       `{:index 4 :type :invoke :value [[:append 1 1]]}\n{:index 3 :type :ok :value [[:append 1 1]]}`,
       /^Line 2: expected an index above 4, got "3"/,
     ],
-    ['other text between the entries', `${invocation}done\n`, /^Line 2: expected an operation, that is a map, got "done"/],
+    [
+      'other text between the entries',
+      `${invocation}done\n`,
+      /^Line 2: expected an operation, that is a map, got "done"/,
+    ],
   ])('is refused with the line of %s', async (_, content, message) => {
     await expect(readTransactions(fileWith(content))).rejects.toThrow(message);
   });

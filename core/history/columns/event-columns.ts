@@ -1,4 +1,7 @@
-/** The events of a history in columns (typed arrays). They take a tenth of the memory of objects, and much less time to fill. */
+/**
+ * The events of a history in columns (typed arrays). They take a tenth of the memory of objects, and much less time to
+ * fill.
+ */
 import type { LocatedOperation } from '../../formats/raw-operation.ts';
 import { ValueTable } from './value-table.ts';
 

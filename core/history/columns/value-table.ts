@@ -1,6 +1,6 @@
 /**
- * Numbers the values of a history, so that a column can hold them. Equal values have the same code. A whole number from 0 to 2³⁰ is its own
- * code; all other values have negative ones.
+ * Numbers the values of a history, so that a column can hold them. Equal values have the same code. A whole number from
+ * 0 to 2³⁰ is its own code; all other values have negative ones.
  */
 const firstInTable = 2 ** 30;
 

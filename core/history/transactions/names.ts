@@ -1,4 +1,6 @@
-/** Gives keys, clients and values numbers. Whole numbers in a file are mostly small, and then need no search in a map. */
+/**
+ * Gives keys, clients and values numbers. Whole numbers in a file are mostly small, and then need no search in a map.
+ */
 
 const smallest = 1024;
 const largestSmall = 1 << 22;

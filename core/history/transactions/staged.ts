@@ -63,7 +63,8 @@ export class StagedOperations {
     let kept = 0;
     for (let at = 0; at < count; at++) {
       if (this.nature[at] !== EITHER && this.nature[at] !== nature) continue;
-      for (const column of [this.kind, this.nature, this.key, this.value, this.length]) column[kept] = column[at] as number;
+      for (const column of [this.kind, this.nature, this.key, this.value, this.length])
+        column[kept] = column[at] as number;
       kept++;
     }
     this.count = kept;

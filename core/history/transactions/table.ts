@@ -1,5 +1,6 @@
 /**
- * Transactions in columns: one number for each field, no object for each operation. So a million transactions need little memory.
+ * Transactions in columns: one number for each field, no object for each operation. So a million transactions need
+ * little memory.
  *
  * Transactions are numbered in the order of their invocations, so the invocations of later numbers come later.
  */
@@ -49,8 +50,8 @@ export class TransactionTable {
   kind = new Uint8Array(4096);
   key = new Int32Array(4096);
   /**
-   * Of a write: the value. Of a read of a register: the value, `NIL` or `UNSEEN`. Of a read of a list: how long it was, `UNSEEN`, or -3 and
-   * below for the reads in `setAside`.
+   * Of a write: the value. Of a read of a register: the value, `NIL` or `UNSEEN`. Of a read of a list: how long it was,
+   * `UNSEEN`, or -3 and below for the reads in `setAside`.
    */
   value = new Int32Array(4096);
 
@@ -70,14 +71,20 @@ export class TransactionTable {
   /** Places are lines of the file; else they are indexes of a history. */
   placesAreLines = true;
   events = 0;
-  /** Some client began a transaction before its previous one had ended, so the order of its transactions is not known. */
+  /**
+   * Some client began a transaction before its previous one had ended, so the order of its transactions is not known.
+   */
   clientsOverlap = false;
   readonly problems: InputProblem[] = [];
   /** The line of a last entry that breaks off and was left out. */
   tornLine: number | undefined;
 
   constructor(
-    names: Pick<TransactionTable, 'keys' | 'values' | 'clients'> = { keys: new Names(), values: new Values(), clients: new Names() },
+    names: Pick<TransactionTable, 'keys' | 'values' | 'clients'> = {
+      keys: new Names(),
+      values: new Values(),
+      clients: new Names(),
+    },
   ) {
     this.keys = names.keys;
     this.values = names.values;
@@ -125,7 +132,9 @@ export class TransactionTable {
     this.completionPlace[transaction] = place;
   }
 
-  /** Adds a transaction that the file lacks, because a read returned what it must have written. It has no place in time. */
+  /**
+   * Adds a transaction that the file lacks, because a read returned what it must have written. It has no place in time.
+   */
   addUnrecorded(key: number, value: number): void {
     const transaction = this.invoke(this.clients.numberOf('not recorded'), -1);
     this.events--;
@@ -153,7 +162,8 @@ export class TransactionTable {
       const key = staged.key[at] as number;
       this.kind[operation] = kind;
       this.key[operation] = key;
-      this.value[operation] = kind === WRITE ? (staged.value[at] as number) : this.#readValue(staged, at, sawResults, mayHaveFailed);
+      this.value[operation] =
+        kind === WRITE ? (staged.value[at] as number) : this.#readValue(staged, at, sawResults, mayHaveFailed);
     }
   }
 

@@ -1,6 +1,7 @@
 /**
- * Tests containers that the user has started (`--attach`). It creates and removes no container, and they keep running after the run. It
- * undoes what its faults did to a container. If anyone else stops or pauses a container during the run, it leaves that container as it is.
+ * Tests containers that the user has started (`--attach`). It creates and removes no container, and they keep running
+ * after the run. It undoes what its faults did to a container. If anyone else stops or pauses a container during the
+ * run, it leaves that container as it is.
  */
 import type Docker from 'dockerode';
 import type {
@@ -38,7 +39,10 @@ export interface AttachedDriverOptions {
 
 const graceMs = 5_000;
 const loopback = '127.0.0.1';
-/** Stands for a node that is down, because another container may have got its address. No program listens there, so connections are refused. */
+/**
+ * Stands for a node that is down, because another container may have got its address. No program listens there, so
+ * connections are refused.
+ */
 const nowhere = { host: loopback, port: 1 };
 
 export function createAttachedDriver(options: AttachedDriverOptions): AttachedDriver {
@@ -68,7 +72,8 @@ class AttachedContainers implements AttachedDriver {
       collectLog: (container, node) => this.#collectLog(container, node),
     });
     this.#networks = new NodeNetworks({
-      rulesOf: (node, edges) => rulesFor(node, edges, this.#addresses, (...link) => this.#redirector?.proxiesBetween(...link) ?? []),
+      rulesOf: (node, edges) =>
+        rulesFor(node, edges, this.#addresses, (...link) => this.#redirector?.proxiesBetween(...link) ?? []),
       run: (node, script) => this.#containers.run(node, script),
     });
   }
@@ -76,13 +81,19 @@ class AttachedContainers implements AttachedDriver {
   async attach(nodes: Preparation['nodes']): Promise<ReadonlyMap<string, NodeAddress>> {
     const engine = await connectEngine();
     this.#engine = engine;
-    const chosen = await this.#containers.verb('the containers could not be inspected', () => this.#choose(engine.docker, nodes));
+    const chosen = await this.#containers.verb('the containers could not be inspected', () =>
+      this.#choose(engine.docker, nodes),
+    );
     this.#sinceSeconds = Date.now() / 1000;
     for (const { node, id } of chosen) {
       this.#remedies.addContainer({ engine: engine.address, container: id, node });
-      await this.#containers.verb(`${node} could not be watched`, () => this.#containers.add(node, engine.docker.getContainer(id)).adopt());
+      await this.#containers.verb(`${node} could not be watched`, () =>
+        this.#containers.add(node, engine.docker.getContainer(id)).adopt(),
+      );
     }
-    return new Map(chosen.map(({ node, port }) => [node, port === undefined ? nowhere : { host: loopback, port: port.published }]));
+    return new Map(
+      chosen.map(({ node, port }) => [node, port === undefined ? nowhere : { host: loopback, port: port.published }]),
+    );
   }
 
   async openRedirects(): Promise<NatRedirects> {
@@ -90,7 +101,11 @@ class AttachedContainers implements AttachedDriver {
     const obstacle = engine === undefined ? undefined : obstacleToReaching(engine);
     if (obstacle !== undefined) {
       const advice = `${obstacle.advice}; or choose faults of the nodes themselves: pause, kill, restart, partition`;
-      throw new InfrastructureError('deploy', `faults can't reach what these containers send each other: ${obstacle.reason}`, advice);
+      throw new InfrastructureError(
+        'deploy',
+        `faults can't reach what these containers send each other: ${obstacle.reason}`,
+        advice,
+      );
     }
     const hosts = new Map<string, string>();
     for (const [name, { container }] of this.#containers.all) {
@@ -106,7 +121,9 @@ class AttachedContainers implements AttachedDriver {
     this.#redirector = redirector;
     return {
       addressOf: (node, port) => {
-        const host = this.#remedies.needs(node, 'start') ? undefined : [...(this.#addresses.get(node)?.values() ?? [])].flat()[0];
+        const host = this.#remedies.needs(node, 'start')
+          ? undefined
+          : [...(this.#addresses.get(node)?.values() ?? [])].flat()[0];
         return host === undefined ? nowhere : { host, port };
       },
       listenHost: (node) => hosts.get(node) ?? '',
@@ -166,7 +183,9 @@ class AttachedContainers implements AttachedDriver {
     const left = await Promise.all(
       this.#remedies.all.map(async (pending) => {
         try {
-          await this.#containers.verb(`${pending.node} could not be restored`, () => applyRemedies(engine.docker, pending));
+          await this.#containers.verb(`${pending.node} could not be restored`, () =>
+            applyRemedies(engine.docker, pending),
+          );
           this.#remedies.remove(pending.node, ...pending.remedies);
           return [];
         } catch (error) {
@@ -181,7 +200,9 @@ class AttachedContainers implements AttachedDriver {
     const { attach } = this.#options;
     const listed = await docker.listContainers({ all: true, filters: { label: [labelFor(attach)] } });
     const chosen = chooseNodes(listed, nodes, attach);
-    const problems = await Promise.all(chosen.map(async (one) => restartProblem(await docker.getContainer(one.id).inspect(), one) ?? []));
+    const problems = await Promise.all(
+      chosen.map(async (one) => restartProblem(await docker.getContainer(one.id).inspect(), one) ?? []),
+    );
     if (problems.flat().length === 0) return chosen;
     throw new InfrastructureError(
       'deploy',
@@ -197,13 +218,19 @@ class AttachedContainers implements AttachedDriver {
     await verb();
   }
 
-  /** Throws if the container is stopped or paused and the harness didn't do it. The harness must not start such a container. */
+  /**
+   * Throws if the container is stopped or paused and the harness didn't do it. The harness must not start such a
+   * container.
+   */
   async #refuseIfStoppedByOthers(name: string): Promise<void> {
     const { state } = await this.status(name);
     if (this.#disposed) throw new Error(`${name} is left alone: the run is over`);
     if (state === 'running') return;
     if (this.#remedies.needs(name, 'start') || (state === 'paused' && this.#remedies.needs(name, 'resume'))) return;
-    throw new InfrastructureError('deploy', `${name} is ${state}, which was not the harness's doing, so it is left as it is`);
+    throw new InfrastructureError(
+      'deploy',
+      `${name} is ${state}, which was not the harness's doing, so it is left as it is`,
+    );
   }
 
   async #cut(edges: readonly EdgeCut[]): Promise<NetworkCut> {
@@ -217,7 +244,10 @@ class AttachedContainers implements AttachedDriver {
   async #readAddresses(name: string): Promise<void> {
     const container = this.#containers.get(name)?.container;
     if (container === undefined) return;
-    this.#addresses.set(name, addressesOf(await this.#containers.verb(`${name} could not be inspected`, () => container.inspect())));
+    this.#addresses.set(
+      name,
+      addressesOf(await this.#containers.verb(`${name} could not be inspected`, () => container.inspect())),
+    );
   }
 
   /** Some containers have a log driver whose logs can't be read. The run goes on without the logs of these. */

@@ -62,7 +62,9 @@ describe('containers that run already', () => {
       container('prometheus', { Ports: [] }),
       container('order-1', { State: 'exited', Id: 'old', Ports: [] }),
       container('replica-3', { State: 'exited' }),
-      container('order-1', { Labels: { 'com.docker.compose.service': 'order-1', 'com.docker.compose.oneoff': 'True' } }),
+      container('order-1', {
+        Labels: { 'com.docker.compose.service': 'order-1', 'com.docker.compose.oneoff': 'True' },
+      }),
     ];
     expect(chooseNodes([...others, ...all], wanted, 'pipeline').map(({ id }) => id)).toEqual(all.map(({ Id }) => Id));
   });
@@ -84,7 +86,11 @@ describe('containers that run already', () => {
       allExcept('order-1', { Ports: [{ ...port, IP: '192.0.2.1' }] }),
       'order-1 has no port published on 127.0.0.1',
     ],
-    ['one has two ports', allExcept('order-1', { Ports: [port, { ...port, PublicPort: 7102 }] }), 'order-1 has 2 ports published'],
+    [
+      'one has two ports',
+      allExcept('order-1', { Ports: [port, { ...port, PublicPort: 7102 }] }),
+      'order-1 has 2 ports published',
+    ],
   ])('cause an error of the kind `deploy` when %s', (_case, listed, message) => {
     expect(errorFor(listed)).toContain(message);
     expect(errorFor(listed)).toMatch(/^deploy: /);

@@ -1,7 +1,7 @@
 /**
- * Chooses which of the user's containers are the nodes of the target. It only reads the engine's list, so it finds every problem before a
- * container is changed. A container is recognised by its compose service, or else by its own name. Other containers of the project, such as
- * a metrics database, are ignored, unless they are named like a node.
+ * Chooses which of the user's containers are the nodes of the target. It only reads the engine's list, so it finds
+ * every problem before a container is changed. A container is recognised by its compose service, or else by its own
+ * name. Other containers of the project, such as a metrics database, are ignored, unless they are named like a node.
  */
 import type Docker from 'dockerode';
 import type { Preparation } from '../../../core/contracts/driver.ts';
@@ -20,20 +20,30 @@ export type ListedContainer = Pick<Docker.ContainerInfo, 'Id' | 'Names' | 'Label
 export interface ChosenContainer {
   readonly node: string;
   readonly id: string;
-  /** The port that the node listens on inside the container, and the one it is published as on 127.0.0.1 of this machine. Absent: it serves none. */
+  /**
+   * The port that the node listens on inside the container, and the one it is published as on 127.0.0.1 of this
+   * machine. Absent: it serves none.
+   */
   readonly port?: { readonly inside: number; readonly published: number };
 }
 
 /** `ports`: absent if the target names none at all, and empty if it names none for this node. */
 type WantedNode = Preparation['nodes'][number];
 
-/** Turns the value of `--attach` into a label to look for. `key=value` is a label already. Anything else names a compose project. */
+/**
+ * Turns the value of `--attach` into a label to look for. `key=value` is a label already. Anything else names a compose
+ * project.
+ */
 export function labelFor(attach: string): string {
   return attach.includes('=') ? attach : `${projectLabel}=${attach}`;
 }
 
 /** Throws an `InfrastructureError` that names every problem and says what to do. */
-export function chooseNodes(listed: readonly ListedContainer[], wanted: readonly WantedNode[], attach: string): readonly ChosenContainer[] {
+export function chooseNodes(
+  listed: readonly ListedContainer[],
+  wanted: readonly WantedNode[],
+  attach: string,
+): readonly ChosenContainer[] {
   if (listed.length === 0) {
     throw new InfrastructureError(
       'deploy',
@@ -58,7 +68,10 @@ export function chooseNodes(listed: readonly ListedContainer[], wanted: readonly
   );
 }
 
-function choose({ name: node, ports }: WantedNode, candidates: readonly ListedContainer[]): ChosenContainer | { readonly problem: string } {
+function choose(
+  { name: node, ports }: WantedNode,
+  candidates: readonly ListedContainer[],
+): ChosenContainer | { readonly problem: string } {
   const named = candidates.filter((candidate) => nameOf(candidate) === node);
   // A stopped container of the same name is left from an earlier start. It is not a second node.
   const running = named.filter(({ State }) => State === 'running');
@@ -76,9 +89,12 @@ function choose({ name: node, ports }: WantedNode, candidates: readonly ListedCo
   const called = published.find(({ inside }) => inside === Object.values(ports ?? {})[0]);
   if (called !== undefined) return { node, id: first.Id, port: called };
   if (port === undefined && ports !== undefined && Object.keys(ports).length === 0) return { node, id: first.Id };
-  if (port === undefined) return { problem: `${node} has no port published on 127.0.0.1 (ports: ["127.0.0.1:7201:8080"])` };
+  if (port === undefined)
+    return { problem: `${node} has no port published on 127.0.0.1 (ports: ["127.0.0.1:7201:8080"])` };
   if (another !== undefined)
-    return { problem: `${node} has ${published.length} ports published on 127.0.0.1, and must have only the one it listens on` };
+    return {
+      problem: `${node} has ${published.length} ports published on 127.0.0.1, and must have only the one it listens on`,
+    };
   return { node, id: first.Id, port };
 }
 

@@ -1,4 +1,7 @@
-/** Finds the packets to drop so that containers are cut off from each other. They reach each other directly, at any port. */
+/**
+ * Finds the packets to drop so that containers are cut off from each other. They reach each other directly, at any
+ * port.
+ */
 import type Docker from 'dockerode';
 import type { EdgeCut } from '../../../core/contracts/driver.ts';
 import type { FilterRule } from '../packet-filter.ts';
@@ -18,8 +21,9 @@ export function addressesOf({ NetworkSettings }: Pick<Docker.ContainerInspectInf
 }
 
 /**
- * The rules for one container. Either end may have begun a connection, and on any port, so a packet doesn't show whether it belongs to a request or a
- * response. What counts is its direction: a container's packets are lost if its requests are cut, or its responses to the other one.
+ * The rules for one container. Either end may have begun a connection, and on any port, so a packet doesn't show
+ * whether it belongs to a request or a response. What counts is its direction: a container's packets are lost if its
+ * requests are cut, or its responses to the other one.
  */
 export function rulesFor(
   node: string,
@@ -27,7 +31,8 @@ export function rulesFor(
   addresses: ReadonlyMap<string, Addresses>,
   proxiesBetween: (caller: string, callee: string) => readonly Pick<FilterRule, 'host' | 'port'>[] = () => [],
 ): readonly FilterRule[] {
-  const halfOf = (caller: string, callee: string) => edges.find(({ from, to }) => from === caller && to === callee)?.half;
+  const halfOf = (caller: string, callee: string) =>
+    edges.find(({ from, to }) => from === caller && to === callee)?.half;
   const loses = (sender: string, receiver: string): boolean =>
     halfOf(sender, receiver) === 'request' || halfOf(receiver, sender) === 'response';
   const others = new Set(edges.flatMap(({ from, to }) => (from === node ? [to] : to === node ? [from] : [])));
@@ -36,9 +41,10 @@ export function rulesFor(
     const received = loses(other, node);
     const drops = sent && received ? ('both' as const) : sent ? ('sent' as const) : ('received' as const);
     // Where packets are led through a proxy, the filter sees only its address.
-    return [...reachable(addresses.get(other), addresses.get(node)).map((host) => ({ host })), ...proxiesBetween(node, other)].map(
-      (end) => ({ ...end, drops }),
-    );
+    return [
+      ...reachable(addresses.get(other), addresses.get(node)).map((host) => ({ host })),
+      ...proxiesBetween(node, other),
+    ].map((end) => ({ ...end, drops }));
   });
 }
 

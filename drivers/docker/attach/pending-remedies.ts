@@ -1,6 +1,7 @@
 /**
- * Keeps track of what must be done to the user's containers to undo the faults of a run. Each remedy is in the journal before its fault
- * happens, so that `harness recover` can apply it if the harness is killed. For each container, the last entry in the journal counts.
+ * Keeps track of what must be done to the user's containers to undo the faults of a run. Each remedy is in the journal
+ * before its fault happens, so that `harness recover` can apply it if the harness is killed. For each container, the
+ * last entry in the journal counts.
  */
 import type Docker from 'dockerode';
 import { z } from 'zod';
@@ -13,7 +14,10 @@ import { removeRedirects } from './redirector.ts';
 // Journals of earlier runs contain these names. `stop-steering` removes the NAT redirects.
 const remedies = ['start', 'resume', 'open-network', 'stop-steering'] as const;
 
-/** How to undo a fault: start the container, resume it, or remove the harness's packet filters or NAT redirects from its network. */
+/**
+ * How to undo a fault: start the container, resume it, or remove the harness's packet filters or NAT redirects from its
+ * network.
+ */
 export type Remedy = (typeof remedies)[number];
 
 export const remediesSchema = z.strictObject({
@@ -49,7 +53,8 @@ export class PendingRemedies {
 
   /** Must be called after the fault was undone. */
   remove(node: string, ...undone: readonly Remedy[]): void {
-    if (undone.some((remedy) => this.needs(node, remedy))) this.#change(node, (before) => before.filter((one) => !undone.includes(one)));
+    if (undone.some((remedy) => this.needs(node, remedy)))
+      this.#change(node, (before) => before.filter((one) => !undone.includes(one)));
   }
 
   get all(): readonly ContainerRemedies[] {
@@ -67,11 +72,14 @@ export class PendingRemedies {
 
 /** Returns the remedies that are still needed, given all entries of a journal in their order. */
 export function stillNeeded(entries: readonly ContainerRemedies[]): readonly ContainerRemedies[] {
-  return [...new Map(entries.map((one) => [one.container, one])).values()].filter((pending) => pending.remedies.length > 0);
+  return [...new Map(entries.map((one) => [one.container, one])).values()].filter(
+    (pending) => pending.remedies.length > 0,
+  );
 }
 
 /**
- * Applies the remedies that are still necessary: the user may have started or resumed the container already. Returns in words what it did.
+ * Applies the remedies that are still necessary: the user may have started or resumed the container already. Returns in
+ * words what it did.
  */
 export async function applyRemedies(docker: Docker, pending: ContainerRemedies): Promise<readonly string[]> {
   const { node } = pending;

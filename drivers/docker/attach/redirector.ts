@@ -1,6 +1,7 @@
 /**
- * NAT redirects (nftables DNAT). Leads what the user's containers send each other through proxies of the harness, without a change of the containers themselves. Each container's network gets
- * a table of rules, which ends with the container's process, or when the harness removes it.
+ * NAT redirects (nftables DNAT). Leads what the user's containers send each other through proxies of the harness,
+ * without a change of the containers themselves. Each container's network gets a table of rules, which ends with the
+ * container's process, or when the harness removes it.
  */
 import type Docker from 'dockerode';
 import type { ProxyRoute } from '../../../core/contracts/driver.ts';
@@ -53,7 +54,9 @@ export class Redirector {
   /** The proxies to which this node's calls of another one go. A packet filter must name them too. */
   proxiesBetween(node: string, callee: string): readonly Pick<FilterRule, 'host' | 'port'>[] {
     const host = this.#options.hosts.get(node) ?? '';
-    return this.#routes.filter(({ from, to }) => from === node && to === callee).map(({ proxyPort }) => ({ host, port: proxyPort }));
+    return this.#routes
+      .filter(({ from, to }) => from === node && to === callee)
+      .map(({ proxyPort }) => ({ host, port: proxyPort }));
   }
 
   #redirectsOf(node: string): readonly NatRedirect[] {
@@ -77,8 +80,8 @@ interface NatRedirect {
 }
 
 /**
- * Connections that were open before can't be led elsewhere. They are reset, so that nodes open new ones; the callee must get the reset too. The first line makes
- * the second one work if there is no such table.
+ * Connections that were open before can't be led elsewhere. They are reset, so that nodes open new ones; the callee
+ * must get the reset too. The first line makes the second one work if there is no such table.
  */
 function rulesFor(redirects: readonly NatRedirect[]): string {
   const removed = `table ip ${table} { }\ndelete table ip ${table}\n`;

@@ -1,5 +1,6 @@
 /**
- * The entry point of the agent: the part of the harness that runs on a host. The driver copies it there as one bundled file.
+ * The entry point of the agent: the part of the harness that runs on a host. The driver copies it there as one bundled
+ * file.
  *
  *     node agent.cjs serve DIRECTORY tunnel|direct [BASE_PORT]    runs until its input ends
  *     node agent.cjs undo DIRECTORY
@@ -9,7 +10,8 @@ import { serve } from './serve.ts';
 import { undo } from './undo.ts';
 
 async function main([command, runDirectory, network, basePort]: readonly string[]): Promise<number> {
-  if (runDirectory === undefined) throw new Error('expected: serve DIRECTORY tunnel|direct [BASE_PORT], or undo DIRECTORY');
+  if (runDirectory === undefined)
+    throw new Error('expected: serve DIRECTORY tunnel|direct [BASE_PORT], or undo DIRECTORY');
   process.stdout.write(greeting);
   if (command === 'undo') {
     process.stdout.write(`${JSON.stringify(await undo(runDirectory))}\n`);

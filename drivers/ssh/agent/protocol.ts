@@ -1,12 +1,13 @@
 /**
- * The protocol between the harness and its agent on a host: one JSON document a line. The harness sends requests, and the agent sends a
- * response with the same id. The agent also reports when a node has exited, without a request.
+ * The protocol between the harness and its agent on a host: one JSON document a line. The harness sends requests, and
+ * the agent sends a response with the same id. The agent also reports when a node has exited, without a request.
  */
 import { z } from 'zod';
 
 /**
- * The first output of each program that the harness starts on a host. What comes before it is from the start-up files of the user's shell,
- * for example a welcome in `.bashrc`. It may not end with a line feed, so the greeting begins with one.
+ * The first output of each program that the harness starts on a host. What comes before it is from the start-up files
+ * of the user's shell, for example a welcome in `.bashrc`. It may not end with a line feed, so the greeting begins with
+ * one.
  */
 export const greeting = '\nseamproof begins\n';
 
@@ -64,6 +65,9 @@ export type AgentCommand = z.infer<typeof commandSchema>;
 export type AgentRequest = z.infer<typeof requestSchema>;
 export type AgentMessage = z.infer<typeof messageSchema>;
 
-/** If the agent receives nothing for this long, it ends all nodes. Without this limit it could take hours to notice a broken connection. */
+/**
+ * If the agent receives nothing for this long, it ends all nodes. Without this limit it could take hours to notice a
+ * broken connection.
+ */
 export const silenceMs = 45_000;
 export const pingMs = 5_000;

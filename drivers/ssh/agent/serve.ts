@@ -1,7 +1,7 @@
 /**
- * Runs the agent on a host. It reads requests from standard input, which is an SSH channel, and carries them out with the local driver.
- * When the input ends or is silent for too long, it ends every node and removes the run's directory. So nothing stays on the host, even
- * when the harness was killed.
+ * Runs the agent on a host. It reads requests from standard input, which is an SSH channel, and carries them out with
+ * the local driver. When the input ends or is silent for too long, it ends every node and removes the run's directory.
+ * So nothing stays on the host, even when the harness was killed.
  */
 import { mkdirSync, rmSync } from 'node:fs';
 import { open } from 'node:fs/promises';
@@ -41,14 +41,19 @@ export async function serve(options: ServeOptions): Promise<readonly string[]> {
   // Writing fails when the harness is gone. This error is ignored, because the end of the input shows the same.
   output.on('error', () => undefined);
   const stopReportingExits = driver.onExit((node, exit) => send({ exited: node, ...exit }));
-  await receiveRequests(input, signal, (request) => respond({ driver, harness: connection.harness, runDirectory }, request, send));
+  await receiveRequests(input, signal, (request) =>
+    respond({ driver, harness: connection.harness, runDirectory }, request, send),
+  );
   stopReportingExits();
   const left = await driver.dispose();
   if (left.length === 0) rmSync(runDirectory, { recursive: true, force: true });
   return left;
 }
 
-/** Passes each request to `handle`. Resolves when the input has ended or is silent for too long, or when the signal aborts. */
+/**
+ * Passes each request to `handle`. Resolves when the input has ended or is silent for too long, or when the signal
+ * aborts.
+ */
 function receiveRequests(input: Readable, signal: AbortSignal, handle: (request: AgentRequest) => void): Promise<void> {
   return new Promise((resolve) => {
     const lines = createInterface({ input });
@@ -89,7 +94,10 @@ async function carryOut({ driver, harness, runDirectory }: Served, command: Agen
   switch (command.verb) {
     case 'prepare': {
       const places = await driver.prepare({ nodes: command.nodes, files: [] });
-      return { harness, places: [...places].map(([name, { host, port, dataDirectory }]) => ({ name, host, port, dataDirectory })) };
+      return {
+        harness,
+        places: [...places].map(([name, { host, port, dataDirectory }]) => ({ name, host, port, dataDirectory })),
+      };
     }
     case 'start':
       return driver.start(command.spec satisfies NodeSpec);

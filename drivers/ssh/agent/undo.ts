@@ -8,7 +8,9 @@ import { recoverRun } from '../../recover.ts';
 /** An agent that has lost its connection is still ending its nodes. It may take this long. */
 const agentEndsMs = 15_000;
 
-export async function undo(runDirectory: string): Promise<{ readonly ended: number; readonly left: readonly string[] }> {
+export async function undo(
+  runDirectory: string,
+): Promise<{ readonly ended: number; readonly left: readonly string[] }> {
   if (!existsSync(runDirectory)) return { ended: 0, left: [] };
   const run = readJournal(runDirectory)?.find(({ entry }) => entry === 'run');
   let agents = 0;
@@ -17,7 +19,8 @@ export async function undo(runDirectory: string): Promise<{ readonly ended: numb
     if ((await agent.leader()) !== undefined) {
       agents = 1;
       process.kill(run.pid, 'SIGTERM');
-      if (!(await becomes(async () => (await agent.leader()) === undefined, agentEndsMs))) process.kill(run.pid, 'SIGKILL');
+      if (!(await becomes(async () => (await agent.leader()) === undefined, agentEndsMs)))
+        process.kill(run.pid, 'SIGKILL');
       await becomes(async () => (await agent.leader()) === undefined, agentEndsMs);
     }
   }

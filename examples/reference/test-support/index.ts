@@ -1,4 +1,7 @@
-/** A small pipeline in memory for tests of workloads, over real HTTP. It works correctly unless `interfere` changes its responses. */
+/**
+ * A small pipeline in memory for tests of workloads, over real HTTP. It works correctly unless `interfere` changes its
+ * responses.
+ */
 import { createServer, type IncomingMessage, type ServerResponse } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import type { Endpoint } from '../../../harness/client/index.ts';
@@ -21,7 +24,12 @@ export async function startFakePipeline(interfere: Interfere = () => false): Pro
   const idempotencyKeys: string[] = [];
   const paths: string[] = [];
 
-  const respond = (method: string, path: string, key: string, body: Record<string, unknown>): [status: number, body: unknown] => {
+  const respond = (
+    method: string,
+    path: string,
+    key: string,
+    body: Record<string, unknown>,
+  ): [status: number, body: unknown] => {
     const [, collection, id = '', action] = path.split('/');
     switch (`${method} ${collection}${action === undefined ? '' : `/${action}`}`) {
       case 'GET registers':

@@ -64,7 +64,11 @@ describe('a hint names the setting with which an invalid history is valid:', () 
 describe('there is no hint', () => {
   it.each<[string, string[], Record<string, string>]>([
     ['if the history is invalid under all settings', ['write 1', 'write 2', 'read 1', 'read null'], {}],
-    ['if a value left a queue twice', ['dequeue "x"', 'enqueue "a"', 'dequeue "a"', 'dequeue "a"'], { model: 'fifo-queue' }],
+    [
+      'if a value left a queue twice',
+      ['dequeue "x"', 'enqueue "a"', 'dequeue "a"', 'dequeue "a"'],
+      { model: 'fifo-queue' },
+    ],
     ['if one of several keys stays invalid', ['x read 7', 'y write 1', 'y read 2'], {}],
     ['about an initial value that the user gave', ['read 0'], { initial: '1' }],
   ])('%s', async (_, steps, args) => {

@@ -1,6 +1,7 @@
 /**
- * Finds other settings under which an invalid history is valid. Other tools have other defaults: Knossos accepts every read of nil, and its
- * users often begin with 0. A hint is never a guess: the history was judged again with these settings.
+ * Finds other settings under which an invalid history is valid. Other tools have other defaults: Knossos accepts every
+ * read of nil, and its users often begin with 0. A hint is never a guess: the history was judged again with these
+ * settings.
  */
 import { type LinearizabilityResult, modelsFromAnyState } from '../../../checkers/index.ts';
 import { shortText } from '../../../core/history/short-value.ts';
@@ -56,9 +57,11 @@ export async function findHint(
   const together = await judge(all);
   if (!isExplained(together)) return undefined;
   const chosen =
-    (await oneOf(settings, alternatives, judge)) ?? (await withKnownInitial(settings, { alternatives, trial: together }, judge));
+    (await oneOf(settings, alternatives, judge)) ??
+    (await withKnownInitial(settings, { alternatives, trial: together }, judge));
   const flags = chosen.alternatives.flatMap((one) => one.flags);
-  const verdict = chosen.trial.outcome === 'valid' ? 'this history is valid' : 'the verdict on this history is unknown, not invalid';
+  const verdict =
+    chosen.trial.outcome === 'valid' ? 'this history is valid' : 'the verdict on this history is unknown, not invalid';
   const conditions = chosen.alternatives.map(({ condition }) => condition).join(', and ');
   const shown = flags.map((flag) => (isTooLong(flag) ? shortText(flag) : flag));
   const message = `With ${shown.join(' ')}, ${verdict}. Use it if ${conditions}.`;
@@ -70,7 +73,11 @@ function judgeWithin(judging: Judging, totalMs: number): Judge {
   return async (settings, key) => {
     const timeMs = deadline - performance.now();
     if (timeMs <= 0) return { outcome: 'undecided' };
-    const { result, initialStates } = await judgeHistory({ ...judging, ...defined({ key }) }, { ...settings, timeMs }, 'none');
+    const { result, initialStates } = await judgeHistory(
+      { ...judging, ...defined({ key }) },
+      { ...settings, timeMs },
+      'none',
+    );
     return { outcome: outcomeOf(result), ...defined({ initialStates }) };
   };
 }
@@ -87,8 +94,15 @@ interface Chosen {
   readonly trial: Trial;
 }
 
-/** Looks for a single alternative that is enough. One with the verdict valid is better than one with the verdict unknown. */
-async function oneOf(settings: CheckSettings, alternatives: readonly Alternative[], judge: Judge): Promise<Chosen | undefined> {
+/**
+ * Looks for a single alternative that is enough. One with the verdict valid is better than one with the verdict
+ * unknown.
+ */
+async function oneOf(
+  settings: CheckSettings,
+  alternatives: readonly Alternative[],
+  judge: Judge,
+): Promise<Chosen | undefined> {
   let unclear: Chosen | undefined;
   for (const alternative of alternatives) {
     const trial = await judge(combined(settings, [alternative]));
@@ -124,10 +138,14 @@ function otherInitial(settings: CheckSettings, { events }: ModelOutcome): readon
   const condition = 'an earlier run may have left this';
   if (!states.has(undefined)) {
     const initialByKey = Object.fromEntries(states) as Readonly<Record<string, unknown>>;
-    return [{ flags: ['--initial-by-key', quoted(JSON.stringify(initialByKey))], changes: { initialByKey }, condition }];
+    return [
+      { flags: ['--initial-by-key', quoted(JSON.stringify(initialByKey))], changes: { initialByKey }, condition },
+    ];
   }
   const initial = states.get(undefined);
-  return states.size > 1 ? [] : [{ flags: ['--initial', quoted(JSON.stringify(initial))], changes: { initial }, condition }];
+  return states.size > 1
+    ? []
+    : [{ flags: ['--initial', quoted(JSON.stringify(initial))], changes: { initial }, condition }];
 }
 
 const anyState: Alternative = {

@@ -1,6 +1,7 @@
 /**
- * Guesses what an earlier run left in a queue, a stack, a set, a log or several registers: the values that operations returned, although no
- * operation had put them there. The caller has to judge the history again to find out whether the guess explains it.
+ * Guesses what an earlier run left in a queue, a stack, a set, a log or several registers: the values that operations
+ * returned, although no operation had put them there. The caller has to judge the history again to find out whether the
+ * guess explains it.
  */
 import type { Model } from '../../../checkers/index.ts';
 import type { Operation } from '../../../core/history/index.ts';
@@ -20,8 +21,14 @@ const guesses: Readonly<Record<string, Guess>> = {
   'multi-register': registersBeforeWrites,
 };
 
-/** Returns the guessed initial states by key. `undefined` stands for operations without a key. Objects that probably began empty are left out. */
-export function statesLeftOver(operations: readonly Operation[], model: Model<unknown>): ReadonlyMap<string | undefined, unknown> {
+/**
+ * Returns the guessed initial states by key. `undefined` stands for operations without a key. Objects that probably
+ * began empty are left out.
+ */
+export function statesLeftOver(
+  operations: readonly Operation[],
+  model: Model<unknown>,
+): ReadonlyMap<string | undefined, unknown> {
   const found = new Map<string | undefined, unknown>();
   const guess = guesses[model.name];
   if (guess === undefined) return found;
@@ -58,7 +65,8 @@ function registersBeforeWrites(operations: readonly Operation[]): Readonly<Recor
     if (typeof value !== 'object' || value === null || Array.isArray(value)) continue;
     for (const [name, content] of Object.entries(value)) {
       if (f === 'write' && type === 'invoke') written.add(name);
-      else if (f === 'read' && type === 'ok' && !written.has(name) && !found.has(name) && content !== null) found.set(name, content);
+      else if (f === 'read' && type === 'ok' && !written.has(name) && !found.has(name) && content !== null)
+        found.set(name, content);
     }
   }
   return Object.fromEntries(found);

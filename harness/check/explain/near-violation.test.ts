@@ -6,10 +6,12 @@ import { type Judging, judgeHistory } from '../model.ts';
 import { findHint } from './hints.ts';
 import { nearViolation } from './near-violation.ts';
 
-const line = (process: number, type: string, f: string, value: unknown, key = 'x') => JSON.stringify({ process, type, f, value, key });
+const line = (process: number, type: string, f: string, value: unknown, key = 'x') =>
+  JSON.stringify({ process, type, f, value, key });
 const read = (value: unknown, key = 'x') => [line(0, 'invoke', 'read', null, key), line(0, 'ok', 'read', value, key)];
 const write = (value: unknown) => [line(0, 'invoke', 'write', value), line(0, 'ok', 'write', value)];
-const reads = (value: unknown, count = 3_000) => Array.from({ length: count }, () => [...read(value), ...read(null, 'y')]).flat();
+const reads = (value: unknown, count = 3_000) =>
+  Array.from({ length: count }, () => [...read(value), ...read(null, 'y')]).flat();
 
 async function violationOf(lines: readonly string[]) {
   const { settings } = readCheckOptions({});
@@ -21,11 +23,20 @@ async function violationOf(lines: readonly string[]) {
 
 describe('the part of a long history near its violation', () => {
   it('is short, has only the violated key, and shows that no setting helps', async () => {
-    const slow = [line(1, 'invoke', 'read', null), ...reads(1), line(1, 'ok', 'read', 1), line(1, 'invoke', 'read', null)];
+    const slow = [
+      line(1, 'invoke', 'read', null),
+      ...reads(1),
+      line(1, 'ok', 'read', 1),
+      line(1, 'invoke', 'read', null),
+    ];
     const { judged, hint } = await violationOf([...write(1), ...slow, ...write(2), ...read(1), ...reads(2)]);
     const part = nearViolation(judged)?.operations ?? [];
     const limits = { timeMs: 60_000, memoryBytes: 1e9 };
-    const { verdict } = await checkFromInitialStates(part, { model: models.register, limits, initially: { any: true } });
+    const { verdict } = await checkFromInitialStates(part, {
+      model: models.register,
+      limits,
+      initially: { any: true },
+    });
     expect(verdict).toBe('invalid');
     expect(part.length).toBeGreaterThanOrEqual(4_000);
     expect(part.length).toBeLessThan(4_010);
@@ -43,7 +54,14 @@ describe('the part of a long history near its violation', () => {
     ['began long before', [line(1, 'invoke', 'write', 5), ...late, line(1, 'ok', 'write', 5)]],
     [
       'took effect long before',
-      [line(1, 'invoke', 'cas', [null, 3]), ...read(3), ...write(5), ...reads(5), line(1, 'ok', 'cas', [null, 3]), ...read(null)],
+      [
+        line(1, 'invoke', 'cas', [null, 3]),
+        ...read(3),
+        ...write(5),
+        ...reads(5),
+        line(1, 'ok', 'cas', [null, 3]),
+        ...read(null),
+      ],
     ],
     ['named its value only in its completion', [line(1, 'invoke', 'write', null), ...late, line(1, 'ok', 'write', 5)]],
     [

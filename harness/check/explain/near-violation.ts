@@ -8,8 +8,9 @@ import { isOnKey, type ModelOutcome } from '../model.ts';
 const REACH = 2_000;
 
 /**
- * The part asks less than the whole: an operation that is open at one of its ends has an unknown outcome in it. So if no initial state explains the
- * part, none explains the whole. `undefined`: there is no such part, or it would save no time.
+ * The part asks less than the whole: an operation that is open at one of its ends has an unknown outcome in it. So if
+ * no initial state explains the part, none explains the whole. `undefined`: there is no such part, or it would save no
+ * time.
  */
 export function nearViolation({ events, result: { key, firstImpossible } }: ModelOutcome): EventList | undefined {
   const { operations, lines } = events;
@@ -48,7 +49,10 @@ export function nearViolation({ events, result: { key, firstImpossible } }: Mode
   }
   for (const invoked of open.values()) keep(invoked);
   const places = [...kept.keys()].sort((a, b) => a - b);
-  return { operations: places.map((at) => kept.get(at) as Operation), lines: places.map((at) => lines[own[at] as number] as number) };
+  return {
+    operations: places.map((at) => kept.get(at) as Operation),
+    lines: places.map((at) => lines[own[at] as number] as number),
+  };
 }
 
 /** Only the completion of a change may say which value it left. */

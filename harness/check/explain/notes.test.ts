@@ -9,7 +9,10 @@ async function warningsOf(pushes: readonly (readonly [key: string, value: number
     ['invoke', 'ok'].map((type) => JSON.stringify({ process: 0, type, f: 'push', key, value })),
   );
   const { settings } = readCheckOptions({ model: 'stack' });
-  const judged = await judgeHistory({ reading: parseHistory(lines.join('\n')), partition: 'key', isRun: false }, settings);
+  const judged = await judgeHistory(
+    { reading: parseHistory(lines.join('\n')), partition: 'key', isRun: false },
+    settings,
+  );
   return notesOn({ ...judged, result: { ...judged.result, reason: { kind, message: '' } } }, settings);
 }
 

@@ -27,16 +27,24 @@ function unusedInitials({ events }: ModelOutcome, { initialByKey }: CheckSetting
 function unclearAnswer({ events, result: { unclearAnswer: answer } }: ModelOutcome): readonly string[] {
   if (answer === undefined) return [];
   const position = events.operations.findIndex(({ index }) => index === answer.completion);
-  const place = events.lines[position] === undefined ? answer.description : `${answer.description} (line ${events.lines[position]})`;
+  const place =
+    events.lines[position] === undefined
+      ? answer.description
+      : `${answer.description} (line ${events.lines[position]})`;
   return [
     `${place} has two meanings. Choose with --write-answers ignore if such an answer only confirms the operation, otherwise with --write-answers value.`,
   ];
 }
 
-function initialOfExplanation({ result: { verdict, key }, initialStates }: ModelOutcome, { anyInitial }: CheckSettings): readonly string[] {
+function initialOfExplanation(
+  { result: { verdict, key }, initialStates }: ModelOutcome,
+  { anyInitial }: CheckSettings,
+): readonly string[] {
   if (verdict !== 'invalid' || anyInitial !== true || initialStates === undefined) return [];
   const object = key === undefined ? 'The object' : `Key ${shortValue(key)}`;
-  return [`${object} begins with ${shortValue(initialStates.get(key) ?? null)} in the explanation: no initial state explains more.`];
+  return [
+    `${object} begins with ${shortValue(initialStates.get(key) ?? null)} in the explanation: no initial state explains more.`,
+  ];
 }
 
 /** More time rarely decides such a history. A small change to the workload does. */
@@ -49,7 +57,9 @@ function repeatedValue({ events, result: { reason } }: ModelOutcome, settings: C
     if (action?.kind !== 'insert') continue;
     const name = JSON.stringify([key ?? null, action.value]);
     if (seen.has(name))
-      return [`Values repeat, such as ${shortValue(action.value)}. If each ${f} has a value of its own, the check is far quicker.`];
+      return [
+        `Values repeat, such as ${shortValue(action.value)}. If each ${f} has a value of its own, the check is far quicker.`,
+      ];
     seen.add(name);
   }
   return [];

@@ -5,7 +5,10 @@ import { defined } from '../../../core/util/defined.ts';
 import { type Story, tellStory } from '../../../reports/index.ts';
 import type { ModelOutcome } from '../model.ts';
 
-/** Time limit for finding the results that the impossible operation could have had. A shorter time limit of the check applies here too. */
+/**
+ * Time limit for finding the results that the impossible operation could have had. A shorter time limit of the check
+ * applies here too.
+ */
 const explainMs = 5_000;
 
 export function storyOf(
@@ -20,14 +23,20 @@ export function storyOf(
   // Each check of another result would take as long as the one that could not confirm the operation.
   const found = mayNotBeFirst
     ? undefined
-    : allowedResults(operations, { ...options, limits: { ...options.limits, timeMs: Math.min(explainMs, options.limits.timeMs) } }, result);
+    : allowedResults(
+        operations,
+        { ...options, limits: { ...options.limits, timeMs: Math.min(explainMs, options.limits.timeMs) } },
+        result,
+      );
   // The explanation chose one initial state. If that is still possible, other initial states may be too.
   const isOneOfMany =
-    isInitialUnknown && found?.some((value) => JSON.stringify(value) === JSON.stringify(options.model.init(options.initial))) === true;
+    isInitialUnknown &&
+    found?.some((value) => JSON.stringify(value) === JSON.stringify(options.model.init(options.initial))) === true;
   const allowed = isOneOfMany ? undefined : found;
   // Other objects play no part in it, and a long history may have thousands.
   const own = result.key === undefined ? [...operations.keys()] : positionsOnKey(operations, result.key);
-  const ids = (calls: readonly { readonly invocation: number }[]): readonly number[] => calls.map(({ invocation }) => invocation);
+  const ids = (calls: readonly { readonly invocation: number }[]): readonly number[] =>
+    calls.map(({ invocation }) => invocation);
   return tellStory(
     {
       impossible: firstImpossible.invocation,

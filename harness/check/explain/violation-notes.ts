@@ -12,7 +12,10 @@ export function violationNotes(
 ): readonly string[] {
   if (judged.result.verdict !== 'invalid') return [];
   const isChosen = partition !== 'key' || settings.partition !== undefined;
-  return [...aboutDrain(judged, reading.drainLines ?? []), ...(isChosen || !hasOnlyPairs(judged.events.operations) ? [] : [maybeKeys])];
+  return [
+    ...aboutDrain(judged, reading.drainLines ?? []),
+    ...(isChosen || !hasOnlyPairs(judged.events.operations) ? [] : [maybeKeys]),
+  ];
 }
 
 const maybeKeys =
@@ -22,13 +25,17 @@ const hasOnlyPairs = (operations: readonly Operation[]): boolean =>
   operations.some(({ f, type, value }) => f !== 'cas' && type === 'invoke' && value !== null) &&
   operations.every(
     ({ process, type, key, value }) =>
-      process === NEMESIS || (key === undefined && (value === null || type !== 'invoke' || (Array.isArray(value) && value.length === 2))),
+      process === NEMESIS ||
+      (key === undefined && (value === null || type !== 'invoke' || (Array.isArray(value) && value.length === 2))),
   );
 
 const mostShown = 5;
 
 /** The explanation blames a dequeue that the file doesn't have. */
-function aboutDrain({ events: { operations, lines }, result }: ModelOutcome, drainLines: readonly number[]): readonly string[] {
+function aboutDrain(
+  { events: { operations, lines }, result }: ModelOutcome,
+  drainLines: readonly number[],
+): readonly string[] {
   if (drainLines.length === 0) return [];
   const invokedAt = operations.findIndex(({ index }) => index === result.firstImpossible?.invocation);
   const line = lines[invokedAt];
@@ -41,15 +48,19 @@ function aboutDrain({ events: { operations, lines }, result }: ModelOutcome, dra
     .map((name) => shortText(name))
     .join(', ')}${values.length > mostShown ? `, and ${values.length - mostShown} more` : ''}`;
   if (values.length <= unanswered) return [`${meaning} But the queue was not empty: the drain left a value behind.`];
-  const lost = unanswered === 0 ? 'These values are lost' : `At least ${values.length - unanswered} of these values are lost`;
+  const lost =
+    unanswered === 0 ? 'These values are lost' : `At least ${values.length - unanswered} of these values are lost`;
   return [`${meaning} ${lost}, because they were enqueued before it and never came out: ${shown}.`];
 }
 
 /**
- * The values, as JSON, that were certainly enqueued before the drain began and that no dequeue returned. `unanswered`: how many dequeues may have
- * taken a value without saying so.
+ * The values, as JSON, that were certainly enqueued before the drain began and that no dequeue returned. `unanswered`:
+ * how many dequeues may have taken a value without saying so.
  */
-function neverOut(operations: readonly Operation[], drainAt: number): { readonly values: readonly string[]; readonly unanswered: number } {
+function neverOut(
+  operations: readonly Operation[],
+  drainAt: number,
+): { readonly values: readonly string[]; readonly unanswered: number } {
   const { key, time } = operations[drainAt] as Operation;
   const open = new Map<Operation['process'], Operation>();
   const balance = new Map<string, number>();

@@ -1,4 +1,7 @@
-/** Finds the functions of the model in a history whose recorder gave them other names, such as `compare-and-set`, `register/write` or `GET`. */
+/**
+ * Finds the functions of the model in a history whose recorder gave them other names, such as `compare-and-set`,
+ * `register/write` or `GET`.
+ */
 import type { Operation } from '../../../core/history/index.ts';
 
 /** Words for the same function. Which of them is meant depends on the model. */
@@ -15,7 +18,10 @@ const sameFunction: readonly (readonly string[])[] = [
   ['dec', 'decr', 'decrement'],
 ];
 
-export function normaliseFunctions(operations: readonly Operation[], functions: readonly string[]): readonly Operation[] {
+export function normaliseFunctions(
+  operations: readonly Operation[],
+  functions: readonly string[],
+): readonly Operation[] {
   const names = new Map(functions.map((name) => [name, name]));
   const nameOf = (f: string): string => {
     const known = names.get(f);
@@ -24,7 +30,8 @@ export function normaliseFunctions(operations: readonly Operation[], functions: 
     names.set(f, found);
     return found;
   };
-  if (!operations.some(({ f, value }) => nameOf(f) !== f || (f === 'cas' && casArgument(value) !== undefined))) return operations;
+  if (!operations.some(({ f, value }) => nameOf(f) !== f || (f === 'cas' && casArgument(value) !== undefined)))
+    return operations;
   return operations.map((operation) => {
     const f = nameOf(operation.f);
     const value = f === 'cas' ? (casArgument(operation.value) ?? operation.value) : operation.value;
@@ -48,7 +55,9 @@ const newNames = ['new', 'value', 'to', 'update'];
 function casArgument(value: unknown): readonly [unknown, unknown] | undefined {
   if (typeof value !== 'object' || value === null || Array.isArray(value)) return undefined;
   const names = Object.keys(value);
-  const [expected, next] = [expectedNames, newNames].map((words) => names.find((name) => words.includes(name.toLowerCase())));
+  const [expected, next] = [expectedNames, newNames].map((words) =>
+    names.find((name) => words.includes(name.toLowerCase())),
+  );
   if (names.length !== 2 || expected === undefined || next === undefined) return undefined;
   const members = value as Readonly<Record<string, unknown>>;
   return [members[expected], members[next]];

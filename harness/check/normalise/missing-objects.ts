@@ -1,4 +1,7 @@
-/** Understands a read of `null` from a counter, a set or a log. Stores create these with the first change, and report them as missing before. */
+/**
+ * Understands a read of `null` from a counter, a set or a log. Stores create these with the first change, and report
+ * them as missing before.
+ */
 import { isPlainFailure } from '../../../core/formats/index.ts';
 import type { Operation } from '../../../core/history/index.ts';
 import type { Normalised } from './read-values.ts';
@@ -15,7 +18,9 @@ export function emptyWhereMissing(plain: Normalised, model: string): Normalised 
   if (nilReads === 0) return plain;
   // Some recorders write the type `ok` whenever a call returns, also with an error.
   const understood = (one: Operation): Operation =>
-    one.error !== undefined && isPlainFailure(`${one.error.message}: ${one.error.code}`) ? { ...one, type: 'fail' } : { ...one, value };
+    one.error !== undefined && isPlainFailure(`${one.error.message}: ${one.error.code}`)
+      ? { ...one, type: 'fail' }
+      : { ...one, value };
   return {
     operations: plain.operations.map((one) => (isMissing(one) ? understood(one) : one)),
     notes: [...plain.notes, `A read that found nothing counts as a read of ${JSON.stringify(value)}.`],
@@ -23,8 +28,13 @@ export function emptyWhereMissing(plain: Normalised, model: string): Normalised 
   };
 }
 
-/** False if a read shows that the history is of another kind of object. A checker leaves such a history alone, where a model would refuse it. */
+/**
+ * False if a read shows that the history is of another kind of object. A checker leaves such a history alone, where a
+ * model would refuse it.
+ */
 export function readsOnlyFrom(model: string, operations: readonly Operation[]): boolean {
   const kind = typeof emptyOf[model];
-  return operations.every(({ type, f, value }) => type !== 'ok' || f !== 'read' || value === null || typeof value === kind);
+  return operations.every(
+    ({ type, f, value }) => type !== 'ok' || f !== 'read' || value === null || typeof value === kind,
+  );
 }

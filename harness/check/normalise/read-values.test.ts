@@ -12,7 +12,10 @@ async function check(steps: readonly Step[], args: Record<string, string> = {}) 
     { process: 0, type: 'ok', f, value: output },
   ]);
   const reading = parseHistory(lines.map((line) => JSON.stringify(line)).join('\n'));
-  const { events, result } = await judgeHistory({ reading, partition: 'key', isRun: false }, readCheckOptions(args).settings);
+  const { events, result } = await judgeHistory(
+    { reading, partition: 'key', isRun: false },
+    readCheckOptions(args).settings,
+  );
   return { verdict: result.verdict, notes: events.notes };
 }
 
@@ -24,14 +27,23 @@ describe('the value is found in reads that returned', () => {
     ['an object with a value and more', (value) => ({ version: 17, value })],
     ['a list of rows', (value) => (value === null ? [] : [value])],
   ])('%s', async (_, wrap) => {
-    const steps: Step[] = [read(wrap(null)), ['write', 3, { version: 1 }], read(wrap(3)), ['cas', [3, 4]], read(wrap(4))];
+    const steps: Step[] = [
+      read(wrap(null)),
+      ['write', 3, { version: 1 }],
+      read(wrap(3)),
+      ['cas', [3, 4]],
+      read(wrap(4)),
+    ];
     expect((await check(steps)).verdict).toBe('valid');
     expect((await check(steps)).notes).toHaveLength(1);
     expect((await check([...steps, read(wrap(3))])).verdict).toBe('invalid');
   });
 
   it.each(['nil', '', 'NULL', 'None'])('%j for no value', async (word) => {
-    expect(await check([read(word), ['write', 'a'], read('a')])).toMatchObject({ verdict: 'valid', notes: [expect.any(String)] });
+    expect(await check([read(word), ['write', 'a'], read('a')])).toMatchObject({
+      verdict: 'valid',
+      notes: [expect.any(String)],
+    });
     expect((await check([['write', 'a'], read(word)])).verdict).toBe('invalid');
   });
 });
@@ -60,6 +72,9 @@ it.each<[string, Step, string, unknown, unknown]>([
   ['fifo-queue', ['enqueue', 2], 'dequeue', 2, 3],
   ['stack', ['push', 2], 'pop', 2, 3],
 ])('the value is found in the responses of a %s', async (model, change, f, right, wrong) => {
-  expect(await check([change, [f, null, { value: right }]], { model })).toMatchObject({ verdict: 'valid', notes: [expect.any(String)] });
+  expect(await check([change, [f, null, { value: right }]], { model })).toMatchObject({
+    verdict: 'valid',
+    notes: [expect.any(String)],
+  });
   expect((await check([change, [f, null, { value: wrong }]], { model })).verdict).toBe('invalid');
 });

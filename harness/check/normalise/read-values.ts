@@ -1,6 +1,7 @@
 /**
- * Finds the value in what a recorder wrote down for a read. Some recorders keep the whole response, such as `{"value":3}` or the rows `[3]`, and
- * some have a word such as "nil" for no value. This can only help: a value that no operation wrote would be a violation.
+ * Finds the value in what a recorder wrote down for a read. Some recorders keep the whole response, such as
+ * `{"value":3}` or the rows `[3]`, and some have a word such as "nil" for no value. This can only help: a value that no
+ * operation wrote would be a violation.
  */
 import { type Operation, shortValue } from '../../../core/history/index.ts';
 
@@ -35,9 +36,16 @@ export function normaliseReads(operations: readonly Operation[], initial: unknow
   };
 }
 
-/** For other models whose function `reads` returns a single value. `initial`: the values that the object holds at first. */
-export function unwrappedReads(operations: readonly Operation[], reads: string, initial: readonly unknown[] = []): Normalised {
-  const isWrapped = ({ type, f, value }: Operation): boolean => type === 'ok' && f === reads && typeof value === 'object' && value !== null;
+/**
+ * For other models whose function `reads` returns a single value. `initial`: the values that the object holds at first.
+ */
+export function unwrappedReads(
+  operations: readonly Operation[],
+  reads: string,
+  initial: readonly unknown[] = [],
+): Normalised {
+  const isWrapped = ({ type, f, value }: Operation): boolean =>
+    type === 'ok' && f === reads && typeof value === 'object' && value !== null;
   return operations.some(isWrapped)
     ? unwrap(operations, [...writtenValues(operations, reads), ...initial], reads)
     : { operations, notes: [] };
@@ -52,17 +60,24 @@ function writtenValues(operations: readonly Operation[], reads: string): readonl
     .flatMap(({ f, value }) => (f === 'cas' && Array.isArray(value) ? (value as readonly unknown[]) : [value]));
 }
 
-const isNothing = (value: unknown): boolean => typeof value === 'string' && /^(?:nil|null|none|undefined|)$/i.test(value);
+const isNothing = (value: unknown): boolean =>
+  typeof value === 'string' && /^(?:nil|null|none|undefined|)$/i.test(value);
 
 /** Takes the value out of each read, if all reads have the same form and no written value has it. */
 function unwrap(operations: readonly Operation[], written: readonly unknown[], reader: string): Normalised {
-  const reads = operations.filter(({ type, f, value }) => type === 'ok' && f === reader && value !== null).map(({ value }) => value);
-  const form = forms(reads).find((one) => reads.every(one.has) && !written.some((value) => typeof value === 'object' && value !== null));
+  const reads = operations
+    .filter(({ type, f, value }) => type === 'ok' && f === reader && value !== null)
+    .map(({ value }) => value);
+  const form = forms(reads).find(
+    (one) => reads.every(one.has) && !written.some((value) => typeof value === 'object' && value !== null),
+  );
   if (form === undefined) return { operations, notes: [] };
   return {
     operations: operations.map((operation) => {
       const { type, f, value } = operation;
-      return type === 'ok' && f === reader && value !== null ? { ...operation, value: form.valueIn(value) ?? null } : operation;
+      return type === 'ok' && f === reader && value !== null
+        ? { ...operation, value: form.valueIn(value) ?? null }
+        : operation;
     }),
     notes: [`All reads returned ${form.name}. The value in it was judged.`],
   };
@@ -85,5 +100,11 @@ function forms([first]: readonly unknown[]): readonly Form[] {
   if (name === undefined) return [];
   const has = (value: unknown): boolean =>
     typeof value === 'object' && value !== null && !Array.isArray(value) && Object.hasOwn(value, name);
-  return [{ name: `an object with ${shortValue(name)}`, has, valueIn: (value) => (value as Readonly<Record<string, unknown>>)[name] }];
+  return [
+    {
+      name: `an object with ${shortValue(name)}`,
+      has,
+      valueIn: (value) => (value as Readonly<Record<string, unknown>>)[name],
+    },
+  ];
 }

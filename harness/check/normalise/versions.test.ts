@@ -8,7 +8,10 @@ function check(...completions: readonly (readonly [f: string, invoked: string, a
     `{:process 0, :type :invoke, :f :${f}, :value ${invoked}}`,
     `{:process 0, :type :ok, :f :${f}, :value ${answered}}`,
   ]);
-  return judgeHistory({ reading: parseHistory(lines.join('\n')), partition: 'key', isRun: false }, readCheckOptions({}).settings);
+  return judgeHistory(
+    { reading: parseHistory(lines.join('\n')), partition: 'key', isRun: false },
+    readCheckOptions({}).settings,
+  );
 }
 
 describe('a register with versions', () => {

@@ -14,7 +14,10 @@ export const checkHere = (file: string, options: CheckOptions): Promise<Check> =
 export async function checkText(content: string | readonly unknown[], options: CheckOptions = {}): Promise<Check> {
   const directory = mkdtempSync(path.join(tmpdir(), 'seamproof-check-'));
   const file = path.join(directory, 'history');
-  writeFileSync(file, typeof content === 'string' ? content : content.map((entry) => `${JSON.stringify(entry)}\n`).join(''));
+  writeFileSync(
+    file,
+    typeof content === 'string' ? content : content.map((entry) => `${JSON.stringify(entry)}\n`).join(''),
+  );
   try {
     return await checkHere(file, options);
   } finally {
@@ -22,7 +25,14 @@ export async function checkText(content: string | readonly unknown[], options: C
   }
 }
 
-export type TimedCall = readonly [process: number, f: string, argument: unknown, result: unknown, from: number, to: number];
+export type TimedCall = readonly [
+  process: number,
+  f: string,
+  argument: unknown,
+  result: unknown,
+  from: number,
+  to: number,
+];
 
 export const eventsOf = (...calls: readonly TimedCall[]): readonly object[] =>
   calls

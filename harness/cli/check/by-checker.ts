@@ -19,7 +19,12 @@ export async function findChecker(name: string, args: Arguments, context: LightC
 }
 
 /** Judges all evidence of a finished run, with the checkers that its own files define now. */
-export async function checkRun(name: string, historyFile: string, settings: CheckSettings, context: LightContext): Promise<CheckerCheck> {
+export async function checkRun(
+  name: string,
+  historyFile: string,
+  settings: CheckSettings,
+  context: LightContext,
+): Promise<CheckerCheck> {
   const registry = await context.loadRegistry();
   const { config, report } = await readRun(path.dirname(historyFile), registry);
   const { checkers } = await withDefinitions(registry, config);

@@ -37,6 +37,8 @@ it('names the tests of a Jepsen store, the newest first', async () => {
   const refusal = (tests: string): object => ({
     problem: { happened: expect.stringContaining(`Jepsen store with the tests ${tests}`), advice },
   });
-  await expect(findHistory(store, [])).rejects.toMatchObject(refusal('etcd/20310504T3, zk/20310504T2, etcd/20310504T1'));
+  await expect(findHistory(store, [])).rejects.toMatchObject(
+    refusal('etcd/20310504T3, zk/20310504T2, etcd/20310504T1'),
+  );
   await expect(findHistory(path.join(store, 'etcd'), [])).rejects.toMatchObject(refusal('20310504T3, 20310504T1'));
 });

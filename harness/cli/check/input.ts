@@ -1,4 +1,7 @@
-/** Finds the history for `harness check`, in a history file or the directory of a run. The workload of the run then selects the model. */
+/**
+ * Finds the history for `harness check`, in a history file or the directory of a run. The workload of the run then
+ * selects the model.
+ */
 import { existsSync } from 'node:fs';
 import { readFile } from 'node:fs/promises';
 import path from 'node:path';
@@ -13,10 +16,16 @@ import { runFiles } from '../../run/stored/files.ts';
 export interface CheckInput {
   readonly file: string;
   /**
-   * Set if the argument is a run. Then only operations with a key and a function of the model are judged; the others belong to other
-   * checkers. `doubt` says why the run was not valid. `isCutOff`: the run was killed, or is still going, so the history may lack its end.
+   * Set if the argument is a run. Then only operations with a key and a function of the model are judged; the others
+   * belong to other checkers. `doubt` says why the run was not valid. `isCutOff`: the run was killed, or is still
+   * going, so the history may lack its end.
    */
-  readonly run?: { readonly workload?: string; readonly model?: ModelName; readonly doubt?: string; readonly isCutOff?: true };
+  readonly run?: {
+    readonly workload?: string;
+    readonly model?: ModelName;
+    readonly doubt?: string;
+    readonly isCutOff?: true;
+  };
 }
 
 /** `linearizable`: the workloads that a model can judge. */
@@ -25,7 +34,8 @@ export async function findHistory(given: string, linearizable: readonly string[]
   if (given === standardInput || !existsSync(file)) return { file: findFile(given) };
   const finished = existsSync(path.join(given, runFiles.run));
   const workload = await workloadOf(path.join(given, finished ? runFiles.run : runFiles.begun));
-  // A run that was killed can still be judged, also one of the first release, which didn't write down its workload before the end.
+  // A run that was killed can still be judged, also one of the first release, which didn't write down its workload
+  // before the end.
   if (workload === undefined) return { file, run: { isCutOff: true } };
   const doubt = await doubtOf(given);
   return {
@@ -58,7 +68,11 @@ async function workloadOf(file: string): Promise<string | undefined> {
     return config.workload;
   } catch (cause) {
     throw new UsageError(
-      { code: 'run-unreadable', happened: `${file} cannot be read`, expected: 'a file that this version of the harness wrote' },
+      {
+        code: 'run-unreadable',
+        happened: `${file} cannot be read`,
+        expected: 'a file that this version of the harness wrote',
+      },
       { cause },
     );
   }

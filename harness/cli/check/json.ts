@@ -1,14 +1,26 @@
 /**
- * Writes the result of a check as one JSON object, with `schemaVersion` 1. Operations are named by their index. `operations` has the lines
- * of those that explain the violation.
+ * Writes the result of a check as one JSON object, with `schemaVersion` 1. Operations are named by their index.
+ * `operations` has the lines of those that explain the violation.
  */
 import { exitCodeForVerdict } from '../../config/index.ts';
 import type { CheckReport } from './words.ts';
 
 export function jsonReport({ file, settings, done }: CheckReport): string {
   const { format, order, notes: warnings, result, story, hint, readMs, checkMs, partition } = done;
-  const { verdict, summary, examined, reason, key, firstImpossible, longestPartials, minimalSubHistory, minimal, abortedReads } = result;
-  const { model, initial, anyInitial, initialByKey, nilReads, failedCas, writeAnswers, timeMs, memoryBytes, workers } = settings;
+  const {
+    verdict,
+    summary,
+    examined,
+    reason,
+    key,
+    firstImpossible,
+    longestPartials,
+    minimalSubHistory,
+    minimal,
+    abortedReads,
+  } = result;
+  const { model, initial, anyInitial, initialByKey, nilReads, failedCas, writeAnswers, timeMs, memoryBytes, workers } =
+    settings;
   const evidence = {
     key,
     firstImpossible,
@@ -49,7 +61,11 @@ export function jsonReport({ file, settings, done }: CheckReport): string {
     ...(verdict === 'invalid' ? { evidence } : {}),
     /** Flags with which this invalid history is valid. */
     validWith: hint?.flags,
-    timings: { readMs: rounded(readMs), checkMs: rounded(checkMs), peakMemoryBytes: process.resourceUsage().maxRSS * 1024 },
+    timings: {
+      readMs: rounded(readMs),
+      checkMs: rounded(checkMs),
+      peakMemoryBytes: process.resourceUsage().maxRSS * 1024,
+    },
   })}\n`;
 }
 

@@ -1,9 +1,15 @@
-/** Describes the model of a check and what it took for granted: the initial state, and what a read without a value means. */
+/**
+ * Describes the model of a check and what it took for granted: the initial state, and what a read without a value
+ * means.
+ */
 import { modelFor } from '../../check/model-for.ts';
 import type { ModelCheck } from '../../check/protocol.ts';
 import type { CheckSettings } from '../../check/settings.ts';
 
-export function modelWords(settings: CheckSettings, { partition, nilReads = 0 }: Pick<ModelCheck, 'partition' | 'nilReads'>): string {
+export function modelWords(
+  settings: CheckSettings,
+  { partition, nilReads = 0 }: Pick<ModelCheck, 'partition' | 'nilReads'>,
+): string {
   const { model, nilReads: meaning } = settings;
   const readWords = meaning === 'any' ? 'a read of null says nothing' : 'a read of null found no value';
   return [

@@ -56,16 +56,22 @@ describe('the flags of harness check', () => {
     [{ model: 'counter', initial: '"5"' }, 'a number, for the model counter'],
     [{ model: 'set', initial: '1' }, 'a list of values, for the model set'],
   ])('reject an initial state that does not fit the model: %j', (args, expected) => {
-    expect(() => readCheckOptions(args)).toThrow(expect.objectContaining({ problem: expect.objectContaining({ expected }) as object }));
+    expect(() => readCheckOptions(args)).toThrow(
+      expect.objectContaining({ problem: expect.objectContaining({ expected }) as object }),
+    );
   });
 
   it('accept an initial state that fits the model', () => {
     expect(readCheckOptions({ model: 'key-value', initial: '"x"' }).settings.initial).toBe('x');
-    expect(readCheckOptions({ model: 'key-value', partition: 'none', initial: '{"a":"x"}' }).settings.initial).toEqual({ a: 'x' });
+    expect(readCheckOptions({ model: 'key-value', partition: 'none', initial: '{"a":"x"}' }).settings.initial).toEqual({
+      a: 'x',
+    });
   });
 
   it('read initial states by key, and an unknown one', () => {
-    expect(readCheckOptions({ 'initial-by-key': '{"x":0,"y":5}' }).settings).toMatchObject({ initialByKey: { x: 0, y: 5 } });
+    expect(readCheckOptions({ 'initial-by-key': '{"x":0,"y":5}' }).settings).toMatchObject({
+      initialByKey: { x: 0, y: 5 },
+    });
     const { settings } = readCheckOptions({ initial: 'any' });
     expect([settings.anyInitial, 'initial' in settings]).toEqual([true, false]);
     expect(readCheckOptions({ initial: '"any"' }).settings).toMatchObject({ initial: 'any' });

@@ -2,7 +2,13 @@
 import { levels as isolationLevels } from '../../../checkers/isolation/levels.ts';
 import { parseExactly } from '../../../core/formats/index.ts';
 import { defined } from '../../../core/util/defined.ts';
-import { type CheckOptions, defaultSettings, meaninglessWithChecker, mostWorkers, settingsOf } from '../../check/options.ts';
+import {
+  type CheckOptions,
+  defaultSettings,
+  meaninglessWithChecker,
+  mostWorkers,
+  settingsOf,
+} from '../../check/options.ts';
 import { type CheckSettings, formats, modelNames, transactionModels } from '../../check/settings.ts';
 import { parseDurationMs, UsageError } from '../../config/index.ts';
 import type { Arguments, Flag } from '../command.ts';
@@ -22,7 +28,8 @@ const checkerFlag: Flag = {
   group: 'Model',
   kind: 'value',
   placeholder: 'name',
-  description: 'Judge by a checker of runs, such as set, bank or queue, instead of a model; see `harness list checkers`',
+  description:
+    'Judge by a checker of runs, such as set, bank or queue, instead of a model; see `harness list checkers`',
   defaultText: 'none',
 };
 
@@ -56,7 +63,8 @@ export const checkFlags: readonly Flag[] = [
     group: 'Model',
     kind: 'value',
     placeholder: 'json|any',
-    description: 'State before the first operation, for example 0 or {"x":0,"y":0}; any: unknown, and may differ by key',
+    description:
+      'State before the first operation, for example 0 or {"x":0,"y":0}; any: unknown, and may differ by key',
     defaultText: 'depends on the model',
   },
   {
@@ -80,7 +88,8 @@ export const checkFlags: readonly Flag[] = [
     group: 'Model',
     kind: 'value',
     placeholder: 'ignore|observe',
-    description: 'Meaning of a compare-and-set that failed: it never happened (ignore), or it found another value (observe)',
+    description:
+      'Meaning of a compare-and-set that failed: it never happened (ignore), or it found another value (observe)',
     defaultText: defaultSettings.failedCas,
   },
   {
@@ -122,7 +131,8 @@ export const checkFlags: readonly Flag[] = [
     group: 'Input',
     kind: 'value',
     placeholder: 'file',
-    description: 'File whose default export turns each entry of any JSON or CSV file into an operation; nothing is guessed then',
+    description:
+      'File whose default export turns each entry of any JSON or CSV file into an operation; nothing is guessed then',
     defaultText: 'none',
   },
   {
@@ -157,7 +167,12 @@ export const checkFlags: readonly Flag[] = [
     placeholder: 'file',
     description: 'Also write the verdict and a picture of the violation to this HTML file',
   },
-  { name: 'quiet', group: 'Results', kind: 'switch', description: 'Print only the verdict in one sentence, and no progress' },
+  {
+    name: 'quiet',
+    group: 'Results',
+    kind: 'switch',
+    description: 'Print only the verdict in one sentence, and no progress',
+  },
 ];
 
 export function readCheckOptions(args: Arguments): CheckFlags {
@@ -170,7 +185,9 @@ export function readCheckOptions(args: Arguments): CheckFlags {
     model: textOf(args, 'model'),
     checker: textOf(args, 'checker'),
     isolation: textOf(args, 'isolation'),
-    initial: anyInitial ? undefined : parsed('initial', (text) => jsonOf('initial', text, '0, null, \'"a"\' or \'{"x":0}\'')),
+    initial: anyInitial
+      ? undefined
+      : parsed('initial', (text) => jsonOf('initial', text, '0, null, \'"a"\' or \'{"x":0}\'')),
     anyInitial,
     initialByKey: parsed('initial-by-key', (text) => jsonOf('initial-by-key', text, '{"x":0,"y":5}')),
     nilReads: textOf(args, 'nil-reads'),
@@ -197,7 +214,11 @@ export function readCheckOptions(args: Arguments): CheckFlags {
 function textOf(args: Arguments, name: string): string | undefined {
   const value = args[name];
   if (Array.isArray(value))
-    throw new UsageError({ code: 'given-twice', happened: `--${name} was given ${value.length} times`, expected: 'one value' });
+    throw new UsageError({
+      code: 'given-twice',
+      happened: `--${name} was given ${value.length} times`,
+      expected: 'one value',
+    });
   return typeof value === 'string' ? value : undefined;
 }
 
@@ -207,7 +228,11 @@ function jsonOf(flag: string, text: string, example: string): unknown {
     return parseExactly(text);
   } catch (cause) {
     throw new UsageError(
-      { code: 'invalid-value', happened: `--${flag} is ${JSON.stringify(text)}`, expected: `JSON, for example ${example}` },
+      {
+        code: 'invalid-value',
+        happened: `--${flag} is ${JSON.stringify(text)}`,
+        expected: `JSON, for example ${example}`,
+      },
       { cause },
     );
   }
@@ -223,7 +248,15 @@ function durationOf(text: string): number {
   });
 }
 
-const bytesPerUnit: Readonly<Record<string, number>> = { B: 1, KB: 1e3, MB: 1e6, GB: 1e9, KIB: 1024, MIB: 1024 ** 2, GIB: 1024 ** 3 };
+const bytesPerUnit: Readonly<Record<string, number>> = {
+  B: 1,
+  KB: 1e3,
+  MB: 1e6,
+  GB: 1e9,
+  KIB: 1024,
+  MIB: 1024 ** 2,
+  GIB: 1024 ** 3,
+};
 
 function bytesOf(text: string): number {
   const [, amount = '', unit = ''] = /^(\d+(?:\.\d+)?)\s*([kmg]i?b|b)$/i.exec(text.trim()) ?? [];

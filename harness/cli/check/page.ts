@@ -27,7 +27,14 @@ export async function writeTransactionPage(file: string, history: string, check:
   const { verdict, summary } = check.result;
   const story = storyOf(check.result);
   const picture = story === undefined ? {} : { picture: isolationPart(story) };
-  await savePage(file, { verdict, summary, file: path.basename(history), facts: factsOf(check), warnings: check.notes, ...picture });
+  await savePage(file, {
+    verdict,
+    summary,
+    file: path.basename(history),
+    facts: factsOf(check),
+    warnings: check.notes,
+    ...picture,
+  });
 }
 
 async function savePage(file: string, content: Parameters<typeof checkPage>[0]): Promise<void> {

@@ -1,4 +1,7 @@
-/** Shows the progress of a long check on stderr. On a terminal, one line is redrawn; elsewhere, a new line is printed every few seconds. */
+/**
+ * Shows the progress of a long check on stderr. On a terminal, one line is redrawn; elsewhere, a new line is printed
+ * every few seconds.
+ */
 import { formatCount } from '../../../reports/index.ts';
 import type { RunIo } from '../../run/io.ts';
 

@@ -37,7 +37,12 @@ export function describeIsolation(file: string, done: TransactionCheck, colour: 
     levelLines(result, paint),
     ...(result.notes.length === 0
       ? []
-      : [[paint('strong', '  Problems in the file'), ...result.notes.slice(0, 10).map((note) => `    ${escapeLine(note)}`)]]),
+      : [
+          [
+            paint('strong', '  Problems in the file'),
+            ...result.notes.slice(0, 10).map((note) => `    ${escapeLine(note)}`),
+          ],
+        ]),
     ...(result.anomalies.length === 0 ? [] : [anomalyLines(result.anomalies, paint)]),
     ...(shown === undefined ? [] : [explanationLines(shown, paint)]),
     [paint('quiet', `  ${phantoms}`)],
@@ -80,7 +85,9 @@ const capital = (text: string): string => text.charAt(0).toUpperCase() + text.sl
 
 function levelLines({ levels, strongest }: IsolationResult, paint: Paint): readonly string[] {
   const broken = isolationLevels.filter((level) => levels[level].state === 'broken');
-  const weakestBroken = broken.filter((level) => !broken.some((other) => other !== level && levelImplies(level, other)));
+  const weakestBroken = broken.filter(
+    (level) => !broken.some((other) => other !== level && levelImplies(level, other)),
+  );
   const reasons = new Map<string, IsolationLevel[]>();
   for (const level of isolationLevels) {
     const finding = levels[level];
@@ -130,6 +137,10 @@ function placeOf({ client, places }: NamedTransaction): string {
 export function jsonOf(file: string, { format, result, readMs, checkMs }: TransactionCheck): string {
   const { verdict, summary, ...rest } = result;
   const exitCode = exitCodeForVerdict(verdict, { allowUnknown: false });
-  const timings = { readMs: Math.round(readMs), checkMs: Math.round(checkMs), peakMemoryBytes: process.resourceUsage().maxRSS * 1024 };
+  const timings = {
+    readMs: Math.round(readMs),
+    checkMs: Math.round(checkMs),
+    peakMemoryBytes: process.resourceUsage().maxRSS * 1024,
+  };
   return `${JSON.stringify({ schemaVersion: 1, verdict, summary, exitCode, file, format, ...rest, timings })}\n`;
 }

@@ -1,4 +1,7 @@
-/** Explains a violation: the impossible operation, the contradiction step by step, and orders that explain everything before. */
+/**
+ * Explains a violation: the impossible operation, the contradiction step by step, and orders that explain everything
+ * before.
+ */
 
 import { shortValue } from '../../../core/history/index.ts';
 import {
@@ -18,7 +21,9 @@ type Paint = ReturnType<typeof painter>;
 
 /** Blocks of lines. */
 export function violation(story: Story, paint: Paint): readonly (readonly string[])[] {
-  return [impossible(story, paint), contradiction(story, paint), orders(story, paint)].filter((lines) => lines.length > 0);
+  return [impossible(story, paint), contradiction(story, paint), orders(story, paint)].filter(
+    (lines) => lines.length > 0,
+  );
 }
 
 function impossible(story: Story, paint: Paint): readonly string[] {
@@ -48,7 +53,10 @@ function contradiction(story: Story, paint: Paint): readonly string[] {
 function orders(story: Story, paint: Paint): readonly string[] {
   if (story.orders.every(({ calls }) => calls.length === 0)) return [];
   return [
-    paint('strong', `  ${story.orders.length === 1 ? 'An order that explains' : 'Orders that explain'} everything before`),
+    paint(
+      'strong',
+      `  ${story.orders.length === 1 ? 'An order that explains' : 'Orders that explain'} everything before`,
+    ),
     ...story.orders.map(({ calls, earlier, state }) => {
       const labels = calls.map((id) => story.calls.find((one) => one.id === id)?.label ?? `index ${id}`);
       const before = earlier === 0 ? [] : [`… ${plural(earlier, 'operation')}`];

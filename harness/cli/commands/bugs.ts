@@ -1,10 +1,17 @@
 /**
- * `harness bugs` tests the checkers. It runs the reference pipeline with each seeded bug, which the checker named for the bug must find. It
- * also runs the pipeline without a bug, where no checker may find a violation.
+ * `harness bugs` tests the checkers. It runs the reference pipeline with each seeded bug, which the checker named for
+ * the bug must find. It also runs the pipeline without a bug, where no checker may find a violation.
  */
 import { randomInt } from 'node:crypto';
 import { runReporters } from '../../../reports/index.ts';
-import { type BugEntry, type Catalogue, defaults, type ResolvedConfig, suggest, UsageError } from '../../config/index.ts';
+import {
+  type BugEntry,
+  type Catalogue,
+  defaults,
+  type ResolvedConfig,
+  suggest,
+  UsageError,
+} from '../../config/index.ts';
 import { planScore, runScore, type ScoreRun } from '../../run/several/score/index.ts';
 import type { Arguments, Command } from '../command.ts';
 import { configOf } from '../config-of.ts';
@@ -59,12 +66,18 @@ export const bugsCommand: Command = {
     },
   ],
   examples: [
-    { line: 'harness bugs', explanation: 'run all bugs, and the pipeline without a bug under every nemesis; a run takes about a minute' },
+    {
+      line: 'harness bugs',
+      explanation: 'run all bugs, and the pipeline without a bug under every nemesis; a run takes about a minute',
+    },
     {
       line: 'harness bugs fence-one-replica-skips --seeds 3',
       explanation: 'run one bug three times, and the pipeline without it under the same nemesis',
     },
-    { line: 'harness bugs --reference-only --seeds 3 --json', explanation: 'only look for false alarms, and print JSON' },
+    {
+      line: 'harness bugs --reference-only --seeds 3 --json',
+      explanation: 'only look for false alarms, and print JSON',
+    },
   ],
   ownsNodes: true,
   run: async (args, context) => {
@@ -73,10 +86,18 @@ export const bugsCommand: Command = {
     const plan = planOf(args, withFittingNemeses(catalogue, registry));
     // All configurations are checked before the first run, so that a mistake in the last one is reported at once.
     const configs = new Map<ScoreRun, ResolvedConfig>();
-    const [{ runTrial }, { prepare }] = await Promise.all([import('../../run/several/trial.ts'), import('../../run/index.ts')]);
+    const [{ runTrial }, { prepare }] = await Promise.all([
+      import('../../run/several/trial.ts'),
+      import('../../run/index.ts'),
+    ]);
     for (const planned of plan) {
       // The bugs are in the reference pipeline, so a target in the configuration file must not apply.
-      const flags = { ...planned.flags, ...runsDirectoryFlag(args), target: defaults.target, seed: String(planned.seed) };
+      const flags = {
+        ...planned.flags,
+        ...runsDirectoryFlag(args),
+        target: defaults.target,
+        seed: String(planned.seed),
+      };
       const config = await configOf(flags, context);
       await prepare(config, registry);
       configs.set(planned, config);
@@ -107,7 +128,9 @@ export const bugsCommand: Command = {
         await runReporters(registry.reporters, ['html'], report, { ...io, runDirectory: report.run.runDirectory });
       },
     });
-    io.stdout(args['json'] === true ? `${JSON.stringify({ schemaVersion: 1, ...score })}\n` : describeScore(score, io.colour));
+    io.stdout(
+      args['json'] === true ? `${JSON.stringify({ schemaVersion: 1, ...score })}\n` : describeScore(score, io.colour),
+    );
     return exitCodeAfter(score.exitCode, io.signal);
   },
 };

@@ -1,4 +1,7 @@
-/** `harness check` judges a recorded history from its file alone, also those of other tools: see docs/checking-histories.md. */
+/**
+ * `harness check` judges a recorded history from its file alone, also those of other tools: see
+ * docs/checking-histories.md.
+ */
 import path from 'node:path';
 import { standardInput } from '../../../core/history/text-file.ts';
 import { defined } from '../../../core/util/defined.ts';
@@ -20,7 +23,10 @@ export const checkCommand: LightCommand = {
   summary: 'Check whether a recorded history is linearizable, or how its transactions are isolated',
   flags: checkFlags,
   examples: [
-    { line: 'harness check runs/latest', explanation: 'check the history of the newest run, with the model that fits its workload' },
+    {
+      line: 'harness check runs/latest',
+      explanation: 'check the history of the newest run, with the model that fits its workload',
+    },
     {
       line: 'harness check history.edn --model cas-register --initial 0 --nil-reads any',
       explanation: 'check a history that Jepsen or Knossos recorded',
@@ -48,7 +54,11 @@ export const checkCommand: LightCommand = {
     const { file, run } = input;
     const { model, checker } = flags.options;
     if (run !== undefined && flags.mapFile !== undefined)
-      throw new UsageError({ code: 'conflicting-settings', happened: `--map was given for the run ${given}`, expected: 'a history file' });
+      throw new UsageError({
+        code: 'conflicting-settings',
+        happened: `--map was given for the run ${given}`,
+        expected: 'a history file',
+      });
     if (run !== undefined && (model ?? checker) === undefined && !(await concernsTransactions(file, flags.options))) {
       if (run.isCutOff === true && run.model === undefined && run.workload !== undefined)
         return checkCutOff(path.dirname(file), context, flags.json);
@@ -57,7 +67,13 @@ export const checkCommand: LightCommand = {
     const check =
       typeof checker === 'string' && run !== undefined && run.isCutOff !== true
         ? await (await import('../check/by-checker.ts')).checkRun(checker, file, flags.settings, context)
-        : await checkWithProgress(input, file === resolved ? given : file, await withUserCode(flags, args, context), flags, io);
+        : await checkWithProgress(
+            input,
+            file === resolved ? given : file,
+            await withUserCode(flags, args, context),
+            flags,
+            io,
+          );
     // The description of transactions has its notes in it.
     if (check.kind !== 'transactions') for (const note of check.notes) io.stderr(`note: ${note}\n`);
     if (check.kind === 'model' && check.result.verdict === 'valid' && run?.doubt !== undefined)
@@ -67,9 +83,14 @@ export const checkCommand: LightCommand = {
   },
 };
 
-async function withUserCode({ options, mapFile }: CheckFlags, args: Arguments, context: LightContext): Promise<CheckOptions> {
+async function withUserCode(
+  { options, mapFile }: CheckFlags,
+  args: Arguments,
+  context: LightContext,
+): Promise<CheckOptions> {
   const { checker: name } = options;
-  const checker = typeof name === 'string' ? await (await import('../check/by-checker.ts')).findChecker(name, args, context) : name;
+  const checker =
+    typeof name === 'string' ? await (await import('../check/by-checker.ts')).findChecker(name, args, context) : name;
   if (mapFile === undefined) return { ...options, checker };
   const { loadMap } = await import('../check/load-map.ts');
   return { ...options, checker, map: await loadMap(path.resolve(context.workingDirectory, mapFile)) };
@@ -98,10 +119,16 @@ async function checkWithProgress(
   }
 }
 
-async function print(file: string, check: Check, flags: CheckFlags, { io, workingDirectory }: LightContext): Promise<void> {
+async function print(
+  file: string,
+  check: Check,
+  flags: CheckFlags,
+  { io, workingDirectory }: LightContext,
+): Promise<void> {
   const { settings, json, quiet, htmlFile } = flags;
   const { colour } = io;
-  if (check.kind === 'checker') return io.stdout((await import('../check/by-checker.ts')).describeByChecker(file, check, flags, colour));
+  if (check.kind === 'checker')
+    return io.stdout((await import('../check/by-checker.ts')).describeByChecker(file, check, flags, colour));
   const page = htmlFile === undefined ? undefined : path.resolve(workingDirectory, htmlFile);
   if (check.kind === 'model') {
     const report: CheckReport = { file, settings, done: check };
@@ -121,11 +148,18 @@ async function checkCutOff(directory: string, { io, loadRegistry }: LightContext
   const [registry, { judgeCutOff }] = await Promise.all([loadRegistry(), import('../../run/judge/cut-off.ts')]);
   const { report } = await judgeCutOff(directory, registry);
   const { colour, stdout, stderr } = io;
-  await runReporters(registry.reporters, [asJson ? 'json' : 'list'], report, { runDirectory: directory, colour, stdout, stderr });
+  await runReporters(registry.reporters, [asJson ? 'json' : 'list'], report, {
+    runDirectory: directory,
+    colour,
+    stdout,
+    stderr,
+  });
   return report.run.exitCode;
 }
 
-/** Names of keys and files can contain line breaks. What follows them would look like a line of ours, such as `✓ VALID`. */
+/**
+ * Names of keys and files can contain line breaks. What follows them would look like a line of ours, such as `✓ VALID`.
+ */
 function withoutLineBreaks({ file, done, ...rest }: CheckReport): CheckReport {
   const { summary, abortedReads } = done.result;
   const named = <Call extends { readonly description: string }>(call: Call): Call => ({

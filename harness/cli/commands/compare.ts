@@ -1,4 +1,7 @@
-/** `harness compare` runs the same load and faults with different settings, one run after the other, and shows the figures side by side. */
+/**
+ * `harness compare` runs the same load and faults with different settings, one run after the other, and shows the
+ * figures side by side.
+ */
 import { mkdir, writeFile } from 'node:fs/promises';
 import path from 'node:path';
 import { type ComparedRun, compareRun, comparisonHtml, comparisonText } from '../../../reports/index.ts';
@@ -10,8 +13,18 @@ import { configOf, settingFlags } from '../config-of.ts';
 import { exitCodeAfter } from '../interrupted-exit.ts';
 import { runInOwnNetworks } from '../own-networks.ts';
 
-/** Flags of `harness test` that don't apply: `compare` does each run once, prints its own results, and doesn't fail for a verdict. */
-const excludedFlags: ReadonlySet<string> = new Set(['repeat', 'keep-going', 'reporter', 'add-reporter', 'allow-unknown', 'thresholds']);
+/**
+ * Flags of `harness test` that don't apply: `compare` does each run once, prints its own results, and doesn't fail for
+ * a verdict.
+ */
+const excludedFlags: ReadonlySet<string> = new Set([
+  'repeat',
+  'keep-going',
+  'reporter',
+  'add-reporter',
+  'allow-unknown',
+  'thresholds',
+]);
 
 const ownFlags: readonly Flag[] = [
   {
@@ -36,9 +49,15 @@ export const compareCommand: Command = {
   summary: 'Compare the figures of several runs: new runs with different settings, or finished runs',
   flags: [...ownFlags, ...settingFlags.filter(({ name }) => !excludedFlags.has(name))],
   examples: [
-    { line: 'harness compare --vary lease=1s,4s --nemesis pause-leader --time 60', explanation: 'compare a short and a long lease' },
+    {
+      line: 'harness compare --vary lease=1s,4s --nemesis pause-leader --time 60',
+      explanation: 'compare a short and a long lease',
+    },
     { line: 'harness compare runs/orders-kill/one runs/orders-kill/other', explanation: 'compare two finished runs' },
-    { line: 'harness compare small.config.ts large.config.ts --seed 7', explanation: 'compare two configurations with the same seed' },
+    {
+      line: 'harness compare small.config.ts large.config.ts --seed 7',
+      explanation: 'compare two configurations with the same seed',
+    },
   ],
   ownsNodes: true,
   run: async (args, context) => {
@@ -57,7 +76,9 @@ export const compareCommand: Command = {
     for (const [index, compared] of plan.entries()) {
       if (io.signal.aborted) break;
       if (compared.kind === 'finished') {
-        runs.push(compareRun(compared.label, (await readRun(compared.directory, context.registry)).report, figureNames));
+        runs.push(
+          compareRun(compared.label, (await readRun(compared.directory, context.registry)).report, figureNames),
+        );
         continue;
       }
       const config = configs.get(compared);
@@ -76,10 +97,18 @@ export const compareCommand: Command = {
   },
 };
 
-/** Resolves all configurations before the first run, so that a mistake in the last one is reported at once and not after an hour. */
-async function configsOf(plan: readonly Compared[], seed: string, context: CommandContext): Promise<ReadonlyMap<Compared, ResolvedConfig>> {
+/**
+ * Resolves all configurations before the first run, so that a mistake in the last one is reported at once and not after
+ * an hour.
+ */
+async function configsOf(
+  plan: readonly Compared[],
+  seed: string,
+  context: CommandContext,
+): Promise<ReadonlyMap<Compared, ResolvedConfig>> {
   const configs = new Map<Compared, ResolvedConfig>();
-  for (const compared of plan) if (compared.kind === 'run') configs.set(compared, await configOf({ seed, ...compared.args }, context));
+  for (const compared of plan)
+    if (compared.kind === 'run') configs.set(compared, await configOf({ seed, ...compared.args }, context));
   return configs;
 }
 
@@ -89,9 +118,17 @@ async function show(
   { json, runsDirectory, quiet }: ResolvedConfig,
   { io, workingDirectory }: CommandContext,
 ) {
-  const directory = path.resolve(workingDirectory, runsDirectory, 'compare', new Date().toISOString().replaceAll(/[:.]/g, '-'));
+  const directory = path.resolve(
+    workingDirectory,
+    runsDirectory,
+    'compare',
+    new Date().toISOString().replaceAll(/[:.]/g, '-'),
+  );
   await mkdir(directory, { recursive: true });
-  const result = { schemaVersion: 1, runs: runs.map(({ label, figures, runDirectory }) => ({ label, figures, runDirectory })) };
+  const result = {
+    schemaVersion: 1,
+    runs: runs.map(({ label, figures, runDirectory }) => ({ label, figures, runDirectory })),
+  };
   await writeFile(path.join(directory, 'compare.html'), await comparisonHtml({ lead, runs }));
   await writeFile(path.join(directory, 'compare.json'), `${JSON.stringify(result, undefined, 2)}\n`);
   io.stdout(json ? `${JSON.stringify(result)}\n` : comparisonText(runs));
@@ -102,7 +139,8 @@ function describeCommon(plan: readonly Compared[], configs: ReadonlyMap<Compared
   const [first] = configs.values();
   if (first === undefined) return 'Finished runs. Their loads and faults may differ.';
   const faults = first.nemeses.map(({ name }) => name).join(', ');
-  const rest = configs.size < plan.length ? ' The runs that were already finished may have had other loads and faults.' : '';
+  const rest =
+    configs.size < plan.length ? ' The runs that were already finished may have had other loads and faults.' : '';
   return `All new runs had the same load and the same schedule of faults: ${first.workload} under ${faults}, seed ${first.seed}.${rest}`;
 }
 
@@ -111,7 +149,10 @@ function splitNames(given: unknown): readonly string[] {
   return items.flatMap((item) => item.split(',').map((name) => name.trim())).filter((name) => name !== '');
 }
 
-/** Throws a `UsageError` for a figure that no run has. Its name is probably wrong, and it would look as if nothing was counted. */
+/**
+ * Throws a `UsageError` for a figure that no run has. Its name is probably wrong, and it would look as if nothing was
+ * counted.
+ */
 function refuseUnknownFigures(figureNames: readonly string[], runs: readonly ComparedRun[]): void {
   const unknown = figureNames.find((name) =>
     runs.every(({ figures }) => figures.every((figure) => figure.name !== name || figure.value === null)),
@@ -120,6 +161,7 @@ function refuseUnknownFigures(figureNames: readonly string[], runs: readonly Com
   throw new UsageError({
     code: 'unknown-name',
     happened: `none of the runs has the figure "${unknown}"`,
-    expected: 'the name of a checker and of a number that it counted, such as saga.orders; see "examined" in verdict.json',
+    expected:
+      'the name of a checker and of a number that it counted, such as saga.orders; see "examined" in verdict.json',
   });
 }

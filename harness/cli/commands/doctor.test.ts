@@ -7,8 +7,16 @@ const diagnosis: Diagnosis = {
   machine: [{ subject: 'Node.js', state: 'good', detail: 'version 20.20.2' }],
   kernel: [{ subject: 'netem', state: 'limited', detail: 'tc netem does not work here' }],
   drivers: [
-    { driver: 'local', usable: true, findings: [{ subject: 'local', state: 'good', detail: 'processes of this machine' }] },
-    { driver: 'docker', usable: false, findings: [{ subject: 'docker', state: 'bad', detail: 'no response', advice: 'start it' }] },
+    {
+      driver: 'local',
+      usable: true,
+      findings: [{ subject: 'local', state: 'good', detail: 'processes of this machine' }],
+    },
+    {
+      driver: 'docker',
+      usable: false,
+      findings: [{ subject: 'docker', state: 'bad', detail: 'no response', advice: 'start it' }],
+    },
   ],
   nemeses: [{ name: 'pause-leader', drivers: { local: true, docker: false } }],
 };

@@ -25,14 +25,21 @@ export const doctorCommand: Command = {
     ...settingFlags.filter(({ name }) => hostFlags.has(name)),
     { name: 'json', group: 'Results', kind: 'switch', description: 'Print the result as one JSON object' },
   ],
-  examples: [{ line: 'harness doctor --nodes ada@host-1,ada@host-2', explanation: 'also check whether nodes can run on these hosts' }],
+  examples: [
+    {
+      line: 'harness doctor --nodes ada@host-1,ada@host-2',
+      explanation: 'also check whether nodes can run on these hosts',
+    },
+  ],
   run: async (args, context) => {
     const { diagnose } = await import('../../doctor/index.ts');
     const { nemeses } = await context.loadCatalogue();
     const config = await configOf({}, { ...context, environment: {} });
     const ssh = await hostsOf(args, context);
     const diagnosis = await diagnose({ runsDirectory: config.runsDirectory, ssh, nemeses });
-    context.io.stdout(args['json'] === true ? `${JSON.stringify({ schemaVersion: 1, ...diagnosis })}\n` : describe(diagnosis));
+    context.io.stdout(
+      args['json'] === true ? `${JSON.stringify({ schemaVersion: 1, ...diagnosis })}\n` : describe(diagnosis),
+    );
     return canRun(diagnosis, ssh) ? exitCodes.valid.code : exitCodes.deploy.code;
   },
 };
@@ -43,7 +50,10 @@ async function hostsOf(args: Arguments, context: CommandContext): Promise<SshCon
   return (await configOf({ ...flags, driver: 'ssh' }, context)).ssh;
 }
 
-/** Whether runs work on this machine, and on the SSH hosts if any were given. Docker may be missing, because runs work without it. */
+/**
+ * Whether runs work on this machine, and on the SSH hosts if any were given. Docker may be missing, because runs work
+ * without it.
+ */
 function canRun({ machine, drivers }: Diagnosis, ssh: SshConfig | undefined): boolean {
   const required = drivers.filter(({ driver }) => driver === 'local' || (driver === 'ssh' && ssh !== undefined));
   return machine.every(({ state }) => state !== 'bad') && required.every(({ usable }) => usable);
@@ -53,7 +63,10 @@ const marks: Readonly<Record<Finding['state'], string>> = { good: '✓', limited
 
 export function describe({ machine, kernel, drivers, nemeses }: Diagnosis): string {
   const names = drivers.map(({ driver }) => driver);
-  const rows = nemeses.map(({ name, drivers: runs }) => [name, ...names.map((driver) => (runs[driver] === true ? '✓' : '✗'))]);
+  const rows = nemeses.map(({ name, drivers: runs }) => [
+    name,
+    ...names.map((driver) => (runs[driver] === true ? '✓' : '✗')),
+  ]);
   return [
     'This machine',
     ...machine.flatMap(lines),

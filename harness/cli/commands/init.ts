@@ -64,12 +64,17 @@ export const initCommand: LightCommand = {
     },
   ],
   examples: [
-    { line: 'harness init shop.ts', explanation: 'then edit the file, and run: harness test --target ./shop.ts --workload registers' },
+    {
+      line: 'harness init shop.ts',
+      explanation: 'then edit the file, and run: harness test --target ./shop.ts --workload registers',
+    },
   ],
   isLight: true,
   run: async (args, { io, workingDirectory }) => {
     const file = typeof args['file'] === 'string' ? args['file'] : defaultFile;
-    const { template, edit, workload } = kindNamed(typeof args['kind'] === 'string' ? args['kind'] : await askForKind(io.isTty));
+    const { template, edit, workload } = kindNamed(
+      typeof args['kind'] === 'string' ? args['kind'] : await askForKind(io.isTty),
+    );
     await writeTemplate(workingDirectory, file, template);
     io.stdout(
       [
@@ -128,7 +133,12 @@ async function writeTemplate(workingDirectory: string, file: string, template: s
       ? `${file} already exists`
       : `${file} cannot be written: ${cause instanceof Error ? cause.message : String(cause)}`;
     throw new UsageError(
-      { code: 'invalid-value', happened, expected: 'a new file, in a directory that exists', advice: 'harness init with another name' },
+      {
+        code: 'invalid-value',
+        happened,
+        expected: 'a new file, in a directory that exists',
+        advice: 'harness init with another name',
+      },
       { cause },
     );
   }

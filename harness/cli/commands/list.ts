@@ -17,12 +17,21 @@ export const listCommand: Command = {
     ...settingFlags.filter(({ name }) => ['target', 'use', 'config'].includes(name)),
     { name: 'json', group: 'Results', kind: 'switch', description: 'Print the result as one JSON object' },
   ],
-  examples: [{ line: 'harness list nemeses', explanation: 'show all kinds of faults, their options, and how their effect is proven' }],
+  examples: [
+    {
+      line: 'harness list nemeses',
+      explanation: 'show all kinds of faults, their options, and how their effect is proven',
+    },
+  ],
   run: async (args, context) => {
     const { io } = context;
     const what = listableOf(String(args['what']));
     const catalogue = await catalogueFor(args, context);
-    io.stdout(args['json'] === true ? `${JSON.stringify({ schemaVersion: 1, [what]: catalogue[what] })}\n` : describe(what, catalogue));
+    io.stdout(
+      args['json'] === true
+        ? `${JSON.stringify({ schemaVersion: 1, [what]: catalogue[what] })}\n`
+        : describe(what, catalogue),
+    );
     return exitCodes.valid.code;
   },
 };
@@ -60,7 +69,8 @@ function describe(what: Listable, catalogue: Catalogue): string {
 function describeNemeses({ nemeses }: Catalogue): string {
   const entries = nemeses.map(({ name, description, provenBy, options }) => {
     const lines = [name, `  ${description}`, `  proven by: ${provenBy}`];
-    for (const [option, definition] of Object.entries(options)) lines.push(`  :${option}=${definition.default}  ${definition.description}`);
+    for (const [option, definition] of Object.entries(options))
+      lines.push(`  :${option}=${definition.default}  ${definition.description}`);
     return `${lines.join('\n')}\n`;
   });
   return entries.join('\n');

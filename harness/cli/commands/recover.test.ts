@@ -15,19 +15,29 @@ const recovery = (recovered: Partial<Recovery>): Recovery => ({
 describe('harness recover', () => {
   it('says so if there is nothing to do', () => {
     expect(describeRecoveries([], '/project')).toBe('nothing to recover\n');
-    expect(describeRecoveries([recovery({ outcome: 'nothing-left' }), recovery({ outcome: 'no-journal' })], '/project')).toBe(
-      'nothing to recover\n',
-    );
+    expect(
+      describeRecoveries([recovery({ outcome: 'nothing-left' }), recovery({ outcome: 'no-journal' })], '/project'),
+    ).toBe('nothing to recover\n');
   });
 
   it('names every process that it ended, could not end, or left alone', () => {
     const text = describeRecoveries(
       [
         recovery({ ended: [{ node: 'order-1', pid: 11 }, { pid: 12 }], left: [{ node: 'order-2', pid: 13 }] }),
-        recovery({ runDirectory: '/project/runs/orders/2', outcome: 'nothing-left', notOurs: [{ node: 'order-3', pid: 14 }] }),
+        recovery({
+          runDirectory: '/project/runs/orders/2',
+          outcome: 'nothing-left',
+          notOurs: [{ node: 'order-3', pid: 14 }],
+        }),
         recovery({ runDirectory: '/project/runs/orders/3', outcome: 'harness-alive' }),
-        recovery({ runDirectory: '/project/runs/orders/4', elsewhere: { removed: ['2 nodes on a'], left: ['the nodes on b: no answer'] } }),
-        recovery({ runDirectory: '/project/runs/orders/5', elsewhere: { removed: [], healed: ['resumed order-2'], left: [] } }),
+        recovery({
+          runDirectory: '/project/runs/orders/4',
+          elsewhere: { removed: ['2 nodes on a'], left: ['the nodes on b: no answer'] },
+        }),
+        recovery({
+          runDirectory: '/project/runs/orders/5',
+          elsewhere: { removed: [], healed: ['resumed order-2'], left: [] },
+        }),
       ],
       '/project',
     );
@@ -44,7 +54,11 @@ describe('harness recover', () => {
   });
 
   it('says that more may be left of a run with a damaged journal', () => {
-    const damaged = recovery({ outcome: 'unreadable', reason: 'journal.jsonl:2 is not a journal entry: {"en', ended: [{ pid: 11 }] });
+    const damaged = recovery({
+      outcome: 'unreadable',
+      reason: 'journal.jsonl:2 is not a journal entry: {"en',
+      ended: [{ pid: 11 }],
+    });
     expect(describeRecoveries([damaged], '/project').split('\n')).toEqual([
       'runs/orders/1: ended process 11',
       'runs/orders/1: its journal is damaged, so more of this run may be left: journal.jsonl:2 is not a journal entry: {"en',

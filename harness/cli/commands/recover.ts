@@ -1,6 +1,7 @@
 /**
- * `harness recover` cleans up after killed runs. It ends their nodes, and undoes their changes to containers that they only attached to. It
- * touches only what the journal of a run names, and ends a process only if its ID hasn't been reused by another process.
+ * `harness recover` cleans up after killed runs. It ends their nodes, and undoes their changes to containers that they
+ * only attached to. It touches only what the journal of a run names, and ends a process only if its ID hasn't been
+ * reused by another process.
  */
 import { existsSync } from 'node:fs';
 import path from 'node:path';
@@ -13,17 +14,28 @@ export const recoverCommand: Command = {
   positionals: '[runs-directory]',
   summary: 'Clean up after runs that were killed: end their nodes, and undo their changes to your containers',
   flags: [],
-  examples: [{ line: 'harness recover', explanation: 'clean up after the runs in ./runs, except those that are still going' }],
+  examples: [
+    { line: 'harness recover', explanation: 'clean up after the runs in ./runs, except those that are still going' },
+  ],
   run: async (args, { io, registry, environment, workingDirectory }) => {
     const given = args['runs-directory'] ?? environment[environmentNameOf('runsDirectory')];
-    const directory = path.resolve(workingDirectory, typeof given === 'string' && given !== '' ? given : defaults.runsDirectory);
+    const directory = path.resolve(
+      workingDirectory,
+      typeof given === 'string' && given !== '' ? given : defaults.runsDirectory,
+    );
     if (!existsSync(directory) && args['runs-directory'] !== undefined) {
-      throw new UsageError({ code: 'run-not-found', happened: `there is no ${directory}`, expected: 'a directory with runs' });
+      throw new UsageError({
+        code: 'run-not-found',
+        happened: `there is no ${directory}`,
+        expected: 'a directory with runs',
+      });
     }
     const { recoverAll } = await import('../../../drivers/index.ts');
     const recoveries = existsSync(directory) ? await recoverAll(directory, { kinds: registry.drivers }) : [];
     io.stdout(describeRecoveries(recoveries, workingDirectory));
-    return recoveries.some(({ outcome, left, elsewhere }) => outcome === 'unreadable' || left.length + elsewhere.left.length > 0)
+    return recoveries.some(
+      ({ outcome, left, elsewhere }) => outcome === 'unreadable' || left.length + elsewhere.left.length > 0,
+    )
       ? exitCodes.leftovers.code
       : exitCodes.valid.code;
   },
@@ -51,5 +63,7 @@ export function describeRecoveries(recoveries: readonly Recovery[], workingDirec
 const damagedAdvice = '  Look for its nodes and containers yourself, then delete the directory of the run.';
 
 function names(processes: readonly RecoveredProcess[]): string {
-  return processes.map(({ node, pid }) => (node === undefined ? `process ${pid}` : `${node} (process ${pid})`)).join(', ');
+  return processes
+    .map(({ node, pid }) => (node === undefined ? `process ${pid}` : `${node} (process ${pid})`))
+    .join(', ');
 }

@@ -17,7 +17,10 @@ export const replayCommand: Command = {
   flags,
   examples: [
     { line: 'harness replay runs/latest', explanation: 'repeat the newest run, with its settings, seed and schedule' },
-    { line: 'harness replay runs/latest --repeat 10 --keep-going', explanation: 'repeat it ten times, to see how often it fails' },
+    {
+      line: 'harness replay runs/latest --repeat 10 --keep-going',
+      explanation: 'repeat it ten times, to see how often it fails',
+    },
   ],
   ownsNodes: true,
   run: async (args, context) => {
@@ -27,15 +30,32 @@ export const replayCommand: Command = {
     const { directory, config: saved, plan, verdict } = await readRunSetup(given, context.registry);
     const { reporters, json, quiet, verbose, allowUnknown, runsDirectory, repeat, keepGoing } = requested;
     const thresholds = requested.thresholds.length > 0 ? requested.thresholds : saved.thresholds;
-    const config = { ...saved, thresholds, reporters, json, quiet, verbose, allowUnknown, runsDirectory, repeat, keepGoing };
+    const config = {
+      ...saved,
+      thresholds,
+      reporters,
+      json,
+      quiet,
+      verbose,
+      allowUnknown,
+      runsDirectory,
+      repeat,
+      keepGoing,
+    };
     const elsewhere = await runInOwnNetworks([config], context);
     if (elsewhere !== undefined) return elsewhere;
     if (!quiet) {
-      io.stderr(`replaying ${path.relative(workingDirectory, directory) || directory}, which was ${describeVerdict(verdict)}\n`);
+      io.stderr(
+        `replaying ${path.relative(workingDirectory, directory) || directory}, which was ${describeVerdict(verdict)}\n`,
+      );
       io.stderr('load and faults are the same, but operations may interleave differently, so the verdict may differ\n');
       io.stderr(`seed ${config.seed}\n`);
     }
-    return runRepeatedly({ ...config, name: typeof args['name'] === 'string' ? requested.name : saved.name }, context, plan);
+    return runRepeatedly(
+      { ...config, name: typeof args['name'] === 'string' ? requested.name : saved.name },
+      context,
+      plan,
+    );
   },
 };
 

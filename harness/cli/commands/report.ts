@@ -1,6 +1,6 @@
 /**
- * `harness report` writes the reports of a run again. It reads the stored verdict and checks nothing again. Only a run that never finished has no
- * verdict yet, and is judged by what it recorded.
+ * `harness report` writes the reports of a run again. It reads the stored verdict and checks nothing again. Only a run
+ * that never finished has no verdict yet, and is judged by what it recorded.
  */
 import path from 'node:path';
 import { runReporters } from '../../../reports/index.ts';
@@ -22,9 +22,16 @@ export const reportCommand: Command = {
       description: 'Reporters, separated by commas',
       defaultText: defaults.reporters.join(','),
     },
-    { name: 'verbose', group: 'General', kind: 'switch', description: 'Print all details of the run, and stack traces of errors' },
+    {
+      name: 'verbose',
+      group: 'General',
+      kind: 'switch',
+      description: 'Print all details of the run, and stack traces of errors',
+    },
   ],
-  examples: [{ line: 'harness report runs/latest --reporter html', explanation: 'write the HTML report of the newest run' }],
+  examples: [
+    { line: 'harness report runs/latest --reporter html', explanation: 'write the HTML report of the newest run' },
+  ],
   run: async (args, { io, registry, loadCatalogue, workingDirectory }) => {
     const reporters = resolveReporters(args, (await loadCatalogue()).reporters);
     const directory = path.resolve(workingDirectory, String(args['run']));

@@ -23,7 +23,10 @@ export const serveCommand: Command = {
   examples: [{ line: 'harness serve', explanation: 'show the runs in ./runs' }],
   run: async (args, { io, registry, environment, workingDirectory }) => {
     const given = args['runs-directory'] ?? environment[environmentNameOf('runsDirectory')];
-    const directory = path.resolve(workingDirectory, typeof given === 'string' && given !== '' ? given : defaults.runsDirectory);
+    const directory = path.resolve(
+      workingDirectory,
+      typeof given === 'string' && given !== '' ? given : defaults.runsDirectory,
+    );
     if (!existsSync(directory)) {
       throw new UsageError({
         code: 'run-not-found',
@@ -35,7 +38,8 @@ export const serveCommand: Command = {
     const server = await startServer(directory, portIn(args['port']), registry);
     io.stdout(`${server.url}\n`);
     if (io.isTty) io.stderr('Press Ctrl-C to end.\n');
-    if (!io.signal.aborted) await new Promise((resolve) => io.signal.addEventListener('abort', resolve, { once: true }));
+    if (!io.signal.aborted)
+      await new Promise((resolve) => io.signal.addEventListener('abort', resolve, { once: true }));
     await server.close();
     return exitCodeAfter(exitCodes.valid.code, io.signal);
   },
@@ -45,5 +49,9 @@ function portIn(given: unknown): number | undefined {
   if (given === undefined) return undefined;
   const port = Number(given);
   if (typeof given === 'string' && /^\d+$/.test(given) && port <= 65_535) return port;
-  throw new UsageError({ code: 'invalid-value', happened: `--port is ${JSON.stringify(given)}`, expected: 'one number from 0 to 65535' });
+  throw new UsageError({
+    code: 'invalid-value',
+    happened: `--port is ${JSON.stringify(given)}`,
+    expected: 'one number from 0 to 65535',
+  });
 }

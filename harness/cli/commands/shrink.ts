@@ -71,7 +71,10 @@ export const shrinkCommand: Command = {
     { name: 'quiet', group: 'Results', kind: 'switch', description: 'Do not show progress' },
   ],
   examples: [
-    { line: 'harness shrink runs/latest', explanation: 'shrink the newest run; the best result so far is always in its directory' },
+    {
+      line: 'harness shrink runs/latest',
+      explanation: 'shrink the newest run; the best result so far is always in its directory',
+    },
     { line: 'harness shrink runs/latest --runs 1', explanation: 'three times as fast, for a run that always fails' },
   ],
   ownsNodes: true,
@@ -91,8 +94,12 @@ export const shrinkCommand: Command = {
     const startedAtMs = performance.now();
     let runsDone = 0;
     let leftBehind = false;
-    const canContinue = (): boolean => !io.signal.aborted && runsDone < maxRuns && performance.now() - startedAtMs < maxTimeMs;
-    const resultFor = (best: Candidate, { original, reproduction }: Pick<ShrinkResult, 'original' | 'reproduction'>): Shrunk => ({
+    const canContinue = (): boolean =>
+      !io.signal.aborted && runsDone < maxRuns && performance.now() - startedAtMs < maxTimeMs;
+    const resultFor = (
+      best: Candidate,
+      { original, reproduction }: Pick<ShrinkResult, 'original' | 'reproduction'>,
+    ): Shrunk => ({
       checker: subject.checker,
       seed: subject.config.seed,
       from: sizeOf(subject.original),
@@ -105,7 +112,10 @@ export const shrinkCommand: Command = {
     });
     const scheduleFile = path.join(shrunkDirectory(subject.directory), 'schedule.json');
     const commandFor = (best: Candidate): string =>
-      replayCommand({ ...candidateConfig(subject, best), schedule: path.relative(workingDirectory, scheduleFile) }, registry.nemeses);
+      replayCommand(
+        { ...candidateConfig(subject, best), schedule: path.relative(workingDirectory, scheduleFile) },
+        registry.nemeses,
+      );
     const unmeasured = { failures: 0, runs: 0 };
 
     const result = await shrink({
@@ -130,15 +140,20 @@ export const shrinkCommand: Command = {
       onTry: (what, candidate) => {
         if (canContinue()) printProgress(`[${runsDone}/${maxRuns} runs] ${what}: ${describeSize(candidate)}`);
       },
-      onSmaller: (best) => saveShrunk(subject.directory, best, resultFor(best, { original: unmeasured, reproduction: unmeasured })),
+      onSmaller: (best) =>
+        saveShrunk(subject.directory, best, resultFor(best, { original: unmeasured, reproduction: unmeasured })),
     });
     const shrunk = resultFor(result.best, result);
     if (result.reproduction.failures > 0) saveShrunk(subject.directory, result.best, shrunk);
     const isCutShort = runsDone >= maxRuns || performance.now() - startedAtMs >= maxTimeMs;
-    if (args['json'] === true) io.stdout(`${JSON.stringify({ schemaVersion: 1, ...shrunk, faults: result.best.plan.faults })}\n`);
+    if (args['json'] === true)
+      io.stdout(`${JSON.stringify({ schemaVersion: 1, ...shrunk, faults: result.best.plan.faults })}\n`);
     else
       io.stdout(
-        describeShrunk(shrunk, result.best.plan.faults, { isCutShort, directory: path.relative(workingDirectory, subject.directory) }),
+        describeShrunk(shrunk, result.best.plan.faults, {
+          isCutShort,
+          directory: path.relative(workingDirectory, subject.directory),
+        }),
       );
     const exitCode = result.original.failures > 0 ? exitCodes.valid.code : exitCodes.unknown.code;
     return exitCodeAfter(leftBehind ? exitCodes.leftovers.code : exitCode, io.signal);
@@ -158,5 +173,9 @@ function durationOf(given: unknown): number | undefined {
   if (given === undefined) return undefined;
   const ms = typeof given === 'string' ? parseDurationMs(given) : undefined;
   if (ms !== undefined) return ms;
-  throw new UsageError({ code: 'invalid-value', happened: `--max-time is ${JSON.stringify(given)}`, expected: durationSyntax });
+  throw new UsageError({
+    code: 'invalid-value',
+    happened: `--max-time is ${JSON.stringify(given)}`,
+    expected: durationSyntax,
+  });
 }

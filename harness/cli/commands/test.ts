@@ -1,4 +1,7 @@
-/** `harness test` starts the target, sends it load, injects faults and judges the result. Its flags are in `harness/config/settings.ts`. */
+/**
+ * `harness test` starts the target, sends it load, injects faults and judges the result. Its flags are in
+ * `harness/config/settings.ts`.
+ */
 import path from 'node:path';
 import { isInside } from '../../../drivers/networks/enter.ts';
 import { exitCodes, type ResolvedConfig } from '../../config/index.ts';
@@ -15,15 +18,26 @@ export const testCommand: Command = {
   flags: [
     ...settingFlags,
     { name: 'dry-run', group: 'Faults', kind: 'switch', description: 'Print the schedule, and do not run it' },
-    { name: 'live', group: 'Results', kind: 'switch', description: 'Show the run in a browser while it is under way, then its report' },
+    {
+      name: 'live',
+      group: 'Results',
+      kind: 'switch',
+      description: 'Show the run in a browser while it is under way, then its report',
+    },
   ],
   examples: [
-    { line: 'harness test --nemesis pause-leader --time 300', explanation: 'pause the leader again and again, for five minutes' },
+    {
+      line: 'harness test --nemesis pause-leader --time 300',
+      explanation: 'pause the leader again and again, for five minutes',
+    },
     {
       line: 'harness test --nemesis pause-leader:hold=8s --seed 42',
       explanation: 'set an option of a fault; the seed makes the schedule repeatable',
     },
-    { line: 'harness test --workload registers --rate 500 --json', explanation: 'test quorum registers instead of orders, and print JSON' },
+    {
+      line: 'harness test --workload registers --rate 500 --json',
+      explanation: 'test quorum registers instead of orders, and print JSON',
+    },
     {
       line: 'harness test --nemesis kill,latency --seed 42 --dry-run',
       explanation: 'print when each fault would start; add --json to get a schedule file',
@@ -55,7 +69,10 @@ export const testCommand: Command = {
 };
 
 async function printSchedule(config: ResolvedConfig, { io, registry }: CommandContext): Promise<number> {
-  const [{ prepare }, { scheduleText }] = await Promise.all([import('../../run/index.ts'), import('../../run/stored/schedule-file.ts')]);
+  const [{ prepare }, { scheduleText }] = await Promise.all([
+    import('../../run/index.ts'),
+    import('../../run/stored/schedule-file.ts'),
+  ]);
   const { plan } = await prepare(config, registry);
   io.stdout(config.json ? scheduleText({ seed: config.seed, plan }) : describeSchedule(plan, config.seed));
   return exitCodes.valid.code;

@@ -1,4 +1,7 @@
-/** Describes the score: a table of bugs and checkers, a table of the runs without a bug, and the runs with a wrong result. */
+/**
+ * Describes the score: a table of bugs and checkers, a table of the runs without a bug, and the runs with a wrong
+ * result.
+ */
 import { tableText } from '../../../core/util/table.ts';
 import { formatDuration, painter, plural } from '../../../reports/index.ts';
 import type { Score, ScoredRun } from '../../run/several/score/index.ts';
@@ -20,8 +23,16 @@ export function describeScore(score: Score, colour: boolean): string {
   return sections.join('\n');
 }
 
-/** Names a run, for example `fence-one-replica-skips under pause-leader (orders), seed 1`. Without a bug it starts with `the reference`. */
-export function labelOf({ bug, nemesis, workload, seed }: Pick<ScoredRun, 'bug' | 'nemesis' | 'workload' | 'seed'>): string {
+/**
+ * Names a run, for example `fence-one-replica-skips under pause-leader (orders), seed 1`. Without a bug it starts with
+ * `the reference`.
+ */
+export function labelOf({
+  bug,
+  nemesis,
+  workload,
+  seed,
+}: Pick<ScoredRun, 'bug' | 'nemesis' | 'workload' | 'seed'>): string {
   return `${bug ?? 'the reference'} under ${nemesis} (${workload}), seed ${seed}`;
 }
 
@@ -51,7 +62,9 @@ function describeTotal({ killed, survived, clean, unknown, falseAlarms, runs }: 
   return [
     ...(ofBugs === 0
       ? []
-      : [`the expected checker found the bug in ${killed} of ${plural(ofBugs, 'run')} (killed) and missed it in ${survived} (survived)`]),
+      : [
+          `the expected checker found the bug in ${killed} of ${plural(ofBugs, 'run')} (killed) and missed it in ${survived} (survived)`,
+        ]),
     ...(ofBugs === runs.length
       ? []
       : [
@@ -60,15 +73,22 @@ function describeTotal({ killed, survived, clean, unknown, falseAlarms, runs }: 
   ].join('; ');
 }
 
-/** A row for each bug, and a column for each checker that found a violation in any run. `*` marks the checker that must find the bug. */
+/**
+ * A row for each bug, and a column for each checker that found a violation in any run. `*` marks the checker that must
+ * find the bug.
+ */
 function matrix(runs: readonly ScoredRun[]): readonly (readonly string[])[] {
   const bugs = [...new Set(runs.map(({ bug = '' }) => bug))];
-  const checkers = [...new Set(runs.flatMap(({ detectedMs, caughtBy = '' }) => [caughtBy, ...Object.keys(detectedMs)]))].sort();
+  const checkers = [
+    ...new Set(runs.flatMap(({ detectedMs, caughtBy = '' }) => [caughtBy, ...Object.keys(detectedMs)])),
+  ].sort();
   const rows = bugs.map((bug) => {
     const ofBug = runs.filter((run) => run.bug === bug);
     const cells = checkers.map((checker) => {
       const mark = ofBug[0]?.caughtBy === checker ? '*' : '';
-      const times = ofBug.flatMap(({ detectedMs }) => (Object.hasOwn(detectedMs, checker) ? [detectedMs[checker]] : []));
+      const times = ofBug.flatMap(({ detectedMs }) =>
+        Object.hasOwn(detectedMs, checker) ? [detectedMs[checker]] : [],
+      );
       return times.length === 0 ? `–${mark}` : `${earliest(times)}${mark}`;
     });
     return [bug, `${ofBug.filter(({ outcome }) => outcome === 'killed').length}/${ofBug.length}`, ...cells];

@@ -1,12 +1,19 @@
 /**
- * Lists the runs in a directory, the newest first. A run of this version has its own line in `summary.json`. For older ones, the line is made from the
- * verdict. What can't be read is listed, too, with the reason.
+ * Lists the runs in a directory, the newest first. A run of this version has its own line in `summary.json`. For older
+ * ones, the line is made from the verdict. What can't be read is listed, too, with the reason.
  */
 import { existsSync } from 'node:fs';
 import { readdir, readFile, stat } from 'node:fs/promises';
 import path from 'node:path';
 import type { Rules } from '../../../reports/index.ts';
-import { type ListedRun, type RunEntry, runEntry, runEntrySchema, summaryFile, trendFile } from '../../../reports/runs/index.ts';
+import {
+  type ListedRun,
+  type RunEntry,
+  runEntry,
+  runEntrySchema,
+  summaryFile,
+  trendFile,
+} from '../../../reports/runs/index.ts';
 import { runFiles } from '../../run/stored/files.ts';
 import { readRunOutline } from '../../run/stored/outline.ts';
 
@@ -23,7 +30,11 @@ interface Remembered {
   readonly run: ListedRun;
 }
 
-export function createListing(directory: string, loadRules: () => Promise<Rules>, nowMs: () => number = Date.now): Listing {
+export function createListing(
+  directory: string,
+  loadRules: () => Promise<Rules>,
+  nowMs: () => number = Date.now,
+): Listing {
   const known = new Map<string, Remembered>();
   return {
     async all() {
@@ -45,7 +56,10 @@ export function createListing(directory: string, loadRules: () => Promise<Rules>
   };
 }
 
-/** Directories `<name>/<time>` that a run began to fill. Links are left out: `latest` would list a run twice, others could lead outside. */
+/**
+ * Directories `<name>/<time>` that a run began to fill. Links are left out: `latest` would list a run twice, others
+ * could lead outside.
+ */
 async function idsIn(directory: string): Promise<readonly string[]> {
   const names = await directoriesIn(directory);
   const nested = await Promise.all(
@@ -76,9 +90,16 @@ async function readListed(root: string, id: string, rules: Rules, nowMs: number)
   const directory = path.join(root, id);
   const startedAt = startOf(id) ?? new Date((await stat(directory)).mtimeMs).toISOString();
   if (!existsSync(path.join(directory, runFiles.run))) {
-    const changedMs = await lastChange(directory, [runFiles.begun, runFiles.history, runFiles.signals, runFiles.traffic, 'journal.jsonl']);
+    const changedMs = await lastChange(directory, [
+      runFiles.begun,
+      runFiles.history,
+      runFiles.signals,
+      runFiles.traffic,
+      'journal.jsonl',
+    ]);
     if (nowMs - changedMs < silenceMs) return { id, startedAt, state: { kind: 'running' } };
-    const reason = 'The harness was killed before it could judge this run. `harness report` judges what clients had seen';
+    const reason =
+      'The harness was killed before it could judge this run. `harness report` judges what clients had seen';
     return { id, startedAt, state: { kind: 'incomplete', reason } };
   }
   try {
@@ -89,7 +110,11 @@ async function readListed(root: string, id: string, rules: Rules, nowMs: number)
       state: { kind: 'finished', entry, hasReport: existsSync(path.join(directory, 'report.html')) },
     };
   } catch (error) {
-    return { id, startedAt, state: { kind: 'damaged', reason: error instanceof Error ? error.message : String(error) } };
+    return {
+      id,
+      startedAt,
+      state: { kind: 'damaged', reason: error instanceof Error ? error.message : String(error) },
+    };
   }
 }
 
@@ -115,7 +140,9 @@ async function rememberedRuns(directory: string, present: readonly ListedRun[]):
     const entry = line === '' ? undefined : entryIn(line);
     if (entry === undefined || known.has(entry.startedAt)) return [];
     known.add(entry.startedAt);
-    return [{ id: `${entry.name}/${entry.startedAt}`, startedAt: entry.startedAt, state: { kind: 'remembered', entry } }];
+    return [
+      { id: `${entry.name}/${entry.startedAt}`, startedAt: entry.startedAt, state: { kind: 'remembered', entry } },
+    ];
   });
 }
 

@@ -12,7 +12,11 @@ const patienceMs = 10_000;
 const pollMs = 100;
 
 /** Resolves with what `run` resolves with, once an open page has the report. */
-export async function withLivePage(runsDirectory: string, { io, registry }: CommandContext, run: () => Promise<number>): Promise<number> {
+export async function withLivePage(
+  runsDirectory: string,
+  { io, registry }: CommandContext,
+  run: () => Promise<number>,
+): Promise<number> {
   mkdirSync(runsDirectory, { recursive: true });
   const server = await startServer(runsDirectory, undefined, registry);
   io.stderr(`live: ${server.url}\n`);

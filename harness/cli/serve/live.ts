@@ -1,4 +1,7 @@
-/** How a run under way is doing, from the files that it writes: how much of the load has passed, its rate, and the faults that are active. */
+/**
+ * How a run under way is doing, from the files that it writes: how much of the load has passed, its rate, and the
+ * faults that are active.
+ */
 import { open, readFile } from 'node:fs/promises';
 import path from 'node:path';
 import { NEMESIS, parseOperation } from '../../../core/history/index.ts';

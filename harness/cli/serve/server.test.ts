@@ -14,7 +14,9 @@ let server: RunsServer;
 const rules = await loadRules();
 const lost = smallResult({
   verdict: 'invalid',
-  evidence: [{ kind: 'violation', summary: `Order 7 is gone. It was acknowledged ${hostile}`, data: { clause: 'lost' } }],
+  evidence: [
+    { kind: 'violation', summary: `Order 7 is gone. It was acknowledged ${hostile}`, data: { clause: 'lost' } },
+  ],
 });
 
 const runs = () => path.join(root, 'runs');
@@ -73,18 +75,20 @@ afterAll(async () => {
 
 /** `fetch` would tidy up the path, and set the host itself. */
 function get(target: string, headers: Readonly<Record<string, string>> = {}, method = 'GET') {
-  return new Promise<{ status: number | undefined; headers: NodeJS.Dict<string | string[]>; body: string }>((resolve, reject) => {
-    const { hostname, port } = new URL(server.url);
-    request({ hostname, port, path: target, headers, method }, (response) => {
-      let body = '';
-      response.setEncoding('utf8').on('data', (part: string) => {
-        body += part;
-      });
-      response.on('end', () => resolve({ status: response.statusCode, headers: response.headers, body }));
-    })
-      .on('error', reject)
-      .end();
-  });
+  return new Promise<{ status: number | undefined; headers: NodeJS.Dict<string | string[]>; body: string }>(
+    (resolve, reject) => {
+      const { hostname, port } = new URL(server.url);
+      request({ hostname, port, path: target, headers, method }, (response) => {
+        let body = '';
+        response.setEncoding('utf8').on('data', (part: string) => {
+          body += part;
+        });
+        response.on('end', () => resolve({ status: response.statusCode, headers: response.headers, body }));
+      })
+        .on('error', reject)
+        .end();
+    },
+  );
 }
 
 describe('the list of runs', () => {
@@ -109,7 +113,11 @@ describe('the list of runs', () => {
     const kind = async () => (await listing.all())[0]?.state.kind;
     expect(await kind()).toBe('running');
     file(`shop/${time(9)}`, 'run.json', {});
-    file(`shop/${time(9)}`, 'summary.json', runEntry(smallInput({ saga: smallResult() }, { run: { startedAtIso: iso(9) } }), rules));
+    file(
+      `shop/${time(9)}`,
+      'summary.json',
+      runEntry(smallInput({ saga: smallResult() }, { run: { startedAtIso: iso(9) } }), rules),
+    );
     expect(await kind()).toBe('finished');
     rmSync(directory, { recursive: true });
   });

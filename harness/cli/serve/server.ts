@@ -1,6 +1,7 @@
 /**
- * The web server of `harness serve`. It listens on 127.0.0.1 alone. A foreign web page can make a browser send requests here, also through a name that
- * points to 127.0.0.1, so only requests for this very address are answered. Files outside the runs directory are never served.
+ * The web server of `harness serve`. It listens on 127.0.0.1 alone. A foreign web page can make a browser send requests
+ * here, also through a name that points to 127.0.0.1, so only requests for this very address are answered. Files
+ * outside the runs directory are never served.
  */
 import { createReadStream } from 'node:fs';
 import { readdir, realpath, stat } from 'node:fs/promises';
@@ -67,11 +68,16 @@ export async function serveRuns(directory: string, port: number, registry: Regis
     if (ids.length < 2 || !ids.every((id) => known.has(id))) return notFound('pair of runs like this');
     const runs = [];
     for (const id of ids) runs.push(compareRun(id, (await readRun(path.join(directory, id), registry)).report, []));
-    return { status: 200, type: html, body: await comparisonHtml({ lead: 'Finished runs. Their loads and faults may differ.', runs }) };
+    return {
+      status: 200,
+      type: html,
+      body: await comparisonHtml({ lead: 'Finished runs. Their loads and faults may differ.', runs }),
+    };
   }
 
   async function answer({ pathname, searchParams }: URL, response: ServerResponse): Promise<Answer | undefined> {
-    if (pathname === '/') return { status: 200, type: html, body: runsPage({ directory, runs: await listing.all() }, client) };
+    if (pathname === '/')
+      return { status: 200, type: html, body: runsPage({ directory, runs: await listing.all() }, client) };
     // Browsers ask for it by themselves.
     if (pathname === '/favicon.ico') return { status: 204, type: text, body: '' };
     if (pathname === '/live') return live(searchParams.get('run') ?? '');
@@ -89,8 +95,12 @@ export async function serveRuns(directory: string, port: number, registry: Regis
       const names = entries.map((entry) => (entry.isDirectory() ? `${entry.name}/` : entry.name)).sort();
       return { status: 200, type: html, body: filesPage(wanted, names, client) };
     }
-    const isPage = ownPages.test(path.basename(file)) && path.relative(await realpath(directory), file).split(path.sep).length === 3;
-    response.writeHead(200, { 'content-type': isPage ? html : text, ...(isPage ? { 'content-security-policy': noNetwork } : {}) });
+    const isPage =
+      ownPages.test(path.basename(file)) && path.relative(await realpath(directory), file).split(path.sep).length === 3;
+    response.writeHead(200, {
+      'content-type': isPage ? html : text,
+      ...(isPage ? { 'content-security-policy': noNetwork } : {}),
+    });
     await pipeline(createReadStream(file), response);
     if (isPage && followed.has(path.dirname(wanted))) hasServedReport = true;
     return undefined;
@@ -102,7 +112,8 @@ export async function serveRuns(directory: string, port: number, registry: Regis
     response.setHeader('cache-control', 'no-store');
     const { port: own } = server.address() as AddressInfo;
     const hosts = [`127.0.0.1:${own}`, `localhost:${own}`];
-    const send = ({ status, type, body }: Answer): void => void response.writeHead(status, { 'content-type': type }).end(body);
+    const send = ({ status, type, body }: Answer): void =>
+      void response.writeHead(status, { 'content-type': type }).end(body);
     if (!hosts.includes(request.headers.host ?? ''))
       return send({ status: 403, type: text, body: `Open http://${hosts[0] ?? ''}/ instead.\n` });
     if (request.method !== 'GET') return send({ status: 405, type: text, body: 'This server only shows runs.\n' });

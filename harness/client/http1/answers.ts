@@ -1,6 +1,6 @@
 /**
- * Decides the outcome of an operation from its response, or from the lack of one. The rule: `fail` only if the operation certainly did not
- * happen and never will; `info` if that is not certain.
+ * Decides the outcome of an operation from its response, or from the lack of one. The rule: `fail` only if the
+ * operation certainly did not happen and never will; `info` if that is not certain.
  *
  * | result of the request | operation with effects | pure read |
  * |---|---|---|
@@ -13,10 +13,17 @@
  * | connection lost, body cut off | info connection-lost | fail |
  * | deadline passed | info timeout | fail |
  *
- * A definite code proves that the operation did not happen. If the target defines what a status means (`statuses`), that comes first.
+ * A definite code proves that the operation did not happen. If the target defines what a status means (`statuses`),
+ * that comes first.
  */
 
-import { type ErrorCode, errorRegistry, isDefinite, type OperationError, problemTypePrefix } from '../../../core/history/index.ts';
+import {
+  type ErrorCode,
+  errorRegistry,
+  isDefinite,
+  type OperationError,
+  problemTypePrefix,
+} from '../../../core/history/index.ts';
 import { messageOf } from '../../../core/util/message-of.ts';
 import { Refusal } from '../refusal.ts';
 import type { Endpoint, Outcome } from '../types.ts';
@@ -52,7 +59,10 @@ function resultOf(call: Expectation, { status, text }: HttpResponse): { readonly
     try {
       return { value: call.accept(body, status) };
     } catch (error) {
-      return failure(error instanceof Refusal ? error.code : 'unexpected-response', `${status}: ${messageOf(error)}: ${excerpt(text)}`);
+      return failure(
+        error instanceof Refusal ? error.code : 'unexpected-response',
+        `${status}: ${messageOf(error)}: ${excerpt(text)}`,
+      );
     }
   }
   const problem = status >= 400 ? problemOf(body) : undefined;
@@ -65,7 +75,10 @@ function resultOf(call: Expectation, { status, text }: HttpResponse): { readonly
   return failure(status >= 500 ? 'server-error' : 'unexpected-response', `${status}: ${excerpt(text)}`);
 }
 
-/** Reads an RFC 9457 problem document whose type begins with the harness's own prefix. Returns `undefined` for anything else. */
+/**
+ * Reads an RFC 9457 problem document whose type begins with the harness's own prefix. Returns `undefined` for anything
+ * else.
+ */
 function problemOf(body: unknown): OperationError | undefined {
   if (typeof body !== 'object' || body === null) return undefined;
   const { type, title, detail } = body as Readonly<Record<string, unknown>>;

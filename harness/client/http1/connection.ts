@@ -1,6 +1,6 @@
 /**
- * A connection to a node, for one request after the other. It knows whether it has sent anything: only if it could not, the request certainly did not
- * arrive.
+ * A connection to a node, for one request after the other. It knows whether it has sent anything: only if it could not,
+ * the request certainly did not arrive.
  */
 import type { Socket } from 'node:net';
 import { messageOf } from '../../../core/util/message-of.ts';
@@ -39,7 +39,10 @@ export class Connection {
     this.#events = events;
     this.#state = socket.connecting ? 'connecting' : 'open';
     if (socket.connecting) {
-      this.#connectTimer = setTimeout(() => this.#end(`no connection within ${connectTimeoutMs / 1000} s`), connectTimeoutMs);
+      this.#connectTimer = setTimeout(
+        () => this.#end(`no connection within ${connectTimeoutMs / 1000} s`),
+        connectTimeoutMs,
+      );
       socket.on('connect', () => this.#onConnect());
     }
     socket.on('data', (bytes: Buffer) => this.#onData(bytes));
@@ -48,7 +51,9 @@ export class Connection {
     socket.on('close', () => this.#end('the connection was closed'));
   }
 
-  /** May it carry another request? A server closes idle connections, and a request that arrives at that moment is lost. */
+  /**
+   * May it carry another request? A server closes idle connections, and a request that arrives at that moment is lost.
+   */
   get isTrusted(): boolean {
     return this.#state === 'open' && performance.now() < this.#trustedUntil;
   }
@@ -109,7 +114,8 @@ export class Connection {
       case 'complete': {
         this.#exchange = undefined;
         const keepAliveMs = response.keepAliveMs();
-        // The server may have responded before it read the whole request. What it hasn't read would be taken for the next request.
+        // The server may have responded before it read the whole request. What it hasn't read would be taken for the
+        // next request.
         if (this.#state !== 'open' || keepAliveMs === 0 || this.#socket.writableLength > 0) this.#end('');
         else {
           this.#trustedUntil = performance.now() + keepAliveMs;

@@ -1,6 +1,6 @@
 /**
- * The connections to one node. A request takes an idle one or opens another, and never waits: otherwise the harness would measure its own queue as
- * latency.
+ * The connections to one node. A request takes an idle one or opens another, and never waits: otherwise the harness
+ * would measure its own queue as latency.
  */
 import { connect as connectByNetwork, type Socket } from 'node:net';
 import type { ClientOptions } from '../types.ts';

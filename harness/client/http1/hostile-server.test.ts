@@ -1,6 +1,6 @@
 /**
- * Drives the client against a server that responds in odd pieces, and ends or resets connections at any moment. The server knows what it carried out.
- * No outcome may claim anything else.
+ * Drives the client against a server that responds in odd pieces, and ends or resets connections at any moment. The
+ * server knows what it carried out. No outcome may claim anything else.
  */
 import { type AddressInfo, createServer, type Socket } from 'node:net';
 import { setImmediate as nextTurn } from 'node:timers/promises';
@@ -19,7 +19,10 @@ interface Plan {
   readonly framing: 'length' | 'chunked' | 'until-close';
   readonly interim: number;
   readonly piece: number;
-  /** The part of the response that the server sends, from 0 to 1, and what it does if that isn't all. `silence`: nothing more until the client gives up. */
+  /**
+   * The part of the response that the server sends, from 0 to 1, and what it does if that isn't all. `silence`: nothing
+   * more until the client gives up.
+   */
   readonly sends: number;
   readonly breaksOff: End | 'silence';
   /** After a whole response. */
@@ -31,7 +34,10 @@ const plan: fc.Arbitrary<Plan> = fc.record({
   framing: fc.constantFrom('length', 'chunked', 'until-close'),
   interim: fc.integer({ min: 0, max: 2 }),
   piece: fc.oneof(fc.integer({ min: 1, max: 40 }), fc.constant(10_000)),
-  sends: fc.oneof({ weight: 3, arbitrary: fc.constant(1) }, { weight: 1, arbitrary: fc.double({ min: 0, max: 1, noNaN: true }) }),
+  sends: fc.oneof(
+    { weight: 3, arbitrary: fc.constant(1) },
+    { weight: 1, arbitrary: fc.double({ min: 0, max: 1, noNaN: true }) },
+  ),
   breaksOff: fc.constantFrom('end', 'reset', 'end-only-its-side', 'silence'),
   afterwards: fc.oneof(
     { weight: 4, arbitrary: fc.constant('stay' as const) },
@@ -85,9 +91,15 @@ async function respond(socket: Socket, id: string, given: Plan): Promise<void> {
 function responseText(id: string, { carriesOut, framing, interim }: Plan): string {
   const isRefused = carriesOut === 'refused';
   const body = JSON.stringify(isRefused ? { type: 'urn:seamproof:problem:overloaded', id } : { id });
-  const status = isRefused ? 'HTTP/1.1 503 Overloaded\r\n' : carriesOut === 'never' ? 'HTTP/1.1 500 No\r\n' : 'HTTP/1.1 200 OK\r\n';
+  const status = isRefused
+    ? 'HTTP/1.1 503 Overloaded\r\n'
+    : carriesOut === 'never'
+      ? 'HTTP/1.1 500 No\r\n'
+      : 'HTTP/1.1 200 OK\r\n';
   const half = Math.floor(body.length / 2);
-  const chunks = [body.slice(0, half), body.slice(half)].map((chunk) => `${chunk.length.toString(16)}\r\n${chunk}\r\n`).join('');
+  const chunks = [body.slice(0, half), body.slice(half)]
+    .map((chunk) => `${chunk.length.toString(16)}\r\n${chunk}\r\n`)
+    .join('');
   const rest = {
     length: `content-length: ${body.length}\r\n\r\n${body}`,
     chunked: `transfer-encoding: chunked\r\n\r\n${chunks}0\r\n\r\n`,
@@ -121,14 +133,25 @@ afterAll(async () => {
   server.close();
 });
 
-function perform(http: HttpClient, url: string, given: Plan): { readonly id: string; readonly outcome: Promise<Outcome> } {
+function perform(
+  http: HttpClient,
+  url: string,
+  given: Plan,
+): { readonly id: string; readonly outcome: Promise<Outcome> } {
   last += 1;
   const id = `operation-${last}`;
   const controller = new AbortController();
   plans.set(id, given);
   giveUp.set(id, () => controller.abort());
   const accept = (body: unknown): unknown => (body as { id: string }).id;
-  const call = { endpoint: { node: 'store', url }, method: 'POST', path: `/${id}`, body: { id }, pure: false, accept } as const;
+  const call = {
+    endpoint: { node: 'store', url },
+    method: 'POST',
+    path: `/${id}`,
+    body: { id },
+    pure: false,
+    accept,
+  } as const;
   return { id, outcome: http.call(call, controller.signal) };
 }
 

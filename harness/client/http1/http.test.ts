@@ -31,7 +31,14 @@ function accept(body: unknown): unknown {
 }
 
 function call(behaviour: string, overrides: Partial<HttpCall> = {}, deadlineMs = 20_000): Promise<Outcome> {
-  const base = { endpoint: server.endpoint, method: 'POST', path: `/${behaviour}`, body: {}, pure: false, accept } as const;
+  const base = {
+    endpoint: server.endpoint,
+    method: 'POST',
+    path: `/${behaviour}`,
+    body: {},
+    pure: false,
+    accept,
+  } as const;
   return http.call({ ...base, ...overrides }, AbortSignal.timeout(deadlineMs));
 }
 
@@ -43,7 +50,10 @@ const read = (behaviour: string, deadlineMs?: number): Promise<Outcome> =>
 async function giveUpAfterArrival(): Promise<Outcome> {
   const before = server.arrived.length;
   const stop = new AbortController();
-  const outcome = http.call({ endpoint: server.endpoint, method: 'POST', path: '/never', body: {}, pure: false, accept }, stop.signal);
+  const outcome = http.call(
+    { endpoint: server.endpoint, method: 'POST', path: '/never', body: {}, pure: false, accept },
+    stop.signal,
+  );
   await expect.poll(() => server.arrived.length, { interval: 1 }).toBeGreaterThan(before);
   stop.abort();
   return outcome;
@@ -116,9 +126,12 @@ describe('an operation with effects', () => {
 });
 
 describe('a pure read', () => {
-  test.each(outcomes)("is fail if the server's behaviour is %s, because it changed nothing", async (behaviour, _, code) => {
-    expect(await read(behaviour)).toMatchObject({ type: 'fail', error: { code } });
-  });
+  test.each(outcomes)(
+    "is fail if the server's behaviour is %s, because it changed nothing",
+    async (behaviour, _, code) => {
+      expect(await read(behaviour)).toMatchObject({ type: 'fail', error: { code } });
+    },
+  );
 
   test('without a response before its deadline is fail timeout', async () => {
     expect(await read('never', 30)).toMatchObject({ type: 'fail', error: { code: 'timeout' } });
@@ -134,13 +147,19 @@ describe('a pure read', () => {
 });
 
 describe('a problem document', () => {
-  test.each(Object.entries(errorRegistry))('of type %s is fail if its error code is definite, else info', (code, { definite }) => {
-    const text = JSON.stringify({ type: `urn:seamproof:problem:${code}`, title: 'x' });
-    const expectation = { endpoint: unreachable, pure: false, accept };
-    for (const status of [400, 409, 422, 500, 503]) {
-      expect(outcomeOf(expectation, { status, text })).toMatchObject({ type: definite ? 'fail' : 'info', error: { code } });
-    }
-  });
+  test.each(Object.entries(errorRegistry))(
+    'of type %s is fail if its error code is definite, else info',
+    (code, { definite }) => {
+      const text = JSON.stringify({ type: `urn:seamproof:problem:${code}`, title: 'x' });
+      const expectation = { endpoint: unreachable, pure: false, accept };
+      for (const status of [400, 409, 422, 500, 503]) {
+        expect(outcomeOf(expectation, { status, text })).toMatchObject({
+          type: definite ? 'fail' : 'info',
+          error: { code },
+        });
+      }
+    },
+  );
 });
 
 test('a request in progress ends when the client closes', async () => {

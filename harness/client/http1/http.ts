@@ -1,6 +1,6 @@
 /**
- * Sends exactly one HTTP request for each operation: no retries, no redirects, no pipelining. A retry would hide the failures that a run
- * looks for, and the history would not show the second delivery.
+ * Sends exactly one HTTP request for each operation: no retries, no redirects, no pipelining. A retry would hide the
+ * failures that a run looks for, and the history would not show the second delivery.
  *
  *     const http = createHttpClient(endpoints);
  *     const outcome = await http.call({ endpoint, method: 'GET', path: '/registers/r-1', pure: true, accept: valueOf }, signal);
@@ -18,8 +18,9 @@ export interface HttpCall extends HttpRequest {
   /** `true`: the request changes nothing. So if anything goes wrong, the operation certainly did not happen. */
   readonly pure: boolean;
   /**
-   * What a status means, for an API that doesn't explain it in a problem document. `ok`: the response is read like a 2xx response. An error
-   * code: the operation ends with this error. Only a definite error code says that nothing happened.
+   * What a status means, for an API that doesn't explain it in a problem document. `ok`: the response is read like a
+   * 2xx response. An error code: the operation ends with this error. Only a definite error code says that nothing
+   * happened.
    */
   readonly statuses?: Readonly<Record<number, 'ok' | ErrorCode>>;
   /** Returns the result from the JSON of a successful response. Throws if the JSON isn't what the API promises. */
@@ -41,7 +42,8 @@ export function createHttpClient(endpoints: readonly Endpoint[], connect?: Clien
   const nodes = new Map(endpoints.map(({ url }) => [url, new Connections(url, connect)]));
   const begin: HttpClient['begin'] = (call, onOutcome) => {
     const connections = nodes.get(call.endpoint.url);
-    if (connections === undefined) throw new Error(`${call.endpoint.url} is not among the endpoints this client was made for`);
+    if (connections === undefined)
+      throw new Error(`${call.endpoint.url} is not among the endpoints this client was made for`);
     const bytes = requestBytes(call, connections.host);
     const connection = connections.take();
     if (connection === undefined) {

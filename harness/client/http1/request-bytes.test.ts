@@ -22,7 +22,9 @@ test('a request that could be read as another one is refused, with what to do', 
   const get = { method: 'GET', path: '/' } as const;
   expect(() => requestBytes({ ...get, path: '/a b' }, 'h')).toThrow('must begin with / and be escaped');
   expect(() => requestBytes({ ...get, path: '/ HTTP/1.1\r\nx: y' }, 'h')).toThrow('must begin with / and be escaped');
-  expect(() => requestBytes({ ...get, headers: { 'x-a': 'b\r\ncontent-length: 9' } }, 'h')).toThrow("can't have the header");
+  expect(() => requestBytes({ ...get, headers: { 'x-a': 'b\r\ncontent-length: 9' } }, 'h')).toThrow(
+    "can't have the header",
+  );
   expect(() => requestBytes({ ...get, headers: { 'x a': 'b' } }, 'h')).toThrow("can't have the header");
   expect(() => requestBytes({ ...get, headers: { 'Transfer-Encoding': 'chunked' } }, 'h')).toThrow('leave it out');
 });

@@ -8,7 +8,8 @@ export interface HttpRequest {
   /** Sent as JSON. */
   readonly body?: unknown;
   /**
-   * Additional headers, with names in lower case. The client itself adds `accept`, and `content-type` and `idempotency-key` where needed.
+   * Additional headers, with names in lower case. The client itself adds `accept`, and `content-type` and
+   * `idempotency-key` where needed.
    */
   readonly headers?: Readonly<Record<string, string>>;
 }
@@ -19,7 +20,10 @@ const target = /^\/[\x21-\x7e]*$/;
 /** They would change how the request or its response is read. */
 const reserved = new Set(['transfer-encoding', 'keep-alive', 'upgrade', 'expect']);
 
-/** Throws if the target's request can't be sent as it is. A line break in a header, for example, would begin another header. */
+/**
+ * Throws if the target's request can't be sent as it is. A line break in a header, for example, would begin another
+ * header.
+ */
 export function requestBytes({ method, path, headers, body, idempotencyKey }: HttpRequest, host: string): Buffer {
   if (!target.test(path))
     throw new Error(
@@ -33,9 +37,12 @@ export function requestBytes({ method, path, headers, body, idempotencyKey }: Ht
     const value = fields[name] as unknown;
     // The client knows the length itself.
     if (value === undefined || name.toLowerCase() === 'content-length') continue;
-    if (reserved.has(name.toLowerCase())) throw new Error(`a request of a target can't have the header ${name}; leave it out`);
+    if (reserved.has(name.toLowerCase()))
+      throw new Error(`a request of a target can't have the header ${name}; leave it out`);
     if (!token.test(name) || !fieldValue.test(String(value)))
-      throw new Error(`a request can't have the header ${JSON.stringify(name)} with the value ${JSON.stringify(value)}`);
+      throw new Error(
+        `a request can't have the header ${JSON.stringify(name)} with the value ${JSON.stringify(value)}`,
+      );
     head += `${name}: ${String(value)}\r\n`;
   }
   const text = body === undefined ? '' : JSON.stringify(body);

@@ -23,7 +23,12 @@ const requests: Requests = {
     statuses: { 404: 'ok' },
     accept: (body, status) => (status === 404 ? null : body['held']),
   }),
-  write: ({ key, value }) => ({ method: 'PUT', path: `/kv/${key}`, body: { held: value }, statuses: { 423: 'overloaded' } }),
+  write: ({ key, value }) => ({
+    method: 'PUT',
+    path: `/kv/${key}`,
+    body: { held: value },
+    statuses: { 423: 'overloaded' },
+  }),
 };
 
 /** Runs 100 operations against a store that responds to writes with this status. Returns their completions. */
@@ -51,7 +56,11 @@ async function drive(given: Requests, writeStatus = 204): Promise<readonly Opera
     generator: limit(100, workload.operations(3)),
     concurrency: 4,
     opDeadlineMs: 5000,
-    client: clientOf(workload, [{ node: 'store-1', url: `http://127.0.0.1:${(server.address() as AddressInfo).port}` }], given),
+    client: clientOf(
+      workload,
+      [{ node: 'store-1', url: `http://127.0.0.1:${(server.address() as AddressInfo).port}` }],
+      given,
+    ),
     recorder,
     now: () => 0,
     signal: new AbortController().signal,
@@ -60,7 +69,9 @@ async function drive(given: Requests, writeStatus = 204): Promise<readonly Opera
 }
 
 const endsOf = (history: readonly Operation[], f: string) =>
-  new Set(history.filter((operation) => operation.f === f).map(({ type, error }) => [type, error?.code].join(' ').trim()));
+  new Set(
+    history.filter((operation) => operation.f === f).map(({ type, error }) => [type, error?.code].join(' ').trim()),
+  );
 
 describe('a workload over requests of the target', () => {
   it('sends these requests, and leaves out functions for which the target has none', async () => {
@@ -79,7 +90,10 @@ describe('a workload over requests of the target', () => {
   });
 
   it('never accepts a missing value as the result of a read', async () => {
-    const blind: Requests = { ...requests, read: ({ key }) => ({ method: 'GET', path: `/kv/${key}`, accept: () => undefined }) };
+    const blind: Requests = {
+      ...requests,
+      read: ({ key }) => ({ method: 'GET', path: `/kv/${key}`, accept: () => undefined }),
+    };
     expect(endsOf(await drive(blind), 'read')).toEqual(new Set(['fail unexpected-response']));
   });
 

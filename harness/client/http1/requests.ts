@@ -6,8 +6,8 @@ import type { HttpCall } from './http.ts';
 
 export interface Request extends Omit<HttpCall, 'endpoint' | 'pure' | 'accept'> {
   /**
-   * Returns the result from the JSON of a response, which is usually an object. Throws if the JSON isn't what your API promises. Returns
-   * `false` if a `cas` was refused. Without this function, the JSON itself is the result.
+   * Returns the result from the JSON of a response, which is usually an object. Throws if the JSON isn't what your API
+   * promises. Returns `false` if a `cas` was refused. Without this function, the JSON itself is the result.
    */
   accept?(body: Readonly<Record<string, unknown>>, status: number): unknown;
 }

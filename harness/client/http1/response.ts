@@ -38,7 +38,10 @@ export class ResponseReader {
     if (this.#state === 'body') this.#readBody(rest);
   }
 
-  /** Must be called when the sender has ended the connection in an orderly way. This completes a response without a length. */
+  /**
+   * Must be called when the sender has ended the connection in an orderly way. This completes a response without a
+   * length.
+   */
   close(): void {
     if (this.#state !== 'body' || this.#body === undefined) return;
     this.#body.close();
@@ -48,7 +51,8 @@ export class ResponseReader {
   /** The response, once it is complete. */
   response(): HttpResponse {
     const [first] = this.#payload;
-    const text = this.#payload.length <= 1 ? (first?.toString('utf8') ?? '') : Buffer.concat(this.#payload).toString('utf8');
+    const text =
+      this.#payload.length <= 1 ? (first?.toString('utf8') ?? '') : Buffer.concat(this.#payload).toString('utf8');
     return { status: this.#head?.status ?? 0, text: text.charCodeAt(0) === byteOrderMark ? text.slice(1) : text };
   }
 

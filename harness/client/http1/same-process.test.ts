@@ -19,7 +19,10 @@ async function connected() {
     await server.close();
   });
   const write = (): Promise<Outcome> =>
-    http.call({ endpoint, method: 'POST', path: '/ok', body: 1, pure: false, accept: () => 'done' }, new AbortController().signal);
+    http.call(
+      { endpoint, method: 'POST', path: '/ok', body: 1, pure: false, accept: () => 'done' },
+      new AbortController().signal,
+    );
   return { server, links, write };
 }
 

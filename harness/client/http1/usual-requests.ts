@@ -26,15 +26,30 @@ export const usualRequests: Readonly<Record<string, Requests>> = {
     read: () => ({ method: 'GET', path: '/accounts', accept: property('accounts') }),
   },
   set: {
-    add: (operation) => ({ method: 'POST', path: pathTo('sets', operation), body: { value: operation.value }, ...refusable }),
+    add: (operation) => ({
+      method: 'POST',
+      path: pathTo('sets', operation),
+      body: { value: operation.value },
+      ...refusable,
+    }),
     read: (operation) => ({ method: 'GET', path: pathTo('sets', operation), accept: property('values') }),
   },
   counter: {
-    add: (operation) => ({ method: 'POST', path: pathTo('counters', operation), body: { value: operation.value }, ...refusable }),
+    add: (operation) => ({
+      method: 'POST',
+      path: pathTo('counters', operation),
+      body: { value: operation.value },
+      ...refusable,
+    }),
     read: (operation) => ({ method: 'GET', path: pathTo('counters', operation), accept: property('value') }),
   },
   queue: {
-    enqueue: (operation) => ({ method: 'POST', path: pathTo('queues', operation), body: { value: operation.value }, ...refusable }),
+    enqueue: (operation) => ({
+      method: 'POST',
+      path: pathTo('queues', operation),
+      body: { value: operation.value },
+      ...refusable,
+    }),
     dequeue: (operation) => ({ method: 'POST', path: pathTo('queues', operation, '/take'), accept: property('value') }),
   },
   log: {
@@ -52,8 +67,18 @@ export const usualRequests: Readonly<Record<string, Requests>> = {
     }),
   },
   lock: {
-    acquire: (operation) => ({ method: 'POST', path: pathTo('locks', operation, '/acquire'), accept: property('token'), ...refusable }),
-    use: (operation) => ({ method: 'POST', path: pathTo('locks', operation, '/use'), body: { token: operation.value }, ...refusable }),
+    acquire: (operation) => ({
+      method: 'POST',
+      path: pathTo('locks', operation, '/acquire'),
+      accept: property('token'),
+      ...refusable,
+    }),
+    use: (operation) => ({
+      method: 'POST',
+      path: pathTo('locks', operation, '/use'),
+      body: { token: operation.value },
+      ...refusable,
+    }),
     release: (operation) => ({
       method: 'POST',
       path: pathTo('locks', operation, '/release'),

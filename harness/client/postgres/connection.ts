@@ -7,7 +7,10 @@ import type { PostgresOptions, Row } from './types.ts';
 export interface QueryReply {
   /** Of the last statement. */
   readonly rows: Row[];
-  /** What the server did in each statement, such as `COMMIT`. After the commit of a failed transaction, that is `ROLLBACK`. */
+  /**
+   * What the server did in each statement, such as `COMMIT`. After the commit of a failed transaction, that is
+   * `ROLLBACK`.
+   */
   readonly done: readonly string[];
 }
 
@@ -23,7 +26,9 @@ const goodbyeMs = 500;
 export class Connection {
   readonly #client: pg.Client;
   readonly #socket: Socket;
-  /** Operations that follow each other use the same connection, and the earlier one may have left a transaction running. */
+  /**
+   * Operations that follow each other use the same connection, and the earlier one may have left a transaction running.
+   */
   isInTransaction = false;
   #isLost = false;
   #replicaIsBehind = false;
@@ -51,7 +56,16 @@ export class Connection {
     const { default: loaded } = (await library('pg')) as { readonly default: typeof pg };
     const { isolation, user = 'postgres', database = user, password } = options;
     const socket = new Socket();
-    const client = new loaded.Client({ host, port, user, database, password, ssl: false, keepAlive: true, stream: () => socket });
+    const client = new loaded.Client({
+      host,
+      port,
+      user,
+      database,
+      password,
+      ssl: false,
+      keepAlive: true,
+      stream: () => socket,
+    });
     const connection = new Connection(client, socket);
     const giveUp = (): void => void socket.destroy();
     signal.addEventListener('abort', giveUp, { once: true });
@@ -77,8 +91,11 @@ export class Connection {
     if (this.#isLost) throw new Error('the connection to the server was lost before this statement');
     this.#replicaIsBehind = false;
     // `pg` returns a list of results if there were several statements.
-    const results = [(await this.#client.query<Row>(text, [...values])) as pg.QueryResult<Row> | pg.QueryResult<Row>[]].flat();
-    if (this.#replicaIsBehind) throw new Error('the server committed, but stopped waiting for its replica, which may not know of it');
+    const results = [
+      (await this.#client.query<Row>(text, [...values])) as pg.QueryResult<Row> | pg.QueryResult<Row>[],
+    ].flat();
+    if (this.#replicaIsBehind)
+      throw new Error('the server committed, but stopped waiting for its replica, which may not know of it');
     return { rows: results.at(-1)?.rows ?? [], done: results.map(({ command }) => command) };
   }
 

@@ -1,6 +1,6 @@
 /**
- * A client for PostgreSQL, over the library `pg`. Its main work is to tell how an operation ended: an error means that nothing happened only where the server
- * certainly rolled back, and nothing else of the operation was committed.
+ * A client for PostgreSQL, over the library `pg`. Its main work is to tell how an operation ended: an error means that
+ * nothing happened only where the server certainly rolled back, and nothing else of the operation was committed.
  */
 import { z } from 'zod';
 import { requireShape } from '../../definition-problem.ts';
@@ -21,7 +21,11 @@ const schema = z.strictObject({
 });
 
 /** PostgreSQL calls snapshot isolation *repeatable read*. */
-const promised = { 'read committed': 'read-committed', 'repeatable read': 'snapshot-isolation', serializable: 'serializable' } as const;
+const promised = {
+  'read committed': 'read-committed',
+  'repeatable read': 'snapshot-isolation',
+  serializable: 'serializable',
+} as const;
 
 /** For `client` of a target. Its functions then get a connection: `(operation, db) => db.query('select …')`. */
 export function postgres(options: PostgresOptions = {}): OwnClient<Postgres> {

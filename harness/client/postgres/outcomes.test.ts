@@ -1,6 +1,6 @@
 /**
- * What the client claims, compared with what the server did. "It failed" for something that happened would be the worst mistake: the checkers would blame the
- * database for data that nobody wrote.
+ * What the client claims, compared with what the server did. "It failed" for something that happened would be the worst
+ * mistake: the checkers would blame the database for data that nobody wrote.
  */
 import { once } from 'node:events';
 import { createServer } from 'node:net';
@@ -9,7 +9,13 @@ import pg from 'pg';
 import { expect, onTestFinished, test } from 'vitest';
 import { eventually } from '../../../drivers/test-support/index.ts';
 import { cutter } from '../../../tests/test-support/cutter.ts';
-import { createDatabase, findPostgresql, freePort, postgresDirectory, serveDatabase } from '../../../tests/test-support/postgresql.ts';
+import {
+  createDatabase,
+  findPostgresql,
+  freePort,
+  postgresDirectory,
+  serveDatabase,
+} from '../../../tests/test-support/postgresql.ts';
 import { performWorkloads } from '../../../tests/test-support/workload-calls.ts';
 import { type Postgres, postgres } from './index.ts';
 
@@ -89,12 +95,17 @@ test.skipIf(findPostgresql() === undefined)('claims only what the server did', a
     ['an error of a lone statement', 'fail', (db) => db.query('insert into done values (1), (1)')],
     ['an error at the commit of a lone statement', 'fail', (db) => db.query('insert into done values (1, 7)')],
     ['an error at COMMIT', 'fail', (db) => db.transaction((tx) => tx.query('insert into done values (1, 7)'))],
-    ['an error inside of a transaction', 'fail', (db) => db.transaction((tx) => tx.query('insert into done values (1), (1)'))],
+    [
+      'an error inside of a transaction',
+      'fail',
+      (db) => db.transaction((tx) => tx.query('insert into done values (1), (1)')),
+    ],
     ['a row that is missing', 'fail', (db) => db.transaction((tx) => tx.one('delete from done returning id'))],
     [
       'the commit of a failed transaction',
       'fail',
-      (db) => db.transaction(async (tx) => void (await tx.query('insert into done values (1), (1)').catch(() => undefined))),
+      (db) =>
+        db.transaction(async (tx) => void (await tx.query('insert into done values (1), (1)').catch(() => undefined))),
     ],
     [
       'an error after something was done',
@@ -105,7 +116,11 @@ test.skipIf(findPostgresql() === undefined)('claims only what the server did', a
       },
     ],
     ['a procedure that commits', 'info 1', (db) => db.query('call twice()')],
-    ['several statements', 'info 1', (db) => db.query('insert into done values (1); commit; insert into done values (1)')],
+    [
+      'several statements',
+      'info 1',
+      (db) => db.query('insert into done values (1); commit; insert into done values (1)'),
+    ],
     [
       'a commit of one’s own',
       'info 1',
@@ -133,7 +148,11 @@ test.skipIf(findPostgresql() === undefined)('claims only what the server did', a
         await db.transaction((tx) => tx.query('nonsense'));
       },
     ],
-    ['a statement beside its transaction', 'info', (db) => db.transaction(() => db.query('insert into done values (1)'))],
+    [
+      'a statement beside its transaction',
+      'info',
+      (db) => db.transaction(() => db.query('insert into done values (1)')),
+    ],
   ];
   for (const [name, expected, work] of cases) expect(await judge(session, work), name).toBe(expected);
   expect(client.isOpen?.(session)).toBe(true);
@@ -154,7 +173,11 @@ test.skipIf(findPostgresql() === undefined)('claims only what the server did', a
     const pid = await pidOf(db);
     const judged = judge(db, work);
     const isWaiting = async (): Promise<boolean> =>
-      (await admin.query("select 1 from pg_stat_activity where pid = $1 and wait_event in ('PgSleep', 'SyncRep')", [pid])).rowCount === 1;
+      (
+        await admin.query("select 1 from pg_stat_activity where pid = $1 and wait_event in ('PgSleep', 'SyncRep')", [
+          pid,
+        ])
+      ).rowCount === 1;
     await eventually(isWaiting, 'the statement');
     await admin.query(`select pg_${what}_backend($1)`, [pid]);
     return judged;
@@ -181,10 +204,9 @@ test.skipIf(findPostgresql() === undefined)('claims only what the server did', a
 
 test('closes a connection whose server says nothing more', async () => {
   const greeting = Buffer.concat([Buffer.from([0x52, 0, 0, 0, 8, 0, 0, 0, 0]), Buffer.from([0x5a, 0, 0, 0, 5, 0x49])]);
-  const silent = createServer((socket) => socket.once('data', () => socket.write(greeting)).on('error', () => undefined)).listen(
-    0,
-    '127.0.0.1',
-  );
+  const silent = createServer((socket) =>
+    socket.once('data', () => socket.write(greeting)).on('error', () => undefined),
+  ).listen(0, '127.0.0.1');
   await once(silent, 'listening');
   onTestFinished(() => void silent.close());
   const { port } = silent.address() as { port: number };

@@ -12,9 +12,15 @@ type Query = (addresses: ReadonlyMap<string, string>, signal: AbortSignal) => Pr
 export function postgresRows(url: string): (statement: string) => Query {
   const parts = URL.canParse(url) ? new URL(url) : undefined;
   if (parts === undefined || !/^postgres(?:ql)?:$/.test(parts.protocol) || parts.hostname === '')
-    throw new TypeError("postgresRows: expected a URL with the name of a node, for example postgresRows('postgres://shop:secret@db/shop')");
+    throw new TypeError(
+      "postgresRows: expected a URL with the name of a node, for example postgresRows('postgres://shop:secret@db/shop')",
+    );
   const part = (text: string): string | undefined => (text === '' ? undefined : decodeURIComponent(text));
-  const login = defined({ user: part(parts.username), password: part(parts.password), database: part(parts.pathname.slice(1)) });
+  const login = defined({
+    user: part(parts.username),
+    password: part(parts.password),
+    database: part(parts.pathname.slice(1)),
+  });
   const library = (name: string): Promise<unknown> => importLibrary(name, path.resolve('package.json'));
   return (statement) => async (addresses, signal) => {
     const address = addresses.get(parts.hostname);

@@ -21,11 +21,14 @@ export class Session implements Postgres {
   }
 
   async query(text: string, values?: readonly unknown[]): Promise<Row[]> {
-    this.#mustBeOutside('statements of a transaction go to the argument of its function: db.transaction((tx) => tx.query(…))');
+    this.#mustBeOutside(
+      'statements of a transaction go to the argument of its function: db.transaction((tx) => tx.query(…))',
+    );
     return this.#effects.possible(
       async () => {
         const { rows, done } = await this.connection.send(text, values);
-        if (done.some((command) => beginnings.has(command))) throw new Error('this began a transaction; use db.transaction(…) instead');
+        if (done.some((command) => beginnings.has(command)))
+          throw new Error('this began a transaction; use db.transaction(…) instead');
         return rows;
       },
       async (error) => isAtomic(text) && (await this.connection.provesRollback(error)),
@@ -43,7 +46,9 @@ export class Session implements Postgres {
     this.#mustBeOutside('one connection has one transaction at a time; await the first, or put both into one');
     this.connection.isInTransaction = true;
     try {
-      await this.#effects.none(() => this.connection.send(`begin${isolation === undefined ? '' : ` isolation level ${isolation}`}`));
+      await this.#effects.none(() =>
+        this.connection.send(`begin${isolation === undefined ? '' : ` isolation level ${isolation}`}`),
+      );
       const result = await this.#rolledBackIfItFails(work);
       await this.#commit();
       return result;

@@ -1,4 +1,6 @@
-/** What the text of a statement tells about its effects. Where the text leaves a doubt, the answer is the careful one. */
+/**
+ * What the text of a statement tells about its effects. Where the text leaves a doubt, the answer is the careful one.
+ */
 
 const leadingComments = /^(?:\s|--[^\n]*\n|\/\*(?:(?!\/\*)[\s\S])*?\*\/)+/;
 

@@ -25,5 +25,8 @@ export interface Statements {
 /** One connection to a server. It belongs to one client, which performs one operation at a time. */
 export interface Postgres extends Statements {
   /** Commits what `work` did once it has returned, and rolls it back if it throws. Nothing is tried twice. */
-  transaction<Result>(work: (transaction: Statements) => Promise<Result>, options?: { readonly isolation?: Isolation }): Promise<Result>;
+  transaction<Result>(
+    work: (transaction: Statements) => Promise<Result>,
+    options?: { readonly isolation?: Isolation },
+  ): Promise<Result>;
 }

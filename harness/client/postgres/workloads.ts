@@ -1,6 +1,6 @@
 /**
- * How PostgreSQL performs the workloads of this package, for targets that don't say it themselves. Keys differ between runs, and what has no key is set up
- * anew, so that the tables may contain the data of earlier runs.
+ * How PostgreSQL performs the workloads of this package, for targets that don't say it themselves. Keys differ between
+ * runs, and what has no key is set up anew, so that the tables may contain the data of earlier runs.
  */
 import { type Argument, refused, type WorkloadCalls } from '../index.ts';
 import type { Isolation, Postgres, Statements } from './types.ts';
@@ -16,14 +16,25 @@ const whateverCameFirst: { readonly isolation: Isolation } = { isolation: 'read 
 const registers: Calls = {
   setup: (db) => db.query('create table if not exists seamproof_registers (key text primary key, value int not null)'),
   operations: {
-    read: async ({ key }, db) => (await db.query('select value from seamproof_registers where key = $1', [key]))[0]?.['value'] ?? null,
+    read: async ({ key }, db) =>
+      (await db.query('select value from seamproof_registers where key = $1', [key]))[0]?.['value'] ?? null,
     write: ({ key, value }, db) =>
-      db.query('insert into seamproof_registers values ($1, $2) on conflict (key) do update set value = excluded.value', [key, value]),
+      db.query(
+        'insert into seamproof_registers values ($1, $2) on conflict (key) do update set value = excluded.value',
+        [key, value],
+      ),
     cas: async ({ key, value: [expected, value] }, db) => {
       const replaced =
         expected === null
-          ? await db.query('insert into seamproof_registers values ($1, $2) on conflict do nothing returning key', [key, value])
-          : await db.query('update seamproof_registers set value = $3 where key = $1 and value = $2 returning key', [key, expected, value]);
+          ? await db.query('insert into seamproof_registers values ($1, $2) on conflict do nothing returning key', [
+              key,
+              value,
+            ])
+          : await db.query('update seamproof_registers set value = $3 where key = $1 and value = $2 returning key', [
+              key,
+              expected,
+              value,
+            ]);
       return replaced.length > 0;
     },
   },
@@ -58,11 +69,14 @@ const bank: Calls = {
 };
 
 const set: Calls = {
-  setup: (db) => db.query('create table if not exists seamproof_elements (key text, element int, primary key (key, element))'),
+  setup: (db) =>
+    db.query('create table if not exists seamproof_elements (key text, element int, primary key (key, element))'),
   operations: {
     add: ({ key, value }, db) => db.query('insert into seamproof_elements values ($1, $2)', [key, value]),
     read: async ({ key }, db) =>
-      (await db.query('select element from seamproof_elements where key = $1', [key])).map(({ element }) => element as number),
+      (await db.query('select element from seamproof_elements where key = $1', [key])).map(
+        ({ element }) => element as number,
+      ),
   },
 };
 
@@ -70,22 +84,30 @@ const counter: Calls = {
   setup: (db) => db.query('create table if not exists seamproof_counters (key text primary key, value int not null)'),
   operations: {
     add: ({ key, value }, db) =>
-      db.query('insert into seamproof_counters as c values ($1, $2) on conflict (key) do update set value = c.value + excluded.value', [
-        key,
-        value,
-      ]),
-    read: async ({ key }, db) => (await db.query('select value from seamproof_counters where key = $1', [key]))[0]?.['value'] ?? 0,
+      db.query(
+        'insert into seamproof_counters as c values ($1, $2) on conflict (key) do update set value = c.value + excluded.value',
+        [key, value],
+      ),
+    read: async ({ key }, db) =>
+      (await db.query('select value from seamproof_counters where key = $1', [key]))[0]?.['value'] ?? 0,
   },
 };
 
 const queue: Calls = {
-  setup: (db) => db.query('create table if not exists seamproof_queue (id bigserial primary key, key text not null, value int not null)'),
+  setup: (db) =>
+    db.query(
+      'create table if not exists seamproof_queue (id bigserial primary key, key text not null, value int not null)',
+    ),
   operations: {
     enqueue: ({ key, value }, db) => db.query('insert into seamproof_queue (key, value) values ($1, $2)', [key, value]),
     dequeue: ({ key }, db) =>
       db.transaction(async (tx) => {
-        // Without `skip locked`, which would call the queue empty while another transaction may still give a value back.
-        const [first] = await tx.query('select id, value from seamproof_queue where key = $1 order by id limit 1 for update', [key]);
+        // Without `skip locked`, which would call the queue empty while another transaction may still give a value
+        // back.
+        const [first] = await tx.query(
+          'select id, value from seamproof_queue where key = $1 order by id limit 1 for update',
+          [key],
+        );
         if (first === undefined) return null;
         await tx.query('delete from seamproof_queue where id = $1', [first['id']]);
         return first['value'];
@@ -93,7 +115,10 @@ const queue: Calls = {
   },
 };
 
-/** A sequence would give offsets in the order of the inserts, but readers see entries in the order of the commits, and would skip some. */
+/**
+ * A sequence would give offsets in the order of the inserts, but readers see entries in the order of the commits, and
+ * would skip some.
+ */
 const log: Calls = {
   setup: async (db) => {
     await db.query('create table if not exists seamproof_logs (key text primary key, length int not null)');
@@ -113,10 +138,10 @@ const log: Calls = {
         return length - 1;
       }, whateverCameFirst),
     poll: async ({ key, value: { from } }, db) => {
-      const entries = await db.query('select position, value from seamproof_entries where key = $1 and position >= $2 order by position', [
-        key,
-        from,
-      ]);
+      const entries = await db.query(
+        'select position, value from seamproof_entries where key = $1 and position >= $2 order by position',
+        [key, from],
+      );
       return entries.map(({ position, value }) => [position, value]);
     },
   },
@@ -124,7 +149,9 @@ const log: Calls = {
 
 const lock: Calls = {
   setup: async (db) => {
-    await db.query('create table if not exists seamproof_locks (key text primary key, token int not null, until timestamptz not null)');
+    await db.query(
+      'create table if not exists seamproof_locks (key text primary key, token int not null, until timestamptz not null)',
+    );
     await db.query('create table if not exists seamproof_protected (key text primary key, token int not null)');
   },
   operations: {
@@ -152,13 +179,18 @@ const lock: Calls = {
 /** Not the next value of a sequence: the server may give it out again after a crash. */
 const uniqueIds: Calls = {
   setup: (db) => db.query('create table if not exists seamproof_ids (id serial primary key)'),
-  operations: { generate: async (_, db) => (await db.one('insert into seamproof_ids default values returning id'))['id'] },
+  operations: {
+    generate: async (_, db) => (await db.one('insert into seamproof_ids default values returning id'))['id'],
+  },
 };
 
 /** One step of a transaction. A read has no value yet. */
 type Step = readonly [kind: 'append' | 'w' | 'r', key: string, value: Argument];
 
-/** For the checker of isolation. The steps of one transaction are performed one after the other, at the level that the client was given. */
+/**
+ * For the checker of isolation. The steps of one transaction are performed one after the other, at the level that the
+ * client was given.
+ */
 function transactions(setup: string, perform: (step: Step, tx: Statements) => Promise<unknown>): Calls {
   return {
     setup: (db) => db.query(setup),
@@ -176,7 +208,8 @@ function transactions(setup: string, perform: (step: Step, tx: Statements) => Pr
 const append = transactions(
   'create table if not exists seamproof_lists (key text primary key, elements int[] not null)',
   async ([kind, key, value], tx) => {
-    if (kind === 'r') return (await tx.query('select elements from seamproof_lists where key = $1', [key]))[0]?.['elements'] ?? [];
+    if (kind === 'r')
+      return (await tx.query('select elements from seamproof_lists where key = $1', [key]))[0]?.['elements'] ?? [];
     await tx.query(
       `insert into seamproof_lists as l values ($1, array[$2::int])
        on conflict (key) do update set elements = l.elements || excluded.elements`,
@@ -189,8 +222,12 @@ const append = transactions(
 const wr = transactions(
   'create table if not exists seamproof_registers (key text primary key, value int not null)',
   async ([kind, key, value], tx) => {
-    if (kind === 'r') return (await tx.query('select value from seamproof_registers where key = $1', [key]))[0]?.['value'] ?? null;
-    await tx.query('insert into seamproof_registers values ($1, $2) on conflict (key) do update set value = excluded.value', [key, value]);
+    if (kind === 'r')
+      return (await tx.query('select value from seamproof_registers where key = $1', [key]))[0]?.['value'] ?? null;
+    await tx.query(
+      'insert into seamproof_registers values ($1, $2) on conflict (key) do update set value = excluded.value',
+      [key, value],
+    );
     return value;
   },
 );

@@ -1,4 +1,7 @@
-/** Opens a connection that sends each command once. Usually `ioredis` repeats what failed, and keeps for later what it can't send. */
+/**
+ * Opens a connection that sends each command once. Usually `ioredis` repeats what failed, and keeps for later what it
+ * can't send.
+ */
 import type { Redis as Client, RedisOptions as ClientOptions } from 'ioredis';
 import type { CallContext, ClientPlace } from '../index.ts';
 import type { RedisOptions } from './types.ts';
@@ -18,7 +21,11 @@ export async function openConnection(
   { signal, library }: CallContext,
 ): Promise<Client> {
   const { default: Redis } = (await library('ioredis')) as { readonly default: typeof Client };
-  const client = new Redis({ ...once, ...login, ...(sentinel === undefined ? addressOf(place) : throughSentinels(place, sentinel)) });
+  const client = new Redis({
+    ...once,
+    ...login,
+    ...(sentinel === undefined ? addressOf(place) : throughSentinels(place, sentinel)),
+  });
   // Without a listener, the death of an idle connection would be an error that nobody catches.
   client.on('error', () => undefined);
   const giveUp = (): void => client.disconnect();

@@ -1,4 +1,7 @@
-/** A client for Redis, over the library `ioredis`. It sends each command once, and tells errors that prove that nothing happened from all others. */
+/**
+ * A client for Redis, over the library `ioredis`. It sends each command once, and tells errors that prove that nothing
+ * happened from all others.
+ */
 import { z } from 'zod';
 import { requireShape } from '../../definition-problem.ts';
 import type { OwnClient } from '../index.ts';

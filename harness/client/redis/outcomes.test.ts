@@ -8,7 +8,12 @@ import { performWorkloads } from '../../../tests/test-support/workload-calls.ts'
 import { type Redis, redis } from './index.ts';
 
 const client = redis();
-const context = { workload: 'any', options: {}, signal: new AbortController().signal, library: (name: string) => import(name) };
+const context = {
+  workload: 'any',
+  options: {},
+  signal: new AbortController().signal,
+  library: (name: string) => import(name),
+};
 
 type Work = (redis: Redis) => Promise<unknown>;
 
@@ -16,7 +21,10 @@ test.skipIf(!hasRedis())('claims only what the server did', async () => {
   const port = await freePort();
   await serveRedis(port);
   const open = async (through: number): Promise<Redis> => {
-    const session = await client.connect({ node: 'redis', url: '', host: '127.0.0.1', port: through, nodes: [] }, context);
+    const session = await client.connect(
+      { node: 'redis', url: '', host: '127.0.0.1', port: through, nodes: [] },
+      context,
+    );
     onTestFinished(() => client.close?.(session) as undefined);
     return session;
   };
@@ -50,7 +58,11 @@ test.skipIf(!hasRedis())('claims only what the server did', async () => {
     ['a command', 'ok 1', add],
     ['a command of the wrong type', 'fail', (db) => db.sadd('text', 1)],
     ['an error after something was done', 'info 1', (db) => add(db).then(() => db.sadd('text', 1))],
-    ['an error in a script', 'info 1', (db) => db.eval("redis.call('sadd', 'done', 1) redis.call('sadd', 'text', 1)", 0)],
+    [
+      'an error in a script',
+      'info 1',
+      (db) => db.eval("redis.call('sadd', 'done', 1) redis.call('sadd', 'text', 1)", 0),
+    ],
     ['an error in a transaction', 'info 1', (db) => db.multi(['sadd', 'done', 1], ['sadd', 'text', 1])],
     ['a transaction that the server discards', 'fail', (db) => db.multi(['sadd', 'done', 1], ['nonsense'])],
   ];

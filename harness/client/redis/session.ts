@@ -20,10 +20,12 @@ export function insideOf(session: Redis): Inside {
 export function openSession(client: Client): Redis {
   const effects = new Effects();
   const send = <Reply>(command: string, ask: () => Promise<Reply>): Promise<Reply> => {
-    if (client.status !== 'ready') return effects.none(() => Promise.reject(new Error('the connection was lost before this command')));
+    if (client.status !== 'ready')
+      return effects.none(() => Promise.reject(new Error('the connection was lost before this command')));
     return effects.possible(ask, (error) => {
       // The Sentinels know another primary by now, or soon will.
-      if (client.options.sentinels && error instanceof Error && error.message.startsWith('READONLY')) client.disconnect();
+      if (client.options.sentinels && error instanceof Error && error.message.startsWith('READONLY'))
+        client.disconnect();
       return provesNothingHappened(error, command);
     });
   };
@@ -35,7 +37,8 @@ export function openSession(client: Client): Redis {
       get: (_, name) => {
         // A value with a function `then` would be taken for a promise.
         if (typeof name !== 'string' || name === 'then') return undefined;
-        if (name === 'multi') return (...commands: readonly Command[]) => send('exec', () => transaction(client, commands));
+        if (name === 'multi')
+          return (...commands: readonly Command[]) => send('exec', () => transaction(client, commands));
         if (name === 'call') return (...[command, ...parts]: Command) => run(command, parts);
         return (...parts: readonly Part[]) => run(name, parts);
       },

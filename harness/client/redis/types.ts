@@ -5,7 +5,10 @@ export interface RedisOptions {
   readonly password?: string;
   /** The number of the database. Default: 0. */
   readonly db?: number;
-  /** Clients ask the Sentinels, which are the nodes of this role, for the primary with this name. Absent: each client has a node of its own. */
+  /**
+   * Clients ask the Sentinels, which are the nodes of this role, for the primary with this name. Absent: each client
+   * has a node of its own.
+   */
   readonly sentinel?: { readonly role: string; readonly name: string };
 }
 
@@ -105,10 +108,15 @@ type CommandName =
 /** Each command has replies of its own kind. */
 type Reply = ReturnType<typeof JSON.parse>;
 
-/** One connection to a server: `redis.set('key', 1)`. It belongs to one client, which performs one operation at a time. */
+/**
+ * One connection to a server: `redis.set('key', 1)`. It belongs to one client, which performs one operation at a time.
+ */
 export type Redis = Readonly<Record<CommandName, (...parts: readonly Part[]) => Promise<Reply>>> & {
   /** Sends any command. */
   call(...command: Command): Promise<Reply>;
-  /** Sends a transaction, `redis.multi(['incr', 'a'], ['incr', 'b'])`, and returns the replies, or `null` if a watched key had changed. */
+  /**
+   * Sends a transaction, `redis.multi(['incr', 'a'], ['incr', 'b'])`, and returns the replies, or `null` if a watched
+   * key had changed.
+   */
   multi(...commands: readonly Command[]): Promise<readonly Reply[] | null>;
 };

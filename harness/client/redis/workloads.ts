@@ -1,6 +1,6 @@
 /**
- * How Redis performs the workloads of this package, for targets that don't say it themselves. Keys differ between runs, and what has no key is set up anew,
- * so that the server may contain the data of earlier runs.
+ * How Redis performs the workloads of this package, for targets that don't say it themselves. Keys differ between runs,
+ * and what has no key is set up anew, so that the server may contain the data of earlier runs.
  */
 import { refused, type WorkloadCalls } from '../index.ts';
 import type { Redis } from './types.ts';
@@ -21,7 +21,8 @@ const registers: Calls = {
     write: ({ key, value }, redis) => redis.set(own(key), value),
     cas: async ({ key, value: [expected, value] }, redis) => {
       if (expected === null) return (await redis.set(own(key), value, 'NX')) !== null;
-      const script = "if redis.call('get', KEYS[1]) ~= ARGV[1] then return 0 end redis.call('set', KEYS[1], ARGV[2]) return 1";
+      const script =
+        "if redis.call('get', KEYS[1]) ~= ARGV[1] then return 0 end redis.call('set', KEYS[1], ARGV[2]) return 1";
       return (await redis.eval(script, 1, own(key), expected, value)) === 1;
     },
   },
@@ -29,7 +30,10 @@ const registers: Calls = {
 
 const bank: Calls = {
   setup: (redis, { initial }) =>
-    redis.multi(['del', accounts], ['hset', accounts, ...Object.entries(initial as Readonly<Record<string, number>>).flat()]),
+    redis.multi(
+      ['del', accounts],
+      ['hset', accounts, ...Object.entries(initial as Readonly<Record<string, number>>).flat()],
+    ),
   operations: {
     transfer: async ({ value: { from, to, amount } }, redis) => {
       const script = `
@@ -94,7 +98,12 @@ const lock: Calls = {
       if ((await redis.eval(script, 1, `${own(key)}:protected`, token)) === 0) throw refused('a newer token was there');
     },
     release: ({ key, value: token }, redis) =>
-      redis.eval("if redis.call('get', KEYS[1]) == ARGV[1] then return redis.call('del', KEYS[1]) end return 0", 1, own(key), token),
+      redis.eval(
+        "if redis.call('get', KEYS[1]) == ARGV[1] then return redis.call('del', KEYS[1]) end return 0",
+        1,
+        own(key),
+        token,
+      ),
   },
 };
 

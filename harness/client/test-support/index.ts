@@ -68,7 +68,9 @@ export function json(response: ServerResponse, status: number, body: unknown): v
 
 export function problem(response: ServerResponse, status: number, code: string): void {
   response.writeHead(status, { 'content-type': 'application/problem+json' });
-  response.end(JSON.stringify({ type: `urn:seamproof:problem:${code}`, title: code, status, detail: `because of ${code}` }));
+  response.end(
+    JSON.stringify({ type: `urn:seamproof:problem:${code}`, title: code, status, detail: `because of ${code}` }),
+  );
 }
 
 async function closeServer(server: Server): Promise<void> {

@@ -1,6 +1,6 @@
 /**
- * Performs operations with a user's own client, in a thread of its own. A client that blocks its thread or fills its memory costs the operations that
- * are open then: their outcome is unknown, and a new thread goes on.
+ * Performs operations with a user's own client, in a thread of its own. A client that blocks its thread or fills its
+ * memory costs the operations that are open then: their outcome is unknown, and a new thread goes on.
  */
 import { appendFileSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -33,7 +33,10 @@ export interface ThreadClientOptions {
 }
 
 export interface ThreadClient extends WorkloadClient {
-  /** Runs the target's `setup`, or `teardown`, on the first node that can be reached. Rejects with the reason if it fails. */
+  /**
+   * Runs the target's `setup`, or `teardown`, on the first node that can be reached. Rejects with the reason if it
+   * fails.
+   */
   once(does: 'setup' | 'teardown', signal: AbortSignal): Promise<void>;
 }
 
@@ -68,7 +71,9 @@ class Client implements ThreadClient {
   constructor(options: ThreadClientOptions) {
     this.#options = options;
     this.#affinity = createAffinity(options.endpoints, options.random);
-    this.pureFunctions = Object.entries(options.workload.functions).flatMap(([name, { pure }]) => (pure === true ? [name] : []));
+    this.pureFunctions = Object.entries(options.workload.functions).flatMap(([name, { pure }]) =>
+      pure === true ? [name] : [],
+    );
     this.#thread = this.#start();
   }
 
@@ -88,7 +93,12 @@ class Client implements ThreadClient {
     const began = Date.now();
     let reply = await this.#onFirstNode(does, signal);
     // A database accepts connections a moment before it serves them.
-    while (reply.says === 'failed' && reply.code === 'connection-refused' && Date.now() - began < startingMs && !signal.aborted) {
+    while (
+      reply.says === 'failed' &&
+      reply.code === 'connection-refused' &&
+      Date.now() - began < startingMs &&
+      !signal.aborted
+    ) {
       await sleep(pollMs);
       reply = await this.#onFirstNode(does, signal);
     }
@@ -135,16 +145,20 @@ class Client implements ThreadClient {
   #start(): Thread {
     const { file, workload, nodes = [], options = {}, logFile } = this.#options;
     const { name, functions, initial } = workload;
-    return startThread({ file, workload: { name, functions: Object.keys(functions), initial }, nodes, options }, logFile, {
-      onReply: (reply) => this.#open.get(reply.id)?.(reply),
-      onStrayError: (message) => this.#note(`the client threw an error outside of its operations: ${message}`),
-      onEnd: (reason) => {
-        if (this.#closed) return;
-        this.#note(`the thread of the client ended: ${reason}; a new one goes on`);
-        this.#thread = this.#start();
-        this.#settleAll(reason);
+    return startThread(
+      { file, workload: { name, functions: Object.keys(functions), initial }, nodes, options },
+      logFile,
+      {
+        onReply: (reply) => this.#open.get(reply.id)?.(reply),
+        onStrayError: (message) => this.#note(`the client threw an error outside of its operations: ${message}`),
+        onEnd: (reason) => {
+          if (this.#closed) return;
+          this.#note(`the thread of the client ended: ${reason}; a new one goes on`);
+          this.#thread = this.#start();
+          this.#settleAll(reason);
+        },
       },
-    });
+    );
   }
 
   #settleAll(reason: string): void {
@@ -166,14 +180,18 @@ class Client implements ThreadClient {
     try {
       return { value: meaning === undefined ? answer : meaning.result(answer, operation) };
     } catch (error) {
-      return { error: { code: error instanceof Refusal ? error.code : 'unexpected-response', message: messageOf(error) } };
+      return {
+        error: { code: error instanceof Refusal ? error.code : 'unexpected-response', message: messageOf(error) },
+      };
     }
   }
 
   #note(message: string): void {
     if (this.#noted.has(message) || this.#noted.size >= notesMax) return;
     this.#noted.add(message);
-    this.#options.note(this.#noted.size === notesMax ? `${message}; other errors of the client are not shown` : message);
+    this.#options.note(
+      this.#noted.size === notesMax ? `${message}; other errors of the client are not shown` : message,
+    );
   }
 }
 
@@ -200,7 +218,8 @@ function startThread(data: Omit<ThreadData, 'heartbeat'>, logFile: string, liste
     stdout: true,
     stderr: true,
   });
-  for (const output of [worker.stdout, worker.stderr]) output.on('data', (text: Buffer) => appendFileSync(logFile, text));
+  for (const output of [worker.stdout, worker.stderr])
+    output.on('data', (text: Buffer) => appendFileSync(logFile, text));
   let isReady = false;
   let hasEnded = false;
   let lives: NodeJS.Timeout | undefined;

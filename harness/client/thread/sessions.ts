@@ -45,7 +45,9 @@ export class Sessions {
   async open(endpoint: Endpoint, context: CallContext): Promise<unknown> {
     const { signal } = context;
     const aborted = new Promise<never>((_, reject) => {
-      signal.addEventListener('abort', () => reject(new NoSession('no connection before the deadline')), { once: true });
+      signal.addEventListener('abort', () => reject(new NoSession('no connection before the deadline')), {
+        once: true,
+      });
     });
     aborted.catch(() => undefined);
     const opening = (async () => this.#client.connect(this.#placeOf(endpoint), context))();
@@ -57,7 +59,9 @@ export class Sessions {
         (late) => this.close(late),
         () => undefined,
       );
-      throw error instanceof NoSession ? error : new NoSession(error instanceof Error ? error.message : String(error), { cause: error });
+      throw error instanceof NoSession
+        ? error
+        : new NoSession(error instanceof Error ? error.message : String(error), { cause: error });
     }
   }
 

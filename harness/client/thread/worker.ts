@@ -1,11 +1,19 @@
 /**
- * The thread of a user's client. It loads the target's file again, and performs operations with the functions there. What they do to this thread (block
- * it, fill its memory, throw in a callback) leaves the clock and the evidence of the harness alone.
+ * The thread of a user's client. It loads the target's file again, and performs operations with the functions there.
+ * What they do to this thread (block it, fill its memory, throw in a callback) leaves the clock and the evidence of the
+ * harness alone.
  */
 import { parentPort, workerData } from 'node:worker_threads';
 import { messageOf } from '../../../core/util/message-of.ts';
 import { loadDefaultExport } from '../../load-module.ts';
-import { type CallContext, type ClientProperties, callsFor, type InitialState, type OwnClient, type WorkloadCalls } from '../definition.ts';
+import {
+  type CallContext,
+  type ClientProperties,
+  callsFor,
+  type InitialState,
+  type OwnClient,
+  type WorkloadCalls,
+} from '../definition.ts';
 import { importLibrary } from '../libraries.ts';
 import { Refusal } from '../refusal.ts';
 import { heartbeatMs, type Order, type Reply, type ThreadData } from './messages.ts';
@@ -44,7 +52,10 @@ function serve({ client = addressOnly, calls, teardown }: Properties): void {
   const library = (name: string): Promise<unknown> => importLibrary(name, file);
   const contextOf = (signal: AbortSignal): CallContext => ({ workload: workload.name, options, signal, library });
 
-  const invoke = async ({ id, operation, endpoint }: Extract<Order, { does: 'invoke' }>, signal: AbortSignal): Promise<Reply> => {
+  const invoke = async (
+    { id, operation, endpoint }: Extract<Order, { does: 'invoke' }>,
+    signal: AbortSignal,
+  ): Promise<Reply> => {
     const { process } = operation;
     let session: unknown;
     try {
@@ -56,7 +67,8 @@ function serve({ client = addressOnly, calls, teardown }: Properties): void {
     } catch (error) {
       if (error instanceof NoSession) return { says: 'failed', id, code: 'connection-refused', message: error.message };
       if (error instanceof Refusal) return { says: 'failed', id, code: error.code, message: error.message };
-      if (client.isRefusal?.(error, session) === true) return { says: 'failed', id, code: 'refused', message: messageOf(error) };
+      if (client.isRefusal?.(error, session) === true)
+        return { says: 'failed', id, code: 'refused', message: messageOf(error) };
       sessions.drop(process);
       const isLost = session !== undefined && client.isOpen?.(session) === false;
       return { says: 'failed', id, code: isLost ? 'connection-lost' : codeOf(error), message: messageOf(error) };
@@ -65,7 +77,10 @@ function serve({ client = addressOnly, calls, teardown }: Properties): void {
     }
   };
 
-  const once = async ({ does, id, endpoint }: Extract<Order, { does: 'setup' | 'teardown' }>, signal: AbortSignal): Promise<Reply> => {
+  const once = async (
+    { does, id, endpoint }: Extract<Order, { does: 'setup' | 'teardown' }>,
+    signal: AbortSignal,
+  ): Promise<Reply> => {
     try {
       const session = await sessions.open(endpoint, contextOf(signal));
       try {
@@ -103,7 +118,8 @@ function serve({ client = addressOnly, calls, teardown }: Properties): void {
         if (order.does === 'invoke') sessions.drop(order.operation.process);
       },
     });
-    const reply = order.does === 'invoke' ? await invoke(order, controller.signal) : await once(order, controller.signal);
+    const reply =
+      order.does === 'invoke' ? await invoke(order, controller.signal) : await once(order, controller.signal);
     open.delete(order.id);
     say(reply);
   };

@@ -1,4 +1,6 @@
-/** Helpers for tests. Their catalogue has its own names, so that tests don't depend on the names that the project ships. */
+/**
+ * Helpers for tests. Their catalogue has its own names, so that tests don't depend on the names that the project ships.
+ */
 import type { Catalogue } from '../catalogue.ts';
 import { pipelineSettings } from '../pipeline-settings.ts';
 import { type ResolveOptions, resolveConfig } from '../resolve.ts';
@@ -26,7 +28,15 @@ export const testCatalogue: Catalogue = {
     { name: 'none', description: 'Nothing.', provenBy: 'Nothing to prove.', options: {} },
   ],
   checkers: named('fencing', 'saga'),
-  bugs: [{ name: 'fence-one-replica-skips', description: 'Skips.', nemesis: 'pause-leader', workload: 'orders', caughtBy: 'fencing' }],
+  bugs: [
+    {
+      name: 'fence-one-replica-skips',
+      description: 'Skips.',
+      nemesis: 'pause-leader',
+      workload: 'orders',
+      caughtBy: 'fencing',
+    },
+  ],
   drivers: named('local', 'docker', 'ssh'),
   reporters: named('list', 'json', 'junit', 'html'),
 };

@@ -20,7 +20,9 @@ export function repeat(generator: Generator, times = Number.POSITIVE_INFINITY): 
   return {
     op: (context) => {
       const result = generator.op(context);
-      return result.kind === 'invoke' ? { ...result, next: repeat(generator, times - 1) } : wrapNext(result, (next) => repeat(next, times));
+      return result.kind === 'invoke'
+        ? { ...result, next: repeat(generator, times - 1) }
+        : wrapNext(result, (next) => repeat(next, times));
     },
     update: (context, event) => repeat(generator.update(context, event), times),
   };

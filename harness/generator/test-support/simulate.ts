@@ -1,6 +1,6 @@
 /**
- * Runs a generator with a virtual clock, without threads, sockets or waiting. It simulates hours in milliseconds. Tests of
- * generators and workloads use it.
+ * Runs a generator with a virtual clock, without threads, sockets or waiting. It simulates hours in milliseconds. Tests
+ * of generators and workloads use it.
  */
 
 import type { CompletionType, Operation, OperationError } from '../../../core/history/index.ts';

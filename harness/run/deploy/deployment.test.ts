@@ -137,7 +137,9 @@ describe('a deployment', () => {
 
   it('does not start a node locally when one of its files would be missing on another machine', async () => {
     const start: Target['start'] = (_node, { pathOf }) => ({ argv: [pathOf('store.py')], env: {} });
-    await expect(open({ a: serves }, { overrides: { start } })).rejects.toThrow('store.py is not among the `files` of the target');
+    await expect(open({ a: serves }, { overrides: { start } })).rejects.toThrow(
+      'store.py is not among the `files` of the target',
+    );
   });
 
   it('fails with the failure `deploy` when a port is taken, before any node is started', async () => {

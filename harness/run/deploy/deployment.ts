@@ -1,4 +1,7 @@
-/** Connects the harness's clients to the nodes of a target. The driver starts the nodes, or finds them when they already run. */
+/**
+ * Connects the harness's clients to the nodes of a target. The driver starts the nodes, or finds them when they already
+ * run.
+ */
 import path from 'node:path';
 import { withDeadline } from '../../../core/util/deadline.ts';
 import { httpUrl } from '../../../core/util/http-url.ts';
@@ -27,8 +30,8 @@ export interface Deployment {
   /** See `TargetProbe`. */
   readonly membership?: ChangingMembers;
   /**
-   * Resolves once every node runs and is ready. Rejects with an `InfrastructureError` that names the nodes that are not ready. It waits for
-   * a node that a fault took down, but not for a node that ended by itself.
+   * Resolves once every node runs and is ready. Rejects with an `InfrastructureError` that names the nodes that are not
+   * ready. It waits for a node that a fault took down, but not for a node that ended by itself.
    */
   healthy(signal: AbortSignal, timeoutMs: number): Promise<void>;
 }
@@ -73,7 +76,11 @@ export async function deploy(options: DeployOptions): Promise<Deployment> {
   await prepared?.start((first) => awaitHealth(options, first, urls, options.signal, options.healthyMs));
   const clientUrls: { node: string; url: string }[] = [];
   for (const node of ofRole(target.clientRole)) {
-    const { url } = await plane.openEdge({ from: clientCaller, to: node.name }, addressOf(node), spokenAt(node.role, options));
+    const { url } = await plane.openEdge(
+      { from: clientCaller, to: node.name },
+      addressOf(node),
+      spokenAt(node.role, options),
+    );
     clientUrls.push({ node: node.name, url });
   }
   const away = new Set<string>();
@@ -94,7 +101,17 @@ export async function deploy(options: DeployOptions): Promise<Deployment> {
     clientUrls,
     ...(membership === undefined || prepared === undefined
       ? {}
-      : { membership: changeMembers({ ...options, target: { ...target, membership }, prepared, nodes, urls, away, awaitReady }) }),
+      : {
+          membership: changeMembers({
+            ...options,
+            target: { ...target, membership },
+            prepared,
+            nodes,
+            urls,
+            away,
+            awaitReady,
+          }),
+        }),
     runVersion:
       prepared?.runVersion ??
       (() => Promise.reject(new Error('the harness did not start these nodes, so it cannot start another version'))),
@@ -153,7 +170,8 @@ async function awaitHealth(
   await withDeadline(signal, timeoutMs, ask);
   signal.throwIfAborted();
   const unready = [...waiting];
-  // Nodes that were ready early may have ended by themselves since then. One that the next fault has stopped is not at fault.
+  // Nodes that were ready early may have ended by themselves since then. One that the next fault has stopped is not at
+  // fault.
   if (dead.size === 0) await Promise.all(nodes.map(isRunning));
   const logs = `their output is in ${path.join(runDirectory, 'logs')}`;
   if (dead.size > 0) {

@@ -8,7 +8,9 @@ const { checkers } = registry;
 describe('the state of a target before the run', () => {
   it('has no violation when it is consistent, or empty', async () => {
     expect(await violationIn(goldenLedger, checkers)).toBeUndefined();
-    expect(await violationIn({ ...goldenLedger, orders: [], payments: [], stock: [], events: [] }, checkers)).toBeUndefined();
+    expect(
+      await violationIn({ ...goldenLedger, orders: [], payments: [], stock: [], events: [] }, checkers),
+    ).toBeUndefined();
   });
 
   it('has a violation when a customer was charged twice', async () => {

@@ -1,6 +1,6 @@
 /**
- * Checks the state of a target that ran before this run. Damage from earlier would be found after the load, and blamed on this run. So the
- * run does not begin when there is any.
+ * Checks the state of a target that ran before this run. Damage from earlier would be found after the load, and blamed
+ * on this run. So the run does not begin when there is any.
  */
 import { type Checker, composeVerdict } from '../../../checkers/index.ts';
 import type { RunEvidence } from '../../../core/evidence/index.ts';
@@ -13,7 +13,10 @@ import type { Deployment } from './deployment.ts';
 const pendingWorkTimeoutMs = 20_000;
 const checkLimits = { timeMs: 10_000, memoryBytes: 1024 ** 3 };
 
-/** Throws an `InfrastructureError` when the target has unfinished work, or when a checker finds a violation in its state. */
+/**
+ * Throws an `InfrastructureError` when the target has unfinished work, or when a checker finds a violation in its
+ * state.
+ */
 export async function refuseEarlierViolations(run: Run, { addresses }: Pick<Deployment, 'addresses'>): Promise<void> {
   const { target, registry, clock, stalls, limits, signal, deploymentOptions } = run;
   const { pendingWork } = await awaitQuiet({
@@ -33,7 +36,9 @@ export async function refuseEarlierViolations(run: Run, { addresses }: Pick<Depl
   }
   const { finalReads } = target;
   if (finalReads === undefined) return;
-  const ledger = await withDeadline(signal, limits.finalReadsMs, (deadline) => finalReads(addresses, [], deploymentOptions, deadline));
+  const ledger = await withDeadline(signal, limits.finalReadsMs, (deadline) =>
+    finalReads(addresses, [], deploymentOptions, deadline),
+  );
   const violation = await violationIn(ledger, registry.checkers);
   if (violation === undefined) return;
   throw new InfrastructureError(

@@ -57,7 +57,14 @@ async function open(overrides: Partial<Membership> = {}) {
   await deployment.healthy(signal, 10_000);
   const { membership: change } = deployment;
   if (change === undefined) throw new Error('the deployment lets no node leave');
-  return { deployment, change, driver, joins, mayEnd, dataOf: (node: string) => path.join(runDirectory, 'data', node, 'state') };
+  return {
+    deployment,
+    change,
+    driver,
+    joins,
+    mayEnd,
+    dataOf: (node: string) => path.join(runDirectory, 'data', node, 'state'),
+  };
 }
 
 test('a node that has left is down, and the others are healthy without it', async () => {
@@ -94,7 +101,9 @@ test('it keeps its data if it had not left after all', async () => {
     },
   });
   writeFileSync(dataOf('b'), 'old');
-  await expect(change.leave('b', stop.signal)).rejects.toThrow('`membership.leave` of the target scripts failed: no quorum');
+  await expect(change.leave('b', stop.signal)).rejects.toThrow(
+    '`membership.leave` of the target scripts failed: no quorum',
+  );
   await driver.kill('b');
   await change.join('b', signal);
   expect(existsSync(dataOf('b'))).toBe(true);

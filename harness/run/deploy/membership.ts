@@ -1,4 +1,7 @@
-/** Lets nodes leave the system and join it again, as its target says. While a node is away, the rest of the run doesn't count on it. */
+/**
+ * Lets nodes leave the system and join it again, as its target says. While a node is away, the rest of the run doesn't
+ * count on it.
+ */
 
 import { withDeadline } from '../../../core/util/deadline.ts';
 import { messageOf } from '../../../core/util/message-of.ts';
@@ -40,7 +43,11 @@ export function changeMembers(options: MembershipOptions): ChangingMembers {
     if (node === undefined) throw new Error(`there is no node ${name}`);
     return node;
   };
-  const ask = <Result>(part: keyof Membership, signal: AbortSignal, work: (deadline: AbortSignal) => Promise<Result>): Promise<Result> =>
+  const ask = <Result>(
+    part: keyof Membership,
+    signal: AbortSignal,
+    work: (deadline: AbortSignal) => Promise<Result>,
+  ): Promise<Result> =>
     untilItSucceeds(work, signal, options).catch((cause: unknown) => {
       throw new Error(`\`membership.${part}\` of the target ${target.name} failed: ${messageOf(cause)}`, { cause });
     });

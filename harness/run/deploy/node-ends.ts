@@ -18,7 +18,11 @@ export function watchNodeEnds({ driver, remarks, directory }: Run): NodeEnds {
   const stop = driver.onExit((node, { exit, expected }) => {
     if (leaving.delete(node) || expected) return;
     ends.set(node, exit);
-    remarks.add({ text: `${node} ended by itself (${exit})`, preventsValid: true, logLines: lastLogLines(directory, node) });
+    remarks.add({
+      text: `${node} ended by itself (${exit})`,
+      preventsValid: true,
+      logLines: lastLogLines(directory, node),
+    });
   });
   return { of: (node) => ends.get(node), mayEnd: (node) => void leaving.add(node), stop };
 }
@@ -27,7 +31,10 @@ const tailBytes = 4096;
 const tailLines = 5;
 
 /** Empty when the node has no log, or an empty one. */
-export function lastLogLines(runDirectory: string, node: string): readonly { readonly node: string; readonly line: string }[] {
+export function lastLogLines(
+  runDirectory: string,
+  node: string,
+): readonly { readonly node: string; readonly line: string }[] {
   let descriptor: number | undefined;
   try {
     descriptor = openSync(path.join(runDirectory, 'logs', `${node}.log`), 'r');

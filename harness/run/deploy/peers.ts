@@ -21,7 +21,10 @@ export interface PeersOptions {
   readonly places: ReadonlyMap<string, NodePlace>;
 }
 
-/** Each caller is told the addresses of proxies of its own. There are proxies only between the roles that call each other. */
+/**
+ * Each caller is told the addresses of proxies of its own. There are proxies only between the roles that call each
+ * other.
+ */
 export async function peersByCaller({ target, driver, plane, nodes, places }: PeersOptions): Promise<Peers> {
   const urls = new Map<string, Map<string, string>>();
   for (const node of nodes) {
@@ -71,7 +74,9 @@ export async function peersByName(options: PeersOptions): Promise<Peers> {
   const urlOf = (node: string): string => httpUrl({ host: addresses.nameOf(node), port: placeOf(node, places).port });
   return {
     of: (caller, role) =>
-      new Map(nodes.filter((node) => node.role === role && node.name !== caller).map(({ name }) => [name, urlOf(name)])),
+      new Map(
+        nodes.filter((node) => node.role === role && node.name !== caller).map(({ name }) => [name, urlOf(name)]),
+      ),
     hostOf: (node) => addresses.nameOf(placeOf(node, places) && node),
   };
 }

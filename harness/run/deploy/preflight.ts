@@ -20,9 +20,14 @@ export async function preflight({ target, limits, clock, signal }: Run, { addres
     } catch (cause) {
       signal.throwIfAborted();
       if (number === attemptsMax)
-        throw new InfrastructureError('deploy', `${target.name} can't be read: ${messageOf(cause)}`, 'correct that part of the target', {
-          cause,
-        });
+        throw new InfrastructureError(
+          'deploy',
+          `${target.name} can't be read: ${messageOf(cause)}`,
+          'correct that part of the target',
+          {
+            cause,
+          },
+        );
     }
     await clock.sleep(pauseMs, signal);
   }

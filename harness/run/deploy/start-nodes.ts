@@ -5,7 +5,13 @@ import { defined } from '../../../core/util/defined.ts';
 import { InfrastructureError } from '../../../core/util/infrastructure-error.ts';
 import type { NodeAddress, NodePlace, NodeSpec, RunDriver } from '../../../drivers/index.ts';
 import type { LinkProtocol, ProxyPlane } from '../../../proxy/index.ts';
-import { type DeploymentOptions, portNumbers, type StartCommand, type Target, type TargetNode } from '../../targets/index.ts';
+import {
+  type DeploymentOptions,
+  portNumbers,
+  type StartCommand,
+  type Target,
+  type TargetNode,
+} from '../../targets/index.ts';
 import { type Peers, peersByCaller, peersByName } from './peers.ts';
 
 export interface StartOptions {
@@ -27,7 +33,10 @@ export interface PreparedNodes {
   hostOf(node: string): string;
   /** Starts a node that is down with an empty disk. `joins`: see `DeploymentOptions`. */
   startAnew(node: string, joins: readonly string[]): Promise<void>;
-  /** Stops a node and starts it as this version. Resolves with whether its command is another one than for the first version. */
+  /**
+   * Stops a node and starts it as this version. Resolves with whether its command is another one than for the first
+   * version.
+   */
   runVersion(node: string, version: string): Promise<boolean>;
 }
 
@@ -96,7 +105,10 @@ function refuseSharedAddresses({ name, ports }: Target, { name: driver, givesAdd
   );
 }
 
-type SpecOf = (node: TargetNode, command: (placement: Parameters<Target['start']>[1]) => StartCommand | undefined) => NodeSpec | undefined;
+type SpecOf = (
+  node: TargetNode,
+  command: (placement: Parameters<Target['start']>[1]) => StartCommand | undefined,
+) => NodeSpec | undefined;
 
 /** Tells commands of nodes where they run. */
 function commandsIn(places: ReadonlyMap<string, NodePlace>, peers: Peers, { target, driver }: StartOptions): SpecOf {
@@ -107,7 +119,8 @@ function commandsIn(places: ReadonlyMap<string, NodePlace>, peers: Peers, { targ
       ...place,
       ports: place.ports ?? { main: place.port },
       pathOf: (file: string) => {
-        // Also rejected when nodes run on this machine. Otherwise the mistake would show only when they first run on another.
+        // Also rejected when nodes run on this machine. Otherwise the mistake would show only when they first run on
+        // another.
         if (!target.files.includes(file))
           throw new Error(`${file} is not among the \`files\` of the target, so it is not copied to the node`);
         return place.pathOf(file);
@@ -121,10 +134,17 @@ function commandsIn(places: ReadonlyMap<string, NodePlace>, peers: Peers, { targ
 }
 
 /** All nodes at once; or one role after the other, if the target prepares its nodes. */
-async function startInOrder(options: StartOptions, nodes: readonly TargetNode[], specOf: SpecOf, awaitReady: AwaitReady): Promise<void> {
+async function startInOrder(
+  options: StartOptions,
+  nodes: readonly TargetNode[],
+  specOf: SpecOf,
+  awaitReady: AwaitReady,
+): Promise<void> {
   const { target, driver, deployment } = options;
   if (target.prepare === undefined) {
-    const specs = nodes.map((node) => specOf(node, (placement) => target.start(node, placement, deployment)) as NodeSpec);
+    const specs = nodes.map(
+      (node) => specOf(node, (placement) => target.start(node, placement, deployment)) as NodeSpec,
+    );
     await startAll(specs, (spec) => driver.start(spec));
     return;
   }
@@ -144,19 +164,30 @@ async function startInOrder(options: StartOptions, nodes: readonly TargetNode[],
 }
 
 /** Prepares one node, if its target says how, and starts it. */
-async function startNode(node: TargetNode, { target, driver, deployment }: StartOptions, specOf: SpecOf): Promise<void> {
+async function startNode(
+  node: TargetNode,
+  { target, driver, deployment }: StartOptions,
+  specOf: SpecOf,
+): Promise<void> {
   const preparation = specOf(node, (placement) => target.prepare?.(node, placement, deployment));
   if (preparation !== undefined) await driver.run?.(preparation);
   await driver.start(specOf(node, (placement) => target.start(node, placement, deployment)) as NodeSpec);
 }
 
-/** After a failure, waits for the other attempts before it rejects. So no node can start after the run has stopped all others. */
+/**
+ * After a failure, waits for the other attempts before it rejects. So no node can start after the run has stopped all
+ * others.
+ */
 async function startAll<Item>(items: readonly Item[], start: (item: Item) => Promise<void>): Promise<void> {
   const attempts = await Promise.allSettled(items.map(start));
-  const reasons = attempts.flatMap((attempt): readonly unknown[] => (attempt.status === 'rejected' ? [attempt.reason] : []));
+  const reasons = attempts.flatMap((attempt): readonly unknown[] =>
+    attempt.status === 'rejected' ? [attempt.reason] : [],
+  );
   if (reasons.length === 0) return;
   // Usually all nodes fail for the same reason, so the message contains each reason once.
-  const messages = [...new Set(reasons.map((reason) => (reason instanceof Error ? reason.message : String(reason))))].join('; ');
+  const messages = [
+    ...new Set(reasons.map((reason) => (reason instanceof Error ? reason.message : String(reason)))),
+  ].join('; ');
   const advice = reasons.find((reason) => reason instanceof InfrastructureError)?.advice;
   throw new InfrastructureError('deploy', `the target did not deploy: ${messages}`, advice, { cause: reasons[0] });
 }

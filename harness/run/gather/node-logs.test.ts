@@ -27,13 +27,20 @@ it('finds the stack trace of a crash between structured lines, with any kind of 
     ['order-2', '{"event":"b"}'],
   ]);
   expect(output).toMatchObject([
-    { node: 'order-1', lines: 5, complaints: [{ lineNumber: 5, before: ['TypeError: x is not a function', '    at main.js:1'] }] },
+    {
+      node: 'order-1',
+      lines: 5,
+      complaints: [{ lineNumber: 5, before: ['TypeError: x is not a function', '    at main.js:1'] }],
+    },
     { node: 'order-2', lines: 2, complaints: [] },
   ]);
 });
 
 it('searches only the beginning of a very long line, and the lines after it', async () => {
-  write('order-1', `panic: at the beginning ${'x'.repeat(longestLine * 2)} panic: too far in\nAssertionError: after it\n`);
+  write(
+    'order-1',
+    `panic: at the beginning ${'x'.repeat(longestLine * 2)} panic: too far in\nAssertionError: after it\n`,
+  );
   const { output } = await readNodeLogs(directory, target);
   expect(output[0]).toMatchObject({ lines: 2, counts: { 'a panic': 1, 'a failed assertion': 1 } });
   expect(output[0]?.complaints[0]?.line.length).toBeLessThan(3_000);

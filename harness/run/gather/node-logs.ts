@@ -1,4 +1,7 @@
-/** Reads the output of the nodes. The target parses structured lines, and every line is searched for errors such as panics. */
+/**
+ * Reads the output of the nodes. The target parses structured lines, and every line is searched for errors such as
+ * panics.
+ */
 import { createReadStream, existsSync } from 'node:fs';
 import { readdir } from 'node:fs/promises';
 import path from 'node:path';

@@ -20,9 +20,9 @@ it('returns every sample as it was written, whichever scrape and series it belon
     const file = path.join(directory, 'signals.jsonl');
     writeFileSync(file, samples.map((sample) => `${JSON.stringify(sample)}\n`).join(''));
     const read = await readSignals(file);
-    expect(read.map(({ time, answeredAt, node, name, labels, value }) => ({ time, answeredAt, node, name, labels, value }))).toEqual(
-      samples,
-    );
+    expect(
+      read.map(({ time, answeredAt, node, name, labels, value }) => ({ time, answeredAt, node, name, labels, value })),
+    ).toEqual(samples);
   } finally {
     rmSync(directory, { recursive: true });
   }

@@ -1,6 +1,6 @@
 /**
- * Reads the signals of a run from their file. A run of an hour has millions of samples. So the samples of one scrape share its times, and the
- * samples of one series share its name and labels. They need a quarter of the memory then.
+ * Reads the signals of a run from their file. A run of an hour has millions of samples. So the samples of one scrape
+ * share its times, and the samples of one series share its name and labels. They need a quarter of the memory then.
  */
 import type { SignalSample } from '../../../core/evidence/index.ts';
 import { readJsonLines } from '../../../core/history/index.ts';

@@ -42,7 +42,9 @@ it('returns the properties that each of many requests had, and no others', () =>
   }));
   const stored = requests.map(store);
   for (const [at, request] of requests.entries()) {
-    const found = names.flatMap((name) => (stored[at]?.[name] === undefined ? [] : [[name, stored[at][name]] as const]));
+    const found = names.flatMap((name) =>
+      stored[at]?.[name] === undefined ? [] : [[name, stored[at][name]] as const],
+    );
     expect(Object.fromEntries(found)).toEqual(request);
   }
 });

@@ -1,6 +1,6 @@
 /**
- * Keeps requests in columns. As objects, those of an hour need half a gigabyte of the heap. Here each of them is a small object that reads its
- * properties from the columns, and equal strings are kept once.
+ * Keeps requests in columns. As objects, those of an hour need half a gigabyte of the heap. Here each of them is a
+ * small object that reads its properties from the columns, and equal strings are kept once.
  */
 import type { TrafficRecord } from '../../../core/evidence/index.ts';
 
@@ -106,7 +106,8 @@ export function trafficColumns(): (record: TrafficRecord) => TrafficRecord {
     const { numbers, positions } = block;
     for (const [column, name] of numberNames.entries())
       numbers[row * numberNames.length + column] = (record[name] as number | undefined) ?? Number.NaN;
-    for (const [column, name] of valueNames.entries()) positions[row * valueNames.length + column] = positionOf(record[name]);
+    for (const [column, name] of valueNames.entries())
+      positions[row * valueNames.length + column] = positionOf(record[name]);
     const stored = new StoredRequest(block, row);
     row += 1;
     return stored as unknown as TrafficRecord;

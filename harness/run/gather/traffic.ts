@@ -5,8 +5,8 @@ import type { Registry } from '../registry.ts';
 import { trafficColumns } from './traffic-columns.ts';
 
 /**
- * Returns only the records that a checker reads. A long run has far more traffic than that, and all of it would fill the memory. `complete` may add
- * properties to a record.
+ * Returns only the records that a checker reads. A long run has far more traffic than that, and all of it would fill
+ * the memory. `complete` may add properties to a record.
  */
 export async function readTraffic(
   file: string,

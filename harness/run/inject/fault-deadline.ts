@@ -1,4 +1,7 @@
-/** Makes sure that every fault ends. After a time limit the fault is told to heal; if it doesn't, the run stops waiting for it. */
+/**
+ * Makes sure that every fault ends. After a time limit the fault is told to heal; if it doesn't, the run stops waiting
+ * for it.
+ */
 import type { FaultRecord } from '../../../core/evidence/index.ts';
 
 export interface FaultLimits {
@@ -24,7 +27,10 @@ export async function injectWithin(
     const afterGrace = (): void => {
       timers.push(
         setTimeout(
-          () => reject(new Error(`it did not heal within ${graceMs} ms after it was told to; the run stopped waiting for it`)),
+          () =>
+            reject(
+              new Error(`it did not heal within ${graceMs} ms after it was told to; the run stopped waiting for it`),
+            ),
           graceMs,
         ),
       );
@@ -41,7 +47,11 @@ export async function injectWithin(
   try {
     const record = await Promise.race([inject(own.signal), givenUp]);
     if (!isLate) return record;
-    const proof = { claim: 'the fault ended in time', holds: false, detail: `it had to be stopped after ${limitMs} ms` };
+    const proof = {
+      claim: 'the fault ended in time',
+      holds: false,
+      detail: `it had to be stopped after ${limitMs} ms`,
+    };
     return { ...record, proofs: [...record.proofs, proof] };
   } finally {
     for (const timer of timers) clearTimeout(timer);

@@ -4,18 +4,35 @@ import { createRecorder } from '../../../core/history/index.ts';
 import type { Nemesis, NemesisContext, PlannedFault } from '../../../nemesis/index.ts';
 import { type FaultRunnerOptions, runFaults } from './fault-runner.ts';
 
-const planned = (nemesis: string, number = 1): PlannedFault => ({ id: `${nemesis}-${number}`, nemesis, atMs: 0, options: {} });
+const planned = (nemesis: string, number = 1): PlannedFault => ({
+  id: `${nemesis}-${number}`,
+  nemesis,
+  atMs: 0,
+  options: {},
+});
 
 function nemesisOf(name: string, inject: Nemesis['inject']): Nemesis {
   return { name, description: '', provenBy: '', options: {}, colour: '', typicalDurationMs: () => 0, inject };
 }
 
 function recordOf(fault: PlannedFault): FaultRecord {
-  return { id: fault.id, nemesis: fault.nemesis, targets: ['order-1'], startedAt: 0, healedAt: 1, proofs: [], facts: {} };
+  return {
+    id: fault.id,
+    nemesis: fault.nemesis,
+    targets: ['order-1'],
+    startedAt: 0,
+    healedAt: 1,
+    proofs: [],
+    facts: {},
+  };
 }
 
 /** Runs the faults with a fake clock and fake proxies. */
-function run(faults: readonly PlannedFault[], nemeses: readonly Nemesis[], overrides: Partial<FaultRunnerOptions> = {}) {
+function run(
+  faults: readonly PlannedFault[],
+  nemeses: readonly Nemesis[],
+  overrides: Partial<FaultRunnerOptions> = {},
+) {
   let time = 0;
   const rules = new Set<unknown>();
   const unhealthy: string[] = [];
@@ -58,9 +75,14 @@ const aborted = (signal: AbortSignal): Promise<void> =>
 
 describe('runFaults', () => {
   it('writes each fault into the history when it begins and when it is healed', async () => {
-    const { records, recorder, active } = run([planned('pause')], [nemesisOf('pause', async (fault) => recordOf(fault))]);
+    const { records, recorder, active } = run(
+      [planned('pause')],
+      [nemesisOf('pause', async (fault) => recordOf(fault))],
+    );
     expect(await records).toEqual([recordOf(planned('pause'))]);
-    expect(recorder.operations.map(({ process, type, value }) => [process, type, (value as { phase: string }).phase])).toEqual([
+    expect(
+      recorder.operations.map(({ process, type, value }) => [process, type, (value as { phase: string }).phase]),
+    ).toEqual([
       ['nemesis', 'info', 'inject'],
       ['nemesis', 'info', 'heal'],
     ]);
@@ -68,7 +90,10 @@ describe('runFaults', () => {
   });
 
   it('does not record a fault as healed when its nemesis threw an error', async () => {
-    const { records } = run([planned('pause')], [nemesisOf('pause', () => Promise.reject(new Error('no such process')))]);
+    const { records } = run(
+      [planned('pause')],
+      [nemesisOf('pause', () => Promise.reject(new Error('no such process')))],
+    );
     const [record] = await records;
     expect(record).not.toHaveProperty('healedAt');
     expect(record?.proofs).toEqual([{ claim: 'the fault was carried out', holds: false, detail: 'no such process' }]);
@@ -87,22 +112,30 @@ describe('runFaults', () => {
   });
 
   it('reports that the target is not healthy after a healed fault, and continues', async () => {
-    const { records, unhealthy } = run([planned('pause', 1), planned('pause', 2)], [nemesisOf('pause', async (fault) => recordOf(fault))], {
-      healthy: () => Promise.reject(new Error('order-1 was not ready')),
-    });
+    const { records, unhealthy } = run(
+      [planned('pause', 1), planned('pause', 2)],
+      [nemesisOf('pause', async (fault) => recordOf(fault))],
+      {
+        healthy: () => Promise.reject(new Error('order-1 was not ready')),
+      },
+    );
     expect(await records).toHaveLength(2);
     expect(unhealthy).toEqual(['pause-1: order-1 was not ready', 'pause-2: order-1 was not ready']);
   });
 
   it('reports no unhealthy target when the run was stopped in the meantime', async () => {
     const stop = new AbortController();
-    const { records, unhealthy } = run([planned('pause', 1), planned('pause', 2)], [nemesisOf('pause', async (fault) => recordOf(fault))], {
-      signal: stop.signal,
-      healthy: () => {
-        stop.abort(new Error('the load has ended'));
-        return Promise.reject(new Error('the load has ended'));
+    const { records, unhealthy } = run(
+      [planned('pause', 1), planned('pause', 2)],
+      [nemesisOf('pause', async (fault) => recordOf(fault))],
+      {
+        signal: stop.signal,
+        healthy: () => {
+          stop.abort(new Error('the load has ended'));
+          return Promise.reject(new Error('the load has ended'));
+        },
       },
-    });
+    );
     expect(await records).toHaveLength(1);
     expect(unhealthy).toEqual([]);
   });

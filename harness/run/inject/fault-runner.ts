@@ -15,7 +15,10 @@ export interface FaultRunnerOptions {
   readonly waitUntil: (atMs: number, signal: AbortSignal) => Promise<void>;
   /** Resolves at a good moment to begin this fault, soon. Rejects when the signal aborts. */
   readonly awaitMoment: (fault: PlannedFault, signal: AbortSignal) => Promise<void>;
-  /** Would this fault end before the load does, if it began now? A fault that the end of the load cuts off proves nothing. */
+  /**
+   * Would this fault end before the load does, if it began now? A fault that the end of the load cuts off proves
+   * nothing.
+   */
   readonly hasTimeFor: (fault: PlannedFault) => boolean;
   readonly limitsOf: (fault: PlannedFault) => FaultLimits;
   /** Awaited after each fault, before the next one of the same nemesis. Resolves once every node is ready. */
@@ -26,7 +29,10 @@ export interface FaultRunnerOptions {
   readonly signal: AbortSignal;
 }
 
-/** Faults of the same nemesis follow each other; faults of different ones can overlap. Resolves or rejects once no fault is active. */
+/**
+ * Faults of the same nemesis follow each other; faults of different ones can overlap. Resolves or rejects once no fault
+ * is active.
+ */
 export async function runFaults(options: FaultRunnerOptions): Promise<readonly FaultRecord[]> {
   const names = [...new Set(options.faults.map((fault) => fault.nemesis))];
   // When one nemesis fails, the others heal their faults and stop too.
@@ -48,10 +54,15 @@ export async function runFaults(options: FaultRunnerOptions): Promise<readonly F
   options.signal.removeEventListener('abort', follow);
   const failed = results.find((result) => result.status === 'rejected');
   if (failed !== undefined) throw failed.reason;
-  return results.flatMap((result) => (result.status === 'fulfilled' ? result.value : [])).sort((a, b) => a.startedAt - b.startedAt);
+  return results
+    .flatMap((result) => (result.status === 'fulfilled' ? result.value : []))
+    .sort((a, b) => a.startedAt - b.startedAt);
 }
 
-async function runInTurn(faults: readonly PlannedFault[], options: FaultRunnerOptions): Promise<readonly FaultRecord[]> {
+async function runInTurn(
+  faults: readonly PlannedFault[],
+  options: FaultRunnerOptions,
+): Promise<readonly FaultRecord[]> {
   const { signal } = options;
   const records: FaultRecord[] = [];
   for (const fault of faults) {
@@ -88,9 +99,12 @@ async function runOne(fault: PlannedFault, options: FaultRunnerOptions): Promise
   const plane = planeOfOneFault(context.plane);
   let record: FaultRecord;
   try {
-    record = await injectWithin(options.limitsOf(fault), options.signal, (signal) => nemesis.inject(fault, { ...context, plane }, signal));
+    record = await injectWithin(options.limitsOf(fault), options.signal, (signal) =>
+      nemesis.inject(fault, { ...context, plane }, signal),
+    );
   } catch (error) {
-    // The nemesis heals in its own `finally`, but nothing confirms that, so the fault doesn't count as healed. Teardown removes the rest.
+    // The nemesis heals in its own `finally`, but nothing confirms that, so the fault doesn't count as healed. Teardown
+    // removes the rest.
     const detail = error instanceof Error ? error.message : String(error);
     context.note(`${fault.id} failed: ${detail}`);
     record = {
@@ -107,7 +121,10 @@ async function runOne(fault: PlannedFault, options: FaultRunnerOptions): Promise
     const { healedAt: _, ...rest } = record;
     record = {
       ...rest,
-      proofs: [...record.proofs, { claim: 'the fault was fully healed', holds: false, detail: 'it left rules at the proxies' }],
+      proofs: [
+        ...record.proofs,
+        { claim: 'the fault was fully healed', holds: false, detail: 'it left rules at the proxies' },
+      ],
     };
   }
   options.active.delete(fault.id);
@@ -121,12 +138,12 @@ async function runOne(fault: PlannedFault, options: FaultRunnerOptions): Promise
 }
 
 /**
- * Wraps the proxies for one fault, and notes the rules that it adds. If the fault forgot to remove a rule, the rule would continue to disturb
- * requests, and the run would not know of it.
+ * Wraps the proxies for one fault, and notes the rules that it adds. If the fault forgot to remove a rule, the rule
+ * would continue to disturb requests, and the run would not know of it.
  */
-function planeOfOneFault(
-  plane: NemesisContext['plane'],
-): NemesisContext['plane'] & { /** Removes the rules that the fault left, and returns their number. */ removeRules(): number } {
+function planeOfOneFault(plane: NemesisContext['plane']): NemesisContext['plane'] & {
+  /** Removes the rules that the fault left, and returns their number. */ removeRules(): number;
+} {
   const left = new Set<() => unknown>();
   const untilRemoved = (remove: () => void): (() => void) => {
     left.add(remove);

@@ -11,13 +11,18 @@ import { runFaults } from './fault-runner.ts';
 import { awaitRareChange } from './rare-change.ts';
 import { probeOf } from './target-probe.ts';
 
-/** A fault takes longer when the target is slow. It hangs if it takes more than `unusualFactor` × its usual time + `unusualMs`. */
+/**
+ * A fault takes longer when the target is slow. It hangs if it takes more than `unusualFactor` × its usual time +
+ * `unusualMs`.
+ */
 const unusualFactor = 3;
 const unusualMs = 60_000;
 /** More time than any driver or node needs to heal a fault. */
 const giveUpMs = 45_000;
 
-/** Resolves with the injected faults. `signal` ends the load; if it aborts before the window of faults, this rejects. */
+/**
+ * Resolves with the injected faults. `signal` ends the load; if it aborts before the window of faults, this rejects.
+ */
 export async function inject(
   run: Run,
   deployment: Deployment,
@@ -26,7 +31,8 @@ export async function inject(
 ): Promise<readonly FaultRecord[]> {
   const { plan, clock, limits, observer, remarks, recorder } = run;
   const beganAt = clock.now();
-  const until = (atMs: number, stop: AbortSignal): Promise<void> => clock.sleep(atMs - (clock.now() - beganAt) / 1e6, stop);
+  const until = (atMs: number, stop: AbortSignal): Promise<void> =>
+    clock.sleep(atMs - (clock.now() - beganAt) / 1e6, stop);
   run.enter('warm-up');
   await until(plan.warmUpMs, signal);
   run.enter('clean-before');
@@ -43,9 +49,13 @@ export async function inject(
     awaitMoment: ({ id }, stop) => {
       const random = createRandom(run.config.seed, `moment/${id}`);
       const isPure = (f: string): boolean => run.workload.functions[f]?.pure === true;
-      return awaitRareChange({ operations: recorder.operations, isPure, random: () => random.float(), sleep: clock.sleep }, stop);
+      return awaitRareChange(
+        { operations: recorder.operations, isPure, random: () => random.float(), sleep: clock.sleep },
+        stop,
+      );
     },
-    hasTimeFor: (fault) => (clock.now() - beganAt) / 1e6 + usualMs(run, fault) <= faultsAtMs + plan.faultsMs + plan.cleanAfterMs,
+    hasTimeFor: (fault) =>
+      (clock.now() - beganAt) / 1e6 + usualMs(run, fault) <= faultsAtMs + plan.faultsMs + plan.cleanAfterMs,
     limitsOf: (fault) => ({ limitMs: usualMs(run, fault) * unusualFactor + unusualMs, graceMs: giveUpMs }),
     healthy: (stop) => deployment.healthy(stop, limits.healthyMs),
     onUnhealthy: (fault, reason) => run.doubt(`after ${fault} was healed, ${reason}`),
@@ -69,7 +79,12 @@ function usualMs({ registry, config }: Run, { nemesis, options }: PlannedFault):
   return entryNamed(registry.nemeses, 'nemesis', nemesis).typicalDurationMs({ leaseMs: config.leaseMs }, options);
 }
 
-function contextFor(run: Run, fault: PlannedFault, deployment: Deployment, calibration: Calibration | undefined): NemesisContext {
+function contextFor(
+  run: Run,
+  fault: PlannedFault,
+  deployment: Deployment,
+  calibration: Calibration | undefined,
+): NemesisContext {
   const { driver, links, clock, observer, config, target, limits, deploymentOptions } = run;
   const random = createRandom(config.seed, `nemesis/${fault.id}`);
   return {

@@ -1,6 +1,6 @@
 /**
- * Chooses the moment at which a fault begins. What goes wrong when a leader is lost often concerns a change that clients rarely make, such as a
- * cancellation. So each fault waits a little for such a change, and hits it on its way.
+ * Chooses the moment at which a fault begins. What goes wrong when a leader is lost often concerns a change that
+ * clients rarely make, such as a cancellation. So each fault waits a little for such a change, and hits it on its way.
  */
 import { NEMESIS, type Operation } from '../../../core/history/index.ts';
 
@@ -19,7 +19,10 @@ export interface Moment {
 }
 
 /** Resolves soon after a client began the rarest of all changes, or after a second. Rejects when the signal aborts. */
-export async function awaitRareChange({ operations, isPure, random, sleep }: Moment, signal: AbortSignal): Promise<void> {
+export async function awaitRareChange(
+  { operations, isPure, random, sleep }: Moment,
+  signal: AbortSignal,
+): Promise<void> {
   const begun = new Map<string, number>();
   let read = 0;
   /** Counts the changes that began since the last call. Was one of them the rarest? */

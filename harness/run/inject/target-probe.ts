@@ -39,13 +39,19 @@ export function probeOf({ target, deployment, leaseMs, healthyMs, faultKey, cali
 function portsOf({ ports = {} }: Target): ReadonlyMap<string, readonly number[]> {
   const numbers = new Map<string, readonly number[]>();
   for (const ofRole of Object.values(ports))
-    for (const [name, { port }] of Object.entries(portsByName(ofRole))) numbers.set(name, [...(numbers.get(name) ?? []), port]);
+    for (const [name, { port }] of Object.entries(portsByName(ofRole)))
+      numbers.set(name, [...(numbers.get(name) ?? []), port]);
   return numbers;
 }
 
 const clockTimeoutMs = 2000;
 
-async function readClock(target: Target, { nodes, addresses }: Deployment, name: string, signal: AbortSignal): Promise<number | undefined> {
+async function readClock(
+  target: Target,
+  { nodes, addresses }: Deployment,
+  name: string,
+  signal: AbortSignal,
+): Promise<number | undefined> {
   const node = nodes.find((candidate) => candidate.name === name);
   const url = addresses.get(name);
   if (node === undefined || url === undefined) return undefined;

@@ -16,7 +16,11 @@ const placement = { process: 0, f: 'place-order', key: 'k' } as const;
 async function judged(workload: string, history: readonly Omit<Operation, 'index' | 'time'>[]) {
   const directory = mkdtempSync(path.join(tmpdir(), 'seamproof-cut-off-'));
   onTestFinished(() => rmSync(directory, { recursive: true }));
-  writeBeginning(directory, await prepare(resolveForTest({ flags: { workload } }), registry), '2026-01-02T03:04:05.678Z');
+  writeBeginning(
+    directory,
+    await prepare(resolveForTest({ flags: { workload } }), registry),
+    '2026-01-02T03:04:05.678Z',
+  );
   const lines = history.map((operation, index) => JSON.stringify({ index, time: index * 1e6, ...operation }));
   // The last line is torn, as when the harness is killed while it writes.
   writeFileSync(path.join(directory, runFiles.history), `${lines.join('\n')}\n{"index":`);
@@ -30,7 +34,10 @@ it('is unknown, and says first that it never finished, when nothing is wrong so 
     { ...placement, type: 'invoke', value },
     { ...placement, type: 'ok', value: { orderId: 'o', status: 'PENDING', amountCents: 5 } },
   ]);
-  expect(verdict).toMatchObject({ verdict: 'unknown', summary: expect.stringMatching(/^Unknown: course: the run never finished/) });
+  expect(verdict).toMatchObject({
+    verdict: 'unknown',
+    summary: expect.stringMatching(/^Unknown: course: the run never finished/),
+  });
   expect(run).toMatchObject({ exitCode: 2, stats: { ops: { 'place-order': { ok: 1 } } } });
 });
 

@@ -1,7 +1,7 @@
 /**
- * Judges a run whose harness was killed, from what it had recorded. Such a run never read the final state, and its files ended at different moments.
- * So only the history counts, which is complete up to its last line: a violation in it stays one, whatever followed. The verdict is never
- * `valid`.
+ * Judges a run whose harness was killed, from what it had recorded. Such a run never read the final state, and its
+ * files ended at different moments. So only the history counts, which is complete up to its last line: a violation in
+ * it stays one, whatever followed. The verdict is never `valid`.
  */
 import { existsSync, writeFileSync } from 'node:fs';
 import { readFile } from 'node:fs/promises';
@@ -43,7 +43,9 @@ export function isCutOff(directory: string): boolean {
 
 export async function judgeCutOff(directory: string, registry: Registry): Promise<FinishedRun> {
   const file = (name: string): string => path.join(directory, name);
-  const { config, target, startedAtIso, argv } = beginning.parse(JSON.parse(await readFile(file(runFiles.begun), 'utf8')));
+  const { config, target, startedAtIso, argv } = beginning.parse(
+    JSON.parse(await readFile(file(runFiles.begun), 'utf8')),
+  );
   const workload = entryNamed(registry.workloads, 'workload', config.workload);
   const { operations } = await readHistory(file(runFiles.history));
   const signals = await readStoredSignals(directory);
@@ -80,7 +82,11 @@ export async function judgeCutOff(directory: string, registry: Registry): Promis
         seed: config.seed,
         argv,
         replayCommand: replayCommand(config, registry.nemeses),
-        versions: { seamproof: packageVersion(), node: process.version, platform: `${process.platform} ${process.arch}` },
+        versions: {
+          seamproof: packageVersion(),
+          node: process.version,
+          platform: `${process.platform} ${process.arch}`,
+        },
         runDirectory: directory,
         nemeses,
         workload: config.workload,
@@ -96,11 +102,13 @@ export async function judgeCutOff(directory: string, registry: Registry): Promis
 }
 
 /**
- * A fault may have delivered a request once more after its sender had been refused, and the record of that may be missing. So a refusal doesn't say
- * that nothing happened. That a compare-and-set met another value is a result.
+ * A fault may have delivered a request once more after its sender had been refused, and the record of that may be
+ * missing. So a refusal doesn't say that nothing happened. That a compare-and-set met another value is a result.
  */
 function withoutCertainty(operation: Operation, isPure: boolean): Operation {
-  return operation.type === 'fail' && !isPure && operation.error?.code !== 'cas-mismatch' ? { ...operation, type: 'info' } : operation;
+  return operation.type === 'fail' && !isPure && operation.error?.code !== 'cas-mismatch'
+    ? { ...operation, type: 'info' }
+    : operation;
 }
 
 /** Nothing is known of what the faults did. */

@@ -18,7 +18,8 @@ export const checkLimits: CheckLimits = { timeMs: 60_000, memoryBytes: 2 * 1024 
 export async function judge(run: Run, evidence: RunEvidence): Promise<Judgement> {
   const { config, registry, remarks, seen } = run;
   const wanted = config.checkers;
-  const checkers = wanted === undefined ? registry.checkers : registry.checkers.filter(({ name }) => wanted.includes(name));
+  const checkers =
+    wanted === undefined ? registry.checkers : registry.checkers.filter(({ name }) => wanted.includes(name));
   const doubt = doubtOfBaseline(evidence);
   // A busy machine can cause this too. It takes nothing from rules that compare nothing, such as fencing.
   if (doubt !== undefined) remarks.add({ text: doubt, preventsValid: false });

@@ -23,7 +23,8 @@ export async function report(run: Run, evidence: RunEvidence, judgement: Judgeme
   const summary: ReporterEntry = {
     name: 'summary',
     description: 'a line for lists of runs, which every run has',
-    load: async () => (await import('../../../reports/runs/index.ts')).createSummaryReporter(await registry.loadRules()),
+    load: async () =>
+      (await import('../../../reports/runs/index.ts')).createSummaryReporter(await registry.loadRules()),
   };
   await runReporters([summary, ...registry.reporters], [summary.name, ...config.reporters], input, {
     runDirectory,

@@ -33,7 +33,8 @@ export function summarize(run: Run, { thresholds, exitCode }: Judgement): RunSum
 }
 
 function statsOf({ config, windows, recorder, seen }: Run): RunSummary['stats'] {
-  // An interrupted run had less load time than configured. Any other run lasts a little longer, because it waits for the last responses.
+  // An interrupted run had less load time than configured. Any other run lasts a little longer, because it waits for
+  // the last responses.
   const loadedNs = windows.all.reduce((sum, { name, from, to }) => (loadWindows.has(name) ? sum + to - from : sum), 0);
   return countOperations(recorder.operations, Math.min(config.timeMs * 1e6, loadedNs), seen.stats?.missed ?? 0);
 }

@@ -72,7 +72,10 @@ async function calibrate({
   const run = {
     config: { ...config, nemeses: [{ name: nemesis, options: {} }] },
     registry: {
-      nemeses: [{ name: 'storm', needs: { calibration: () => ({ role: 'payment', offeredShare: 0.5 }) } }, { name: 'pause-leader' }],
+      nemeses: [
+        { name: 'storm', needs: { calibration: () => ({ role: 'payment', offeredShare: 0.5 }) } },
+        { name: 'pause-leader' },
+      ],
     },
     target: { work: { payment } },
     workload: { callsPerOperation, defaults: { ratePerSecond: 30 } },

@@ -1,6 +1,7 @@
 /**
- * Measures the capacity of the role that a fault will overload, on this machine, and calculates the load from it. For a few seconds before
- * the load, the harness saturates all nodes of the role at once, because they share the machine and their stores.
+ * Measures the capacity of the role that a fault will overload, on this machine, and calculates the load from it. For a
+ * few seconds before the load, the harness saturates all nodes of the role at once, because they share the machine and
+ * their stores.
  */
 
 import { withDeadline } from '../../../core/util/deadline.ts';
@@ -17,7 +18,10 @@ export interface CalibratedLoad {
   readonly ratePerSecond: number;
 }
 
-/** Open requests to each node: more than the node handles at once, so that it is never idle, but too few to make it reject any. */
+/**
+ * Open requests to each node: more than the node handles at once, so that it is never idle, but too few to make it
+ * reject any.
+ */
 const callsAtOnce = 32;
 const rampUpMs = 1000;
 const countedMs = 4000;
@@ -27,11 +31,15 @@ const afterFailureMs = 100;
 /** `undefined` when no fault of the run needs a calibration, or when the target defines no `work` for the role. */
 export async function calibrateLoad(run: Run, deployment: Deployment): Promise<CalibratedLoad | undefined> {
   const { config, registry, target, workload, observer, clock, signal } = run;
-  const needed = config.nemeses.flatMap(({ name }) => entryNamed(registry.nemeses, 'nemesis', name).needs?.calibration?.(target) ?? [])[0];
+  const needed = config.nemeses.flatMap(
+    ({ name }) => entryNamed(registry.nemeses, 'nemesis', name).needs?.calibration?.(target) ?? [],
+  )[0];
   const work = needed === undefined ? undefined : target.work?.[needed.role];
   if (needed === undefined || work === undefined) return undefined;
   observer.phase('calibrate');
-  const urls = deployment.nodes.filter(({ role }) => role === needed.role).map(({ name }) => deployment.addresses.get(name) ?? '');
+  const urls = deployment.nodes
+    .filter(({ role }) => role === needed.role)
+    .map(({ name }) => deployment.addresses.get(name) ?? '');
   const { perSecond: capacityPerSecond, failure } = await measureCapacity(urls, work, clock, signal);
   if (capacityPerSecond === 0)
     throw new InfrastructureError(
@@ -40,8 +48,11 @@ export async function calibrateLoad(run: Run, deployment: Deployment): Promise<C
     );
   const perOperation = workload.callsPerOperation?.[needed.role];
   const wantedPerSecond = needed.offeredShare * capacityPerSecond;
-  const ratePerSecond = config.rate ?? (perOperation === undefined ? workload.defaults.ratePerSecond : wantedPerSecond / perOperation);
-  observer.note(`capacity of ${needed.role}: ${capacityPerSecond.toFixed(1)} calls/s; load: ${ratePerSecond.toFixed(1)} operations/s`);
+  const ratePerSecond =
+    config.rate ?? (perOperation === undefined ? workload.defaults.ratePerSecond : wantedPerSecond / perOperation);
+  observer.note(
+    `capacity of ${needed.role}: ${capacityPerSecond.toFixed(1)} calls/s; load: ${ratePerSecond.toFixed(1)} operations/s`,
+  );
   return {
     ratePerSecond,
     calibration: {
@@ -67,7 +78,8 @@ async function measureCapacity(
       try {
         if (await work(url, ended)) done += 1;
       } catch (error) {
-        // A node under this load may be too slow for the deadline of a call. Such a call is not done, but the others still count.
+        // A node under this load may be too slow for the deadline of a call. Such a call is not done, but the others
+        // still count.
         failure = error;
         await clock.sleep(afterFailureMs, ended).catch(() => undefined);
       }
@@ -75,7 +87,9 @@ async function measureCapacity(
   };
   return withDeadline(signal, 2 * (rampUpMs + countedMs), async (deadline) => {
     deadline.addEventListener('abort', () => stop.abort(deadline.reason), { once: true });
-    const callers = Promise.all(urls.flatMap((url) => Array.from({ length: callsAtOnce }, () => busy(url, stop.signal))));
+    const callers = Promise.all(
+      urls.flatMap((url) => Array.from({ length: callsAtOnce }, () => busy(url, stop.signal))),
+    );
     const counted = async () => {
       await clock.sleep(rampUpMs, stop.signal);
       const [from, before] = [clock.now(), done];

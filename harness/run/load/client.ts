@@ -1,4 +1,7 @@
-/** Opens the client that performs the operations of the run: the target's own, in a thread, or else the one of the harness. */
+/**
+ * Opens the client that performs the operations of the run: the target's own, in a thread, or else the one of the
+ * harness.
+ */
 import path from 'node:path';
 import { withDeadline } from '../../../core/util/deadline.ts';
 import { InfrastructureError } from '../../../core/util/infrastructure-error.ts';
@@ -13,7 +16,11 @@ import { runFiles } from '../stored/files.ts';
 const onceTimeoutMs = 60_000;
 
 /** `purpose` gives the client its own random choices. */
-export async function openClient(run: Run, deployment: Deployment, purpose: string): Promise<WorkloadClient | ThreadClient> {
+export async function openClient(
+  run: Run,
+  deployment: Deployment,
+  purpose: string,
+): Promise<WorkloadClient | ThreadClient> {
   const { config, registry, target, workload, links, observer, directory } = run;
   const random = createRandom(config.seed, `workload/${workload.name}/${purpose}`);
   const endpoints = deployment.clientUrls;
@@ -28,19 +35,42 @@ export async function openClient(run: Run, deployment: Deployment, purpose: stri
   const logFile = path.join(directory, runFiles.clientLog);
   const nodes = placesOf(deployment.nodes, deployment.addresses, endpoints);
   const options = optionValuesOf(target, config.targetOptions);
-  return startThreadClient({ file: target.file, workload, endpoints, nodes, options, random, logFile, note: observer.note }).catch(
-    (error: unknown) => {
-      throw new InfrastructureError('deploy', `the client of ${target.name} can't start: ${messageOf(error)}`, undefined, { cause: error });
-    },
-  );
+  return startThreadClient({
+    file: target.file,
+    workload,
+    endpoints,
+    nodes,
+    options,
+    random,
+    logFile,
+    note: observer.note,
+  }).catch((error: unknown) => {
+    throw new InfrastructureError(
+      'deploy',
+      `the client of ${target.name} can't start: ${messageOf(error)}`,
+      undefined,
+      { cause: error },
+    );
+  });
 }
 
-/** Runs the target's `setup` or `teardown`, if its operations are functions. Rejects with an `InfrastructureError` that names it. */
-export async function runOnce(does: 'setup' | 'teardown', client: WorkloadClient | ThreadClient, { target, signal }: Run): Promise<void> {
+/**
+ * Runs the target's `setup` or `teardown`, if its operations are functions. Rejects with an `InfrastructureError` that
+ * names it.
+ */
+export async function runOnce(
+  does: 'setup' | 'teardown',
+  client: WorkloadClient | ThreadClient,
+  { target, signal }: Run,
+): Promise<void> {
   if (!('once' in client)) return;
   try {
-    await withDeadline(does === 'setup' ? signal : new AbortController().signal, onceTimeoutMs, (deadline) => client.once(does, deadline));
+    await withDeadline(does === 'setup' ? signal : new AbortController().signal, onceTimeoutMs, (deadline) =>
+      client.once(does, deadline),
+    );
   } catch (error) {
-    throw new InfrastructureError('deploy', `\`${does}\` of ${target.name} failed: ${messageOf(error)}`, undefined, { cause: error });
+    throw new InfrastructureError('deploy', `\`${does}\` of ${target.name} failed: ${messageOf(error)}`, undefined, {
+      cause: error,
+    });
   }
 }

@@ -1,6 +1,6 @@
 /**
- * The thread of `--fail-fast`: reads the history file while the run writes it. It judges each operation once, as soon as every operation
- * that began earlier has completed.
+ * The thread of `--fail-fast`: reads the history file while the run writes it. It judges each operation once, as soon
+ * as every operation that began earlier has completed.
  */
 import { open } from 'node:fs/promises';
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -36,7 +36,8 @@ async function* linesOf(path: string): AsyncGenerator<string> {
       await sleep(pollMs);
       continue;
     }
-    // A chunk can end inside a UTF-8 character, so decode only complete lines. The byte of a line break never occurs inside a character.
+    // A chunk can end inside a UTF-8 character, so decode only complete lines. The byte of a line break never occurs
+    // inside a character.
     rest += buffer.toString('latin1', 0, bytesRead);
     const lines = rest.split('\n');
     rest = lines.pop() ?? '';

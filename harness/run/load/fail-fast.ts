@@ -8,14 +8,24 @@ export interface FailFastOptions {
   /** The isolation level of transactions. */
   readonly promised: IsolationLevel;
   readonly onViolation: (summary: string) => void;
-  /** The thread can't check part of the history, or it failed. The run continues, and checkers judge all of it at the end. */
+  /**
+   * The thread can't check part of the history, or it failed. The run continues, and checkers judge all of it at the
+   * end.
+   */
   readonly onBlind: (message: string) => void;
 }
 
 /** Starts the thread. The returned function stops it. */
-export function watchForViolation({ historyFile, promised, onViolation, onBlind }: FailFastOptions): () => Promise<void> {
+export function watchForViolation({
+  historyFile,
+  promised,
+  onViolation,
+  onBlind,
+}: FailFastOptions): () => Promise<void> {
   const extension = import.meta.url.endsWith('.ts') ? 'ts' : 'js';
-  const worker = new Worker(new URL(`./fail-fast-worker.${extension}`, import.meta.url), { workerData: { historyFile, promised } });
+  const worker = new Worker(new URL(`./fail-fast-worker.${extension}`, import.meta.url), {
+    workerData: { historyFile, promised },
+  });
   worker.on('message', ({ kind, summary }: FailFastMessage) => {
     if (kind === 'violation') onViolation(summary);
     else onBlind(summary);

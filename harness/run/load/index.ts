@@ -1,4 +1,7 @@
-/** Runs clients and faults at the same time, until the time is up, `--fail-fast` finds a violation, or the run is interrupted. */
+/**
+ * Runs clients and faults at the same time, until the time is up, `--fail-fast` finds a violation, or the run is
+ * interrupted.
+ */
 import { randomUUID } from 'node:crypto';
 import path from 'node:path';
 import { promisedBy } from '../../../checkers/isolation/index.ts';
@@ -46,8 +49,8 @@ export async function load(run: Run, deployment: Deployment): Promise<void> {
     },
     (error: unknown) => {
       if (loading.signal.aborted) return;
-      // The error is stored here, and thrown after the clients have stopped. If this promise rejected now, nothing would await it yet, and
-      // Node.js would end the harness.
+      // The error is stored here, and thrown after the clients have stopped. If this promise rejected now, nothing
+      // would await it yet, and Node.js would end the harness.
       failure = { error };
       endLoad();
     },
@@ -77,20 +80,25 @@ async function readyClient(run: Run, deployment: Deployment): Promise<WorkloadCl
 }
 
 /**
- * Can the target contain data from an earlier run? Yes, if the harness did not start it but attached to it. Also if it is a user's own
- * target: its nodes may keep data outside the directory that the harness gives them, for example in a database. If a client read such data,
- * the checkers would see a value that no client wrote.
+ * Can the target contain data from an earlier run? Yes, if the harness did not start it but attached to it. Also if it
+ * is a user's own target: its nodes may keep data outside the directory that the harness gives them, for example in a
+ * database. If a client read such data, the checkers would see a value that no client wrote.
  */
 function mayContainEarlierData({ attach, target }: ResolvedConfig): boolean {
   return attach !== undefined || isTargetFile(target);
 }
 
 /**
- * Looks for violations while the load lasts, and counts them for the observer. With `--fail-fast`, the first one ends the load. The later phases
- * stay the same: healing, final reads, verdict. Only operations on registers can be judged so early.
+ * Looks for violations while the load lasts, and counts them for the observer. With `--fail-fast`, the first one ends
+ * the load. The later phases stay the same: healing, final reads, verdict. Only operations on registers can be judged
+ * so early.
  */
-function watchViolations({ config, workload, target, observer, directory, doubt }: Run, endLoad: () => void): () => Promise<void> {
-  if (!config.failFast && !Object.keys(workload.functions).some((f) => registerWrites.has(f))) return () => Promise.resolve();
+function watchViolations(
+  { config, workload, target, observer, directory, doubt }: Run,
+  endLoad: () => void,
+): () => Promise<void> {
+  if (!config.failFast && !Object.keys(workload.functions).some((f) => registerWrites.has(f)))
+    return () => Promise.resolve();
   observer.violationsSoFar(0);
   return watchForViolation({
     historyFile: path.join(directory, runFiles.history),
@@ -98,12 +106,14 @@ function watchViolations({ config, workload, target, observer, directory, doubt 
     onViolation: (summary) => {
       observer.violationsSoFar(1);
       if (!config.failFast) return;
-      // At the end, the checkers judge all evidence again. Even if they find no violation then, the run was shorter than planned.
+      // At the end, the checkers judge all evidence again. Even if they find no violation then, the run was shorter
+      // than planned.
       doubt(`stopped early: ${summary.replace(/\.$/, '')}`);
       endLoad();
     },
     onBlind: (message) => {
-      if (config.failFast) observer.note(`--fail-fast may miss a violation, but the verdict at the end will include it: ${message}`);
+      if (config.failFast)
+        observer.note(`--fail-fast may miss a violation, but the verdict at the end will include it: ${message}`);
     },
   });
 }

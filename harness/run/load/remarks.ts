@@ -43,7 +43,10 @@ function remarkOnStandstill({ config, workload, recorder, remarks }: Run): void 
   });
 }
 
-/** When no read or no write succeeded, any order of the other operations explains the history. That must not count as proof. */
+/**
+ * When no read or no write succeeded, any order of the other operations explains the history. That must not count as
+ * proof.
+ */
 function doubtIfNoneSucceeded({ workload, recorder, signal, doubt }: Run, { byFunction }: ClientStats): void {
   // The run already has a remark that it was stopped.
   if (signal.aborted) return;
@@ -56,8 +59,9 @@ function doubtIfNoneSucceeded({ workload, recorder, signal, doubt }: Run, { byFu
 }
 
 /**
- * Finds reads that got a response which the target definition doesn't recognise as a result. Such reads tell checkers nothing, but the
- * response may mean that data is lost. A store that lost everything must not pass only because its target doesn't say what a 404 means.
+ * Finds reads that got a response which the target definition doesn't recognise as a result. Such reads tell checkers
+ * nothing, but the response may mean that data is lost. A store that lost everything must not pass only because its
+ * target doesn't say what a 404 means.
  */
 function doubtUnrecognisedResponses({ workload, recorder, signal, doubt }: Run, { byFunction }: ClientStats): void {
   if (signal.aborted) return;
@@ -65,7 +69,9 @@ function doubtUnrecognisedResponses({ workload, recorder, signal, doubt }: Run, 
   const unrecognised = new Set(['unexpected-response', ...(workload.needsBooks === true ? [] : ['not-found'])]);
   for (const [f, { invoked, ok }] of Object.entries(byFunction)) {
     if (ok === 0 || workload.functions[f]?.pure !== true) continue;
-    const reads = recorder.operations.filter((operation) => operation.f === f && unrecognised.has(operation.error?.code ?? ''));
+    const reads = recorder.operations.filter(
+      (operation) => operation.f === f && unrecognised.has(operation.error?.code ?? ''),
+    );
     const error = reads[0]?.error;
     if (error === undefined) continue;
     doubt(
@@ -76,13 +82,15 @@ function doubtUnrecognisedResponses({ workload, recorder, signal, doubt }: Run, 
 }
 
 /**
- * A store that loses every write looks like a target definition that reads from the wrong place. The verdict of the checkers stays, but
- * this remark tells the user to check the definition first.
+ * A store that loses every write looks like a target definition that reads from the wrong place. The verdict of the
+ * checkers stays, but this remark tells the user to check the definition first.
  */
 function doubtIfReadsFindNothing({ recorder, doubt }: Run): void {
   const succeeded = recorder.operations.filter(({ type }) => type === 'ok');
   const reads = succeeded.filter(({ f }) => f === 'read');
   const writes = succeeded.filter(({ f }) => f === 'write').length;
   if (writes === 0 || reads.length === 0 || reads.some(({ value }) => value !== null)) return;
-  doubt(`no read found a value, although ${writes} writes succeeded: do \`read\` and \`write\` of the target use the same place?`);
+  doubt(
+    `no read found a value, although ${writes} writes succeeded: do \`read\` and \`write\` of the target use the same place?`,
+  );
 }

@@ -3,7 +3,10 @@ import type { Nemesis } from '../../../nemesis/index.ts';
 import { UsageError } from '../../config/index.ts';
 import type { PreparedRun } from './prepared-run.ts';
 
-/** The bug that the control switches on. Throws a `UsageError` when the faults have no control, or the target names no bug for it. */
+/**
+ * The bug that the control switches on. Throws a `UsageError` when the faults have no control, or the target names no
+ * bug for it.
+ */
 export function controlBugOf(prepared: PreparedRun): string {
   const { target } = prepared;
   const bug = controlsOf(prepared).flatMap((control) => control.bugOf(target) ?? [])[0];

@@ -37,14 +37,22 @@ it.each([
 });
 
 it('refuses a client whose library is not installed, and names the command that installs it', async () => {
-  const client = "client: { connect: () => 1, libraries: ['yaml-of-nobody', 'vitest'] }, operations: { read: () => 1, write: () => 1 }";
-  const { problem } = (await prepare('registers', client).catch((error: unknown) => error)) as { readonly problem: object };
-  expect(problem).toMatchObject({ happened: expect.stringContaining('yaml-of-nobody, which'), advice: 'npm install yaml-of-nobody' });
+  const client =
+    "client: { connect: () => 1, libraries: ['yaml-of-nobody', 'vitest'] }, operations: { read: () => 1, write: () => 1 }";
+  const { problem } = (await prepare('registers', client).catch((error: unknown) => error)) as {
+    readonly problem: object;
+  };
+  expect(problem).toMatchObject({
+    happened: expect.stringContaining('yaml-of-nobody, which'),
+    advice: 'npm install yaml-of-nobody',
+  });
 });
 
 it('refuses a role for clients that none of the nodes has, also if a function returns them', async () => {
   const nodes = "nodes: () => [{ name: 'checkout', role: 'checkout' }]";
-  const { problem } = (await prepare('registers', nodes).catch((error: unknown) => error)) as { readonly problem: object };
+  const { problem } = (await prepare('registers', nodes).catch((error: unknown) => error)) as {
+    readonly problem: object;
+  };
   expect(problem).toMatchObject({
     happened: expect.stringContaining('`clientRole` of the target shop is api'),
     expected: 'one of checkout',

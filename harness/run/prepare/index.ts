@@ -13,7 +13,10 @@ import { scheduled } from './schedule.ts';
 
 export type { PreparedRun } from './prepared-run.ts';
 
-/** `given` replaces the faults of the configuration. Throws a `UsageError` when the run is impossible, or could prove nothing. */
+/**
+ * `given` replaces the faults of the configuration. Throws a `UsageError` when the run is impossible, or could prove
+ * nothing.
+ */
 export async function prepare(config: ResolvedConfig, packaged: Registry, given?: SchedulePlan): Promise<PreparedRun> {
   const registry = await withDefinitions(packaged, config);
   const target = await findTarget(config.target, registry);
@@ -21,7 +24,14 @@ export async function prepare(config: ResolvedConfig, packaged: Registry, given?
   const workload = workloadFor(target, config.workload, registry);
   await refuseWithoutLibraries(target);
   const plan = scheduled(config, target, registry, given);
-  const prepared = { config, registry, target, workload, plan, breaks: partsToBreak(plan.faults, config, target, registry) };
+  const prepared = {
+    config,
+    registry,
+    target,
+    workload,
+    plan,
+    breaks: partsToBreak(plan.faults, config, target, registry),
+  };
   if (config.control) controlBugOf(prepared);
   return prepared;
 }
@@ -64,7 +74,10 @@ async function refuseWithoutLibraries({ name, file, client }: Target): Promise<v
   });
 }
 
-/** The operations of the workload that the target can perform, by name: with functions and a client of its own, or by HTTP requests. */
+/**
+ * The operations of the workload that the target can perform, by name: with functions and a client of its own, or by
+ * HTTP requests.
+ */
 function performedBy(target: Target, workload: Workload): object {
   return callsFor(target, workload)?.operations ?? requestsFor(target, workload.name);
 }
@@ -72,7 +85,8 @@ function performedBy(target: Target, workload: Workload): object {
 /** The reason why this target can't run this workload; `undefined` when it can. */
 function obstacleTo(workload: Workload, target: Target): string | undefined {
   const missing = missingIn(performedBy(target, workload), workload);
-  if (missing.length > 0) return `its \`${target.operations === undefined ? 'requests' : 'operations'}\` have no ${missing.join(', ')}`;
+  if (missing.length > 0)
+    return `its \`${target.operations === undefined ? 'requests' : 'operations'}\` have no ${missing.join(', ')}`;
   if (workload.needsBooks === true && target.finalReads === undefined)
     return 'its result can only be checked in the final state, and the target has no `finalReads`';
   return undefined;

@@ -8,13 +8,23 @@ import { partsToBreak } from './parts-to-break.ts';
 
 const reference = registry.targets[0] as typeof database;
 const database = completeTarget(
-  { name: 'shop', nodes: { db: 1 }, clientRole: 'db', ports: { db: { port: 5432 } }, start: () => ({ argv: ['db'], env: {} }) },
+  {
+    name: 'shop',
+    nodes: { db: 1 },
+    clientRole: 'db',
+    ports: { db: { port: 5432 } },
+    start: () => ({ argv: ['db'], env: {} }),
+  },
   registry.conventions,
 );
 
 function partsFor(
   nemesis: string,
-  { target = database, obstacle, ...flags }: { target?: typeof database; obstacle?: Obstacle; [flag: string]: unknown } = {},
+  {
+    target = database,
+    obstacle,
+    ...flags
+  }: { target?: typeof database; obstacle?: Obstacle; [flag: string]: unknown } = {},
 ) {
   const config = resolveConfig({
     flags: { nemesis, time: '60', ...flags } as Record<string, string>,
@@ -24,7 +34,9 @@ function partsFor(
     readText: () => '',
     readSchedule: () => undefined as never,
   });
-  const drivers = registry.drivers.map((driver) => (driver.name === 'local' ? { ...driver, obstacleTo: () => obstacle } : driver));
+  const drivers = registry.drivers.map((driver) =>
+    driver.name === 'local' ? { ...driver, obstacleTo: () => obstacle } : driver,
+  );
   const faults = config.nemeses.map(({ name, options }) => ({ id: name, nemesis: name, atMs: 0, options }));
   return partsToBreak(faults, config, target, { ...registry, drivers });
 }

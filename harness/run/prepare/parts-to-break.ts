@@ -1,6 +1,6 @@
 /**
- * Faults of clocks and disks happen inside the nodes if the target has a switch for them (`nodeFaults`). Otherwise the driver breaks the machines of its
- * nodes. Where neither is possible, the run is refused before anything is deployed.
+ * Faults of clocks and disks happen inside the nodes if the target has a switch for them (`nodeFaults`). Otherwise the
+ * driver breaks the machines of its nodes. Where neither is possible, the run is refused before anything is deployed.
  */
 
 import { defined } from '../../../core/util/defined.ts';
@@ -42,7 +42,10 @@ export function partsToBreak(
   return parts;
 }
 
-const noWay: Obstacle = { reason: 'it works only inside them', advice: 'add `nodeFaults` to the target, see docs/target.md' };
+const noWay: Obstacle = {
+  reason: 'it works only inside them',
+  advice: 'add `nodeFaults` to the target, see docs/target.md',
+};
 
 function obstacleTo(
   part: MachinePart,

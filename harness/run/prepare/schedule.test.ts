@@ -57,9 +57,12 @@ describe('the schedule of a configuration', () => {
     expect(planOf(flags).faults.length).toBeGreaterThan(0);
   });
 
-  it.each(['pause,kill:targets=leaders,restart', 'partition', 'none'])('is planned for nodes that already run: %s', (nemesis) => {
-    expect(() => planOf({ ...attached, nemesis })).not.toThrow();
-  });
+  it.each(['pause,kill:targets=leaders,restart', 'partition', 'none'])(
+    'is planned for nodes that already run: %s',
+    (nemesis) => {
+      expect(() => planOf({ ...attached, nemesis })).not.toThrow();
+    },
+  );
 
   it.each([
     ['pause-leader', 'pause-leader acts on calls'],
@@ -69,13 +72,16 @@ describe('the schedule of a configuration', () => {
     ['partition:by=proxies', 'partition acts on calls'],
     ['partition:mode=refuse', 'partition acts on calls'],
     ['clock-skew', 'clock-skew breaks clocks'],
-  ])('is refused for nodes that already run when it needs proxies or switches of the harness: %s', (nemesis, happened) => {
-    expect(problemOf(() => planOf({ ...attached, nemesis, time: '120' }))).toMatchObject({
-      code: 'unsupported-fault',
-      happened: expect.stringContaining(happened),
-      expected: expect.stringMatching(/: pause, kill, restart, partition, none$/),
-    });
-  });
+  ])(
+    'is refused for nodes that already run when it needs proxies or switches of the harness: %s',
+    (nemesis, happened) => {
+      expect(problemOf(() => planOf({ ...attached, nemesis, time: '120' }))).toMatchObject({
+        code: 'unsupported-fault',
+        happened: expect.stringContaining(happened),
+        expected: expect.stringMatching(/: pause, kill, restart, partition, none$/),
+      });
+    },
+  );
 
   it('is refused when the load is too short for a fault, with advice on a sufficient time', () => {
     const tooLong = { nemesis: 'pause:durationMs=20000', time: '20' };
@@ -92,12 +98,17 @@ describe('the schedule for a target that defines only its nodes', () => {
     registry.conventions,
   );
 
-  it.each(['kill', 'pause:targets=minority', 'partition', 'latency', 'slow:targets=store-1', 'error-burst:kind=', 'none'])(
-    'can have faults of nodes and of all calls: %s',
-    (nemesis) => {
-      expect(() => planOf({ nemesis }, plain)).not.toThrow();
-    },
-  );
+  it.each([
+    'kill',
+    'pause:targets=minority',
+    'partition',
+    'latency',
+    'slow:targets=store-1',
+    'error-burst:kind=',
+    'none',
+  ])('can have faults of nodes and of all calls: %s', (nemesis) => {
+    expect(() => planOf({ nemesis }, plain)).not.toThrow();
+  });
 
   it.each([
     ['pause-leader', '`leader`, `leaderScope`, `replicaTokens`, `classify`, `finalReads`'],
@@ -119,7 +130,11 @@ describe('the schedule for a target that defines only its nodes', () => {
 
   it('can have faults of commands, if a port speaks a protocol that has them', () => {
     const database = { ...plain, ports: { store: { port: 5432, protocol: 'postgres' } } };
-    for (const nemesis of ['lost-response:kind=COMMIT', 'error-burst:kind=INSERT:status=reset', 'latency:kind=COMMIT']) {
+    for (const nemesis of [
+      'lost-response:kind=COMMIT',
+      'error-burst:kind=INSERT:status=reset',
+      'latency:kind=COMMIT',
+    ]) {
       expect(() => planOf({ nemesis, time: '120' }, database)).not.toThrow();
       expect(() => planOf({ nemesis, time: '120' }, plain)).toThrow();
     }
@@ -128,6 +143,8 @@ describe('the schedule for a target that defines only its nodes', () => {
 
   it('is refused too when it was planned for another target', () => {
     const plan = planOf({ nemesis: 'pause-leader' });
-    expect(problemOf(() => scheduled(configOf({ nemesis: 'none' }), plain, registry, plan)).code).toBe('unsupported-fault');
+    expect(problemOf(() => scheduled(configOf({ nemesis: 'none' }), plain, registry, plan)).code).toBe(
+      'unsupported-fault',
+    );
   });
 });

@@ -17,8 +17,8 @@ import { entryNamed, type Registry } from '../registry.ts';
 import { readSchedule } from '../stored/schedule-file.ts';
 
 /**
- * `given` is an earlier plan that replaces the faults of the configuration. Throws a `UsageError` when a fault needs something that the
- * target doesn't have, or more time than the run has.
+ * `given` is an earlier plan that replaces the faults of the configuration. Throws a `UsageError` when a fault needs
+ * something that the target doesn't have, or more time than the run has.
  */
 export function scheduled(
   config: ResolvedConfig,
@@ -26,7 +26,9 @@ export function scheduled(
   { nemeses, protocols }: Pick<Registry, 'nemeses' | 'protocols'>,
   given?: SchedulePlan,
 ): SchedulePlan {
-  const plan = given ?? (config.schedule === undefined ? planFor({ config, nemeses }) : readSchedule(config.schedule, nemeses).plan);
+  const plan =
+    given ??
+    (config.schedule === undefined ? planFor({ config, nemeses }) : readSchedule(config.schedule, nemeses).plan);
   refuseUnknownNodes(plan.faults, target, config);
   refuseWithoutParts(plan.faults, target, config, { nemeses, protocols });
   if (config.attach !== undefined) refuseOutOfReach(plan.faults, target, config, nemeses);
@@ -57,7 +59,10 @@ function refuseUnknownNodes(faults: readonly PlannedFault[], target: Target, con
   }
 }
 
-/** Refuses faults for which the target definition lacks a part. They would have no effect, or no checker could judge the result. */
+/**
+ * Refuses faults for which the target definition lacks a part. They would have no effect, or no checker could judge the
+ * result.
+ */
 function refuseWithoutParts(
   faults: readonly PlannedFault[],
   target: Target,
@@ -65,7 +70,9 @@ function refuseWithoutParts(
   { nemeses, protocols }: Pick<Registry, 'nemeses' | 'protocols'>,
 ): void {
   const spoken = new Set(
-    Object.values(target.ports ?? {}).flatMap((ports) => Object.values(portsByName(ports)).map(({ protocol }) => protocol)),
+    Object.values(target.ports ?? {}).flatMap((ports) =>
+      Object.values(portsByName(ports)).map(({ protocol }) => protocol),
+    ),
   );
   const hasCommands = protocols.some((protocol) => protocol.hasCommands === true && spoken.has(protocol.name));
   const missingFor = (name: string, options: PlannedFault['options']): readonly string[] => {
@@ -76,8 +83,12 @@ function refuseWithoutParts(
   for (const { name, options } of [...asked, ...faults.map(named)]) {
     const missing = missingFor(name, options);
     if (missing.length === 0) continue;
-    const able = nemeses.filter((other) => (other.needsNodeFaults === true ? target.nodeFaults !== undefined : other.breaks === undefined));
-    const names = able.filter((other) => missingFor(other.name, defaultsOf(other)).length === 0).map((other) => other.name);
+    const able = nemeses.filter((other) =>
+      other.needsNodeFaults === true ? target.nodeFaults !== undefined : other.breaks === undefined,
+    );
+    const names = able
+      .filter((other) => missingFor(other.name, defaultsOf(other)).length === 0)
+      .map((other) => other.name);
     throw new UsageError({
       code: 'unsupported-fault',
       happened: `${name}${options[choiceOption] === 'leaders' ? ' of leaders' : ''} needs information that the target ${target.name} does not define`,
@@ -92,8 +103,8 @@ function named({ nemesis, options }: PlannedFault): ResolvedConfig['nemeses'][nu
 }
 
 /**
- * Refuses faults that need nodes started by the harness. Other nodes have no switch for clocks and disks, and their calls can be led through proxies only if the
- * target says at which ports they reach each other.
+ * Refuses faults that need nodes started by the harness. Other nodes have no switch for clocks and disks, and their
+ * calls can be led through proxies only if the target says at which ports they reach each other.
  */
 function refuseOutOfReach(
   faults: readonly PlannedFault[],
@@ -114,7 +125,9 @@ function refuseOutOfReach(
   for (const { name, options } of [...asked, ...faults.map(named)]) {
     const reason = reasonFor(name, options);
     if (reason === undefined) continue;
-    const able = nemeses.filter((nemesis) => reasonFor(nemesis.name, defaultsOf(nemesis)) === undefined).map((nemesis) => nemesis.name);
+    const able = nemeses
+      .filter((nemesis) => reasonFor(nemesis.name, defaultsOf(nemesis)) === undefined)
+      .map((nemesis) => nemesis.name);
     throw new UsageError({
       code: 'unsupported-fault',
       happened: `${name} ${reason}`,
@@ -125,7 +138,10 @@ function refuseOutOfReach(
   }
 }
 
-/** Refuses faults that last longer than the load. A fault that is cut off proves nothing, so the verdict could only be unknown. */
+/**
+ * Refuses faults that last longer than the load. A fault that is cut off proves nothing, so the verdict could only be
+ * unknown.
+ */
 function refuseTooLong(
   { faults, faultsMs, cleanAfterMs }: SchedulePlan,
   { leaseMs, timeMs }: ResolvedConfig,

@@ -1,6 +1,6 @@
 /**
- * After the load: starts all nodes that are down, waits until the target is quiet, and reads its final state. After an interruption it does
- * the same but waits less. A step that fails adds a remark, and the run continues to its verdict.
+ * After the load: starts all nodes that are down, waits until the target is quiet, and reads its final state. After an
+ * interruption it does the same but waits less. A step that fails adds a remark, and the run continues to its verdict.
  */
 
 import { partOf } from '../../../core/evidence/index.ts';
@@ -13,13 +13,21 @@ import { awaitQuiet, type Quiescence } from './quiesce.ts';
 import { startAllNodes } from './start-all-nodes.ts';
 
 const pendingWorkTimeoutMs = 20_000;
-/** A target that worked for an hour has a long list of what it did. It gets this share of the time of the load in addition. */
+/**
+ * A target that worked for an hour has a long list of what it did. It gets this share of the time of the load in
+ * addition.
+ */
 const readingShare = 0.05;
 const uninterrupted = new AbortController().signal;
-/** Maximum number of final reads. The run reads again when a queued request began an order after the target was quiet. */
+/**
+ * Maximum number of final reads. The run reads again when a queued request began an order after the target was quiet.
+ */
 const readingsMax = 10;
 
-/** Writes the final state to `run.seen.ledger`. It stays `undefined` when the target defines no final reads, or when they fail. */
+/**
+ * Writes the final state to `run.seen.ledger`. It stays `undefined` when the target defines no final reads, or when
+ * they fail.
+ */
 export async function settle(run: Run, deployment: Deployment): Promise<void> {
   run.seen.ledger = await finalStateOf(run, deployment);
   await performLastOperations(run, deployment);
@@ -31,7 +39,8 @@ async function finalStateOf(run: Run, deployment: Deployment): Promise<object | 
   const allNodesUp = await startAllNodes({
     nodes: deployment.nodes.map(({ name }) => name),
     driver,
-    healthy: () => deployment.healthy(uninterrupted, signal.aborted ? limits.patienceWhenInterrupted.limitMs : limits.healthyMs),
+    healthy: () =>
+      deployment.healthy(uninterrupted, signal.aborted ? limits.patienceWhenInterrupted.limitMs : limits.healthyMs),
     remarks,
   });
   for (let reading = 1; ; reading += 1) {
@@ -43,8 +52,15 @@ async function finalStateOf(run: Run, deployment: Deployment): Promise<object | 
         preventsValid: true,
       });
     const laterWork = ledger === undefined ? undefined : pendingWorkIn(ledger);
-    // After the last reading, work may still go on. `unchangedForMs` then tells checkers that the target is slow, not stuck.
-    if (ledger === undefined || laterWork === undefined || pendingWork !== undefined || signal.aborted || reading === readingsMax)
+    // After the last reading, work may still go on. `unchangedForMs` then tells checkers that the target is slow, not
+    // stuck.
+    if (
+      ledger === undefined ||
+      laterWork === undefined ||
+      pendingWork !== undefined ||
+      signal.aborted ||
+      reading === readingsMax
+    )
       return ledger === undefined ? undefined : { ...ledger, unchangedForMs };
     observer.note(`the target was quiet, but then began more work: ${laterWork}`);
   }
@@ -55,13 +71,16 @@ function pendingWorkIn(ledger: object): string | undefined {
   return 'unrest' in ledger && typeof ledger.unrest === 'string' ? ledger.unrest : undefined;
 }
 
-/** Waits for the full time only when all nodes are up. A target with missing nodes can't be expected to finish its work. */
+/**
+ * Waits for the full time only when all nodes are up. A target with missing nodes can't be expected to finish its work.
+ */
 function waitUntilQuiet(run: Run, deployment: Deployment, allNodesUp: boolean): Promise<Quiescence> {
   const { config, target, clock, stalls, limits, signal } = run;
   const timeoutMs = pendingWorkTimeoutMs + readingShare * config.timeMs;
   if (allNodesUp) run.enter('quiesce');
   return awaitQuiet({
-    pendingWork: () => withDeadline(uninterrupted, timeoutMs, (deadline) => target.unrest(deployment.addresses, deadline)),
+    pendingWork: () =>
+      withDeadline(uninterrupted, timeoutMs, (deadline) => target.unrest(deployment.addresses, deadline)),
     now: clock.now,
     sleep: clock.sleep,
     patience: () => (signal.aborted || !allNodesUp ? limits.patienceWhenInterrupted : limits.patience),
@@ -80,11 +99,15 @@ async function readFinalState(run: Run, deployment: Deployment): Promise<object 
     const ledger = await withDeadline(uninterrupted, limits.finalReadsMs + readingShare * config.timeMs, (deadline) =>
       finalReads(deployment.addresses, keys, deploymentOptions, deadline),
     );
-    // Validates the final state now, so that the message blames the target definition. Later it would look like an error in a checker.
+    // Validates the final state now, so that the message blames the target definition. Later it would look like an
+    // error in a checker.
     for (const part of registry.evidence) partOf({ ledger }, part);
     return ledger;
   } catch (error) {
-    remarks.add({ text: `the final reads failed: ${error instanceof Error ? error.message : String(error)}`, preventsValid: true });
+    remarks.add({
+      text: `the final reads failed: ${error instanceof Error ? error.message : String(error)}`,
+      preventsValid: true,
+    });
     return undefined;
   }
 }

@@ -1,6 +1,6 @@
 /**
- * The last operations of a workload, such as a read of everything, once the target is quiet. Clients perform them, so they are part of the history.
- * Afterwards the target can take back what its `setup` did.
+ * The last operations of a workload, such as a read of everything, once the target is quiet. Clients perform them, so
+ * they are part of the history. Afterwards the target can take back what its `setup` did.
  */
 
 import { messageOf } from '../../../core/util/message-of.ts';
@@ -24,7 +24,11 @@ export async function performLastOperations(run: Run, deployment: Deployment): P
       const stats = await runClients({
         generator: timeLimit(timeMs, operations),
         // The caller closes it.
-        client: { pureFunctions: client.pureFunctions, invoke: client.invoke.bind(client), close: () => Promise.resolve() },
+        client: {
+          pureFunctions: client.pureFunctions,
+          invoke: client.invoke.bind(client),
+          close: () => Promise.resolve(),
+        },
         recorder,
         concurrency: 1,
         firstProcess: nextProcess(run),
@@ -42,7 +46,15 @@ export async function performLastOperations(run: Run, deployment: Deployment): P
   }
 }
 
-/** A process whose last operation has an unknown outcome may still change the target. So none of the numbers is used again. */
+/**
+ * A process whose last operation has an unknown outcome may still change the target. So none of the numbers is used
+ * again.
+ */
 function nextProcess({ recorder }: Run): number {
-  return recorder.operations.reduce((largest, { process }) => (typeof process === 'number' ? Math.max(largest, process) : largest), -1) + 1;
+  return (
+    recorder.operations.reduce(
+      (largest, { process }) => (typeof process === 'number' ? Math.max(largest, process) : largest),
+      -1,
+    ) + 1
+  );
 }

@@ -18,8 +18,10 @@ async function quiesce(
       const standstill = standstills.find(({ atS }) => ns >= atS * 1e9 && ns - ms * 1e6 < atS * 1e9);
       if (standstill !== undefined) ns = Math.max(ns, (standstill.atS + standstill.forS) * 1e9);
     },
-    patience: () => (ns >= interruptedAtS * 1e9 ? { noProgressMs: 3000, limitMs: 5000 } : { noProgressMs: 25_000, limitMs: 180_000 }),
-    harnessStalledNs: () => standstills.reduce((sum, { atS, forS }) => (ns >= (atS + forS) * 1e9 ? sum + forS * 1e9 : sum), 0),
+    patience: () =>
+      ns >= interruptedAtS * 1e9 ? { noProgressMs: 3000, limitMs: 5000 } : { noProgressMs: 25_000, limitMs: 180_000 },
+    harnessStalledNs: () =>
+      standstills.reduce((sum, { atS, forS }) => (ns >= (atS + forS) * 1e9 ? sum + forS * 1e9 : sum), 0),
   });
   return { ...result, tookS: ns / 1e9 };
 }
@@ -30,7 +32,9 @@ describe('awaitQuiet', () => {
   });
 
   it('waits as long as there is progress, however slow', async () => {
-    const result = await quiesce((seconds) => (seconds < 90 ? `${9 - Math.floor(seconds / 10)} orders in progress` : undefined));
+    const result = await quiesce((seconds) =>
+      seconds < 90 ? `${9 - Math.floor(seconds / 10)} orders in progress` : undefined,
+    );
     expect(result.pendingWork).toBeUndefined();
     expect(result.tookS).toBeGreaterThanOrEqual(90);
   });
@@ -63,7 +67,9 @@ describe('awaitQuiet', () => {
 
   it('does not count time without progress while the harness and its proxies were stalled', async () => {
     // The work ends 2 s after the harness continues.
-    const result = await quiesce((seconds) => (seconds < 63 ? '1 order in progress' : undefined), { standstills: [{ atS: 1, forS: 60 }] });
+    const result = await quiesce((seconds) => (seconds < 63 ? '1 order in progress' : undefined), {
+      standstills: [{ atS: 1, forS: 60 }],
+    });
     expect(result.pendingWork).toBeUndefined();
     const stuck = await quiesce(() => '1 order in progress', { standstills: [{ atS: 1, forS: 60 }] });
     expect(stuck.pendingWork).toBe('1 order in progress');

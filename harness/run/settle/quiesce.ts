@@ -1,16 +1,22 @@
 /**
- * Waits until the target is quiet: it has no unfinished work, or its work makes no progress any more. A machine may be slow, so the target
- * gets more time as long as there is progress. Work without progress is stuck.
+ * Waits until the target is quiet: it has no unfinished work, or its work makes no progress any more. A machine may be
+ * slow, so the target gets more time as long as there is progress. Work without progress is stuck.
  */
 export interface QuiesceOptions {
-  /** Unfinished work, in figures that change with its progress; `undefined` when there is none. Rejects when the target can't be asked. */
+  /**
+   * Unfinished work, in figures that change with its progress; `undefined` when there is none. Rejects when the target
+   * can't be asked.
+   */
   readonly pendingWork: () => Promise<string | undefined>;
   /** Nanoseconds, monotonic. */
   readonly now: () => number;
   readonly sleep: (ms: number) => Promise<void>;
   /** Called after every poll, because an interruption shortens the limits. */
   readonly patience: () => Patience;
-  /** How long the harness itself was stalled so far, in nanoseconds. The target could make no progress then, so this time doesn't count. */
+  /**
+   * How long the harness itself was stalled so far, in nanoseconds. The target could make no progress then, so this
+   * time doesn't count.
+   */
   readonly harnessStalledNs: () => number;
 }
 
@@ -30,7 +36,13 @@ export interface Quiescence {
 
 const pollMs = { first: 200, max: 2000 };
 
-export async function awaitQuiet({ pendingWork, now, sleep, patience, harnessStalledNs }: QuiesceOptions): Promise<Quiescence> {
+export async function awaitQuiet({
+  pendingWork,
+  now,
+  sleep,
+  patience,
+  harnessStalledNs,
+}: QuiesceOptions): Promise<Quiescence> {
   const startedAt = now();
   const stalledBeforeNs = harnessStalledNs();
   let stalledNs = stalledBeforeNs;
@@ -47,12 +59,14 @@ export async function awaitQuiet({ pendingWork, now, sleep, patience, harnessSta
     const at = now();
     if (stalledNowNs !== stalledNs) unchanged = undefined;
     if (found !== last || stalledNowNs !== stalledNs) changedAt = at;
-    if (figures !== undefined) unchanged = { figures, since: unchanged?.figures === figures ? unchanged.since : at, until: at };
+    if (figures !== undefined)
+      unchanged = { figures, since: unchanged?.figures === figures ? unchanged.since : at, until: at };
     last = found;
     stalledNs = stalledNowNs;
     const waitedMs = (at - startedAt - (stalledNs - stalledBeforeNs)) / 1e6;
     const { noProgressMs, limitMs } = patience();
-    if ((at - changedAt) / 1e6 >= noProgressMs || waitedMs >= limitMs) return { pendingWork: found, unchangedForMs: unchangedForMs() };
+    if ((at - changedAt) / 1e6 >= noProgressMs || waitedMs >= limitMs)
+      return { pendingWork: found, unchangedForMs: unchangedForMs() };
     await sleep(waitMs);
   }
 }

@@ -3,7 +3,10 @@ import type { NodeState } from '../../../drivers/index.ts';
 import { createRemarks } from '../remarks.ts';
 import { startAllNodes } from './start-all-nodes.ts';
 
-function cluster(states: Readonly<Record<string, NodeState>>, failing: { readonly restart?: true; readonly healthy?: true } = {}) {
+function cluster(
+  states: Readonly<Record<string, NodeState>>,
+  failing: { readonly restart?: true; readonly healthy?: true } = {},
+) {
   const now: Record<string, NodeState> = { ...states };
   const remarks = createRemarks(() => undefined);
   const driver = {
@@ -43,7 +46,10 @@ describe('startAllNodes', () => {
   it('resolves with false when a node cannot be started', async () => {
     const { allNodesUp, remarks } = cluster({ 'order-1': 'exited' }, { restart: true });
     expect(await allNodesUp).toBe(false);
-    expect(remarks()).toContainEqual({ text: 'order-1 could not be started again: its port is taken', preventsValid: true });
+    expect(remarks()).toContainEqual({
+      text: 'order-1 could not be started again: its port is taken',
+      preventsValid: true,
+    });
   });
 
   it('resolves with false when a node runs but is not ready', async () => {

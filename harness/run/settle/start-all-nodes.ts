@@ -1,6 +1,6 @@
 /**
- * Starts every node that is down after the load. Faults are healed by then, but a node may have ended by itself, or a fault may have failed
- * to heal. With nodes missing, the later behaviour of the target would prove nothing.
+ * Starts every node that is down after the load. Faults are healed by then, but a node may have ended by itself, or a
+ * fault may have failed to heal. With nodes missing, the later behaviour of the target would prove nothing.
  */
 
 import { messageOf } from '../../../core/util/message-of.ts';

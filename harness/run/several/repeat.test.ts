@@ -2,7 +2,12 @@ import { describe, expect, it } from 'vitest';
 import { repeatRun } from './repeat.ts';
 import type { TrialWithReport } from './trial.ts';
 
-const trial = (exitCode: number): TrialWithReport => ({ exitCode, summary: `exit code ${exitCode}`, violated: [], durationMs: 1 });
+const trial = (exitCode: number): TrialWithReport => ({
+  exitCode,
+  summary: `exit code ${exitCode}`,
+  violated: [],
+  durationMs: 1,
+});
 
 function repeat(exitCodes: readonly number[], { keepGoing = false, stopAfter = Number.POSITIVE_INFINITY } = {}) {
   const stop = new AbortController();

@@ -1,4 +1,7 @@
-/** Runs the same schedule several times. Failures that depend on the order of events occur only in some runs; this measures how often. */
+/**
+ * Runs the same schedule several times. Failures that depend on the order of events occur only in some runs; this
+ * measures how often.
+ */
 
 import { defined } from '../../../core/util/defined.ts';
 import { exitCodes, worstExitCode } from '../../config/index.ts';

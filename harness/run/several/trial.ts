@@ -29,18 +29,36 @@ export interface TrialWithReport extends Trial {
 /** Reporters that write to standard output. They would disturb the output of the command that counts the runs. */
 const reportersToStdout: ReadonlySet<string> = new Set(['list', 'json']);
 
-/** Runs once without console output; reports go only to files. A failed deployment is a result too. Any other error is thrown. */
-export async function runTrial(config: ResolvedConfig, registry: Registry, io: RunIo, plan?: SchedulePlan): Promise<TrialWithReport> {
+/**
+ * Runs once without console output; reports go only to files. A failed deployment is a result too. Any other error is
+ * thrown.
+ */
+export async function runTrial(
+  config: ResolvedConfig,
+  registry: Registry,
+  io: RunIo,
+  plan?: SchedulePlan,
+): Promise<TrialWithReport> {
   const reporters = config.reporters.filter((name) => !reportersToStdout.has(name));
   const startedAtMs = performance.now();
   try {
-    const { exitCode, runDirectory, report } = await runTest({ ...config, reporters, quiet: !config.verbose }, registry, io, plan);
+    const { exitCode, runDirectory, report } = await runTest(
+      { ...config, reporters, quiet: !config.verbose },
+      registry,
+      io,
+      plan,
+    );
     const { verdict, summary, checkers } = report.verdict;
     const violated = Object.entries(checkers).flatMap(([name, result]) => (result.verdict === 'invalid' ? [name] : []));
     return { exitCode, verdict, summary, violated, durationMs: report.run.durationMs, runDirectory, report };
   } catch (error) {
     if (!(error instanceof InfrastructureError)) throw error;
     const summary = [error.message, ...(error.advice === undefined ? [] : [error.advice])].join('; ');
-    return { exitCode: exitCodes[error.failure].code, summary, violated: [], durationMs: performance.now() - startedAtMs };
+    return {
+      exitCode: exitCodes[error.failure].code,
+      summary,
+      violated: [],
+      durationMs: performance.now() - startedAtMs,
+    };
   }
 }

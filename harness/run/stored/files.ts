@@ -11,7 +11,9 @@ export const runFiles = {
   signals: 'signals.jsonl',
   /** What a client of the target's own printed. */
   clientLog: 'client.log',
-  /** Written before the run begins. `begun` has what `run` has after it, so that a run that was killed can be judged. */
+  /**
+   * Written before the run begins. `begun` has what `run` has after it, so that a run that was killed can be judged.
+   */
   schedule: 'schedule.json',
   begun: 'begun.json',
   /** Written after the run. */
@@ -30,7 +32,8 @@ const longRunMs = 10 * 60_000;
 
 export const isLongRun = ({ timeMs }: { readonly timeMs: number }): boolean => timeMs > longRunMs;
 
-export const largeFileName = (name: string, config: { readonly timeMs: number }): string => (isLongRun(config) ? `${name}.gz` : name);
+export const largeFileName = (name: string, config: { readonly timeMs: number }): string =>
+  isLongRun(config) ? `${name}.gz` : name;
 
 /** The path of a large file of a run, compressed or not. `undefined`: there is none. */
 export function findLargeFile(directory: string, name: string): string | undefined {

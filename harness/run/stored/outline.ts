@@ -1,4 +1,6 @@
-/** Reads a finished run without its operations, requests and signals. That takes milliseconds, and is enough for a list. */
+/**
+ * Reads a finished run without its operations, requests and signals. That takes milliseconds, and is enough for a list.
+ */
 import { readFile } from 'node:fs/promises';
 import path from 'node:path';
 import { z } from 'zod';
@@ -36,7 +38,9 @@ const verdict = z.looseObject({
     }),
   ),
 });
-const faults = z.array(z.looseObject({ nemesis: z.string(), targets: z.array(z.string()), proofs: z.array(z.looseObject({})) }));
+const faults = z.array(
+  z.looseObject({ nemesis: z.string(), targets: z.array(z.string()), proofs: z.array(z.looseObject({})) }),
+);
 
 /** Throws with the name of the file and its mistake. */
 export async function readRunOutline(directory: string): Promise<ReportInput> {

@@ -15,7 +15,9 @@ const startedAt = '2026-01-02T03:04:05.678Z';
 
 describe('the directory of a run', () => {
   it('is named after the run and the moment it began', () => {
-    expect(createRunDirectory(runs, 'orders-none', startedAt)).toBe(path.join(runs, 'orders-none', '2026-01-02T03-04-05-678Z'));
+    expect(createRunDirectory(runs, 'orders-none', startedAt)).toBe(
+      path.join(runs, 'orders-none', '2026-01-02T03-04-05-678Z'),
+    );
   });
 
   it('is never shared, even when runs begin in the same millisecond', () => {
@@ -34,7 +36,10 @@ describe('the directory of a run', () => {
     const file = path.join(runs, 'notes.txt');
     writeFileSync(file, 'keep');
     expect(() => createRunDirectory(file, 'orders-none', startedAt)).toThrow(
-      expect.objectContaining({ failure: 'machine', message: expect.stringContaining(`no run can be stored in ${file}`) }),
+      expect.objectContaining({
+        failure: 'machine',
+        message: expect.stringContaining(`no run can be stored in ${file}`),
+      }),
     );
   });
 

@@ -33,7 +33,8 @@ export function createRunDirectory(runsDirectory: string, name: string, startedA
 
 function linkLatest(runsDirectory: string, directory: string): void {
   const link = path.join(runsDirectory, 'latest');
-  // Replaces the link in one step, by renaming a new one. So `latest` always exists, even when two runs begin at the same time.
+  // Replaces the link in one step, by renaming a new one. So `latest` always exists, even when two runs begin at the
+  // same time.
   const fresh = `${link}-${process.pid}-${path.basename(directory)}`;
   try {
     symlinkSync(path.relative(runsDirectory, directory), fresh);

@@ -84,7 +84,12 @@ function append(): void {
 
 /** Samples that were read share their times and names, so they are compared by their properties. */
 function withPlainSignals(run: FinishedRun): FinishedRun {
-  const plain = run.report.evidence.signals.map(({ time, node, name, value }) => ({ time, node, name, ...defined({ value }) }));
+  const plain = run.report.evidence.signals.map(({ time, node, name, value }) => ({
+    time,
+    node,
+    name,
+    ...defined({ value }),
+  }));
   return { ...run, report: { ...run.report, evidence: { ...run.report.evidence, signals: plain } } };
 }
 
@@ -127,9 +132,14 @@ describe('a finished run', () => {
     append();
     await saveRun(finishedRun());
     const file = path.join(directory, runFiles.run);
-    const { summary, ...rest } = JSON.parse(readFileSync(file, 'utf8')) as { summary: { stats: object; remarks?: unknown } };
+    const { summary, ...rest } = JSON.parse(readFileSync(file, 'utf8')) as {
+      summary: { stats: object; remarks?: unknown };
+    };
     const { remarks: _, ...older } = summary;
-    writeFileSync(file, JSON.stringify({ ...rest, summary: { ...older, stats: { ...older.stats, missed: undefined } } }));
+    writeFileSync(
+      file,
+      JSON.stringify({ ...rest, summary: { ...older, stats: { ...older.stats, missed: undefined } } }),
+    );
     const { run } = (await readRun(directory, registry)).report;
     expect(run).toMatchObject({ remarks: [], stats: { missed: 0, opsPerSecond: 1 } });
   });

@@ -1,12 +1,19 @@
 /**
- * Writes a finished run to its directory, beside the files that were written during the run, and reads all of them back.
- * `harness report` needs only these files to report a run again.
+ * Writes a finished run to its directory, beside the files that were written during the run, and reads all of them
+ * back. `harness report` needs only these files to report a run again.
  */
 import { existsSync } from 'node:fs';
 import { readFile, realpath, writeFile } from 'node:fs/promises';
 import path from 'node:path';
 import { z } from 'zod';
-import type { FaultRecord, LogRecord, RunControl, RunEvidence, SignalSample, TrafficRecord } from '../../../core/evidence/index.ts';
+import type {
+  FaultRecord,
+  LogRecord,
+  RunControl,
+  RunEvidence,
+  SignalSample,
+  TrafficRecord,
+} from '../../../core/evidence/index.ts';
 import { requestKinds } from '../../../core/evidence/index.ts';
 import { nodesByName } from '../../../core/evidence/nodes-by-name.ts';
 import { type RunVerdict, readHistory, readJsonLines } from '../../../core/history/index.ts';
@@ -26,11 +33,17 @@ export interface FinishedRun {
   readonly report: ReportInput;
 }
 
-type EvidenceHeader = Pick<RunEvidence, 'windows' | 'nodes' | 'replicas' | 'attached' | 'target' | 'workload' | 'initial' | 'nemeses'> & {
+type EvidenceHeader = Pick<
+  RunEvidence,
+  'windows' | 'nodes' | 'replicas' | 'attached' | 'target' | 'workload' | 'initial' | 'nemeses'
+> & {
   readonly controlBug?: string;
 };
 
-/** The part of `run.json` that is validated. The rest is trusted, because `saveRun` wrote it with the same schema version. */
+/**
+ * The part of `run.json` that is validated. The rest is trusted, because `saveRun` wrote it with the same schema
+ * version.
+ */
 const runHeader = z.looseObject({
   schemaVersion: z.literal(1),
   config: resolvedConfigSchema,
@@ -60,7 +73,8 @@ export async function saveRun({ config, report }: FinishedRun): Promise<void> {
   await writeFile(file(runFiles.faults), asJson(evidence.faults));
   await writeFile(file(runFiles.verdict), asJson(verdict));
   // Indentation would double the size of a large final state.
-  if (evidence.ledger !== undefined) await writeFile(file(runFiles.ledger), asJson(evidence.ledger, isLongRun(config) ? 0 : 2));
+  if (evidence.ledger !== undefined)
+    await writeFile(file(runFiles.ledger), asJson(evidence.ledger, isLongRun(config) ? 0 : 2));
   await writeFile(file(runFiles.events), evidence.logs.map((record) => `${JSON.stringify(record)}\n`).join(''));
   // Must be written last: this file marks the run as finished.
   await writeFile(file(runFiles.run), asJson({ schemaVersion: 1, config, summary: run, evidence: header }));
@@ -70,8 +84,14 @@ function asJson(value: unknown, indent = 2): string {
   return `${JSON.stringify(value, undefined, indent)}\n`;
 }
 
-/** Reads a finished run, also through a link such as `runs/latest`. Throws a `UsageError` when there is none, or one of another version. */
-export async function readRun(given: string, registry: Pick<Registry, 'checkers' | 'conventions'>): Promise<FinishedRun> {
+/**
+ * Reads a finished run, also through a link such as `runs/latest`. Throws a `UsageError` when there is none, or one of
+ * another version.
+ */
+export async function readRun(
+  given: string,
+  registry: Pick<Registry, 'checkers' | 'conventions'>,
+): Promise<FinishedRun> {
   const directory = await finishedRunDirectory(given);
   const file = (name: string) => path.join(directory, name);
   return unlessUnreadable(directory, async () => {
@@ -81,7 +101,9 @@ export async function readRun(given: string, registry: Pick<Registry, 'checkers'
     const signals = await readStoredSignals(directory);
     const lines = async <T>(name: string) =>
       existsSync(file(name)) ? (await readJsonLines(file(name), (value) => value as T)).values : [];
-    const ledger = existsSync(file(runFiles.ledger)) ? { ledger: (await readJson(file(runFiles.ledger))) as object } : {};
+    const ledger = existsSync(file(runFiles.ledger))
+      ? { ledger: (await readJson(file(runFiles.ledger))) as object }
+      : {};
     return {
       config,
       report: {
@@ -96,14 +118,19 @@ export async function readRun(given: string, registry: Pick<Registry, 'checkers'
           logs: await lines<LogRecord>(runFiles.events),
           faults: (await readJson(file(runFiles.faults))) as readonly FaultRecord[],
           ...ledger,
-          ...(controlBug === undefined ? {} : { control: await readControl(file(runFiles.control), controlBug, registry) }),
+          ...(controlBug === undefined
+            ? {}
+            : { control: await readControl(file(runFiles.control), controlBug, registry) }),
         },
       },
     };
   });
 }
 
-/** Runs of the first release have no `nodes`, and have `fenceRefusal` instead of `target`. This adds the missing properties. */
+/**
+ * Runs of the first release have no `nodes`, and have `fenceRefusal` instead of `target`. This adds the missing
+ * properties.
+ */
 function withNodes(
   header: EvidenceHeader & { readonly fenceRefusal?: object },
   traffic: readonly TrafficRecord[],
@@ -163,7 +190,11 @@ async function unlessUnreadable<T>(directory: string, read: () => Promise<T>): P
   } catch (cause) {
     if (cause instanceof UsageError) throw cause;
     const reason =
-      cause instanceof z.ZodError ? z.prettifyError(cause).split('\n')[0] : cause instanceof Error ? cause.message : String(cause);
+      cause instanceof z.ZodError
+        ? z.prettifyError(cause).split('\n')[0]
+        : cause instanceof Error
+          ? cause.message
+          : String(cause);
     throw new UsageError(
       {
         code: 'run-unreadable',
@@ -176,12 +207,19 @@ async function unlessUnreadable<T>(directory: string, read: () => Promise<T>): P
 }
 
 /** Reads the second run of `--control`, with which this run was compared. */
-async function readControl(directory: string, bug: string, registry: Pick<Registry, 'checkers' | 'conventions'>): Promise<RunControl> {
+async function readControl(
+  directory: string,
+  bug: string,
+  registry: Pick<Registry, 'checkers' | 'conventions'>,
+): Promise<RunControl> {
   const faults = (await readJson(path.join(directory, runFiles.faults))) as readonly FaultRecord[];
   return { bug, faults, traffic: await readStoredTraffic(directory, registry) };
 }
 
-/** Adds the step of each effect to runs of the first release. They did not record it; checkers derived it from paths and keys. */
+/**
+ * Adds the step of each effect to runs of the first release. They did not record it; checkers derived it from paths and
+ * keys.
+ */
 async function readStoredTraffic(
   directory: string,
   { checkers, conventions }: Pick<Registry, 'checkers' | 'conventions'>,
@@ -189,7 +227,10 @@ async function readStoredTraffic(
   const file = findLargeFile(directory, runFiles.traffic);
   if (file === undefined) return [];
   return readTraffic(file, { checkers }, (record) => {
-    const step = record.kind === requestKinds.effect ? (record.step ?? conventions.stepOf(record.path, record.idempotencyKey)) : undefined;
+    const step =
+      record.kind === requestKinds.effect
+        ? (record.step ?? conventions.stepOf(record.path, record.idempotencyKey))
+        : undefined;
     return step === undefined ? record : { ...record, step };
   });
 }

@@ -29,7 +29,11 @@ describe('a schedule', () => {
 
   it('contains the length of the load and the names of its nemeses', () => {
     const settings = scheduleSettings({ seed: 7, plan });
-    expect(settings).toEqual({ seed: 7, timeMs: 60_000, nemeses: [...new Set(plan.faults.map(({ nemesis }) => nemesis))] });
+    expect(settings).toEqual({
+      seed: 7,
+      timeMs: 60_000,
+      nemeses: [...new Set(plan.faults.map(({ nemesis }) => nemesis))],
+    });
     expect(scheduleSettings({ seed: 7, plan: { ...plan, faults: [] } }).nemeses).toEqual(['none']);
   });
 
@@ -47,7 +51,11 @@ describe('a schedule', () => {
       withFaults({ ...first, options: { __proto__: null, toString: 1 } }),
       /no option toString/,
     ],
-    ['with an option of another type', withFaults({ id: 'p', nemesis: 'pause', atMs: 0, options: { targets: 3 } }), /not a string/],
+    [
+      'with an option of another type',
+      withFaults({ id: 'p', nemesis: 'pause', atMs: 0, options: { targets: 3 } }),
+      /not a string/,
+    ],
   ])('%s is refused, with the reason', (_, text, reason) => {
     writeFileSync(file, text);
     expect(() => readSchedule(file, nemeses)).toThrow(

@@ -41,7 +41,8 @@ export function readSchedule(file: string, known: readonly Nemesis[]): SavedSche
   try {
     read = scheduleSchema.parse(JSON.parse(text));
   } catch (cause) {
-    const reason = cause instanceof z.ZodError ? z.prettifyError(cause).split('\n').slice(0, 2).join(' ') : (cause as Error).message;
+    const reason =
+      cause instanceof z.ZodError ? z.prettifyError(cause).split('\n').slice(0, 2).join(' ') : (cause as Error).message;
     throw refusal(file, reason, { cause });
   }
   const { schemaVersion: _, seed, ...plan } = read;
@@ -78,7 +79,11 @@ function textOf(file: string): string {
 
 function refusal(file: string, reason: string, options?: ErrorOptions): UsageError {
   return new UsageError(
-    { code: 'schedule-unreadable', happened: `${file} is not a valid schedule: ${reason}`, expected: 'a schedule.json of this version' },
+    {
+      code: 'schedule-unreadable',
+      happened: `${file} is not a valid schedule: ${reason}`,
+      expected: 'a schedule.json of this version',
+    },
     options,
   );
 }

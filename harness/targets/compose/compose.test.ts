@@ -27,7 +27,10 @@ const app = { name: 'app', role: 'app' };
 /** What the command of the service `app` prints. */
 function printedBy({ start }: ReturnType<typeof composed>, targetOptions = {}): string {
   const { argv, env } = start(app, placement, given(targetOptions));
-  return execFileSync(argv[0] ?? '', argv.slice(1), { env: { PATH: process.env['PATH'], ...env }, encoding: 'utf8' }).trim();
+  return execFileSync(argv[0] ?? '', argv.slice(1), {
+    env: { PATH: process.env['PATH'], ...env },
+    encoding: 'utf8',
+  }).trim();
 }
 
 describe('the services of a compose file', () => {
@@ -59,20 +62,29 @@ describe('the services of a compose file', () => {
     [String.raw`command: "printf '%s|'\n  \"a \\\"b\" * $$HOME c\\ d"`, 'a "b|*|$HOME|c d|'],
     [`entrypoint: [printf, '%s|'], command: [x]`, 'x|'],
     [`command: 'cat name', build: { context: inner }`, 'inner'],
-    [`command: printenv A B C, environment: ['A=1=2', 'B='], env_file: [app.env, { path: none.env, required: false }]`, '1=2\n\nfile'],
+    [
+      `command: printenv A B C, environment: ['A=1=2', 'B='], env_file: [app.env, { path: none.env, required: false }]`,
+      '1=2\n\nfile',
+    ],
     [`command: printenv A B, environment: { A: true, B: 5 }`, 'true\n5'],
   ])('start as a container would: %s', (service, printed) => {
-    expect(printedBy(composed(`services: { app: { ${service} } }`, {}, { 'inner/name': 'inner', 'app.env': 'A=0\r\nC=file\r\n' }))).toBe(
-      printed,
-    );
+    expect(
+      printedBy(
+        composed(`services: { app: { ${service} } }`, {}, { 'inner/name': 'inner', 'app.env': 'A=0\r\nC=file\r\n' }),
+      ),
+    ).toBe(printed);
   });
 
   it('start with the command that the target names instead', () => {
-    expect(printedBy(composed('services: { app: { image: postgres } }', { commands: { app: 'echo own' } }))).toBe('own');
+    expect(printedBy(composed('services: { app: { image: postgres } }', { commands: { app: 'echo own' } }))).toBe(
+      'own',
+    );
   });
 
   it('are read from a file as Windows saves it, with anchors', () => {
-    expect(printedBy(composed('\uFEFFx-all: &all\r\n  command: echo shared\r\nservices:\r\n  app:\r\n    <<: *all\r\n'))).toBe('shared');
+    expect(
+      printedBy(composed('\uFEFFx-all: &all\r\n  command: echo shared\r\nservices:\r\n  app:\r\n    <<: *all\r\n')),
+    ).toBe('shared');
   });
 
   it('take a variable from the option of the target, else from .env, else from its default', () => {
@@ -124,7 +136,9 @@ describe('a compose file that cannot be used', () => {
 
   it('is refused where nodes have no names of their own', () => {
     const { prepare } = composed('services: { app: {} }');
-    expect(() => prepare(app, { ...placement, hostOf: () => '127.9.2.10' }, given())).toThrow('need networks of their own');
+    expect(() => prepare(app, { ...placement, hostOf: () => '127.9.2.10' }, given())).toThrow(
+      'need networks of their own',
+    );
   });
 });
 

@@ -1,6 +1,7 @@
 /**
- * The nodes of a target, from a compose file. Each service is a node and a role with its name. As processes in networks of their own, they reach each other
- * under the same names and ports as in containers. With `--attach`, the containers that compose has started are tested instead.
+ * The nodes of a target, from a compose file. Each service is a node and a role with its name. As processes in networks
+ * of their own, they reach each other under the same names and ports as in containers. With `--attach`, the containers
+ * that compose has started are tested instead.
  */
 import { readFileSync } from 'node:fs';
 import path from 'node:path';
@@ -18,27 +19,42 @@ import { readVariables, type Service, servicesIn } from './services.ts';
 import { defaultsIn, interpolate, mapTexts } from './variables.ts';
 
 export interface ComposeOptions {
-  /** By service, the shell command that starts it on this machine. Needed where the compose file has no `command`, or one that works only in the image. */
+  /**
+   * By service, the shell command that starts it on this machine. Needed where the compose file has no `command`, or
+   * one that works only in the image.
+   */
   readonly commands?: Readonly<Record<string, string>>;
   /** Services that the run doesn't need, such as a dashboard. */
   readonly without?: readonly string[];
 }
 
-interface Parts extends Required<Pick<TargetDefinition, 'nodes' | 'ports' | 'options' | 'prepare' | 'start' | 'readyWithinMs'>> {
+interface Parts
+  extends Required<Pick<TargetDefinition, 'nodes' | 'ports' | 'options' | 'prepare' | 'start' | 'readyWithinMs'>> {
   /** By service. */
   readonly ready: Readonly<Record<string, string | Target['ready']>>;
 }
 
-const schema = z.strictObject({ commands: z.record(z.string(), z.string().min(1)).optional(), without: z.array(z.string()).optional() });
+const schema = z.strictObject({
+  commands: z.record(z.string(), z.string().min(1)).optional(),
+  without: z.array(z.string()).optional(),
+});
 
 /** A relative path starts at the directory in which the command runs. Throws if the file can't be used. */
 export function compose(location: string | URL, options: ComposeOptions = {}): Parts {
-  requireShape('compose', schema, options, "compose('compose.yaml', { commands: { api: 'node server.js' }, without: ['grafana'] })");
+  requireShape(
+    'compose',
+    schema,
+    options,
+    "compose('compose.yaml', { commands: { api: 'node server.js' }, without: ['grafana'] })",
+  );
   const { commands = {}, without = [] } = options;
-  const { defaults, servicesWith } = read(typeof location === 'string' ? path.resolve(location) : fileURLToPath(location));
+  const { defaults, servicesWith } = read(
+    typeof location === 'string' ? path.resolve(location) : fileURLToPath(location),
+  );
   const all = servicesWith({});
   const unknown = [...Object.keys(commands), ...without].find((name) => !all.some((service) => service.name === name));
-  if (unknown !== undefined) throw new Error(`compose: there is no service ${unknown}, only ${all.map(({ name }) => name).join(', ')}`);
+  if (unknown !== undefined)
+    throw new Error(`compose: there is no service ${unknown}, only ${all.map(({ name }) => name).join(', ')}`);
   const services = all.filter(({ name }) => !without.includes(name));
   const imageOf = (service: Service): ReturnType<typeof images.get> => images.get(service.image ?? '');
   const repeated = services.find(({ replicas }) => replicas !== 1);
@@ -47,11 +63,11 @@ export function compose(location: string | URL, options: ComposeOptions = {}): P
       `compose: ${repeated.name} has ${repeated.replicas} replicas, but a service is one node; make a service of each, so that faults can tell them apart`,
     );
   const serviceOf = (name: string, { targetOptions }: StartOptions): Service => {
-    const [usual, chosen] = [all, servicesWith(targetOptions)].map((among) => among.find((service) => service.name === name)) as [
-      Service,
-      Service,
-    ];
-    if (isDeepStrictEqual([usual.ports, usual.image, usual.replicas], [chosen.ports, chosen.image, chosen.replicas])) return chosen;
+    const [usual, chosen] = [all, servicesWith(targetOptions)].map((among) =>
+      among.find((service) => service.name === name),
+    ) as [Service, Service];
+    if (isDeepStrictEqual([usual.ports, usual.image, usual.replicas], [chosen.ports, chosen.image, chosen.replicas]))
+      return chosen;
     throw new Error(
       `an option changes the ports, the image or the replicas of ${name}, which are read before the options; set that variable in the environment`,
     );
@@ -67,7 +83,9 @@ export function compose(location: string | URL, options: ComposeOptions = {}): P
     ),
     prepare: ({ name }, placement, given) => {
       requireOwnName(name, placement);
-      requireCommands(services.filter((service) => !Object.hasOwn(commands, service.name) && imageOf(service) === undefined));
+      requireCommands(
+        services.filter((service) => !Object.hasOwn(commands, service.name) && imageOf(service) === undefined),
+      );
       const service = serviceOf(name, given);
       return Object.hasOwn(commands, name) ? undefined : imageOf(service)?.prepare?.(service, placement);
     },
@@ -89,7 +107,10 @@ export function compose(location: string | URL, options: ComposeOptions = {}): P
 }
 
 interface ComposeFile {
-  /** Variables that have a default. They become options of the target, so that a run records the values that it was given. */
+  /**
+   * Variables that have a default. They become options of the target, so that a run records the values that it was
+   * given.
+   */
   readonly defaults: ReadonlyMap<string, string>;
   servicesWith(options: StartOptions['targetOptions']): readonly Service[];
 }
@@ -116,7 +137,11 @@ function read(file: string): ComposeFile {
         const chosen = Object.entries(options).flatMap(([name, value]) =>
           value === '' || !defaults.has(name) ? [] : [[name, String(value)] as const],
         );
-        const values = { ...readVariables(path.join(directory, '.env')), ...process.env, ...Object.fromEntries(chosen) };
+        const values = {
+          ...readVariables(path.join(directory, '.env')),
+          ...process.env,
+          ...Object.fromEntries(chosen),
+        };
         return servicesIn(
           mapTexts(parsed, (text) => interpolate(text, values)),
           directory,
@@ -150,6 +175,13 @@ function requireCommands(services: readonly Service[]): void {
   );
 }
 
-function processOf({ directory, environment }: Service, command: string, { dataDirectory }: NodePlacement): GivenCommand {
-  return { argv: ['sh', '-euc', `cd "$1"; ${command}`, 'sh', directory], env: { DATA_DIR: dataDirectory, ...environment } };
+function processOf(
+  { directory, environment }: Service,
+  command: string,
+  { dataDirectory }: NodePlacement,
+): GivenCommand {
+  return {
+    argv: ['sh', '-euc', `cd "$1"; ${command}`, 'sh', directory],
+    env: { DATA_DIR: dataDirectory, ...environment },
+  };
 }

@@ -27,7 +27,9 @@ const elsewhere = z.never('is not supported; `docker compose config` prints one 
 
 const serviceSchema = z.looseObject({
   image: z.string().optional(),
-  build: z.union([z.string(), z.looseObject({ context: z.string().default('.') }).transform(({ context }) => context)]).default('.'),
+  build: z
+    .union([z.string(), z.looseObject({ context: z.string().default('.') }).transform(({ context }) => context)])
+    .default('.'),
   entrypoint: words,
   command: words,
   environment: z.union([z.array(z.string()), z.record(z.string(), scalar.nullable())]).nullish(),
@@ -36,7 +38,9 @@ const serviceSchema = z.looseObject({
     .array(
       z.union([
         scalar,
-        z.looseObject({ target: scalar, protocol: z.string().default('tcp') }).transform((port) => `${port.target}/${port.protocol}`),
+        z
+          .looseObject({ target: scalar, protocol: z.string().default('tcp') })
+          .transform((port) => `${port.target}/${port.protocol}`),
       ]),
     )
     .default([]),
@@ -45,7 +49,9 @@ const serviceSchema = z.looseObject({
     .array(
       z.union([
         z.string(),
-        z.looseObject({ source: z.string().default(''), target: z.string() }).transform((mount) => `${mount.source}:${mount.target}`),
+        z
+          .looseObject({ source: z.string().default(''), target: z.string() })
+          .transform((mount) => `${mount.source}:${mount.target}`),
       ]),
     )
     .default([]),
@@ -55,21 +61,29 @@ const serviceSchema = z.looseObject({
   deploy: z.looseObject({ replicas: scalar.optional() }).nullish(),
   extends: elsewhere,
 });
-const fileSchema = z.looseObject({ services: z.record(z.string(), serviceSchema, 'expected the services, by name'), include: elsewhere });
+const fileSchema = z.looseObject({
+  services: z.record(z.string(), serviceSchema, 'expected the services, by name'),
+  include: elsewhere,
+});
 
 type Given = z.infer<typeof serviceSchema>;
 type Values = Readonly<Record<string, string | undefined>>;
 
-/** Those that `docker compose up` starts, each after those that it depends on. `values`: the variables. Throws if the file has a mistake. */
+/**
+ * Those that `docker compose up` starts, each after those that it depends on. `values`: the variables. Throws if the
+ * file has a mistake.
+ */
 export function servicesIn(file: unknown, directory: string, values: Values): readonly Service[] {
   const { data, error } = fileSchema.safeParse(file);
-  if (data === undefined) throw new Error([error.issues[0]?.path.join('.'), error.issues[0]?.message].filter(Boolean).join(': '));
+  if (data === undefined)
+    throw new Error([error.issues[0]?.path.join('.'), error.issues[0]?.message].filter(Boolean).join(': '));
   const all = new Map(Object.entries(data.services));
   const inOrder = new Map<string, Given>();
   const add = (name: string, dependants: readonly string[]): void => {
     const service = all.get(name);
     if (service === undefined) throw new Error(`${dependants.at(-1)} depends on ${name}, which is no service`);
-    if (dependants.includes(name)) throw new Error(`these services depend on each other: ${[...dependants, name].join(' → ')}`);
+    if (dependants.includes(name))
+      throw new Error(`these services depend on each other: ${[...dependants, name].join(' → ')}`);
     if (inOrder.has(name)) return;
     for (const needed of service.depends_on) add(needed, [...dependants, name]);
     inOrder.set(name, service);
@@ -96,7 +110,8 @@ function wordsIn(text: string): readonly string[] {
   return found.map((word) =>
     word.replace(
       /\\(.)|"((?:[^"\\]|\\.)*)"|'([^']*)'/gs,
-      (_, escaped?: string, double?: string, single?: string) => escaped ?? single ?? double?.replace(/\\(["\\$`])/g, '$1') ?? '',
+      (_, escaped?: string, double?: string, single?: string) =>
+        escaped ?? single ?? double?.replace(/\\(["\\$`])/g, '$1') ?? '',
     ),
   );
 }
@@ -108,7 +123,11 @@ export function readVariables(file: string): Values {
   return existsSync(file) ? (parseEnv(readFileSync(file, 'utf8').replace(/^\uFEFF/, '')) as Values) : {};
 }
 
-function environmentOf({ environment, env_file: files }: Given, directory: string, values: Values): Readonly<Record<string, string>> {
+function environmentOf(
+  { environment, env_file: files }: Given,
+  directory: string,
+  values: Values,
+): Readonly<Record<string, string>> {
   const fromFiles = files.flatMap((given) => {
     const { path: name, required = true } = typeof given === 'string' ? { path: given } : given;
     const file = path.resolve(directory, name);
@@ -138,5 +157,7 @@ function portsIn(service: string, text: string): readonly number[] {
 /** A source that is no path names a volume. Nodes have a data directory instead. */
 function mountIn(volume: string, directory: string): readonly (readonly [string, string])[] {
   const [source = '', target] = volume.split(':');
-  return target !== undefined && /^[./]/.test(source) ? [[target.replace(/\/$/, ''), path.resolve(directory, source)]] : [];
+  return target !== undefined && /^[./]/.test(source)
+    ? [[target.replace(/\/$/, ''), path.resolve(directory, source)]]
+    : [];
 }

@@ -1,4 +1,7 @@
-/** Variables in a compose file: `$NAME`, `${NAME}`, `${NAME:-default}`, `${NAME:?message}`, `${NAME:+other}`, and `$$` for a `$`. */
+/**
+ * Variables in a compose file: `$NAME`, `${NAME}`, `${NAME:-default}`, `${NAME:?message}`, `${NAME:+other}`, and `$$`
+ * for a `$`.
+ */
 type Values = Readonly<Record<string, string | undefined>>;
 
 /** The innermost `${…}` has no braces in it, so nested defaults are replaced from the inside. */
@@ -7,20 +10,24 @@ const variable = /\$(?:([A-Za-z_]\w*)|\{([A-Za-z_]\w*)(?:(:?)([-?+])([^{}]*))?\}
 const hidden = { $: '\uE000', '{': '\uE001', '}': '\uE002' } as const;
 
 const hide = (text: string): string => text.replace(/[${}]/g, (character) => hidden[character as keyof typeof hidden]);
-const reveal = (text: string): string => text.replaceAll(hidden.$, '$').replaceAll(hidden['{'], '{').replaceAll(hidden['}'], '}');
+const reveal = (text: string): string =>
+  text.replaceAll(hidden.$, '$').replaceAll(hidden['{'], '{').replaceAll(hidden['}'], '}');
 
 /** Throws if a variable with `?` has no value. */
 export function interpolate(text: string, values: Values): string {
   let current = text.replaceAll('$$', () => hidden.$);
   for (;;) {
-    const next = current.replace(variable, (_, bare?: string, braced?: string, colon?: string, sign?: string, other?: string) => {
-      const name = bare ?? braced ?? '';
-      const value = Object.hasOwn(values, name) ? values[name] : undefined;
-      const isSet = value !== undefined && (colon !== ':' || value !== '');
-      if (sign === '?' && !isSet) throw new Error(`the variable ${name} has no value: ${reveal(other ?? '')}`);
-      if (sign === '+') return isSet ? (other ?? '') : '';
-      return isSet ? hide(value) : (other ?? '');
-    });
+    const next = current.replace(
+      variable,
+      (_, bare?: string, braced?: string, colon?: string, sign?: string, other?: string) => {
+        const name = bare ?? braced ?? '';
+        const value = Object.hasOwn(values, name) ? values[name] : undefined;
+        const isSet = value !== undefined && (colon !== ':' || value !== '');
+        if (sign === '?' && !isSet) throw new Error(`the variable ${name} has no value: ${reveal(other ?? '')}`);
+        if (sign === '+') return isSet ? (other ?? '') : '';
+        return isSet ? hide(value) : (other ?? '');
+      },
+    );
     if (next === current) return reveal(current);
     current = next;
   }

@@ -1,4 +1,6 @@
-/** What a shop promises its customers. The workload `orders` uses it to choose orders, and checkers hold the shop to it. */
+/**
+ * What a shop promises its customers. The workload `orders` uses it to choose orders, and checkers hold the shop to it.
+ */
 import { z } from 'zod';
 import type { OrderPromises } from '../../../core/evidence/orders.ts';
 

@@ -17,9 +17,15 @@ export type Rows = (addresses: Addresses, signal: AbortSignal) => Promise<readon
 export interface ShopRecords {
   /** All orders: `id`, `state`, `cents`, and the `key` under which the customer placed it. */
   readonly orders: Rows;
-  /** All money that moved: `order_id`, `kind` (`capture` or `refund`), `cents`, and the idempotency `key` if there was one. */
+  /**
+   * All money that moved: `order_id`, `kind` (`capture` or `refund`), `cents`, and the idempotency `key` if there was
+   * one.
+   */
   readonly payments: Rows;
-  /** By name, what other services do once for each order that has reached a status: `order_id`. `after` is `CONFIRMED` by default. */
+  /**
+   * By name, what other services do once for each order that has reached a status: `order_id`. `after` is `CONFIRMED`
+   * by default.
+   */
   readonly followUps?: Readonly<Record<string, Rows | { readonly after: OrderStatus; readonly rows: Rows }>>;
   /** Work that is still to be done, such as the rows of an outbox. The harness waits until there is none. */
   readonly waiting?: Rows;
@@ -47,7 +53,9 @@ const key = z
 
 const orderRow = z.object({ id, state: z.string(), cents, key });
 /** Without the key, no checker could tell that one placement made two orders. */
-const keyedRow = z.looseObject({ key: z.string('expected the key under which the order was placed, or null').nullable() });
+const keyedRow = z.looseObject({
+  key: z.string('expected the key under which the order was placed, or null').nullable(),
+});
 const paymentRow = z.object({ order_id: id, kind: z.enum(['capture', 'refund']), cents, key });
 const followUpRow = z.object({ order_id: id });
 
@@ -56,15 +64,26 @@ function parse<Row>(origin: string, schema: z.ZodType<Row>, row: unknown): Row {
   const { data, error } = schema.safeParse(row);
   const issue = error?.issues[0];
   if (issue === undefined) return data as Row;
-  throw new Error(`\`${origin}\` of the shop: ${[...issue.path, issue.message].join(': ')}, in ${JSON.stringify(row)?.slice(0, 200)}`);
+  throw new Error(
+    `\`${origin}\` of the shop: ${[...issue.path, issue.message].join(': ')}, in ${JSON.stringify(row)?.slice(0, 200)}`,
+  );
 }
 
 /** An order as a response or a row shows it. */
 export function orderIn(row: unknown, states: States, origin: string): LedgerOrder {
   const order = parse(origin, orderRow, row);
   const status = Object.hasOwn(states, order.state) ? states[order.state] : undefined;
-  if (status === undefined) throw new Error(`order ${order.id} has the state ${order.state}; add it to \`states\` of the shop`);
-  return { orderId: order.id, status, amountCents: order.cents, idempotencyKey: order.key, items: [], transitions: [], ageMs: 0 };
+  if (status === undefined)
+    throw new Error(`order ${order.id} has the state ${order.state}; add it to \`states\` of the shop`);
+  return {
+    orderId: order.id,
+    status,
+    amountCents: order.cents,
+    idempotencyKey: order.key,
+    items: [],
+    transitions: [],
+    ageMs: 0,
+  };
 }
 
 /** Reads rows. An error names them. */
@@ -74,7 +93,12 @@ const ended: ReadonlySet<OrderStatus> = new Set(['CONFIRMED', 'CANCELLED', 'REJE
 const readingsMax = 5;
 
 /** The records are read one after the other. They show one moment if the orders are the same before and after. */
-export async function readLedger(records: ShopRecords, states: States, addresses: Addresses, signal: AbortSignal): Promise<OrderLedger> {
+export async function readLedger(
+  records: ShopRecords,
+  states: States,
+  addresses: Addresses,
+  signal: AbortSignal,
+): Promise<OrderLedger> {
   const rowsOf: RowsOf = async (name, rows) => {
     try {
       return await rows(addresses, signal);
@@ -107,7 +131,9 @@ export async function readLedger(records: ShopRecords, states: States, addresses
   throw new Error(`the orders of the shop changed during each of ${readingsMax} readings`);
 }
 
-/** If many rows name no order and none names one, the query has the wrong column. The shop must not be blamed for that. */
+/**
+ * If many rows name no order and none names one, the query has the wrong column. The shop must not be blamed for that.
+ */
 function requireOrderIds(name: string, orderIds: readonly string[], orders: readonly LedgerOrder[]): void {
   const known = new Set(orders.map(({ orderId }) => orderId));
   if (orderIds.length < 3 || known.size === 0 || orderIds.some((orderId) => known.has(orderId))) return;
@@ -122,7 +148,10 @@ function paymentIn(row: object): LedgerPayment {
   return { orderId: payment.order_id, records: [record], voided: false };
 }
 
-function readFollowUps({ followUps = {} }: ShopRecords, rowsOf: RowsOf): Promise<NonNullable<OrderLedger['followUps']>> {
+function readFollowUps(
+  { followUps = {} }: ShopRecords,
+  rowsOf: RowsOf,
+): Promise<NonNullable<OrderLedger['followUps']>> {
   return Promise.all(
     Object.entries(followUps).map(async ([name, given]) => {
       const { after, rows } = typeof given === 'function' ? { after: 'CONFIRMED' as const, rows: given } : given;

@@ -18,17 +18,31 @@ const description = {
 };
 const { signal } = new AbortController();
 const ledgerOf = (records: Partial<ShopRecords>) =>
-  shop<object>({ ...description, records: { ...description.records, ...records } }).finalReads(new Map(), [], {}, signal);
+  shop<object>({ ...description, records: { ...description.records, ...records } }).finalReads(
+    new Map(),
+    [],
+    {},
+    signal,
+  );
 
 describe('a shop', () => {
   const { requests, classify } = shop<object>(description);
 
   it('is asked in its own words, and its responses are put into those of the checkers', () => {
     const value = { orderKey: 'k', customer: 'c', amountCents: 250, items: [], wait: 'durable' };
-    const request = requests['place-order']?.({ value } as ClientOperation) as { order: object; accept(body: object): unknown };
+    const request = requests['place-order']?.({ value } as ClientOperation) as {
+      order: object;
+      accept(body: object): unknown;
+    };
     expect(request.order).toEqual({ key: 'k', customer: 'c', cents: 250, items: [] });
-    expect(request.accept({ no: 1, step: 'new', sum: 250 })).toEqual({ orderId: '1', status: 'PENDING', amountCents: 250 });
-    expect(() => request.accept({ no: 1, step: 'constructor', sum: 250 })).toThrow('has the state constructor; add it to `states`');
+    expect(request.accept({ no: 1, step: 'new', sum: 250 })).toEqual({
+      orderId: '1',
+      status: 'PENDING',
+      amountCents: 250,
+    });
+    expect(() => request.accept({ no: 1, step: 'constructor', sum: 250 })).toThrow(
+      'has the state constructor; add it to `states`',
+    );
     expect(Object.keys(requests)).toEqual(['place-order', 'read-order']);
   });
 
@@ -42,8 +56,12 @@ describe('a shop', () => {
   });
 
   it('is refused if its description has a mistake', () => {
-    expect(() => shop<object>({ ...description, payments: ['/charges'] })).toThrow(/^shop: payments\.0: expected a method and a path/);
-    expect(() => shop<object>({ ...description, states: { paid: 'PAID' as never } })).toThrow(/^shop: states\.paid: .*CONFIRMED/);
+    expect(() => shop<object>({ ...description, payments: ['/charges'] })).toThrow(
+      /^shop: payments\.0: expected a method and a path/,
+    );
+    expect(() => shop<object>({ ...description, states: { paid: 'PAID' as never } })).toThrow(
+      /^shop: states\.paid: .*CONFIRMED/,
+    );
   });
 });
 
@@ -64,7 +82,9 @@ describe('the final state of a shop', () => {
       followUps: { invoice: rows(), mail: { after: 'PENDING', rows: rows() } },
       waiting: rows({}, {}, {}),
     });
-    expect(ledger.unrest).toBe('1 orders have not ended, 1 orders have no invoice, 2 orders have no mail, 3 records are waiting');
+    expect(ledger.unrest).toBe(
+      '1 orders have not ended, 1 orders have no invoice, 2 orders have no mail, 3 records are waiting',
+    );
   });
 
   it('is read again if an order changed meanwhile, so that its payment is not missed', async () => {

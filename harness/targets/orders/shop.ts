@@ -1,4 +1,7 @@
-/** A shop in its own words: its API, its names for states, its tables. The workload `orders` and its checkers need nothing else. */
+/**
+ * A shop in its own words: its API, its names for states, its tables. The workload `orders` and its checkers need
+ * nothing else.
+ */
 import { z } from 'zod';
 import type { Addresses } from '../../../core/contracts/addresses.ts';
 import type { Classify } from '../../../core/contracts/links.ts';
@@ -24,7 +27,11 @@ export interface ShopDescription<Request> extends Pick<OrderPromises, 'declinesA
   /** The request that cancels one. `key` is the same for each attempt. Absent: customers don't cancel. */
   cancel?(id: string, key: string): Request;
   /** Finds the order in the JSON of the response to each of these. */
-  order(body: ReturnType<typeof JSON.parse>): { readonly id: string | number; readonly state: string; readonly cents: number };
+  order(body: ReturnType<typeof JSON.parse>): {
+    readonly id: string | number;
+    readonly state: string;
+    readonly cents: number;
+  };
   readonly states: States;
   /** The requests between services that move money, such as `POST /charges`. `*` stands for one part of the path. */
   readonly payments: readonly string[];
@@ -57,11 +64,14 @@ const schema = z.strictObject({
   records: z.strictObject({
     orders: functionSchema,
     payments: functionSchema,
-    followUps: z.record(z.string(), z.union([functionSchema, z.strictObject({ after: status, rows: functionSchema })])).optional(),
+    followUps: z
+      .record(z.string(), z.union([functionSchema, z.strictObject({ after: status, rows: functionSchema })]))
+      .optional(),
     waiting: functionSchema.optional(),
   }),
 });
-const example = "shop({ place, read, order, states: { paid: 'CONFIRMED' }, payments: ['POST /charges'], records: { orders, payments } })";
+const example =
+  "shop({ place, read, order, states: { paid: 'CONFIRMED' }, payments: ['POST /charges'], records: { orders, payments } })";
 
 export function shop<Request extends object>(description: ShopDescription<Request>): ShopParts<Request> {
   requireShape('shop', schema, description, example);
@@ -115,6 +125,11 @@ function requestsOf<Request extends object>({
     'read-order': ({ key = '' }) => ({ ...read(key), accept }),
     ...(cancel === undefined
       ? {}
-      : { 'cancel-order': ({ key = '', value }) => ({ ...cancel(key, (value as { readonly cancelKey: string }).cancelKey), accept }) }),
+      : {
+          'cancel-order': ({ key = '', value }) => ({
+            ...cancel(key, (value as { readonly cancelKey: string }).cancelKey),
+            accept,
+          }),
+        }),
   };
 }

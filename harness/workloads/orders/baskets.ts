@@ -9,7 +9,10 @@ const skuCount = 50;
 const customerCount = 100;
 const linesMax = 3;
 const quantityMax = 5;
-/** Share of the orders that contain something scarce, and the most units that they ask for. Half a minute sells a few hundred units. */
+/**
+ * Share of the orders that contain something scarce, and the most units that they ask for. Half a minute sells a few
+ * hundred units.
+ */
 const scarceShare = 0.08;
 const scarceQuantityMax = 20;
 /** Most of them ask for the same SKU, so that it sells out early. The others show how the last units are sold. */
@@ -34,8 +37,8 @@ export function drawBasket(random: Random, promises: OrderPromises): Basket {
 }
 
 /**
- * Small and large amounts are equally likely, and most are odd: so amounts hardly ever repeat, and a wrong balance shows which order caused it.
- * Some are at the limits.
+ * Small and large amounts are equally likely, and most are odd: so amounts hardly ever repeat, and a wrong balance
+ * shows which order caused it. Some are at the limits.
  */
 function drawAmount(random: Random, { declinesAboveCents }: OrderPromises): number {
   const usual = Math.max(1, Math.floor(usualAmountMax ** random.float()));
@@ -46,7 +49,10 @@ function drawAmount(random: Random, { declinesAboveCents }: OrderPromises): numb
   return declinesAboveCents + (kind < 0.07 ? 1 : usual);
 }
 
-/** The same order with one detail changed, each in turn. Nested details too, because a shop may compare only what it sees first. */
+/**
+ * The same order with one detail changed, each in turn. Nested details too, because a shop may compare only what it
+ * sees first.
+ */
 export function withOneChange<Value extends Basket>(value: Value, turn: number, random: Random): Value {
   const { customer, amountCents, items } = value;
   const changed = random.int(0, items.length - 1);

@@ -1,8 +1,9 @@
 /**
- * Customers of a shop, and what they do next. They are not well behaved: they try again when an answer doesn't come, sometimes with another
- * body under the same key, order the same thing twice on purpose, and cancel late.
+ * Customers of a shop, and what they do next. They are not well behaved: they try again when an answer doesn't come,
+ * sometimes with another body under the same key, order the same thing twice on purpose, and cancel late.
  *
- * The seed alone decides what new orders contain, and in which order they come. What customers repeat, read and cancel depends on responses.
+ * The seed alone decides what new orders contain, and in which order they come. What customers repeat, read and cancel
+ * depends on responses.
  */
 import type { OrderPromises } from '../../../core/evidence/orders.ts';
 import type { Operation } from '../../../core/history/index.ts';
@@ -27,12 +28,15 @@ const newestShare = 0.25;
 const stockShare = 0.1;
 /** Share of the placements that order the same as the last one, under a key of their own. */
 const twiceShare = 0.05;
-/** Share of the placements that repeat one without an answer, while there is any, and share that repeat one with an answer. */
+/**
+ * Share of the placements that repeat one without an answer, while there is any, and share that repeat one with an
+ * answer.
+ */
 const againShare = 0.35;
 const anywayShare = 0.05;
 /**
- * One in so many repetitions changes a detail of the order. Customers count them: half a minute without faults has about 25 repetitions,
- * and by chance one such run in fifty would have no changed one.
+ * One in so many repetitions changes a detail of the order. Customers count them: half a minute without faults has
+ * about 25 repetitions, and by chance one such run in fifty would have no changed one.
  */
 const changedOneIn = 6;
 const rememberedCount = 64;
@@ -103,7 +107,8 @@ export function learn(before: Customers, event: Operation): Customers {
   const { type, f, key, value } = event;
   if (type === 'invoke') return before;
   const state = type === 'fail' ? { ...before, failures: before.failures + 1 } : before;
-  // Every other customer believes that it failed and gives up. If something happened all the same, a second attempt would hide that.
+  // Every other customer believes that it failed and gives up. If something happened all the same, a second attempt
+  // would hide that.
   if (type === 'fail' && state.failures % 2 === 0) return state;
   if (f === 'cancel-order' && wantsAgain(event) && key !== undefined) {
     const again: CancelOrderValue = { orderId: key, cancelKey: cancelKeyOf(key) };
@@ -130,9 +135,15 @@ export function learn(before: Customers, event: Operation): Customers {
 }
 
 export function draw(before: Customers): { readonly template: OperationTemplate; readonly next: Customers } {
-  const state = { ...before, kinds: before.kinds.clone(), details: before.details.clone(), choices: before.choices.clone() };
+  const state = {
+    ...before,
+    kinds: before.kinds.clone(),
+    details: before.details.clone(),
+    choices: before.choices.clone(),
+  };
   const kind = state.kinds.float();
-  if (kind >= placeShare + readShare && state.unansweredCancels.length + state.cancellable.length > 0) return cancel(state);
+  if (kind >= placeShare + readShare && state.unansweredCancels.length + state.cancellable.length > 0)
+    return cancel(state);
   if (kind >= placeShare && state.readable.length > 0) return read(state);
   return place(state);
 }
@@ -158,7 +169,11 @@ function cancel(state: Customers): Drawn {
   const others = cancellable.filter((other) => other !== orderId);
   const following = others.length === 0 ? [] : [choices.pick(others)];
   return {
-    template: { f: 'cancel-order', key: orderId, value: { orderId, cancelKey: cancelKeyOf(orderId) } satisfies CancelOrderValue },
+    template: {
+      f: 'cancel-order',
+      key: orderId,
+      value: { orderId, cancelKey: cancelKeyOf(orderId) } satisfies CancelOrderValue,
+    },
     next: { ...state, cancellable: others, watched: [orderId, ...following] },
   };
 }
@@ -174,8 +189,14 @@ function read(state: Customers): Drawn {
     return { template: { f: 'read-order', key: told }, next: { ...state, toldCancelled: others } };
   }
   const newest = readable.at(-1);
-  if (newest !== undefined && choices.chance(newestShare)) return { template: { f: 'read-order', key: newest }, next: state };
-  const orders = watched.length > 0 && choices.chance(watchShare) ? watched : old.length > 0 && choices.chance(oldShare) ? old : readable;
+  if (newest !== undefined && choices.chance(newestShare))
+    return { template: { f: 'read-order', key: newest }, next: state };
+  const orders =
+    watched.length > 0 && choices.chance(watchShare)
+      ? watched
+      : old.length > 0 && choices.chance(oldShare)
+        ? old
+        : readable;
   return { template: { f: 'read-order', key: choices.pick(orders) }, next: state };
 }
 

@@ -20,8 +20,15 @@ export interface CancelOrderValue {
   readonly cancelKey: string;
 }
 
-/** Properties that a target may leave out. Checkers compare them if they have the form that they have in `PlaceOrderValue`. */
-const details = { customer: z.unknown().exactOptional(), items: z.unknown().exactOptional(), rejection: z.unknown().exactOptional() };
+/**
+ * Properties that a target may leave out. Checkers compare them if they have the form that they have in
+ * `PlaceOrderValue`.
+ */
+const details = {
+  customer: z.unknown().exactOptional(),
+  items: z.unknown().exactOptional(),
+  rejection: z.unknown().exactOptional(),
+};
 const orderAnswer = z.object({ orderId: z.string().min(1), status: orderStatus, amountCents: z.number(), ...details });
 const cancelAnswer = z.object({
   orderId: z.string().min(1),
@@ -29,7 +36,13 @@ const cancelAnswer = z.object({
   amountCents: z.unknown().exactOptional(),
   ...details,
 });
-const stockAnswer = z.object({ sku: z.string(), initial: z.int(), available: z.int(), reserved: z.int(), sold: z.int() });
+const stockAnswer = z.object({
+  sku: z.string(),
+  initial: z.int(),
+  available: z.int(),
+  reserved: z.int(),
+  sold: z.int(),
+});
 
 export const placeOrder: WorkloadFunction = { result: (answer) => orderAnswer.parse(answer) };
 
@@ -37,9 +50,16 @@ export const readOrder: WorkloadFunction = { pure: true, result: (answer) => ord
 
 export const cancelOrder: WorkloadFunction = { dispensable: true, result: (answer) => cancelAnswer.parse(answer) };
 
-export const readStock: WorkloadFunction = { pure: true, dispensable: true, result: (answer) => stockAnswer.parse(answer) };
+export const readStock: WorkloadFunction = {
+  pure: true,
+  dispensable: true,
+  result: (answer) => stockAnswer.parse(answer),
+};
 
-/** The order that a `place-order` created, from the value of its completion. `undefined` when the value contains no order. */
+/**
+ * The order that a `place-order` created, from the value of its completion. `undefined` when the value contains no
+ * order.
+ */
 export function placedOrder(value: unknown): { readonly orderId: string; readonly status: OrderStatus } | undefined {
   const answer = orderAnswer.safeParse(value);
   return answer.success ? answer.data : undefined;

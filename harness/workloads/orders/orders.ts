@@ -1,8 +1,10 @@
 /**
- * Customers place orders, read them, and cancel some. This is the default workload, because it uses every link of the reference pipeline.
+ * Customers place orders, read them, and cancel some. This is the default workload, because it uses every link of the
+ * reference pipeline.
  *
- * 60 % of the operations place an order, 30 % read one and 10 % cancel one. A quarter of the placements wait until their order is terminal.
- * Reads and cancellations choose among orders that a response has confirmed. While there is none, a new one is placed.
+ * 60 % of the operations place an order, 30 % read one and 10 % cancel one. A quarter of the placements wait until
+ * their order is terminal. Reads and cancellations choose among orders that a response has confirmed. While there is
+ * none, a new one is placed.
  */
 import { type Seed, unfold } from '../../generator/index.ts';
 import { orderPromisesOf } from '../../targets/orders/index.ts';
@@ -18,7 +20,12 @@ export const orders = withLoad({
   needsBooks: true,
   // Each placement causes a charge, and each cancellation a refund.
   callsPerOperation: { payment: placeShare + (1 - placeShare - readShare) },
-  functions: { 'place-order': placeOrder, 'read-order': readOrder, 'cancel-order': cancelOrder, 'read-stock': readStock },
+  functions: {
+    'place-order': placeOrder,
+    'read-order': readOrder,
+    'cancel-order': cancelOrder,
+    'read-stock': readStock,
+  },
   operations: (seed: Seed, keySuffix = '', target = {}) =>
     unfold<Customers>({ state: firstCustomers(seed, keySuffix, orderPromisesOf(target)), draw, learn }),
 });

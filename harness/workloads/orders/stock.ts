@@ -1,8 +1,17 @@
 /**
- * Many customers order three SKUs with too little stock, one to three units each, and wait for the result. Soon everything is sold, and
- * most orders are rejected. Other customers read the stock meanwhile. Overselling shows here first.
+ * Many customers order three SKUs with too little stock, one to three units each, and wait for the result. Soon
+ * everything is sold, and most orders are rejected. Other customers read the stock meanwhile. Overselling shows here
+ * first.
  */
-import { createRandom, generate, mix, type OperationTemplate, type Random, type Seed, unfold } from '../../generator/index.ts';
+import {
+  createRandom,
+  generate,
+  mix,
+  type OperationTemplate,
+  type Random,
+  type Seed,
+  unfold,
+} from '../../generator/index.ts';
 import { withLoad } from '../workload.ts';
 import { type PlaceOrderValue, placeOrder, readStock } from './order-calls.ts';
 
@@ -31,7 +40,10 @@ function drawPlacement({ keyPrefix, random: before, placed }: Placements): {
     items: [{ sku: random.pick(hotSkus), quantity: random.int(1, largestQuantity) }],
     wait: 'terminal',
   };
-  return { template: { f: 'place-order', key: value.orderKey, value }, next: { keyPrefix, random, placed: placed + 1 } };
+  return {
+    template: { f: 'place-order', key: value.orderKey, value },
+    next: { keyPrefix, random, placed: placed + 1 },
+  };
 }
 
 export const stock = withLoad({
@@ -46,13 +58,20 @@ export const stock = withLoad({
       {
         weight: placeWeight,
         generator: unfold<Placements>({
-          state: { keyPrefix: `stock-${seed}${keySuffix}`, random: createRandom(seed, 'workload/stock/placements'), placed: 0 },
+          state: {
+            keyPrefix: `stock-${seed}${keySuffix}`,
+            random: createRandom(seed, 'workload/stock/placements'),
+            placed: 0,
+          },
           draw: drawPlacement,
         }),
       },
       {
         weight: readWeight,
-        generator: generate(createRandom(seed, 'workload/stock/reads'), (random) => ({ f: 'read-stock', key: random.pick(hotSkus) })),
+        generator: generate(createRandom(seed, 'workload/stock/reads'), (random) => ({
+          f: 'read-stock',
+          key: random.pick(hotSkus),
+        })),
       },
     ]),
 });

@@ -1,6 +1,7 @@
 /**
- * A tiny protocol of lines, for tests of the engine. `name key` is a request, and its response is `ok …` or `no <code>`. A line from the caller that
- * begins with `#`, or from the callee with `*`, belongs to no request. A line that begins with `?` is not understood.
+ * A tiny protocol of lines, for tests of the engine. `name key` is a request, and its response is `ok …` or
+ * `no <code>`. A line from the caller that begins with `#`, or from the callee with `*`, belongs to no request. A line
+ * that begins with `?` is not understood.
  */
 import type { MessageReader, Part } from '../reader.ts';
 
@@ -33,7 +34,11 @@ export class LineReader implements MessageReader {
     return { ...this.#kept };
   }
 
-  #lines(side: 'fromCaller' | 'fromCallee', bytes: Buffer, read: (line: Buffer, text: string) => Part): readonly Part[] | undefined {
+  #lines(
+    side: 'fromCaller' | 'fromCallee',
+    bytes: Buffer,
+    read: (line: Buffer, text: string) => Part,
+  ): readonly Part[] | undefined {
     const all = Buffer.concat([this.#kept[side], bytes]);
     const parts: Part[] = [];
     let from = 0;

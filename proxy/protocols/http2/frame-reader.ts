@@ -1,6 +1,6 @@
 /**
- * Reads the frames that one side of a connection sends. Keeps back only what it must know in full: heads of frames, header blocks, resets, and how much
- * the other side may send.
+ * Reads the frames that one side of a connection sends. Keeps back only what it must know in full: heads of frames,
+ * header blocks, resets, and how much the other side may send.
  */
 import type { Part } from '../../messages/index.ts';
 import { type Frame, frameTypes, headBytes, readFrame } from './frames.ts';
@@ -101,7 +101,12 @@ export class FrameReader {
           break;
         }
         const number = bytes.readUInt32BE(start + headBytes);
-        parts.add(end, frame.type === frameTypes.reset ? this.#side.reset(frame.stream, number) : this.#side.allows(frame.stream, number));
+        parts.add(
+          end,
+          frame.type === frameTypes.reset
+            ? this.#side.reset(frame.stream, number)
+            : this.#side.allows(frame.stream, number),
+        );
         break;
       }
       default:
@@ -117,7 +122,10 @@ export class FrameReader {
       return;
     }
     const fields = this.#headers.decode(read.block);
-    parts.add(read.end, frame.type === frameTypes.headers ? this.#side.headers(frame.stream, fields, frame.endsStream) : {});
+    parts.add(
+      read.end,
+      frame.type === frameTypes.headers ? this.#side.headers(frame.stream, fields, frame.endsStream) : {},
+    );
   }
 
   #pass(frame: Frame, from: number, bytes: Buffer, parts: PartList): void {
@@ -129,7 +137,8 @@ export class FrameReader {
   }
 
   #meaningOf(frame: Frame, bytes: number): Meaning {
-    if (frame.type === frameTypes.data) return this.#side.data(frame.stream, frame.endsStream && this.#passing === undefined, bytes);
+    if (frame.type === frameTypes.data)
+      return this.#side.data(frame.stream, frame.endsStream && this.#passing === undefined, bytes);
     return frame.type === frameTypes.settings || frame.type === frameTypes.ping ? this.#side.upkeep : {};
   }
 }

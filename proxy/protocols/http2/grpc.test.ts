@@ -16,7 +16,13 @@ test('a call is recorded with what its headers say of retries and leaders', asyn
   const { plane, client } = await callThroughProxy();
   await client.pay({ order: 1 }, { 'idempotency-key': 'k1', 'x-attempt': '2', 'x-fencing-token': '7' });
   const [record] = await plane.recorded(1);
-  expect(record).toMatchObject({ method: 'POST', kind: 'Pay', path: '/shop.Payments/Pay', status: 200, outcome: 'completed' });
+  expect(record).toMatchObject({
+    method: 'POST',
+    kind: 'Pay',
+    path: '/shop.Payments/Pay',
+    status: 200,
+    outcome: 'completed',
+  });
   expect(record).toMatchObject({ idempotencyKey: 'k1', attempt: 2, fencingToken: 7 });
   expect(record).not.toHaveProperty('problem');
 });
@@ -44,7 +50,9 @@ test('the status of a refused call is what HTTP would say, and its code is the p
   for (const [name] of expected)
     await expect(client.pay({ order: 1, refuseWith: status[name] })).rejects.toMatchObject({ code: status[name] });
   const records = await plane.recorded(expected.length);
-  expect(records.map((record) => [record.problem, record.status])).toEqual(expected.map(([name, http]) => [`grpc ${status[name]}`, http]));
+  expect(records.map((record) => [record.problem, record.status])).toEqual(
+    expected.map(([name, http]) => [`grpc ${status[name]}`, http]),
+  );
 });
 
 test('a call that the client cancels is recorded as such', async () => {

@@ -1,4 +1,7 @@
-/** What a gRPC call does, and how it ended, as HTTP would say it. gRPC answers with 200 in any case, and tells the truth in the trailers. */
+/**
+ * What a gRPC call does, and how it ended, as HTTP would say it. gRPC answers with 200 in any case, and tells the truth
+ * in the trailers.
+ */
 import type { ResponseSummary } from '../../messages/index.ts';
 
 /** `google.rpc.Code` and the HTTP status that its documentation gives for each. */

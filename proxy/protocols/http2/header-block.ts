@@ -1,4 +1,7 @@
-/** Puts a header block together. It is spread over a HEADERS or PUSH_PROMISE frame and the CONTINUATION frames after it (RFC 9113, 4.3). */
+/**
+ * Puts a header block together. It is spread over a HEADERS or PUSH_PROMISE frame and the CONTINUATION frames after it
+ * (RFC 9113, 4.3).
+ */
 import { type Frame, frameTypes, headBytes, readFrame } from './frames.ts';
 import { Malformed } from './malformed.ts';
 
@@ -18,14 +21,16 @@ export function readHeaderBlock(bytes: Buffer, start: number, first: Frame): Blo
   let frame: Frame | undefined = first;
   for (let at = start; ; ) {
     const end = at + headBytes + frame.payloadBytes;
-    if (end - start > limitBytes || fragments.length === framesLimit) throw new Malformed('a header block is too large');
+    if (end - start > limitBytes || fragments.length === framesLimit)
+      throw new Malformed('a header block is too large');
     if (bytes.length < end) return { state: 'incomplete', wantedBytes: end - start };
     fragments.push(fragmentOf(frame, bytes.subarray(at + headBytes, end)));
     if (frame.endsHeaders) return { state: 'complete', block: Buffer.concat(fragments), end };
     at = end;
     frame = readFrame(bytes, at);
     if (frame === undefined) return { state: 'incomplete', wantedBytes: at + headBytes - start };
-    if (frame.type !== frameTypes.continuation || frame.stream !== first.stream) throw new Malformed('a header block is not continued');
+    if (frame.type !== frameTypes.continuation || frame.stream !== first.stream)
+      throw new Malformed('a header block is not continued');
   }
 }
 

@@ -9,7 +9,11 @@ import { http2 } from './index.ts';
 import { listen } from './test-support/recorded-talk.ts';
 
 /** The callee sends back what it gets. */
-async function callEcho(): Promise<{ readonly plane: TestPlane; readonly server: Http2Server; readonly session: ClientHttp2Session }> {
+async function callEcho(): Promise<{
+  readonly plane: TestPlane;
+  readonly server: Http2Server;
+  readonly session: ClientHttp2Session;
+}> {
   const plane = openPlane({ protocol: http2 });
   const server = createServer();
   server.on('stream', (stream) => {
@@ -22,7 +26,12 @@ async function callEcho(): Promise<{ readonly plane: TestPlane; readonly server:
   return { plane, server, session };
 }
 
-async function echo(session: ClientHttp2Session, path: string, body: Buffer, headers: OutgoingHttpHeaders = {}): Promise<Buffer> {
+async function echo(
+  session: ClientHttp2Session,
+  path: string,
+  body: Buffer,
+  headers: OutgoingHttpHeaders = {},
+): Promise<Buffer> {
   const stream = session.request({ ':method': 'PUT', ':path': path, ...headers });
   stream.end(body);
   const parts: Buffer[] = [];
@@ -38,7 +47,9 @@ test('many requests share one connection, and each is recorded', async () => {
   });
   const random = createRandom(1, 'bodies');
   const bodies = Array.from({ length: 80 }, (_, index) => Buffer.alloc(random.int(0, 100_000), index));
-  const echoes = await Promise.all(bodies.map((body, index) => echo(session, `/${index}`, body, { 'Idempotency-Key': `key ${index}` })));
+  const echoes = await Promise.all(
+    bodies.map((body, index) => echo(session, `/${index}`, body, { 'Idempotency-Key': `key ${index}` })),
+  );
   expect(echoes.every((received, index) => bodies[index]?.equals(received))).toBe(true);
   expect(sessions).toBe(1);
 
@@ -57,7 +68,8 @@ test('a delayed request arrives late, and is named in its record', async () => {
   const { plane, session } = await callEcho();
   plane.plane.addRule({
     id: 'late',
-    decide: ({ path }) => (path === '/slow' ? { label: 'late', does: 'delay', requestMs: 150, responseMs: 0, until: forEver } : undefined),
+    decide: ({ path }) =>
+      path === '/slow' ? { label: 'late', does: 'delay', requestMs: 150, responseMs: 0, until: forEver } : undefined,
   });
   await Promise.all([echo(session, '/quick', Buffer.from('1')), echo(session, '/slow', Buffer.from('2'))]);
   const records = await plane.recorded(2);

@@ -54,7 +54,8 @@ test('a response is lost to its end while the request is still being sent', asyn
   const stream = session.request({ ':method': 'POST', ':path': '/echo' });
   stream.on('error', () => undefined);
   stream.end(Buffer.alloc(3 * megabyte));
-  // The fault ends with a reset. Newer versions of Node.js report that as an error of the stream, which would make `once` throw.
+  // The fault ends with a reset. Newer versions of Node.js report that as an error of the stream, which would make
+  // `once` throw.
   await new Promise((resolve) => stream.once('close', resolve));
   const [record] = await plane.recorded(1);
   expect(record).toMatchObject({ outcome: 'dropped', status: 200 });

@@ -1,7 +1,10 @@
 import type { Part } from '../../messages/index.ts';
 import type { Meaning } from './streams.ts';
 
-/** Divides bytes into parts, without copying them. Small frames of one request become one part, so that few writes are needed. */
+/**
+ * Divides bytes into parts, without copying them. Small frames of one request become one part, so that few writes are
+ * needed.
+ */
 export class PartList {
   readonly parts: Part[] = [];
   readonly #bytes: Buffer;
@@ -16,7 +19,11 @@ export class PartList {
   /** The bytes up to this index mean this. */
   add(end: number, meaning: Meaning): void {
     const last = this.parts.at(-1);
-    const continues = last !== undefined && last.id === meaning.id && last.isUpkeep === meaning.isUpkeep && meaning.isOpaque === undefined;
+    const continues =
+      last !== undefined &&
+      last.id === meaning.id &&
+      last.isUpkeep === meaning.isUpkeep &&
+      meaning.isOpaque === undefined;
     if (continues) this.parts.pop();
     else this.#start = this.end;
     this.end = end;

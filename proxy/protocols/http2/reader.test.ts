@@ -1,6 +1,12 @@
 /** The reader alone, with bytes that real clients and servers have sent. */
 import { once } from 'node:events';
-import { type ClientHttp2Session, constants, type IncomingHttpHeaders, type OutgoingHttpHeaders, sensitiveHeaders } from 'node:http2';
+import {
+  type ClientHttp2Session,
+  constants,
+  type IncomingHttpHeaders,
+  type OutgoingHttpHeaders,
+  sensitiveHeaders,
+} from 'node:http2';
 import { describe, expect, test } from 'vitest';
 import { createRandom, type Random } from '../../../harness/generator/random.ts';
 import type { Part } from '../../messages/index.ts';
@@ -21,7 +27,10 @@ function replay(chunks: readonly Chunk[], pieceBytes: () => number): Record<Chun
   const rest = reader.rest();
   for (const from of ['caller', 'callee'] as const) {
     const sent = Buffer.concat(chunks.flatMap((chunk) => (chunk.from === from ? [chunk.bytes] : [])));
-    const passed = Buffer.concat([...parts[from].map(({ bytes }) => bytes), from === 'caller' ? rest.fromCaller : rest.fromCallee]);
+    const passed = Buffer.concat([
+      ...parts[from].map(({ bytes }) => bytes),
+      from === 'caller' ? rest.fromCaller : rest.fromCallee,
+    ]);
     expect(passed.equals(sent)).toBe(true);
   }
   return parts;
@@ -35,7 +44,9 @@ async function request(session: ClientHttp2Session, headers: OutgoingHttpHeaders
 }
 
 const letters = 'abcdefghijklmnopqrstuvwxyz0123456789-_';
-const characters = String.fromCharCode(...Array.from({ length: 224 }, (_, index) => index + 32).filter((code) => code !== 127));
+const characters = String.fromCharCode(
+  ...Array.from({ length: 224 }, (_, index) => index + 32).filter((code) => code !== 127),
+);
 
 function text(random: Random, from: string, length: number): string {
   return Array.from({ length }, () => from[random.int(0, from.length - 1)]).join('');
@@ -58,7 +69,10 @@ describe('headers of random requests and responses', () => {
     ['with tables of the usual size', {}],
     ['without tables', { settings: { headerTableSize: 0 } }],
     ['with small tables', { settings: { headerTableSize: 200 } }],
-    ['with large tables and padding', { settings: { headerTableSize: 65_536 }, paddingStrategy: constants.PADDING_STRATEGY_MAX }],
+    [
+      'with large tables and padding',
+      { settings: { headerTableSize: 65_536 }, paddingStrategy: constants.PADDING_STRATEGY_MAX },
+    ],
   ])('are those that the server got and sent, %s', async (title, options) => {
     const random = createRandom(1, title);
     const received: { readonly id: number; readonly headers: IncomingHttpHeaders }[] = [];
@@ -74,7 +88,9 @@ describe('headers of random requests and responses', () => {
             { ...randomHeaders(random), ':status': random.pick([200, 201, 302, 404, 418, 500, 599]) },
             { waitForTrailers: true },
           );
-          stream.on('wantTrailers', () => stream.sendTrailers({ ...randomHeaders(random), 'grpc-status': String(code) }));
+          stream.on('wantTrailers', () =>
+            stream.sendTrailers({ ...randomHeaders(random), 'grpc-status': String(code) }),
+          );
           stream.end('done');
         }),
       async (session) => {
@@ -101,7 +117,9 @@ describe('headers of random requests and responses', () => {
         headers: Object.fromEntries(Object.entries(headers).filter(([name]) => !name.startsWith(':'))),
       })),
     );
-    const ends = parts.callee.flatMap(({ id, answer }) => (id === undefined || answer === undefined ? [] : [[id, answer] as const]));
+    const ends = parts.callee.flatMap(({ id, answer }) =>
+      id === undefined || answer === undefined ? [] : [[id, answer] as const],
+    );
     expect(ends).toHaveLength(500);
     for (const [id, answer] of ends) expect(answer).toMatchObject(answers.get(id) ?? {});
   });
@@ -123,11 +141,13 @@ const settings = frame(4, 0, 0);
 const endOfHeaders = 0x4;
 const endOfStream = 0x1;
 /** GET / with and without more to come. */
-const get = (stream: number, flags = endOfStream): Buffer => frame(1, endOfHeaders | flags, stream, Buffer.from('828684', 'hex'));
+const get = (stream: number, flags = endOfStream): Buffer =>
+  frame(1, endOfHeaders | flags, stream, Buffer.from('828684', 'hex'));
 const status200 = Buffer.from('88', 'hex');
 
 /** What the parts mean, without their bytes. */
-const meanings = (parts: readonly Part[] | undefined): readonly object[] => (parts ?? []).map(({ bytes: _, ...meaning }) => meaning);
+const meanings = (parts: readonly Part[] | undefined): readonly object[] =>
+  (parts ?? []).map(({ bytes: _, ...meaning }) => meaning);
 
 /** A reader that knows a request on stream 1. */
 function afterRequest(flags?: number) {
@@ -194,7 +214,8 @@ function block(fields: readonly (readonly [string, string])[]): Buffer {
 
 describe('the head of a request', () => {
   const read = (payload: Buffer, flags = 0) =>
-    readHttp2().fromCaller(Buffer.concat([preface, settings, frame(1, endOfHeaders | flags, 1, payload)]))?.[1]?.request;
+    readHttp2().fromCaller(Buffer.concat([preface, settings, frame(1, endOfHeaders | flags, 1, payload)]))?.[1]
+      ?.request;
   const fields = block([
     [':method', 'GET'],
     [':path', '/'],
@@ -237,9 +258,24 @@ describe('the answer to a gRPC call', () => {
       { status: 503, problem: 'grpc 14' },
     ],
     ['is unknown without a status', 'application/grpc+proto', ['x', '1'], { status: 500, problem: 'grpc 2' }],
-    ['is unknown if the status is no number', 'application/grpc', ['grpc-status', 'fine'], { status: 500, problem: 'grpc 2' }],
-    ['is an error if no such status exists', 'application/grpc', ['grpc-status', '77'], { status: 500, problem: 'grpc 77' }],
-    ['is that of HTTP for gRPC-Web, which has the status in its body', 'application/grpc-web', ['x', '1'], { status: 200 }],
+    [
+      'is unknown if the status is no number',
+      'application/grpc',
+      ['grpc-status', 'fine'],
+      { status: 500, problem: 'grpc 2' },
+    ],
+    [
+      'is an error if no such status exists',
+      'application/grpc',
+      ['grpc-status', '77'],
+      { status: 500, problem: 'grpc 77' },
+    ],
+    [
+      'is that of HTTP for gRPC-Web, which has the status in its body',
+      'application/grpc-web',
+      ['x', '1'],
+      { status: 200 },
+    ],
   ] as const)('%s', (_, type, trailer, answer) => {
     const reader = readHttp2();
     const request = block([
@@ -248,7 +284,10 @@ describe('the answer to a gRPC call', () => {
     ]);
     reader.fromCaller(Buffer.concat([preface, settings, frame(1, endOfHeaders | endOfStream, 1, request)]));
     const response = frame(1, endOfHeaders | endOfStream, 1, block([[':status', '200'], trailer]));
-    expect(meanings(reader.fromCallee(Buffer.concat([settings, response])))).toEqual([{ isUpkeep: true }, { id: 1, isLast: true, answer }]);
+    expect(meanings(reader.fromCallee(Buffer.concat([settings, response])))).toEqual([
+      { isUpkeep: true },
+      { id: 1, isLast: true, answer },
+    ]);
   });
 
   test('is that of HTTP if a proxy on the way has refused it', () => {
@@ -273,13 +312,19 @@ test('what concerns the whole connection belongs to no request', () => {
   const window = frame(8, 0, 1, Buffer.alloc(4));
   const unknown = frame(200, 0xff, 77, 'new');
   const [needed, others] = [Buffer.concat([settings, ping, window]), Buffer.concat([unknown, goAway])];
-  expect(reader.fromCallee(Buffer.concat([needed, others]))).toEqual([{ bytes: needed, isUpkeep: true }, { bytes: others }]);
+  expect(reader.fromCallee(Buffer.concat([needed, others]))).toEqual([
+    { bytes: needed, isUpkeep: true },
+    { bytes: others },
+  ]);
 });
 
 test('a pushed response belongs to no request, but its headers count for the next ones', () => {
   const reader = afterRequest();
   const promised = Buffer.concat([Buffer.from([0, 0, 0, 2]), Buffer.from('4003782d7903616263', 'hex')]);
-  const pushed = Buffer.concat([frame(5, endOfHeaders, 1, promised), frame(1, endOfHeaders | endOfStream, 2, status200)]);
+  const pushed = Buffer.concat([
+    frame(5, endOfHeaders, 1, promised),
+    frame(1, endOfHeaders | endOfStream, 2, status200),
+  ]);
   expect(meanings(reader.fromCallee(pushed))).toEqual([{}]);
   // The index 62 is the field that the promise has brought.
   const response = frame(1, endOfHeaders | endOfStream, 1, Buffer.from('88be', 'hex'));
@@ -311,7 +356,10 @@ describe('a connection is bytes only', () => {
     ['headers that refer to nothing', frame(1, endOfHeaders, 5, Buffer.from('ff', 'hex'))],
     ['a request without a method', frame(1, endOfHeaders, 5, Buffer.from('84', 'hex'))],
     ['headers of more than 1 MiB', frame(1, endOfHeaders, 5, Buffer.alloc(1024 * 1024))],
-    ['headers in more frames than make sense', Buffer.concat([frame(1, 0, 5), ...Array.from({ length: 1100 }, () => frame(9, 0, 5))])],
+    [
+      'headers in more frames than make sense',
+      Buffer.concat([frame(1, 0, 5), ...Array.from({ length: 1100 }, () => frame(9, 0, 5))]),
+    ],
   ])('from %s on; what was understood before is still told', (_, broken) => {
     const reader = afterRequest();
     const good = get(3);

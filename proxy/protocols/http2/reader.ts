@@ -1,6 +1,6 @@
 /**
- * Finds requests and responses on an HTTP/2 connection without TLS whose caller knows that the callee speaks HTTP/2. Anything else, also an upgrade
- * from HTTP/1.1, is bytes.
+ * Finds requests and responses on an HTTP/2 connection without TLS whose caller knows that the callee speaks HTTP/2.
+ * Anything else, also an upgrade from HTTP/1.1, is bytes.
  */
 import type { MessageReader } from '../../messages/index.ts';
 import { FrameReader } from './frame-reader.ts';

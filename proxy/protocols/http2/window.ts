@@ -1,4 +1,7 @@
-/** How much of what the callee may send it has used up (RFC 9113, 5.2). There is a window for each stream, and one for the connection. */
+/**
+ * How much of what the callee may send it has used up (RFC 9113, 5.2). There is a window for each stream, and one for
+ * the connection.
+ */
 import { frameTypes, headBytes } from './frames.ts';
 
 const payloadBytes = 4;

@@ -16,17 +16,22 @@ const message = (type: string, ...body: readonly Buffer[]): Buffer => {
 const startup = Buffer.concat([int(9), int(196_608), Buffer.alloc(1)]);
 const query = (sql: string): Buffer => message('Q', text(sql));
 const parse = (name: string, sql: string): Buffer => message('P', text(name), text(sql), Buffer.alloc(2));
-const bind = (portal: string, statement: string, value = ''): Buffer => message('B', text(portal), text(statement), Buffer.from(value));
+const bind = (portal: string, statement: string, value = ''): Buffer =>
+  message('B', text(portal), text(statement), Buffer.from(value));
 const execute = (portal = ''): Buffer => message('E', text(portal), int(0));
 const describeStatement = (name = ''): Buffer => message('D', Buffer.from('S'), text(name));
 const sync = message('S');
 const flush = message('H');
 const ready = message('Z', Buffer.from('I'));
 const done = (tag: string): Buffer => message('C', text(tag));
-const error = (code: string): Buffer => message('E', text('SERROR'), text('VERROR'), text(`C${code}`), text('Mbad'), Buffer.alloc(1));
+const error = (code: string): Buffer =>
+  message('E', text('SERROR'), text('VERROR'), text(`C${code}`), text('Mbad'), Buffer.alloc(1));
 
 /** Sends the steps in turn, each cut into pieces of this size, and returns what was found. */
-function follow(steps: readonly (readonly ['caller' | 'callee', ...Buffer[]])[], size = Number.POSITIVE_INFINITY): Found {
+function follow(
+  steps: readonly (readonly ['caller' | 'callee', ...Buffer[]])[],
+  size = Number.POSITIVE_INFINITY,
+): Found {
   const reader = new PostgresReader();
   const found: Found = { requests: [], endings: [], isOpaque: false };
   for (const [side, ...messages] of steps) {
@@ -38,7 +43,8 @@ function follow(steps: readonly (readonly ['caller' | 'callee', ...Buffer[]])[],
       for (const part of parts ?? [{ bytes: piece, isOpaque: true } satisfies Part]) {
         passed.push(part.bytes);
         if (part.request !== undefined) found.requests.push(`${part.id} ${part.request.method}: ${part.request.path}`);
-        if (part.answer !== undefined) found.endings.push(`${part.id} ${part.answer.status} ${part.answer.problem ?? ''}`.trim());
+        if (part.answer !== undefined)
+          found.endings.push(`${part.id} ${part.answer.status} ${part.answer.problem ?? ''}`.trim());
         found.isOpaque ||= part.isOpaque === true;
       }
       if (found.isOpaque) return found;
@@ -65,7 +71,16 @@ describe.each([Number.POSITIVE_INFINITY, 1, 7])('in pieces of %d bytes', (size) 
       [
         ...opening,
         ['caller', query('select 1'), query('/* why */ insert into a values (1)')],
-        ['callee', message('T'), message('D', text('1')), done('SELECT 1'), ready, message('N', text('note')), error('23505'), ready],
+        [
+          'callee',
+          message('T'),
+          message('D', text('1')),
+          done('SELECT 1'),
+          ready,
+          message('N', text('note')),
+          error('23505'),
+          ready,
+        ],
       ],
       size,
     );
@@ -132,15 +147,26 @@ describe.each([Number.POSITIVE_INFINITY, 1, 7])('in pieces of %d bytes', (size) 
 
   test('replication is a stream of bytes', () => {
     const found = follow(
-      [...opening, ['caller', query('START_REPLICATION 0/1')], ['callee', message('W', Buffer.alloc(3)), message('d', text('wal'))]],
+      [
+        ...opening,
+        ['caller', query('START_REPLICATION 0/1')],
+        ['callee', message('W', Buffer.alloc(3)), message('d', text('wal'))],
+      ],
       size,
     );
-    expect(found).toEqual({ requests: ['1 START_REPLICATION: START_REPLICATION 0/1'], endings: ['1 200'], isOpaque: true });
+    expect(found).toEqual({
+      requests: ['1 START_REPLICATION: START_REPLICATION 0/1'],
+      endings: ['1 200'],
+      isOpaque: true,
+    });
   });
 
   test('encryption hides requests only if the server agrees to it', () => {
     const wish = Buffer.concat([int(8), int(80_877_103)]);
-    const refused = follow([['caller', wish], ['callee', Buffer.from('N')], ...opening, ['caller', query('end')]], size);
+    const refused = follow(
+      [['caller', wish], ['callee', Buffer.from('N')], ...opening, ['caller', query('end')]],
+      size,
+    );
     expect(refused).toMatchObject({ requests: ['1 COMMIT: end'], isOpaque: false });
     const agreed = follow(
       [
@@ -156,11 +182,23 @@ describe.each([Number.POSITIVE_INFINITY, 1, 7])('in pieces of %d bytes', (size) 
 test('several executions in one request have the name of the last', () => {
   const found = follow([
     ...opening,
-    ['caller', parse('', 'begin'), bind('', ''), execute(), parse('', 'insert into a values (1)'), bind('', ''), execute(), sync],
+    [
+      'caller',
+      parse('', 'begin'),
+      bind('', ''),
+      execute(),
+      parse('', 'insert into a values (1)'),
+      bind('', ''),
+      execute(),
+      sync,
+    ],
     ['callee', done('BEGIN'), done('INSERT 0 1'), ready],
     ['caller', query('begin; insert into a values (2); commit;')],
   ]);
-  expect(found.requests).toEqual(['1 INSERT: insert into a values (1)', '2 COMMIT: begin; insert into a values (2); commit;']);
+  expect(found.requests).toEqual([
+    '1 INSERT: insert into a values (1)',
+    '2 COMMIT: begin; insert into a values (2); commit;',
+  ]);
 });
 
 test('a cursor is known by its name until the transaction ends', () => {
@@ -182,5 +220,9 @@ test.each([
 });
 
 test('a request to cancel another one passes as bytes', () => {
-  expect(follow([['caller', int(16), int(80_877_102), int(7), int(8)]])).toEqual({ requests: [], endings: [], isOpaque: false });
+  expect(follow([['caller', int(16), int(80_877_102), int(7), int(8)]])).toEqual({
+    requests: [],
+    endings: [],
+    isOpaque: false,
+  });
 });

@@ -1,6 +1,7 @@
 /**
- * Reads version 3 of the protocol between PostgreSQL and its clients. A request is a simple query, or everything up to a Sync. Its response ends with
- * ReadyForQuery. The start of a connection, and a request to cancel another one, pass as bytes.
+ * Reads version 3 of the protocol between PostgreSQL and its clients. A request is a simple query, or everything up to
+ * a Sync. Its response ends with ReadyForQuery. The start of a connection, and a request to cancel another one, pass as
+ * bytes.
  */
 import type { MessageReader, Part } from '../../messages/index.ts';
 import { Requests } from './requests.ts';
@@ -24,6 +25,9 @@ export class PostgresReader implements MessageReader {
   }
 
   rest() {
-    return { fromCaller: this.#startup.isOver ? this.#requests.kept : this.#startup.kept, fromCallee: this.#responses.kept };
+    return {
+      fromCaller: this.#startup.isOver ? this.#requests.kept : this.#startup.kept,
+      fromCallee: this.#responses.kept,
+    };
   }
 }

@@ -3,7 +3,10 @@ import type { Part, RequestHead } from '../../messages/index.ts';
 import { Scanner, type Visitor } from './scanner.ts';
 import { headOf } from './statement.ts';
 
-/** A request that only prepares a statement is kept until it is clear that it doesn't execute it, but not if it is larger than this. */
+/**
+ * A request that only prepares a statement is kept until it is clear that it doesn't execute it, but not if it is
+ * larger than this.
+ */
 const keptBytesMax = 64 * 1024;
 
 const extendedTypes = 'PBEDC';
@@ -31,7 +34,10 @@ export class Requests {
   readonly awaited: Awaited[] = [];
   #current: Request | undefined;
   #lastId = 0;
-  /** The last request was one with a Sync. If it copies data to the server, the server ignores that Sync, and waits for another one after the data. */
+  /**
+   * The last request was one with a Sync. If it copies data to the server, the server ignores that Sync, and waits for
+   * another one after the data.
+   */
   #hadSync = false;
   #copyNeedsSync = false;
   #isCopying = false;
@@ -115,7 +121,12 @@ export class Requests {
       this.#scanner.keep(bytes, bytes.length, bytes.length);
       return [...parts, { bytes: bytes.subarray(end), isOpaque: true }];
     }
-    if (this.#current === undefined || this.#current.isKnown || this.#current.id !== undefined || end - from > keptBytesMax)
+    if (
+      this.#current === undefined ||
+      this.#current.isKnown ||
+      this.#current.id !== undefined ||
+      end - from > keptBytesMax
+    )
       cutRequest(end);
     this.#scanner.keep(bytes, from, end);
     return parts;
@@ -128,7 +139,10 @@ export class Requests {
     this.#current.isKnown = true;
   }
 
-  /** Reads a message of the extended protocol. Of several statements in one request, the last one that is known when it begins gives it the name. */
+  /**
+   * Reads a message of the extended protocol. Of several statements in one request, the last one that is known when it
+   * begins gives it the name.
+   */
   #extend(type: string, body: Buffer): void {
     const [first = '', second = ''] = textsIn(type === 'C' ? body.subarray(1) : body);
     let executed: RequestHead | undefined;

@@ -31,7 +31,12 @@ export class Responses {
       const awaited = this.#hasStarted ? this.#requests.awaited[0] : undefined;
       const ending = isLast && awaited !== undefined ? { isLast, answer: this.#answerTo(awaited.method) } : {};
       if (to > from)
-        parts.push({ bytes: bytes.subarray(from, to), ...(awaited === undefined ? {} : { id: awaited.id }), ...ending, ...more });
+        parts.push({
+          bytes: bytes.subarray(from, to),
+          ...(awaited === undefined ? {} : { id: awaited.id }),
+          ...ending,
+          ...more,
+        });
       from = to;
       if (isLast && this.#hasStarted) this.#requests.awaited.shift();
     };
@@ -62,7 +67,8 @@ export class Responses {
   }
 
   #answerTo(method: string): ResponseSummary {
-    // A failed transaction can't be committed. The server says so in the name of what it did instead, and not in an error.
+    // A failed transaction can't be committed. The server says so in the name of what it did instead, and not in an
+    // error.
     const problem = this.#problem ?? (method === 'COMMIT' && this.#lastTag === 'ROLLBACK' ? this.#lastTag : undefined);
     return problem === undefined ? { status: 200 } : { status: 500, problem };
   }

@@ -1,6 +1,6 @@
 /**
- * Finds the messages of one side: a type of one byte, a length of four bytes that counts itself, and a body. Only the beginning of a body is read; the
- * rest is skipped by its length.
+ * Finds the messages of one side: a type of one byte, a length of four bytes that counts itself, and a body. Only the
+ * beginning of a body is read; the rest is skipped by its length.
  */
 
 /** Enough for the command of a statement, for names, and for the code of an error. */
@@ -35,7 +35,10 @@ export class Scanner {
     return this.#kept.length === 0 ? bytes : Buffer.concat([this.#kept, bytes]);
   }
 
-  /** Scans joined bytes. `end` is the index after the last byte that belongs to a known message. `isOver`: what follows are no messages. */
+  /**
+   * Scans joined bytes. `end` is the index after the last byte that belongs to a known message. `isOver`: what follows
+   * are no messages.
+   */
   scan(bytes: Buffer, visitor: Visitor): { readonly end: number; readonly isOver: boolean } {
     let at = this.#scanned;
     while (at < bytes.length) {

@@ -1,4 +1,7 @@
-/** The first messages of a connection have no type. A caller may first ask for encryption; if the server agrees, nothing more can be read. */
+/**
+ * The first messages of a connection have no type. A caller may first ask for encryption; if the server agrees, nothing
+ * more can be read.
+ */
 import type { Part } from '../../messages/index.ts';
 
 const version3 = 3;

@@ -10,7 +10,10 @@ const commitsAtLast = /;\s*(?:commit|end)(?:\s+(?:work|transaction))?[\s;]*$/i;
 /** Other words for the same, in the words that the server uses in its response. */
 const synonyms: Readonly<Record<string, string>> = { END: 'COMMIT', ABORT: 'ROLLBACK', START: 'BEGIN' };
 
-/** Several statements in one request count as a COMMIT if the last one is: its response says whether all of them happened. */
+/**
+ * Several statements in one request count as a COMMIT if the last one is: its response says whether all of them
+ * happened.
+ */
 export function headOf(sql: string): RequestHead {
   const word = firstWord.exec(sql.replace(beforeCommand, ''))?.[0].toUpperCase() ?? 'EMPTY';
   const method = commitsAtLast.test(sql) ? 'COMMIT' : (synonyms[word] ?? word);

@@ -3,14 +3,19 @@ import type { RequestHead } from '../../messages/index.ts';
 
 const textLength = 200;
 
-/** Commands without a key, or with too many forms to find it. Some of them carry a password, so nothing else of them may be recorded. */
+/**
+ * Commands without a key, or with too many forms to find it. Some of them carry a password, so nothing else of them may
+ * be recorded.
+ */
 const withoutKey = new Set(
   `ACL ASKING AUTH BGREWRITEAOF BGSAVE CLIENT CLUSTER COMMAND CONFIG DBSIZE DEBUG DISCARD ECHO EXEC FAILOVER FLUSHALL FLUSHDB FUNCTION HELLO INFO KEYS
   LASTSAVE LATENCY MIGRATE MODULE MONITOR MULTI PING PSYNC PUBSUB QUIT RANDOMKEY READONLY READWRITE REPLCONF REPLICAOF RESET ROLE SAVE SCAN SCRIPT SELECT
   SHUTDOWN SLAVEOF SLOWLOG SWAPDB SYNC TIME UNWATCH WAIT WAITAOF XREAD XREADGROUP`.split(/\s+/),
 );
 /** These have a second word that says what they do. */
-const withSecondWord = new Set('ACL CLIENT CLUSTER COMMAND CONFIG FUNCTION LATENCY MODULE PUBSUB SCRIPT SLOWLOG'.split(' '));
+const withSecondWord = new Set(
+  'ACL CLIENT CLUSTER COMMAND CONFIG FUNCTION LATENCY MODULE PUBSUB SCRIPT SLOWLOG'.split(' '),
+);
 /** Where the key stands, if not directly behind the command. */
 const positions: Readonly<Record<string, number>> = {
   ...{ BITOP: 2, MEMORY: 2, OBJECT: 2, XGROUP: 2, XINFO: 2 },
@@ -32,7 +37,8 @@ export function wordsOf(command: string): number {
 
 export function headOf(words: readonly string[]): RequestHead {
   const method = (words[0] ?? '').toUpperCase();
-  if (withoutKey.has(method)) return { method, path: withSecondWord.has(method) ? (words[1] ?? '').toUpperCase() : '', headers: {} };
+  if (withoutKey.has(method))
+    return { method, path: withSecondWord.has(method) ? (words[1] ?? '').toUpperCase() : '', headers: {} };
   const hasNoKeys = scripts.test(method) && words[2] === '0';
   const key = hasNoKeys ? undefined : words[positions[method] ?? 1]?.slice(0, textLength);
   return { method, path: key ?? '', headers: {}, ...(key === undefined ? {} : { key }) };

@@ -44,7 +44,8 @@ export class Commands {
     let at = 0;
     let begins: Omit<Part, 'bytes'> | undefined;
     const cut = (isLast: boolean): void => {
-      if (at > from) parts.push({ bytes: bytes.subarray(from, at), id: this.#lastId, ...begins, ...(isLast ? { isLast } : {}) });
+      if (at > from)
+        parts.push({ bytes: bytes.subarray(from, at), id: this.#lastId, ...begins, ...(isLast ? { isLast } : {}) });
       from = at;
       begins = undefined;
     };

@@ -13,4 +13,7 @@ export function createReader(): MessageReader {
   };
 }
 
-export const redis = messageProtocol({ name: 'redis', description: 'Redis, with every command as a request.' }, createReader);
+export const redis = messageProtocol(
+  { name: 'redis', description: 'Redis, with every command as a request.' },
+  createReader,
+);

@@ -1,4 +1,7 @@
-/** Lines of the protocol, which end with CR LF. They hold numbers, names and errors; longer values have a length before them. */
+/**
+ * Lines of the protocol, which end with CR LF. They hold numbers, names and errors; longer values have a length before
+ * them.
+ */
 
 const lineFeed = 0x0a;
 const carriageReturn = 0x0d;
@@ -13,7 +16,10 @@ export interface Line {
 export function readLine(bytes: Buffer, from: number): Line | 'incomplete' | 'malformed' {
   const end = bytes.indexOf(lineFeed, from);
   if (end === -1) return bytes.length - from > lineBytesMax ? 'malformed' : 'incomplete';
-  return { text: bytes.toString('latin1', from, bytes[end - 1] === carriageReturn && end > from ? end - 1 : end), end: end + 1 };
+  return {
+    text: bytes.toString('latin1', from, bytes[end - 1] === carriageReturn && end > from ? end - 1 : end),
+    end: end + 1,
+  };
 }
 
 /** The number behind the type of a line. `undefined` if it is none. */

@@ -40,7 +40,10 @@ describe.each([Number.POSITIVE_INFINITY, 1, 7])('in pieces of %d bytes', (size) 
     const typed = 'get cart:2\r\n';
     const found = follow(
       size,
-      ['caller', command('set', 'cart:1', long) + command('MULTI') + command('INCR', 'cart:1') + command('EXEC') + typed],
+      [
+        'caller',
+        command('set', 'cart:1', long) + command('MULTI') + command('INCR', 'cart:1') + command('EXEC') + typed,
+      ],
       ['callee', `+OK\r\n+OK\r\n+QUEUED\r\n*1\r\n-ERR not a number\r\n$${long.length}\r\n${long}\r\n`],
     );
     expect(found.requests).toEqual(['1 SET cart:1', '2 MULTI', '3 INCR cart:1', '4 EXEC', '5 GET cart:2']);
@@ -75,8 +78,18 @@ describe.each([Number.POSITIVE_INFINITY, 1, 7])('in pieces of %d bytes', (size) 
 
   test('a subscription is a stream of bytes, unless it is refused', () => {
     const subscribe = ['caller', command('SUBSCRIBE', 'news')] as const;
-    const refused = follow(size, subscribe, ['callee', '-NOPERM no\r\n'], ['caller', command('PING')], ['callee', '+PONG\r\n']);
-    expect(refused).toEqual({ requests: ['1 SUBSCRIBE news', '2 PING'], endings: ['1 500 NOPERM', '2 200'], isOpaque: false });
+    const refused = follow(
+      size,
+      subscribe,
+      ['callee', '-NOPERM no\r\n'],
+      ['caller', command('PING')],
+      ['callee', '+PONG\r\n'],
+    );
+    expect(refused).toEqual({
+      requests: ['1 SUBSCRIBE news', '2 PING'],
+      endings: ['1 500 NOPERM', '2 200'],
+      isOpaque: false,
+    });
     for (const type of ['*', '>']) {
       const found = follow(size, subscribe, ['callee', `${type}3\r\n$9\r\nsubscribe\r\n$4\r\nnews\r\n:1\r\n`]);
       expect(found).toEqual({ requests: ['1 SUBSCRIBE news'], endings: ['1 200'], isOpaque: true });
@@ -84,7 +97,11 @@ describe.each([Number.POSITIVE_INFINITY, 1, 7])('in pieces of %d bytes', (size) 
   });
 
   test('replication is a stream of bytes, which may begin late', () => {
-    const found = follow(size, ['caller', command('PSYNC', '?', '-1')], ['callee', '\n\n+FULLRESYNC abc 0\r\n$9\r\nREDIS0009']);
+    const found = follow(
+      size,
+      ['caller', command('PSYNC', '?', '-1')],
+      ['callee', '\n\n+FULLRESYNC abc 0\r\n$9\r\nREDIS0009'],
+    );
     expect(found).toEqual({ requests: ['1 PSYNC'], endings: ['1 200'], isOpaque: true });
   });
 });

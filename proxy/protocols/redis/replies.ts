@@ -9,7 +9,10 @@ const lineEndBytes = 2;
 const lineFeed = 0x0a;
 const codeLengthMax = 100;
 
-/** Types whose line is all of them, those with a value of the given length behind it, and how many elements follow for each that is counted. */
+/**
+ * Types whose line is all of them, those with a value of the given length behind it, and how many elements follow for
+ * each that is counted.
+ */
 const simple = '+-:_#,(';
 const lengthy = '$!=';
 const elements: Readonly<Record<string, number>> = { '*': 1, '~': 1, '>': 1, '%': 2, '|': 2 };
@@ -41,7 +44,12 @@ export class Replies {
     const cut = (isLast: boolean): void => {
       const awaited = this.#isPush ? undefined : this.#commands.awaited[0];
       const ending = isLast && awaited !== undefined ? { isLast, answer: this.#answer ?? { status: 200 } } : {};
-      if (at > from) parts.push({ bytes: bytes.subarray(from, at), ...(awaited === undefined ? {} : { id: awaited.id }), ...ending });
+      if (at > from)
+        parts.push({
+          bytes: bytes.subarray(from, at),
+          ...(awaited === undefined ? {} : { id: awaited.id }),
+          ...ending,
+        });
       from = at;
       if (isLast && awaited !== undefined) this.#commands.awaited.shift();
     };
@@ -121,6 +129,9 @@ export class Replies {
 /** The first word of an error is its code. */
 const failure = (text: string): ResponseSummary => ({ status: 500, problem: text.split(/[\s\r]/, 1)[0] ?? '' });
 
-/** A transaction whose watched keys were changed by another client did not happen. The server says so with a value that is nil. */
+/**
+ * A transaction whose watched keys were changed by another client did not happen. The server says so with a value that
+ * is nil.
+ */
 const nilTo = (method: string | undefined): ResponseSummary | undefined =>
   method === 'EXEC' ? { status: 500, problem: 'nil' } : undefined;

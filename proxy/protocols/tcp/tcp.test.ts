@@ -11,7 +11,12 @@ async function linkTo(serve: (caller: Socket) => void) {
   const server = createServer({ allowHalfOpen: true }, serve).listen(0, '127.0.0.1');
   await once(server, 'listening');
   const connections: ConnectionRecord[] = [];
-  const plane = createProxyPlane({ protocol: tcp, now: () => 0, onRecord: () => undefined, onConnection: (one) => connections.push(one) });
+  const plane = createProxyPlane({
+    protocol: tcp,
+    now: () => 0,
+    onRecord: () => undefined,
+    onConnection: (one) => connections.push(one),
+  });
   onTestFinished(async () => {
     await plane.close();
     server.close();

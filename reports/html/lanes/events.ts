@@ -14,11 +14,17 @@ const maxRows = 6;
 export function faultRows(frame: Frame): readonly Markup[] {
   const { faults } = frame;
   if (faults.length === 0) return [];
-  const targets = [...new Set(faults.flatMap((fault) => fault.targets))].sort((a, b) => a.localeCompare(b, 'en', { numeric: true }));
+  const targets = [...new Set(faults.flatMap((fault) => fault.targets))].sort((a, b) =>
+    a.localeCompare(b, 'en', { numeric: true }),
+  );
   const kinds = [...new Set(faults.map(({ nemesis }) => nemesis))];
   const byNode = targets.length > 0 && targets.length <= maxRows && faults.every((fault) => fault.targets.length > 0);
   const rows = byNode
-    ? targets.map((target) => ({ title: target, own: faults.filter((fault) => fault.targets.includes(target)), name: kindOf }))
+    ? targets.map((target) => ({
+        title: target,
+        own: faults.filter((fault) => fault.targets.includes(target)),
+        name: kindOf,
+      }))
     : kinds.length <= maxRows
       ? kinds.map((kind) => ({ title: kind, own: faults.filter(({ nemesis }) => nemesis === kind), name: targetsOf }))
       : [{ title: 'Faults', own: faults, name: kindOf }];
@@ -40,7 +46,10 @@ export function faultRows(frame: Frame): readonly Markup[] {
 const kindOf = ({ nemesis }: FaultSpan): string => nemesis;
 const targetsOf = ({ targets }: FaultSpan): string => targets.slice(0, 2).join(', ');
 
-/** A label needs this much of the width for each of its characters. Without the space, it is left out: the list of faults has it too. */
+/**
+ * A label needs this much of the width for each of its characters. Without the space, it is left out: the list of
+ * faults has it too.
+ */
 const shareOfCharacter = { wide: 0.0085, phone: 0.024 };
 /** With more faults in a row, labels would cover them. */
 const labelledFaults = 8;
@@ -74,7 +83,8 @@ export function violationRow(frame: Frame, groups: readonly ViolationGroup[]): M
   const clusters: { first: number; last: number; count: number }[] = [];
   for (const at of times) {
     const last = clusters.at(-1);
-    if (last === undefined || at - last.first > shareOfCross * (frame.to - frame.from)) clusters.push({ first: at, last: at, count: 1 });
+    if (last === undefined || at - last.first > shareOfCross * (frame.to - frame.from))
+      clusters.push({ first: at, last: at, count: 1 });
     else {
       last.last = at;
       last.count += 1;

@@ -24,13 +24,15 @@ export function percent({ from, to }: Pick<Frame, 'from' | 'to'>, at: number): s
 /** The script finds these attributes, and moves the element when the reader zooms. */
 export function place(frame: Frame, at: number, to?: number): Markup {
   const width =
-    to === undefined ? undefined : html` data-b="${to.toFixed(3)}" width="${percent({ from: 0, to: frame.to - frame.from }, to - at)}"`;
+    to === undefined
+      ? undefined
+      : html` data-b="${to.toFixed(3)}" width="${percent({ from: 0, to: frame.to - frame.from }, to - at)}"`;
   return html`data-a="${at.toFixed(3)}" x="${percent(frame, at)}"${width}`;
 }
 
 /**
- * Faults that overlap are one area, so that the shade stays the same. In a small graph, which nobody can zoom, faults that are less than
- * `leastGap` of the width apart are one area, too.
+ * Faults that overlap are one area, so that the shade stays the same. In a small graph, which nobody can zoom, faults
+ * that are less than `leastGap` of the width apart are one area, too.
  */
 export function shades(frame: Frame, heightPx: number, leastGap = 0): Markup {
   const gap = leastGap * (frame.to - frame.from);
@@ -50,7 +52,10 @@ export function timeRow(frame: Frame): Markup {
   const span = frame.to - frame.from;
   const step = steps.find((size) => span / size <= 8) ?? 21_600;
   const first = Math.ceil(frame.from / step) * step;
-  const ticks = Array.from({ length: Math.max(0, Math.floor((frame.to - first) / step) + 1) }, (_, position) => first + position * step);
+  const ticks = Array.from(
+    { length: Math.max(0, Math.floor((frame.to - first) / step) + 1) },
+    (_, position) => first + position * step,
+  );
   // Text at the edges would be cut off.
   const shown = ticks.filter((at) => at >= 0 && at - frame.from > span * 0.02 && frame.to - at > span * 0.02);
   return html`<div class="lane"><div class="lane-name"></div><svg class="plot axis" height="22" aria-hidden="true">${shown.map(

@@ -19,7 +19,9 @@ export interface Lane {
   readonly levels?: readonly { readonly value: number; readonly text?: string; readonly isLimit?: boolean }[];
   /** More marks, each placed with `place`. */
   readonly points?: Markup;
-  /** The page's script draws this graph itself, on a canvas, because a browser can't zoom thousands of dots smoothly. */
+  /**
+   * The page's script draws this graph itself, on a canvas, because a browser can't zoom thousands of dots smoothly.
+   */
   readonly isRedrawn?: true;
   /** Names the lines of the graph, by layer. */
   readonly lines?: Readonly<Record<string, string>>;
@@ -36,13 +38,23 @@ export async function graph(lane: Lane, frame: Frame): Promise<Markup> {
   const y = (value: number): string => (heightOf(value, domain, kind) * (headroomPx - heightPx) + heightPx).toFixed(1);
   return html`${levels.map(({ value, isLimit }) => html`<line class="${isLimit === true ? 'limit' : 'grid'}" x1="0" x2="100%" y1="${y(value)}" y2="${y(value)}"/>`)}<svg class="time"${isRedrawn === true ? html` data-low="${domain[0]}" data-high="${domain[1]}"` : undefined} viewBox="0 0 ${drawnWidth} ${heightPx}" preserveAspectRatio="none" width="100%" height="${heightPx}">${[
     ...outlines,
-  ].map(([name, outline]) => html`<path class="${name}" d="${outline}"/>`)}</svg>${points}${levels.map(({ value, text }) =>
-    text === undefined ? html`` : html`<text class="q halo" x="0" y="${Math.max(13, Number(y(value)) + 13).toFixed(1)}">${text}</text>`,
+  ].map(([name, outline]) => html`<path class="${name}" d="${outline}"/>`)}</svg>${points}${levels.map(
+    ({ value, text }) =>
+      text === undefined
+        ? html``
+        : html`<text class="q halo" x="0" y="${Math.max(13, Number(y(value)) + 13).toFixed(1)}">${text}</text>`,
   )}`;
 }
 
 export function laneRow(
-  { id, title, note, heightPx, description, lines = {} }: Pick<Lane, 'id' | 'title' | 'note' | 'heightPx' | 'description' | 'lines'>,
+  {
+    id,
+    title,
+    note,
+    heightPx,
+    description,
+    lines = {},
+  }: Pick<Lane, 'id' | 'title' | 'note' | 'heightPx' | 'description' | 'lines'>,
   body: Markup,
 ): Markup {
   const names = Object.entries(lines).map(

@@ -1,6 +1,6 @@
 /**
- * The load and the latency of each operation. Both count an operation where it was meant to begin, like the table of windows, and as served by the
- * rule of the checkers. So they agree.
+ * The load and the latency of each operation. Both count an operation where it was meant to begin, like the table of
+ * windows, and as served by the rule of the checkers. So they agree.
  */
 import { maxOf } from '../../../core/util/extremes.ts';
 import { binOf, binStarts, second, type TimeAxis } from '../../aggregate/axis.ts';
@@ -43,7 +43,11 @@ export function loadLane({ served, unserved, binSeconds }: LoadOverTime, axis: T
     domain: [0, top],
     layers: [
       { name: 'served', shape: 'bars', rows: served.flatMap((count, bin) => bar(bin, 0, count)) },
-      { name: 'unserved', shape: 'bars', rows: unserved.flatMap((count, bin) => bar(bin, served[bin] ?? 0, (served[bin] ?? 0) + count)) },
+      {
+        name: 'unserved',
+        shape: 'bars',
+        rows: unserved.flatMap((count, bin) => bar(bin, served[bin] ?? 0, (served[bin] ?? 0) + count)),
+      },
     ],
     levels: [{ value: top, text: `${formatCount(top / binSeconds)}/s` }],
   };
@@ -57,7 +61,8 @@ const leastMs = 0.1;
 
 export function latencyLane(operations: ClientOperations, { fromNs, toNs }: TimeAxis): Lane {
   const { count, startNs, endNs, served } = operations;
-  const latencyMs = (position: number): number => Math.max(leastMs, ((endNs[position] ?? 0) - (startNs[position] ?? 0)) / 1e6);
+  const latencyMs = (position: number): number =>
+    Math.max(leastMs, ((endNs[position] ?? 0) - (startNs[position] ?? 0)) / 1e6);
   let [low, high] = [Number.POSITIVE_INFINITY, leastMs];
   for (let position = 0; position < count; position++) {
     low = Math.min(low, latencyMs(position));
@@ -72,10 +77,14 @@ export function latencyLane(operations: ClientOperations, { fromNs, toNs }: Time
     const group = cells[served[position] === 1 ? 0 : 1];
     if (!group.has(column * rows + row)) group.set(column * rows + row, { at, value });
   }
-  // An operation that was not served is a short upright line. Three pixels up and down are this factor on the logarithmic axis.
+  // An operation that was not served is a short upright line. Three pixels up and down are this factor on the
+  // logarithmic axis.
   const tick = (domain[1] / domain[0]) ** (3 / heightPx);
   const width = (toNs - fromNs) / second / 20_000;
-  const decades = Array.from({ length: Math.round(Math.log10(domain[1] / domain[0])) }, (_, power) => domain[0] * 10 ** (power + 1));
+  const decades = Array.from(
+    { length: Math.round(Math.log10(domain[1] / domain[0])) },
+    (_, power) => domain[0] * 10 ** (power + 1),
+  );
   return {
     title: 'Latency',
     note: 'each operation',
@@ -89,7 +98,12 @@ export function latencyLane(operations: ClientOperations, { fromNs, toNs }: Time
       {
         name: 'tick',
         shape: 'bars',
-        rows: [...cells[1].values()].map(({ at, value }) => ({ at, to: at + width, low: value / tick, high: value * tick })),
+        rows: [...cells[1].values()].map(({ at, value }) => ({
+          at,
+          to: at + width,
+          low: value / tick,
+          high: value * tick,
+        })),
       },
     ],
     levels: decades.slice(-4).map((value) => ({ value, text: wholeLatency(value) })),

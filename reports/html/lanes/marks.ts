@@ -1,6 +1,7 @@
 /**
- * Draws the marks of a graph with Vega-Lite when a report is made, so that it reads without JavaScript. The result is only the outline of each
- * layer, on a width of `drawnWidth` that stands for the whole time span. A browser stretches it to any width, and zooms by showing a part.
+ * Draws the marks of a graph with Vega-Lite when a report is made, so that it reads without JavaScript. The result is
+ * only the outline of each layer, on a width of `drawnWidth` that stands for the whole time span. A browser stretches
+ * it to any width, and zooms by showing a part.
  */
 import type { TopLevelSpec } from 'vega-lite';
 
@@ -45,10 +46,13 @@ export async function drawMarks(layers: readonly MarkLayer[], scales: Scales): P
   const svg = await view.toSVG();
   view.finalize();
   return new Map(
-    Array.from(svg.matchAll(/<g class="mark-\w+ role-mark (\w+)_marks"[^>]*>(.*?)<\/g>/gs), ([, name = '', marks = '']) => [
-      name,
-      Array.from(marks.matchAll(/ d="([^"]*)"/g), ([, outline = '']) => rounded(outline)).join(''),
-    ]),
+    Array.from(
+      svg.matchAll(/<g class="mark-\w+ role-mark (\w+)_marks"[^>]*>(.*?)<\/g>/gs),
+      ([, name = '', marks = '']) => [
+        name,
+        Array.from(marks.matchAll(/ d="([^"]*)"/g), ([, outline = '']) => rounded(outline)).join(''),
+      ],
+    ),
   );
 }
 
@@ -85,10 +89,19 @@ function specification(layers: readonly MarkLayer[], { span, domain, kind, heigh
       ...(shape === 'bars'
         ? {
             mark: { type: 'rect' as const },
-            encoding: { x: { field: 'at', ...x }, x2: { field: 'to' }, y: { field: 'low', ...y }, y2: { field: 'high' } },
+            encoding: {
+              x: { field: 'at', ...x },
+              x2: { field: 'to' },
+              y: { field: 'low', ...y },
+              y2: { field: 'high' },
+            },
           }
         : {
-            mark: { type: 'line' as const, interpolate: shape === 'steps' ? ('step-after' as const) : ('linear' as const), order: false },
+            mark: {
+              type: 'line' as const,
+              interpolate: shape === 'steps' ? ('step-after' as const) : ('linear' as const),
+              order: false,
+            },
             // In the order of the rows. A point between two interruptions becomes a dot.
             encoding: { x: { field: 'at', ...x, sort: null }, y: { field: 'value', ...y } },
           }),

@@ -1,4 +1,7 @@
-/** Requests with side effects, as the proxies saw them: first attempts and retries. Without retries there is nothing to compare. */
+/**
+ * Requests with side effects, as the proxies saw them: first attempts and retries. Without retries there is nothing to
+ * compare.
+ */
 import { maxOf } from '../../../core/util/extremes.ts';
 import { binOf, binStarts, type TimeAxis } from '../../aggregate/axis.ts';
 import { formatCount, plural } from '../../text/format.ts';
@@ -23,7 +26,9 @@ export function requestsLane({ traffic }: ReportInput['evidence'], axis: TimeAxi
   const top = maxOf(first.map((count, bin) => count + (retries[bin] ?? 0)));
   const bars = (low: (bin: number) => number, high: (bin: number) => number) =>
     starts.flatMap((at, bin) =>
-      high(bin) > low(bin) ? [{ at: at + 0.08 * axis.binSeconds, to: at + 0.92 * axis.binSeconds, low: low(bin), high: high(bin) }] : [],
+      high(bin) > low(bin)
+        ? [{ at: at + 0.08 * axis.binSeconds, to: at + 0.92 * axis.binSeconds, low: low(bin), high: high(bin) }]
+        : [],
     );
   return {
     title: 'Requests between nodes',

@@ -1,6 +1,6 @@
 /**
- * The signals of the target: what the `signals` checker found about each, and its readings over time. The readings are computed by the checker's own
- * code, so that a graph crosses its threshold exactly where the checker saw an alarm.
+ * The signals of the target: what the `signals` checker found about each, and its readings over time. The readings are
+ * computed by the checker's own code, so that a graph crosses its threshold exactly where the checker saw an alarm.
  */
 
 import { z } from 'zod';
@@ -23,7 +23,13 @@ const detection = z.object({
 });
 const table = z.object({
   signals: z.array(
-    z.object({ signal: z.string(), threshold: z.number(), cleanAlarms: z.number(), detected: z.number(), first: z.number() }),
+    z.object({
+      signal: z.string(),
+      threshold: z.number(),
+      cleanAlarms: z.number(),
+      detected: z.number(),
+      first: z.number(),
+    }),
   ),
 });
 
@@ -62,7 +68,9 @@ export function judgedSignals({ verdict, evidence }: ReportInput): JudgedSignals
       first,
     }))
     .filter(({ detected }) => detected > 0)
-    .sort((a, b) => b.first - a.first || Number(a.falseAlarms > 0) - Number(b.falseAlarms > 0) || b.detected - a.detected);
+    .sort(
+      (a, b) => b.first - a.first || Number(a.falseAlarms > 0) - Number(b.falseAlarms > 0) || b.detected - a.detected,
+    );
   return { signals, detections };
 }
 
@@ -105,7 +113,8 @@ export function signalLane(
 /** Signs that are closer than this would cover each other. A run of an hour has hundreds for each signal. */
 function apart(times: readonly number[], seconds: number): readonly number[] {
   const kept: number[] = [];
-  for (const at of times.toSorted((a, b) => a - b)) if (at - (kept.at(-1) ?? Number.NEGATIVE_INFINITY) >= seconds) kept.push(at);
+  for (const at of times.toSorted((a, b) => a - b))
+    if (at - (kept.at(-1) ?? Number.NEGATIVE_INFINITY) >= seconds) kept.push(at);
   return kept;
 }
 
@@ -114,7 +123,9 @@ function thinned(readings: Signal['readings'], most: number): Signal['readings']
   const size = Math.ceil(readings.length / most);
   if (size <= 1) return readings;
   return Array.from({ length: Math.ceil(readings.length / size) }, (_, group) =>
-    readings.slice(group * size, (group + 1) * size).reduce((highest, one) => (one.value > highest.value ? one : highest)),
+    readings
+      .slice(group * size, (group + 1) * size)
+      .reduce((highest, one) => (one.value > highest.value ? one : highest)),
   );
 }
 

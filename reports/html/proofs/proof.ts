@@ -7,6 +7,9 @@ export interface Proof {
   readonly title: string;
   /** Returns `undefined` if the run has no evidence of such a situation. The proof is then left out. */
   render(model: ReportModel): Promise<Markup | undefined> | Markup | undefined;
-  /** The picture below the headline of a failed run. Returns `undefined` for violations that this proof knows nothing about. */
+  /**
+   * The picture below the headline of a failed run. Returns `undefined` for violations that this proof knows nothing
+   * about.
+   */
   picture?(violation: ViolationGroup, model: ReportModel): Markup | undefined;
 }

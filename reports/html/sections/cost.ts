@@ -1,4 +1,7 @@
-/** What clients saw in each window of the run. It counts operations like the graphs do: where they were meant to begin, and served by one rule. */
+/**
+ * What clients saw in each window of the run. It counts operations like the graphs do: where they were meant to begin,
+ * and served by one rule.
+ */
 import { windowFigures } from '../../aggregate/windows.ts';
 import { formatCount, formatDuration, formatLatency, formatRate, formatShare } from '../../text/format.ts';
 import { html } from '../markup.ts';

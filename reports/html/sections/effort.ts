@@ -29,7 +29,8 @@ interface Tile {
 }
 
 function faultTiles(faults: readonly FaultRecord[]): readonly Tile[] {
-  if (faults.length === 0) return [{ title: 'No faults', text: 'Nothing was broken on purpose, so this run says nothing about faults.' }];
+  if (faults.length === 0)
+    return [{ title: 'No faults', text: 'Nothing was broken on purpose, so this run says nothing about faults.' }];
   const proofs = faults.flatMap((fault) => fault.proofs);
   const proven = faults.filter((fault) => fault.proofs.length > 0 && fault.proofs.every(({ holds }) => holds)).length;
   const kinds = new Map<string, number>();
@@ -53,7 +54,9 @@ function operationTiles({ input: { run, evidence }, operations }: ReportModel): 
   if (operations.count === 0) return [];
   const unknown = operations.outcomeOf.subarray(0, operations.count).filter((outcome) => outcome === 2).length;
   let met = 0;
-  const spans = faults.map(({ startedAt, healedAt = Number.POSITIVE_INFINITY }) => [startedAt, healedAt] as const).slice(0, 1000);
+  const spans = faults
+    .map(({ startedAt, healedAt = Number.POSITIVE_INFINITY }) => [startedAt, healedAt] as const)
+    .slice(0, 1000);
   if (spans.length > 0) {
     for (let position = 0; position < operations.count; position++) {
       const [from, to] = [operations.startNs[position] ?? 0, operations.endNs[position] ?? 0];
@@ -76,7 +79,12 @@ function operationTiles({ input: { run, evidence }, operations }: ReportModel): 
         ]),
     ...(run.stats.missed === 0
       ? []
-      : [{ title: `${formatCount(run.stats.missed)} not started`, text: 'All clients were still busy when these operations were due.' }]),
+      : [
+          {
+            title: `${formatCount(run.stats.missed)} not started`,
+            text: 'All clients were still busy when these operations were due.',
+          },
+        ]),
   ];
 }
 
@@ -84,7 +92,8 @@ function faultList(faults: readonly FaultRecord[]): Markup | undefined {
   if (faults.length === 0) return undefined;
   const sorted = [...faults].sort((a, b) => a.startedAt - b.startedAt);
   // A fault without its effect is always visible, because the run may have shown less than planned.
-  const isOpen = (fault: FaultRecord, position: number): boolean => position < unfoldedFaults || fault.proofs.some(({ holds }) => !holds);
+  const isOpen = (fault: FaultRecord, position: number): boolean =>
+    position < unfoldedFaults || fault.proofs.some(({ holds }) => !holds);
   const folded = sorted.filter((fault, position) => !isOpen(fault, position));
   return html`<h3 class="apart">What shows that each fault had its effect</h3>
 <ul class="rows faults">${sorted.filter(isOpen).map(faultItem)}</ul>${

@@ -1,10 +1,20 @@
-/** Which metric of the target would have shown each fault first? A table of faults and signals, with a graph of each signal. */
+/**
+ * Which metric of the target would have shown each fault first? A table of faults and signals, with a graph of each
+ * signal.
+ */
 
 import { unservedBeforeFaults } from '../../story/index.ts';
 import { formatDuration, formatLatency } from '../../text/format.ts';
 import { shades } from '../lanes/frame.ts';
 import { graph } from '../lanes/lane.ts';
-import { type Detection, detectionText, type JudgedSignal, judgedSignals, signalLane, signalWords } from '../lanes/signals.ts';
+import {
+  type Detection,
+  detectionText,
+  type JudgedSignal,
+  judgedSignals,
+  signalLane,
+  signalWords,
+} from '../lanes/signals.ts';
 import { html, type Markup } from '../markup.ts';
 import type { ReportModel } from '../model.ts';
 import type { Section } from '../section.ts';
@@ -18,7 +28,8 @@ export const signalsSection: Section = {
   id: 'signals',
   link: 'Signals',
   title: () => 'Which signal tells first?',
-  lead: () => 'Time from the start of a fault until the signal crossed its threshold, which comes from its own readings without faults.',
+  lead: () =>
+    'Time from the start of a fault until the signal crossed its threshold, which comes from its own readings without faults.',
   async build(model) {
     const judged = judgedSignals(model.input);
     const { time } = model;
@@ -72,7 +83,8 @@ function cell(name: string, detections: readonly Detection[]): Markup {
   const times = detections.flatMap(({ detectedMs }) => detectedMs[name] ?? []).sort((a, b) => a - b);
   const wins = detections.filter(({ first }) => first.includes(name)).length;
   const median = detectionText(times[times.length >> 1]);
-  const seen = detections.length > 1 && times.length < detections.length ? ` (${times.length} of ${detections.length})` : '';
+  const seen =
+    detections.length > 1 && times.length < detections.length ? ` (${times.length} of ${detections.length})` : '';
   if (wins === 0) return html`${median}${seen}`;
   return html`<b class="first">first${detections.length > 1 ? ` ${wins} ×` : ''}</b> <b>${median}</b>${seen}`;
 }

@@ -1,4 +1,7 @@
-/** All violations, grouped by the rule that they broke, the worst first. Each group leads to its moments in the figure over time. */
+/**
+ * All violations, grouped by the rule that they broke, the worst first. Each group leads to its moments in the figure
+ * over time.
+ */
 import { second } from '../../aggregate/axis.ts';
 import { explainedSteps } from '../../linearizability/figure.ts';
 import type { ViolationGroup } from '../../story/index.ts';

@@ -6,7 +6,10 @@ export interface ClockFault {
   readonly offsetMs: number;
   /** Speed of the wall clock from then on; 1 is correct, and with 0 the clock stands still. */
   readonly wallRate: number;
-  /** Speed of the monotonic clock. This clock never jumps, so when the fault ends it does not return to the correct time. */
+  /**
+   * Speed of the monotonic clock. This clock never jumps, so when the fault ends it does not return to the correct
+   * time.
+   */
   readonly monotonicRate: number;
 }
 
@@ -21,10 +24,13 @@ export interface SkewedClock extends Clock {
 
 export function createSkewedClock(actual: Clock): SkewedClock {
   let fault = correctClock;
-  /** The times of the actual clock when the fault was last changed; `shownMs` is the time that this clock showed then. */
+  /**
+   * The times of the actual clock when the fault was last changed; `shownMs` is the time that this clock showed then.
+   */
   let wallAtChangeMs = 0;
   let monotonicAtChange = { actualMs: 0, shownMs: 0 };
-  const monotonicMs = (): number => monotonicAtChange.shownMs + (actual.monotonicMs() - monotonicAtChange.actualMs) * fault.monotonicRate;
+  const monotonicMs = (): number =>
+    monotonicAtChange.shownMs + (actual.monotonicMs() - monotonicAtChange.actualMs) * fault.monotonicRate;
   return {
     monotonicMs,
     wallMs: () => {

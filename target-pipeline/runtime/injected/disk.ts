@@ -1,7 +1,7 @@
 /**
- * A disk with faults: it can be full, be slow, or hold back syncs. While syncs are held back, appended bytes stay in memory. If the process
- * is killed then, only synced bytes are on the disk, as after a power failure. File names are not affected: files are created, renamed and
- * removed on the disk at once.
+ * A disk with faults: it can be full, be slow, or hold back syncs. While syncs are held back, appended bytes stay in
+ * memory. If the process is killed then, only synced bytes are on the disk, as after a power failure. File names are
+ * not affected: files are created, renamed and removed on the disk at once.
  */
 import type { AppendFile, Disk } from '../port.ts';
 
@@ -54,7 +54,13 @@ export function createFaultyDisk(actualDisk: Disk, delay: (ms: number) => Promis
   const files = new Set<FaultyFile>();
   let releaseSyncs: () => void = () => undefined;
   let syncsReleased: Promise<void> = Promise.resolve();
-  const state: DiskState = { fault: healthyDisk, refusedAppends: 0, delayedSyncs: 0, syncsReleased: () => syncsReleased, delay };
+  const state: DiskState = {
+    fault: healthyDisk,
+    refusedAppends: 0,
+    delayedSyncs: 0,
+    syncsReleased: () => syncsReleased,
+    delay,
+  };
   return {
     ...actualDisk,
     openAppend: async (path) => {
@@ -121,7 +127,8 @@ class FaultyFile implements AppendFile {
       this.#state.delayedSyncs += 1;
       await this.#state.delay(syncDelayMs);
     }
-    // A sync of older bytes is not held back: these bytes are already in the file, and would survive if the process were killed.
+    // A sync of older bytes is not held back: these bytes are already in the file, and would survive if the process
+    // were killed.
     if (this.#state.fault.holdSyncs && this.#heldBytes.length > 0) await this.#state.syncsReleased();
     await this.flush();
     await this.#file.sync();

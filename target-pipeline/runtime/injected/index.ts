@@ -1,6 +1,6 @@
 /**
- * Wraps a node's clock and disk, so that faults can be switched on while the node runs. The node's entry point adds these wrappers only if
- * the configuration asks for them.
+ * Wraps a node's clock and disk, so that faults can be switched on while the node runs. The node's entry point adds
+ * these wrappers only if the configuration asks for them.
  */
 import type { Clock, Disk } from '../port.ts';
 import { type ClockFault, correctClock, createSkewedClock, type SkewedClock } from './clock.ts';

@@ -19,7 +19,10 @@ describe('a clock with faults', () => {
       actual.wallMs += ms;
       actual.monotonicMs += ms;
     };
-    const clock = createSkewedClock({ wallMs: () => actual.wallMs, monotonicMs: () => actual.monotonicMs } satisfies Clock);
+    const clock = createSkewedClock({
+      wallMs: () => actual.wallMs,
+      monotonicMs: () => actual.monotonicMs,
+    } satisfies Clock);
     return { actual, pass, clock };
   };
 
@@ -55,7 +58,8 @@ describe('a disk with faults', () => {
     const { runtime, disk: virtual } = world.node('replica-1');
     const disk = createFaultyDisk(runtime.disk, (ms) => runtime.timers.sleep(ms));
     const file = await disk.openAppend('log');
-    const text = async (): Promise<string> => Buffer.from((await runtime.disk.readFile('log')) ?? new Uint8Array()).toString();
+    const text = async (): Promise<string> =>
+      Buffer.from((await runtime.disk.readFile('log')) ?? new Uint8Array()).toString();
     return { world, disk, file, text, virtual };
   };
 

@@ -52,13 +52,15 @@ async function syncDirectory(directory: string): Promise<void> {
 
 function appendTo(handle: FileHandle, filePath: string, initialSize: number): AppendFile {
   let size = initialSize;
-  // After a failed fsync, the kernel may drop the unwritten data and still report success for the next fsync (Rebello et al., "Can
-  // Applications Recover from fsync Failures?", ATC 2020). So this file accepts no more operations. Its owner must open it again and read
-  // what it contains.
+  // After a failed fsync, the kernel may drop the unwritten data and still report success for the next fsync (Rebello
+  // et al., "Can Applications Recover from fsync Failures?", ATC 2020). So this file accepts no more operations. Its
+  // owner must open it again and read what it contains.
   let failedSync: unknown;
   const throwAfterFailedSync = (): void => {
     if (failedSync !== undefined)
-      throw new Error(`${filePath}: an earlier sync failed, so this file accepts no more writes`, { cause: failedSync });
+      throw new Error(`${filePath}: an earlier sync failed, so this file accepts no more writes`, {
+        cause: failedSync,
+      });
   };
 
   return {
@@ -66,7 +68,8 @@ function appendTo(handle: FileHandle, filePath: string, initialSize: number): Ap
       throwAfterFailedSync();
       let written = 0;
       while (written < bytes.byteLength) {
-        // This only copies to the page cache, which takes less time than handing the work to another thread. `sync` waits for the disk.
+        // This only copies to the page cache, which takes less time than handing the work to another thread. `sync`
+        // waits for the disk.
         const bytesWritten = writeSync(handle.fd, bytes, written, bytes.byteLength - written);
         written += bytesWritten;
         size += bytesWritten;

@@ -73,12 +73,18 @@ describe('the client', () => {
 
   it.each([
     ['closes the connection without a response', (socket: Socket) => socket.once('data', () => socket.end())],
-    ['resets the connection without a response', (socket: Socket) => socket.once('data', () => socket.resetAndDestroy())],
+    [
+      'resets the connection without a response',
+      (socket: Socket) => socket.once('data', () => socket.resetAndDestroy()),
+    ],
     [
       'closes the connection in the middle of the response',
       (socket: Socket) => socket.once('data', () => socket.end('HTTP/1.1 200 OK\r\ncontent-length: 100\r\n\r\nhalf')),
     ],
-    ['sends a response that is not HTTP', (socket: Socket) => socket.once('data', () => socket.end('nonsense\r\n\r\n'))],
+    [
+      'sends a response that is not HTTP',
+      (socket: Socket) => socket.once('data', () => socket.end('nonsense\r\n\r\n')),
+    ],
   ])('reports "lost" if the server %s', async (_case, onConnection) => {
     const url = await rawServer(onConnection);
     expect(await outcomeOf(client().request({ url, method: 'POST', deadlineMs }))).toBe('lost');
@@ -88,7 +94,9 @@ describe('the client', () => {
     const paths: string[] = [];
     const { url } = await serve(async ({ path }) => (paths.push(path), ok));
     const { request } = client();
-    expect(await outcomeOf(request({ url: `${url}/bad`, method: 'GET', headers: { a: 'b\r\nc: d' }, deadlineMs }))).toBe('refused');
+    expect(
+      await outcomeOf(request({ url: `${url}/bad`, method: 'GET', headers: { a: 'b\r\nc: d' }, deadlineMs })),
+    ).toBe('refused');
     await request({ url: `${url}/good`, method: 'GET', deadlineMs });
     expect(paths).toEqual(['/good']);
   });
@@ -104,7 +112,9 @@ describe('the client', () => {
       });
     });
     const { request } = client();
-    expect(await outcomeOf(request({ url: `${url}/1`, method: 'GET', deadlineMs, signal: stop.signal }))).toBe('aborted');
+    expect(await outcomeOf(request({ url: `${url}/1`, method: 'GET', deadlineMs, signal: stop.signal }))).toBe(
+      'aborted',
+    );
     expect((await request({ url: `${url}/2`, method: 'GET', deadlineMs })).body).toBe('/2');
   });
 
@@ -144,7 +154,8 @@ describe('the client', () => {
     });
     const { request } = client();
     const outcomes: string[] = [];
-    for (let call = 0; call < 4; call++) outcomes.push(await outcomeOf(request({ url: `${url}/${call}`, method: 'GET', deadlineMs })));
+    for (let call = 0; call < 4; call++)
+      outcomes.push(await outcomeOf(request({ url: `${url}/${call}`, method: 'GET', deadlineMs })));
     expect(outcomes).toContain('lost');
     expect(requests).toEqual(['/0', '/1', '/2', '/3']);
   });

@@ -1,8 +1,14 @@
 /**
- * The HTTP client. It has one pool of connections for each origin, and never repeats a request. It writes to sockets itself, because a node
- * spends much of its time on requests to replicas (decision 0012).
+ * The HTTP client. It has one pool of connections for each origin, and never repeats a request. It writes to sockets
+ * itself, because a node spends much of its time on requests to replicas (decision 0012).
  */
-import { type OutgoingRequest, type Transport, TransportError, type TransportErrorKind, type TransportResponse } from '../port.ts';
+import {
+  type OutgoingRequest,
+  type Transport,
+  TransportError,
+  type TransportErrorKind,
+  type TransportResponse,
+} from '../port.ts';
 import { encodeMessage, tokenPattern } from './http-message.ts';
 import { type Connection, type Exchange, Pool } from './http-pool.ts';
 import { readResponse } from './http-response.ts';
@@ -23,7 +29,8 @@ export function createHttpClient(): Pick<Transport, 'request' | 'close'> {
 
   return {
     request: async (request) => {
-      if (closed) throw new TransportError('refused', `${request.method} ${request.url}: this node's transport is closed`);
+      if (closed)
+        throw new TransportError('refused', `${request.method} ${request.url}: this node's transport is closed`);
       const url = new URL(request.url);
       return sendRequest(poolFor(url), url, request);
     },
@@ -39,7 +46,12 @@ export function createHttpClient(): Pick<Transport, 'request' | 'close'> {
 function encodeRequest(url: URL, { method, headers = {}, body }: OutgoingRequest): string | Buffer | undefined {
   if (!tokenPattern.test(method)) return undefined;
   const length = body === undefined && method === 'GET' ? '' : `content-length: ${Buffer.byteLength(body ?? '')}\r\n`;
-  return encodeMessage(`${method} ${url.pathname}${url.search} HTTP/1.1\r\nhost: ${url.host}\r\n`, headers, length, body ?? '');
+  return encodeMessage(
+    `${method} ${url.pathname}${url.search} HTTP/1.1\r\nhost: ${url.host}\r\n`,
+    headers,
+    length,
+    body ?? '',
+  );
 }
 
 function sendRequest(pool: Pool, url: URL, request: OutgoingRequest): Promise<TransportResponse> {
@@ -76,7 +88,8 @@ function sendRequest(pool: Pool, url: URL, request: OutgoingRequest): Promise<Tr
           const step = reading.next(received);
           if (step.done !== true) return;
           stopWaiting();
-          // A server can respond before it has read the whole request. The rest would then be taken for the next request.
+          // A server can respond before it has read the whole request. The rest would then be taken for the next
+          // request.
           if (step.value.keepsAlive && connection?.socket.writableLength === 0) pool.release(connection);
           else pool.cancel(exchange);
           resolve(step.value.response);
@@ -85,7 +98,8 @@ function sendRequest(pool: Pool, url: URL, request: OutgoingRequest): Promise<Tr
         }
       },
       fail(error) {
-        if (connection === undefined) fail('refused', `no connection (${error.message}); the request was not sent`, error);
+        if (connection === undefined)
+          fail('refused', `no connection (${error.message}); the request was not sent`, error);
         else fail('lost', `the connection broke (${error.message})`, error);
       },
     };
@@ -93,7 +107,8 @@ function sendRequest(pool: Pool, url: URL, request: OutgoingRequest): Promise<Tr
     const timer = setTimeout(onDeadline, Math.max(deadlineMs, 0));
     if (signal?.aborted === true) onAbort();
     else if (deadlineMs <= 0) onDeadline();
-    else if (bytes === undefined) fail('refused', 'its method or one of its headers is not valid HTTP; the request was not sent');
+    else if (bytes === undefined)
+      fail('refused', 'its method or one of its headers is not valid HTTP; the request was not sent');
     else {
       signal?.addEventListener('abort', onAbort, { once: true });
       pool.start(exchange);

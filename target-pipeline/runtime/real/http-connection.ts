@@ -1,6 +1,15 @@
-/** One connection of the HTTP server. It reads a whole request, has it handled, responds, and only then reads the next one. */
+/**
+ * One connection of the HTTP server. It reads a whole request, has it handled, responds, and only then reads the next
+ * one.
+ */
 import type { Socket } from 'node:net';
-import { badRequestResponse, bodyTooLargeResponse, callHandler, parseRequestTarget, type RequestTarget } from '../answer.ts';
+import {
+  badRequestResponse,
+  bodyTooLargeResponse,
+  callHandler,
+  parseRequestTarget,
+  type RequestTarget,
+} from '../answer.ts';
 import type { Headers, IncomingRequest, Logger, OutgoingResponse, RequestHandler } from '../port.ts';
 import { problemResponse } from '../problem.ts';
 import { type Input, type Limits, noBytes, type Reading, TooLargeError } from './http-message.ts';
@@ -8,8 +17,8 @@ import { type CompleteRequest, readRequest } from './http-request.ts';
 import { encodeResponse } from './http-response.ts';
 
 /**
- * Longer than the client keeps an idle connection (`http-pool.ts`), so that the client always closes it first. Otherwise the client could
- * send a request on a connection that the server is closing.
+ * Longer than the client keeps an idle connection (`http-pool.ts`), so that the client always closes it first.
+ * Otherwise the client could send a request on a connection that the server is closing.
  */
 const keepAliveTimeoutMs = 20_000;
 /** The complete request must arrive within this time. */
@@ -102,7 +111,8 @@ export class ServedConnection {
       const input = this.#input;
       input.bytes = input.bytes.length === 0 ? bytes : Buffer.concat([input.bytes, bytes]);
       if (this.#state === 'idle') this.#beginReading();
-      // While the socket is paused, the server does not notice a disconnect. Only a caller that sends far ahead gets here.
+      // While the socket is paused, the server does not notice a disconnect. Only a caller that sends far ahead gets
+      // here.
       else if (input.bytes.length > this.#service.maxHeadBytes + this.#service.maxBodyBytes) this.#socket.pause();
     }
   }
@@ -126,8 +136,9 @@ export class ServedConnection {
       if (step?.done !== true) return;
       this.#reading = undefined;
       this.#state = 'handling';
-      // After a pause of the process, its sockets can contain requests whose callers have disconnected. These must not be handled any more.
-      // Node.js reports the request first, and the end of the connection in the next turn of the event loop.
+      // After a pause of the process, its sockets can contain requests whose callers have disconnected. These must not
+      // be handled any more. Node.js reports the request first, and the end of the connection in the next turn of the
+      // event loop.
       setImmediate(() => setImmediate(() => void this.#handle(step.value)));
     } catch (error) {
       this.#reject(responseToBadRequest(error, this.#service));
@@ -138,7 +149,10 @@ export class ServedConnection {
     if (this.#state !== 'handling') return;
     const target = parseRequestTarget(request.target);
     if (target === undefined) {
-      this.#respond(request, badRequestResponse(`The request target ${request.target} is not a path with valid percent-encoding.`));
+      this.#respond(
+        request,
+        badRequestResponse(`The request target ${request.target} is not a path with valid percent-encoding.`),
+      );
       return;
     }
     this.#handled = new Received(request, target);
@@ -153,7 +167,10 @@ export class ServedConnection {
     if (message === undefined) {
       const error = 'its status, its body or one of its headers is not valid';
       this.#service.log.error('http.unsendable-answer', { method: request.method, path: request.target, error });
-      this.#respond(request, problemResponse({ code: 'server-error', status: 500, detail: `The response could not be sent: ${error}` }));
+      this.#respond(
+        request,
+        problemResponse({ code: 'server-error', status: 500, detail: `The response could not be sent: ${error}` }),
+      );
     } else if (isLast) this.#endWith(message);
     else if (this.#socket.write(message)) this.#awaitNext();
     else this.#socket.once('drain', () => this.#awaitNext());
@@ -178,7 +195,10 @@ export class ServedConnection {
     this.#endWith(encodeResponse(response, 'GET', closes) ?? '');
   }
 
-  /** If the connection were closed at once, the kernel could send a reset, and the caller could lose the response (RFC 9112 §9.6). */
+  /**
+   * If the connection were closed at once, the kernel could send a reset, and the caller could lose the response (RFC
+   * 9112 §9.6).
+   */
   #endWith(message: string | Buffer): void {
     const socket = this.#socket;
     this.#state = 'ended';
@@ -192,7 +212,9 @@ export class ServedConnection {
 
 function responseToBadRequest(error: unknown, { maxHeadBytes, maxBodyBytes }: Limits): OutgoingResponse {
   if (!(error instanceof TooLargeError))
-    return badRequestResponse(`The request is not valid HTTP/1.1, so it had no effect: ${error instanceof Error ? error.message : error}.`);
+    return badRequestResponse(
+      `The request is not valid HTTP/1.1, so it had no effect: ${error instanceof Error ? error.message : error}.`,
+    );
   if (error.part === 'body') return bodyTooLargeResponse(maxBodyBytes);
   return problemResponse({
     code: 'invalid-request',

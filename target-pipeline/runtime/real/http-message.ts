@@ -1,7 +1,11 @@
-/** What requests and responses of HTTP/1.1 have in common (RFC 9112): how their headers and bodies are read and written. */
+/**
+ * What requests and responses of HTTP/1.1 have in common (RFC 9112): how their headers and bodies are read and written.
+ */
 import type { Headers } from '../port.ts';
 
-/** Yields whenever it needs more bytes, and is continued with them, or with `undefined` at the end of the connection. */
+/**
+ * Yields whenever it needs more bytes, and is continued with them, or with `undefined` at the end of the connection.
+ */
 export type Reading<Result> = Generator<void, Result, Buffer | undefined>;
 
 export interface Limits {
@@ -31,7 +35,12 @@ export const tokenPattern = /^[\w!#$%&'*+.^`|~-]+$/;
 const valuePattern = /^[\t\x20-\x7e\x80-\xff]*$/;
 
 /** The whole message, so that one system call sends it. `undefined` if one of its headers can't be sent. */
-export function encodeMessage(start: string, headers: Headers, end: string, body: string | Uint8Array): string | Buffer | undefined {
+export function encodeMessage(
+  start: string,
+  headers: Headers,
+  end: string,
+  body: string | Uint8Array,
+): string | Buffer | undefined {
   let head = start;
   for (const name of Object.keys(headers)) {
     const value = headers[name] as string;
@@ -77,7 +86,8 @@ function sizeIn(text: string, pattern: RegExp, radix: number): number {
 }
 
 export function* chunkedBody(encoding: string, input: Input): Reading<Buffer> {
-  if (encoding.toLowerCase() !== 'chunked') throw new Error(`${JSON.stringify(encoding)} is an unknown transfer encoding`);
+  if (encoding.toLowerCase() !== 'chunked')
+    throw new Error(`${JSON.stringify(encoding)} is an unknown transfer encoding`);
   const { maxBodyBytes } = input.limits;
   const chunks: Buffer[] = [];
   for (let totalBytes = 0; ; ) {

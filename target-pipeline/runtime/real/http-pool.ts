@@ -3,8 +3,8 @@ import { connect, isIP, type Socket } from 'node:net';
 import { connect as connectWithTls } from 'node:tls';
 
 /**
- * Higher than the number of requests that are open at once when a server stops responding. Further requests would wait for a connection,
- * and be sent later than their caller expects.
+ * Higher than the number of requests that are open at once when a server stops responding. Further requests would wait
+ * for a connection, and be sent later than their caller expects.
  */
 const connectionsMax = 256;
 /** Shorter than the server's timeout, for the reason given in `http-connection.ts`. */
@@ -12,14 +12,18 @@ const keepAliveTimeoutMs = 4_000;
 /** Long enough for one lost SYN packet, which Linux sends again after one second. */
 const connectTimeoutMs = 2_000;
 
-/** All connections read into this buffer, and copy what has arrived. That takes less time than a stream of new buffers. */
+/**
+ * All connections read into this buffer, and copy what has arrived. That takes less time than a stream of new buffers.
+ */
 const readBuffer = Buffer.allocUnsafe(64 * 1024);
 
 /** One request and its response. */
 export interface Exchange {
   /** Called at most once, with a connection that is open. */
   send(connection: Connection): void;
-  /** Called with the bytes that arrive after `send`, and with `undefined` when the other side has ended the connection. */
+  /**
+   * Called with the bytes that arrive after `send`, and with `undefined` when the other side has ended the connection.
+   */
   receive(bytes: Buffer | undefined): void;
   /** Called if no connection could be made, or if it broke. */
   fail(error: Error): void;
@@ -94,10 +98,15 @@ export class Pool {
       },
     };
     const options = { host, port, onread };
-    const socket = usesTls ? connectWithTls({ ...options, ...(isIP(host) === 0 ? { servername: host } : {}) }) : connect(options);
+    const socket = usesTls
+      ? connectWithTls({ ...options, ...(isIP(host) === 0 ? { servername: host } : {}) })
+      : connect(options);
     const connection: Connection = { socket, exchange, idleSinceMs: 0 };
     this.#all.add(connection);
-    const timer = setTimeout(() => socket.destroy(new Error(`not connected after ${connectTimeoutMs} ms`)), connectTimeoutMs);
+    const timer = setTimeout(
+      () => socket.destroy(new Error(`not connected after ${connectTimeoutMs} ms`)),
+      connectTimeoutMs,
+    );
     const receive = (bytes?: Buffer): void => {
       if (connection.exchange === undefined) this.#discard(connection);
       else connection.exchange.receive(bytes);

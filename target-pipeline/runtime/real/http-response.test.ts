@@ -12,7 +12,8 @@ function read(text: string, pieceBytes = Number.MAX_SAFE_INTEGER, method = 'GET'
 }
 
 const withLength = 'HTTP/1.1 200 OK\r\nContent-Length: 5\r\n\r\na€b';
-const inChunks = 'HTTP/1.1 200 OK\r\ntransfer-encoding: chunked\r\n\r\n1;name=value\r\na\r\n4\r\n€b\r\n0\r\ntrailer: x\r\n\r\n';
+const inChunks =
+  'HTTP/1.1 200 OK\r\ntransfer-encoding: chunked\r\n\r\n1;name=value\r\na\r\n4\r\n€b\r\n0\r\ntrailer: x\r\n\r\n';
 
 describe('reading a response', () => {
   it.each([
@@ -28,7 +29,8 @@ describe('reading a response', () => {
   });
 
   it.each([withLength, inChunks])('fails wherever the connection ends too early: %j', (text) => {
-    for (let length = 0; length < text.length; length += 1) expect(() => read(text.slice(0, length))).toThrow('closed it');
+    for (let length = 0; length < text.length; length += 1)
+      expect(() => read(text.slice(0, length))).toThrow('closed it');
   });
 
   it('expects no body after HEAD, 204 and 304', () => {

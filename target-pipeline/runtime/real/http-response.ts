@@ -69,14 +69,23 @@ function* allUntilEnd(input: Input): Reading<Buffer> {
 }
 
 /** `undefined` if the response can't be sent. `connection`: the header that says what becomes of the connection. */
-export function encodeResponse(response: OutgoingResponse, method: string, connection: string): string | Buffer | undefined {
+export function encodeResponse(
+  response: OutgoingResponse,
+  method: string,
+  connection: string,
+): string | Buffer | undefined {
   const { status, headers = {}, body = '' } = response;
   if (!Number.isInteger(status) || status < 200 || status > 999) return undefined;
   if (typeof body !== 'string' && !(body instanceof Uint8Array)) return undefined;
   if (Object.keys(headers).some((name) => serverHeaderPattern.test(name))) return undefined;
   const hasNoBody = status === 204 || status === 304;
   const end = `date: ${dateNow()}\r\n${hasNoBody ? '' : `content-length: ${Buffer.byteLength(body)}\r\n`}${connection}\r\n`;
-  return encodeMessage(`HTTP/1.1 ${status} ${STATUS_CODES[status] ?? ''}\r\n`, headers, end, hasNoBody || method === 'HEAD' ? '' : body);
+  return encodeMessage(
+    `HTTP/1.1 ${status} ${STATUS_CODES[status] ?? ''}\r\n`,
+    headers,
+    end,
+    hasNoBody || method === 'HEAD' ? '' : body,
+  );
 }
 
 let date = { second: Number.NaN, text: '' };

@@ -1,7 +1,18 @@
 import { once } from 'node:events';
 import { connect } from 'node:net';
 import { afterEach, describe, expect, it, vi } from 'vitest';
-import { cleanUp, cleanUps, client, deadlineMs, logged, ok, outcomeOf, sendRaw, serve, stopClock } from '../../test-support/http.ts';
+import {
+  cleanUp,
+  cleanUps,
+  client,
+  deadlineMs,
+  logged,
+  ok,
+  outcomeOf,
+  sendRaw,
+  serve,
+  stopClock,
+} from '../../test-support/http.ts';
 import type { IncomingRequest } from '../port.ts';
 import { problemCode } from '../problem.ts';
 
@@ -70,7 +81,11 @@ describe('the server', () => {
     ['has a target with broken percent-encoding', 'GET /%zz HTTP/1.1\r\nhost: x\r\nconnection: close\r\n\r\n', 400],
     ['has a target that is not a path', 'OPTIONS * HTTP/1.1\r\nhost: x\r\nconnection: close\r\n\r\n', 400],
     ['has a body with broken chunks', 'POST / HTTP/1.1\r\nhost: x\r\ntransfer-encoding: chunked\r\n\r\nzz\r\n', 400],
-    ['has a length and chunks', 'POST / HTTP/1.1\r\ncontent-length: 5\r\ntransfer-encoding: chunked\r\n\r\n0\r\n\r\n', 400],
+    [
+      'has a length and chunks',
+      'POST / HTTP/1.1\r\ncontent-length: 5\r\ntransfer-encoding: chunked\r\n\r\n0\r\n\r\n',
+      400,
+    ],
     ['has two lengths', 'POST / HTTP/1.1\r\ncontent-length: 1\r\ncontent-length: 2\r\n\r\nab', 400],
     ['has a space before a colon', 'POST / HTTP/1.1\r\ncontent-length : 2\r\n\r\nab', 400],
     ['has a bare line feed in a header', 'POST / HTTP/1.1\r\nx: y\ncontent-length: 2\r\n\r\nab', 400],
@@ -103,19 +118,34 @@ describe('the server', () => {
   });
 
   it("serves Node.js's own client: a body in chunks, HEAD and 204", async () => {
-    const { url } = await serve(async ({ path, body }) => ({ status: Number(path.slice(1)), body: `${Buffer.from(body)}!` }));
+    const { url } = await serve(async ({ path, body }) => ({
+      status: Number(path.slice(1)),
+      body: `${Buffer.from(body)}!`,
+    }));
     const body = new Blob(['a€', 'b']).stream();
     const inChunks = await fetch(`${url}/200`, { method: 'POST', body, duplex: 'half' });
     expect(await inChunks.text()).toBe('a€b!');
     expect(Date.parse(inChunks.headers.get('date') ?? '')).toBeGreaterThan(0);
-    expect(await sendRaw(Number(new URL(url).port), 'HEAD /200 HTTP/1.0\r\n\r\n')).toMatch(/content-length: 1\r\n.*\r\n\r\n$/s);
-    expect(await sendRaw(Number(new URL(url).port), 'GET /204 HTTP/1.0\r\n\r\n')).toMatch(/^HTTP\/1\.1 204 .*\r\n\r\n$/s);
+    expect(await sendRaw(Number(new URL(url).port), 'HEAD /200 HTTP/1.0\r\n\r\n')).toMatch(
+      /content-length: 1\r\n.*\r\n\r\n$/s,
+    );
+    expect(await sendRaw(Number(new URL(url).port), 'GET /204 HTTP/1.0\r\n\r\n')).toMatch(
+      /^HTTP\/1\.1 204 .*\r\n\r\n$/s,
+    );
   });
 
   it.each([
     ['that stays idle', 'GET / HTTP/1.1\r\nhost: x\r\n\r\n', /^HTTP\/1\.1 200 .*timeout=20.*ok$/s],
-    ['with only empty lines after its request', '\r\n\r\nGET / HTTP/1.1\r\nhost: x\r\n\r\n\r\n', /^HTTP\/1\.1 200 .*ok$/s],
-    ['whose request never ends', 'GET / HTTP/1.1\r\nhost: x\r\n\r\nPOST / HTTP/1.1\r\n', /^HTTP\/1\.1 200 .*okHTTP\/1\.1 408 /s],
+    [
+      'with only empty lines after its request',
+      '\r\n\r\nGET / HTTP/1.1\r\nhost: x\r\n\r\n\r\n',
+      /^HTTP\/1\.1 200 .*ok$/s,
+    ],
+    [
+      'whose request never ends',
+      'GET / HTTP/1.1\r\nhost: x\r\n\r\nPOST / HTTP/1.1\r\n',
+      /^HTTP\/1\.1 200 .*okHTTP\/1\.1 408 /s,
+    ],
   ])('ends a connection %s', async (_case, bytes, expected) => {
     vi.useFakeTimers({ toFake: ['setInterval', 'clearInterval', 'performance'] });
     cleanUps.push(async () => vi.useRealTimers());
@@ -171,8 +201,8 @@ describe('the server', () => {
     });
     const sockets = Array.from({ length: 50 }, () => connect(port, '127.0.0.1'));
     await Promise.all(sockets.map((socket) => once(socket, 'connect')));
-    // All requests are sent and closed in one turn of the event loop. So the server sees each request together with the end of its
-    // connection, as after a pause of its process.
+    // All requests are sent and closed in one turn of the event loop. So the server sees each request together with the
+    // end of its connection, as after a pause of its process.
     for (const socket of sockets) {
       socket.write('POST /late HTTP/1.1\r\nhost: a\r\ncontent-length: 2\r\n\r\n{}');
       socket.destroy();

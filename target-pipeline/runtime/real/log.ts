@@ -1,4 +1,7 @@
-/** Writes the log as JSON lines, with pino: `{"level":"warn","time":1700000000000,"node":"replica-2","event":"fence.rejected",…}`. */
+/**
+ * Writes the log as JSON lines, with pino:
+ * `{"level":"warn","time":1700000000000,"node":"replica-2","event":"fence.rejected",…}`.
+ */
 import { destination, pino } from 'pino';
 import type { Clock, LogFields, Logger } from '../port.ts';
 
@@ -7,7 +10,11 @@ export interface LogDestination {
 }
 
 /** Lines are written synchronously, so that none is lost when the node is killed. Checkers rely on them. */
-export function createLogger(node: string, clock: Clock, output: LogDestination = destination({ dest: 1, sync: true })): Logger {
+export function createLogger(
+  node: string,
+  clock: Clock,
+  output: LogDestination = destination({ dest: 1, sync: true }),
+): Logger {
   const logger = pino(
     {
       base: { node },

@@ -1,9 +1,9 @@
 /**
  * Metrics, based on prom-client. Each runtime has its own registry.
  *
- * Only the needed modules of prom-client are loaded. The package's index would also load cluster support and a push gateway, which takes
- * about 20 ms at the start of every node. These are internal modules that another version may move, so the version of the package is
- * pinned.
+ * Only the needed modules of prom-client are loaded. The package's index would also load cluster support and a push
+ * gateway, which takes about 20 ms at the start of every node. These are internal modules that another version may
+ * move, so the version of the package is pinned.
  */
 import { createRequire } from 'node:module';
 import type * as PromClient from 'prom-client';
@@ -15,7 +15,10 @@ const PromCounter = require('prom-client/lib/counter.js') as typeof PromClient.C
 const PromGauge = require('prom-client/lib/gauge.js') as typeof PromClient.Gauge;
 const PromHistogram = require('prom-client/lib/histogram.js') as typeof PromClient.Histogram;
 
-/** The buckets range from a quorum request on the loopback interface (0.5 ms) to an order that waits until a long fault ends. */
+/**
+ * The buckets range from a quorum request on the loopback interface (0.5 ms) to an order that waits until a long fault
+ * ends.
+ */
 const bucketsSeconds = [0.0005, 0.001, 0.0025, 0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5, 10, 30];
 
 export function createMetrics(): Metrics {
@@ -47,7 +50,13 @@ export function createMetrics(): Metrics {
       }),
     histogram: (name, help, labelNames = []) =>
       getOrCreate('histogram', name, () => {
-        const metric = new PromHistogram({ name, help, labelNames: [...labelNames], buckets: bucketsSeconds, registers: [registry] });
+        const metric = new PromHistogram({
+          name,
+          help,
+          labelNames: [...labelNames],
+          buckets: bucketsSeconds,
+          registers: [registry],
+        });
         return { observe: (seconds, labels = {}) => metric.observe(labels, seconds) };
       }),
     beforeExpose(refresh) {

@@ -4,18 +4,20 @@ import type { Clock, Random, Timers } from '../port.ts';
 import { createSleep } from '../sleep.ts';
 
 /**
- * On Linux, `performance.now()` reads CLOCK_MONOTONIC, which continues while the process is stopped. So a leader that was paused sees that
- * its lease has expired.
+ * On Linux, `performance.now()` reads CLOCK_MONOTONIC, which continues while the process is stopped. So a leader that
+ * was paused sees that its lease has expired.
  */
 export const systemClock: Clock = { monotonicMs: () => performance.now(), wallMs: () => Date.now() };
 
-/** The longest delay that setTimeout accepts, a signed 32-bit number. A timer with a longer delay would fire at once. */
+/**
+ * The longest delay that setTimeout accepts, a signed 32-bit number. A timer with a longer delay would fire at once.
+ */
 const timeoutMaxMs = 2 ** 31 - 1;
 
 /**
- * Creates timers that never fire early. Node.js rounds times down to whole milliseconds, so its timeouts can fire almost a millisecond
- * early. Then a candidate could take a lease too early, and there would be two leaders. So a timer that fires early is started again for
- * the remaining time.
+ * Creates timers that never fire early. Node.js rounds times down to whole milliseconds, so its timeouts can fire
+ * almost a millisecond early. Then a candidate could take a lease too early, and there would be two leaders. So a timer
+ * that fires early is started again for the remaining time.
  *
  * `rate` is the speed of `clock` relative to the machine's clock, which Node.js uses for its timeouts.
  */

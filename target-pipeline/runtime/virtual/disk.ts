@@ -1,14 +1,14 @@
 /**
- * A disk in memory that loses unsynced data in a crash. Only synced bytes survive, and only in files whose directory was synced after they
- * were created or renamed. Most real file systems lose less, but POSIX allows all of this.
+ * A disk in memory that loses unsynced data in a crash. Only synced bytes survive, and only in files whose directory
+ * was synced after they were created or renamed. Most real file systems lose less, but POSIX allows all of this.
  */
 import path from 'node:path';
 import type { AppendFile, Disk, Random } from '../port.ts';
 import { neverSettles, type VirtualProcess } from './process.ts';
 
 /**
- * What a crash does to appended bytes that were not synced. `lost`: all of them are gone. `cut`: the file ends somewhere within them (a
- * torn write). `garbled`: the file keeps its length, but the last of them are zeros.
+ * What a crash does to appended bytes that were not synced. `lost`: all of them are gone. `cut`: the file ends
+ * somewhere within them (a torn write). `garbled`: the file keeps its length, but the last of them are zeros.
  */
 export type UnsyncedTail = 'lost' | 'cut' | 'garbled';
 
@@ -50,7 +50,10 @@ export class VirtualDisk {
     }
   }
 
-  /** Gives the current process access to the disk. After that process has crashed, its operations never complete and have no effect. */
+  /**
+   * Gives the current process access to the disk. After that process has crashed, its operations never complete and
+   * have no effect.
+   */
   mount(): Disk {
     const crashCount = this.process.crashCount;
     const ifAlive = async <Result>(work: () => Result | Promise<Result>): Promise<Result> =>
@@ -78,7 +81,10 @@ export class VirtualDisk {
     };
   }
 
-  private open(filePath: string, ifAlive: <Result>(work: () => Result | Promise<Result>) => Promise<Result>): AppendFile {
+  private open(
+    filePath: string,
+    ifAlive: <Result>(work: () => Result | Promise<Result>) => Promise<Result>,
+  ): AppendFile {
     if (path.dirname(filePath) !== '.' && !this.directories.has(path.dirname(filePath)))
       throw new Error(`ENOENT: no such directory, open '${filePath}'`);
     let file = this.names.get(filePath);

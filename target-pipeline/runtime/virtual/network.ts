@@ -1,6 +1,6 @@
 /**
- * The network between virtual nodes. It can delay requests and responses, lose them, deliver requests twice, and be partitioned. The host
- * name in a URL is the name of the node, as in `http://replica-2:8080/…`.
+ * The network between virtual nodes. It can delay requests and responses, lose them, deliver requests twice, and be
+ * partitioned. The host name in a URL is the name of the node, as in `http://replica-2:8080/…`.
  */
 import { badRequestResponse, bodyTooLargeResponse, callHandler, parseRequestTarget } from '../answer.ts';
 import {
@@ -31,10 +31,18 @@ export interface VirtualCall {
  * What happens to a request.
  * - `refused`: the connection is refused.
  * - `request-dropped`, `response-dropped`: the request or the response disappears, and the caller times out.
- * - `request-broken`, `response-broken`: the connection breaks before the request or the response arrives, and the caller notices that.
+ * - `request-broken`, `response-broken`: the connection breaks before the request or the response arrives, and the
+ *   caller notices that.
  * - `duplicated`: the callee gets the request twice, and the caller gets the first response.
  */
-export type Fate = 'delivered' | 'refused' | 'request-dropped' | 'request-broken' | 'response-dropped' | 'response-broken' | 'duplicated';
+export type Fate =
+  | 'delivered'
+  | 'refused'
+  | 'request-dropped'
+  | 'request-broken'
+  | 'response-dropped'
+  | 'response-broken'
+  | 'duplicated';
 
 export interface CallPlan {
   readonly requestMs?: number;
@@ -53,7 +61,10 @@ const defaultDelayMs = 1;
 const firstFreePort = 49_152;
 
 export class VirtualNetwork {
-  /** Decides what happens to each request. By default, the request and the response take 1 ms each, and both are delivered. */
+  /**
+   * Decides what happens to each request. By default, the request and the response take 1 ms each, and both are
+   * delivered.
+   */
   planCall: (call: VirtualCall) => CallPlan = () => ({});
   /** All requests, in the order they were sent. */
   readonly calls: VirtualCall[] = [];
@@ -71,8 +82,8 @@ export class VirtualNetwork {
   }
 
   /**
-   * Drops everything between nodes of different groups. A node that is in no group can reach all others. Each call replaces the partition
-   * made before.
+   * Drops everything between nodes of different groups. A node that is in no group can reach all others. Each call
+   * replaces the partition made before.
    */
   partition(groups: readonly (readonly string[])[]): void {
     this.groupOf = new Map(groups.flatMap((group, index) => group.map((name) => [name, index] as const)));
@@ -110,10 +121,15 @@ export class VirtualNetwork {
       atMs: this.timeline.nowMs,
     };
     if (request.signal?.aborted === true)
-      return Promise.reject(new TransportError('aborted', `${call.method} ${request.url}: the caller aborted the request`));
+      return Promise.reject(
+        new TransportError('aborted', `${call.method} ${request.url}: the caller aborted the request`),
+      );
     if (request.deadlineMs <= 0)
       return Promise.reject(
-        new TransportError('refused', `${call.method} ${request.url}: its deadline had already passed; the request was not sent`),
+        new TransportError(
+          'refused',
+          `${call.method} ${request.url}: its deadline had already passed; the request was not sent`,
+        ),
       );
     this.calls.push(call);
     const { requestMs = defaultDelayMs, responseMs = defaultDelayMs, fate = 'delivered' } = this.planCall(call);
@@ -139,7 +155,9 @@ export class VirtualNetwork {
         reject(new TransportError(kind, `${call.method} ${request.url}: ${reason}`));
       };
       const onAbort = (): void => fail('aborted', 'the caller aborted the request');
-      const cancelDeadline = from.plan(request.deadlineMs, () => fail('timeout', `no response within ${request.deadlineMs} ms`));
+      const cancelDeadline = from.plan(request.deadlineMs, () =>
+        fail('timeout', `no response within ${request.deadlineMs} ms`),
+      );
       const stopWatchingCaller = from.onCrash(() => {
         if (settle()) tellCalleeThatCallerLeft();
       });
@@ -152,7 +170,8 @@ export class VirtualNetwork {
       };
       const respond = (response: OutgoingResponse): void => {
         if (fate === 'response-dropped') return;
-        if (fate === 'response-broken') deliverToCaller(() => fail('lost', 'the connection broke before the response arrived'));
+        if (fate === 'response-broken')
+          deliverToCaller(() => fail('lost', 'the connection broke before the response arrived'));
         else deliverToCaller(() => settle() && resolve(toTransportResponse(response)));
       };
       const deliverToCallee = (): void => {
@@ -203,8 +222,13 @@ async function serve(
   const body = Buffer.from(call.body);
   if (body.byteLength > listener.maxBodyBytes) return bodyTooLargeResponse(listener.maxBodyBytes);
   const target = parseRequestTarget(call.path);
-  if (target === undefined) return badRequestResponse(`The request target ${call.path} is not a path with valid percent-encoding.`);
-  const response = await callHandler(listener.handler, { method: call.method, ...target, headers: call.headers, body, signal }, log());
+  if (target === undefined)
+    return badRequestResponse(`The request target ${call.path} is not a path with valid percent-encoding.`);
+  const response = await callHandler(
+    listener.handler,
+    { method: call.method, ...target, headers: call.headers, body, signal },
+    log(),
+  );
   return process.crashCount === crashCount ? response : neverSettles;
 }
 
@@ -213,5 +237,9 @@ function lowerCased(headers: Headers): Headers {
 }
 
 function toTransportResponse({ status, headers = {}, body = '' }: OutgoingResponse): TransportResponse {
-  return { status, headers: lowerCased(headers), body: typeof body === 'string' ? body : Buffer.from(body).toString('utf8') };
+  return {
+    status,
+    headers: lowerCased(headers),
+    body: typeof body === 'string' ? body : Buffer.from(body).toString('utf8'),
+  };
 }

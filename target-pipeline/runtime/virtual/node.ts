@@ -1,4 +1,7 @@
-/** One virtual node: the runtime for its services, and the functions with which a test pauses it, crashes it or changes its clock. */
+/**
+ * One virtual node: the runtime for its services, and the functions with which a test pauses it, crashes it or changes
+ * its clock.
+ */
 import type { Disk, Logger, Metrics, Random, Runtime, Timers } from '../port.ts';
 import { createMetrics } from '../real/metrics.ts';
 import { createSleep } from '../sleep.ts';
@@ -16,8 +19,8 @@ export interface VirtualNode {
   pause(): void;
   resume(): void;
   /**
-   * Kills the node's process. Its promises never settle, its listeners are closed, and its callers lose their connections. To restart the
-   * node, start its services again with the new `runtime`.
+   * Kills the node's process. Its promises never settle, its listeners are closed, and its callers lose their
+   * connections. To restart the node, start its services again with the new `runtime`.
    */
   crash(unsyncedTail?: UnsyncedTail): void;
   /** Moves the wall clock forwards by `ms`, or backwards if `ms` is negative. */
@@ -92,7 +95,12 @@ export function createNode({ name, timeline, network, logOf, random, startWallMs
 const roundingErrorMs = 0.001;
 
 /** Creates timers that never run early by the node's own clock, even if its rate changes while they wait. */
-function createTimers(process: VirtualProcess, isAlive: () => boolean, monotonicMs: () => number, rate: () => number): Timers {
+function createTimers(
+  process: VirtualProcess,
+  isAlive: () => boolean,
+  monotonicMs: () => number,
+  rate: () => number,
+): Timers {
   const after = (ms: number, fn: () => void): (() => void) => {
     if (Number.isNaN(ms)) throw new RangeError('after: expected a number of milliseconds, got NaN');
     if (!isAlive()) return () => undefined;

@@ -1,6 +1,7 @@
 /**
- * The operating system process of a virtual node. It can be paused, as by SIGSTOP: actions that become due then wait, and all run when it
- * is resumed. It can crash: its planned actions never run, and a new process with the same name and disk takes its place.
+ * The operating system process of a virtual node. It can be paused, as by SIGSTOP: actions that become due then wait,
+ * and all run when it is resumed. It can crash: its planned actions never run, and a new process with the same name and
+ * disk takes its place.
  */
 import type { Timeline } from './timeline.ts';
 

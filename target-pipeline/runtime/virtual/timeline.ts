@@ -1,7 +1,7 @@
 /**
- * The queue of planned actions of all nodes. Actions run in the order of their virtual time; actions with the same time run in the order in
- * which they were planned. After each action, all promises that can continue do so before the next action runs. So every run of a test is
- * the same.
+ * The queue of planned actions of all nodes. Actions run in the order of their virtual time; actions with the same time
+ * run in the order in which they were planned. After each action, all promises that can continue do so before the next
+ * action runs. So every run of a test is the same.
  */
 import { setImmediate as nextMacrotask } from 'node:timers/promises';
 
@@ -27,8 +27,8 @@ export class Timeline {
   }
 
   /**
-   * Waits until every promise has either settled or needs a later planned action. One macrotask is enough, because without real I/O there
-   * are only microtasks.
+   * Waits until every promise has either settled or needs a later planned action. One macrotask is enough, because
+   * without real I/O there are only microtasks.
    */
   async settle(): Promise<void> {
     await nextMacrotask();

@@ -1,6 +1,15 @@
 /** Reserves and releases stock in quorum registers. Seeded bugs replace these functions. */
 import type { ChangeOptions, ChangeOutcome, Registers } from '../../store/index.ts';
-import { fold, initialStock, type ReleaseRequest, type ReserveRequest, release, reserve, type Stock, type StockDecision } from './stock.ts';
+import {
+  fold,
+  initialStock,
+  type ReleaseRequest,
+  type ReserveRequest,
+  release,
+  reserve,
+  type Stock,
+  type StockDecision,
+} from './stock.ts';
 
 export interface StockRegister {
   readonly key: string;
@@ -18,8 +27,16 @@ export interface ReleaseCall extends StockRegister {
   readonly request: ReleaseRequest;
 }
 
-export type ReserveStock = (registers: Registers, call: ReserveCall, options: ChangeOptions) => Promise<ChangeOutcome<StockDecision>>;
-export type ReleaseStock = (registers: Registers, call: ReleaseCall, options: ChangeOptions) => Promise<ChangeOutcome<StockDecision>>;
+export type ReserveStock = (
+  registers: Registers,
+  call: ReserveCall,
+  options: ChangeOptions,
+) => Promise<ChangeOutcome<StockDecision>>;
+export type ReleaseStock = (
+  registers: Registers,
+  call: ReleaseCall,
+  options: ChangeOptions,
+) => Promise<ChangeOutcome<StockDecision>>;
 
 /** Checks the stock and reserves units in one change, so two orders can't both get the last unit. */
 export const reserveInOneChange: ReserveStock = (registers, { request, foldBeforeHlc, ...register }, options) =>
@@ -38,7 +55,9 @@ export function decideInOneChange(
     key,
     (value) => {
       const decision = decide((value as Stock | null) ?? initialStock(initial));
-      return decision.kind === 'apply' ? { kind: 'set', value: decision.stock, result: decision } : { kind: 'keep', result: decision };
+      return decision.kind === 'apply'
+        ? { kind: 'set', value: decision.stock, result: decision }
+        : { kind: 'keep', result: decision };
     },
     options,
   );

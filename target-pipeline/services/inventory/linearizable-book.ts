@@ -1,4 +1,7 @@
-/** Keeps the stock in quorum registers, one for each SKU. No unit is promised twice, and no unit is promised without a quorum. */
+/**
+ * Keeps the stock in quorum registers, one for each SKU. No unit is promised twice, and no unit is promised without a
+ * quorum.
+ */
 import type { ChangeOutcome, Decision, Fence, Registers } from '../../store/index.ts';
 import { resultOf } from '../http.ts';
 import type { ReleaseStock, ReserveStock } from './holding.ts';
@@ -23,9 +26,18 @@ export interface LinearizableBook extends StockBook {
   sellFor(sales: readonly Sale[], fence: Fence, hlc: string): Promise<boolean>;
 }
 
-export function createLinearizableBook({ registers, reserveStock, releaseStock, sell }: LinearizableBookOptions): LinearizableBook {
+export function createLinearizableBook({
+  registers,
+  reserveStock,
+  releaseStock,
+  sell,
+}: LinearizableBookOptions): LinearizableBook {
   /** Makes one change for each SKU. */
-  const sellEach = (sales: readonly Sale[], hlc: string, change: ChangeRegister): Promise<readonly ChangeOutcome<true>[]> => {
+  const sellEach = (
+    sales: readonly Sale[],
+    hlc: string,
+    change: ChangeRegister,
+  ): Promise<readonly ChangeOutcome<true>[]> => {
     const bySku = new Map<string, Sale[]>();
     for (const sale of sales) bySku.set(sale.sku, [...(bySku.get(sale.sku) ?? []), sale]);
     return Promise.all(
@@ -45,17 +57,25 @@ export function createLinearizableBook({ registers, reserveStock, releaseStock, 
 
   return {
     async reserve({ sku, ...call }, fence) {
-      return resultOf(await reserveStock(registers, { ...call, key: stockKey(sku) }, { deadlineMs: changeTimeoutMs, fence }));
+      return resultOf(
+        await reserveStock(registers, { ...call, key: stockKey(sku) }, { deadlineMs: changeTimeoutMs, fence }),
+      );
     },
     async release({ sku, ...call }, fence) {
-      return resultOf(await releaseStock(registers, { ...call, key: stockKey(sku) }, { deadlineMs: changeTimeoutMs, fence }));
+      return resultOf(
+        await releaseStock(registers, { ...call, key: stockKey(sku) }, { deadlineMs: changeTimeoutMs, fence }),
+      );
     },
     async sell(sales, term, hlc) {
-      const outcomes = await sellEach(sales, hlc, (key, decide) => term.change(registers, key, decide, changeTimeoutMs));
+      const outcomes = await sellEach(sales, hlc, (key, decide) =>
+        term.change(registers, key, decide, changeTimeoutMs),
+      );
       return outcomes.every((outcome) => outcome.kind === 'done');
     },
     async sellFor(sales, fence, hlc) {
-      const outcomes = await sellEach(sales, hlc, (key, decide) => registers.change(key, decide, { deadlineMs: changeTimeoutMs, fence }));
+      const outcomes = await sellEach(sales, hlc, (key, decide) =>
+        registers.change(key, decide, { deadlineMs: changeTimeoutMs, fence }),
+      );
       return outcomes.every((outcome) => outcome.kind === 'done');
     },
   };

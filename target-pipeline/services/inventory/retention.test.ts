@@ -5,12 +5,16 @@ const startMs = 1_000_000_000;
 const retentionMs = 120_000;
 
 /**
- * Asks once a second, for `seconds` seconds, before which time reservations may be removed. Returns the last result, in seconds after the
- * start. `aheadAt` and `callerAheadAt` say how many milliseconds the wall clocks of the node and of the caller are ahead in each second.
+ * Asks once a second, for `seconds` seconds, before which time reservations may be removed. Returns the last result, in
+ * seconds after the start. `aheadAt` and `callerAheadAt` say how many milliseconds the wall clocks of the node and of
+ * the caller are ahead in each second.
  */
 function removableBefore(seconds: number, aheadAt: (second: number) => number, callerAheadAt = aheadAt): number {
   const time = { monotonicMs: 0, wallMs: 0 };
-  const removableBeforeMs = createRetention({ monotonicMs: () => time.monotonicMs, wallMs: () => time.wallMs }, retentionMs);
+  const removableBeforeMs = createRetention(
+    { monotonicMs: () => time.monotonicMs, wallMs: () => time.wallMs },
+    retentionMs,
+  );
   let resultMs = 0;
   for (let second = 0; second <= seconds; second += 1) {
     time.monotonicMs = second * 1000;

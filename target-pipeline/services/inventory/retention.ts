@@ -1,4 +1,7 @@
-/** Decides which finished reservations are old enough to be removed, even if clocks are wrong. Removing one too early can't be undone. */
+/**
+ * Decides which finished reservations are old enough to be removed, even if clocks are wrong. Removing one too early
+ * can't be undone.
+ */
 import type { Clock } from '../../runtime/port.ts';
 
 interface Reading {
@@ -11,9 +14,10 @@ interface Reading {
 const readingsMax = 100;
 
 /**
- * Returns a function that takes the caller's wall-clock time, and returns the time before which reservations may be removed. That is
- * `retentionMs` ago, by the clock that is further behind: the caller's or this node's. A clock that jumps ahead counts only after it has
- * been ahead for `retentionMs`. Nothing is removed in the first `retentionMs` after a start.
+ * Returns a function that takes the caller's wall-clock time, and returns the time before which reservations may be
+ * removed. That is `retentionMs` ago, by the clock that is further behind: the caller's or this node's. A clock that
+ * jumps ahead counts only after it has been ahead for `retentionMs`. Nothing is removed in the first `retentionMs`
+ * after a start.
  */
 export function createRetention(clock: Clock, retentionMs: number): (callerWallMs: number) => number {
   let readings: readonly Reading[] = [];

@@ -1,6 +1,7 @@
 /**
- * The consumer passes each sale to the inventory node that also reserves its SKU. So one node writes the SKU's register, and needs no
- * prepare. This only saves requests: any node may record any sale, and a sale that is recorded twice counts once.
+ * The consumer passes each sale to the inventory node that also reserves its SKU. So one node writes the SKU's
+ * register, and needs no prepare. This only saves requests: any node may record any sale, and a sale that is recorded
+ * twice counts once.
  */
 import { z } from 'zod';
 import type { Term } from '../../coordination/index.ts';
@@ -20,11 +21,20 @@ export interface SalesOptions {
 }
 
 const salesPath = '/sales';
-/** How long the consumer leaves out a node after a failed request. Otherwise every batch would wait for the node's timeout. */
+/**
+ * How long the consumer leaves out a node after a failed request. Otherwise every batch would wait for the node's
+ * timeout.
+ */
 const leftOutMs = 5000;
 
 const salesSchema = z.strictObject({
-  sales: z.array(z.strictObject({ sku: z.string().min(1).max(100), orderId: z.string().min(1).max(100), quantity: z.int().positive() })),
+  sales: z.array(
+    z.strictObject({
+      sku: z.string().min(1).max(100),
+      orderId: z.string().min(1).max(100),
+      quantity: z.int().positive(),
+    }),
+  ),
   hlc: causeSchema,
 });
 
@@ -47,7 +57,11 @@ export function sellOnPreferredNodes(runtime: Runtime, book: StockBook, options:
       const { status } = await runtime.transport.request({
         url: `${url}${salesPath}`,
         method: 'POST',
-        headers: { 'content-type': 'application/json', 'x-fencing-scope': term.fence.scope, 'x-fencing-token': String(term.fence.token) },
+        headers: {
+          'content-type': 'application/json',
+          'x-fencing-scope': term.fence.scope,
+          'x-fencing-token': String(term.fence.token),
+        },
         body: JSON.stringify({ sales: sales.map(({ initial: _initial, ...sale }) => sale), hlc }),
         deadlineMs: timeoutMs,
       });
@@ -67,7 +81,8 @@ export function sellOnPreferredNodes(runtime: Runtime, book: StockBook, options:
     }
     const recorded = await Promise.all(
       [...byUrl].map(
-        async ([url, ofNode]) => (url !== undefined && (await passOn(url, ofNode, term, hlc))) || book.sell(ofNode, term, hlc),
+        async ([url, ofNode]) =>
+          (url !== undefined && (await passOn(url, ofNode, term, hlc))) || book.sell(ofNode, term, hlc),
       ),
     );
     return recorded.every(Boolean);

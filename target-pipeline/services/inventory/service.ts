@@ -1,4 +1,7 @@
-/** The inventory service. It reserves and releases stock for the leader of the order nodes, and records the sales of confirmed orders. */
+/**
+ * The inventory service. It reserves and releases stock for the leader of the order nodes, and records the sales of
+ * confirmed orders.
+ */
 import { z } from 'zod';
 import type { Term } from '../../coordination/index.ts';
 import type { OrderEvent } from '../../events/event.ts';
@@ -7,7 +10,15 @@ import { fingerprint } from '../../resilience/index.ts';
 import { defined } from '../../runtime/defined.ts';
 import type { IncomingRequest, OutgoingResponse, Runtime } from '../../runtime/port.ts';
 import type { Fence } from '../../store/index.ts';
-import { causeSchema, json, ProblemError, parseBody, type Route, requireFence, requireIdempotencyKey } from '../http.ts';
+import {
+  causeSchema,
+  json,
+  ProblemError,
+  parseBody,
+  type Route,
+  requireFence,
+  requireIdempotencyKey,
+} from '../http.ts';
 import { keyReused } from '../payment/service.ts';
 import { createRetention } from './retention.ts';
 import type { BookAnswer, StockBook } from './stock-book.ts';
@@ -17,12 +28,23 @@ export interface InventoryOptions {
   readonly clock: HybridLogicalClock;
   /** Units of each SKU before the first order. Other SKUs can't be ordered. */
   readonly catalogue: ReadonlyMap<string, number>;
-  /** How long finished reservations are kept, in milliseconds. It must exceed the longest retry time plus the longest pause of a node. */
+  /**
+   * How long finished reservations are kept, in milliseconds. It must exceed the longest retry time plus the longest
+   * pause of a node.
+   */
   readonly retentionMs: number;
 }
 
-const reserveSchema = z.strictObject({ orderId: z.string().min(1).max(100), quantity: z.int().positive(), cause: causeSchema });
-const releaseSchema = z.strictObject({ orderId: z.string().min(1).max(100), sold: z.int().positive().optional(), cause: causeSchema });
+const reserveSchema = z.strictObject({
+  orderId: z.string().min(1).max(100),
+  quantity: z.int().positive(),
+  cause: causeSchema,
+});
+const releaseSchema = z.strictObject({
+  orderId: z.string().min(1).max(100),
+  sold: z.int().positive().optional(),
+  cause: causeSchema,
+});
 
 interface RequestParts<Body> {
   readonly body: Body;
@@ -33,15 +55,24 @@ interface RequestParts<Body> {
 }
 
 export function unknownSku(sku: string): ProblemError {
-  return new ProblemError({ code: 'not-found', status: 404, detail: `There is no SKU ${JSON.stringify(sku)} in the catalogue.` });
+  return new ProblemError({
+    code: 'not-found',
+    status: 404,
+    detail: `There is no SKU ${JSON.stringify(sku)} in the catalogue.`,
+  });
 }
 
 export function inventoryRoutes(runtime: Runtime, options: InventoryOptions): readonly Route[] {
   const { book, clock } = options;
   const removableBeforeMs = createRetention(runtime.clock, options.retentionMs);
-  const dedupeHits = runtime.metrics.counter('dedupe_hits_total', 'Repeated requests that had no second effect.', ['service']);
+  const dedupeHits = runtime.metrics.counter('dedupe_hits_total', 'Repeated requests that had no second effect.', [
+    'service',
+  ]);
   dedupeHits.inc({ service: 'inventory' }, 0);
-  /** Handles a reserve or a release request: checks its headers and body, calls `decide`, and turns the decision into a response. */
+  /**
+   * Handles a reserve or a release request: checks its headers and body, calls `decide`, and turns the decision into a
+   * response.
+   */
   const handle = async <Body extends { readonly orderId: string; readonly cause: string }>(
     request: IncomingRequest,
     sku: string,
@@ -53,7 +84,13 @@ export function inventoryRoutes(runtime: Runtime, options: InventoryOptions): re
     const body = parseBody(schema, request);
     const initial = options.catalogue.get(sku);
     if (initial === undefined) throw unknownSku(sku);
-    const parts = { body, key, fingerprint: shortFingerprint(body), hlc: clock.after([body.cause]), stock: { sku, initial } };
+    const parts = {
+      body,
+      key,
+      fingerprint: shortFingerprint(body),
+      hlc: clock.after([body.cause]),
+      stock: { sku, initial },
+    };
     const decision = await decide(parts, fence);
     switch (decision.kind) {
       case 'mismatch':
@@ -81,7 +118,11 @@ export function inventoryRoutes(runtime: Runtime, options: InventoryOptions): re
       path: '/stock/:sku/reserve',
       handle: (request, params) =>
         handle(request, params['sku'] ?? '', reserveSchema, ({ body, stock, ...call }, fence) => {
-          const foldBeforeHlc = formatStamp({ wallMs: removableBeforeMs(parseStamp(body.cause).wallMs), counter: 0, node: 'fold' });
+          const foldBeforeHlc = formatStamp({
+            wallMs: removableBeforeMs(parseStamp(body.cause).wallMs),
+            counter: 0,
+            node: 'fold',
+          });
           return book.reserve({ ...stock, request: { ...call, ...body }, foldBeforeHlc }, fence);
         }),
     },
@@ -96,16 +137,26 @@ export function inventoryRoutes(runtime: Runtime, options: InventoryOptions): re
   ];
 }
 
-/** The stock stores a fingerprint for each request, so it is short, but long enough to notice if a caller reuses a key by mistake. */
+/**
+ * The stock stores a fingerprint for each request, so it is short, but long enough to notice if a caller reuses a key
+ * by mistake.
+ */
 function shortFingerprint({ cause: _cause, ...body }: { readonly cause: string }): string {
   return fingerprint(body).slice(0, 16);
 }
 
-/** Returns the function with which the consumer processes a batch of events. Processing a batch twice changes nothing. */
-export function commitSales({ book, clock, catalogue }: InventoryOptions, term: Term): (events: readonly OrderEvent[]) => Promise<boolean> {
+/**
+ * Returns the function with which the consumer processes a batch of events. Processing a batch twice changes nothing.
+ */
+export function commitSales(
+  { book, clock, catalogue }: InventoryOptions,
+  term: Term,
+): (events: readonly OrderEvent[]) => Promise<boolean> {
   return async (events) => {
     const sales = events.flatMap(({ type, orderId, items }) =>
-      type === 'order-confirmed' ? items.map(({ sku, quantity }) => ({ sku, initial: catalogue.get(sku) ?? 0, orderId, quantity })) : [],
+      type === 'order-confirmed'
+        ? items.map(({ sku, quantity }) => ({ sku, initial: catalogue.get(sku) ?? 0, orderId, quantity }))
+        : [],
     );
     return book.sell(sales, term, clock.after(events.map(({ hlc }) => hlc)));
   };

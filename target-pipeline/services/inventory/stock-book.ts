@@ -1,4 +1,7 @@
-/** The interface of both ways to keep the stock: linearizable, in quorum registers, or eventually consistent, on each inventory node. */
+/**
+ * The interface of both ways to keep the stock: linearizable, in quorum registers, or eventually consistent, on each
+ * inventory node.
+ */
 import type { Term } from '../../coordination/index.ts';
 import type { Fence } from '../../store/index.ts';
 import type { ReleaseRequest, ReserveRequest, StockAnswer } from './stock.ts';
@@ -36,6 +39,9 @@ export interface Sale extends StockCall {
 export interface StockBook {
   reserve(call: ReserveCall, fence: Fence): Promise<BookAnswer>;
   release(call: ReleaseCall, fence: Fence): Promise<BookAnswer>;
-  /** Records the sales of confirmed orders. A repeated sale counts once. Resolves `false` when the caller must try again. */
+  /**
+   * Records the sales of confirmed orders. A repeated sale counts once. Resolves `false` when the caller must try
+   * again.
+   */
   sell(sales: readonly Sale[], term: Term, hlc: string): Promise<boolean>;
 }

@@ -1,4 +1,7 @@
-/** Sets up one of two ways to keep the stock: in quorum registers, or on the inventory nodes, which exchange their changes. */
+/**
+ * Sets up one of two ways to keep the stock: in quorum registers, or on the inventory nodes, which exchange their
+ * changes.
+ */
 import type { Term } from '../../coordination/index.ts';
 import type { Runtime } from '../../runtime/port.ts';
 import type { Route } from '../http.ts';

@@ -16,9 +16,21 @@ const step: fc.Arbitrary<Step> = fc.oneof(
 );
 
 const reserveAt = (stock: Stock, id: string, quantity: number, at: number, cause = at): StockDecision =>
-  reserve(stock, { orderId: id, quantity, key: `${id}:reserve`, fingerprint: String(quantity), cause: stamp(cause), hlc: stamp(at) });
+  reserve(stock, {
+    orderId: id,
+    quantity,
+    key: `${id}:reserve`,
+    fingerprint: String(quantity),
+    cause: stamp(cause),
+    hlc: stamp(at),
+  });
 
-const releaseAt = (stock: Stock, id: string, at: number, { sold, cause = at }: { sold?: number; cause?: number } = {}): StockDecision =>
+const releaseAt = (
+  stock: Stock,
+  id: string,
+  at: number,
+  { sold, cause = at }: { sold?: number; cause?: number } = {},
+): StockDecision =>
   release(stock, {
     orderId: id,
     key: `${id}:release`,
@@ -30,7 +42,8 @@ const releaseAt = (stock: Stock, id: string, at: number, { sold, cause = at }: {
 
 function apply(stock: Stock, one: Step, at: number): { readonly stock: Stock; readonly answer: unknown } {
   if (one.kind === 'commit') return { stock: commit(stock, [one.orderId], stamp(at)), answer: 'committed' };
-  const decision = one.kind === 'reserve' ? reserveAt(stock, one.orderId, one.quantity, at) : releaseAt(stock, one.orderId, at);
+  const decision =
+    one.kind === 'reserve' ? reserveAt(stock, one.orderId, one.quantity, at) : releaseAt(stock, one.orderId, at);
   return {
     stock: decision.kind === 'apply' ? decision.stock : stock,
     answer: decision.kind === 'apply' || decision.kind === 'duplicate' ? decision.answer : decision.kind,
@@ -55,7 +68,10 @@ describe('the stock of a SKU', () => {
         for (const [at, one] of steps.entries()) {
           stock = apply(stock, one, at).stock;
           const held = (state: string): number =>
-            Object.values(stock.reservations).reduce((sum, each) => sum + (each.state === state ? each.quantity : 0), 0);
+            Object.values(stock.reservations).reduce(
+              (sum, each) => sum + (each.state === state ? each.quantity : 0),
+              0,
+            );
           expect(stock.available + stock.reserved + stock.sold).toBe(10);
           expect(stock.available).toBeGreaterThanOrEqual(0);
           expect([stock.reserved, stock.sold]).toEqual([held('reserved'), held('committed')]);
@@ -66,14 +82,19 @@ describe('the stock of a SKU', () => {
 
   it('carries out a repeated request only once, and gives the first response again', () => {
     fc.assert(
-      fc.property(fc.array(step, { maxLength: 20 }), step, fc.array(step, { maxLength: 5 }), (steps, repeated, since) => {
-        const before = steps.reduce((stock, one, at) => apply(stock, one, at).stock, initialStock(10));
-        const first = apply(before, repeated, 100);
-        const later = since.reduce((stock, one, at) => apply(stock, one, 200 + at).stock, first.stock);
-        const again = apply(later, repeated, 300);
-        expect(again.answer).toEqual(first.answer);
-        if (repeated.kind !== 'commit') expect(again.stock).toEqual(later);
-      }),
+      fc.property(
+        fc.array(step, { maxLength: 20 }),
+        step,
+        fc.array(step, { maxLength: 5 }),
+        (steps, repeated, since) => {
+          const before = steps.reduce((stock, one, at) => apply(stock, one, at).stock, initialStock(10));
+          const first = apply(before, repeated, 100);
+          const later = since.reduce((stock, one, at) => apply(stock, one, 200 + at).stock, first.stock);
+          const again = apply(later, repeated, 300);
+          expect(again.answer).toEqual(first.answer);
+          if (repeated.kind !== 'commit') expect(again.stock).toEqual(later);
+        },
+      ),
     );
   });
 
@@ -88,7 +109,14 @@ describe('the stock of a SKU', () => {
   it('refuses a different request with a used key, also for another order', () => {
     const { stock } = apply(initialStock(10), { kind: 'reserve', orderId: 'o1', quantity: 3 }, 1);
     expect(reserveAt(stock, 'o1', 4, 2)).toEqual({ kind: 'mismatch' });
-    const stolen = { orderId: 'o2', quantity: 1, key: 'o1:reserve', fingerprint: 'of o2', cause: stamp(2), hlc: stamp(2) };
+    const stolen = {
+      orderId: 'o2',
+      quantity: 1,
+      key: 'o1:reserve',
+      fingerprint: 'of o2',
+      cause: stamp(2),
+      hlc: stamp(2),
+    };
     expect(reserve(stock, stolen)).toEqual({ kind: 'mismatch' });
     const released = apply(stock, { kind: 'release', orderId: 'o1' }, 3).stock;
     expect(releaseAt(released, 'o1', 4, { sold: 3 })).toEqual({ kind: 'mismatch' });
@@ -115,7 +143,11 @@ describe('folding', () => {
   it('limits the size of a popular SKU to the reservations of the retention time', () => {
     let stock = initialStock(1_000_000);
     for (let at = 0; at < 3000; at += 1) {
-      stock = apply(fold(stock, stamp(Math.max(0, at - 50))), { kind: 'reserve', orderId: `o${at}`, quantity: 1 }, at).stock;
+      stock = apply(
+        fold(stock, stamp(Math.max(0, at - 50))),
+        { kind: 'reserve', orderId: `o${at}`, quantity: 1 },
+        at,
+      ).stock;
       stock = commit(stock, [`o${at}`], stamp(at));
     }
     expect([Object.keys(stock.reservations).length, stock.sold]).toEqual([51, 3000]);
@@ -140,7 +172,11 @@ describe('folding', () => {
     const cancelled = apply(initialStock(10), { kind: 'release', orderId: 'o1' }, 5).stock;
     const forgotten = fold(cancelled, stamp(100));
     const late = reserveAt(forgotten, 'o1', 3, 110, 4);
-    expect(late).toMatchObject({ kind: 'apply', answer: { outcome: 'expired' }, stock: { available: 10, reserved: 0 } });
+    expect(late).toMatchObject({
+      kind: 'apply',
+      answer: { outcome: 'expired' },
+      stock: { available: 10, reserved: 0 },
+    });
     expect(reserveAt(forgotten, 'o2', 3, 110, 105)).toMatchObject({ kind: 'apply', answer: { outcome: 'reserved' } });
   });
 
@@ -156,7 +192,8 @@ describe('folding', () => {
           if (one.kind === 'commit' && known?.state === 'reserved') bought.set(one.orderId, known.quantity);
           const sold = one.kind === 'release' && known === undefined ? bought.get(one.orderId) : undefined;
           const decision = sold === undefined ? undefined : releaseAt(stock, one.orderId, at, { sold });
-          stock = decision === undefined ? apply(stock, one, at).stock : decision.kind === 'apply' ? decision.stock : stock;
+          stock =
+            decision === undefined ? apply(stock, one, at).stock : decision.kind === 'apply' ? decision.stock : stock;
           if (one.kind === 'release') bought.delete(one.orderId);
           expect(stock.available + stock.reserved + stock.sold).toBe(10);
           expect(Math.min(stock.available, stock.reserved, stock.sold)).toBeGreaterThanOrEqual(0);

@@ -1,20 +1,22 @@
 /**
- * The stock of one SKU, as stored in the register `stock/<sku>`. Its counters and reservations are one value, so that one change writes an
- * effect together with its idempotency key. All functions here are pure. A release that arrives before its reserve leaves a tombstone,
- * which makes the late reserve fail.
+ * The stock of one SKU, as stored in the register `stock/<sku>`. Its counters and reservations are one value, so that
+ * one change writes an effect together with its idempotency key. All functions here are pure. A release that arrives
+ * before its reserve leaves a tombstone, which makes the late reserve fail.
  *
- * Finished reservations are removed ("folded") after a while, or the value of a popular SKU would grow with every order ever placed. Their
- * units stay in the counters.
+ * Finished reservations are removed ("folded") after a while, or the value of a popular SKU would grow with every order
+ * ever placed. Their units stay in the counters.
  *
- * So a request may be about a reservation that was removed. Its stamps show whether that is possible. Every removed reservation last
- * changed before `foldedBefore`, and a request never changes a reservation before the stamp of its own cause. So a request whose cause is
- * later than `foldedBefore` was never carried out.
+ * So a request may be about a reservation that was removed. Its stamps show whether that is possible. Every removed
+ * reservation last changed before `foldedBefore`, and a request never changes a reservation before the stamp of its own
+ * cause. So a request whose cause is later than `foldedBefore` was never carried out.
  */
 import { claim, type IdempotencyRecord } from '../../resilience/index.ts';
 
 export type ReservationState = 'reserved' | 'committed' | 'released' | 'refused';
 
-/** `expired`: the request is so old that it may have been carried out, undone and forgotten. It is not carried out now. */
+/**
+ * `expired`: the request is so old that it may have been carried out, undone and forgotten. It is not carried out now.
+ */
 export type StockOutcome = 'reserved' | 'insufficient' | 'released' | 'expired';
 
 export interface StockAnswer {
@@ -28,7 +30,9 @@ export interface Reservation {
   readonly state: ReservationState;
   /** Stamp of the last change. */
   readonly hlc: string;
-  /** The stored responses. A repeated request gets the first response again, even if the reservation has changed since. */
+  /**
+   * The stored responses. A repeated request gets the first response again, even if the reservation has changed since.
+   */
   readonly answers: readonly IdempotencyRecord<StockAnswer>[];
 }
 
@@ -38,7 +42,9 @@ export interface Stock {
   readonly sold: number;
   /** By order id. */
   readonly reservations: Readonly<Record<string, Reservation>>;
-  /** Finished reservations that last changed before this stamp may have been removed. Absent when none was removed yet. */
+  /**
+   * Finished reservations that last changed before this stamp may have been removed. Absent when none was removed yet.
+   */
   readonly foldedBefore?: string;
 }
 
@@ -61,7 +67,10 @@ export interface ReleaseRequest extends StockCall {
   readonly sold?: number;
 }
 
-/** `undecidable`: the request is so old that it may have been carried out and forgotten. Carrying it out twice would be wrong. */
+/**
+ * `undecidable`: the request is so old that it may have been carried out and forgotten. Carrying it out twice would be
+ * wrong.
+ */
 export type StockDecision =
   | { readonly kind: 'apply'; readonly stock: Stock; readonly answer: StockAnswer }
   | { readonly kind: 'duplicate'; readonly answer: StockAnswer }
@@ -85,7 +94,12 @@ function earlierDecision(stock: Stock, { key, fingerprint }: StockCall): StockDe
 }
 
 /** Decides to change the order's reservation to `reservation`, and stores the response with it. */
-function changeReservation(stock: Stock, call: StockCall, outcome: StockOutcome, reservation: Omit<Reservation, 'answers'>): StockDecision {
+function changeReservation(
+  stock: Stock,
+  call: StockCall,
+  outcome: StockOutcome,
+  reservation: Omit<Reservation, 'answers'>,
+): StockDecision {
   const answer = { outcome, hlc: call.hlc };
   const before = reservationOf(stock, call.orderId)?.answers ?? [];
   const answers = [...before, { key: call.key, fingerprint: call.fingerprint, result: answer }];
@@ -118,7 +132,8 @@ export function reserve(stock: Stock, call: ReserveRequest): StockDecision {
     return changeReservation(stock, call, outcomeOfState[known.state], { ...known, hlc });
   }
   if (mayBeFolded(stock, call)) return changeReservation(stock, call, 'expired', { quantity, state: 'refused', hlc });
-  if (stock.available < quantity) return changeReservation(stock, call, 'insufficient', { quantity, state: 'refused', hlc });
+  if (stock.available < quantity)
+    return changeReservation(stock, call, 'insufficient', { quantity, state: 'refused', hlc });
   return takeUnits(stock, call);
 }
 
@@ -137,7 +152,11 @@ export function release(stock: Stock, call: ReleaseRequest): StockDecision {
   const known = reservationOf(stock, orderId);
   if (known === undefined && sold !== undefined) {
     if (mayBeFolded(stock, call)) return { kind: 'undecidable' };
-    return changeReservation(giveBack(stock, 'committed', sold), call, 'released', { quantity: sold, state: 'released', hlc });
+    return changeReservation(giveBack(stock, 'committed', sold), call, 'released', {
+      quantity: sold,
+      state: 'released',
+      hlc,
+    });
   }
   const { quantity, state } = known ?? { quantity: 0, state: 'released' as const };
   return changeReservation(giveBack(stock, state, quantity), call, 'released', { quantity, state: 'released', hlc });
@@ -161,7 +180,10 @@ export function giveBack(stock: Stock, state: ReservationState, quantity: number
 /** Changes the stock for confirmed orders. Seeded bugs replace this function. */
 export type Sell = (stock: Stock, orderIds: readonly string[], hlc: string) => Stock;
 
-/** Turns the reservations of confirmed orders into sales. Repeating it changes nothing, and released reservations stay released. */
+/**
+ * Turns the reservations of confirmed orders into sales. Repeating it changes nothing, and released reservations stay
+ * released.
+ */
 export const commit: Sell = (stock, orderIds, hlc) =>
   orderIds.reduce((now, orderId) => {
     const known = reservationOf(now, orderId);
@@ -180,5 +202,9 @@ export function fold(stock: Stock, beforeHlc: string): Stock {
   const kept = all.filter(([, one]) => one.state === 'reserved' || one.hlc >= beforeHlc);
   if (kept.length === all.length) return stock;
   const { foldedBefore = beforeHlc } = stock;
-  return { ...stock, reservations: Object.fromEntries(kept), foldedBefore: foldedBefore > beforeHlc ? foldedBefore : beforeHlc };
+  return {
+    ...stock,
+    reservations: Object.fromEntries(kept),
+    foldedBefore: foldedBefore > beforeHlc ? foldedBefore : beforeHlc,
+  };
 }

@@ -1,6 +1,6 @@
 /**
- * What an order node does while it is the leader. Each term has its own orchestrator and event log writer. Requests can wait here until
- * their order is finished.
+ * What an order node does while it is the leader. Each term has its own orchestrator and event log writer. Requests can
+ * wait here until their order is finished.
  */
 
 import type { leaseTiming } from '../../coordination/index.ts';

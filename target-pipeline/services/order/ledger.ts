@@ -1,6 +1,6 @@
 /**
- * The ledger: all orders, payments, stock and events of the pipeline, in pages. Each entry is read linearizably. A run reads it at the end,
- * after the pipeline has settled.
+ * The ledger: all orders, payments, stock and events of the pipeline, in pages. Each entry is read linearizably. A run
+ * reads it at the end, after the pipeline has settled.
  */
 
 import type { OrderEvent } from '../../events/event.ts';
@@ -31,7 +31,8 @@ export function ledgerRoutes({ registers, stock, catalogue, timeoutMs }: LedgerO
     payments: { prefix: 'payment/', entry: (orderId, value) => paymentEntry(orderId, value as PaymentAccount) },
     events: {
       prefix: 'log/orders/',
-      entry: (_segment, value) => (value as readonly OrderEvent[]).map(({ orderId, type, hlc }) => ({ orderId, type, hlc })),
+      entry: (_segment, value) =>
+        (value as readonly OrderEvent[]).map(({ orderId, type, hlc }) => ({ orderId, type, hlc })),
     },
   };
 

@@ -1,4 +1,7 @@
-/** Routes to place, read and cancel orders. Only the leader places and cancels orders; the other nodes forward these requests to it. */
+/**
+ * Routes to place, read and cancel orders. Only the leader places and cancels orders; the other nodes forward these
+ * requests to it.
+ */
 import { z } from 'zod';
 import type { Term } from '../../coordination/index.ts';
 import type { HybridLogicalClock } from '../../events/hybrid-logical-clock.ts';
@@ -32,7 +35,10 @@ export interface OrdersOptions {
   readonly orderUrls: ReadonlyMap<string, string>;
   /** The longest time that a request may take, in milliseconds. */
   readonly requestTimeoutMs: number;
-  /** New orders are refused while this many are unfinished. Otherwise an order could take so long that the inventory forgets it. */
+  /**
+   * New orders are refused while this many are unfinished. Otherwise an order could take so long that the inventory
+   * forgets it.
+   */
   readonly unfinishedMax: number;
 }
 
@@ -43,7 +49,10 @@ const placeSchema = z.strictObject({
     .array(z.strictObject({ sku: z.string().min(1).max(100), quantity: z.int().positive().max(quantityMax) }))
     .min(1)
     .max(10)
-    .refine((items) => new Set(items.map((item) => item.sku)).size === items.length, 'list each SKU once and add up its quantities'),
+    .refine(
+      (items) => new Set(items.map((item) => item.sku)).size === items.length,
+      'list each SKU once and add up its quantities',
+    ),
   amountCents: z
     .int()
     .positive()
@@ -68,12 +77,20 @@ export function orderView(record: OrderRecord): object {
 
 export function orderRoutes(runtime: Runtime, options: OrdersOptions): readonly Route[] {
   const { registers, clock, leadership, customerRules } = options;
-  const dedupeHits = runtime.metrics.counter('dedupe_hits_total', 'Repeated requests that had no second effect.', ['service']);
+  const dedupeHits = runtime.metrics.counter('dedupe_hits_total', 'Repeated requests that had no second effect.', [
+    'service',
+  ]);
   dedupeHits.inc({ service: 'order' }, 0);
   const shed = runtime.metrics.counter('requests_shed_total', 'Requests shed before any work began.', ['reason']);
 
-  /** Runs `handle` if this node is the leader. Otherwise forwards the request to the leader, which does not forward it again. */
-  const byLeader = async (request: IncomingRequest, handle: (leading: Leading) => Promise<OutgoingResponse>): Promise<OutgoingResponse> => {
+  /**
+   * Runs `handle` if this node is the leader. Otherwise forwards the request to the leader, which does not forward it
+   * again.
+   */
+  const byLeader = async (
+    request: IncomingRequest,
+    handle: (leading: Leading) => Promise<OutgoingResponse>,
+  ): Promise<OutgoingResponse> => {
     const leading = leadership.leading();
     if (leading !== undefined) return handle(leading);
     const leader = leadership.knownLeader();
@@ -97,7 +114,9 @@ export function orderRoutes(runtime: Runtime, options: OrdersOptions): readonly 
       return {
         status: response.status,
         body: response.body,
-        headers: Object.fromEntries(Object.entries(response.headers).filter(([name]) => returnedHeaders.includes(name))),
+        headers: Object.fromEntries(
+          Object.entries(response.headers).filter(([name]) => returnedHeaders.includes(name)),
+        ),
       };
     } catch (error) {
       if (!(error instanceof TransportError)) throw error;
@@ -105,7 +124,8 @@ export function orderRoutes(runtime: Runtime, options: OrdersOptions): readonly 
       throw new ProblemError({
         code: 'indeterminate',
         status: 504,
-        detail: 'The leader did not respond, but may have carried out the request. Retry with the same idempotency key.',
+        detail:
+          'The leader did not respond, but may have carried out the request. Retry with the same idempotency key.',
       });
     }
   };
@@ -115,7 +135,11 @@ export function orderRoutes(runtime: Runtime, options: OrdersOptions): readonly 
     const wanted = parseBody(placeSchema, request);
     const unknown = wanted.items.filter((item) => !options.catalogue.has(item.sku)).map((item) => item.sku);
     if (unknown.length > 0) {
-      throw new ProblemError({ code: 'invalid-request', status: 422, detail: `There is no SKU ${unknown.join(', ')} in the catalogue.` });
+      throw new ProblemError({
+        code: 'invalid-request',
+        status: 422,
+        detail: `There is no SKU ${unknown.join(', ')} in the catalogue.`,
+      });
     }
     return byLeader(request, async (leading) => {
       if (leading.orchestrator.inProgress() >= options.unfinishedMax) {
@@ -164,7 +188,8 @@ export function orderRoutes(runtime: Runtime, options: OrdersOptions): readonly 
       },
       changeTimeoutMs,
     );
-    // The order may have been stored although the change failed. Start its saga now, so that it doesn't wait for the next sweep.
+    // The order may have been stored although the change failed. Start its saga now, so that it doesn't wait for the
+    // next sweep.
     if (outcome.kind !== 'done') orchestrator.drive(orderId);
     const placed = leaderResult(outcome);
     if (!customerRules.isSameRequest(placed.record, fingerprint)) throw keyReused();
@@ -172,7 +197,10 @@ export function orderRoutes(runtime: Runtime, options: OrdersOptions): readonly 
     return placed;
   };
 
-  const cancel = async (request: IncomingRequest, params: Readonly<Record<string, string>>): Promise<OutgoingResponse> => {
+  const cancel = async (
+    request: IncomingRequest,
+    params: Readonly<Record<string, string>>,
+  ): Promise<OutgoingResponse> => {
     requireIdempotencyKey(request);
     const orderId = orderIdOf(params);
     return byLeader(request, async ({ term, orchestrator }) => {
@@ -189,7 +217,12 @@ export function orderRoutes(runtime: Runtime, options: OrdersOptions): readonly 
         }
         if (record.status === 'CANCELLED') return json(200, orderView(record));
         orchestrator.drive(orderId, record);
-        return json(200, orderView((await cancelled.wait(remainingMs(deadline, runtime.clock), [term.signal, request.signal])) ?? record));
+        return json(
+          200,
+          orderView(
+            (await cancelled.wait(remainingMs(deadline, runtime.clock), [term.signal, request.signal])) ?? record,
+          ),
+        );
       } finally {
         cancelled.end();
       }
@@ -198,7 +231,8 @@ export function orderRoutes(runtime: Runtime, options: OrdersOptions): readonly 
 
   const startCancelling = async (term: Term, orderId: string): Promise<OrderRecord> => {
     // Read first. A change of a missing order would leave a promise on every replica's disk for ever.
-    if (resultOf(await registers.read(orderKey(orderId), { deadlineMs: changeTimeoutMs })) === null) throw noSuchOrder(orderId);
+    if (resultOf(await registers.read(orderKey(orderId), { deadlineMs: changeTimeoutMs })) === null)
+      throw noSuchOrder(orderId);
     for (let causes: readonly string[] = []; ; ) {
       const hlc = clock.after(causes);
       const outcome = await term.change<OrderRecord | 'absent' | { behind: string }>(
@@ -210,7 +244,9 @@ export function orderRoutes(runtime: Runtime, options: OrdersOptions): readonly 
           const behind = record.transitions.at(-1)?.hlc ?? '';
           if (behind >= hlc) return { kind: 'keep', result: { behind } };
           const next = transition(record, 'CANCELLING', hlc);
-          return next === undefined ? { kind: 'keep', result: record } : { kind: 'set', value: next, open: isOpen(next), result: next };
+          return next === undefined
+            ? { kind: 'keep', result: record }
+            : { kind: 'set', value: next, open: isOpen(next), result: next };
         },
         changeTimeoutMs,
       );
@@ -257,7 +293,10 @@ function notLeader(): ProblemError {
   );
 }
 
-/** Returns the result of a leader's change. If the fencing token was refused, this node leads no longer, and the customer must retry. */
+/**
+ * Returns the result of a leader's change. If the fencing token was refused, this node leads no longer, and the
+ * customer must retry.
+ */
 function leaderResult<T>(outcome: Parameters<typeof resultOf<T>>[0]): T {
   if (outcome.kind !== 'fenced') return resultOf(outcome);
   throw outcome.mayHaveHappened ? leaderChanged() : notLeader();
@@ -267,6 +306,7 @@ function leaderChanged(): ProblemError {
   return new ProblemError({
     code: 'indeterminate',
     status: 504,
-    detail: 'The leader changed during the request, which may have been carried out. Retry with the same idempotency key.',
+    detail:
+      'The leader changed during the request, which may have been carried out. Retry with the same idempotency key.',
   });
 }

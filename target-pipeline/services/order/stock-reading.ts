@@ -1,4 +1,7 @@
-/** Reads the stock for the order service: from a quorum of replicas or, if the stock is eventually consistent, from the inventory nodes. */
+/**
+ * Reads the stock for the order service: from a quorum of replicas or, if the stock is eventually consistent, from the
+ * inventory nodes.
+ */
 
 import { defined } from '../../runtime/defined.ts';
 import type { Runtime } from '../../runtime/port.ts';
@@ -41,7 +44,9 @@ export const pageEntries = 200;
 export const unavailable = (detail: string): ProblemError =>
   new ProblemError({ code: 'unavailable', status: 503, detail }, { 'retry-after': '1' });
 
-function toReservationList(reservations: Iterable<readonly [string, Pick<Reservation, 'quantity' | 'state'>]>): StockEntry['reservations'] {
+function toReservationList(
+  reservations: Iterable<readonly [string, Pick<Reservation, 'quantity' | 'state'>]>,
+): StockEntry['reservations'] {
   return [...reservations]
     .filter(([, one]) => one.state !== 'refused' && one.quantity > 0)
     .map(([orderId, { quantity, state }]) => ({ orderId, quantity, state }));
@@ -108,10 +113,15 @@ export function createEventualStockReader(
       }
       throw unavailable('No inventory node responded.');
     },
-    /** Joins the entries of all nodes that respond, as the nodes do when they exchange their changes. Everything is in one page. */
+    /**
+     * Joins the entries of all nodes that respond, as the nodes do when they exchange their changes. Everything is in
+     * one page.
+     */
     async page() {
       const requests = await Promise.allSettled(
-        inventoryUrls.map(async (url) => [await fetchEntries(url), await get<OversoldUnits>(`${url}${oversoldPath}`)] as const),
+        inventoryUrls.map(
+          async (url) => [await fetchEntries(url), await get<OversoldUnits>(`${url}${oversoldPath}`)] as const,
+        ),
       );
       const responses = requests.flatMap((request) => (request.status === 'fulfilled' ? [request.value] : []));
       if (responses.length === 0) throw unavailable('No inventory node responded.');

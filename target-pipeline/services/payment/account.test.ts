@@ -1,5 +1,12 @@
 import { describe, expect, it } from 'vitest';
-import { decidePayment, emptyAccount, isDuplicateEffect, netCents, type PaymentAccount, type PaymentCommand } from './account.ts';
+import {
+  decidePayment,
+  emptyAccount,
+  isDuplicateEffect,
+  netCents,
+  type PaymentAccount,
+  type PaymentCommand,
+} from './account.ts';
 
 const capture: PaymentCommand = { kind: 'capture', amountCents: 500 };
 const refund: PaymentCommand = { kind: 'refund' };
@@ -21,7 +28,13 @@ describe('the account of an order', () => {
   it('captures once, and gives the first response to a repeated key', () => {
     const { account } = applied(emptyAccount, capture, 'k', '1');
     expect(
-      decidePayment(account, { command: capture, key: 'k', fingerprint: 'fingerprint of k', hlc: '2', declineAboveCents: 1000 }),
+      decidePayment(account, {
+        command: capture,
+        key: 'k',
+        fingerprint: 'fingerprint of k',
+        hlc: '2',
+        declineAboveCents: 1000,
+      }),
     ).toMatchObject({
       kind: 'duplicate',
       answer: { outcome: 'captured', hlc: '1' },
@@ -32,7 +45,13 @@ describe('the account of an order', () => {
   it('refuses a used key with a different body', () => {
     const { account } = applied(emptyAccount, capture, 'k', '1');
     expect(
-      decidePayment(account, { command: capture, key: 'k', fingerprint: 'another fingerprint', hlc: '2', declineAboveCents: 1000 }),
+      decidePayment(account, {
+        command: capture,
+        key: 'k',
+        fingerprint: 'another fingerprint',
+        hlc: '2',
+        declineAboveCents: 1000,
+      }),
     ).toEqual({ kind: 'mismatch' });
   });
 
@@ -55,7 +74,13 @@ describe('the account of an order', () => {
     const declined = applied(emptyAccount, capture, 'k', '1', 499);
     expect(declined.outcome).toBe('declined');
     expect(
-      decidePayment(declined.account, { command: capture, key: 'k', fingerprint: 'fingerprint of k', hlc: '2', declineAboveCents: 10_000 }),
+      decidePayment(declined.account, {
+        command: capture,
+        key: 'k',
+        fingerprint: 'fingerprint of k',
+        hlc: '2',
+        declineAboveCents: 10_000,
+      }),
     ).toMatchObject({
       kind: 'duplicate',
       answer: { outcome: 'declined' },
@@ -64,11 +89,15 @@ describe('the account of an order', () => {
 
   it('refuses an effect whose stamp is not later than the last one', () => {
     const { account } = applied(emptyAccount, capture, 'k', '5');
-    expect(decidePayment(account, { command: refund, key: 'r', fingerprint: 'f', hlc: '4', declineAboveCents: 1000 })).toEqual({
+    expect(
+      decidePayment(account, { command: refund, key: 'r', fingerprint: 'f', hlc: '4', declineAboveCents: 1000 }),
+    ).toEqual({
       kind: 'behind',
       hlc: '5',
     });
-    expect(decidePayment(account, { command: refund, key: 'r', fingerprint: 'f', hlc: '5', declineAboveCents: 1000 })).toEqual({
+    expect(
+      decidePayment(account, { command: refund, key: 'r', fingerprint: 'f', hlc: '5', declineAboveCents: 1000 }),
+    ).toEqual({
       kind: 'behind',
       hlc: '5',
     });

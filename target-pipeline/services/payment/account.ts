@@ -1,6 +1,6 @@
 /**
- * The payment account of one order, as stored in the register `payment/<orderId>`. Each effect and its idempotency key are part of one
- * value, so that one change writes both or neither. All functions here are pure.
+ * The payment account of one order, as stored in the register `payment/<orderId>`. Each effect and its idempotency key
+ * are part of one value, so that one change writes both or neither. All functions here are pure.
  */
 import { claim, type IdempotencyRecord } from '../../resilience/index.ts';
 
@@ -31,7 +31,10 @@ export interface PaymentCall {
 
 export type PaymentCommand = { readonly kind: 'capture'; readonly amountCents: number } | { readonly kind: 'refund' };
 
-/** `behind`: the account already has a stamp that isn't earlier than the request's. The effect would seem to come before its cause. */
+/**
+ * `behind`: the account already has a stamp that isn't earlier than the request's. The effect would seem to come before
+ * its cause.
+ */
 export type PaymentDecision =
   | { readonly kind: 'apply'; readonly account: PaymentAccount; readonly answer: PaymentAnswer }
   | { readonly kind: 'duplicate'; readonly answer: PaymentAnswer }
@@ -41,7 +44,8 @@ export type PaymentDecision =
 export function netCents(account: PaymentAccount): number {
   return account.answers.reduce(
     (sum, { result }) =>
-      sum + (result.outcome === 'captured' ? result.amountCents : result.outcome === 'refunded' ? -result.amountCents : 0),
+      sum +
+      (result.outcome === 'captured' ? result.amountCents : result.outcome === 'refunded' ? -result.amountCents : 0),
     0,
   );
 }
@@ -49,17 +53,24 @@ export function netCents(account: PaymentAccount): number {
 /** Returns whether the latest effect repeats an earlier one. An order may be captured once and refunded once. */
 export function isDuplicateEffect({ answers }: PaymentAccount): boolean {
   const newest = answers.at(-1)?.result.outcome;
-  return (newest === 'captured' || newest === 'refunded') && answers.filter(({ result }) => result.outcome === newest).length > 1;
+  return (
+    (newest === 'captured' || newest === 'refunded') &&
+    answers.filter(({ result }) => result.outcome === newest).length > 1
+  );
 }
 
 export function decidePayment(account: PaymentAccount, call: PaymentCall): PaymentDecision {
   const claimed = claim(account.answers, call.key, call.fingerprint);
-  if (claimed !== 'new') return claimed === 'mismatch' ? { kind: 'mismatch' } : { kind: 'duplicate', answer: claimed.result };
+  if (claimed !== 'new')
+    return claimed === 'mismatch' ? { kind: 'mismatch' } : { kind: 'duplicate', answer: claimed.result };
   return carryOut(account, call);
 }
 
 /** Carries out a request that is not a repetition. */
-export function carryOut(account: PaymentAccount, { command, key, fingerprint, hlc, declineAboveCents }: PaymentCall): PaymentDecision {
+export function carryOut(
+  account: PaymentAccount,
+  { command, key, fingerprint, hlc, declineAboveCents }: PaymentCall,
+): PaymentDecision {
   const last = account.answers.at(-1)?.result.hlc;
   if (last !== undefined && last >= hlc) return { kind: 'behind', hlc: last };
   const answer = respond(account, command, hlc, declineAboveCents);
@@ -73,10 +84,17 @@ export function carryOut(account: PaymentAccount, { command, key, fingerprint, h
   };
 }
 
-function respond(account: PaymentAccount, command: PaymentCommand, hlc: string, declineAboveCents: number): PaymentAnswer {
+function respond(
+  account: PaymentAccount,
+  command: PaymentCommand,
+  hlc: string,
+  declineAboveCents: number,
+): PaymentAnswer {
   if (command.kind === 'refund') {
     const refundCents = netCents(account);
-    return refundCents > 0 ? { outcome: 'refunded', amountCents: refundCents, hlc } : { outcome: 'voided', amountCents: 0, hlc };
+    return refundCents > 0
+      ? { outcome: 'refunded', amountCents: refundCents, hlc }
+      : { outcome: 'voided', amountCents: 0, hlc };
   }
   if (account.voided) return { outcome: 'voided', amountCents: 0, hlc };
   if (command.amountCents > declineAboveCents) return { outcome: 'declined', amountCents: 0, hlc };

@@ -15,7 +15,9 @@ export const moveInOneChange: MoveMoney = (registers, register, call, options) =
     register,
     (value) => {
       const decision = decidePayment((value as PaymentAccount | null) ?? emptyAccount, call);
-      return decision.kind === 'apply' ? { kind: 'set', value: decision.account, result: decision } : { kind: 'keep', result: decision };
+      return decision.kind === 'apply'
+        ? { kind: 'set', value: decision.account, result: decision }
+        : { kind: 'keep', result: decision };
     },
     options,
   );

@@ -1,10 +1,28 @@
-/** The payment service. It captures and refunds money for the order nodes' leader, and limits how many requests it handles at once. */
+/**
+ * The payment service. It captures and refunds money for the order nodes' leader, and limits how many requests it
+ * handles at once.
+ */
 import { z } from 'zod';
 import type { HybridLogicalClock } from '../../events/hybrid-logical-clock.ts';
-import { fingerprint as fingerprintOf, type KeyGuard, type LoadShedder, requestDeadline, shedResponse } from '../../resilience/index.ts';
+import {
+  fingerprint as fingerprintOf,
+  type KeyGuard,
+  type LoadShedder,
+  requestDeadline,
+  shedResponse,
+} from '../../resilience/index.ts';
 import type { IncomingRequest, OutgoingResponse, Runtime } from '../../runtime/port.ts';
 import type { Fence, Registers } from '../../store/index.ts';
-import { causeSchema, json, ProblemError, parseBody, type Route, requireFence, requireIdempotencyKey, resultOf } from '../http.ts';
+import {
+  causeSchema,
+  json,
+  ProblemError,
+  parseBody,
+  type Route,
+  requireFence,
+  requireIdempotencyKey,
+  resultOf,
+} from '../http.ts';
 import { isDuplicateEffect, type PaymentCommand, type PaymentDecision } from './account.ts';
 import type { MoveMoney } from './paying.ts';
 
@@ -32,7 +50,9 @@ export const paymentKey = (orderId: string): string => `payment/${orderId}`;
 
 export function paymentRoutes(runtime: Runtime, options: PaymentOptions): readonly Route[] {
   const guarded = options.guardKeys(retryAfterSeconds);
-  const dedupeHits = runtime.metrics.counter('dedupe_hits_total', 'Repeated requests that had no second effect.', ['service']);
+  const dedupeHits = runtime.metrics.counter('dedupe_hits_total', 'Repeated requests that had no second effect.', [
+    'service',
+  ]);
 
   const duplicateEffects = runtime.metrics.counter(
     'duplicate_effects_total',
@@ -65,7 +85,12 @@ export function paymentRoutes(runtime: Runtime, options: PaymentOptions): readon
     }
   };
 
-  const perform = async (request: IncomingRequest, orderId: string, command: PaymentCommand, cause: string): Promise<OutgoingResponse> => {
+  const perform = async (
+    request: IncomingRequest,
+    orderId: string,
+    command: PaymentCommand,
+    cause: string,
+  ): Promise<OutgoingResponse> => {
     const key = requireIdempotencyKey(request);
     const fence = requireFence(request);
     const fingerprint = fingerprintOf({ orderId, ...command });
@@ -76,7 +101,8 @@ export function paymentRoutes(runtime: Runtime, options: PaymentOptions): readon
         const decision = await decide(orderId, command, key, fingerprint, fence, cause);
         if (decision.kind === 'mismatch') throw keyReused();
         if (decision.kind === 'duplicate') dedupeHits.inc({ service: 'payment' });
-        if (decision.kind === 'apply' && isDuplicateEffect(decision.account)) duplicateEffects.inc({ service: 'payment' });
+        if (decision.kind === 'apply' && isDuplicateEffect(decision.account))
+          duplicateEffects.inc({ service: 'payment' });
         return json(200, decision.answer);
       });
       return admission.kind === 'done' ? admission.value : shedResponse(admission.reason, retryAfterSeconds);
@@ -95,7 +121,8 @@ export function paymentRoutes(runtime: Runtime, options: PaymentOptions): readon
     {
       method: 'POST',
       path: '/payments/:orderId/refund',
-      handle: (request, params) => perform(request, params['orderId'] ?? '', { kind: 'refund' }, parseBody(refundSchema, request).cause),
+      handle: (request, params) =>
+        perform(request, params['orderId'] ?? '', { kind: 'refund' }, parseBody(refundSchema, request).cause),
     },
   ];
 }
@@ -104,6 +131,7 @@ export function keyReused(): ProblemError {
   return new ProblemError({
     code: 'idempotency-key-reused',
     status: 422,
-    detail: 'This idempotency key was used before with a different body. Use a new key for a new request, or send the same body again.',
+    detail:
+      'This idempotency key was used before with a different body. Use a new key for a new request, or send the same body again.',
   });
 }

@@ -1,4 +1,7 @@
-/** Compares the solver with methods that share no code with it. The checker asks it only about hard histories, so other tests rarely reach it. */
+/**
+ * Compares the solver with methods that share no code with it. The checker asks it only about hard histories, so other
+ * tests rarely reach it.
+ */
 import { describe, expect, it } from 'vitest';
 import type { Operation } from '../../../../core/history/index.ts';
 import { cases } from '../../../../tests/test-support/cases.ts';
@@ -21,24 +24,35 @@ const set = models.set as Model<unknown>;
 const multiRegister = models['multi-register'] as Model<unknown>;
 
 /** `skipped`: the history has no single order of events. */
-function solve(operations: readonly Operation[], model: Model<unknown>, budget = unlimited): boolean | undefined | 'skipped' {
+function solve(
+  operations: readonly Operation[],
+  model: Model<unknown>,
+  budget = unlimited,
+): boolean | undefined | 'skipped' {
   const history = prepare(operations, { model, limits });
   if ('problem' in history || !history.isOrderExact || history.partitionCount !== 1) return 'skipped';
   const partition = history.partition(0);
   const calls =
-    model.cells === undefined ? elementCalls(history, partition, undefined) : cellCalls(history, partition, model.cells.as, () => null);
+    model.cells === undefined
+      ? elementCalls(history, partition, undefined)
+      : cellCalls(history, partition, model.cells.as, () => null);
   return calls && orderCells(calls, modelProblem(history, partition, model, undefined), budget).isLinearizable;
 }
 
 const transactions: Vocabulary = {
   invent: (random) => ({
     f: 'txn',
-    input: Array.from({ length: 1 + random.below(3) }, () => [random.pick(['r', 'w']), random.pick(['x', 'y']), random.below(3)]),
+    input: Array.from({ length: 1 + random.below(3) }, () => [
+      random.pick(['r', 'w']),
+      random.pick(['x', 'y']),
+      random.below(3),
+    ]),
   }),
   outputs: () => [null],
 };
 
-const withoutNewest = (f: string, output: unknown): unknown => (f === 'read' ? (output as unknown[]).slice(0, -1) : output);
+const withoutNewest = (f: string, output: unknown): unknown =>
+  f === 'read' ? (output as unknown[]).slice(0, -1) : output;
 
 describe.each([
   ['a set', set, vocabularies.set, changingSet, withoutNewest],
@@ -80,14 +94,24 @@ describe.each([
 
   it('explains histories of 30 clients, in which it takes back only the last of many choices', () => {
     for (const seed of cases(4))
-      expect(solve(crowdedHistory(create, { seed, clients: 30, operations: 600, oneLostIn: 50 }), model), `seed ${seed}`).toBe(true);
+      expect(
+        solve(crowdedHistory(create, { seed, clients: 30, operations: 600, oneLostIn: 50 }), model),
+        `seed ${seed}`,
+      ).toBe(true);
   });
 });
 
 it('the solver gives up at once if its formula would not fit into the memory', () => {
   const operations: Operation[] = [];
   const add = (process: number, type: Operation['type'], f: string, value: number): number =>
-    operations.push({ index: operations.length, time: operations.length, process, type, f: 'txn', value: [[f, 'x', value % 2]] });
+    operations.push({
+      index: operations.length,
+      time: operations.length,
+      process,
+      type,
+      f: 'txn',
+      value: [[f, 'x', value % 2]],
+    });
   for (let writer = 1; writer <= 200; writer++) add(writer, 'invoke', 'w', writer);
   for (let read = 0; read < 20; read++) for (const type of ['invoke', 'ok'] as const) add(0, type, 'r', read);
   const asked: number[] = [];
@@ -106,6 +130,9 @@ it('a solution of a formula that misses something is no linearization', () => {
     f: 'txn',
     value: [['r', 'x', 1]],
   }));
-  const blind: Model<unknown> = { ...multiRegister, cells: { as: () => ({ reads: [], writes: [] }), initial: () => null } };
+  const blind: Model<unknown> = {
+    ...multiRegister,
+    cells: { as: () => ({ reads: [], writes: [] }), initial: () => null },
+  };
   expect([solve(operations, multiRegister), solve(operations, blind)]).toEqual([false, undefined]);
 });

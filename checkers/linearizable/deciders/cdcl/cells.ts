@@ -2,8 +2,9 @@
  * Encodes the calls on several registers (*cells*) as a SAT formula for the CDCL solver. Each read has a *source*, a
  * write of its value that comes before it. Every write of another value comes before the source or after the read.
  *
- * A call that may have had no effect has no completion here, so it can come after all others. What it read is left out. That allows more orders, so a formula
- * without a solution still proves a violation. A solution counts only after the model has accepted it.
+ * A call that may have had no effect has no completion here, so it can come after all others. What it read is left out.
+ * That allows more orders, so a formula without a solution still proves a violation. A solution counts only after the
+ * model has accepted it.
  */
 import type { Budget } from '../../budget.ts';
 import { firstInvokedFrom } from '../../prepare/first-invoked.ts';
@@ -42,7 +43,8 @@ export function orderCells(
   const needed = reads.map((read) => ({ ...read, rivals: read.rivals.filter((rival) => isNeeded[rival] === 1) }));
   // With many open writes, a single read can need millions of clauses.
   const clauses = needed.reduce((sum, { sources, rivals }) => sum + sources.length * (rivals.length + 1), 0);
-  const isTooLarge = (): boolean => clauses > MOST_CLAUSES || budget.exceeded(() => clauses * BYTES_PER_CLAUSE) !== undefined;
+  const isTooLarge = (): boolean =>
+    clauses > MOST_CLAUSES || budget.exceeded(() => clauses * BYTES_PER_CLAUSE) !== undefined;
   for (const read of needed) {
     if (isTooLarge()) return { isLinearizable: undefined, steps: 0 };
     requireSource(read, formula);
@@ -55,26 +57,44 @@ export function orderCells(
   return { isLinearizable: linearizes(order, problem, invokedAt) || undefined, steps: solver.steps };
 }
 
-/** In the order of their completions, so that the solver goes through the history from its beginning. `undefined`: a limit was reached. */
-function readsIn({ cells }: CellCalls, { invokedAt, completedAt }: Formula, budget: Budget): readonly Read[] | undefined {
+/**
+ * In the order of their completions, so that the solver goes through the history from its beginning. `undefined`: a
+ * limit was reached.
+ */
+function readsIn(
+  { cells }: CellCalls,
+  { invokedAt, completedAt }: Formula,
+  budget: Budget,
+): readonly Read[] | undefined {
   const reads: Read[] = [];
   let size = 0;
   for (const cell of cells) {
     const values = new Map(cell.writers.map((writer, at) => [writer, cell.written[at] as number]));
     const all = [...values.keys()].sort((a, b) => (invokedAt[a] as number) - (invokedAt[b] as number));
-    const [closed, open] = [all.filter((writer) => completedAt[writer] !== NEVER), all.filter((writer) => completedAt[writer] === NEVER)];
+    const [closed, open] = [
+      all.filter((writer) => completedAt[writer] !== NEVER),
+      all.filter((writer) => completedAt[writer] === NEVER),
+    ];
     let latest = -1;
     const completedBy = Int32Array.from(closed, (writer) => {
       latest = Math.max(latest, completedAt[writer] as number);
       return latest;
     });
     for (const [at, reader] of cell.readers.entries()) {
-      const [invoked, completed, value] = [invokedAt[reader] as number, completedAt[reader] as number, cell.read[at] as number];
+      const [invoked, completed, value] = [
+        invokedAt[reader] as number,
+        completedAt[reader] as number,
+        cell.read[at] as number,
+      ];
       if (completed === NEVER) continue;
       /** A write that was invoked here certainly came before the read. It hides all that completed earlier. */
       let hidden = -1;
       const visible = open.slice(0, firstInvokedFrom(invokedAt, open, completed));
-      for (let index = firstInvokedFrom(invokedAt, closed, completed) - 1; index >= 0 && (completedBy[index] as number) > hidden; index--) {
+      for (
+        let index = firstInvokedFrom(invokedAt, closed, completed) - 1;
+        index >= 0 && (completedBy[index] as number) > hidden;
+        index--
+      ) {
         const writer = closed[index] as number;
         if (writer === reader || (completedAt[writer] as number) < hidden) continue;
         visible.push(writer);
@@ -84,14 +104,19 @@ function readsIn({ cells }: CellCalls, { invokedAt, completedAt }: Formula, budg
       if (hidden === -1 && value === cell.initial) sources.unshift(INITIAL);
       reads.push({ reader, sources, rivals: visible.filter((writer) => values.get(writer) !== value) });
       size += visible.length + 10;
-      if (size > 10 * MOST_CLAUSES || (at % 64 === 0 && budget.exceeded(() => 8 * size) !== undefined)) return undefined;
+      if (size > 10 * MOST_CLAUSES || (at % 64 === 0 && budget.exceeded(() => 8 * size) !== undefined))
+        return undefined;
     }
   }
   return reads.sort((a, b) => (completedAt[a.reader] as number) - (completedAt[b.reader] as number));
 }
 
 function requireSource({ reader, sources, rivals }: Read, formula: Formula): void {
-  if (sources.length > 0 && rivals.length === 0 && sources.some((source) => source === INITIAL || formula.before(source, reader) === TRUE))
+  if (
+    sources.length > 0 &&
+    rivals.length === 0 &&
+    sources.some((source) => source === INITIAL || formula.before(source, reader) === TRUE)
+  )
     return;
   const isSource = sources.map(() => (sources.length === 1 ? TRUE : formula.free()));
   formula.require(...isSource);
@@ -99,12 +124,20 @@ function requireSource({ reader, sources, rivals }: Read, formula: Formula): voi
     const otherwise = (isSource[at] as number) ^ 1;
     if (source !== INITIAL) formula.require(otherwise, formula.before(source, reader));
     for (const rival of rivals)
-      formula.require(otherwise, source === INITIAL ? FALSE : formula.before(rival, source), formula.before(reader, rival));
+      formula.require(
+        otherwise,
+        source === INITIAL ? FALSE : formula.before(rival, source),
+        formula.before(reader, rival),
+      );
   }
 }
 
 /** Follows the order with the model. So a mistake in the formula or the solver can't make a history valid. */
-function linearizes(order: readonly number[], { actions, completedAt, space, initialStates }: Problem, invokedAt: Int32Array): boolean {
+function linearizes(
+  order: readonly number[],
+  { actions, completedAt, space, initialStates }: Problem,
+  invokedAt: Int32Array,
+): boolean {
   let state = initialStates[0] as number;
   let latestInvoked = -1;
   for (const call of order) {

@@ -39,10 +39,16 @@ export class Moments {
   /** Does this order of two calls look better than the other one? */
   prefers(first: number, second: number): boolean {
     const [earliest, latest] = [this.#earliest, this.#latest];
-    return (earliest[first] as number) + (latest[first] as number) < (earliest[second] as number) + (latest[second] as number);
+    return (
+      (earliest[first] as number) + (latest[first] as number) <
+      (earliest[second] as number) + (latest[second] as number)
+    );
   }
 
-  /** Returns the labels of choices that contradict each other, this one among them; `undefined` if there are none. The caller must then undo this one. */
+  /**
+   * Returns the labels of choices that contradict each other, this one among them; `undefined` if there are none. The
+   * caller must then undo this one.
+   */
   choose(first: number, second: number, label: number): number[] | undefined {
     const [earliest, causes] = [this.#earliest, this.#causes];
     const choice = this.#labels.push(label) - 1;
@@ -80,7 +86,10 @@ export class Moments {
     }
   }
 
-  /** The labels of the choices that lead to `last`: from the newest choice on if they form a cycle, and otherwise from an invocation. */
+  /**
+   * The labels of the choices that lead to `last`: from the newest choice on if they form a cycle, and otherwise from
+   * an invocation.
+   */
   #chainTo(last: number, isCycle: boolean): number[] {
     const newest = this.#labels.length - 1;
     const labels: number[] = [];

@@ -9,8 +9,9 @@ import { Moments } from './moments.ts';
 import { VariableHeap } from './variable-heap.ts';
 
 /**
- * Most conflicts of a long history concern a few neighbours. If more choices than this lie between theirs, the solver takes back only the last one, instead of
- * making all others again (Nadel and Ryvchin, "Chronological backtracking", 2018).
+ * Most conflicts of a long history concern a few neighbours. If more choices than this lie between theirs, the solver
+ * takes back only the last one, instead of making all others again (Nadel and Ryvchin, "Chronological backtracking",
+ * 2018).
  */
 const FAR = 100;
 const STEPS_PER_CHECK = 512;
@@ -23,9 +24,14 @@ export class Solver {
   readonly #heap: VariableHeap;
   /** Literal → 1 if it holds, -1 if its opposite does, else 0. */
   readonly #values: Int8Array;
-  /** Literal → the clauses that have it in one of their first two places. Only those need a look when it becomes false. */
+  /**
+   * Literal → the clauses that have it in one of their first two places. Only those need a look when it becomes false.
+   */
   readonly #watchers: readonly number[][][];
-  /** By variable: how many choices had been made when it got its value, the clause that forced it, and the literal that held last (or -1). */
+  /**
+   * By variable: how many choices had been made when it got its value, the clause that forced it, and the literal that
+   * held last (or -1).
+   */
   readonly #levels: Int32Array;
   readonly #reasons: (readonly number[] | undefined)[];
   readonly #last: Int32Array;
@@ -102,12 +108,15 @@ export class Solver {
     this.#watchers[clause[1] as number]?.push(clause);
   }
 
-  /** Draws all conclusions from the literals that hold. Returns a clause of which no literal can hold, if there is one. */
+  /**
+   * Draws all conclusions from the literals that hold. Returns a clause of which no literal can hold, if there is one.
+   */
   #follow(): readonly number[] | undefined {
     while (this.#followed < this.#trail.length) {
       const literal = this.#trail[this.#followed++] as number;
       const first = this.#firsts[literal] as number;
-      const contradicting = first === -1 ? undefined : this.moments.choose(first, this.#firsts[literal ^ 1] as number, literal);
+      const contradicting =
+        first === -1 ? undefined : this.moments.choose(first, this.#firsts[literal ^ 1] as number, literal);
       const conflict = contradicting?.map((held) => held ^ 1) ?? this.#lose(literal ^ 1);
       if (conflict !== undefined) return conflict;
     }
@@ -159,7 +168,9 @@ export class Solver {
     } while (--open > 0);
     const isImplied = (literal: number): boolean =>
       this.#reasons[literal >> 1]?.every((other) => isSeen[other >> 1] === 1 || levels[other >> 1] === 0) === true;
-    const needed = earlier.filter((literal) => !isImplied(literal)).sort((a, b) => (levels[b >> 1] as number) - (levels[a >> 1] as number));
+    const needed = earlier
+      .filter((literal) => !isImplied(literal))
+      .sort((a, b) => (levels[b >> 1] as number) - (levels[a >> 1] as number));
     for (const literal of earlier) isSeen[literal >> 1] = 0;
     const learned = [held ^ 1, ...needed];
     const involved = needed[0] === undefined ? 0 : (levels[needed[0] >> 1] as number);

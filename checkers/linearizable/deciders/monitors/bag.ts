@@ -5,4 +5,5 @@
  */
 import { CollectionCut, type CollectionSpans } from './collection-spans.ts';
 
-export const bagConflictBefore = (spans: CollectionSpans, end: number): number => new CollectionCut(spans, end).conflict;
+export const bagConflictBefore = (spans: CollectionSpans, end: number): number =>
+  new CollectionCut(spans, end).conflict;

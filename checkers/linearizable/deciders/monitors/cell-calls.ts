@@ -56,8 +56,15 @@ export function cellCalls(
 /** Larger sets would take too much memory here. */
 const MOST_READINGS = 2_000_000;
 
-/** The calls on a set. Each element is a cell that holds `true` or `false`, and a read of the whole set reads all of them. */
-export function elementCalls(history: PartitionedHistory, partition: Partition, initial: unknown): CellCalls | undefined {
+/**
+ * The calls on a set. Each element is a cell that holds `true` or `false`, and a read of the whole set reads all of
+ * them.
+ */
+export function elementCalls(
+  history: PartitionedHistory,
+  partition: Partition,
+  initial: unknown,
+): CellCalls | undefined {
   const nameOf = (element: unknown): string => canonical(element);
   const present = new Set((Array.isArray(initial) ? initial : []).map(nameOf));
   const elements = new Set(present);

@@ -22,7 +22,9 @@ it('values for the pops with an unknown result are found exactly if the search o
     if ('problem' in history || verdict === 'unknown') continue;
     const partition = history.partition(0);
     const spans = collectionSpans(history, partition, (call) => actions?.as(call));
-    const found = spans && canChooseRemovals(spans, (chosen) => collectionMonitors.lifo(chosen, partition.events.length) === -1, unlimited);
+    const found =
+      spans &&
+      canChooseRemovals(spans, (chosen) => collectionMonitors.lifo(chosen, partition.events.length) === -1, unlimited);
     seen[verdict]++;
     if (found !== (verdict === 'valid')) expect(found, `seed ${seed}`).toBe(verdict === 'valid');
   }

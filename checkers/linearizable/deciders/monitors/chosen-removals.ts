@@ -2,8 +2,9 @@
  * A greedy heuristic with restarts that finds which values the removals with an unknown result took.
  * `unknown-removals.ts` is faster, but misses a value that has to go only because of how several others lie.
  *
- * At first, every value that was never seen again may have gone as early as any. Then one value after the other gets the latest removal with which the
- * history still has a linearization, or none. A value that comes first may so take the freedom that another one needs. Then that one comes first next time.
+ * At first, every value that was never seen again may have gone as early as any. Then one value after the other gets
+ * the latest removal with which the history still has a linearization, or none. A value that comes first may so take
+ * the freedom that another one needs. Then that one comes first next time.
  */
 import type { Budget } from '../../budget.ts';
 import { NEVER } from '../../search/problem.ts';
@@ -11,8 +12,15 @@ import type { CollectionSpans } from './collection-spans.ts';
 
 const ATTEMPTS = 20;
 
-/** True if `isLinearizable` has accepted spans in which each such removal took at most one value. False says nothing about the history. */
-export function canChooseRemovals(spans: CollectionSpans, isLinearizable: (spans: CollectionSpans) => boolean, budget: Budget): boolean {
+/**
+ * True if `isLinearizable` has accepted spans in which each such removal took at most one value. False says nothing
+ * about the history.
+ */
+export function canChooseRemovals(
+  spans: CollectionSpans,
+  isLinearizable: (spans: CollectionSpans) => boolean,
+  budget: Budget,
+): boolean {
   const { removeCompleted, unknownRemovals } = spans;
   const unseen = [...removeCompleted.keys()].filter((value) => spans.mayBeRemoved[value] === NEVER);
   const mayBeRemoved = spans.mayBeRemoved.slice();

@@ -8,7 +8,9 @@ export interface CollectionSpans {
   /** Value → the invocation and the completion of its insertion. */
   readonly insertInvoked: Int32Array;
   readonly insertCompleted: Int32Array;
-  /** Value → the invocation and the completion of its removal. If there are several, of the one that completed first. */
+  /**
+   * Value → the invocation and the completion of its removal. If there are several, of the one that completed first.
+   */
   readonly removeInvoked: Int32Array;
   readonly removeCompleted: Int32Array;
   /** Value → the earliest invocation of an operation that may have removed it. */
@@ -81,7 +83,9 @@ class GrowingSpans {
     this.#mayBeRemoved = new Int32Array(maxValues).fill(NEVER);
   }
 
-  /** Adds a removal. Returns the completion of the second removal of this value, or `NEVER` if there is only one so far. */
+  /**
+   * Adds a removal. Returns the completion of the second removal of this value, or `NEVER` if there is only one so far.
+   */
   remove(value: number, invokedAt: number, completed: number): number {
     const before = this.#removeCompleted[value] as number;
     this.#mayBeRemoved[value] = Math.min(this.#mayBeRemoved[value] as number, invokedAt);
@@ -104,8 +108,8 @@ class GrowingSpans {
 }
 
 /**
- * Returns the same spans, but pretends that there is a removal with an unknown result for every value. This can only make more histories
- * explainable. So a history that has no linearization even then has none at all.
+ * Returns the same spans, but pretends that there is a removal with an unknown result for every value. This can only
+ * make more histories explainable. So a history that has no linearization even then has none at all.
  */
 export function withEveryUnknownRemoval(spans: CollectionSpans): CollectionSpans {
   const earliest = spans.unknownRemovals[0] ?? NEVER;
@@ -159,13 +163,16 @@ export class CollectionCut {
     return before(mayBeRemoved[value] as number, this.end);
   }
 
-  /** Finds removals that returned "empty" although the collection certainly held a value at every moment of their interval. */
+  /**
+   * Finds removals that returned "empty" although the collection certainly held a value at every moment of their
+   * interval.
+   */
   #findCoveredEmpties(): void {
     const { insertCompleted, emptyInvoked, emptyCompleted } = this.spans;
     if (emptyInvoked.length === 0) return;
     const { end } = this;
-    // A value is certainly present from the completion of its insertion to the invocation of its removal. `certainly` holds the changes in
-    // the number of such values.
+    // A value is certainly present from the completion of its insertion to the invocation of its removal. `certainly`
+    // holds the changes in the number of such values.
     const certainly = new Int32Array(end + 1);
     for (let value = 0; value < insertCompleted.length; value++) {
       const from = insertCompleted[value] as number;
@@ -189,8 +196,9 @@ export class CollectionCut {
 }
 
 /**
- * If several removals may have removed a value, the completion of one of them decides which one did. Returns the position of the last such
- * completion before `end`. A conflict that is certain at `end` can't have been certain before it.
+ * If several removals may have removed a value, the completion of one of them decides which one did. Returns the
+ * position of the last such completion before `end`. A conflict that is certain at `end` can't have been certain before
+ * it.
  */
 function settledBy({ mayBeRemoved, removeInvoked, removeCompleted }: CollectionSpans, end: number): number {
   let settled = -1;

@@ -6,8 +6,8 @@
  * 2. value `a` is enqueued before value `b`, but `b` is dequeued before `a`, or `a` is never dequeued;
  * 3. a dequeue found the queue empty, although the queue certainly held a value at every moment of its interval.
  *
- * The monitor looks for these patterns in linear time, given the positions of all events.
- * An enqueue that never completed is open until the end if its value was dequeued. If not, it need not have taken effect.
+ * The monitor looks for these patterns in linear time, given the positions of all events. An enqueue that never
+ * completed is open until the end if its value was dequeued. If not, it need not have taken effect.
  */
 import { NEVER } from '../../search/problem.ts';
 import { CollectionCut, type CollectionSpans } from './collection-spans.ts';
@@ -28,7 +28,8 @@ export function fifoConflictBefore(spans: CollectionSpans, end: number): number 
     valueAt[invokedAt] = value;
     if (inserted !== NEVER) valueAt[inserted] = value;
   }
-  // Of the values whose enqueue has completed, one stays in the queue longest. `latest` is the position up to which it is certainly there.
+  // Of the values whose enqueue has completed, one stays in the queue longest. `latest` is the position up to which it
+  // is certainly there.
   let latest = -1;
   let latestInserted = -1;
   for (let position = 0; position < end; position++) {

@@ -6,8 +6,9 @@
 import type { Partition } from '../../prepare/partitions.ts';
 
 /**
- * Judges the events before position `end`; operations that complete later count as open. Returns -1 if an order explains these events.
- * Otherwise it returns the position of a completion at which a conflict certainly exists. An earlier conflict is possible.
+ * Judges the events before position `end`; operations that complete later count as open. Returns -1 if an order
+ * explains these events. Otherwise it returns the position of a completion at which a conflict certainly exists. An
+ * earlier conflict is possible.
  */
 export type ConflictBefore = (end: number) => number;
 
@@ -15,7 +16,8 @@ export type ConflictBefore = (end: number) => number;
 export function firstConflict(conflictBefore: ConflictBefore, length: number): number {
   let explained = 0;
   let bound = conflictBefore(length);
-  // Usually the monitor finds the first conflict at once. Halving limits the worst case to a logarithmic number of rounds.
+  // Usually the monitor finds the first conflict at once. Halving limits the worst case to a logarithmic number of
+  // rounds.
   while (bound !== -1) {
     const earlier = conflictBefore(bound);
     if (earlier === -1) return bound;
@@ -27,7 +29,10 @@ export function firstConflict(conflictBefore: ConflictBefore, length: number): n
   return -1;
 }
 
-/** The last completion before `end`. A monitor returns it if it only knows that the events before `end` have no linearization. */
+/**
+ * The last completion before `end`. A monitor returns it if it only knows that the events before `end` have no
+ * linearization.
+ */
 export function lastCompletion({ events }: Partition, end: number): number {
   let position = end - 1;
   while (((events[position] as number) & 1) === 0) position--;

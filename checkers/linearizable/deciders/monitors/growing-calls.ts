@@ -58,7 +58,8 @@ export function growingCalls(
     if (action === undefined) return undefined;
     const span = { invoked: invokedAt[local] as number, completed: partition.completedAt[local] as number };
     if (action.kind === 'insert') insertions.push({ ...span, value: values.intern(action.value), at: action.at });
-    else if (action.kind === 'contains') lookups.push({ ...span, value: values.intern(action.value), isThere: action.isThere });
+    else if (action.kind === 'contains')
+      lookups.push({ ...span, value: values.intern(action.value), isThere: action.isThere });
     else reads.push({ ...span, values: numbers(action.values), from: action.from });
   }
   return { initial: initialValues, valueCount: values.size, insertions, lookups, reads };

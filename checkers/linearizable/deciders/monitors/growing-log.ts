@@ -1,11 +1,13 @@
 /**
  * A monitor by stages, with a greedy choice of positions, for logs to which each value is appended at most once.
  *
- * A log only grows, so each position has one value for good. Reads and reported positions show which. Then the stages (see `stages.ts`) are:
- * reads of the empty log, the append of the first value, reads of one value, the append of the second value, and so on.
+ * A log only grows, so each position has one value for good. Reads and reported positions show which. Then the stages
+ * (see `stages.ts`) are: reads of the empty log, the append of the first value, reads of one value, the append of the
+ * second value, and so on.
  *
- * Appends of values that nobody read get the positions that are left. They take the earliest position for which they were invoked in time, in
- * the order of their completions. If any order explains the history, so does this one: exchange two such appends that are in another order.
+ * Appends of values that nobody read get the positions that are left. They take the earliest position for which they
+ * were invoked in time, in the order of their completions. If any order explains the history, so does this one:
+ * exchange two such appends that are in another order.
  */
 import { NEVER } from '../../search/problem.ts';
 import type { GrowingCalls, Insertion } from './growing-calls.ts';
@@ -26,7 +28,10 @@ export function hasDistinctValues({ initial, valueCount, insertions }: GrowingCa
   return initial.every(isNew) && insertions.every(({ value }) => isNew(value));
 }
 
-/** Has the history before position `end` no linearization? Operations that complete later count as open, and have reported no position. */
+/**
+ * Has the history before position `end` no linearization? Operations that complete later count as open, and have
+ * reported no position.
+ */
 export function isLogImpossible(calls: GrowingCalls, end: number): boolean {
   const { initial, valueCount, insertions, reads } = calls;
   const valueAt = positionsOf(calls, end);
@@ -58,7 +63,8 @@ export function isLogImpossible(calls: GrowingCalls, end: number): boolean {
   const rest = fillGaps(gaps, unread, stages);
   if (rest === undefined) return true;
   const completed = rest.filter((append) => append.completed !== NEVER).sort((a, b) => a.completed - b.completed);
-  for (const [at, append] of completed.entries()) stages.add(2 * (valueAt.length + at) + 1, append.invoked, append.completed);
+  for (const [at, append] of completed.entries())
+    stages.add(2 * (valueAt.length + at) + 1, append.invoked, append.completed);
   return stages.hasConflict();
 }
 
@@ -66,14 +72,15 @@ export function isLogImpossible(calls: GrowingCalls, end: number): boolean {
 const initially: Append = { invoked: -1, completed: -1, at: undefined };
 
 /**
- * Gives each position that nobody read one of the appends that nobody read: of those that were invoked in time, the one that completed first.
- * Returns the appends that are left, or `undefined` if there are too few.
+ * Gives each position that nobody read one of the appends that nobody read: of those that were invoked in time, the one
+ * that completed first. Returns the appends that are left, or `undefined` if there are too few.
  */
 function fillGaps(gaps: readonly number[], unread: readonly Append[], stages: Stages): readonly Append[] | undefined {
   const byInvocation = unread.toSorted((a, b) => b.invoked - a.invoked);
   const byCompletion: Append[] = [];
   for (const [place, deadline] of stages.completedAfter(gaps.map((position) => 2 * position + 1)).entries()) {
-    while ((byInvocation.at(-1)?.invoked ?? NEVER) < deadline) insertByCompletion(byCompletion, byInvocation.pop() as Append);
+    while ((byInvocation.at(-1)?.invoked ?? NEVER) < deadline)
+      insertByCompletion(byCompletion, byInvocation.pop() as Append);
     const append = byCompletion.pop();
     if (append === undefined) return undefined;
     stages.add(2 * (gaps[place] as number) + 1, append.invoked, append.completed);

@@ -1,19 +1,22 @@
 /**
  * A monitor by stages for sets from which nothing is removed: their reads must form a chain under inclusion.
  *
- * Only the first of several additions of an element changes the set. Any of them can be the first, so the element appears at some moment
- * between the earliest invocation and the earliest completion of them all.
- * Of two reads of the whole set, the one with fewer elements came first, and its elements are also in the other one. This gives the stages
- * (see `stages.ts`): the elements of the smallest read, that read, the elements that the next larger read adds, that read, and so on. The
- * last stage has the elements that no read returned.
- * A lookup of one element only has to take effect before or after that element appears.
+ * Only the first of several additions of an element changes the set. Any of them can be the first, so the element
+ * appears at some moment between the earliest invocation and the earliest completion of them all. Of two reads of the
+ * whole set, the one with fewer elements came first, and its elements are also in the other one. This gives the stages
+ * (see `stages.ts`): the elements of the smallest read, that read, the elements that the next larger read adds, that
+ * read, and so on. The last stage has the elements that no read returned. A lookup of one element only has to take
+ * effect before or after that element appears.
  */
 import { NEVER } from '../../search/problem.ts';
 import type { GrowingCalls } from './growing-calls.ts';
 import { Stages } from './stages.ts';
 
 /** Has the history before position `end` no linearization? Operations that complete later count as open. */
-export function isSetImpossible({ initial, valueCount, insertions, lookups, reads }: GrowingCalls, end: number): boolean {
+export function isSetImpossible(
+  { initial, valueCount, insertions, lookups, reads }: GrowingCalls,
+  end: number,
+): boolean {
   /** Element → the moments between which it appears. It never appears if `before` is `NEVER` and nothing found it. */
   const after = new Int32Array(valueCount).fill(NEVER);
   const before = new Int32Array(valueCount).fill(NEVER);
@@ -53,7 +56,8 @@ export function isSetImpossible({ initial, valueCount, insertions, lookups, read
     stages.add(stage, invoked, completed);
   }
   for (let element = 0; element < valueCount; element++) {
-    if (isPlaced[element] === 0 && before[element] !== NEVER) stages.add(stage + 1, after[element] as number, before[element] as number);
+    if (isPlaced[element] === 0 && before[element] !== NEVER)
+      stages.add(stage + 1, after[element] as number, before[element] as number);
   }
   return stages.hasConflict();
 }

@@ -14,8 +14,13 @@ export interface GrowingConflict {
 }
 
 /** `undefined`: the monitors can't decide this log, in which values repeat. */
-export function growingConflict(calls: GrowingCalls, order: 'set' | 'log', partition: Partition): GrowingConflict | undefined {
-  const isImpossible = order === 'set' ? isSetImpossible : hasDistinctValues(calls) ? isLogImpossible : isRepeatedLogImpossible;
+export function growingConflict(
+  calls: GrowingCalls,
+  order: 'set' | 'log',
+  partition: Partition,
+): GrowingConflict | undefined {
+  const isImpossible =
+    order === 'set' ? isSetImpossible : hasDistinctValues(calls) ? isLogImpossible : isRepeatedLogImpossible;
   const { length } = partition.events;
   let isFirst = true;
   const conflictBefore = (end: number): number => {

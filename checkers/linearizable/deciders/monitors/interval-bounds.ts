@@ -2,9 +2,10 @@
  * Constraint propagation on interval bounds narrows down when each operation on several registers (*cells*) took
  * effect.
  *
- * Each operation has a *span*, at first from its invocation to its completion. A read tells more: it came after the write of its value, and
- * every other write of the cell came before that write or after the read. The same holds for all reads of the other write's value. Often the
- * spans allow only one of the two, which narrows them further. If they allow neither, no order explains the history.
+ * Each operation has a *span*, at first from its invocation to its completion. A read tells more: it came after the
+ * write of its value, and every other write of the cell came before that write or after the read. The same holds for
+ * all reads of the other write's value. Often the spans allow only one of the two, which narrows them further. If they
+ * allow neither, no order explains the history.
  */
 import { firstInvokedFrom } from '../../prepare/first-invoked.ts';
 import { NEVER } from '../../search/problem.ts';
@@ -58,7 +59,11 @@ export class IntervalBounds {
 
   /** The moments between which a call took effect. `happened`: false if it may also have had no effect. */
   spanOf(call: number): { readonly after: number; readonly before: number; readonly happened: boolean } {
-    return { after: this.#after[call] as number, before: this.#before[call] as number, happened: this.#happened[call] === 1 };
+    return {
+      after: this.#after[call] as number,
+      before: this.#before[call] as number,
+      happened: this.#happened[call] === 1,
+    };
   }
 
   /** Returns false if no order explains the history. */
@@ -97,11 +102,18 @@ export class IntervalBounds {
       if (source === UNCLEAR || this.#steps > MAX_STEPS) continue;
       const isInitial = source === INITIAL;
       const sourceAfter = isInitial ? -1 : (this.#after[source] as number);
-      const sourceSeen = isInitial ? (this.#after[reader] as number) : (lastSeen[indexes.get(source) as number] as number);
-      for (let other = this.#endOfWriters(cell, reader) - 1; other >= 0 && (latest[other] as number) > sourceAfter; other--) {
+      const sourceSeen = isInitial
+        ? (this.#after[reader] as number)
+        : (lastSeen[indexes.get(source) as number] as number);
+      for (
+        let other = this.#endOfWriters(cell, reader) - 1;
+        other >= 0 && (latest[other] as number) > sourceAfter;
+        other--
+      ) {
         this.#steps++;
         const writer = writers[other] as number;
-        if (writer === reader || writer === source || written[other] === read[at] || this.#happened[writer] === 0) continue;
+        if (writer === reader || writer === source || written[other] === read[at] || this.#happened[writer] === 0)
+          continue;
         const canPrecede = !isInitial && (lastSeen[other] as number) + 1 < (this.#before[source] as number);
         const canFollow = sourceSeen + 1 < (this.#before[writer] as number);
         if (!canPrecede && !canFollow) this.#isPossible = false;
@@ -143,7 +155,10 @@ export class IntervalBounds {
       const writer = writers[at] as number;
       if (writer === reader || (this.#after[writer] as number) + 1 >= (this.#before[reader] as number)) continue;
       if (written[at] === value) found.push(writer);
-      else if (this.#happened[writer] === 1 && (this.#before[writer] as number) <= (this.#after[reader] as number) + 1) {
+      else if (
+        this.#happened[writer] === 1 &&
+        (this.#before[writer] as number) <= (this.#after[reader] as number) + 1
+      ) {
         hidden = Math.max(hidden, this.#after[writer] as number);
       }
     }

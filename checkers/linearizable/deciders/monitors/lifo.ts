@@ -9,14 +9,15 @@
  * - its *core*, from the completion of the push to the invocation of the pop: the value is certainly on the stack;
  * - its *reach*, from the invocation of the push to the completion of the pop.
  *
- * A stay contains the core and lies within the reach. A history has a linearization exactly when stays exist such that any two of them are
- * disjoint or one contains the other. It follows:
- * - A value without a core (its push and pop overlap) can stay for a single moment, so it never conflicts. The monitor removes it.
+ * A stay contains the core and lies within the reach. A history has a linearization exactly when stays exist such that
+ * any two of them are disjoint or one contains the other. It follows:
+ * - A value without a core (its push and pop overlap) can stay for a single moment, so it never conflicts. The monitor
+ *   removes it.
  * - A stay need not extend far beyond its core. So groups of overlapping cores can be judged separately.
- * - In such a group, one stay contains all the others, so the reach of its value contains all cores of the group. Conversely, any value
- *   whose reach contains all cores can have this outermost stay, whatever the other stays are (cut down to its reach). The monitor removes
- *   this value. If the rest of the group falls apart, it judges the parts separately. If no reach contains all cores, no linearization
- *   exists.
+ * - In such a group, one stay contains all the others, so the reach of its value contains all cores of the group.
+ *   Conversely, any value whose reach contains all cores can have this outermost stay, whatever the other stays are
+ *   (cut down to its reach). The monitor removes this value. If the rest of the group falls apart, it judges the parts
+ *   separately. If no reach contains all cores, no linearization exists.
  * - A pop that found the stack empty needs a moment outside all stays. Any moment between two groups will do.
  */
 import { NEVER } from '../../search/problem.ts';
@@ -31,7 +32,8 @@ export function lifoConflictBefore(spans: CollectionSpans, end: number): number 
 }
 
 /**
- * The values with a core, in the order in which their cores begin. All begins and ends of cores, sorted by position, have ranks from 0.
+ * The values with a core, in the order in which their cores begin. All begins and ends of cores, sorted by position,
+ * have ranks from 0.
  */
 interface Cores {
   readonly count: number;
@@ -83,16 +85,24 @@ function coresOf(cut: CollectionCut): Cores {
     rank++;
   }
   begunBefore[rank] = begun;
-  for (let core = 0; core < count; core++) ends[core] = rankAt[Math.min(cut.presentUntil(values[core] as number), end)] as number;
-  return { count, values, begins, ends, positions: positions.subarray(0, rank), begunBefore: begunBefore.subarray(0, rank + 1) };
+  for (let core = 0; core < count; core++)
+    ends[core] = rankAt[Math.min(cut.presentUntil(values[core] as number), end)] as number;
+  return {
+    count,
+    values,
+    begins,
+    ends,
+    positions: positions.subarray(0, rank),
+    begunBefore: begunBefore.subarray(0, rank + 1),
+  };
 }
 
 class Decomposition {
   readonly #cut: CollectionCut;
   readonly #cores: Cores;
   /**
-   * Core → begin of its reach, for cores whose reach may begin after their part does. When a search finds that it begins earlier, the core
-   * moves to `#early`. It never moves back, because the parts that contain a core only shrink.
+   * Core → begin of its reach, for cores whose reach may begin after their part does. When a search finds that it
+   * begins earlier, the core moves to `#early`. It never moves back, because the parts that contain a core only shrink.
    */
   readonly #late: LeastTree;
   /** Core → end of its reach, negated, for cores whose reach begins early enough. */
@@ -113,7 +123,8 @@ class Decomposition {
       covered[begin] = (covered[begin] as number) + 1;
       covered[end] = (covered[end] as number) - 1;
     }
-    for (let rank = 1; rank < covered.length; rank++) covered[rank] = (covered[rank] as number) + (covered[rank - 1] as number);
+    for (let rank = 1; rank < covered.length; rank++)
+      covered[rank] = (covered[rank] as number) + (covered[rank - 1] as number);
     // Gap `rank` lies between `rank` and the next rank. There is no gap after the last rank.
     this.#cover = new CoverTree(covered.subarray(0, covered.length - 1));
   }
@@ -168,7 +179,8 @@ class Decomposition {
       const early = this.#early.get(core) !== NEVER;
       if (!early && this.#late.get(core) === NEVER) continue; // The monitor has removed this value.
       knownAt = Math.max(knownAt, this.#cut.inserted(values[core] as number));
-      // Until its pop completed, a core in `#early` could still be the outermost one, so the conflict was not certain before.
+      // Until its pop completed, a core in `#early` could still be the outermost one, so the conflict was not certain
+      // before.
       if (early) knownAt = Math.max(knownAt, this.#cut.removed(values[core] as number));
     }
     this.#cut.addConflict(knownAt);

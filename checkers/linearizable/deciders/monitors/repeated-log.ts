@@ -2,9 +2,10 @@
  * Greedy matching decides logs to which a value can be appended several times. It finds out which append wrote each
  * position, and gives every append a value of its own. Then the monitor for distinct values decides.
  *
- * Reads show which value a position has, but several appends may have written it. Each position takes an append that was invoked before any later
- * one completed: of those that completed, the one that completed first, because the others can wait longer. Appends that never completed fill
- * the rest. Of these, the last to be invoked is the best choice, because the others can also take earlier positions.
+ * Reads show which value a position has, but several appends may have written it. Each position takes an append that
+ * was invoked before any later one completed: of those that completed, the one that completed first, because the others
+ * can wait longer. Appends that never completed fill the rest. Of these, the last to be invoked is the best choice,
+ * because the others can also take earlier positions.
  */
 import { NEVER } from '../../search/problem.ts';
 import type { GrowingCalls, Insertion, WholeRead } from './growing-calls.ts';
@@ -26,12 +27,17 @@ export function isRepeatedLogImpossible(calls: GrowingCalls, end: number): boole
     valueCount: initial.length + insertions.length + 1,
     insertions: insertions.map((insertion, number) => ({ ...insertion, value: initial.length + number })),
     lookups: [],
-    reads: reads.map((read) => (read.completed < end ? { ...read, values: read.values.map((_, at) => nameAt(read.from + at)) } : read)),
+    reads: reads.map((read) =>
+      read.completed < end ? { ...read, values: read.values.map((_, at) => nameAt(read.from + at)) } : read,
+    ),
   };
   return isLogImpossible(renamed, end) ? isCertain || undefined : false;
 }
 
-/** Position → the number of the append that wrote it, if it is known to have a value. `undefined` if no append can have written one of them. */
+/**
+ * Position → the number of the append that wrote it, if it is known to have a value. `undefined` if no append can have
+ * written one of them.
+ */
 function writersOf(
   { initial, insertions, reads }: GrowingCalls,
   valueAt: readonly number[],
@@ -56,7 +62,8 @@ function writersOf(
       else same.push(number);
     }
   }
-  const callOf = (number: number | undefined): Insertion | undefined => (number === undefined ? undefined : insertions[number]);
+  const callOf = (number: number | undefined): Insertion | undefined =>
+    number === undefined ? undefined : insertions[number];
   const completionOf = (number: number): number => (insertions[number] as Insertion).completed;
   for (const same of [...completed.values(), waiting]) same.sort((a, b) => completionOf(a) - completionOf(b));
   const deadlines = laterCompletions(
@@ -88,7 +95,10 @@ function takeFrom(numbers: number[] | undefined, find: (numbers: readonly number
   return at === -1 ? undefined : numbers?.splice(at, 1)[0];
 }
 
-/** Position → the earliest completion of a call that took effect after the append at this position: another append or a read. */
+/**
+ * Position → the earliest completion of a call that took effect after the append at this position: another append or a
+ * read.
+ */
 function laterCompletions(appended: readonly number[], reads: readonly WholeRead[], end: number): number[] {
   const earliest = [...appended, NEVER];
   for (const { from, values, completed } of reads) {

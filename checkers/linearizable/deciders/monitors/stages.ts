@@ -3,8 +3,8 @@
  * operation belongs to a *stage*, and every operation of a stage took effect before every operation of a later one.
  * Operations of the same stage can take effect in any order.
  *
- * Such a history has a linearization exactly when no operation completed before another one of an earlier stage was invoked.
- * (Then each operation can take effect just before the earliest completion in its own and all later stages.)
+ * Such a history has a linearization exactly when no operation completed before another one of an earlier stage was
+ * invoked. (Then each operation can take effect just before the earliest completion in its own and all later stages.)
  */
 import { NEVER } from '../../search/problem.ts';
 

@@ -21,7 +21,10 @@ function wrongTotalIn(seed: number, oneWrongIn: number): number {
     invent: () => (random.below(2) === 0 ? { f: 'add', input: random.pick(amounts) } : { f: 'read', input: null }),
     outputs: (f) => (f === 'read' ? Array.from({ length: 61 }, (_, at) => at - 30) : [null]),
   };
-  const history = prepare(randomHistory(counter, vocabulary, random, { calls: 15, processes: 5, oneWrongIn }), { model: counter, limits });
+  const history = prepare(randomHistory(counter, vocabulary, random, { calls: 15, processes: 5, oneWrongIn }), {
+    model: counter,
+    limits,
+  });
   if ('problem' in history || history.partitionCount === 0) return -1;
   return wrongTotal(history, history.partition(0), 0, (call) => counter.counting?.as(call));
 }

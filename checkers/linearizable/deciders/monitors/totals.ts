@@ -26,7 +26,10 @@ export function wrongTotal(
   if (!Number.isSafeInteger(added.reduce((sum, amount) => sum + Math.abs(amount), Math.abs(initial)))) return -1;
   const grows = added.every((amount) => amount >= 0);
   const shrinks = added.every((amount) => amount <= 0);
-  /** Before the current event: the least and the greatest total that additions can have reached if they took effect as late as possible. */
+  /**
+   * Before the current event: the least and the greatest total that additions can have reached if they took effect as
+   * late as possible.
+   */
   let least = initial;
   let greatest = initial;
   /** The same if each addition that was invoked may have taken effect. */
@@ -61,7 +64,8 @@ export function wrongTotal(
     const before = certain[call];
     if (before === undefined) continue;
     // Additions that completed before the read count in full. All others that were invoked may count or not.
-    if (total < leastInvoked + before.least - initial || total > greatestInvoked + before.greatest - initial) return position;
+    if (total < leastInvoked + before.least - initial || total > greatestInvoked + before.greatest - initial)
+      return position;
     if ((grows && total < before.highest) || (shrinks && total > before.lowest)) return position;
     lowest = Math.min(lowest, total);
     highest = Math.max(highest, total);

@@ -59,13 +59,14 @@ export class LeastTree {
 }
 
 /**
- * The count of a gap that `takeUncovered` has returned. It is larger than any number of intervals, so the gap counts as covered for good.
+ * The count of a gap that `takeUncovered` has returned. It is larger than any number of intervals, so the gap counts as
+ * covered for good.
  */
 const TAKEN = 1 << 29;
 
 /**
- * Counts how many intervals cover each gap, and finds gaps that no interval covers any more. A node holds the least count below it, without
- * the changes that are stored at its ancestors.
+ * Counts how many intervals cover each gap, and finds gaps that no interval covers any more. A node holds the least
+ * count below it, without the changes that are stored at its ancestors.
  */
 export class CoverTree {
   readonly #leaves: number;
@@ -137,7 +138,8 @@ export class SuffixLeast {
 
   leastAfter(position: number): number {
     let least = NEVER;
-    for (let node = this.#least.length - 2 - position; node > 0; node -= node & -node) least = Math.min(least, this.#least[node] as number);
+    for (let node = this.#least.length - 2 - position; node > 0; node -= node & -node)
+      least = Math.min(least, this.#least[node] as number);
     return least;
   }
 }

@@ -1,10 +1,10 @@
 /**
  * Earliest-deadline-first scheduling finds out which values the removals with an unknown result took.
  *
- * Such a removal takes at most one value, at any time after its invocation. A value has a *deadline* if it must have been removed before some
- * completion, for example because a removal found the collection empty later. The removal that was invoked first takes the value with the
- * earliest deadline, the second one the next value, and so on. If even then a removal was invoked too late, there are too few removals: no
- * choice explains the history.
+ * Such a removal takes at most one value, at any time after its invocation. A value has a *deadline* if it must have
+ * been removed before some completion, for example because a removal found the collection empty later. The removal that
+ * was invoked first takes the value with the earliest deadline, the second one the next value, and so on. If even then
+ * a removal was invoked too late, there are too few removals: no choice explains the history.
  */
 import type { CollectionOrder } from '../../../models/index.ts';
 import { NEVER } from '../../search/problem.ts';
@@ -12,7 +12,10 @@ import { CollectionCut, type CollectionSpans } from './collection-spans.ts';
 import { SuffixLeast } from './trees.ts';
 
 export interface TakenValues {
-  /** The same spans, in which each of these removals took a certain value. A linearization of them is one of the history. */
+  /**
+   * The same spans, in which each of these removals took a certain value. A linearization of them is one of the
+   * history.
+   */
   readonly spans: CollectionSpans;
   /** The completion by which there were certainly too few removals, or -1. */
   readonly conflict: number;
@@ -23,7 +26,8 @@ export function takeValues(spans: CollectionSpans, order: CollectionOrder, end: 
   const cut = new CollectionCut(spans, end);
   const deadlines = deadlinesIn(cut, order);
   const urgent: number[] = [];
-  for (const [value, deadline] of deadlines.entries()) if (deadline !== NEVER && cut.presentUntil(value) >= deadline) urgent.push(value);
+  for (const [value, deadline] of deadlines.entries())
+    if (deadline !== NEVER && cut.presentUntil(value) >= deadline) urgent.push(value);
   urgent.sort((a, b) => (deadlines[a] as number) - (deadlines[b] as number));
   const mayBeRemoved = spans.mayBeRemoved.slice();
   for (const [at, value] of urgent.entries()) {

@@ -2,7 +2,8 @@
  * A counting argument over the equal values in a bag. That shows most of the mistakes in a history, whatever removal
  * undid which insertion:
  * - a value was removed more often than it had been inserted;
- * - a removal found the bag empty, although at every moment of it more values had been inserted than removals could have taken.
+ * - a removal found the bag empty, although at every moment of it more values had been inserted than removals could
+ *   have taken.
  *
  * Queues and stacks are bags, too, so this proves their mistakes as well.
  */
@@ -37,14 +38,19 @@ const UNKNOWN = 2;
 function firstWrongEmpty({ valueCount, insertions, removals, empties, unknownRemovals }: CollectionCalls): number {
   if (empties.length === 0) return -1;
   const changes: (readonly [position: number, kind: number, value: number])[] = [
-    ...insertions.filter(({ completed }) => completed !== NEVER).map(({ completed, value }) => [completed, INSERTED, value] as const),
+    ...insertions
+      .filter(({ completed }) => completed !== NEVER)
+      .map(({ completed, value }) => [completed, INSERTED, value] as const),
     ...removals.map(({ invoked, value }) => [invoked, REMOVING, value] as const),
     ...unknownRemovals.map((invoked) => [invoked, UNKNOWN, 0] as const),
   ];
   changes.sort(([a], [b]) => a - b);
   /** The positions after which the bag may be empty, and those after which it can't be, in turn. */
   const turns: number[] = [-1];
-  /** Value → how many are in the bag if every removal that was invoked has taken effect. Below 0: more removals than insertions. */
+  /**
+   * Value → how many are in the bag if every removal that was invoked has taken effect. Below 0: more removals than
+   * insertions.
+   */
   const left = new Int32Array(valueCount);
   let certain = 0;
   let unknown = 0;

@@ -1,9 +1,10 @@
 /**
  * A backtracking search with greedy matching, for bags in which a value can be inserted several times.
  *
- * The removals that found the bag empty need moments at which it was empty. The search chooses these moments, one after another. Everything that
- * completed before such a moment took effect before it, in pairs of an insertion and a removal of the same value. If a call of a pair lacks a
- * partner that completed, it takes one that was invoked: the one that completes first, because the others can wait longer.
+ * The removals that found the bag empty need moments at which it was empty. The search chooses these moments, one after
+ * another. Everything that completed before such a moment took effect before it, in pairs of an insertion and a removal
+ * of the same value. If a call of a pair lacks a partner that completed, it takes one that was invoked: the one that
+ * completes first, because the others can wait longer.
  */
 import type { Budget } from '../../budget.ts';
 import { NEVER } from '../../search/problem.ts';
@@ -100,7 +101,9 @@ export class BagSearch {
       const waiting = inserted.get(value) ?? [];
       for (const removal of removing.splice(0, completedBefore(this.#removals, removing, moment))) {
         const { completed } = this.#removals.calls[removal] as ValueSpan;
-        const at = waiting.findIndex((insertion) => (this.#insertions.calls[insertion] as ValueSpan).invoked < completed);
+        const at = waiting.findIndex(
+          (insertion) => (this.#insertions.calls[insertion] as ValueSpan).invoked < completed,
+        );
         if (at === -1) return undefined;
         insertions.push(...waiting.splice(at, 1));
         removals.push(removal);

@@ -22,14 +22,20 @@ export interface PrefixConflict {
   readonly steps: number;
 }
 
-/** The search for the position may take these steps, plus ten times those of the verdict. After that, the position may be too late, but the conflict is certain. */
+/**
+ * The search for the position may take these steps, plus ten times those of the verdict. After that, the position may
+ * be too late, but the conflict is certain.
+ */
 const LOCATE_STEPS = 150_000;
 
-/** `judgePrefix` judges the events before position `end`; operations that complete later may also have had no effect. */
+/**
+ * `judgePrefix` judges the events before position `end`; operations that complete later may also have had no effect.
+ */
 export function bisectConflict(partition: Partition, judgePrefix: (end: number) => PrefixVerdict): PrefixConflict {
   const { length } = partition.events;
   const whole = judgePrefix(length);
-  if (whole.isLinearizable !== false) return { event: whole.isLinearizable ? -1 : undefined, isFirst: false, steps: whole.steps };
+  if (whole.isLinearizable !== false)
+    return { event: whole.isLinearizable ? -1 : undefined, isFirst: false, steps: whole.steps };
   let steps = 0;
   /** The events before this position are known to be explained. */
   let proven = 0;

@@ -45,11 +45,20 @@ export function collectionCalls(
     else if (action.kind === 'empty') empties.push(span);
     else (action.kind === 'insert' ? insertions : removals).push({ ...span, value: values.intern(action.value) });
   }
-  return { valueCount: values.size, insertions, removals, empties, unknownRemovals: unknownRemovals.sort((a, b) => a - b) };
+  return {
+    valueCount: values.size,
+    insertions,
+    removals,
+    empties,
+    unknownRemovals: unknownRemovals.sort((a, b) => a - b),
+  };
 }
 
 /** The calls before position `end`. Those that complete later may also have had no effect. */
-export function callsBefore({ valueCount, insertions, removals, empties, unknownRemovals }: CollectionCalls, end: number): CollectionCalls {
+export function callsBefore(
+  { valueCount, insertions, removals, empties, unknownRemovals }: CollectionCalls,
+  end: number,
+): CollectionCalls {
   const cut = <S extends Span>(spans: readonly S[]): S[] =>
     spans.flatMap((span) => (span.invoked >= end ? [] : [span.completed < end ? span : { ...span, completed: NEVER }]));
   return {
@@ -61,7 +70,9 @@ export function callsBefore({ valueCount, insertions, removals, empties, unknown
   };
 }
 
-/** The same collection without all other values. A removal with an unknown result may have removed one of these values. */
+/**
+ * The same collection without all other values. A removal with an unknown result may have removed one of these values.
+ */
 export function withValues(calls: CollectionCalls, values: ReadonlySet<number>): CollectionCalls {
   const isKept = ({ value }: ValueSpan): boolean => values.has(value);
   return { ...calls, insertions: calls.insertions.filter(isKept), removals: calls.removals.filter(isKept) };

@@ -1,8 +1,14 @@
-/** Completed calls of one kind, numbered in the order of their completions, and the sets of them that a search has let take effect. */
+/**
+ * Completed calls of one kind, numbered in the order of their completions, and the sets of them that a search has let
+ * take effect.
+ */
 import { NEVER } from '../../search/problem.ts';
 import type { ValueSpan } from './collection-calls.ts';
 
-/** All calls before `first`, and those in `ahead`. That list is in ascending order, and at most as long as there are clients. */
+/**
+ * All calls before `first`, and those in `ahead`. That list is in ascending order, and at most as long as there are
+ * clients.
+ */
 export interface Done {
   readonly first: number;
   readonly ahead: readonly number[];
@@ -14,7 +20,11 @@ export const NONE_DONE: Done = { first: 0, ahead: [], hash: 0 };
 
 export function isSame(one: Done, other: Done): boolean {
   if (one === other) return true;
-  return one.first === other.first && one.ahead.length === other.ahead.length && one.ahead.every((call, at) => call === other.ahead[at]);
+  return (
+    one.first === other.first &&
+    one.ahead.length === other.ahead.length &&
+    one.ahead.every((call, at) => call === other.ahead[at])
+  );
 }
 
 export class OrderedCalls {
@@ -23,7 +33,10 @@ export class OrderedCalls {
   readonly values: Int32Array;
   readonly invoked: Int32Array;
   readonly #completed: Int32Array;
-  /** Call → the next one with the same value, and the earliest invocation among this one and all later ones with its value. */
+  /**
+   * Call → the next one with the same value, and the earliest invocation among this one and all later ones with its
+   * value.
+   */
   readonly #nextOfValue: Int32Array;
   readonly #invokedFrom: Int32Array;
   readonly #ofValue: number[][] = [];
@@ -44,7 +57,10 @@ export class OrderedCalls {
       same.push(call);
     }
     for (let call = this.count - 1; call >= 0; call--)
-      this.#invokedFrom[call] = Math.min(this.invoked[call] as number, this.#invokedFrom[this.#nextOfValue[call] as number] as number);
+      this.#invokedFrom[call] = Math.min(
+        this.invoked[call] as number,
+        this.#invokedFrom[this.#nextOfValue[call] as number] as number,
+      );
   }
 
   /** The earliest completion of a call that is left, or `NEVER`. */

@@ -23,8 +23,10 @@ const actionOf = (model.collection as NonNullable<typeof model.collection>).as;
 
 const prepared = (history: Parameters<typeof prepare>[0]) =>
   prepare(history, { model, limits: { timeMs: 0, memoryBytes: 0 } }) as PartitionedHistory;
-const callsOf = (history: PartitionedHistory) => collectionCalls(history, history.partition(0), actionOf) as CollectionCalls;
-const sweep = (calls: CollectionCalls, limits: SweepLimits) => new QueueSweep(new QueueFronts(calls), limits).run(unlimited).isLinearizable;
+const callsOf = (history: PartitionedHistory) =>
+  collectionCalls(history, history.partition(0), actionOf) as CollectionCalls;
+const sweep = (calls: CollectionCalls, limits: SweepLimits) =>
+  new QueueSweep(new QueueFronts(calls), limits).run(unlimited).isLinearizable;
 
 it('a wide sweep finds the first impossible completion, and a narrow or loose one never contradicts it', () => {
   const seen = { valid: 0, invalid: 0, narrowed: 0, provedLoosely: 0 };
@@ -33,7 +35,8 @@ it('a wide sweep finds the first impossible completion, and a narrow or loose on
     const random = randomFrom(seed);
     const values = [0, 1, 2].slice(0, 1 + (seed % 3));
     const vocabulary = {
-      invent: () => (random.below(2) === 0 ? { f: 'enqueue', input: random.pick(values) } : { f: 'dequeue', input: null }),
+      invent: () =>
+        random.below(2) === 0 ? { f: 'enqueue', input: random.pick(values) } : { f: 'dequeue', input: null },
       outputs: (f: string) => (f === 'dequeue' ? [null, ...values] : [null]),
     };
     const shape = { calls: 6 + random.below(12), processes: 2 + random.below(5) };
@@ -46,7 +49,11 @@ it('a wide sweep finds the first impossible completion, and a narrow or loose on
     if (found.outcome === 'not-linearizable')
       expected.push([callsBefore(all, found.event), true], [callsBefore(all, found.event + 1), false]);
     for (const [calls, isValid] of expected) {
-      const [wide, narrow, loose] = [sweep(calls, { width: 1e6 }), sweep(calls, { width: 1 }), sweep(calls, { width: 1e6, isLoose: true })];
+      const [wide, narrow, loose] = [
+        sweep(calls, { width: 1e6 }),
+        sweep(calls, { width: 1 }),
+        sweep(calls, { width: 1e6, isLoose: true }),
+      ];
       if (wide !== isValid || narrow === !isValid || loose === true || (loose === false && isValid))
         expect.fail(`seed ${seed}: ${JSON.stringify({ isValid, wide, narrow, loose, calls })}`);
       seen[isValid ? 'valid' : 'invalid']++;
@@ -73,8 +80,14 @@ const exchanged = '+0 0.., +1 1.., -? 2.., +0 3..4, +1 5..6, -1 7..8, -0 9..10, 
 
 // Random histories rarely have these.
 it.each([
-  ['needs the dequeue that was invoked first, to be empty in time', '+0 0..4, +0 1..6, +0 2..7, -0 3..11, -null 5..10, -0 8..9'],
-  ['keeps the first enqueue for a dequeue that is invoked later', '-1 0..4, +1 1..10, -0 2..11, +0 3..7, -0 5..6, +0 8..9'],
+  [
+    'needs the dequeue that was invoked first, to be empty in time',
+    '+0 0..4, +0 1..6, +0 2..7, -0 3..11, -null 5..10, -0 8..9',
+  ],
+  [
+    'keeps the first enqueue for a dequeue that is invoked later',
+    '-1 0..4, +1 1..10, -0 2..11, +0 3..7, -0 5..6, +0 8..9',
+  ],
   ['needs its lost 0 later', `${exchanged}, -0 15..16`],
   ['needs its lost 1 later', `${exchanged}, -1 15..16`],
 ])('a queue has a linearization if it %s', (_, text) => {
@@ -89,7 +102,10 @@ it('a lost call is spent only once, however long the history is', () => {
   const pairs = Array.from({ length: 1_000 }, (_, at) => one(at + 1));
   const calls = (lost: number): CollectionCalls => ({
     valueCount: 2,
-    insertions: [...Array.from({ length: lost }, (_, at) => ({ value: 1, invoked: -1 - at, completed: NEVER })), ...pairs],
+    insertions: [
+      ...Array.from({ length: lost }, (_, at) => ({ value: 1, invoked: -1 - at, completed: NEVER })),
+      ...pairs,
+    ],
     removals: [
       { ...one(0), value: 1 },
       ...pairs.map(({ invoked, completed }) => ({ value: 0, invoked: invoked + 2, completed: completed + 2 })),
@@ -103,6 +119,11 @@ it('a lost call is spent only once, however long the history is', () => {
 
 it('a narrow sweep explains a long history of 20 clients, with five values and lost results', () => {
   const queue = collection('enqueue', 'dequeue', (values) => values.shift());
-  const history = crowdedHistory(withValues(queue, 5), { seed: 1, clients: 20, operations: deep ? 50_000 : 2_000, oneLostIn: 50 });
+  const history = crowdedHistory(withValues(queue, 5), {
+    seed: 1,
+    clients: 20,
+    operations: deep ? 50_000 : 2_000,
+    oneLostIn: 50,
+  });
   expect(sweep(callsOf(prepared(history)), { width: 32 })).toBe(true);
 });

@@ -14,8 +14,9 @@ export interface SweepLimits {
   /** How many fronts of a level go on. If there are more, the sweep can't prove a conflict. */
   readonly width: number;
   /**
-   * Fronts with the same completed calls become one, which has spent only what all of them have. That leaves far fewer fronts, and each can do
-   * at least what its originals can. So the sweep can prove a conflict, but not that there is none.
+   * Fronts with the same completed calls become one, which has spent only what all of them have. That leaves far fewer
+   * fronts, and each can do at least what its originals can. So the sweep can prove a conflict, but not that there is
+   * none.
    */
   readonly isLoose?: true;
 }
@@ -56,7 +57,8 @@ export class QueueSweep {
       isNarrowed ||= all.length > width;
       if (isNarrowed && isLoose) return undefined;
       for (const front of all.length > width ? all.sort((a, b) => costOf(a) - costOf(b)).slice(0, width) : all) {
-        if (this.#steps++ % STEPS_PER_CHECK === 0 && budget.exceeded(() => 3 * BYTES_PER_FRONT * all.length)) return undefined;
+        if (this.#steps++ % STEPS_PER_CHECK === 0 && budget.exceeded(() => 3 * BYTES_PER_FRONT * all.length))
+          return undefined;
         const deadline = this.#fronts.deadline(front);
         if (deadline === NEVER) return isLoose ? undefined : true;
         this.#reached = Math.max(this.#reached, deadline);
@@ -76,16 +78,23 @@ export class QueueSweep {
 
   #add(front: Front): void {
     const { enqueues, dequeues, empties } = front;
-    const level = this.#levels[(enqueues.first + enqueues.ahead.length + dequeues.first + dequeues.ahead.length) % 3] as Level;
+    const level = this.#levels[
+      (enqueues.first + enqueues.ahead.length + dequeues.first + dequeues.ahead.length) % 3
+    ] as Level;
     const hash = (enqueues.hash ^ Math.imul(dequeues.hash, 31) ^ Math.imul(empties.hash, 1021)) >> 2;
     const others = level.get(hash) ?? [];
     if (others.length === 0) level.set(hash, others);
     for (let at = others.length - 1; at >= 0; at--) {
       const other = others[at] as Front;
-      if (!isSame(other.enqueues, enqueues) || !isSame(other.dequeues, dequeues) || !isSame(other.empties, empties)) continue;
+      if (!isSame(other.enqueues, enqueues) || !isSame(other.dequeues, dequeues) || !isSame(other.empties, empties))
+        continue;
       if (isAsGood(other, front)) return;
       if (this.#limits.isLoose) {
-        others[at] = { ...front, dequeued: Math.min(front.dequeued, other.dequeued), spent: commonTo(front.spent, other.spent) };
+        others[at] = {
+          ...front,
+          dequeued: Math.min(front.dequeued, other.dequeued),
+          spent: commonTo(front.spent, other.spent),
+        };
         return;
       }
       if (isAsGood(front, other)) others.splice(at, 1);
@@ -102,12 +111,14 @@ export class QueueSweep {
       .reduce(commonTo);
     if (common.length === 0) return;
     this.#fronts.spares.settle(common);
-    for (const fronts of lists) for (const [at, front] of fronts.entries()) fronts[at] = { ...front, spent: without(front.spent, common) };
+    for (const fronts of lists)
+      for (const [at, front] of fronts.entries()) fronts[at] = { ...front, spent: without(front.spent, common) };
   }
 }
 
 /** For two fronts with the same completed calls: can the first do all that the second can? */
-const isAsGood = (one: Front, other: Front): boolean => one.dequeued <= other.dequeued && isPartOf(one.spent, other.spent);
+const isAsGood = (one: Front, other: Front): boolean =>
+  one.dequeued <= other.dequeued && isPartOf(one.spent, other.spent);
 
 const costOf = ({ enqueues, dequeues, spent }: Front): number =>
   SPENT_CALL_PENALTY * spent.length + enqueues.ahead.length + dequeues.ahead.length;

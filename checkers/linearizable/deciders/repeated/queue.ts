@@ -30,7 +30,8 @@ export function decideQueue(all: CollectionCalls, end: number, budget: Budget): 
 function* sweeps(calls: CollectionCalls): Generator<QueueSweep> {
   const fronts = new QueueFronts(calls);
   for (const limits of QUICK) yield new QueueSweep(fronts, limits);
-  // The values of a queue that are equal to one of two form a queue, too. If it has no linearization, the whole queue has none.
+  // The values of a queue that are equal to one of two form a queue, too. If it has no linearization, the whole queue
+  // has none.
   for (let a = 0, pairs = 0; a < calls.valueCount; a++) {
     for (let b = 0; b < a && pairs++ < MOST_PAIRS; b++)
       yield new QueueSweep(new QueueFronts(withValues(calls, new Set([a, b]))), FOR_TWO_VALUES);

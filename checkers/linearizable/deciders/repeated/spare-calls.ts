@@ -1,6 +1,7 @@
 /**
- * The calls on a collection that need not have taken effect. A linearization *spends* them where it needs them. Calls of one *kind* do the same, so
- * the one that was invoked first is spent first. The kinds: the insertions of each value, its removals, and the removals with an unknown result.
+ * The calls on a collection that need not have taken effect. A linearization *spends* them where it needs them. Calls
+ * of one *kind* do the same, so the one that was invoked first is spent first. The kinds: the insertions of each value,
+ * its removals, and the removals with an unknown result.
  */
 import { NEVER } from '../../search/problem.ts';
 import type { CollectionCalls } from './collection-calls.ts';
@@ -21,8 +22,10 @@ export class SpareCalls {
       if (this.#invoked.get(kind)?.push(invoked) === undefined) this.#invoked.set(kind, [invoked]);
     };
     for (const invoked of unknownRemovals) add(UNKNOWN_REMOVAL, invoked);
-    for (const { value, invoked, completed } of insertions) if (completed === NEVER) add(this.insertionOf(value), invoked);
-    for (const { value, invoked, completed } of removals) if (completed === NEVER) add(this.insertionOf(value) + 1, invoked);
+    for (const { value, invoked, completed } of insertions)
+      if (completed === NEVER) add(this.insertionOf(value), invoked);
+    for (const { value, invoked, completed } of removals)
+      if (completed === NEVER) add(this.insertionOf(value) + 1, invoked);
     for (const positions of this.#invoked.values()) positions.sort((a, b) => a - b);
   }
 

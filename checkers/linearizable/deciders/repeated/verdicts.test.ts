@@ -22,11 +22,16 @@ const collection =
 
 /** Most reads return the whole log. Some appends report their position. */
 const log = (values: readonly unknown[]): Vocabulary => {
-  const longer = (lists: readonly unknown[][]): unknown[][] => [[], ...lists.flatMap((list) => values.map((value) => [...list, value]))];
+  const longer = (lists: readonly unknown[][]): unknown[][] => [
+    [],
+    ...lists.flatMap((list) => values.map((value) => [...list, value])),
+  ];
   const lists = longer(longer(longer([[]])));
   return {
     invent: (random) =>
-      random.below(9) < 5 ? { f: 'append', input: random.pick(values) } : { f: 'read', input: random.pick([null, null, 1]) },
+      random.below(9) < 5
+        ? { f: 'append', input: random.pick(values) }
+        : { f: 'read', input: random.pick([null, null, 1]) },
     outputs: (f) => (f === 'append' ? [null, null, null, 0, 1, 2, 3] : lists),
   };
 };
@@ -35,7 +40,8 @@ const log = (values: readonly unknown[]): Vocabulary => {
 const counter = (values: readonly unknown[]): Vocabulary => {
   const amounts = [1, 2, -1].slice(0, values.length);
   return {
-    invent: (random) => (random.below(2) === 0 ? { f: 'add', input: random.pick(amounts) } : { f: 'read', input: null }),
+    invent: (random) =>
+      random.below(2) === 0 ? { f: 'add', input: random.pick(amounts) } : { f: 'read', input: null },
     outputs: (f) => (f === 'read' ? Array.from({ length: 30 }, (_, at) => at - 9) : [null]),
   };
 };
@@ -139,7 +145,9 @@ it('a counter that only grows never falls, whichever of 30 additions with an unk
 
 /** Two removals return each other's values. All counts stay right, so only the order can be wrong. */
 function withExchange(history: readonly Operation[]): readonly Operation[] {
-  const taken = history.filter(({ type, f, value }) => type === 'ok' && (f === 'pop' || f === 'dequeue') && value !== null);
+  const taken = history.filter(
+    ({ type, f, value }) => type === 'ok' && (f === 'pop' || f === 'dequeue') && value !== null,
+  );
   const [first, other] = [taken[0], taken.findLast(({ value }) => value !== taken[0]?.value)];
   if (first === undefined || other === undefined) return history;
   return history.map((event) =>
@@ -150,18 +158,22 @@ function withExchange(history: readonly Operation[]): readonly Operation[] {
 it.each([
   ['stack', stack, collection('push', 'pop')],
   ['queue', queue, collection('enqueue', 'dequeue')],
-] as const)('a %s whose values came out in another order gets the verdict of a search by brute force', (_, model, vocabularyOf) => {
-  let invalid = 0;
-  const seeds = cases(2_000);
-  for (const seed of seeds) {
-    const random = randomFrom(seed);
-    const shape = { calls: 6 + random.below(3), processes: 2, oneWrongIn: 1e9, oneLostIn: 20 };
-    const history = withExchange(randomHistory(model, vocabularyOf([0, 1]), random, shape));
-    const expected = oracle(history, model) ? 'valid' : 'invalid';
-    if (expected === 'invalid') invalid++;
-    const { verdict } = checkCounted(history, { model, limits, evidence: 'none' });
-    // Without any answer that could have been wrong, nothing is known.
-    if (verdict !== 'unknown' && verdict !== expected) expect(verdict, `seed ${seed}: ${JSON.stringify(history)}`).toBe(expected);
-  }
-  expectOften(invalid, seeds.length / 50);
-});
+] as const)(
+  'a %s whose values came out in another order gets the verdict of a search by brute force',
+  (_, model, vocabularyOf) => {
+    let invalid = 0;
+    const seeds = cases(2_000);
+    for (const seed of seeds) {
+      const random = randomFrom(seed);
+      const shape = { calls: 6 + random.below(3), processes: 2, oneWrongIn: 1e9, oneLostIn: 20 };
+      const history = withExchange(randomHistory(model, vocabularyOf([0, 1]), random, shape));
+      const expected = oracle(history, model) ? 'valid' : 'invalid';
+      if (expected === 'invalid') invalid++;
+      const { verdict } = checkCounted(history, { model, limits, evidence: 'none' });
+      // Without any answer that could have been wrong, nothing is known.
+      if (verdict !== 'unknown' && verdict !== expected)
+        expect(verdict, `seed ${seed}: ${JSON.stringify(history)}`).toBe(expected);
+    }
+    expectOften(invalid, seeds.length / 50);
+  },
+);

@@ -2,7 +2,10 @@
 import { NEVER } from '../../search/problem.ts';
 import type { Span } from './collection-calls.ts';
 
-/** The calls have numbers, in the order of their completions. Those that never completed come last, in the order of their invocations. */
+/**
+ * The calls have numbers, in the order of their completions. Those that never completed come last, in the order of
+ * their invocations.
+ */
 export class WaitingCalls<S extends Span> {
   readonly calls: readonly S[];
   /** How many calls completed. */
@@ -54,7 +57,10 @@ export class WaitingCalls<S extends Span> {
     if (call < this.#first) this.#first = call;
   }
 
-  /** The completed calls that have not taken effect yet and were invoked before `position`, in the order of their completions. */
+  /**
+   * The completed calls that have not taken effect yet and were invoked before `position`, in the order of their
+   * completions.
+   */
   *invokedBefore(position: number): Generator<number> {
     for (let call = this.#first; (this.#invokedFrom[call] as number) < position; call++) {
       if (this.#isDone[call] === 0 && (this.calls[call] as S).invoked < position) yield call;

@@ -4,7 +4,17 @@
  */
 import type { Budget } from '../../budget.ts';
 import { NEVER } from '../../search/problem.ts';
-import { type Hypothesis, isFork, layer, type Step, scramble, stacked, stepsOf, switched, topOf } from './beam-state.ts';
+import {
+  type Hypothesis,
+  isFork,
+  layer,
+  type Step,
+  scramble,
+  stacked,
+  stepsOf,
+  switched,
+  topOf,
+} from './beam-state.ts';
 import { BeamStep, MISSING_CALL_PENALTY, type OpenCalls, SPENT_CALL_PENALTY } from './beam-step.ts';
 import { PUSH, type StackCalls } from './calls.ts';
 
@@ -16,9 +26,15 @@ const BEAM_GAP = MISSING_CALL_PENALTY + SPENT_CALL_PENALTY + 1;
 const BRANCH_GAP = 3 * SPENT_CALL_PENALTY;
 /** Opened forks may make the number of hypotheses this many times the width. */
 const OPENED = 8;
-/** A call that has its partner early is lost to other calls. That counts this much, and as much again for each half of an average call until it completes. */
+/**
+ * A call that has its partner early is lost to other calls. That counts this much, and as much again for each half of
+ * an average call until it completes.
+ */
 const EARLY = 0.2;
-/** Other branches than the first rank a little lower, so that those of one hypothesis don't push out all other hypotheses. */
+/**
+ * Other branches than the first rank a little lower, so that those of one hypothesis don't push out all other
+ * hypotheses.
+ */
 const OTHER_BRANCH = 0.1;
 const BYTES_PER_STEP = 400;
 
@@ -28,9 +44,16 @@ interface Ranked {
 }
 
 /** `span`: how many events pass during an average call. `undefined`: the budget is exceeded. */
-export function beamSearch(calls: StackCalls, width: number, span: number, budget: Budget): readonly Step[] | undefined {
+export function beamSearch(
+  calls: StackCalls,
+  width: number,
+  span: number,
+  budget: Budget,
+): readonly Step[] | undefined {
   const { kinds, completed } = calls;
-  let hypotheses: readonly Hypothesis[] = [{ stack: undefined, early: [], lostPops: 0, lostPushes: [], cost: 0, steps: undefined }];
+  let hypotheses: readonly Hypothesis[] = [
+    { stack: undefined, early: [], lostPops: 0, lostPushes: [], cost: 0, steps: undefined },
+  ];
   let pushes: number[] = [];
   for (const { call, open } of completions(calls)) {
     if (kinds[call] === PUSH) {
@@ -51,7 +74,9 @@ export function beamSearch(calls: StackCalls, width: number, span: number, budge
     });
     const pushed = hypotheses.map((hypothesis) => withPushes(hypothesis, pushes, completed));
     for (const hypothesis of withoutForksOnTop(pushed, OPENED * width, rankOf)) step.extend(hypothesis);
-    const groups = [...byTop.values()].map((group) => group.sort(byRank)).sort(([a], [b]) => byRank(a as Ranked, b as Ranked));
+    const groups = [...byTop.values()]
+      .map((group) => group.sort(byRank))
+      .sort(([a], [b]) => byRank(a as Ranked, b as Ranked));
     hypotheses = groups.slice(0, width).map((group) => joined(group, position));
     pushes = [];
   }
@@ -61,7 +86,13 @@ export function beamSearch(calls: StackCalls, width: number, span: number, budge
 const byRank = (a: Ranked, b: Ranked): number => a.rank - b.rank;
 
 /** Each call that completed, with those that are open at that moment. */
-function* completions({ count, kinds, values, invoked, completed }: StackCalls): Generator<{ call: number; open: OpenCalls }> {
+function* completions({
+  count,
+  kinds,
+  values,
+  invoked,
+  completed,
+}: StackCalls): Generator<{ call: number; open: OpenCalls }> {
   const byCompletion = (a: number, b: number): number => (completed[a] as number) - (completed[b] as number);
   const open = {
     pushes: new Map<number, number[]>(),
@@ -105,7 +136,9 @@ function withoutForksOnTop(
 ): readonly Hypothesis[] {
   const found: Hypothesis[] = [];
   // The best comes last.
-  const waiting = hypotheses.map((hypothesis): Ranked => ({ hypothesis, rank: rankOf(hypothesis) })).sort((a, b) => byRank(b, a));
+  const waiting = hypotheses
+    .map((hypothesis): Ranked => ({ hypothesis, rank: rankOf(hypothesis) }))
+    .sort((a, b) => byRank(b, a));
   for (let next = waiting.pop(); next !== undefined && found.length < most; next = waiting.pop()) {
     const { layers, rest } = topOf(next.hypothesis.stack, TOP);
     if (!isFork(rest) || layers.length === TOP) {
@@ -114,7 +147,8 @@ function withoutForksOnTop(
     }
     for (const branch of rest.branches.toReversed()) {
       const hypothesis = switched(next.hypothesis, layers, rest, branch);
-      const rank = next.rank + hypothesis.cost - next.hypothesis.cost + (branch === rest.branches[0] ? 0 : OTHER_BRANCH);
+      const rank =
+        next.rank + hypothesis.cost - next.hypothesis.cost + (branch === rest.branches[0] ? 0 : OTHER_BRANCH);
       waiting.splice(waiting.findLastIndex((other) => other.rank >= rank) + 1, 0, { hypothesis, rank });
     }
   }
@@ -134,10 +168,16 @@ function joined(group: readonly Ranked[], position: number): Hypothesis {
   for (const { hypothesis } of group) {
     if (hypothesis.cost > best.cost + BRANCH_GAP || branches.size === MOST_BRANCHES) break;
     const { rest } = topOf(hypothesis.stack, TOP);
-    const name = hypothesis.lostPushes.reduce((sum, value) => (sum + scramble(value)) | 0, (rest?.hash ?? 0) ^ hypothesis.lostPops);
+    const name = hypothesis.lostPushes.reduce(
+      (sum, value) => (sum + scramble(value)) | 0,
+      (rest?.hash ?? 0) ^ hypothesis.lostPops,
+    );
     if (!branches.has(name)) branches.set(name, { ...hypothesis, stack: rest });
   }
   if (branches.size === 1) return best;
   const hash = [...branches.keys()].reduce((sum, name) => (sum + scramble(name)) | 0, 1);
-  return { ...best, stack: stacked(topOf(best.stack, TOP).layers, { branches: [...branches.values()], position, hash }) };
+  return {
+    ...best,
+    stack: stacked(topOf(best.stack, TOP).layers, { branches: [...branches.values()], position, hash }),
+  };
 }

@@ -3,8 +3,8 @@
  * them, in the order of their completions. It may have *missing calls*: pushes and pops that it needs, although the
  * history has none left. So a hypothesis proves nothing. It is a good place to begin the local search.
  *
- * Its stack lists the completed pushes that no pop has undone, in the order of their completions. That isn't their order on the real stack, which
- * stays open until a pop needs it.
+ * Its stack lists the completed pushes that no pop has undone, in the order of their completions. That isn't their
+ * order on the real stack, which stays open until a pop needs it.
  */
 
 /** Stands for a pop with an unknown result, or a push that never completed. */
@@ -23,15 +23,19 @@ export interface Hypothesis {
 
 export interface Layer {
   readonly push: number;
-  /** The push took effect before this position. It is earlier than its completion if the value lay below another one that is gone. */
+  /**
+   * The push took effect before this position. It is earlier than its completion if the value lay below another one
+   * that is gone.
+   */
   readonly deadline: number;
   readonly below: Hypothesis['stack'];
   readonly hash: number;
 }
 
 /**
- * Hypotheses that differ only far below the top go on as one, until the stack shrinks to that place (Huang and Sagae, "Dynamic programming for linear-time
- * incremental parsing", 2010). The first branch is the one that goes on. The stack of each branch is what lies below the fork.
+ * Hypotheses that differ only far below the top go on as one, until the stack shrinks to that place (Huang and Sagae,
+ * "Dynamic programming for linear-time incremental parsing", 2010). The first branch is the one that goes on. The stack
+ * of each branch is what lies below the fork.
  */
 export interface Fork {
   readonly branches: readonly Hypothesis[];

@@ -1,9 +1,9 @@
 /**
  * The step of the beam search: the likely ways in which a hypothesis can explain one more pop (see `beam-state.ts`).
  *
- * A push and a pop that overlap fit anywhere. Otherwise the value lies on the stack from the deadline of the push to the invocation of the pop. Each
- * push that falls wholly into this time lies above it, so a pop that is still open has to remove it first. That can make the time longer. All other
- * pushes that completed in it lie below the value.
+ * A push and a pop that overlap fit anywhere. Otherwise the value lies on the stack from the deadline of the push to
+ * the invocation of the pop. Each push that falls wholly into this time lies above it, so a pop that is still open has
+ * to remove it first. That can make the time longer. All other pushes that completed in it lie below the value.
  */
 
 import { type BeamPair, type Hypothesis, isFork, type Layer, LOST, layer, stacked } from './beam-state.ts';
@@ -75,19 +75,29 @@ export class BeamStep {
       if (rest === undefined) break;
       const { push, deadline, below } = rest;
       if (values[push] === value && (completed[push] as number) < end) {
-        this.#uncover(above, above.length - 1, { hypothesis, below, start: deadline, end, pairs: [{ push, pop, deadline }] });
+        this.#uncover(above, above.length - 1, {
+          hypothesis,
+          below,
+          start: deadline,
+          end,
+          pairs: [{ push, pop, deadline }],
+        });
         break;
       }
       if (values[push] === value) overlapping.push(above.length);
       above.push(rest);
       rest = below;
     }
-    if (kinds[pop] === EMPTY) this.#uncover(above, above.length - 1, { hypothesis, below: undefined, start: -1, end, pairs: [] });
+    if (kinds[pop] === EMPTY)
+      this.#uncover(above, above.length - 1, { hypothesis, below: undefined, start: -1, end, pairs: [] });
     else if (overlapping.length === 0) this.#takeUnpushed(hypothesis, value);
     else this.#takeOverlapping(hypothesis, above, overlapping);
   }
 
-  /** The push that completed first is mostly the least useful later. But it can lie deeper than one that was invoked after it, so that is tried too. */
+  /**
+   * The push that completed first is mostly the least useful later. But it can lie deeper than one that was invoked
+   * after it, so that is tried too.
+   */
   #takeOverlapping(hypothesis: Hypothesis, above: readonly Layer[], places: readonly number[]): void {
     const { invoked } = this.#calls;
     const pop = this.#pop;
@@ -96,7 +106,11 @@ export class BeamStep {
       const { push, below } = above[at] as Layer;
       if ((invoked[push] as number) < latest) continue;
       const cost = hypothesis.cost + (latest === -1 ? 0 : UNUSUAL);
-      this.#finish({ ...hypothesis, cost, stack: stacked(above.slice(0, at), below) }, [{ push, pop }], invoked[pop] as number);
+      this.#finish(
+        { ...hypothesis, cost, stack: stacked(above.slice(0, at), below) },
+        [{ push, pop }],
+        invoked[pop] as number,
+      );
       latest = invoked[push] as number;
     }
   }
@@ -111,7 +125,11 @@ export class BeamStep {
     }
     const isLeft = lostPushes.filter((one) => one === value).length < (this.#open.lostPushes.get(value) ?? 0);
     if (isLeft)
-      this.#finish({ ...hypothesis, lostPushes: [...lostPushes, value], cost: cost + SPENT_CALL_PENALTY }, [{ push: LOST, pop }], 0);
+      this.#finish(
+        { ...hypothesis, lostPushes: [...lostPushes, value], cost: cost + SPENT_CALL_PENALTY },
+        [{ push: LOST, pop }],
+        0,
+      );
     else this.#finish({ ...hypothesis, cost: cost + MISSING_CALL_PENALTY }, [], 0);
   }
 
@@ -151,12 +169,16 @@ export class BeamStep {
     }
     if (ways.at(-1)?.end === removal.end) return ways;
     const lost = this.#open.lostPops[hypothesis.lostPops];
-    if (lost === undefined) return [...ways, { ...removal, hypothesis: { ...hypothesis, cost: hypothesis.cost + MISSING_CALL_PENALTY } }];
+    if (lost === undefined)
+      return [...ways, { ...removal, hypothesis: { ...hypothesis, cost: hypothesis.cost + MISSING_CALL_PENALTY } }];
     add(LOST, lost, { lostPops: hypothesis.lostPops + 1, cost: hypothesis.cost + SPENT_CALL_PENALTY });
     return ways;
   }
 
   #finish(hypothesis: Hypothesis, pairs: readonly BeamPair[], end: number): void {
-    this.#add({ ...hypothesis, steps: { position: this.#calls.completed[this.#pop] as number, pairs, end, before: hypothesis.steps } });
+    this.#add({
+      ...hypothesis,
+      steps: { position: this.#calls.completed[this.#pop] as number, pairs, end, before: hypothesis.steps },
+    });
   }
 }

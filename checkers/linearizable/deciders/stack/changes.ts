@@ -26,7 +26,8 @@ export class StackChanges {
   near(position: number): void {
     const { pushes, pops, firstPush, firstLostPop, span } = this.#pairs;
     const middle = position + span * this.#xorshift.between(-1, 1);
-    if (this.#xorshift.happens(0.5)) this.ofPush(firstFrom(pushes.completed, middle + span / 2, firstPush, pushes.completed.length - 1));
+    if (this.#xorshift.happens(0.5))
+      this.ofPush(firstFrom(pushes.completed, middle + span / 2, firstPush, pushes.completed.length - 1));
     else if (firstLostPop > 0) this.ofPop(firstFrom(pops.invoked, middle - span / 2, 0, firstLostPop - 1));
   }
 
@@ -66,7 +67,9 @@ export class StackChanges {
     const completed = pops.completed[pop] as number;
     // Without a spare push, it mostly takes one that was needed a short while ago.
     const neededSince =
-      spare === UNPAIRED ? invoked - pairs.span * (1 / this.#xorshift.between(0.02, 1) - 1) : (pushes.invoked[spare] as number);
+      spare === UNPAIRED
+        ? invoked - pairs.span * (1 / this.#xorshift.between(0.02, 1) - 1)
+        : (pushes.invoked[spare] as number);
     let count = 0;
     for (const push of this.#pushesOf[pops.values[pop] as number] as Int32Array) {
       if ((pushes.invoked[push] as number) < completed && (reachEnds[push] as number) >= neededSince && push !== spare)
@@ -83,7 +86,11 @@ export class StackChanges {
     const until = this.#xorshift.happens(0.4) ? pairs.length : (pushes.completed[push] as number) + pairs.span;
     let count = 0;
     for (const other of this.#pushesOf[pushes.values[push] as number] as Int32Array) {
-      if ((reachEnds[other] as number) > invoked && (pushes.invoked[other] as number) < until && pairs.isKnown(popOf[other] as number))
+      if (
+        (reachEnds[other] as number) > invoked &&
+        (pushes.invoked[other] as number) < until &&
+        pairs.isKnown(popOf[other] as number)
+      )
         this.#candidates[count++] = other;
     }
     if (count === 0) return;
@@ -107,7 +114,10 @@ export class StackChanges {
     pairs.join(push, pop);
   }
 
-  /** The value of `giver` had this `end`: a lost pop, `UNPAIRED` or `OWED`. Mostly, that of `heir` can end in the same way. */
+  /**
+   * The value of `giver` had this `end`: a lost pop, `UNPAIRED` or `OWED`. Mostly, that of `heir` can end in the same
+   * way.
+   */
   #passEnd(giver: number, end: number, heir: number): void {
     const pairs = this.#pairs;
     if (pairs.isLostPush(heir) || pairs.isLostPush(giver) || this.#xorshift.happens(0.2)) this.#giveOtherEnd(heir);

@@ -24,8 +24,10 @@ export function linearizes(
   const lost = new Set(unknownRemovals);
   const popOf = new Map(pairs.map(({ push, pop }) => [push, pop]));
   const pops = new Set(popOf.values());
-  const fits = ({ push, pop }: Pair): boolean => pushed.has(push) && (lost.has(pop) || known.get(pop)?.value === pushed.get(push));
-  if (!pairs.every(fits) || pops.size < pairs.length || !removals.every(({ invoked }) => pops.has(invoked))) return false;
+  const fits = ({ push, pop }: Pair): boolean =>
+    pushed.has(push) && (lost.has(pop) || known.get(pop)?.value === pushed.get(push));
+  if (!pairs.every(fits) || pops.size < pairs.length || !removals.every(({ invoked }) => pops.has(invoked)))
+    return false;
   const removers = insertions.map(({ invoked }) => popOf.get(invoked) ?? NEVER);
   const spans = {
     insertInvoked: Int32Array.from(insertions, ({ invoked }) => invoked),

@@ -17,11 +17,20 @@ import { LocalSearch } from './local-search.ts';
 import { StackPairs } from './pairs.ts';
 import { refuteByStays } from './stays.ts';
 
-const ALL_STACKS: StackLimits = { width: 5_000, early: 16, above: Number.POSITIVE_INFINITY, isHasty: false, steps: 8_000_000 };
+const ALL_STACKS: StackLimits = {
+  width: 5_000,
+  early: 16,
+  above: Number.POSITIVE_INFINITY,
+  isHasty: false,
+  steps: 8_000_000,
+};
 /** With more calls open at a time on average, the search for all stacks soon gives up, and comes again last. */
 const CROWD = 6;
 const CROWD_STEPS = 150_000;
-/** These leave out possibilities, so they rarely prove a conflict. The more stacks a search may look at, the fewer of them are dead ends, and the longer it takes. */
+/**
+ * These leave out possibilities, so they rarely prove a conflict. The more stacks a search may look at, the fewer of
+ * them are dead ends, and the longer it takes.
+ */
 const SOME_STACKS: readonly StackLimits[] = [
   { width: 30, early: 2, above: 2, isHasty: true, steps: 2_000_000 },
   { width: 30, early: 4, above: 8, isHasty: true, steps: 10_000_000 },
@@ -50,7 +59,10 @@ const SUSPECTS = [2, 3, 4, 6, 9, 14];
 const STACKS_OF_SUSPECTS: StackLimits = { ...ALL_STACKS, triesEachPop: true, steps: 600_000 };
 
 export interface StackResult {
-  /** -1: the history has a linearization. Otherwise a completion that certainly has none, or `undefined` if neither is known. */
+  /**
+   * -1: the history has a linearization. Otherwise a completion that certainly has none, or `undefined` if neither is
+   * known.
+   */
   readonly conflict: number | undefined;
   readonly steps: number;
 }
@@ -135,14 +147,15 @@ class StackMethods {
   }
 
   /**
-   * A stack stays a stack if all pushes and pops of a value are left out. So a conflict among a few values is one of the whole history. Their calls
-   * rarely overlap, which makes the search fast.
+   * A stack stays a stack if all pushes and pops of a value are left out. So a conflict among a few values is one of
+   * the whole history. Their calls rarely overlap, which makes the search fast.
    */
   #conflictAmong(suspected: readonly number[]): Conflict {
     for (const count of SUSPECTS.filter((_, at) => (SUSPECTS[at - 1] ?? 0) < suspected.length)) {
       const values = suspected.slice(0, count).sort((a, b) => a - b);
       const name = values.join();
-      if (!this.#judged.has(name)) this.#judged.set(name, this.#follow(STACKS_OF_SUSPECTS, withValues(this.#calls, new Set(values))));
+      if (!this.#judged.has(name))
+        this.#judged.set(name, this.#follow(STACKS_OF_SUSPECTS, withValues(this.#calls, new Set(values))));
       if (this.#judged.get(name) !== -1) return this.#judged.get(name);
     }
     return undefined;
@@ -152,6 +165,7 @@ class StackMethods {
 /** How many calls are open at a time. `length`: the number of events. */
 function averageOpen({ insertions, removals, empties }: CollectionCalls, length: number): number {
   let total = 0;
-  for (const { invoked, completed } of [...insertions, ...removals, ...empties]) if (completed !== NEVER) total += completed - invoked;
+  for (const { invoked, completed } of [...insertions, ...removals, ...empties])
+    if (completed !== NEVER) total += completed - invoked;
   return total / length;
 }

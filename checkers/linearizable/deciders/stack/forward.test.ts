@@ -35,7 +35,8 @@ it('finds a conflict among some of the values only where the whole history has o
     const found = new StackForward(withValues(calls, new Set([1, 2])), each, unlimited).run() as number;
     if (found === -1) continue;
     conflicts++;
-    if (conflict === -1 || !(found >= conflict)) expect.fail(`seed ${seed}: at ${found}, but the whole history at ${conflict}`);
+    if (conflict === -1 || !(found >= conflict))
+      expect.fail(`seed ${seed}: at ${found}, but the whole history at ${conflict}`);
   }
   expectOften(conflicts, stackSeeds.length / 100);
 });

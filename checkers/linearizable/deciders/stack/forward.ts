@@ -1,13 +1,14 @@
 /**
  * Symbolic forward search, on decision diagrams, for stacks in which a value can be pushed several times.
  *
- * The search passes the completions in their order, and keeps every stack that the calls so far may have left. The set of these stacks takes
- * little room (see `sets.ts`). So the search need not decide early in which order concurrent pushes took effect, or which of two equal
- * values a pop removed.
+ * The search passes the completions in their order, and keeps every stack that the calls so far may have left. The set
+ * of these stacks takes little room (see `sets.ts`). So the search need not decide early in which order concurrent
+ * pushes took effect, or which of two equal values a pop removed.
  *
- * A call gets its place in the order when it completes: the end, or just before the push of a value that lies on the stack. The second is
- * possible if this call was invoked before any call from that push on completed. The first of these completions is the *bound* of the value.
- * Nothing else about the order matters, because values that were pushed and popped again leave no trace.
+ * A call gets its place in the order when it completes: the end, or just before the push of a value that lies on the
+ * stack. The second is possible if this call was invoked before any call from that push on completed. The first of
+ * these completions is the *bound* of the value. Nothing else about the order matters, because values that were pushed
+ * and popped again leave no trace.
  *
  * A call takes effect *early*, before it completes, only if the completion of another call needs it:
  * - A pop can remove the value of a push that has not completed. The two are neighbours in the order.
@@ -29,12 +30,18 @@ export interface StackLimits {
   readonly above: number;
   /** The search leaves out most of what a pop can do if the value that it returned can be removed at once. */
   readonly isHasty: boolean;
-  /** Of several open pops with the same value, the search tries each. That is slow among many clients, but a conflict is then certain. */
+  /**
+   * Of several open pops with the same value, the search tries each. That is slow among many clients, but a conflict is
+   * then certain.
+   */
   readonly triesEachPop?: boolean;
   readonly steps: number;
 }
 
-/** `undefined`: not decided within the limits. -1: an order explains all calls. Otherwise the first completion that can't be explained. */
+/**
+ * `undefined`: not decided within the limits. -1: an order explains all calls. Otherwise the first completion that
+ * can't be explained.
+ */
 type StackConflict = number | undefined;
 
 interface Configuration {
@@ -56,7 +63,10 @@ export class StackForward {
   readonly #sets: StackSets;
   #configurations: readonly Configuration[] = [{ early: [], stacks: EMPTY_STACK }];
   #following = new Map<string, Configuration>();
-  /** Calls that have not completed yet, and pops with an unknown result that were invoked after one of them. In order of their invocations. */
+  /**
+   * Calls that have not completed yet, and pops with an unknown result that were invoked after one of them. In order of
+   * their invocations.
+   */
   #open: number[] = [];
   /** The other pops with an unknown result. They are interchangeable, so the first ones take effect first. */
   readonly #lostPops: number[] = [];
@@ -143,8 +153,8 @@ export class StackForward {
   }
 
   /**
-   * Lets a pop remove the value of a push that has not completed. That is pointless if the pop can remove the same value from the stack, and the
-   * push can put it there again.
+   * Lets a pop remove the value of a push that has not completed. That is pointless if the pop can remove the same
+   * value from the stack, and the push can put it there again.
    */
   #removeUnpushed(pop: number, { early, stacks }: Configuration): boolean {
     const { values, invoked } = this.#calls;
@@ -205,7 +215,10 @@ export class StackForward {
   #popsFor(call: number, early: readonly number[]): readonly number[] {
     const { kinds, values } = this.#calls;
     const isPossible = (pop: number): boolean =>
-      kinds[pop] === POP && pop !== call && (kinds[call] === EMPTY || values[pop] !== values[call]) && !early.includes(pop);
+      kinds[pop] === POP &&
+      pop !== call &&
+      (kinds[call] === EMPTY || values[pop] !== values[call]) &&
+      !early.includes(pop);
     const lost = this.#isSparing ? undefined : this.#lostPops.find((pop) => !early.includes(pop));
     const open = this.#open.filter(isPossible);
     const rather = this.#limits.triesEachPop === true ? open : this.#leastUseful(open);
@@ -214,14 +227,20 @@ export class StackForward {
     return [...rather, ...(lost === undefined ? [] : [lost])];
   }
 
-  /** Without the calls that should rather wait, because another one does the same, was invoked later and completes earlier. */
+  /**
+   * Without the calls that should rather wait, because another one does the same, was invoked later and completes
+   * earlier.
+   */
   #leastUseful(calls: readonly number[]): readonly number[] {
     const { values, completed } = this.#calls;
     return calls.filter(
       (call, at) =>
         completed[call] === NEVER ||
         !calls.some(
-          (other, otherAt) => otherAt > at && values[other] === values[call] && (completed[other] as number) < (completed[call] as number),
+          (other, otherAt) =>
+            otherAt > at &&
+            values[other] === values[call] &&
+            (completed[other] as number) < (completed[call] as number),
         ),
     );
   }
@@ -233,7 +252,9 @@ export class StackForward {
     this.#following.set(name, { early, stacks: same === undefined ? stacks : this.#sets.union(same.stacks, stacks) });
   }
 
-  /** Ends a completion. Bounds only have to tell which open calls were invoked before them. So more sets become equal. */
+  /**
+   * Ends a completion. Bounds only have to tell which open calls were invoked before them. So more sets become equal.
+   */
   #close(call: number): void {
     const { invoked, completed } = this.#calls;
     let kept = [...this.#following.values()];
@@ -270,7 +291,8 @@ export class StackForward {
   }
 
   #isLimitReached(): boolean {
-    if (this.#checks++ % CALLS_PER_CHECK !== 0 && this.steps < this.#checkedSteps + STEPS_PER_CHECK) return this.#isStopped;
+    if (this.#checks++ % CALLS_PER_CHECK !== 0 && this.steps < this.#checkedSteps + STEPS_PER_CHECK)
+      return this.#isStopped;
     this.#checkedSteps = this.steps;
     this.#isStopped ||= this.steps > this.#limits.steps || this.#budget.exceeded(() => this.#sets.bytes) !== undefined;
     return this.#isStopped;

@@ -4,10 +4,15 @@ import { LOST, type Step } from './beam-state.ts';
 import type { StackCalls } from './calls.ts';
 import { OWED, type StackPairs, UNPAIRED } from './pairs.ts';
 
-/** `pairs` must have none yet. A hypothesis that went on along another branch can spend a call twice or too early; such pairs are left out. */
+/**
+ * `pairs` must have none yet. A hypothesis that went on along another branch can spend a call twice or too early; such
+ * pairs are left out.
+ */
 export function placeHypothesis(pairs: StackPairs, calls: StackCalls, steps: readonly Step[]): void {
   const { pushes, pops, popOf, pushOf } = pairs;
-  const numbers = new Map([...pushes.invoked.entries(), ...pops.invoked.entries()].map(([number, invoked]) => [invoked, number]));
+  const numbers = new Map(
+    [...pushes.invoked.entries(), ...pops.invoked.entries()].map(([number, invoked]) => [invoked, number]),
+  );
   const own = (call: number): number | undefined => numbers.get(calls.invoked[call] as number);
   const lostPushes = [...popOf.keys()].filter((push) => pairs.isLostPush(push));
   const spareLostPush = (value: number | undefined): number | undefined =>
@@ -23,7 +28,10 @@ export function placeHypothesis(pairs: StackPairs, calls: StackCalls, steps: rea
   pairs.keep();
 }
 
-/** The pushes without a pop that fall wholly into the core of a value with one. As missing calls, they take far less time to judge than as misfits. */
+/**
+ * The pushes without a pop that fall wholly into the core of a value with one. As missing calls, they take far less
+ * time to judge than as misfits.
+ */
 function buried({ pushes, coreEnds, length }: StackPairs): readonly number[] {
   /** Position → the latest end of such a core that begins before it. */
   const heldUntil = new Int32Array(length + 1).fill(-1);
@@ -34,6 +42,8 @@ function buried({ pushes, coreEnds, length }: StackPairs): readonly number[] {
   for (let position = 1; position <= length; position++)
     heldUntil[position] = Math.max(heldUntil[position] as number, heldUntil[position - 1] as number);
   return [...coreEnds.keys()].filter(
-    (push) => coreEnds[push] === length && (heldUntil[pushes.invoked[push] as number] as number) > (pushes.completed[push] as number),
+    (push) =>
+      coreEnds[push] === length &&
+      (heldUntil[pushes.invoked[push] as number] as number) > (pushes.completed[push] as number),
   );
 }

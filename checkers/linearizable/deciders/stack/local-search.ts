@@ -2,8 +2,9 @@
  * Local search (Metropolis) for the pairs of pushes and pops that linearize a stack in which a value can be pushed
  * several times. It never proves a violation.
  *
- * It changes a guess at random until no flaw is left. It keeps each change that does not raise the penalty, and now and then one that does. Most
- * changes are far from any flaw: what is missing in one place is often a lost call that was spent in another, without need.
+ * It changes a guess at random until no flaw is left. It keeps each change that does not raise the penalty, and now and
+ * then one that does. Most changes are far from any flaw: what is missing in one place is often a lost call that was
+ * spent in another, without need.
  */
 import type { Budget } from '../../budget.ts';
 import { StackChanges } from './changes.ts';
@@ -18,7 +19,9 @@ const TEMPERATURE = 0.17;
 /** The share of the changes that are made near a flaw. */
 const AIMED = 0.3;
 const CHANGES_PER_RAISE = 1_000;
-/** All stays are made anew when the changes have taken this many times the steps of that; sooner if a flaw may be gone. */
+/**
+ * All stays are made anew when the changes have taken this many times the steps of that; sooner if a flaw may be gone.
+ */
 const STEPS_PER_RENEWAL = 10;
 /** What a change takes besides its stays, in the steps of those. */
 const STEPS_PER_CHANGE = 100;
@@ -63,7 +66,10 @@ export class LocalSearch {
       if (flaws === 0 && !this.#isOver) return this.#pairs.list();
       if (this.steps >= last || this.#asksIfOver()) return undefined;
       const renewed = this.#work;
-      for (let share = STEPS_PER_RENEWAL; this.steps < last && !this.#isOver && this.#work - renewed <= share * (renewed - before); ) {
+      for (
+        let share = STEPS_PER_RENEWAL;
+        this.steps < last && !this.#isOver && this.#work - renewed <= share * (renewed - before);
+      ) {
         if (this.#triesChange()) share = 1;
         if (this.steps % CHANGES_PER_CHECK === 0) this.#asksIfOver();
       }
@@ -147,8 +153,14 @@ export class LocalSearch {
     const { coreEnds, reachEnds, firstPush } = this.#pairs;
     const { begins, ends } = this.#nesting.stays;
     if (misfit < firstPush)
-      return this.#nesting.heldAt(this.#xorshift.between(coreEnds[misfit] as number, reachEnds[misfit] as number), misfit);
-    return this.#nesting.heldAt(this.#xorshift.happens(0.5) ? (begins[misfit] as number) + 1 : (ends[misfit] as number) - 1, misfit);
+      return this.#nesting.heldAt(
+        this.#xorshift.between(coreEnds[misfit] as number, reachEnds[misfit] as number),
+        misfit,
+      );
+    return this.#nesting.heldAt(
+      this.#xorshift.happens(0.5) ? (begins[misfit] as number) + 1 : (ends[misfit] as number) - 1,
+      misfit,
+    );
   }
 
   #suspect(): void {
@@ -161,7 +173,9 @@ export class LocalSearch {
   }
 
   #asksIfOver(): boolean {
-    this.#isOver ||= this.#budget.exceeded(() => BYTES_PER_CALL * (this.#pairs.popOf.length + this.#pairs.pushOf.length)) !== undefined;
+    this.#isOver ||=
+      this.#budget.exceeded(() => BYTES_PER_CALL * (this.#pairs.popOf.length + this.#pairs.pushOf.length)) !==
+      undefined;
     return this.#isOver;
   }
 }

@@ -23,11 +23,15 @@ it('keeps exactly the pairs with which all other seekers can have a partner too'
       partners.length,
     );
     const all = allMatchings(candidates);
-    const isFound = candidates.every((_, seeker) => matching.find(seeker, { allows: () => true, isSeeking: () => true }));
+    const isFound = candidates.every((_, seeker) =>
+      matching.find(seeker, { allows: () => true, isSeeking: () => true }),
+    );
     expect(isFound, `seed ${seed}`).toBe(all.length > 0);
     if (!isFound) continue;
     forgotten += matching.keepOnlyExchangeable();
-    const possible = candidates.map((some, seeker) => some.filter((partner) => all.some((one) => one[seeker] === partner)));
+    const possible = candidates.map((some, seeker) =>
+      some.filter((partner) => all.some((one) => one[seeker] === partner)),
+    );
     expect(
       matching.candidates.map((some) => [...some]),
       `seed ${seed}`,

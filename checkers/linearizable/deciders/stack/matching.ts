@@ -54,15 +54,17 @@ export class Matching {
   }
 
   /**
-   * Forgets the pairs that would leave another seeker without a partner, and returns their number. All seekers must have one. A seeker can take the partner
-   * of another only if that one can take the next, and so on, back to the first or to a spare partner (Régin, "A filtering algorithm for constraints of
-   * difference in CSPs", 1994).
+   * Forgets the pairs that would leave another seeker without a partner, and returns their number. All seekers must
+   * have one. A seeker can take the partner of another only if that one can take the next, and so on, back to the first
+   * or to a spare partner (Régin, "A filtering algorithm for constraints of difference in CSPs", 1994).
    */
   keepOnlyExchangeable(): number {
     const spare = this.#candidates.length;
-    const holderOf = (partner: number): number => (this.seekerOf[partner] === NONE ? spare : (this.seekerOf[partner] as number));
+    const holderOf = (partner: number): number =>
+      this.seekerOf[partner] === NONE ? spare : (this.seekerOf[partner] as number);
     const start = new Int32Array(spare + 2);
-    for (const [seeker, { length }] of this.#candidates.entries()) start[seeker + 1] = (start[seeker] as number) + length;
+    for (const [seeker, { length }] of this.#candidates.entries())
+      start[seeker + 1] = (start[seeker] as number) + length;
     start[spare + 1] = (start[spare] as number) + spare;
     const to = new Int32Array(start[spare + 1] as number);
     for (const [seeker, candidates] of this.#candidates.entries()) {
@@ -72,13 +74,14 @@ export class Matching {
     }
     const cycleOf = componentsOf({ nodes: spare + 1, start, to }).of;
     return this.keepOnly(
-      (seeker, partner) => holderOf(partner) === seeker || (cycleOf[seeker] !== -1 && cycleOf[seeker] === cycleOf[holderOf(partner)]),
+      (seeker, partner) =>
+        holderOf(partner) === seeker || (cycleOf[seeker] !== -1 && cycleOf[seeker] === cycleOf[holderOf(partner)]),
     );
   }
 
   /**
-   * Gives the seeker a partner that the rules allow. If that is impossible, all keep their partners. Other pairs may go on breaking the rules. That can
-   * only make this succeed more often.
+   * Gives the seeker a partner that the rules allow. If that is impossible, all keep their partners. Other pairs may go
+   * on breaking the rules. That can only make this succeed more often.
    */
   find(first: number, rules: Rules): boolean {
     const { partnerOf, seekerOf } = this;
@@ -105,7 +108,10 @@ export class Matching {
     return false;
   }
 
-  /** Gives the spare partner to the seeker that wants it, that seeker's partner to the one that wants that, and so on until `last` has one. */
+  /**
+   * Gives the spare partner to the seeker that wants it, that seeker's partner to the one that wants that, and so on
+   * until `last` has one.
+   */
   #passOn(spare: number, last: number): void {
     const holder = this.seekerOf[spare] as number;
     if (holder !== NONE) this.partnerOf[holder] = NONE;

@@ -2,9 +2,10 @@
  * Incremental evaluation for the local search: keeps a stay for each core of a guess. Any two stays are disjoint, or
  * one contains the other.
  *
- * To judge a change, it looks only at the *points* where a changed core begins or ends. A stay that contains all points is around the change, and is left
- * alone. One that contains none keeps its insides, and only acts as a *block* in which no other stay can begin or end. Just the few that contain some
- * points are made anew. That can miss a better nesting, so the search calls `renew` from time to time.
+ * To judge a change, it looks only at the *points* where a changed core begins or ends. A stay that contains all points
+ * is around the change, and is left alone. One that contains none keeps its insides, and only acts as a *block* in
+ * which no other stay can begin or end. Just the few that contain some points are made anew. That can miss a better
+ * nesting, so the search calls `renew` from time to time.
  */
 import { NEVER } from '../../search/problem.ts';
 import { firstFrom, NO_CORE, type StackPairs, UNPAIRED } from './pairs.ts';
@@ -76,8 +77,8 @@ export class StackNesting {
   }
 
   /**
-   * Follows the change that is being tried, if that adds no more than `allowance` to the penalty. `misfit`: a push whose stay is made anew even if it is
-   * around the change, or `UNPAIRED`.
+   * Follows the change that is being tried, if that adds no more than `allowance` to the penalty. `misfit`: a push
+   * whose stay is made anew even if it is around the change, or `UNPAIRED`.
    */
   follows(allowance: number, misfit: number): boolean {
     if (allowance + this.penalty < 0) return false;
@@ -101,7 +102,12 @@ export class StackNesting {
     const first = firstFrom(this.#coreBegins, begins[outer] as number, 0, this.#coreCount);
     for (let at = first; at < this.#coreCount && (this.#coreBegins[at] as number) <= position; at++) {
       const push = this.#cores[at] as number;
-      if (push >= firstPush && (coreEnds[push] as number) >= position && (ends[push] as number) <= (ends[outer] as number)) held.push(push);
+      if (
+        push >= firstPush &&
+        (coreEnds[push] as number) >= position &&
+        (ends[push] as number) <= (ends[outer] as number)
+      )
+        held.push(push);
     }
     return held;
   }
@@ -154,7 +160,8 @@ export class StackNesting {
       const end = ends[push] as number;
       if (end < first) continue;
       const begin = begins[push] as number;
-      if (begin > last || (begin <= first && end >= last) || isChanged[push] === 1 || !this.#hasPoint(begin, end)) continue;
+      if (begin > last || (begin <= first && end >= last) || isChanged[push] === 1 || !this.#hasPoint(begin, end))
+        continue;
       freed += penalties[push] as number;
       touched[count++] = push;
     }
@@ -237,7 +244,10 @@ export class StackNesting {
       this.stays.begins[push] = begins[push] as number;
       this.stays.ends[push] = ends[push] as number;
       this.stays.penalties[push] = penalties[push] as number;
-      this.#mostLead = Math.max(this.#mostLead, (this.#pairs.pushes.completed[push] as number) - (begins[push] as number));
+      this.#mostLead = Math.max(
+        this.#mostLead,
+        (this.#pairs.pushes.completed[push] as number) - (begins[push] as number),
+      );
     }
   }
 }

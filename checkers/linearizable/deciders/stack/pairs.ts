@@ -3,7 +3,8 @@
  * one of distinct values: each pair has a *core* and a *reach* (see `../monitors/lifo.ts`). A change is tried first,
  * and then kept or undone.
  *
- * A pop that found the stack empty counts as the pop of a *floor*: a value of its own, which was pushed before the history began.
+ * A pop that found the stack empty counts as the pop of a *floor*: a value of its own, which was pushed before the
+ * history began.
  */
 import { NEVER } from '../../search/problem.ts';
 import type { CollectionCalls, Span, ValueSpan } from '../repeated/collection-calls.ts';
@@ -33,7 +34,10 @@ export class StackPairs {
   /** The floors, and from `firstPush` on the pushes, in the order of their completions. */
   readonly pushes: Columns;
   readonly firstPush: number;
-  /** The pops that returned a value, and from `firstLostPop` on those with an unknown result. Both are in the order of their invocations. */
+  /**
+   * The pops that returned a value, and from `firstLostPop` on those with an unknown result. Both are in the order of
+   * their invocations.
+   */
   readonly pops: Columns;
   readonly firstLostPop: number;
   readonly valueCount: number;
@@ -51,17 +55,27 @@ export class StackPairs {
   /** At first, no call has a partner. */
   constructor({ insertions, removals, unknownRemovals, empties, valueCount }: CollectionCalls, length: number) {
     const floors = innermost(empties);
-    const pushes = [...floors.map(() => ({ invoked: -1, completed: -1, value: -1 })), ...insertions.toSorted(byCompletion)];
+    const pushes = [
+      ...floors.map(() => ({ invoked: -1, completed: -1, value: -1 })),
+      ...insertions.toSorted(byCompletion),
+    ];
     this.pushes = columnsOf(pushes);
     this.firstPush = floors.length;
-    this.pops = columnsOf([...removals, ...unknownRemovals.map((invoked) => ({ invoked, completed: NEVER, value: -1 }))]);
+    this.pops = columnsOf([
+      ...removals,
+      ...unknownRemovals.map((invoked) => ({ invoked, completed: NEVER, value: -1 })),
+    ]);
     this.firstLostPop = removals.length;
     this.valueCount = valueCount;
     this.length = length;
-    this.span = removals.reduce((sum, { invoked, completed }) => sum + completed - invoked, 1) / Math.max(1, removals.length);
+    this.span =
+      removals.reduce((sum, { invoked, completed }) => sum + completed - invoked, 1) / Math.max(1, removals.length);
     this.popOf = new Int32Array(pushes.length).fill(UNPAIRED);
     this.pushOf = new Int32Array(this.pops.invoked.length).fill(UNPAIRED);
-    this.coreEnds = Int32Array.from(pushes, ({ completed }, push) => floors[push]?.invoked ?? (completed === NEVER ? NO_CORE : length));
+    this.coreEnds = Int32Array.from(
+      pushes,
+      ({ completed }, push) => floors[push]?.invoked ?? (completed === NEVER ? NO_CORE : length),
+    );
     this.reachEnds = Int32Array.from(pushes, (_, push) => floors[push]?.completed ?? NEVER);
     this.isChanged = new Uint8Array(pushes.length);
   }
@@ -91,7 +105,8 @@ export class StackPairs {
   }
 
   keep(): void {
-    for (let former = this.changes.pop(); former !== undefined; former = this.changes.pop()) this.isChanged[former.push] = 0;
+    for (let former = this.changes.pop(); former !== undefined; former = this.changes.pop())
+      this.isChanged[former.push] = 0;
   }
 
   undo(): void {
@@ -129,7 +144,10 @@ function columnsOf(calls: readonly ValueSpan[]): Columns {
   };
 }
 
-/** The first index from `first` on whose position is not before this one, or `end`. The positions up to `end` must be in ascending order. */
+/**
+ * The first index from `first` on whose position is not before this one, or `end`. The positions up to `end` must be in
+ * ascending order.
+ */
 export function firstFrom(positions: Int32Array, position: number, first: number, end: number): number {
   let [low, high] = [first, end];
   while (low < high) {

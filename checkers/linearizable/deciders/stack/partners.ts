@@ -40,17 +40,26 @@ export class StackPartners {
     return this.pops.invoked.every((_, pop) => this.matching.find(pop, rules));
   }
 
-  /** A pop that falls wholly between the moments `at` and `to` can't have a push that falls wholly between `from` and `at`. */
+  /**
+   * A pop that falls wholly between the moments `at` and `to` can't have a push that falls wholly between `from` and
+   * `at`.
+   */
   barrier(from: number, at: number, to: number): Rules {
     const { pushes, pops } = this;
     const isWithin = ({ invoked, completed }: Spans, call: number, after: number, until: number): boolean =>
       (invoked[call] as number) > after && (completed[call] as number) <= until;
-    return { allows: (pop, push) => !(isWithin(pops, pop, at, to) && isWithin(pushes, push, from, at)), isSeeking: () => true };
+    return {
+      allows: (pop, push) => !(isWithin(pops, pop, at, to) && isWithin(pushes, push, from, at)),
+      isSeeking: () => true,
+    };
   }
 }
 
 const byCompletion = (a: ValueSpan, b: ValueSpan): number => a.completed - b.completed;
 
 function spansOf(calls: readonly ValueSpan[]): Spans {
-  return { invoked: Int32Array.from(calls, ({ invoked }) => invoked), completed: Int32Array.from(calls, ({ completed }) => completed) };
+  return {
+    invoked: Int32Array.from(calls, ({ invoked }) => invoked),
+    completed: Int32Array.from(calls, ({ completed }) => completed),
+  };
 }

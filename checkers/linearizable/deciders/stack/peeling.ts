@@ -47,8 +47,8 @@ export class StackPeeling {
   }
 
   /**
-   * Takes the first `count` pushes, which are in ascending order. Returns the penalty of the misfits. It stops as soon as that is above `limit`, and with an
-   * infinite penalty if the search is over.
+   * Takes the first `count` pushes, which are in ascending order. Returns the penalty of the misfits. It stops as soon
+   * as that is above `limit`, and with an infinite penalty if the search is over.
    */
   run(pushes: Int32Array, count: number, limit: number): number {
     const left = this.#left;
@@ -62,7 +62,8 @@ export class StackPeeling {
       const last = sections[--waiting] as number;
       for (let from = sections[--waiting] as number, to = from; from < last; from = to) {
         let end = ends[left[to++] as number] as number;
-        for (; to < last && (begins[left[to] as number] as number) < end; to++) end = Math.max(end, ends[left[to] as number] as number);
+        for (; to < last && (begins[left[to] as number] as number) < end; to++)
+          end = Math.max(end, ends[left[to] as number] as number);
         const kept = this.#takeLowest(from, to, end);
         if (this.#penalty > limit) return this.#penalty;
         if (this.steps > this.#checkedSteps + STEPS_PER_CHECK && this.#asksIfOver()) return Number.POSITIVE_INFINITY;
@@ -79,7 +80,10 @@ export class StackPeeling {
     return this.#isOver();
   }
 
-  /** The cores from `from` to before `to` overlap until `end`. Moves those that can't lie lowest to the front, and returns where they end. */
+  /**
+   * The cores from `from` to before `to` overlap until `end`. Moves those that can't lie lowest to the front, and
+   * returns where they end.
+   */
   #takeLowest(from: number, to: number, end: number): number {
     const left = this.#left;
     const { invoked } = this.#pairs.pushes;
@@ -114,7 +118,8 @@ export class StackPeeling {
     let least = Number.POSITIVE_INFINITY;
     for (let at = from; at < to; at++) {
       const push = this.#left[at] as number;
-      const missing = Math.max(0, (pushes.invoked[push] as number) - begin) + Math.max(0, end - (reachEnds[push] as number));
+      const missing =
+        Math.max(0, (pushes.invoked[push] as number) - begin) + Math.max(0, end - (reachEnds[push] as number));
       if (missing >= least) continue;
       least = missing;
       closest = at;

@@ -21,10 +21,16 @@ export interface Flaws {
 const STRAY = 6;
 const MISSING_CALL_PENALTY = 1.2;
 const MISFIT = 0.4;
-/** A flaw elsewhere may need a lost pop more. An early one can serve in more places than a late one, so it costs up to `EARLY_POP` more. */
+/**
+ * A flaw elsewhere may need a lost pop more. An early one can serve in more places than a late one, so it costs up to
+ * `EARLY_POP` more.
+ */
 const LOST_POP = 0.4;
 const EARLY_POP = 0.2;
-/** With each `raise`, a flaw adds `rise` to its surcharge, and all surcharges fade. That of a value follows a flaw that wanders among its calls. */
+/**
+ * With each `raise`, a flaw adds `rise` to its surcharge, and all surcharges fade. That of a value follows a flaw that
+ * wanders among its calls.
+ */
 const OF_CALL = { rise: 0.4, fading: 0.99 };
 const OF_MISFIT = { rise: 1, fading: 0.99 };
 const OF_VALUE = { rise: 0.1, fading: 0.95 };
@@ -44,7 +50,8 @@ class Surcharges {
 
   raise(numbers: readonly number[]): void {
     const shares = this.#shares;
-    for (let number = 0; number < shares.length; number++) shares[number] = (shares[number] as number) * this.#pace.fading;
+    for (let number = 0; number < shares.length; number++)
+      shares[number] = (shares[number] as number) * this.#pace.fading;
     for (const number of numbers) shares[number] = (shares[number] as number) + this.#pace.rise;
   }
 }
@@ -98,7 +105,8 @@ export class Penalties {
     const pairs = this.#pairs;
     const value = pairs.pushes.values[push] as number;
     if (pop === OWED) return MISSING_CALL_PENALTY * (1 + this.#missingCalls.of(push) + this.#missingValues.of(value));
-    if (pop >= pairs.firstLostPop) return LOST_POP + EARLY_POP * (1 - (pairs.pops.invoked[pop] as number) / pairs.length);
+    if (pop >= pairs.firstLostPop)
+      return LOST_POP + EARLY_POP * (1 - (pairs.pops.invoked[pop] as number) / pairs.length);
     if (pop < 0) return 0;
     return -STRAY * (1 + this.#strays.of(pop) + this.#strayValues.of(value));
   }

@@ -55,10 +55,16 @@ export class StackRemovers {
     return this.#goneBy.every((moment, push) => moment === NEVER || this.#matching.find(push, rules));
   }
 
-  /** Gives a pop to this push, if all pushes that fall wholly between these moments have to be undone between them. It must be one of those. */
+  /**
+   * Gives a pop to this push, if all pushes that fall wholly between these moments have to be undone between them. It
+   * must be one of those.
+   */
   find(push: number, from: number, at: number): boolean {
     // Most pushes have such a pop already.
-    return (this.#invoked[this.#matching.partnerOf[push] as number] ?? NEVER) <= at || this.#matching.find(push, this.#rules(from, at));
+    return (
+      (this.#invoked[this.#matching.partnerOf[push] as number] ?? NEVER) <= at ||
+      this.#matching.find(push, this.#rules(from, at))
+    );
   }
 
   /** The values that are pushed wholly between `from` and `to` are gone by the moment `by`. */
@@ -73,7 +79,13 @@ export class StackRemovers {
   #rules(from: number, at: number): Rules {
     const { invoked, completed } = this.#partners.pushes;
     const goneBy = (push: number): number =>
-      Math.min(this.#goneBy[push] as number, (invoked[push] as number) > from && (completed[push] as number) <= at ? at : NEVER);
-    return { allows: (push, pop) => (this.#invoked[pop] as number) <= goneBy(push), isSeeking: (push) => goneBy(push) !== NEVER };
+      Math.min(
+        this.#goneBy[push] as number,
+        (invoked[push] as number) > from && (completed[push] as number) <= at ? at : NEVER,
+      );
+    return {
+      allows: (push, pop) => (this.#invoked[pop] as number) <= goneBy(push),
+      isSeeking: (push) => goneBy(push) !== NEVER,
+    };
   }
 }

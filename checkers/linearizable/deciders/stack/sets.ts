@@ -1,10 +1,10 @@
 /**
- * Sets of stacks, as sequence decision diagrams (Loekito, Bailey and Pei, "A binary decision diagram based approach for mining frequent
- * subsequences", 2010). A set is a number. Equal sets have equal numbers, and sets share their common parts. So one number can stand for
- * millions of stacks.
+ * Sets of stacks, as sequence decision diagrams (Loekito, Bailey and Pei, "A binary decision diagram based approach for
+ * mining frequent subsequences", 2010). A set is a number. Equal sets have equal numbers, and sets share their common
+ * parts. So one number can stand for millions of stacks.
  *
- * Each value on a stack has a *bound*: a call takes effect before the value was pushed only if it was invoked at this position or earlier. From
- * the bottom to the top, bounds never fall.
+ * Each value on a stack has a *bound*: a call takes effect before the value was pushed only if it was invoked at this
+ * position or earlier. From the bottom to the top, bounds never fall.
  */
 
 /** The set without any stack, and the set that holds only the empty stack. */
@@ -34,7 +34,10 @@ export interface Removal {
 }
 
 export class StackSets {
-  /** Set → the value and the bound on top of some of its stacks, the set of what lies below, and the set of the other stacks. */
+  /**
+   * Set → the value and the bound on top of some of its stacks, the set of what lies below, and the set of the other
+   * stacks.
+   */
   #values: Int32Array = new Int32Array(1 << 12);
   #bounds: Int32Array = new Int32Array(1 << 12);
   #below: Int32Array = new Int32Array(1 << 12);
@@ -81,7 +84,8 @@ export class StackSets {
     this.steps++;
     const order = this.#compare(a, b);
     const [first, second] = order <= 0 ? [a, b] : [b, a];
-    const below = order === 0 ? this.union(this.#below[a] as number, this.#below[b] as number) : (this.#below[first] as number);
+    const below =
+      order === 0 ? this.union(this.#below[a] as number, this.#below[b] as number) : (this.#below[first] as number);
     const others = this.union(this.#others[first] as number, order === 0 ? (this.#others[b] as number) : second);
     const result = this.#make(this.#values[first] as number, this.#bounds[first] as number, below, others);
     this.#depth--;
@@ -91,7 +95,10 @@ export class StackSets {
     return result;
   }
 
-  /** Pushes a value below all values that were pushed after a call with this `invoked` may have taken effect, and between any two of them. */
+  /**
+   * Pushes a value below all values that were pushed after a call with this `invoked` may have taken effect, and
+   * between any two of them.
+   */
   withPushed(set: number, value: number, invoked: number, bound: number): number {
     this.#operation++;
     return this.#inserted(set, value, invoked, bound, 0);
@@ -144,7 +151,10 @@ export class StackSets {
   /** The values pushed last come first. The empty stack comes last. */
   #compare(a: number, b: number): number {
     if (a === EMPTY_STACK || b === EMPTY_STACK) return a === b ? 0 : a === EMPTY_STACK ? 1 : -1;
-    return (this.#bounds[b] as number) - (this.#bounds[a] as number) || (this.#values[a] as number) - (this.#values[b] as number);
+    return (
+      (this.#bounds[b] as number) - (this.#bounds[a] as number) ||
+      (this.#values[a] as number) - (this.#values[b] as number)
+    );
   }
 
   #inserted(set: number, value: number, invoked: number, bound: number, above: number): number {
@@ -180,7 +190,10 @@ export class StackSets {
     const others = this.#removedBelow(this.#others[set] as number, removal, above);
     if (removal.isHasty && removal.values[0] === this.#values[set]) return this.#store(set, others);
     const below = this.#removed(this.#below[set] as number, removal, above + 1);
-    const kept = below === NO_STACK ? NO_STACK : this.#make(this.#values[set] as number, this.#bounds[set] as number, below, NO_STACK);
+    const kept =
+      below === NO_STACK
+        ? NO_STACK
+        : this.#make(this.#values[set] as number, this.#bounds[set] as number, below, NO_STACK);
     return this.#store(set, this.union(kept, others));
   }
 
@@ -191,7 +204,8 @@ export class StackSets {
     const others = this.#unreached(this.#others[set] as number, value, bound);
     if (this.#values[set] === value) return this.#store(set, others);
     const own = this.#bounds[set] as number;
-    const below = own < bound ? (this.#below[set] as number) : this.#unreached(this.#below[set] as number, value, bound);
+    const below =
+      own < bound ? (this.#below[set] as number) : this.#unreached(this.#below[set] as number, value, bound);
     return this.#store(set, below === NO_STACK ? others : this.#make(this.#values[set] as number, own, below, others));
   }
 
@@ -243,7 +257,12 @@ export class StackSets {
   #make(value: number, bound: number, below: number, others: number): number {
     let at = this.#hash(value, bound, below, others);
     for (let set = this.#table[at] as number; set !== 0; set = this.#table[at] as number) {
-      if (this.#below[set] === below && this.#others[set] === others && this.#values[set] === value && this.#bounds[set] === bound)
+      if (
+        this.#below[set] === below &&
+        this.#others[set] === others &&
+        this.#values[set] === value &&
+        this.#bounds[set] === bound
+      )
         return set;
       at = (at + 1) & (this.#table.length - 1);
     }
@@ -262,7 +281,10 @@ export class StackSets {
 
   #hash(value: number, bound: number, below: number, others: number): number {
     const mixed =
-      Math.imul(value, 0x27d4eb2f) ^ Math.imul(bound, 0x165667b1) ^ Math.imul(below, 0x9e3779b1) ^ Math.imul(others, 0x85ebca6b);
+      Math.imul(value, 0x27d4eb2f) ^
+      Math.imul(bound, 0x165667b1) ^
+      Math.imul(below, 0x9e3779b1) ^
+      Math.imul(others, 0x85ebca6b);
     return (mixed ^ (mixed >>> 15)) & (this.#table.length - 1);
   }
 

@@ -38,7 +38,9 @@ it('confirms no pairs of an invalid history, however they were chosen', () => {
     const all = [...calls.removals.map(({ invoked }) => invoked), ...calls.unknownRemovals];
     for (let attempt = 0; attempt < 30 && pushes.length > 0; attempt++) {
       // Some pops are left out or come twice, some share a push, and some are no pops at all.
-      const pops = all.flatMap((pop) => random.pick([[pop], [pop], [pop], [pop], [pop], [], [pop, pop], [pop, random.below(length)]]));
+      const pops = all.flatMap((pop) =>
+        random.pick([[pop], [pop], [pop], [pop], [pop], [], [pop, pop], [pop, random.below(length)]]),
+      );
       const pairs = pops.map((pop) => ({ push: random.pick(pushes), pop }));
       if (!linearizes(calls, pairs, length)) continue;
       confirmed++;
@@ -68,7 +70,9 @@ it('keeps the stays nested and around their cores, although it renews only those
   // the verdict, because the monitor confirms all pairs.
   const seeds = deep ? [1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12] : [2, 6, 10];
   for (const seed of seeds) {
-    const prepared = preparedStack(crowdedHistory(withValues(stack, 4), { seed, clients: 2 + seed, operations: 200, oneLostIn: 20 }));
+    const prepared = preparedStack(
+      crowdedHistory(withValues(stack, 4), { seed, clients: 2 + seed, operations: 200, oneLostIn: 20 }),
+    );
     const pairs = new StackPairs(stackCallsOf(prepared), prepared.partition(0).events.length);
     const penalties = new Penalties(pairs);
     const [nesting, xorshift] = [new StackNesting(pairs, penalties, () => false), new Xorshift(seed)];

@@ -25,10 +25,14 @@ it.each([
   { clients: 20, values: 40, seed: 55, operations: 3_000 },
   // Here the limits of the beginnings are not enough.
   { clients: 30, values: 20, seed: 643, operations: 600 },
-])('finds a changed pop among $clients clients, $values values and lost results, unless it is out of time', ({ values, ...crowd }) => {
-  const fault = (f: string, output: unknown): unknown => (f === 'pop' && typeof output === 'number' ? (output + 1) % values : output);
-  const { calls, length } = crowded({ ...crowd, oneLostIn: 50, fault }, values);
-  expect(decideBag(calls, length, unlimited).isLinearizable).toBe(true);
-  expect(refuteByStays(calls, length, unlimited).isLinearizable).toBe(false);
-  expect(refuteByStays(calls, length, countedBudget(0)).isLinearizable).toBeUndefined();
-});
+])(
+  'finds a changed pop among $clients clients, $values values and lost results, unless it is out of time',
+  ({ values, ...crowd }) => {
+    const fault = (f: string, output: unknown): unknown =>
+      f === 'pop' && typeof output === 'number' ? (output + 1) % values : output;
+    const { calls, length } = crowded({ ...crowd, oneLostIn: 50, fault }, values);
+    expect(decideBag(calls, length, unlimited).isLinearizable).toBe(true);
+    expect(refuteByStays(calls, length, unlimited).isLinearizable).toBe(false);
+    expect(refuteByStays(calls, length, countedBudget(0)).isLinearizable).toBeUndefined();
+  },
+);

@@ -27,7 +27,8 @@ function crowded(crowd: Parameters<typeof crowdedHistory>[1], values: number) {
   return { calls: stackCallsOf(prepared), length: prepared.partition(0).events.length };
 }
 
-// Short histories end after one round. With few clients and many values, the limits come closest to the stays that really were.
+// Short histories end after one round. With few clients and many values, the limits come closest to the stays that
+// really were.
 it('finds no conflict in longer histories of a real stack, nor in their beginnings', () => {
   for (const seed of cases(400)) {
     const crowd = { seed, clients: 2 + (seed % 7), operations: 150, oneLostIn: seed % 2 === 0 ? 1e9 : 25 };
@@ -38,7 +39,8 @@ it('finds no conflict in longer histories of a real stack, nor in their beginnin
 });
 
 it('finds a changed pop for which the limits of the beginnings are not enough, unless it is out of time', () => {
-  const fault = (f: string, output: unknown): unknown => (f === 'pop' && typeof output === 'number' ? (output + 1) % 20 : output);
+  const fault = (f: string, output: unknown): unknown =>
+    f === 'pop' && typeof output === 'number' ? (output + 1) % 20 : output;
   const { calls, length } = crowded({ clients: 30, seed: 643, operations: 600, oneLostIn: 50, fault }, 20);
   expect(refuteByStays(calls, length, unlimited).isLinearizable).toBe(false);
   expect(refuteByStays(calls, length, countedBudget(0)).isLinearizable).toBeUndefined();

@@ -2,9 +2,10 @@
  * Constraint propagation with bipartite matching proves conflicts of a stack in which a value can be pushed several
  * times, however many calls overlap. It never finds a linearization.
  *
- * A value *stays* on the stack from a moment of its push to a moment of its pop. No pop in this time can remove an older value, and every value that is
- * pushed in this time is removed in it. If too few pushes are then left for the pops, or too few pops for the pushes, no value can stay so long. That
- * rules out some pairs of a push and a pop. With fewer pairs, more stays are too long, and so on. If in the end a call lacks a partner, the history has no
+ * A value *stays* on the stack from a moment of its push to a moment of its pop. No pop in this time can remove an
+ * older value, and every value that is pushed in this time is removed in it. If too few pushes are then left for the
+ * pops, or too few pops for the pushes, no value can stay so long. That rules out some pairs of a push and a pop. With
+ * fewer pairs, more stays are too long, and so on. If in the end a call lacks a partner, the history has no
  * linearization.
  */
 import type { Budget } from '../../budget.ts';
@@ -26,9 +27,13 @@ const MOMENTS_PER_CHECK = 64;
 export function refuteByStays(all: CollectionCalls, end: number, budget: Budget): PrefixVerdict {
   const calls = callsBefore(all, end);
   const pairs = pairCount(calls);
-  if (pairs > MOST_PAIRS || budget.exceeded(() => BYTES_PER_PAIR * pairs) !== undefined) return { isLinearizable: undefined, steps: 0 };
+  if (pairs > MOST_PAIRS || budget.exceeded(() => BYTES_PER_PAIR * pairs) !== undefined)
+    return { isLinearizable: undefined, steps: 0 };
   const stays = new Stays(calls, end, () => budget.exceeded(() => BYTES_PER_PAIR * pairs) !== undefined);
-  return { isLinearizable: stays.findsConflict() ? false : undefined, steps: Math.ceil(stays.steps / STEPS_PER_SEARCH_STEP) };
+  return {
+    isLinearizable: stays.findsConflict() ? false : undefined,
+    steps: Math.ceil(stays.steps / STEPS_PER_SEARCH_STEP),
+  };
 }
 
 function lostPopsOf({ removals, unknownRemovals }: CollectionCalls): readonly number[] {
@@ -39,7 +44,10 @@ function pairCount(calls: CollectionCalls): number {
   const { insertions, removals, valueCount } = calls;
   const pushes = new Int32Array(valueCount);
   for (const { value } of insertions) pushes[value] = (pushes[value] as number) + 1;
-  return removals.reduce((sum, { value }) => sum + (pushes[value] as number), insertions.length * lostPopsOf(calls).length);
+  return removals.reduce(
+    (sum, { value }) => sum + (pushes[value] as number),
+    insertions.length * lostPopsOf(calls).length,
+  );
 }
 
 /** A moment lies between the position with its number and the next one. */
@@ -117,7 +125,8 @@ class Stays {
   #endAt(empties: readonly EmptyMoments[]): void {
     /** Moment → the earliest one by which the stack has been empty again. */
     const emptyBy = new Int32Array(this.#length).fill(this.#length);
-    for (const { first, last } of empties) if (first > 0) emptyBy[first - 1] = Math.min(emptyBy[first - 1] as number, last);
+    for (const { first, last } of empties)
+      if (first > 0) emptyBy[first - 1] = Math.min(emptyBy[first - 1] as number, last);
     for (let moment = this.#length - 1, last = this.#length; moment >= 0; moment--) {
       last = Math.min(last, emptyBy[moment] as number);
       // The pop that ends the stay can come just before the one that finds nothing.
@@ -125,7 +134,9 @@ class Stays {
     }
   }
 
-  /** Returns the number of pairs that are no longer possible. A push and a pop that overlap need no time on the stack. */
+  /**
+   * Returns the number of pairs that are no longer possible. A push and a pop that overlap need no time on the stack.
+   */
   #forgetLongStays(): number {
     const { pushes, pops } = this.#partners;
     const endsBefore = loosest(pushes, this.#endsBefore, Math.max);
@@ -133,7 +144,8 @@ class Stays {
     return this.#partners.matching.keepOnly((pop, push) => {
       const [latestBeginning, earliestEnd] = [(pushes.completed[push] as number) - 1, pops.invoked[pop] as number];
       return (
-        latestBeginning >= earliestEnd || (earliestEnd < (endsBefore[push] as number) && latestBeginning > (beginsAfter[pop] as number))
+        latestBeginning >= earliestEnd ||
+        (earliestEnd < (endsBefore[push] as number) && latestBeginning > (beginsAfter[pop] as number))
       );
     });
   }
@@ -146,7 +158,8 @@ class Stays {
       while ((pops.completed[first] ?? NEVER) <= at) first++;
       for (let pop = first; (pops.completed[pop] ?? NEVER) < (this.#endsBefore[at] as number); pop++) {
         this.#steps++;
-        if ((pops.invoked[pop] as number) <= at || (pushes.completed[matching.partnerOf[pop] as number] as number) > at) continue;
+        if ((pops.invoked[pop] as number) <= at || (pushes.completed[matching.partnerOf[pop] as number] as number) > at)
+          continue;
         const to = pops.completed[pop] as number;
         if (matching.find(pop, partners.barrier(-1, at, to))) continue;
         this.#endsBefore[at] = to;
@@ -183,7 +196,11 @@ class Stays {
 }
 
 /** Call → the loosest of the limits of its moments. It means nothing for a call that never completed. */
-function loosest({ invoked, completed }: Spans, limits: Int32Array, looser: (a: number, b: number) => number): Int32Array {
+function loosest(
+  { invoked, completed }: Spans,
+  limits: Int32Array,
+  looser: (a: number, b: number) => number,
+): Int32Array {
   return invoked.map((from, call) =>
     completed[call] === NEVER ? 0 : limits.subarray(from, completed[call]).reduce((one, other) => looser(one, other)),
   );

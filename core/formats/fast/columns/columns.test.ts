@@ -2,7 +2,11 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import { type Random, randomFrom, randomHistory } from '../../../../checkers/linearizable/test-support/random-history.ts';
+import {
+  type Random,
+  randomFrom,
+  randomHistory,
+} from '../../../../checkers/linearizable/test-support/random-history.ts';
 import { vocabularies } from '../../../../checkers/linearizable/test-support/vocabularies.ts';
 import { casRegister } from '../../../../checkers/models/register.ts';
 import { cases } from '../../../../tests/test-support/cases.ts';
@@ -84,7 +88,9 @@ function fieldsOf(operation: Operation, random: Random): Record<string, string> 
   return fields;
 }
 
-/** What else stands in files. Rare, because the full parser reads a file with one of the worse ones from its beginning. */
+/**
+ * What else stands in files. Rare, because the full parser reads a file with one of the worse ones from its beginning.
+ */
 const oddities: readonly ((line: string, random: Random) => string)[] = [
   (line) => `${line}\r`,
   (line) => line.replaceAll('":', '": ').replaceAll(',"', ', "'),
@@ -130,7 +136,11 @@ function fileOf(random: Random): string {
     return random.below(20) === 0 ? random.pick(oddities)(line, random) : line;
   });
   const text = lines.join('\n') + random.pick(['', '\n', '\n', '\n\n']);
-  return random.pick([(given: string) => given, (given: string) => given, (given: string) => given.slice(0, -random.below(9))])(text);
+  return random.pick([
+    (given: string) => given,
+    (given: string) => given,
+    (given: string) => given.slice(0, -random.below(9)),
+  ])(text);
 }
 
 /** The reading, or why there is none. */
@@ -152,7 +162,9 @@ it('gives the same operations, order and warnings as the full parser, or leaves 
     const columns = readColumns(file);
     if (columns === undefined) continue;
     own++;
-    expect(await outcomeOf(() => readingOf(columns)), `seed ${seed}:\n${text}`).toEqual(await outcomeOf(() => readHistoryFile(file)));
+    expect(await outcomeOf(() => readingOf(columns)), `seed ${seed}:\n${text}`).toEqual(
+      await outcomeOf(() => readHistoryFile(file)),
+    );
   }
   expect(own).toBeGreaterThan(seeds.length / 5);
 });

@@ -1,6 +1,6 @@
 /**
- * Recognizes the names of fields, and the types of events, from their bytes. It compares four bytes at a time, as one number, because that takes half
- * as long as a look at each byte.
+ * Recognizes the names of fields, and the types of events, from their bytes. It compares four bytes at a time, as one
+ * number, because that takes half as long as a look at each byte.
  */
 import { FAIL, INFO, INVOKE, OK } from '../../../history/columns/event-columns.ts';
 
@@ -43,11 +43,15 @@ const nodeEnd = wordOf('de":');
 const errorBegin = wordOf('"err');
 const errorEnd = wordOf('or":');
 
-export const isIndexAt = (words: DataView, at: number): boolean => has(words, at, indexBegin) && has(words, at + 4, indexEnd);
-export const isTimeAt = (words: DataView, at: number): boolean => has(words, at, timeBegin) && has(words, at + 3, timeEnd);
-export const isTypeAt = (words: DataView, at: number): boolean => has(words, at, typeBegin) && has(words, at + 3, typeEnd);
+export const isIndexAt = (words: DataView, at: number): boolean =>
+  has(words, at, indexBegin) && has(words, at + 4, indexEnd);
+export const isTimeAt = (words: DataView, at: number): boolean =>
+  has(words, at, timeBegin) && has(words, at + 3, timeEnd);
+export const isTypeAt = (words: DataView, at: number): boolean =>
+  has(words, at, typeBegin) && has(words, at + 3, typeEnd);
 export const isFAt = (words: DataView, at: number): boolean => has(words, at, fName);
-export const isValueAt = (words: DataView, at: number): boolean => has(words, at, valueBegin) && has(words, at + 4, valueEnd);
+export const isValueAt = (words: DataView, at: number): boolean =>
+  has(words, at, valueBegin) && has(words, at + 4, valueEnd);
 export const isProcessAt = (words: DataView, at: number): boolean =>
   has(words, at, processBegin) && has(words, at + 3, processMiddle) && has(words, at + 6, processEnd);
 
@@ -69,11 +73,15 @@ export function fieldAt(words: DataView, at: number): number {
     case timeBegin:
       return words.getInt32(at + 3, true) === timeEnd ? TIME : -1;
     case processBegin:
-      return words.getInt32(at + 3, true) === processMiddle && words.getInt32(at + 6, true) === processEnd ? PROCESS : -1;
+      return words.getInt32(at + 3, true) === processMiddle && words.getInt32(at + 6, true) === processEnd
+        ? PROCESS
+        : -1;
     case typeBegin:
       return words.getInt32(at + 3, true) === typeEnd ? TYPE : -1;
     case intendedBegin:
-      return words.getInt32(at + 4, true) === intendedMiddle && words.getInt32(at + 7, true) === intendedEnd ? INTENDED : -1;
+      return words.getInt32(at + 4, true) === intendedMiddle && words.getInt32(at + 7, true) === intendedEnd
+        ? INTENDED
+        : -1;
     case errorBegin:
       return words.getInt32(at + 4, true) === errorEnd ? ERROR : -1;
     default:

@@ -1,6 +1,6 @@
 /**
- * The fast path for lines of JSON, which it reads into columns: the usual fields, each once, with short whole numbers, ASCII text without escapes, and lists of these. Any
- * other line is left to the full parser.
+ * The fast path for lines of JSON, which it reads into columns: the usual fields, each once, with short whole numbers,
+ * ASCII text without escapes, and lists of these. Any other line is left to the full parser.
  */
 
 import { ABSENT, type EventColumns } from '../../../history/columns/event-columns.ts';
@@ -45,8 +45,8 @@ export class FastLineReader {
   }
 
   /**
-   * Adds the line that begins at `from` to the columns, and returns where the next one begins. -1: it needs the slow path. A line end has to follow, and
-   * `wordBytes` after that.
+   * Adds the line that begins at `from` to the columns, and returns where the next one begins. -1: it needs the slow
+   * path. A line end has to follow, and `wordBytes` after that.
    */
   take(from: number, line: number): number {
     const bytes = this.#bytes;
@@ -94,7 +94,8 @@ export class FastLineReader {
         if (type === -1) return -1;
         at += typeLengths[type] as number;
       } else {
-        const code = field === ERROR ? values.error(at) : field === F && bytes[at] !== QUOTE ? SLOW_PATH : values.value(at);
+        const code =
+          field === ERROR ? values.error(at) : field === F && bytes[at] !== QUOTE ? SLOW_PATH : values.value(at);
         if (code === SLOW_PATH) return -1;
         if (field === VALUE) value = code;
         else if (field === F) f = code;

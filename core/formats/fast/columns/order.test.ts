@@ -4,7 +4,11 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { checkLinearizable, linearizeColumns } from '../../../../checkers/linearizable/index.ts';
-import { type Random, randomFrom, randomHistory } from '../../../../checkers/linearizable/test-support/random-history.ts';
+import {
+  type Random,
+  randomFrom,
+  randomHistory,
+} from '../../../../checkers/linearizable/test-support/random-history.ts';
 import { vocabularies } from '../../../../checkers/linearizable/test-support/vocabularies.ts';
 import { type Model, models } from '../../../../checkers/models/index.ts';
 import { noLimits } from '../../../../checkers/test-support/evidence.ts';

@@ -22,7 +22,8 @@ export function fastPathOrder({ length, types, indexes, times, others }: EventCo
   for (let at = 0; at < length; at++) {
     const index = fieldOf(indexes, 'index', at);
     const time = fieldOf(times, 'time', at);
-    if (Number.isNaN(index) === hasIndexes || Number.isNaN(time) === hasTimes || index <= previousIndex) return undefined;
+    if (Number.isNaN(index) === hasIndexes || Number.isNaN(time) === hasTimes || index <= previousIndex)
+      return undefined;
     previousIndex = index;
     if (types[at] === OTHER) continue;
     // The index decides between equal times. Without one, such events are concurrent, which columns can't express.

@@ -1,6 +1,7 @@
 /**
- * Reads a file of JSON lines into columns, several times as fast as into objects. Lines that the fast path can't read go to the full parser. A file that begins
- * in any other way, or has a mistake, is left to `readHistoryChunks`, which knows all forms and all messages.
+ * Reads a file of JSON lines into columns, several times as fast as into objects. Lines that the fast path can't read
+ * go to the full parser. A file that begins in any other way, or has a mistake, is left to `readHistoryChunks`, which
+ * knows all forms and all messages.
  */
 import { closeSync, openSync, readSync, statSync } from 'node:fs';
 import { EventColumns } from '../../../history/columns/event-columns.ts';
@@ -12,7 +13,9 @@ import { wordBytes } from './field-names.ts';
 import { FastLineReader } from './lines.ts';
 
 const bufferBytes = 1 << 20;
-/** A little more than the first lines suggest, since numbers get longer. Memory that is never written to costs nothing. */
+/**
+ * A little more than the first lines suggest, since numbers get longer. Memory that is never written to costs nothing.
+ */
 const spare = 1.1;
 
 const mostOthers = 1000;
@@ -111,7 +114,10 @@ class ColumnReader {
     if (to <= from) return true;
     if (this.#buffer[from] !== OPEN_BRACE) return false;
     try {
-      for (const event of this.#entries.parse({ text: decodeText(this.#buffer.subarray(from, to)), line: this.#line })) {
+      for (const event of this.#entries.parse({
+        text: decodeText(this.#buffer.subarray(from, to)),
+        line: this.#line,
+      })) {
         // Only `readHistoryChunks` compares such an entry with all others.
         if (event.remark !== undefined) return false;
         columns.addOther(event);

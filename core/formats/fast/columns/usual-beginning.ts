@@ -1,4 +1,7 @@
-/** Reads the fields with which most lines begin, in their usual order and without spaces. That is faster than a loop that expects any field. */
+/**
+ * Reads the fields with which most lines begin, in their usual order and without spaces. That is faster than a loop
+ * that expects any field.
+ */
 import { COMMA, QUOTE, SPACE } from '../characters.ts';
 import {
   F,
@@ -52,7 +55,8 @@ export class UsualBeginning {
     const at = values.end + ',"type":'.length;
     this.type = typeAt(words, at);
     const end = at + (typeLengths[this.type] ?? 0);
-    if (this.type === -1 || bytes[end] !== COMMA || !isFAt(words, end + 1) || bytes[end + ',"f":'.length] !== QUOTE) return -1;
+    if (this.type === -1 || bytes[end] !== COMMA || !isFAt(words, end + 1) || bytes[end + ',"f":'.length] !== QUOTE)
+      return -1;
     this.f = values.text(end + ',"f":'.length);
     if (this.f === SLOW_PATH || bytes[values.end] !== COMMA || !isValueAt(words, values.end + 1)) return -1;
     this.value = values.value(values.end + ',"value":'.length);

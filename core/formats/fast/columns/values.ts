@@ -167,7 +167,9 @@ const nullWord = Buffer.from('null').readInt32LE(0);
 const trueWord = Buffer.from('true');
 const falseWord = Buffer.from('false');
 
-/** `word`: four bytes, the first one lowest. The digits are the bytes from 0x30 that stay below 0x40 when 6 is added. */
+/**
+ * `word`: four bytes, the first one lowest. The digits are the bytes from 0x30 that stay below 0x40 when 6 is added.
+ */
 function isFourDigits(word: number): boolean {
   return (word & 0xf0f0f0f0) === 0x30303030 && ((word + 0x06060606) & 0xf0f0f0f0) === 0x30303030;
 }

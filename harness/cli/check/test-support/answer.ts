@@ -10,7 +10,10 @@ export interface PrintedCheck {
   readonly stderr: string;
 }
 
-/** The answer of `harness check` with a model, without the time that a process takes. `line`: a file and flags with values. */
+/**
+ * The answer of `harness check` with a model, without the time that a process takes. `line`: a file and flags with
+ * values.
+ */
 export async function answerTo(directory: string, line: string): Promise<PrintedCheck> {
   const [file = '', ...flags] = line.trim().split(' --');
   const args = Object.fromEntries(flags.map((flag) => flag.split(' ') as [string, string]));
@@ -24,7 +27,8 @@ export async function answerTo(directory: string, line: string): Promise<Printed
       stderr: done.notes.map((note) => `note: ${note}\n`).join(''),
     };
   } catch (error) {
-    if (error instanceof UsageError) return { code: exitCodes.usage.code, stdout: '', stderr: describeUsageError(error) };
+    if (error instanceof UsageError)
+      return { code: exitCodes.usage.code, stdout: '', stderr: describeUsageError(error) };
     throw error;
   }
 }

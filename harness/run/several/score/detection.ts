@@ -4,8 +4,9 @@ import type { CheckResult, Evidence } from '../../../../core/history/index.ts';
 import type { ReportInput } from '../../../../reports/index.ts';
 
 /**
- * For each checker that found a violation: milliseconds from the start of the load until its first violation could be noticed. `null` when
- * that was only possible at the end, because the violation depends on the final state or on something without a time.
+ * For each checker that found a violation: milliseconds from the start of the load until its first violation could be
+ * noticed. `null` when that was only possible at the end, because the violation depends on the final state or on
+ * something without a time.
  */
 export function detectionTimes({
   run,
@@ -20,7 +21,9 @@ export function detectionTimes({
     operations: evidence.history.map(({ time }) => time),
     trafficEnds: new Map(evidence.traffic.map(({ id, endedAt }) => [id, endedAt])),
     // The time comes from the clock of the node that printed the line. That is precise enough for a report.
-    lines: new Map(evidence.logs.flatMap(({ line, wallMs }) => (wallMs === undefined ? [] : [[line, (wallMs - startedAtMs) * 1e6]]))),
+    lines: new Map(
+      evidence.logs.flatMap(({ line, wallMs }) => (wallMs === undefined ? [] : [[line, (wallMs - startedAtMs) * 1e6]])),
+    ),
   };
   const broken = Object.entries(verdict.checkers).filter(([, result]) => result.verdict === 'invalid');
   return Object.fromEntries(

@@ -1,4 +1,7 @@
-/** Chooses the runs of a score: each seeded bug with the fault that reveals it, and the pipeline without a bug under all faults. */
+/**
+ * Chooses the runs of a score: each seeded bug with the fault that reveals it, and the pipeline without a bug under all
+ * faults.
+ */
 
 import { defined } from '../../../../core/util/defined.ts';
 import type { BugEntry, Catalogue } from '../../../config/index.ts';
@@ -29,7 +32,14 @@ const timeForChance = '60';
 /** The only checker that judges during the run. */
 const judgesEarly = 'linearizable';
 
-export function planScore({ catalogue, names, seeds, time, withBugs, withReference }: ScorePlanOptions): readonly ScoreRun[] {
+export function planScore({
+  catalogue,
+  names,
+  seeds,
+  time,
+  withBugs,
+  withReference,
+}: ScorePlanOptions): readonly ScoreRun[] {
   const bugs = names.length === 0 ? catalogue.bugs : catalogue.bugs.filter(({ name }) => names.includes(name));
   const timeFor = (nemesis: string, usual: string): { readonly time?: string } => {
     const names = nemesis.split(',').map((choice) => choice.split(':', 1)[0]);
@@ -40,7 +50,9 @@ export function planScore({ catalogue, names, seeds, time, withBugs, withReferen
   const ofBugs = bugs.map((bug) => ({ bug, flags: flagsOf(bug, (usual) => timeFor(bug.nemesis, usual), time) }));
   const setups = new Map<string, ScoreRun['flags']>();
   const ofNemeses =
-    names.length > 0 ? [] : catalogue.nemeses.map(({ name }) => ({ nemesis: name, workload: 'orders', ...timeFor(name, usualTime) }));
+    names.length > 0
+      ? []
+      : catalogue.nemeses.map(({ name }) => ({ nemesis: name, workload: 'orders', ...timeFor(name, usualTime) }));
   for (const setup of [...ofNemeses, ...ofBugs.map(({ flags: { bug: _, 'fail-fast': __, ...setup } }) => setup)]) {
     setups.set(JSON.stringify([setup.nemesis, setup.workload]), setup);
   }

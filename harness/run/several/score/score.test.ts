@@ -48,9 +48,18 @@ describe('the runs of a score', () => {
   });
 
   it('last as long as the bug or the option says, and end early when the checker can judge during the run', () => {
-    const flags = (options = {}) => Object.fromEntries(plan({ withReference: false, ...options }).map((run) => [run.bug?.name, run.flags]));
-    expect(flags()).toMatchObject({ skips: { time: '30' }, stale: { time: '60', 'fail-fast': true }, oversells: { time: '35' } });
-    expect(flags({ time: '5' })).toMatchObject({ skips: { time: '5' }, stale: { time: '5' }, oversells: { time: '5' } });
+    const flags = (options = {}) =>
+      Object.fromEntries(plan({ withReference: false, ...options }).map((run) => [run.bug?.name, run.flags]));
+    expect(flags()).toMatchObject({
+      skips: { time: '30' },
+      stale: { time: '60', 'fail-fast': true },
+      oversells: { time: '35' },
+    });
+    expect(flags({ time: '5' })).toMatchObject({
+      skips: { time: '5' },
+      stale: { time: '5' },
+      oversells: { time: '5' },
+    });
   });
 
   it('never include a bug in the reference', () => {
@@ -74,7 +83,11 @@ function trial(
 }
 const undeployed: TrialWithReport = { exitCode: 4, summary: 'no port', violated: [], durationMs: 1 };
 
-async function score(runs: ReturnType<typeof plan>, trials: readonly TrialWithReport[], stopAt = Number.POSITIVE_INFINITY) {
+async function score(
+  runs: ReturnType<typeof plan>,
+  trials: readonly TrialWithReport[],
+  stopAt = Number.POSITIVE_INFINITY,
+) {
   const stop = new AbortController();
   let number = 0;
   return runScore({
@@ -103,7 +116,11 @@ describe('the score', () => {
   });
 
   it('does not count a bug as killed when only another checker found a violation', async () => {
-    expect(await score(one, [trial('invalid', ['saga']), trial('valid')])).toMatchObject({ killed: 0, survived: 1, exitCode: 1 });
+    expect(await score(one, [trial('invalid', ['saga']), trial('valid')])).toMatchObject({
+      killed: 0,
+      survived: 1,
+      exitCode: 1,
+    });
   });
 
   it.each(['valid', 'unknown'] as const)('does not count a bug as killed when the run was %s', async (verdict) => {
@@ -111,8 +128,15 @@ describe('the score', () => {
   });
 
   it('fails when a checker finds a violation in the reference, but not when the reference is unknown', async () => {
-    expect(await score(one, [trial('invalid', ['fencing']), trial('invalid', ['saga'])])).toMatchObject({ falseAlarms: 1, exitCode: 1 });
-    expect(await score(one, [trial('invalid', ['fencing']), trial('unknown')])).toMatchObject({ falseAlarms: 0, unknown: 1, exitCode: 0 });
+    expect(await score(one, [trial('invalid', ['fencing']), trial('invalid', ['saga'])])).toMatchObject({
+      falseAlarms: 1,
+      exitCode: 1,
+    });
+    expect(await score(one, [trial('invalid', ['fencing']), trial('unknown')])).toMatchObject({
+      falseAlarms: 0,
+      unknown: 1,
+      exitCode: 0,
+    });
   });
 
   it('has the exit code of a run that could not be deployed or cleaned up', async () => {
@@ -164,7 +188,9 @@ describe('the time to detection', () => {
   });
 
   it('ignores evidence and verdicts that are not violations', () => {
-    expect(times({ ...found({ operations: [1] }, { operations: [0], kind: 'context' }), verdict: 'invalid' })).toEqual({ it: 2000 });
+    expect(times({ ...found({ operations: [1] }, { operations: [0], kind: 'context' }), verdict: 'invalid' })).toEqual({
+      it: 2000,
+    });
     expect(times({ ...found({ operations: [1] }), verdict: 'unknown' })).toEqual({});
   });
 });

@@ -1,6 +1,7 @@
 /**
- * The score shows how well the checkers work: how many seeded bugs they find, and how often they find a violation in a pipeline without
- * bugs. A bug counts as killed only when the checker that is named for it found a violation. Another checker may have found one by luck.
+ * The score shows how well the checkers work: how many seeded bugs they find, and how often they find a violation in a
+ * pipeline without bugs. A bug counts as killed only when the checker that is named for it found a violation. Another
+ * checker may have found one by luck.
  */
 
 import type { Verdict } from '../../../../core/history/index.ts';
@@ -21,7 +22,10 @@ export interface ScoredRun {
   readonly summary: string;
   /** The checker that must catch the bug. */
   readonly caughtBy?: string;
-  /** For each checker that found a violation: milliseconds of load until it could be noticed; `null` for the end of the run. */
+  /**
+   * For each checker that found a violation: milliseconds of load until it could be noticed; `null` for the end of the
+   * run.
+   */
   readonly detectedMs: Readonly<Record<string, number | null>>;
   readonly outcome: 'killed' | 'survived' | 'not-run' | 'valid' | 'unknown' | 'false-alarm';
   readonly exitCode: number;
@@ -67,9 +71,13 @@ export interface Score {
 export function totalScore(runs: readonly ScoredRun[]): Score {
   const count = (outcome: ScoredRun['outcome']): number => runs.filter((run) => run.outcome === outcome).length;
   const [survived, falseAlarms] = [count('survived'), count('false-alarm')];
-  const verdict = runs.length === 0 ? exitCodes.unknown : survived + falseAlarms > 0 ? exitCodes.invalid : exitCodes.valid;
-  // A run with a bug should be invalid, so that exit code doesn't count. A failed deployment or an incomplete clean-up does.
-  const broken = runs.map(({ exitCode }) => exitCode).filter((code) => code === exitCodes.deploy.code || code === exitCodes.leftovers.code);
+  const verdict =
+    runs.length === 0 ? exitCodes.unknown : survived + falseAlarms > 0 ? exitCodes.invalid : exitCodes.valid;
+  // A run with a bug should be invalid, so that exit code doesn't count. A failed deployment or an incomplete clean-up
+  // does.
+  const broken = runs
+    .map(({ exitCode }) => exitCode)
+    .filter((code) => code === exitCodes.deploy.code || code === exitCodes.leftovers.code);
   return {
     runs,
     killed: count('killed'),

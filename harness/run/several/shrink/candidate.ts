@@ -1,4 +1,7 @@
-/** Ways to make a failing run smaller: fewer, earlier and shorter faults, less time between them, and less load. All functions are pure. */
+/**
+ * Ways to make a failing run smaller: fewer, earlier and shorter faults, less time between them, and less load. All
+ * functions are pure.
+ */
 import type { PlannedFault, SchedulePlan } from '../../../../nemesis/index.ts';
 
 export interface Candidate {
@@ -9,7 +12,10 @@ export interface Candidate {
 /** Roughly how long a fault takes until it is healed, milliseconds. */
 export type LengthOf = (fault: PlannedFault) => number;
 
-/** Extra time for each fault, because it can take longer than usual. A fault that the end of the load cuts off proves nothing. */
+/**
+ * Extra time for each fault, because it can take longer than usual. A fault that the end of the load cuts off proves
+ * nothing.
+ */
 const patienceFactor = 1.5;
 const patienceMs = 2000;
 /** The first fault begins at this time after the start of the fault window, or earlier. */
@@ -20,8 +26,15 @@ const slowestPerSecond = 1;
 /** A fault with a shorter duration or delay would have no effect. */
 const leastMs = 50;
 
-/** Keeps only these faults, and only the time that they need. Time before the first fault is removed; time between faults stays. */
-export function keepFaults({ plan, ...load }: Candidate, faults: readonly PlannedFault[], lengthOf: LengthOf): Candidate {
+/**
+ * Keeps only these faults, and only the time that they need. Time before the first fault is removed; time between
+ * faults stays.
+ */
+export function keepFaults(
+  { plan, ...load }: Candidate,
+  faults: readonly PlannedFault[],
+  lengthOf: LengthOf,
+): Candidate {
   const sorted = [...faults].sort((a, b) => a.atMs - b.atMs);
   const first = sorted[0];
   if (first === undefined)
@@ -32,7 +45,10 @@ export function keepFaults({ plan, ...load }: Candidate, faults: readonly Planne
   return { ...load, plan: { ...plan, faults: shifted, faultsMs: Math.round(Math.min(plan.faultsMs, endMs)) } };
 }
 
-/** Keeps only faults that began before this time of the load. Later faults can't have caused a violation that was visible by then. */
+/**
+ * Keeps only faults that began before this time of the load. Later faults can't have caused a violation that was
+ * visible by then.
+ */
 export function keepFaultsUntil(candidate: Candidate, loadMs: number, lengthOf: LengthOf): Candidate {
   const { warmUpMs, cleanBeforeMs, faults } = candidate.plan;
   return keepFaults(
@@ -62,7 +78,10 @@ export interface Step {
   apply(candidate: Candidate): Candidate | undefined;
 }
 
-/** Steps that halve a duration of a fault, a clean window, or the load. A step can be repeated while the run still fails. */
+/**
+ * Steps that halve a duration of a fault, a clean window, or the load. A step can be repeated while the run still
+ * fails.
+ */
 export function halvings({ plan }: Candidate, lengthOf: LengthOf): readonly Step[] {
   const ofFaults = plan.faults.flatMap(({ id, options }) =>
     Object.entries(options).flatMap(([option, value]) =>

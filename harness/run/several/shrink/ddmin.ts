@@ -1,10 +1,14 @@
 /**
- * Delta debugging: finds a small part of a list that still fails, from which no single item can be removed (Zeller and Hildebrandt,
- * "Simplifying and Isolating Failure-Inducing Input", 2002, §3.2). It tests each part, then the list without each part, then smaller parts.
+ * Delta debugging: finds a small part of a list that still fails, from which no single item can be removed (Zeller and
+ * Hildebrandt, "Simplifying and Isolating Failure-Inducing Input", 2002, §3.2). It tests each part, then the list
+ * without each part, then smaller parts.
  */
 
 /** `fails` decides whether a part of the list still fails. The whole list is known to fail. Items keep their order. */
-export async function ddmin<Item>(whole: readonly Item[], fails: (part: readonly Item[]) => Promise<boolean>): Promise<readonly Item[]> {
+export async function ddmin<Item>(
+  whole: readonly Item[],
+  fails: (part: readonly Item[]) => Promise<boolean>,
+): Promise<readonly Item[]> {
   let current = whole;
   let granularity = 2;
   while (current.length >= 2) {

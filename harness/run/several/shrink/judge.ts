@@ -1,6 +1,7 @@
 /**
- * Decides whether a candidate still fails. Some failures depend on the order of events and occur only in some runs. So each candidate runs
- * several times. It must fail in at least half of its runs, or as often as the original if that failed less often.
+ * Decides whether a candidate still fails. Some failures depend on the order of events and occur only in some runs. So
+ * each candidate runs several times. It must fail in at least half of its runs, or as often as the original if that
+ * failed less often.
  */
 
 export interface Tally {
@@ -11,7 +12,10 @@ export interface Tally {
 export interface JudgeOptions<Candidate> {
   /** How often each candidate is run at most. */
   readonly runs: number;
-  /** Runs once. `true`: the candidate failed in the same way. `undefined`: there is no result (interrupted, or no time left). */
+  /**
+   * Runs once. `true`: the candidate failed in the same way. `undefined`: there is no result (interrupted, or no time
+   * left).
+   */
   readonly run: (candidate: Candidate) => Promise<boolean | undefined>;
 }
 
@@ -49,7 +53,10 @@ export function createJudge<Candidate>({ runs, run }: JudgeOptions<Candidate>): 
       return tally;
     },
     async fails(candidate) {
-      const { failures } = await runUntil(candidate, (tally) => tally.failures >= needed || tally.failures + runs - tally.runs < needed);
+      const { failures } = await runUntil(
+        candidate,
+        (tally) => tally.failures >= needed || tally.failures + runs - tally.runs < needed,
+      );
       return failures >= needed;
     },
     measure: (candidate) => runUntil(candidate, () => false),

@@ -1,4 +1,7 @@
-/** Saves the smallest failing run in the directory of the original run. It is written again each time a smaller one is found. */
+/**
+ * Saves the smallest failing run in the directory of the original run. It is written again each time a smaller one is
+ * found.
+ */
 import { mkdirSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { writeSchedule } from '../../stored/schedule-file.ts';
@@ -37,5 +40,8 @@ export function saveShrunk(runDirectory: string, best: Candidate, shrunk: Shrunk
   const directory = shrunkDirectory(runDirectory);
   mkdirSync(directory, { recursive: true });
   writeSchedule(path.join(directory, 'schedule.json'), { seed: shrunk.seed, plan: best.plan });
-  writeFileSync(path.join(directory, 'shrink.json'), `${JSON.stringify({ schemaVersion: 1, ...shrunk }, undefined, 2)}\n`);
+  writeFileSync(
+    path.join(directory, 'shrink.json'),
+    `${JSON.stringify({ schemaVersion: 1, ...shrunk }, undefined, 2)}\n`,
+  );
 }

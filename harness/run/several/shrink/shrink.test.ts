@@ -40,7 +40,12 @@ describe('ddmin', () => {
 });
 
 const lengthOf = (): number => 4000;
-const fault = (id: string, atMs: number, options: PlannedFault['options'] = {}): PlannedFault => ({ id, nemesis: 'pause', atMs, options });
+const fault = (id: string, atMs: number, options: PlannedFault['options'] = {}): PlannedFault => ({
+  id,
+  nemesis: 'pause',
+  atMs,
+  options,
+});
 const candidate = (...faults: readonly PlannedFault[]): Candidate => ({
   plan: { warmUpMs: 2000, cleanBeforeMs: 8000, faultsMs: 60_000, cleanAfterMs: 8000, faults },
   ratePerSecond: 40,
@@ -122,7 +127,8 @@ function shrinking(fails: (one: Candidate) => boolean, options: Partial<ShrinkOp
   });
   return { original, saved, result };
 }
-const has = ({ plan }: Candidate, ...ids: readonly string[]) => ids.every((id) => plan.faults.some((one) => one.id === id));
+const has = ({ plan }: Candidate, ...ids: readonly string[]) =>
+  ids.every((id) => plan.faults.some((one) => one.id === id));
 
 describe('shrinking', () => {
   it('keeps only the needed faults, with the shortest durations and the lowest load that still fail', async () => {
@@ -153,7 +159,11 @@ describe('shrinking', () => {
 
   it('returns the original when it does not fail again', async () => {
     const { result, original, saved } = shrinking(() => false);
-    expect(await result).toEqual({ best: original, original: { failures: 0, runs: 1 }, reproduction: { failures: 0, runs: 0 } });
+    expect(await result).toEqual({
+      best: original,
+      original: { failures: 0, runs: 1 },
+      reproduction: { failures: 0, runs: 0 },
+    });
     expect(saved).toEqual([]);
   });
 

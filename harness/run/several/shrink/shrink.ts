@@ -1,4 +1,7 @@
-/** Searches the smallest schedule and load that still fail in the same way. It tries the most promising reductions first. */
+/**
+ * Searches the smallest schedule and load that still fail in the same way. It tries the most promising reductions
+ * first.
+ */
 import { type Candidate, closeGaps, halvings, keepFaults, keepFaultsUntil, type LengthOf } from './candidate.ts';
 import { ddmin } from './ddmin.ts';
 import { createJudge, type Tally } from './judge.ts';
@@ -7,10 +10,16 @@ export interface ShrinkOptions {
   readonly original: Candidate;
   /** How often each candidate is run at most. */
   readonly runs: number;
-  /** Milliseconds of load until the original's violation could be noticed; absent when that was only possible at the end. */
+  /**
+   * Milliseconds of load until the original's violation could be noticed; absent when that was only possible at the
+   * end.
+   */
   readonly detectedMs?: number;
   readonly lengthOf: LengthOf;
-  /** Runs once. `true`: the candidate failed in the same way. `undefined`: there is no result (interrupted, or no time left). */
+  /**
+   * Runs once. `true`: the candidate failed in the same way. `undefined`: there is no result (interrupted, or no time
+   * left).
+   */
   readonly run: (candidate: Candidate) => Promise<boolean | undefined>;
   /** Called before each candidate is tried. */
   readonly onTry: (what: string, candidate: Candidate) => void;
@@ -26,7 +35,15 @@ export interface ShrinkResult {
   readonly reproduction: Tally;
 }
 
-export async function shrink({ original, runs, detectedMs, lengthOf, run, onTry, onSmaller }: ShrinkOptions): Promise<ShrinkResult> {
+export async function shrink({
+  original,
+  runs,
+  detectedMs,
+  lengthOf,
+  run,
+  onTry,
+  onSmaller,
+}: ShrinkOptions): Promise<ShrinkResult> {
   const judge = createJudge<Candidate>({ runs, run });
   onTry('the run as it was', original);
   const tally = await judge.gauge(original);
@@ -42,7 +59,8 @@ export async function shrink({ original, runs, detectedMs, lengthOf, run, onTry,
     return true;
   };
 
-  if (detectedMs !== undefined) await attempt('nothing after the violation', keepFaultsUntil(best, detectedMs, lengthOf));
+  if (detectedMs !== undefined)
+    await attempt('nothing after the violation', keepFaultsUntil(best, detectedMs, lengthOf));
   if (!(await attempt('no faults at all', keepFaults(best, [], lengthOf)))) {
     const from = best;
     await ddmin(from.plan.faults, (faults) =>

@@ -26,9 +26,12 @@ const judgesEarly = 'linearizable';
 export async function openSubject(given: string, checker: string | undefined, registry: Registry): Promise<Subject> {
   const { directory, config, plan, verdict, registry: known } = await readRunSetup(given, registry);
   const { nemeses, workloads } = known;
-  const violated = Object.entries(verdict.checkers).flatMap(([name, result]) => (result.verdict === 'invalid' ? [name] : []));
+  const violated = Object.entries(verdict.checkers).flatMap(([name, result]) =>
+    result.verdict === 'invalid' ? [name] : [],
+  );
   const wanted = checker ?? violated[0];
-  if (wanted === undefined || !violated.includes(wanted)) throw notFailed(directory, verdict.verdict, checker, violated);
+  if (wanted === undefined || !violated.includes(wanted))
+    throw notFailed(directory, verdict.verdict, checker, violated);
   const { report } = await readRun(directory, registry);
   const detectedMs = detectionTimes(report)[wanted] ?? undefined;
   const ratePerSecond = config.rate ?? entryNamed(workloads, 'workload', config.workload).defaults.ratePerSecond;
@@ -38,12 +41,16 @@ export async function openSubject(given: string, checker: string | undefined, re
     original: { plan, ratePerSecond },
     checker: wanted,
     ...defined({ detectedMs }),
-    lengthOf: ({ nemesis, options }) => entryNamed(nemeses, 'nemesis', nemesis).typicalDurationMs({ leaseMs: config.leaseMs }, options),
+    lengthOf: ({ nemesis, options }) =>
+      entryNamed(nemeses, 'nemesis', nemesis).typicalDurationMs({ leaseMs: config.leaseMs }, options),
   };
 }
 
 /** The configuration of the original run, with the faults and the load of the candidate. */
-export function candidateConfig({ config, original, checker }: Subject, { plan, ratePerSecond }: Candidate): ResolvedConfig {
+export function candidateConfig(
+  { config, original, checker }: Subject,
+  { plan, ratePerSecond }: Candidate,
+): ResolvedConfig {
   const settled = scheduleSettings({ seed: config.seed, plan });
   return {
     ...config,
@@ -56,7 +63,12 @@ export function candidateConfig({ config, original, checker }: Subject, { plan, 
   };
 }
 
-function notFailed(directory: string, verdict: string, checker: string | undefined, violated: readonly string[]): UsageError {
+function notFailed(
+  directory: string,
+  verdict: string,
+  checker: string | undefined,
+  violated: readonly string[],
+): UsageError {
   if (violated.length === 0 || checker === undefined) {
     return new UsageError({
       code: 'run-did-not-fail',

@@ -1,4 +1,6 @@
-/** Images for which a program of this machine can stand in, by their name. A new one is a file here and a line below. */
+/**
+ * Images for which a program of this machine can stand in, by their name. A new one is a file here and a line below.
+ */
 import type { Image } from './image.ts';
 import { postgres } from './postgres.ts';
 import { rabbitmq } from './rabbitmq.ts';

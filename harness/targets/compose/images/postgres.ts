@@ -26,8 +26,11 @@ const firstStart = '/docker-entrypoint-initdb.d';
 /** The files that the image runs before its first start, in the order of their names. */
 function scriptsOf({ mounts }: Service): readonly string[] {
   const files = [...mounts].flatMap(([inside, source]) => {
-    if (inside !== firstStart) return path.posix.dirname(inside) === firstStart ? [{ name: path.posix.basename(inside), source }] : [];
-    return statSync(source).isDirectory() ? readdirSync(source).map((name) => ({ name, source: path.join(source, name) })) : [];
+    if (inside !== firstStart)
+      return path.posix.dirname(inside) === firstStart ? [{ name: path.posix.basename(inside), source }] : [];
+    return statSync(source).isDirectory()
+      ? readdirSync(source).map((name) => ({ name, source: path.join(source, name) }))
+      : [];
   });
   const scripts = files.filter(({ name }) => /\.(?:sql|sh)$/.test(name));
   return scripts.sort((a, b) => (a.name < b.name ? -1 : 1)).map(({ source }) => source);
@@ -44,7 +47,12 @@ export const postgres: Image = {
     return { argv: scriptWith(program, prepare, dataDirectory, user, database, ...scriptsOf(service)), env };
   },
   start: (service, { host, dataDirectory }) => ({
-    argv: scriptWith(program, `data=$1/pg; exec ${server} ${optionsIn(service, 'postgres')} -h "$2"`, dataDirectory, host),
+    argv: scriptWith(
+      program,
+      `data=$1/pg; exec ${server} ${optionsIn(service, 'postgres')} -h "$2"`,
+      dataDirectory,
+      host,
+    ),
   }),
   // A server accepts connections while it still recovers, and refuses them with this code.
   ready: async (url, signal) => {

@@ -1,4 +1,7 @@
-/** Holds the state of one request and its response while they pass through the proxy, and makes the traffic record from it. */
+/**
+ * Holds the state of one request and its response while they pass through the proxy, and makes the traffic record from
+ * it.
+ */
 
 import type { FaultAction, InjectedResponse, RequestView } from '../../../../core/contracts/links.ts';
 import type { TrafficRecord } from '../../../../core/evidence/index.ts';

@@ -16,7 +16,10 @@ export interface CalleeEvents {
   left(how: Departure): void;
 }
 
-/** After this time, a connection attempt counts as refused. Otherwise an attempt that hangs could stay open after its caller has gone. */
+/**
+ * After this time, a connection attempt counts as refused. Otherwise an attempt that hangs could stay open after its
+ * caller has gone.
+ */
 const connectTimeoutMs = 30_000;
 
 export class CalleeLink {
@@ -49,7 +52,10 @@ export class CalleeLink {
     if (!this.#detached) this.socket.destroy();
   }
 
-  /** Returns the socket without closing it. This object then counts as closed, and reports only the bytes that a cut holds at this moment. */
+  /**
+   * Returns the socket without closing it. This object then counts as closed, and reports only the bytes that a cut
+   * holds at this moment.
+   */
   detach(): Socket {
     this.#detached = true;
     this.#stopReading();

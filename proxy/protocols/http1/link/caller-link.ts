@@ -14,8 +14,8 @@ export interface CallerEvents {
 }
 
 /**
- * Time that the caller has to end its side after the proxy has ended. The caller may still be sending. Closing at once would then reset the
- * connection, and the caller could lose its response.
+ * Time that the caller has to end its side after the proxy has ended. The caller may still be sending. Closing at once
+ * would then reset the connection, and the caller could lose its response.
  */
 const lingerMs = 1_000;
 

@@ -1,11 +1,13 @@
 /**
  * Connects one caller with the callee. Bytes pass unaltered, and every HTTP/1.x request among them is recorded.
  *
- * Requests are handled one at a time, in order. The bytes of the next request wait until the current one has ended, which keeps pipelined
- * requests and their responses apart. A request streams unless a fault delays it. Bytes that are not clearly HTTP pass unread.
+ * Requests are handled one at a time, in order. The bytes of the next request wait until the current one has ended,
+ * which keeps pipelined requests and their responses apart. A request streams unless a fault delays it. Bytes that are
+ * not clearly HTTP pass unread.
  *
- * If the caller closes its connection, the proxy closes the one to the callee, as a network would. Requests that a fault has touched are an
- * exception: if such a request has arrived in full, it is still delivered, and its response is awaited and recorded.
+ * If the caller closes its connection, the proxy closes the one to the callee, as a network would. Requests that a
+ * fault has touched are an exception: if such a request has arrived in full, it is still delivered, and its response is
+ * awaited and recorded.
  */
 import type { Socket } from 'node:net';
 import type { Address, ByteAction, Direction, FaultAction, RequestView } from '../../../../core/contracts/links.ts';
@@ -52,12 +54,15 @@ export interface ConnectionContext {
 }
 
 /**
- * A callee may close an idle connection (Node.js: after 5 s), and a request written at that moment is lost. This can also happen without a
- * proxy, but here the proxy itself made the request wait. So it opens a new connection for a request that was held, or that waited longer
- * than this.
+ * A callee may close an idle connection (Node.js: after 5 s), and a request written at that moment is lost. This can
+ * also happen without a proxy, but here the proxy itself made the request wait. So it opens a new connection for a
+ * request that was held, or that waited longer than this.
  */
 const trustIdleNs = 1_000_000_000;
-/** When the callee refuses the connection, the first request may still be on its way. Wait for it, so that the attempt is recorded. */
+/**
+ * When the callee refuses the connection, the first request may still be on its way. Wait for it, so that the attempt
+ * is recorded.
+ */
 const refusalGraceMs = 25;
 
 export class Connection implements CallerConnection {
@@ -116,7 +121,8 @@ export class Connection implements CallerConnection {
     else (direction === 'request' ? this.#link : this.#caller).socket.end();
   }
 
-  // --- From the caller -----------------------------------------------------------------------------------------------------------
+  // --- From the caller
+  // -----------------------------------------------------------------------------------------------------------
 
   #onCallerData(bytes: Buffer): void {
     if (this.#mode === 'raw') this.#link.socket.write(bytes);
@@ -138,14 +144,19 @@ export class Connection implements CallerConnection {
     const request = this.#context.view(head, receivedAt);
     const call = startCall(request, head.body, this.#context.decide(request));
     this.#call = call;
-    const delayed = requestBarrier(call.action, (milliseconds) => this.#timers.wait(milliseconds), call.requestArrival.bytes);
+    const delayed = requestBarrier(
+      call.action,
+      (milliseconds) => this.#timers.wait(milliseconds),
+      call.requestArrival.bytes,
+    );
     if (delayed !== undefined) {
       call.requestReleased = false;
       void delayed.then((passage) => this.#releaseRequest(call, passage));
     }
     if (isRepeated(call.action)) call.copy = new RequestCopy(bytes.subarray(0, end));
     this.#readRequest(call, bytes, end);
-    const waitsForConsent = call.requestBody.state !== 'complete' && request.headers['expect']?.toLowerCase() === '100-continue';
+    const waitsForConsent =
+      call.requestBody.state !== 'complete' && request.headers['expect']?.toLowerCase() === '100-continue';
     if (waitsForConsent && takesBody(call.action)) this.#caller.write(continueBytes);
     if (this.#caller.ended && this.#call === call) this.#onCallerLeft(call);
   }
@@ -175,7 +186,8 @@ export class Connection implements CallerConnection {
   #onCallerLeft(call: ProxiedCall): void {
     call.callerLeft = !isAnswered(call);
     if (call.action !== undefined && (call.requestBody.state !== 'complete' || withholdsRequest(call.action))) {
-      // If the proxy had a response of its own ready, it never sent it. The record must not show that response's status.
+      // If the proxy had a response of its own ready, it never sent it. The record must not show that response's
+      // status.
       call.injected = undefined;
       this.#finish(call, call.callerLeft ? 'caller-closed' : 'completed');
       this.#closeBoth();
@@ -191,7 +203,8 @@ export class Connection implements CallerConnection {
     if (this.#call === undefined) this.#dispose();
   }
 
-  // --- To the callee -------------------------------------------------------------------------------------------------------------
+  // --- To the callee
+  // -------------------------------------------------------------------------------------------------------------
 
   #connect(): CalleeLink {
     const events: CalleeEvents = {
@@ -272,7 +285,8 @@ export class Connection implements CallerConnection {
     this.#closeCaller('reset');
   }
 
-  // --- From the callee to the caller ---------------------------------------------------------------------------------------------
+  // --- From the callee to the caller
+  // ---------------------------------------------------------------------------------------------
 
   #onCalleeData(bytes: Buffer): void {
     if (this.#mode === 'raw') {
@@ -286,7 +300,8 @@ export class Connection implements CallerConnection {
       this.#becomeRaw();
       this.#caller.write(bytes);
     } else if (call.begun) this.#readResponse(call, bytes, at);
-    // The callee gave up on a connection that was idle while the request was held. These bytes are no response to that request.
+    // The callee gave up on a connection that was idle while the request was held. These bytes are no response to that
+    // request.
     else this.#link.discard();
   }
 
@@ -324,7 +339,8 @@ export class Connection implements CallerConnection {
     this.#settle(call, how);
   }
 
-  // --- Ends ----------------------------------------------------------------------------------------------------------------------
+  // --- Ends
+  // ----------------------------------------------------------------------------------------------------------------------
 
   /** Ends the request if nothing more can happen to it. */
   #settle(call: ProxiedCall, how: Departure = 'end'): void {
@@ -336,7 +352,9 @@ export class Connection implements CallerConnection {
     else this.#closeCaller(ending.closeCaller);
   }
 
-  /** Sends the fault's own response to the caller, once the request has arrived in full and the fault's delay is over. */
+  /**
+   * Sends the fault's own response to the caller, once the request has arrived in full and the fault's delay is over.
+   */
   #sendInjected(call: ProxiedCall): void {
     if (call.injected === undefined || call.requestBody.state !== 'complete') return;
     this.#caller.write(responseBytes(call.injected, call.request.method));
@@ -386,7 +404,8 @@ export class Connection implements CallerConnection {
     for (const part of this.#unread.takeAll()) callee.write(part);
     this.#endRaw = joinBytes(this.#caller.detach(), callee, this.#context, (first) => {
       if (this.#mode === 'disposed') return;
-      if (call !== undefined && call === this.#call) this.#finish(call, first === 'caller' ? 'caller-closed' : 'callee-closed');
+      if (call !== undefined && call === this.#call)
+        this.#finish(call, first === 'caller' ? 'caller-closed' : 'callee-closed');
       this.#dispose();
     });
   }

@@ -1,7 +1,16 @@
 /** A cut of a link reaches whatever is spoken on it. */
 import { describe, expect, test } from 'vitest';
 import type { Direction } from '../../../../core/contracts/links.ts';
-import { answer, callTcp, openPlane, passTime, serveHttp, serveLedger, serveTcp, type TestPlane } from './test-support/index.ts';
+import {
+  answer,
+  callTcp,
+  openPlane,
+  passTime,
+  serveHttp,
+  serveLedger,
+  serveTcp,
+  type TestPlane,
+} from './test-support/index.ts';
 
 const bothWays: readonly Direction[] = ['request', 'response'];
 const read = 'GET /read HTTP/1.1\r\nHost: a\r\n\r\n';
@@ -79,7 +88,9 @@ describe('a cut', () => {
   ])('of one direction (%s) loses nothing when %s without a request', async (direction) => {
     const plane = openPlane();
     let heard = '';
-    const callee = await serveTcp((socket) => socket.on('data', (bytes: Buffer) => (heard += bytes.toString('latin1'))));
+    const callee = await serveTcp((socket) =>
+      socket.on('data', (bytes: Buffer) => (heard += bytes.toString('latin1'))),
+    );
     const caller = await callTcp(await plane.edgeTo(callee.port));
     while (callee.connections.length === 0) await passTime(plane, 1);
     const cut = cutCaller(plane, [direction]);

@@ -1,6 +1,6 @@
 /**
- * Computes a short digest of a body. It shows when a request is sent again with another body, or when the same request gets another
- * response.
+ * Computes a short digest of a body. It shows when a request is sent again with another body, or when the same request
+ * gets another response.
  */
 import { createHash, type Hash, hash } from 'node:crypto';
 
@@ -21,7 +21,8 @@ export class BodyDigest {
   }
 
   /**
-   * Returns the first 16 hexadecimal digits of SHA-256, or `undefined` if there was no body. Call it last: nothing can be added afterwards.
+   * Returns the first 16 hexadecimal digits of SHA-256, or `undefined` if there was no body. Call it last: nothing can
+   * be added afterwards.
    */
   hex(): string | undefined {
     if (this.#hash !== undefined) return this.#hash.digest('hex').slice(0, digestHexDigits);

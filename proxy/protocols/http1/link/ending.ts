@@ -11,8 +11,8 @@ export interface Ending {
 }
 
 /**
- * Returns `undefined` while the request is still in progress. `calleeLeft` tells how the callee's connection was closed; it is `undefined`
- * while that connection is open.
+ * Returns `undefined` while the request is still in progress. `calleeLeft` tells how the callee's connection was
+ * closed; it is `undefined` while that connection is open.
  */
 export function endingOf(call: ProxiedCall, calleeLeft: Departure | undefined): Ending | undefined {
   if (!call.begun || call.inbound.bytes > 0) return undefined;
@@ -24,8 +24,8 @@ export function endingOf(call: ProxiedCall, calleeLeft: Departure | undefined): 
 }
 
 /**
- * The caller gets no part of this response, so it would take the next response for this one. The request is therefore the last on its
- * connection.
+ * The caller gets no part of this response, so it would take the next response for this one. The request is therefore
+ * the last on its connection.
  */
 function withheldEnding(call: ProxiedCall, calleeLeft: Departure | undefined): Ending | undefined {
   const { state } = call.response;

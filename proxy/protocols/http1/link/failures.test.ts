@@ -79,7 +79,9 @@ describe('a caller that closes its connection', () => {
 describe('a callee that closes its connection', () => {
   test('in the middle of its response: the caller gets the first part, and its connection is closed in the same way', async () => {
     const plane = openPlane();
-    const callee = await serveTcp((socket) => socket.on('data', () => socket.end('HTTP/1.1 200 OK\r\nContent-Length: 9\r\n\r\nhalf')));
+    const callee = await serveTcp((socket) =>
+      socket.on('data', () => socket.end('HTTP/1.1 200 OK\r\nContent-Length: 9\r\n\r\nhalf')),
+    );
     const caller = await callTcp(await plane.edgeTo(callee.port));
     caller.socket.write(get);
     expect(await caller.closed).toBe('end');
@@ -104,7 +106,9 @@ describe('a callee that closes its connection', () => {
 
   test('with a reset: a response without a length is incomplete, because its end is unknown', async () => {
     const plane = openPlane();
-    const callee = await serveTcp((socket) => socket.on('data', () => socket.write('HTTP/1.1 200 OK\r\n\r\nperhaps half')));
+    const callee = await serveTcp((socket) =>
+      socket.on('data', () => socket.write('HTTP/1.1 200 OK\r\n\r\nperhaps half')),
+    );
     const caller = await callTcp(await plane.edgeTo(callee.port));
     caller.socket.write(get);
     await caller.until('half');
@@ -123,7 +127,9 @@ describe('a callee that closes its connection', () => {
     });
     const caller = await callTcp(await plane.edgeTo(callee.port));
     caller.socket.pause();
-    caller.socket.write(Buffer.concat([Buffer.from('PUT /x HTTP/1.1\r\nContent-Length: 50000000\r\n\r\n'), Buffer.alloc(5_000_000)]));
+    caller.socket.write(
+      Buffer.concat([Buffer.from('PUT /x HTTP/1.1\r\nContent-Length: 50000000\r\n\r\n'), Buffer.alloc(5_000_000)]),
+    );
     await plane.recorded(1);
     caller.socket.resume();
     expect(await caller.closed).toBe('end');
@@ -244,7 +250,9 @@ describe('the plane', () => {
     const arrived = deferred();
     const callee = await serveHttp(() => arrived.resolve());
     const caller = await callTcp(await plane.edgeTo(callee.port));
-    const idle = await callTcp((await plane.plane.openEdge({ from: 'a', to: 'b' }, { host: '127.0.0.1', port: callee.port })).port);
+    const idle = await callTcp(
+      (await plane.plane.openEdge({ from: 'a', to: 'b' }, { host: '127.0.0.1', port: callee.port })).port,
+    );
     caller.socket.write(get);
     await arrived.promise;
     const calleeSockets = callee.connections.map((socket) => once(socket, 'close'));
@@ -281,7 +289,9 @@ describe('the plane', () => {
     const address = taken.address();
     if (address === null || typeof address === 'string') throw new Error('no port');
     const target = { host: '127.0.0.1', port: 1 };
-    await expect(plane.plane.openEdge({ from: 'a', to: 'b' }, target, { port: address.port })).rejects.toThrow('EADDRINUSE');
+    await expect(plane.plane.openEdge({ from: 'a', to: 'b' }, target, { port: address.port })).rejects.toThrow(
+      'EADDRINUSE',
+    );
     taken.close();
     await once(taken, 'close');
     const edge = await plane.plane.openEdge({ from: 'a', to: 'b' }, target, { port: address.port });
@@ -301,11 +311,13 @@ describe('the plane', () => {
     const caller = await callTcp(await plane.edgeTo(callee.port));
     caller.socket.pause();
     caller.socket.write(get);
-    // Requests on another link measure the time. A proxy that didn't stop reading would have read everything by the time they are done.
+    // Requests on another link measure the time. A proxy that didn't stop reading would have read everything by the
+    // time they are done.
     const other = await serveHttp((_, response) => answer(response, 'ok'));
     const { url } = await plane.plane.openEdge({ from: 'a', to: 'b' }, { host: '127.0.0.1', port: other.port });
     for (let index = 0; index < 1_500; index += 1) await (await request(url)).body.dump();
-    // The bytes that have left are in socket buffers of the operating system. Each holds some tens of megabytes at most.
+    // The bytes that have left are in socket buffers of the operating system. Each holds some tens of megabytes at
+    // most.
     expect(callee.connections[0]?.writableLength).toBeGreaterThan(total / 2);
     caller.socket.destroy();
     await plane.recorded(1_501);

@@ -1,6 +1,6 @@
 /**
- * Backpressure: the proxy stops reading from one side while the other side can't take more. The sender then has to wait, and the proxy's
- * memory use stays limited.
+ * Backpressure: the proxy stops reading from one side while the other side can't take more. The sender then has to
+ * wait, and the proxy's memory use stays limited.
  */
 import type { Socket } from 'node:net';
 import type { ProxiedCall } from './call.ts';

@@ -1,4 +1,7 @@
-/** Keeps the bytes from the caller that belong to no request in progress: part of a head, or requests that the caller sent ahead. */
+/**
+ * Keeps the bytes from the caller that belong to no request in progress: part of a head, or requests that the caller
+ * sent ahead.
+ */
 import { Backlog } from './backlog.ts';
 import { type RequestHead, readRequestHead } from './framing/head.ts';
 
@@ -55,7 +58,13 @@ export class Intake {
       const first = this.#arrivals.findLastIndex(({ position }) => position <= this.#position);
       this.#arrivals = this.#arrivals.slice(first);
       this.#position += bytes.length;
-      return { state: 'complete', head: read.head, bytes, end: read.end, receivedAt: this.#arrivals[0]?.at ?? this.#now() };
+      return {
+        state: 'complete',
+        head: read.head,
+        bytes,
+        end: read.end,
+        receivedAt: this.#arrivals[0]?.at ?? this.#now(),
+      };
     }
     this.#unread.push(bytes);
     return read;

@@ -19,27 +19,30 @@ const echo: http.RequestListener = async (message, response) => {
 };
 
 describe('bytes', () => {
-  test.each([1, 1_000, 70_000, 20 * 1024 * 1024])('of a body with %i bytes pass unaltered in both directions', async (size) => {
-    const { edgeTo, recorded } = openPlane();
-    const callee = await serveHttp(echo);
-    const sent = randomBytes(size);
-    const { body } = await request(`http://127.0.0.1:${await edgeTo(callee.port)}/echo`, {
-      method: 'POST',
-      body: sent,
-      dispatcher: keepAliveClient(),
-    });
-    expect(Buffer.from(await body.arrayBuffer()).equals(sent)).toBe(true);
-    const [record] = await recorded(1);
-    expect(record).toMatchObject({
-      outcome: 'completed',
-      status: 200,
-      requestDigest: shortDigest(sent),
-      responseDigest: shortDigest(sent),
-      faults: [],
-    });
-    expect(record?.requestBytes).toBeGreaterThan(size);
-    expect(record?.responseBytes).toBeGreaterThan(size);
-  });
+  test.each([1, 1_000, 70_000, 20 * 1024 * 1024])(
+    'of a body with %i bytes pass unaltered in both directions',
+    async (size) => {
+      const { edgeTo, recorded } = openPlane();
+      const callee = await serveHttp(echo);
+      const sent = randomBytes(size);
+      const { body } = await request(`http://127.0.0.1:${await edgeTo(callee.port)}/echo`, {
+        method: 'POST',
+        body: sent,
+        dispatcher: keepAliveClient(),
+      });
+      expect(Buffer.from(await body.arrayBuffer()).equals(sent)).toBe(true);
+      const [record] = await recorded(1);
+      expect(record).toMatchObject({
+        outcome: 'completed',
+        status: 200,
+        requestDigest: shortDigest(sent),
+        responseDigest: shortDigest(sent),
+        faults: [],
+      });
+      expect(record?.requestBytes).toBeGreaterThan(size);
+      expect(record?.responseBytes).toBeGreaterThan(size);
+    },
+  );
 
   test('of a chunked body keep their framing, and the digest covers only the payload', async () => {
     const { edgeTo, recorded } = openPlane();
@@ -56,7 +59,9 @@ describe('bytes', () => {
     caller.socket.write(sent);
     await caller.until('t: u\r\n\r\n');
     expect(seen.join('')).toBe(sent);
-    expect(caller.received().toString()).toBe('HTTP/1.1 200 OK\r\ntransfer-encoding: chunked\r\n\r\n3;q=1\r\nabc\r\n0\r\nt: u\r\n\r\n');
+    expect(caller.received().toString()).toBe(
+      'HTTP/1.1 200 OK\r\ntransfer-encoding: chunked\r\n\r\n3;q=1\r\nabc\r\n0\r\nt: u\r\n\r\n',
+    );
     expect((await recorded(1))[0]).toMatchObject({
       method: 'pOsT',
       requestDigest: shortDigest(Buffer.from('hi')),
@@ -72,7 +77,9 @@ describe('bytes', () => {
       await new Promise((resolve) => caller.socket.write(Buffer.of(byte), resolve));
     }
     await caller.until('\r\n\r\nabc');
-    expect(await recorded(1)).toMatchObject([{ path: '/slow', requestDigest: shortDigest(Buffer.from('abc')), outcome: 'completed' }]);
+    expect(await recorded(1)).toMatchObject([
+      { path: '/slow', requestDigest: shortDigest(Buffer.from('abc')), outcome: 'completed' },
+    ]);
   });
 
   test('of another protocol pass unread and unrecorded, even if the server sends first', async () => {
@@ -137,7 +144,9 @@ describe('bytes', () => {
 
   test('of a malformed response reach the caller, and later requests on that connection still pass', async () => {
     const { edgeTo, recorded } = openPlane();
-    const callee = await serveTcp((socket) => socket.on('data', () => socket.write('HTTP/1.1 200 OK\nlenient: yes\n\n')));
+    const callee = await serveTcp((socket) =>
+      socket.on('data', () => socket.write('HTTP/1.1 200 OK\nlenient: yes\n\n')),
+    );
     const caller = await callTcp(await edgeTo(callee.port));
     caller.socket.write('GET /1 HTTP/1.1\r\n\r\n');
     await caller.until('lenient: yes\n\n', 1);
@@ -178,7 +187,9 @@ describe('connections', () => {
       expect(await body.text()).toBe(`body ${index}`);
     }
     expect(callee.connections).toHaveLength(1);
-    expect((await recorded(20)).map(({ id, path }) => [id, path])).toEqual(Array.from({ length: 20 }, (_, index) => [index, `/${index}`]));
+    expect((await recorded(20)).map(({ id, path }) => [id, path])).toEqual(
+      Array.from({ length: 20 }, (_, index) => [index, `/${index}`]),
+    );
   });
 
   test('that the callee closes while idle are closed for the caller, too', async () => {
@@ -206,7 +217,9 @@ describe('connections', () => {
 
   test('close after a response without a length, and the request counts as completed', async () => {
     const { edgeTo, recorded } = openPlane();
-    const callee = await serveTcp((socket) => socket.on('data', () => socket.end('HTTP/1.0 200 OK\r\n\r\nuntil the end')));
+    const callee = await serveTcp((socket) =>
+      socket.on('data', () => socket.end('HTTP/1.0 200 OK\r\n\r\nuntil the end')),
+    );
     const caller = await callTcp(await edgeTo(callee.port));
     caller.socket.write('GET / HTTP/1.1\r\n\r\n');
     expect(await caller.closed).toBe('end');
@@ -218,9 +231,14 @@ describe('connections', () => {
 
   test('carry pipelined requests in order, and each gets its own response', async () => {
     const { edgeTo, recorded } = openPlane();
-    const callee = await serveHttp(async (message, response) => answer(response, `${message.url}:${await readAll(message)};`));
+    const callee = await serveHttp(async (message, response) =>
+      answer(response, `${message.url}:${await readAll(message)};`),
+    );
     const caller = await callTcp(await edgeTo(callee.port));
-    const requests = Array.from({ length: 10 }, (_, index) => `POST /${index} HTTP/1.1\r\nHost: a\r\nContent-Length: 2\r\n\r\n${index}!`);
+    const requests = Array.from(
+      { length: 10 },
+      (_, index) => `POST /${index} HTTP/1.1\r\nHost: a\r\nContent-Length: 2\r\n\r\n${index}!`,
+    );
     caller.socket.write(requests.join(''));
     await caller.until(';', 10);
     expect(
@@ -238,7 +256,8 @@ describe('connections', () => {
     const callee = await serveTcp((socket) => {
       socket.on('data', (part: Buffer) => {
         seen += part.toString();
-        if (seen.endsWith('first') || seen.includes('/2')) socket.write('HTTP/1.1 200 OK\r\nContent-Length: 2\r\n\r\nok');
+        if (seen.endsWith('first') || seen.includes('/2'))
+          socket.write('HTTP/1.1 200 OK\r\nContent-Length: 2\r\n\r\nok');
       });
     });
     const caller = await callTcp(await edgeTo(callee.port));
@@ -249,7 +268,10 @@ describe('connections', () => {
     caller.socket.write(`second${second}`);
     await caller.until('ok', 2);
     expect(seen).toBe(`${first}second${second}`);
-    expect(await recorded(2)).toMatchObject([{ path: '/1', requestDigest: shortDigest(Buffer.from('firstsecond')) }, { path: '/2' }]);
+    expect(await recorded(2)).toMatchObject([
+      { path: '/1', requestDigest: shortDigest(Buffer.from('firstsecond')) },
+      { path: '/2' },
+    ]);
   });
 
   test('stay usable after HEAD, 204, 304 and 100-continue, where the end of a response is hard to find', async () => {

@@ -18,7 +18,12 @@ test('are delayed in order, and those that follow wait too', async () => {
   const plane = openPlane();
   const caller = await callEcho(plane);
   const waitedMs: number[] = [];
-  const delay = (ms: number): ByteAction => ({ does: 'delay', ms, until: forEver, passed: (afterMs) => waitedMs.push(afterMs) });
+  const delay = (ms: number): ByteAction => ({
+    does: 'delay',
+    ms,
+    until: forEver,
+    passed: (afterMs) => waitedMs.push(afterMs),
+  });
   const delays = [delay(40), delay(5)];
   const remove = plane.plane.addRule({
     id: 'fault',

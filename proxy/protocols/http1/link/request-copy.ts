@@ -17,7 +17,9 @@ export class RequestCopy {
     if (this.#bytes <= limitBytes) this.#body.push(part);
   }
 
-  /** Returns the whole body, or `undefined` if it was too large to keep. Call it once the request has arrived in full. */
+  /**
+   * Returns the whole body, or `undefined` if it was too large to keep. Call it once the request has arrived in full.
+   */
   body(): Buffer | undefined {
     return this.#bytes > limitBytes ? undefined : Buffer.concat(this.#body);
   }

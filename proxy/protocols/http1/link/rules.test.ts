@@ -61,7 +61,8 @@ describe('rules', () => {
     expect(full).toMatchObject({ edge: 'caller->callee', from: 'caller', to: 'callee', ...meaning });
     expect(views[0]).toMatchObject({ edge: { from: 'caller', to: 'callee' }, ...meaning });
     for (const record of [garbled, huge]) {
-      for (const name of ['idempotencyKey', 'fencingToken', 'fenceScope', 'attempt', 'round']) expect(record).not.toHaveProperty(name);
+      for (const name of ['idempotencyKey', 'fencingToken', 'fenceScope', 'attempt', 'round'])
+        expect(record).not.toHaveProperty(name);
     }
   });
 });

@@ -1,6 +1,6 @@
 /**
- * Delivers a request a second time, over a new connection. The proxy reads and records the response, but the caller doesn't get it. The
- * delivery goes on even if the caller has gone, or if the first delivery got no response.
+ * Delivers a request a second time, over a new connection. The proxy reads and records the response, but the caller
+ * doesn't get it. The delivery goes on even if the caller has gone, or if the first delivery got no response.
  */
 
 import type { Address } from '../../../../core/contracts/links.ts';
@@ -22,14 +22,20 @@ export interface DeliveryContext {
   closed(delivery: SecondDelivery): void;
 }
 
-/** Time for the whole delivery, including the response. After that the proxy stops waiting and records it as `dropped`. */
+/**
+ * Time for the whole delivery, including the response. After that the proxy stops waiting and records it as `dropped`.
+ */
 const answerTimeoutMs = 30_000;
 
 /**
- * Starts the second delivery of a request that has arrived in full. Returns `undefined` if the fault asks for none, or if the request was
- * too large to keep.
+ * Starts the second delivery of a request that has arrived in full. Returns `undefined` if the fault asks for none, or
+ * if the request was too large to keep.
  */
-export function deliverAgain(copy: RequestCopy, original: ProxiedCall, context: DeliveryContext): SecondDelivery | undefined {
+export function deliverAgain(
+  copy: RequestCopy,
+  original: ProxiedCall,
+  context: DeliveryContext,
+): SecondDelivery | undefined {
   const { action, request } = original;
   const firstBody = copy.body();
   const body = firstBody === undefined ? undefined : repeatedBody(firstBody, action, original.response.status);

@@ -4,7 +4,9 @@ import { HeaderDecoder } from './decoder.ts';
 
 const decodeAll = (...blocks: readonly string[]) => {
   const decoder = new HeaderDecoder();
-  return blocks.map((hex) => decoder.decode(Buffer.from(hex.replaceAll(' ', ''), 'hex')).map(([name, value]) => `${name}: ${value}`));
+  return blocks.map((hex) =>
+    decoder.decode(Buffer.from(hex.replaceAll(' ', ''), 'hex')).map(([name, value]) => `${name}: ${value}`),
+  );
 };
 
 /** The tables of RFC 7541, C.5 and C.6, hold 256 bytes. */
@@ -15,8 +17,18 @@ const requests = [
   [':method: GET', ':scheme: https', ':path: /index.html', ':authority: www.example.com', 'custom-key: custom-value'],
 ];
 const responses = [
-  [':status: 302', 'cache-control: private', 'date: Mon, 21 Oct 2013 20:13:21 GMT', 'location: https://www.example.com'],
-  [':status: 307', 'cache-control: private', 'date: Mon, 21 Oct 2013 20:13:21 GMT', 'location: https://www.example.com'],
+  [
+    ':status: 302',
+    'cache-control: private',
+    'date: Mon, 21 Oct 2013 20:13:21 GMT',
+    'location: https://www.example.com',
+  ],
+  [
+    ':status: 307',
+    'cache-control: private',
+    'date: Mon, 21 Oct 2013 20:13:21 GMT',
+    'location: https://www.example.com',
+  ],
   [
     ':status: 200',
     'cache-control: private',

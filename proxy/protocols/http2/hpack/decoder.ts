@@ -1,6 +1,6 @@
 /**
- * Decodes the header blocks that one side of a connection sends (RFC 7541). It must see all of them, in order, because a block can refer to fields of
- * earlier ones.
+ * Decodes the header blocks that one side of a connection sends (RFC 7541). It must see all of them, in order, because
+ * a block can refer to fields of earlier ones.
  */
 import { Malformed } from '../malformed.ts';
 import { decodeHuffman } from './huffman.ts';
@@ -60,10 +60,15 @@ export class HeaderDecoder {
     const from = this.#at;
     this.#at += length;
     if (this.#at > this.#block.length) throw new Malformed('a header block ends within a string');
-    return isHuffman ? decodeHuffman(this.#block.subarray(from, this.#at)) : this.#block.toString('latin1', from, this.#at);
+    return isHuffman
+      ? decodeHuffman(this.#block.subarray(from, this.#at))
+      : this.#block.toString('latin1', from, this.#at);
   }
 
-  /** RFC 7541, 5.1: the last bits of a byte. If all of them are set, the number goes on in the bytes that follow, 7 bits in each. */
+  /**
+   * RFC 7541, 5.1: the last bits of a byte. If all of them are set, the number goes on in the bytes that follow, 7 bits
+   * in each.
+   */
   #number(prefixBits: number): number {
     const full = 2 ** prefixBits - 1;
     let value = this.#byte() & full;

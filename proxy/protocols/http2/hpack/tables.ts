@@ -36,7 +36,10 @@ export class Tables {
   #limitBytes = initialLimitBytes;
 
   get(index: number): Field {
-    const field = index <= staticTable.length ? staticTable[index - 1] : this.#sent[this.#sent.length - (index - staticTable.length)];
+    const field =
+      index <= staticTable.length
+        ? staticTable[index - 1]
+        : this.#sent[this.#sent.length - (index - staticTable.length)];
     if (field === undefined) throw new Malformed(`no field has the index ${index}`);
     return field;
   }

@@ -30,7 +30,14 @@ const method = (
 ): MethodDefinition<Payment, Payment> => {
   const write = (value: Payment): Buffer => Buffer.from(JSON.stringify(value));
   const read = (bytes: Buffer): Payment => JSON.parse(bytes.toString()) as Payment;
-  return { path, ...streams, requestSerialize: write, requestDeserialize: read, responseSerialize: write, responseDeserialize: read };
+  return {
+    path,
+    ...streams,
+    requestSerialize: write,
+    requestDeserialize: read,
+    responseSerialize: write,
+    responseDeserialize: read,
+  };
 };
 
 const definition = {

@@ -1,6 +1,13 @@
 /** Records what passes between a real client and a real server of HTTP/2. */
 import { once } from 'node:events';
-import { type ClientHttp2Session, connect, createServer, type Http2Server, type ServerOptions, type SessionOptions } from 'node:http2';
+import {
+  type ClientHttp2Session,
+  connect,
+  createServer,
+  type Http2Server,
+  type ServerOptions,
+  type SessionOptions,
+} from 'node:http2';
 import { type AddressInfo, connect as connectTcp, createServer as createTcpServer, type Server } from 'node:net';
 import { onTestFinished } from 'vitest';
 

@@ -1,6 +1,6 @@
 /**
- * Shows a leader that was paused and replaced, and whose old write then reached the replicas. For each replica it shows the response to
- * that write and the replica's final state.
+ * Shows a leader that was paused and replaced, and whose old write then reached the replicas. For each replica it shows
+ * the response to that write and the replica's final state.
  */
 import { resolveTraffic } from '../../../evidence.ts';
 import { formatValue, plural, shortenIds } from '../../../text/format.ts';
@@ -16,14 +16,16 @@ const maxStaleWrites = 10;
 export const pausedLeaderProof: Proof = {
   title: 'The write of a paused leader arrived late',
   picture({ checker, example }, { input: { evidence } }) {
-    const write = checker === 'fencing' ? resolveTraffic(example, evidence, Number.POSITIVE_INFINITY).records.at(-1) : undefined;
+    const write =
+      checker === 'fencing' ? resolveTraffic(example, evidence, Number.POSITIVE_INFINITY).records.at(-1) : undefined;
     return write === undefined ? undefined : staleWritePicture(write, evidence);
   },
   render({ input: { evidence, verdict } }) {
     const all = staleWrites(evidence);
     const [first, ...others] = all.slice(0, maxStaleWrites);
     if (first === undefined) return undefined;
-    // An accepted write isn't always a violation, because the replica may not have received the new token yet. The checker decides.
+    // An accepted write isn't always a violation, because the replica may not have received the new token yet. The
+    // checker decides.
     const isViolation = verdict.checkers['fencing']?.verdict === 'invalid';
     // The first screen has the picture of a violation already.
     const picture = isViolation || first.request === undefined ? undefined : staleWritePicture(first.request, evidence);

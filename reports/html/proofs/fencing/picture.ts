@@ -1,10 +1,16 @@
 /**
- * The picture of a write that a paused leader sent before its pause, and that arrived after its successor had taken over: one lane for each leader
- * and each replica, and the replica that accepted the write last.
+ * The picture of a write that a paused leader sent before its pause, and that arrived after its successor had taken
+ * over: one lane for each leader and each replica, and the replica that accepted the write last.
  */
 
 import { fencingPart, pauseLeader } from '../../../../core/evidence/fencing.ts';
-import { type FaultRecord, factsOf, partOf, type RunEvidence, type TrafficRecord } from '../../../../core/evidence/index.ts';
+import {
+  type FaultRecord,
+  factsOf,
+  partOf,
+  type RunEvidence,
+  type TrafficRecord,
+} from '../../../../core/evidence/index.ts';
 import { maxOf, minOf } from '../../../../core/util/extremes.ts';
 import { successorSince } from '../../../story/fencing.ts';
 import { formatDuration } from '../../../text/format.ts';
@@ -92,14 +98,18 @@ function replicaRow(
 }
 
 function descriptionOf({ facts, deliveries }: Scene): string {
-  const outcome = deliveries.map(({ replica, isAccepted }) => `${replica} ${isAccepted ? 'accepted' : 'refused'} it`).join(', ');
+  const outcome = deliveries
+    .map(({ replica, isAccepted }) => `${replica} ${isAccepted ? 'accepted' : 'refused'} it`)
+    .join(', ');
   return `${facts.newLeader} replaced ${facts.oldLeader} as leader. Then an old write of ${facts.oldLeader} reached the replicas: ${outcome}.`;
 }
 
 function ticks({ from, to }: Frame): readonly number[] {
   const step = [0.1, 0.2, 0.5, 1, 2, 5, 10, 30, 60].find((size) => (to - from) / size <= 6) ?? 120;
   const first = Math.ceil((from + (to - from) * 0.03) / step) * step;
-  return Array.from({ length: 8 }, (_, position) => first + position * step).filter((at) => at < to - (to - from) * 0.03);
+  return Array.from({ length: 8 }, (_, position) => first + position * step).filter(
+    (at) => at < to - (to - from) * 0.03,
+  );
 }
 
 function sceneOf(write: TrafficRecord, run: RunEvidence): Scene | undefined {
@@ -109,7 +119,9 @@ function sceneOf(write: TrafficRecord, run: RunEvidence): Scene | undefined {
   const { pausedAt, successorAt, resumedAt, newToken } = facts;
   if (pausedAt === undefined || successorAt === undefined || resumedAt === undefined) return undefined;
   const cells = partOf(run, fencingPart).ledger?.cells ?? [];
-  const requests = run.traffic.filter(({ fenceScope, fencingToken }) => fencingToken !== undefined && fenceScope === write.fenceScope);
+  const requests = run.traffic.filter(
+    ({ fenceScope, fencingToken }) => fencingToken !== undefined && fenceScope === write.fenceScope,
+  );
   const deliveries = run.replicas.flatMap((replica): readonly Delivery[] => {
     const own = requests.filter(({ to }) => to === replica);
     const delivery = own.find(
@@ -121,7 +133,9 @@ function sceneOf(write: TrafficRecord, run: RunEvidence): Scene | undefined {
         (one.forwardedAt ?? 0) > successorAt,
     );
     if (delivery?.forwardedAt === undefined || delivery.status === undefined) return [];
-    const learntAt = own.find(({ fencingToken = 0, respondedAt }) => fencingToken >= newToken && respondedAt !== undefined)?.respondedAt;
+    const learntAt = own.find(
+      ({ fencingToken = 0, respondedAt }) => fencingToken >= newToken && respondedAt !== undefined,
+    )?.respondedAt;
     const isAccepted = delivery.status >= 200 && delivery.status < 300;
     const cell = cells.find((one) => one.replica === replica && one.key === write.key);
     return [
@@ -143,11 +157,16 @@ function sceneOf(write: TrafficRecord, run: RunEvidence): Scene | undefined {
     resumedAt: resumedAt / 1e9,
     faultFrom: fault.startedAt / 1e9,
     faultTo: (fault.healedAt ?? resumedAt) / 1e9,
-    deliveries: deliveries.sort((a, b) => Number(a.isAccepted) - Number(b.isAccepted) || (a.replica < b.replica ? -1 : 1)),
+    deliveries: deliveries.sort(
+      (a, b) => Number(a.isAccepted) - Number(b.isAccepted) || (a.replica < b.replica ? -1 : 1),
+    ),
   };
 }
 
-function pauseOf(fault: FaultRecord, write: TrafficRecord): readonly { readonly fault: FaultRecord; readonly facts: PauseFacts }[] {
+function pauseOf(
+  fault: FaultRecord,
+  write: TrafficRecord,
+): readonly { readonly fault: FaultRecord; readonly facts: PauseFacts }[] {
   const facts = factsOf(fault, pauseLeader);
   if (facts?.newLeader === undefined || facts.newToken === undefined) return [];
   if (facts.oldToken !== write.fencingToken || facts.oldLeader !== write.from) return [];

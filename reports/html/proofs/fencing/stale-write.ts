@@ -1,7 +1,7 @@
 /**
- * Finds the stale writes of paused leaders, and how the replicas reacted. It combines the facts of the fault, the replicas' logs, the
- * requests that the proxies recorded and the final state. It only collects them: the fencing checker decides whether the replicas acted
- * correctly.
+ * Finds the stale writes of paused leaders, and how the replicas reacted. It combines the facts of the fault, the
+ * replicas' logs, the requests that the proxies recorded and the final state. It only collects them: the fencing
+ * checker decides whether the replicas acted correctly.
  */
 import type { ReplicaCell } from '../../../../core/evidence/fencing.ts';
 import { fencingPart, pauseLeader } from '../../../../core/evidence/fencing.ts';
@@ -16,8 +16,9 @@ export type PauseFacts = FactsOf<typeof pauseLeader> & { readonly newLeader: str
 export type Reaction = 'refused' | 'accepted' | 'silent';
 
 /**
- * What a replica holds at the end, according to the token of its version. A version with the old token is the `stale` write if the replica
- * accepted that. Otherwise it is an `earlier` write of the old leader, and the successor's write never reached this replica.
+ * What a replica holds at the end, according to the token of its version. A version with the old token is the `stale`
+ * write if the replica accepted that. Otherwise it is an `earlier` write of the old leader, and the successor's write
+ * never reached this replica.
  */
 export type Holding = 'successor' | 'stale' | 'earlier' | 'older' | 'nothing' | 'unread';
 
@@ -43,13 +44,14 @@ export interface StaleWrite {
 }
 
 /**
- * The most important ones first: stale writes that most replicas accepted, then those that most replicas refused, then those after which
- * most replicas hold the successor's state.
+ * The most important ones first: stale writes that most replicas accepted, then those that most replicas refused, then
+ * those after which most replicas hold the successor's state.
  */
 export function staleWrites(evidence: RunEvidence): readonly StaleWrite[] {
   const refusals = evidence.logs.filter(({ event }) => event === 'fence.rejected');
   const writes = evidence.traffic.filter(
-    ({ kind, fencingToken, forwardedAt }) => kind === 'replica-write' && fencingToken !== undefined && forwardedAt !== undefined,
+    ({ kind, fencingToken, forwardedAt }) =>
+      kind === 'replica-write' && fencingToken !== undefined && forwardedAt !== undefined,
   );
   const refusalsByToken = groupBy(refusals, ({ fields }) => fields['token']);
   const writesByToken = groupBy(writes, ({ fencingToken }) => fencingToken);
@@ -61,7 +63,10 @@ export function staleWrites(evidence: RunEvidence): readonly StaleWrite[] {
 
 function weight({ replicas }: StaleWrite): number {
   const count = (is: (one: ReplicaResult) => boolean): number => replicas.filter(is).length;
-  const [accepted, refused] = [count(({ reaction }) => reaction === 'accepted'), count(({ reaction }) => reaction === 'refused')];
+  const [accepted, refused] = [
+    count(({ reaction }) => reaction === 'accepted'),
+    count(({ reaction }) => reaction === 'refused'),
+  ];
   return 10_000 * accepted + 100 * refused + count(({ holding }) => holding === 'successor');
 }
 
@@ -74,24 +79,41 @@ function staleWrite(
   const recorded = factsOf(fault, pauseLeader);
   if (recorded?.newLeader === undefined || recorded.newToken === undefined) return [];
   const facts: PauseFacts = { ...recorded, newLeader: recorded.newLeader, newToken: recorded.newToken };
-  const refusals = (refusalsByToken.get(facts.oldToken) ?? []).filter(({ fields }) => sameScope(fields['scope'], facts));
+  const refusals = (refusalsByToken.get(facts.oldToken) ?? []).filter(({ fields }) =>
+    sameScope(fields['scope'], facts),
+  );
   const cells = partOf(evidence, fencingPart).ledger?.cells ?? [];
   const key = keyToShow(facts, refusals, cells);
-  // A write is stale only if it was delivered after the successor took over. If that time is unknown, no write counts as stale.
+  // A write is stale only if it was delivered after the successor took over. If that time is unknown, no write counts
+  // as stale.
   const { successorAt = Number.POSITIVE_INFINITY } = facts;
   const arrivals = (writesByToken.get(facts.oldToken) ?? []).filter(
-    ({ fenceScope, key: writtenKey, forwardedAt = 0 }) => sameScope(fenceScope, facts) && writtenKey === key && forwardedAt >= successorAt,
+    ({ fenceScope, key: writtenKey, forwardedAt = 0 }) =>
+      sameScope(fenceScope, facts) && writtenKey === key && forwardedAt >= successorAt,
   );
   if (refusals.length === 0 && arrivals.length === 0) return [];
-  const arrivedAt = arrivals.reduce((first, { forwardedAt }) => Math.min(first, forwardedAt ?? first), Number.POSITIVE_INFINITY);
+  const arrivedAt = arrivals.reduce(
+    (first, { forwardedAt }) => Math.min(first, forwardedAt ?? first),
+    Number.POSITIVE_INFINITY,
+  );
   const replicas = evidence.replicas.map((replica): ReplicaResult => {
     const cell = cells.find((one) => one.replica === replica && one.key === key);
     const refusal = refusals.find((log) => replicaOf(log) === replica && log.fields['key'] === key);
     const status = arrivals.find(({ to }) => to === replica)?.status;
-    const reaction = refusal !== undefined ? 'refused' : status !== undefined && status >= 200 && status < 300 ? 'accepted' : 'silent';
+    const reaction =
+      refusal !== undefined ? 'refused' : status !== undefined && status >= 200 && status < 300 ? 'accepted' : 'silent';
     return { replica, refusal, status, reaction, cell, holding: holdingOf(cell, facts, reaction) };
   });
-  return [{ faultId: fault.id, facts, key, arrivedAt: Number.isFinite(arrivedAt) ? arrivedAt : undefined, request: arrivals[0], replicas }];
+  return [
+    {
+      faultId: fault.id,
+      facts,
+      key,
+      arrivedAt: Number.isFinite(arrivedAt) ? arrivedAt : undefined,
+      request: arrivals[0],
+      replicas,
+    },
+  ];
 }
 
 function sameScope(scope: unknown, facts: PauseFacts): boolean {
@@ -103,10 +125,14 @@ function replicaOf({ node, fields }: LogRecord): string {
 }
 
 /**
- * A pause can hold back writes of several keys. This chooses the key that most replicas refused, and among equal ones the key for which
- * most replicas have a write of the successor.
+ * A pause can hold back writes of several keys. This chooses the key that most replicas refused, and among equal ones
+ * the key for which most replicas have a write of the successor.
  */
-function keyToShow({ heldKeys, newToken }: PauseFacts, refusals: readonly LogRecord[], cells: readonly ReplicaCell[]): string | undefined {
+function keyToShow(
+  { heldKeys, newToken }: PauseFacts,
+  refusals: readonly LogRecord[],
+  cells: readonly ReplicaCell[],
+): string | undefined {
   const refusedBy = new Map<string, Set<string>>();
   for (const refusal of refusals) {
     const { key } = refusal.fields;
@@ -118,14 +144,18 @@ function keyToShow({ heldKeys, newToken }: PauseFacts, refusals: readonly LogRec
   const wanted = new Set(candidates);
   const successorCount = new Map<string, number>();
   for (const { key, version } of cells) {
-    if (wanted.has(key) && version !== null && version[0] >= newToken) successorCount.set(key, (successorCount.get(key) ?? 0) + 1);
+    if (wanted.has(key) && version !== null && version[0] >= newToken)
+      successorCount.set(key, (successorCount.get(key) ?? 0) + 1);
   }
   const refusalCount = (key: string): number => refusedBy.get(key)?.size ?? 0;
   const better = (key: string, best: string): boolean =>
     refusalCount(key) === refusalCount(best)
       ? (successorCount.get(key) ?? 0) > (successorCount.get(best) ?? 0)
       : refusalCount(key) > refusalCount(best);
-  return candidates.reduce<string | undefined>((best, key) => (best === undefined || better(key, best) ? key : best), undefined);
+  return candidates.reduce<string | undefined>(
+    (best, key) => (best === undefined || better(key, best) ? key : best),
+    undefined,
+  );
 }
 
 function holdingOf(cell: ReplicaCell | undefined, { oldToken, newToken }: PauseFacts, reaction: Reaction): Holding {

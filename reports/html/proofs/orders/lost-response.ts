@@ -1,8 +1,17 @@
-/** Shows a request that was delivered more than once: its deliveries on the left, and what the final state says about it on the right. */
+/**
+ * Shows a request that was delivered more than once: its deliveries on the left, and what the final state says about it
+ * on the right.
+ */
 import { formatInstant, formatLatency, plural } from '../../../text/format.ts';
 import { html, type Markup } from '../../markup.ts';
 import type { Proof } from '../proof.ts';
-import { type Delivery, type LedgerEntry, type RepeatedRequest, repeatedRequests, type Verb } from './repeated-request.ts';
+import {
+  type Delivery,
+  type LedgerEntry,
+  type RepeatedRequest,
+  repeatedRequests,
+  type Verb,
+} from './repeated-request.ts';
 
 export const lostResponseProof: Proof = {
   title: 'A request was delivered more than once',
@@ -17,7 +26,12 @@ export const lostResponseProof: Proof = {
   },
 };
 
-const nouns: Readonly<Record<Verb, string>> = { refund: 'refund', capture: 'capture', reserve: 'reservation', release: 'release' };
+const nouns: Readonly<Record<Verb, string>> = {
+  refund: 'refund',
+  capture: 'capture',
+  reserve: 'reservation',
+  release: 'release',
+};
 
 function listOf(words: readonly string[]): string {
   return words.length < 2 ? words.join('') : `${words.slice(0, -1).join(', ')} and ${words.at(-1)}`;

@@ -1,6 +1,7 @@
 /**
- * Finds side effects (refunds, captures, reservations, releases) whose request reached the target more than once, and what the final state
- * says about them. It only collects the records: the exactly-once checker decides whether they are correct.
+ * Finds side effects (refunds, captures, reservations, releases) whose request reached the target more than once, and
+ * what the final state says about them. It only collects the records: the exactly-once checker decides whether they are
+ * correct.
  */
 
 import type { RunEvidence, TrafficRecord } from '../../../../core/evidence/index.ts';
@@ -55,19 +56,33 @@ function repeatedRequestIn(evidence: Evidence, run: RunEvidence): readonly Repea
   const isViolation = kind === 'violation' && data?.['clause'] === 'effect-twice';
   const [orderId, step] = [data?.['orderId'], data?.['step']];
   const verb = verbs.find((one) => typeof step === 'string' && step.split('-', 1)[0] === one);
-  if (!(isViolation || kind === 'proof') || typeof orderId !== 'string' || typeof step !== 'string' || verb === undefined) return [];
-  const deliveries = resolveTraffic(evidence, run, shownDeliveries).records.filter(({ forwardedAt }) => forwardedAt !== undefined);
+  if (
+    !(isViolation || kind === 'proof') ||
+    typeof orderId !== 'string' ||
+    typeof step !== 'string' ||
+    verb === undefined
+  )
+    return [];
+  const deliveries = resolveTraffic(evidence, run, shownDeliveries).records.filter(
+    ({ forwardedAt }) => forwardedAt !== undefined,
+  );
   const { ledger } = partOf(run, ordersPart);
   if (deliveries.length < 2 || ledger === undefined) return [];
-  const differentResponses = new Set(deliveries.flatMap(({ status, responseDigest }) => (status === 200 ? (responseDigest ?? []) : [])));
-  const responseCount = deliveries.filter(({ status, responseDigest }) => status === 200 && responseDigest !== undefined).length;
+  const differentResponses = new Set(
+    deliveries.flatMap(({ status, responseDigest }) => (status === 200 ? (responseDigest ?? []) : [])),
+  );
+  const responseCount = deliveries.filter(
+    ({ status, responseDigest }) => status === 200 && responseDigest !== undefined,
+  ).length;
   return [
     {
       verb,
       orderId,
       isViolation,
       idempotencyKey: deliveries[0]?.idempotencyKey,
-      deliveries: deliveries.map(deliveryOf).sort((a, b) => (a.request.forwardedAt ?? 0) - (b.request.forwardedAt ?? 0)),
+      deliveries: deliveries
+        .map(deliveryOf)
+        .sort((a, b) => (a.request.forwardedAt ?? 0) - (b.request.forwardedAt ?? 0)),
       entries: entriesOf(verb, orderId, step.slice(verb.length + 1), ledger),
       sameResponse: responseCount < 2 ? undefined : differentResponses.size === 1,
     },
@@ -76,15 +91,29 @@ function repeatedRequestIn(evidence: Evidence, run: RunEvidence): readonly Repea
 
 function deliveryOf(request: TrafficRecord): Delivery {
   const isCopy = request.faults.includes('copy');
-  return { request, isCopy, responseLost: !isCopy && request.outcome === 'dropped' && request.respondedAt !== undefined };
+  return {
+    request,
+    isCopy,
+    responseLost: !isCopy && request.outcome === 'dropped' && request.respondedAt !== undefined,
+  };
 }
 
-function entriesOf(verb: Verb, orderId: string, sku: string, { payments, stock = [] }: OrderLedger): readonly LedgerEntry[] {
+function entriesOf(
+  verb: Verb,
+  orderId: string,
+  sku: string,
+  { payments, stock = [] }: OrderLedger,
+): readonly LedgerEntry[] {
   if (verb === 'refund' || verb === 'capture') {
     const records = payments.filter((payment) => payment.orderId === orderId).flatMap((payment) => payment.records);
     return records
       .filter(({ kind }) => kind === verb)
-      .map(({ kind, amountCents, idempotencyKey, hlc }) => ({ title: kind, amount: centsOf(amountCents), idempotencyKey, hlc }));
+      .map(({ kind, amountCents, idempotencyKey, hlc }) => ({
+        title: kind,
+        amount: centsOf(amountCents),
+        idempotencyKey,
+        hlc,
+      }));
   }
   const reservations = stock.filter((one) => one.sku === sku).flatMap((one) => one.reservations);
   return reservations

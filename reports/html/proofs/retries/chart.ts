@@ -1,6 +1,6 @@
 /**
- * The graphs of a retry storm: the load and the callee's capacity, the retries and their budget, the amplification, and the same storm without a
- * budget.
+ * The graphs of a retry storm: the load and the callee's capacity, the retries and their budget, the amplification, and
+ * the same storm without a budget.
  */
 import { maxOf } from '../../../../core/util/extremes.ts';
 import { formatCount, formatRate } from '../../../text/format.ts';
@@ -41,7 +41,11 @@ function bars(storm: StormOverTime, low: (bin: number) => number, high: (bin: nu
 
 function line(storm: StormOverTime, name: string, column: readonly (number | null)[]): MarkLayer {
   const middle = storm.axis.binSeconds / 2;
-  return { name, shape: 'line', rows: columnOf(storm, 'from').map((at, bin) => ({ at: (at ?? 0) + middle, value: column[bin] ?? null })) };
+  return {
+    name,
+    shape: 'line',
+    rows: columnOf(storm, 'from').map((at, bin) => ({ at: (at ?? 0) + middle, value: column[bin] ?? null })),
+  };
 }
 
 function callsOf(storm: StormOverTime): readonly number[] {
@@ -144,7 +148,8 @@ function amplificationLane(storm: StormOverTime): Lane {
 function contrastLane(storm: StormOverTime, bug: string): Lane {
   const [own, other] = [callsOf(storm), columnOf(storm, 'controlCalls')];
   const top = 10 ** Math.ceil(Math.log10(highest(own, other)));
-  const atLeastOne = (column: readonly (number | null)[]) => column.map((value) => (value === null ? null : Math.max(1, value)));
+  const atLeastOne = (column: readonly (number | null)[]) =>
+    column.map((value) => (value === null ? null : Math.max(1, value)));
   return {
     title: 'The same storm without a budget',
     note: `requests a second, with ${bug}`,

@@ -1,6 +1,6 @@
 /**
- * Shows a retry storm: how many requests the retries added, and how long goodput took to recover. If the run has a control, the same storm
- * without a retry budget is shown for comparison.
+ * Shows a retry storm: how many requests the retries added, and how long goodput took to recover. If the run has a
+ * control, the same storm without a retry budget is shown for comparison.
  */
 import { z } from 'zod';
 import { formatLatency, formatRate } from '../../../text/format.ts';
@@ -23,7 +23,12 @@ const judgement = z.object({
   longestRecoveryMs: z.number().optional(),
   baselinePerSecond: z.number().optional(),
   control: z
-    .object({ amplification: z.number(), bounded: z.boolean().optional(), recovered: z.boolean(), recoveryMs: z.number().optional() })
+    .object({
+      amplification: z.number(),
+      bounded: z.boolean().optional(),
+      recovered: z.boolean(),
+      recoveryMs: z.number().optional(),
+    })
     .optional(),
 });
 type Judgement = z.infer<typeof judgement>;

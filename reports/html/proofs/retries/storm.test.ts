@@ -43,7 +43,9 @@ describe('a retry storm over time', () => {
     const [alone] = stormsOverTime(evidence);
     expect(alone?.controlBug).toBeUndefined();
     expect(new Set(alone?.table.controlCalls)).toEqual(new Set([null]));
-    expect(stormsOverTime({ ...evidence, faults: evidence.faults.map((fault) => ({ ...fault, facts: {} })) })).toEqual([]);
+    expect(stormsOverTime({ ...evidence, faults: evidence.faults.map((fault) => ({ ...fault, facts: {} })) })).toEqual(
+      [],
+    );
   });
 
   it('can be drawn without a measured capacity', async () => {

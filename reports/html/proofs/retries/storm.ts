@@ -1,7 +1,7 @@
 /**
- * A retry storm over time, as the callee's proxies recorded it: first attempts F, retries R, goodput G and amplification. It also compares
- * the retries in each budget window τ with what the budget allows. If the run has a control (the same storm with unlimited retries), the
- * control's times are shifted so that both stalls begin together.
+ * A retry storm over time, as the callee's proxies recorded it: first attempts F, retries R, goodput G and
+ * amplification. It also compares the retries in each budget window τ with what the budget allows. If the run has a
+ * control (the same storm with unlimited retries), the control's times are shifted so that both stalls begin together.
  */
 
 import type { FaultRecord, RunEvidence } from '../../../../core/evidence/index.ts';
@@ -74,7 +74,10 @@ export function stormsOverTime(evidence: RunEvidence): readonly StormOverTime[] 
 /** From the clean window before the faults to the end of the load. */
 function axisOf({ windows }: RunEvidence, facts: StormFigures): TimeAxis | undefined {
   const from = windows.find(({ name }) => name === 'clean-before')?.from ?? facts.stallStartedAt - 10 * second;
-  const to = maxOf([facts.stallEndedAt, ...windows.filter(({ name }) => name === 'faults' || name === 'clean-after').map((one) => one.to)]);
+  const to = maxOf([
+    facts.stallEndedAt,
+    ...windows.filter(({ name }) => name === 'faults' || name === 'clean-after').map((one) => one.to),
+  ]);
   return to > from ? axisBetween(from, to, maxBins) : undefined;
 }
 
@@ -102,10 +105,22 @@ function countRequests(
     const bin = binOf(axis, timeNs);
     column[bin] = (column[bin] ?? 0) + 1;
   };
-  for (const { kind, from, to, attempt, round: earlierRounds, receivedAt, respondedAt, status, outcome, faults } of traffic) {
+  for (const {
+    kind,
+    from,
+    to,
+    attempt,
+    round: earlierRounds,
+    receivedAt,
+    respondedAt,
+    status,
+    outcome,
+    faults,
+  } of traffic) {
     if (kind !== 'effect' || !callers.has(from) || !callees.has(to) || faults.includes('copy')) continue;
     add((attempt ?? 1) > 1 || (earlierRounds ?? 0) > 0 ? counts.retries : counts.first, receivedAt + shiftNs);
-    if (outcome === 'completed' && status === 200 && respondedAt !== undefined) add(counts.successes, respondedAt + shiftNs);
+    if (outcome === 'completed' && status === 200 && respondedAt !== undefined)
+      add(counts.successes, respondedAt + shiftNs);
   }
   return counts;
 }
@@ -115,8 +130,10 @@ function tableOf(facts: StormFigures, axis: TimeAxis, own: Counts, control: Coun
   const windowBins = Math.max(1, Math.round(facts.budgetWindowMs / 1000 / axis.binSeconds));
   const floor = (facts.clientProcesses * facts.budgetFloorPerSecond * facts.budgetWindowMs) / 1000;
   const firstOfWindow = runningSum(own.first, windowBins);
-  const rate = (column: Float64Array): readonly number[] => Array.from(column, (count) => round(count / axis.binSeconds));
-  const calls = control === undefined ? undefined : control.first.map((count, bin) => count + (control.retries[bin] ?? 0));
+  const rate = (column: Float64Array): readonly number[] =>
+    Array.from(column, (count) => round(count / axis.binSeconds));
+  const calls =
+    control === undefined ? undefined : control.first.map((count, bin) => count + (control.retries[bin] ?? 0));
   const absent = (): readonly null[] => from.map(() => null);
   return {
     from,
@@ -126,7 +143,9 @@ function tableOf(facts: StormFigures, axis: TimeAxis, own: Counts, control: Coun
     goodput: rate(own.successes),
     amplification: amplificationOf(own),
     windowRetries: Array.from(runningSum(own.retries, windowBins)),
-    windowAllowed: allowedRetries(own, firstOfWindow, windowBins, (firsts) => round(facts.budgetShare * firsts + floor + 1)),
+    windowAllowed: allowedRetries(own, firstOfWindow, windowBins, (firsts) =>
+      round(facts.budgetShare * firsts + floor + 1),
+    ),
     controlCalls: calls === undefined ? absent() : rate(calls),
     controlGoodput: control === undefined ? absent() : rate(control.successes),
     controlAmplification: control === undefined ? absent() : amplificationOf(control),
@@ -134,9 +153,9 @@ function tableOf(facts: StormFigures, axis: TimeAxis, own: Counts, control: Coun
 }
 
 /**
- * The retries that the budget allows within its window. A caller checks the budget only when it sends a retry. So while there are no
- * retries, the allowance never falls: earlier retries stay allowed even if fewer first attempts follow. It is `null` until the chart covers
- * a whole window, because the requests before the chart aren't counted.
+ * The retries that the budget allows within its window. A caller checks the budget only when it sends a retry. So while
+ * there are no retries, the allowance never falls: earlier retries stay allowed even if fewer first attempts follow. It
+ * is `null` until the chart covers a whole window, because the requests before the chart aren't counted.
  */
 function allowedRetries(
   { retries }: Counts,

@@ -1,11 +1,12 @@
 /**
- * Stock without coordination between the inventory nodes. Each node stores the latest state that it knows of every order, and nodes agree
- * after they have exchanged their states. This is a state-based replicated data type (Shapiro and others, "Conflict-free replicated data
- * types", SSS 2011, section 2). The states of an order form a chain: refused, reserved, committed, released. Joining two states keeps the
- * later one, so changes may arrive in any order and more than once.
+ * Stock without coordination between the inventory nodes. Each node stores the latest state that it knows of every
+ * order, and nodes agree after they have exchanged their states. This is a state-based replicated data type (Shapiro
+ * and others, "Conflict-free replicated data types", SSS 2011, section 2). The states of an order form a chain:
+ * refused, reserved, committed, released. Joining two states keeps the later one, so changes may arrive in any order
+ * and more than once.
  *
- * The price: two nodes can sell the last unit at the same time, because neither knows of the other's sale yet. The counters then show by
- * how many units the stock is oversold.
+ * The price: two nodes can sell the last unit at the same time, because neither knows of the other's sale yet. The
+ * counters then show by how many units the stock is oversold.
  */
 import type { IdempotencyRecord } from '../../../resilience/index.ts';
 import { defined } from '../../../runtime/defined.ts';

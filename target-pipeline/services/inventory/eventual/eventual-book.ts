@@ -1,9 +1,10 @@
 /**
- * The stock as one inventory node knows it, stored on the node's own disk. The node responds at once from its own data, and gets the
- * changes of the other nodes later (`exchange.ts`).
+ * The stock as one inventory node knows it, stored on the node's own disk. The node responds at once from its own data,
+ * and gets the changes of the other nodes later (`exchange.ts`).
  *
- * The node refuses a deposed leader only if it has seen a higher fencing token, and it may not have seen the newest one yet. But a request
- * of a deposed leader that gets through can't undo the new leader's work, because a release wins over a reserve in any order.
+ * The node refuses a deposed leader only if it has seen a higher fencing token, and it may not have seen the newest one
+ * yet. But a request of a deposed leader that gets through can't undo the new leader's work, because a release wins
+ * over a reserve in any order.
  */
 
 import type { Term } from '../../../coordination/index.ts';
@@ -14,8 +15,8 @@ import type { BookAnswer, ReleaseCall, ReserveCall, Sale, StockBook } from '../s
 import { type Counters, countersOf, type Entries, type Entry, isSame, join } from './convergent-stock.ts';
 
 /**
- * Changes that one node sends to another. The next request continues at the position `next`. That position is valid until the sender
- * restarts, which changes its `incarnation`.
+ * Changes that one node sends to another. The next request continues at the position `next`. That position is valid
+ * until the sender restarts, which changes its `incarnation`.
  */
 export interface StockChanges {
   readonly incarnation: string;
@@ -87,7 +88,8 @@ export class EventualBook implements StockBook {
     const book = new EventualBook(runtime, options, log);
     for (const text of records) {
       const record = JSON.parse(text) as LogRecord;
-      if ('token' in record) book.#tokens.set(record.scope, Math.max(record.token, book.#tokens.get(record.scope) ?? 0));
+      if ('token' in record)
+        book.#tokens.set(record.scope, Math.max(record.token, book.#tokens.get(record.scope) ?? 0));
       else book.#join(record.sku, record.orderId, record.entry);
     }
     return book;
@@ -120,13 +122,23 @@ export class EventualBook implements StockBook {
       await this.#allWritten();
       return { kind: 'duplicate', answer: { outcome: 'released', hlc: known.hlc } };
     }
-    await this.#write(sku, orderId, { quantity: known?.quantity ?? 0, state: 'released', hlc, releasedBy: { key, fingerprint } });
+    await this.#write(sku, orderId, {
+      quantity: known?.quantity ?? 0,
+      state: 'released',
+      hlc,
+      releasedBy: { key, fingerprint },
+    });
     return { kind: 'apply', answer: { outcome: 'released', hlc } };
   }
 
-  /** Sells the units of a confirmed order, even if another node made the reservation and this node doesn't know of it yet. */
+  /**
+   * Sells the units of a confirmed order, even if another node made the reservation and this node doesn't know of it
+   * yet.
+   */
   async sell(sales: readonly Sale[], _term: Term, hlc: string): Promise<boolean> {
-    await Promise.all(sales.map(({ sku, orderId, quantity }) => this.#write(sku, orderId, { quantity, state: 'committed', hlc })));
+    await Promise.all(
+      sales.map(({ sku, orderId, quantity }) => this.#write(sku, orderId, { quantity, state: 'committed', hlc })),
+    );
     return true;
   }
 
@@ -135,7 +147,9 @@ export class EventualBook implements StockBook {
     await Promise.all(entries.map(([sku, orderId, entry]) => this.#write(sku, orderId, entry)));
   }
 
-  /** Returns the changes after position `after`, or all changes if this node has restarted since it gave that position. */
+  /**
+   * Returns the changes after position `after`, or all changes if this node has restarted since it gave that position.
+   */
   changesAfter(incarnation: string | undefined, after: number): StockChanges {
     const from = incarnation === this.#incarnation ? this.#firstAfter(after) : 0;
     const page = this.#changes.slice(from, from + changesPerPage);
@@ -146,7 +160,9 @@ export class EventualBook implements StockBook {
       entries: page.flatMap(({ sequence, sku, orderId }) => {
         const entry = this.#entries.get(sku)?.get(orderId);
         // If the entry changed again, only its latest change is sent.
-        return entry === undefined || this.#latestChange.get(sku)?.get(orderId) !== sequence ? [] : [[sku, orderId, entry] as const];
+        return entry === undefined || this.#latestChange.get(sku)?.get(orderId) !== sequence
+          ? []
+          : [[sku, orderId, entry] as const];
       }),
     };
   }
@@ -186,7 +202,8 @@ export class EventualBook implements StockBook {
     }
     if (token === highest) return;
     this.#tokens.set(scope, token);
-    // No need to wait for this write. The request's own write follows in the same log, and is acknowledged only when both are durable.
+    // No need to wait for this write. The request's own write follows in the same log, and is acknowledged only when
+    // both are durable.
     void this.#append({ scope, token }).catch(() => undefined);
   }
 
@@ -207,8 +224,9 @@ export class EventualBook implements StockBook {
   }
 
   /**
-   * Waits for a write to the log. After a failed write the log refuses all others, until the first request that gets this error reopens it.
-   * That need not be the request whose write failed: the failed write may have been a compaction, and no request waits for those.
+   * Waits for a write to the log. After a failed write the log refuses all others, until the first request that gets
+   * this error reopens it. That need not be the request whose write failed: the failed write may have been a
+   * compaction, and no request waits for those.
    */
   async #awaitWrite(written: Promise<void>): Promise<void> {
     try {
@@ -220,8 +238,9 @@ export class EventualBook implements StockBook {
   }
 
   /**
-   * Reopens the log after a failed write. Memory then holds changes that are not on disk. They can stay, because entries are only joined: if
-   * the caller repeats its request, the same change is joined again, and alters nothing. So the new log starts with everything in memory.
+   * Reopens the log after a failed write. Memory then holds changes that are not on disk. They can stay, because
+   * entries are only joined: if the caller repeats its request, the same change is joined again, and alters nothing. So
+   * the new log starts with everything in memory.
    */
   async #reopen(): Promise<void> {
     for (let isReopened = false; !isReopened && !this.#closed.signal.aborted; ) {
@@ -229,7 +248,8 @@ export class EventualBook implements StockBook {
       try {
         await this.#log.close();
         this.#log = (await openWriteAheadLog(this.#runtime, this.#options.directory)).log;
-        // No `await` between opening the log and taking the snapshot: so each change is either in the snapshot or appended after it.
+        // No `await` between opening the log and taking the snapshot: so each change is either in the snapshot or
+        // appended after it.
         await this.#log.compact(this.#snapshot());
         isReopened = true;
       } catch (error) {
@@ -252,7 +272,9 @@ export class EventualBook implements StockBook {
     this.#latestChange.set(sku, latest.set(orderId, this.#sequence));
     this.#changes.push({ sequence: this.#sequence, sku, orderId });
     if (this.#changes.length > 2 * this.#entryCount + changesPerPage) {
-      this.#changes = this.#changes.filter((change) => this.#latestChange.get(change.sku)?.get(change.orderId) === change.sequence);
+      this.#changes = this.#changes.filter(
+        (change) => this.#latestChange.get(change.sku)?.get(change.orderId) === change.sequence,
+      );
     }
     return true;
   }

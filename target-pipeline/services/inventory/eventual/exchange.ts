@@ -1,4 +1,7 @@
-/** Repeatedly asks the other inventory nodes for their changes: anti-entropy by pulling (Demers and others, PODC 1987, section 1.3). */
+/**
+ * Repeatedly asks the other inventory nodes for their changes: anti-entropy by pulling (Demers and others, PODC 1987,
+ * section 1.3).
+ */
 import type { Runtime } from '../../../runtime/port.ts';
 import type { EventualBook, StockChanges } from './eventual-book.ts';
 
@@ -24,7 +27,11 @@ export function startExchange(runtime: Runtime, { book, peers, intervalMs, timeo
     for (const [peer, atMs] of receivedAtMs) lag.set((runtime.clock.monotonicMs() - atMs) / 1000, { peer });
   });
 
-  const pull = async (peer: string, url: string, { incarnation, next }: Position): Promise<Position & { readonly more: boolean }> => {
+  const pull = async (
+    peer: string,
+    url: string,
+    { incarnation, next }: Position,
+  ): Promise<Position & { readonly more: boolean }> => {
     const response = await runtime.transport.request({
       url: `${url}${stockChangesPath}?after=${next}${incarnation === undefined ? '' : `&incarnation=${encodeURIComponent(incarnation)}`}`,
       method: 'GET',

@@ -1,6 +1,6 @@
 /**
- * Corrects an oversold SKU: withdraws its newest confirmed orders until the remaining ones can be delivered. For an order, that is the same
- * as a cancellation by the customer: the payment is refunded and the stock released.
+ * Corrects an oversold SKU: withdraws its newest confirmed orders until the remaining ones can be delivered. For an
+ * order, that is the same as a cancellation by the customer: the payment is refunded and the stock released.
  */
 import type { Runtime } from '../../../runtime/port.ts';
 import type { EventualBook } from './eventual-book.ts';
@@ -20,8 +20,8 @@ export interface Withdrawal {
 }
 
 /**
- * Returns the newest sold orders that must be withdrawn to cover the missing units. The orders in `withdrawn` are already on their way.
- * Reserved orders are left alone, because their sagas will sell or release them.
+ * Returns the newest sold orders that must be withdrawn to cover the missing units. The orders in `withdrawn` are
+ * already on their way. Reserved orders are left alone, because their sagas will sell or release them.
  */
 export function withdrawalsDue(book: EventualBook, withdrawn: ReadonlySet<string>): readonly Withdrawal[] {
   return book.skus().flatMap((sku) => {
@@ -59,8 +59,15 @@ export async function reconcile(runtime: Runtime, options: ReconcilingOptions): 
   }
 }
 
-/** Resolves `true` once an order node has accepted the withdrawal. Repeating it is harmless, because the idempotency key is the same. */
-async function withdraw(runtime: Runtime, { orderUrls, timeoutMs, signal }: ReconcilingOptions, orderId: string): Promise<boolean> {
+/**
+ * Resolves `true` once an order node has accepted the withdrawal. Repeating it is harmless, because the idempotency key
+ * is the same.
+ */
+async function withdraw(
+  runtime: Runtime,
+  { orderUrls, timeoutMs, signal }: ReconcilingOptions,
+  orderId: string,
+): Promise<boolean> {
   for (const url of orderUrls) {
     try {
       const response = await runtime.transport.request({

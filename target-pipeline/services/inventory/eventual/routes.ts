@@ -1,4 +1,7 @@
-/** Additional routes of an inventory node with eventually consistent stock. Order nodes and the other inventory nodes use them. */
+/**
+ * Additional routes of an inventory node with eventually consistent stock. Order nodes and the other inventory nodes
+ * use them.
+ */
 import { json, type Route } from '../../http.ts';
 import { unknownSku } from '../service.ts';
 import type { EventualBook } from './eventual-book.ts';
@@ -23,12 +26,14 @@ export function eventualRoutes(book: EventualBook, catalogue: ReadonlyMap<string
     {
       method: 'GET',
       path: oversoldPath,
-      handle: async () => json(200, Object.fromEntries(book.skus().map((sku) => [sku, book.oversoldUnits(sku)])) satisfies OversoldUnits),
+      handle: async () =>
+        json(200, Object.fromEntries(book.skus().map((sku) => [sku, book.oversoldUnits(sku)])) satisfies OversoldUnits),
     },
     {
       method: 'GET',
       path: stockChangesPath,
-      handle: async ({ query }) => json(200, book.changesAfter(query.get('incarnation') ?? undefined, Number(query.get('after') ?? 0))),
+      handle: async ({ query }) =>
+        json(200, book.changesAfter(query.get('incarnation') ?? undefined, Number(query.get('after') ?? 0))),
     },
   ];
 }

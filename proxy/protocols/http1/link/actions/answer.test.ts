@@ -57,7 +57,12 @@ describe('an injected response', () => {
   test("keeps the caller's connection usable even if the callee has closed its own", async () => {
     const plane = openPlane();
     const callee = await serveLedger();
-    toEveryPost(plane, { label: 'injected', does: 'answer', response: { status: 503, headers: {}, body: '' }, afterMs: 50 });
+    toEveryPost(plane, {
+      label: 'injected',
+      does: 'answer',
+      response: { status: 503, headers: {}, body: '' },
+      afterMs: 50,
+    });
     const caller = await callTcp(await plane.edgeTo(callee.port));
     caller.socket.write(capture);
     while (callee.connections.length === 0) await new Promise((resolve) => setImmediate(resolve));
@@ -72,7 +77,10 @@ describe('an injected response', () => {
     const callee = await serveLedger();
     toEveryPost(plane, { label: 'injected', does: 'answer', response: { status: 503, headers: {}, body: '' } });
     const port = await plane.edgeTo(callee.port);
-    const { statusCode } = await request(`http://127.0.0.1:${port}/`, { method: 'POST', body: Buffer.alloc(40 * 1024 * 1024) });
+    const { statusCode } = await request(`http://127.0.0.1:${port}/`, {
+      method: 'POST',
+      body: Buffer.alloc(40 * 1024 * 1024),
+    });
     expect(statusCode).toBe(503);
   });
 
@@ -92,7 +100,12 @@ describe('an injected response', () => {
   test('is not recorded if the caller has gone before it was sent', async () => {
     const plane = openPlane();
     const callee = await serveLedger();
-    toEveryPost(plane, { label: 'injected', does: 'answer', response: { status: 503, headers: {}, body: '' }, afterMs: 600_000 });
+    toEveryPost(plane, {
+      label: 'injected',
+      does: 'answer',
+      response: { status: 503, headers: {}, body: '' },
+      afterMs: 600_000,
+    });
     const caller = await callTcp(await plane.edgeTo(callee.port));
     caller.socket.write(capture);
     caller.socket.destroy();

@@ -19,7 +19,7 @@ export function responseBytes({ status, headers, body }: InjectedResponse, reque
 }
 
 /**
- * The proxy's own answer to `Expect: 100-continue`. A caller that waits for it would never send its body to a fault that waits for the whole request,
- * or that keeps every response from the caller.
+ * The proxy's own answer to `Expect: 100-continue`. A caller that waits for it would never send its body to a fault
+ * that waits for the whole request, or that keeps every response from the caller.
  */
 export const continueBytes = Buffer.from('HTTP/1.1 100 Continue\r\n\r\n');

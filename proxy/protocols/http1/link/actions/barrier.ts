@@ -7,16 +7,20 @@ import { orHealed, settled } from '../../../../bytes/healing.ts';
 export type Wait = (milliseconds: number) => Promise<void>;
 
 /**
- * What happens to a message after its delay. `pass`: the proxy forwards it. `reset`: the proxy resets the caller's connection. A response:
- * the proxy sends this response to the caller, and the callee never gets the request.
+ * What happens to a message after its delay. `pass`: the proxy forwards it. `reset`: the proxy resets the caller's
+ * connection. A response: the proxy sends this response to the caller, and the callee never gets the request.
  */
 export type Passage = 'pass' | 'reset' | InjectedResponse;
 
 /**
- * Returns `undefined` if the fault doesn't delay the request, as in most cases. What `bytes` returns must resolve once the request has arrived
- * in full, or is too large to keep.
+ * Returns `undefined` if the fault doesn't delay the request, as in most cases. What `bytes` returns must resolve once
+ * the request has arrived in full, or is too large to keep.
  */
-export function requestBarrier(action: FaultAction | undefined, wait: Wait, bytes: () => Promise<number>): Promise<Passage> | undefined {
+export function requestBarrier(
+  action: FaultAction | undefined,
+  wait: Wait,
+  bytes: () => Promise<number>,
+): Promise<Passage> | undefined {
   switch (action?.does) {
     case 'delay':
       return action.requestMs === 0 ? undefined : orHealed(wait(action.requestMs), action.until).then(() => 'pass');
@@ -40,7 +44,9 @@ export function requestBarrier(action: FaultAction | undefined, wait: Wait, byte
 
 /** Resolves when the response may begin to pass; `undefined` if it may do so at once. */
 export function responseDelay(action: FaultAction | undefined, wait: Wait): Promise<void> | undefined {
-  return action?.does === 'delay' && action.responseMs > 0 ? orHealed(wait(action.responseMs), action.until) : undefined;
+  return action?.does === 'delay' && action.responseMs > 0
+    ? orHealed(wait(action.responseMs), action.until)
+    : undefined;
 }
 
 function after(delayMs: number | undefined, wait: Wait): Promise<void> {

@@ -19,27 +19,31 @@ describe('a delay', () => {
     const plane = openPlane();
     const callee = await serveLedger();
     plane.plane.addRule({ id: 'slow', decide: () => ({ label: 'delayed', ...delay({ requestMs: 40 }) }) });
-    const { statusCode } = await request(`http://127.0.0.1:${await plane.edgeTo(callee.port)}/`, { method: 'PUT', body: 'x' });
+    const { statusCode } = await request(`http://127.0.0.1:${await plane.edgeTo(callee.port)}/`, {
+      method: 'PUT',
+      body: 'x',
+    });
     expect(statusCode).toBe(200);
     const [record] = await plane.recorded(1);
     expect((record?.forwardedAt ?? 0) - (record?.receivedAt ?? 0)).toBeGreaterThan(38e6);
     expect(record).toMatchObject({ outcome: 'completed', faults: ['delayed'] });
   });
 
-  test.each([delay({ requestMs: 600_000 }), delay({ responseMs: 600_000 }), { does: 'slow' as const, transferMs: () => 600_000 }])(
-    'ends when its fault is healed: %o',
-    async (action) => {
-      const plane = openPlane();
-      const callee = await serveLedger();
-      const healed = deferred();
-      toEveryPost(plane, { label: 'delayed', ...action, until: healed.promise });
-      const answered = request(`http://127.0.0.1:${await plane.edgeTo(callee.port)}/`, { method: 'POST', body: 'x' });
-      await passTime(plane);
-      expect(plane.records.filter(({ edge }) => edge === 'caller->callee')).toEqual([]);
-      healed.resolve();
-      expect((await answered).statusCode).toBe(200);
-    },
-  );
+  test.each([
+    delay({ requestMs: 600_000 }),
+    delay({ responseMs: 600_000 }),
+    { does: 'slow' as const, transferMs: () => 600_000 },
+  ])('ends when its fault is healed: %o', async (action) => {
+    const plane = openPlane();
+    const callee = await serveLedger();
+    const healed = deferred();
+    toEveryPost(plane, { label: 'delayed', ...action, until: healed.promise });
+    const answered = request(`http://127.0.0.1:${await plane.edgeTo(callee.port)}/`, { method: 'POST', body: 'x' });
+    await passTime(plane);
+    expect(plane.records.filter(({ edge }) => edge === 'caller->callee')).toEqual([]);
+    healed.resolve();
+    expect((await answered).statusCode).toBe(200);
+  });
 
   test('keeps the connection to the callee, unless the delay was so long that the callee may be closing it', async () => {
     let skippedNs = 0;
@@ -69,7 +73,10 @@ describe('a delay', () => {
     const plane = openPlane();
     const callee = await serveLedger();
     plane.plane.addRule({ id: 'slow', decide: () => ({ label: 'delayed', ...delay({ responseMs: 40 }) }) });
-    const { body } = await request(`http://127.0.0.1:${await plane.edgeTo(callee.port)}/`, { method: 'PUT', body: 'x' });
+    const { body } = await request(`http://127.0.0.1:${await plane.edgeTo(callee.port)}/`, {
+      method: 'PUT',
+      body: 'x',
+    });
     expect(await body.text()).toBe('entry 1');
     const [record] = await plane.recorded(1);
     expect((record?.endedAt ?? 0) - (record?.respondedAt ?? 0)).toBeGreaterThan(35e6);

@@ -8,7 +8,11 @@ const answered: FaultAction = { label: 'fault', does: 'answer', response: { stat
 test.each<[string, FaultAction, string | undefined]>([
   ['delayed', { label: 'fault', ...delay({ requestMs: 5, responseMs: 5 }) }, 'entry 1'],
   ['slowed', { label: 'fault', does: 'slow', transferMs: () => 5, until: forEver }, 'entry 1'],
-  ['held for a while', { label: 'fault', does: 'hold', until: new Promise((resolve) => setTimeout(resolve, 20)) }, 'entry 1'],
+  [
+    'held for a while',
+    { label: 'fault', does: 'hold', until: new Promise((resolve) => setTimeout(resolve, 20)) },
+    'entry 1',
+  ],
   ['delivered twice', { label: 'fault', does: 'repeat', when: 'afterwards' }, 'entry 1'],
   ['answered by a fault', answered, '503'],
   ['left without its response', { label: 'fault', does: 'lose-response' }, undefined],

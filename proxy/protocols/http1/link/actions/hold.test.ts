@@ -95,7 +95,8 @@ describe('a held request', () => {
     const total = 256 * 1024 * 1024;
     plane.plane.addRule({
       id: 'hold',
-      decide: ({ path }) => (path === '/big' ? { label: 'held', does: 'hold', until: new Promise<void>(() => undefined) } : undefined),
+      decide: ({ path }) =>
+        path === '/big' ? { label: 'held', does: 'hold', until: new Promise<void>(() => undefined) } : undefined,
     });
     const callee = await serveLedger();
     const caller = await callTcp(await plane.edgeTo(callee.port));
@@ -153,7 +154,10 @@ describe('a held request', () => {
     await closed;
     release();
     await caller.until('entry 2');
-    expect(await plane.recorded(2)).toMatchObject([{ outcome: 'completed' }, { outcome: 'completed', faults: ['held'] }]);
+    expect(await plane.recorded(2)).toMatchObject([
+      { outcome: 'completed' },
+      { outcome: 'completed', faults: ['held'] },
+    ]);
     expect(callee.connections).toHaveLength(2);
   });
 
@@ -203,8 +207,12 @@ describe('a held request', () => {
     for (let turn = 0; turn < 10; turn += 1) await new Promise((resolve) => setImmediate(resolve));
     caller.socket.write(write);
     await held;
-    // The second caller sends nothing, so the proxy resets it after a short time. By then, the same time has passed for the first caller.
-    const other = await plane.plane.openEdge({ from: 'caller', to: 'other' }, { host: '127.0.0.1', port: await deadPort() });
+    // The second caller sends nothing, so the proxy resets it after a short time. By then, the same time has passed for
+    // the first caller.
+    const other = await plane.plane.openEdge(
+      { from: 'caller', to: 'other' },
+      { host: '127.0.0.1', port: await deadPort() },
+    );
     const silent = await callTcp(other.port);
     await silent.closed;
     expect(caller.socket.destroyed).toBe(false);

@@ -25,7 +25,12 @@ describe('a dropped response', () => {
     expect(caller.received()).toHaveLength(0);
     const [dropped] = await plane.recorded(1);
     expect(callee.bodies).toEqual(['money']);
-    expect(dropped).toMatchObject({ outcome: 'dropped', faults: ['response-dropped'], status: 200, idempotencyKey: 'k1' });
+    expect(dropped).toMatchObject({
+      outcome: 'dropped',
+      faults: ['response-dropped'],
+      status: 200,
+      idempotencyKey: 'k1',
+    });
     expect(dropped?.respondedAt).toBeGreaterThan(dropped?.forwardedAt ?? Number.POSITIVE_INFINITY);
     expect(dropped?.responseBytes).toBeGreaterThan(0);
     stop();
@@ -46,12 +51,16 @@ describe('a dropped response', () => {
     caller.socket.write(capture);
     expect(await caller.closed).toBe('reset');
     expect(caller.received()).toHaveLength(0);
-    expect(await plane.recorded(1)).toMatchObject([{ outcome: 'dropped', status: 200, responseDigest: expect.any(String) as string }]);
+    expect(await plane.recorded(1)).toMatchObject([
+      { outcome: 'dropped', status: 200, responseDigest: expect.any(String) as string },
+    ]);
   });
 
   test('is not recorded if the callee closed the connection in the middle of its response', async () => {
     const plane = openPlane();
-    const callee = await serveTcp((socket) => socket.on('data', () => socket.end('HTTP/1.1 200 OK\r\nContent-Length: 9\r\n\r\nhalf')));
+    const callee = await serveTcp((socket) =>
+      socket.on('data', () => socket.end('HTTP/1.1 200 OK\r\nContent-Length: 9\r\n\r\nhalf')),
+    );
     toEveryPost(plane, { label: 'response-dropped', does: 'lose-response' });
     const caller = await callTcp(await plane.edgeTo(callee.port));
     caller.socket.write(capture);
@@ -63,7 +72,9 @@ describe('a dropped response', () => {
 
   test('that is malformed resets the caller, which gets none of its bytes', async () => {
     const plane = openPlane();
-    const callee = await serveTcp((socket) => socket.on('data', () => socket.write('HTTP/1.1 200 OK\r\nBroken\r\n\r\n')));
+    const callee = await serveTcp((socket) =>
+      socket.on('data', () => socket.write('HTTP/1.1 200 OK\r\nBroken\r\n\r\n')),
+    );
     toEveryPost(plane, { label: 'response-dropped', does: 'lose-response' });
     const caller = await callTcp(await plane.edgeTo(callee.port));
     caller.socket.write(capture);
@@ -88,7 +99,9 @@ describe('a dropped response', () => {
     caller.socket.destroy();
     await caller.closed;
     finish.resolve();
-    expect(await plane.recorded(1)).toMatchObject([{ outcome: 'caller-closed', status: 200, faults: ['response-dropped'] }]);
+    expect(await plane.recorded(1)).toMatchObject([
+      { outcome: 'caller-closed', status: 200, faults: ['response-dropped'] },
+    ]);
   });
 
   test('that begins after the fault was healed passes', async () => {
@@ -103,7 +116,10 @@ describe('a dropped response', () => {
     isHealed = true;
     respond.resolve();
     await caller.until('late');
-    expect((await plane.recorded(1)).find(({ from }) => from === 'caller')).toMatchObject({ outcome: 'completed', faults: [] });
+    expect((await plane.recorded(1)).find(({ from }) => from === 'caller')).toMatchObject({
+      outcome: 'completed',
+      faults: [],
+    });
   });
 });
 

@@ -27,7 +27,13 @@ describe('a duplicated request', () => {
     expect(caller.received().toString()).toContain('entry 1');
     expect(caller.received().toString()).not.toContain('entry 2');
     expect(first).toMatchObject({ outcome: 'completed', faults: ['duplicated'], status: 200 });
-    expect(second).toMatchObject({ outcome: 'completed', faults: ['duplicated', 'copy'], status: 200, idempotencyKey: 'k1', attempt: 1 });
+    expect(second).toMatchObject({
+      outcome: 'completed',
+      faults: ['duplicated', 'copy'],
+      status: 200,
+      idempotencyKey: 'k1',
+      attempt: 1,
+    });
     expect(second?.requestDigest).toBe(first?.requestDigest);
     expect(second?.forwardedAt).toBeGreaterThan(first?.respondedAt ?? Number.POSITIVE_INFINITY);
     expect(second?.receivedAt).toBeGreaterThanOrEqual(first?.endedAt ?? Number.POSITIVE_INFINITY);
@@ -80,7 +86,8 @@ describe('a duplicated request', () => {
       bodies.push((await readAll(message)).toString());
       response.writeHead(status, { 'content-length': 0 }).end();
     });
-    const mutateBody = (body: Buffer): Buffer | undefined => (body.toString() === 'money' ? Buffer.from('more money') : undefined);
+    const mutateBody = (body: Buffer): Buffer | undefined =>
+      body.toString() === 'money' ? Buffer.from('more money') : undefined;
     const stop = toEveryPost(plane, { label: 'mutated', does: 'repeat-changed', change: mutateBody });
     const caller = await callTcp(await plane.edgeTo(callee.port));
     caller.socket.write(capture);
@@ -111,7 +118,10 @@ describe('a duplicated request', () => {
     caller.socket.destroy();
     await caller.closed;
     callee.connections[0]?.destroy();
-    expect(await plane.recorded(2)).toMatchObject([{ outcome: 'caller-closed' }, { outcome: 'completed', faults: ['duplicated', 'copy'] }]);
+    expect(await plane.recorded(2)).toMatchObject([
+      { outcome: 'caller-closed' },
+      { outcome: 'completed', faults: ['duplicated', 'copy'] },
+    ]);
   });
 
   test('is not delivered again if the first delivery failed to connect', async () => {
@@ -151,6 +161,9 @@ describe('a duplicated request', () => {
     caller.socket.write(capture);
     await again.promise;
     await plane.plane.close();
-    expect(await plane.recorded(2)).toMatchObject([{ outcome: 'completed' }, { outcome: 'dropped', faults: ['duplicated', 'copy'] }]);
+    expect(await plane.recorded(2)).toMatchObject([
+      { outcome: 'completed' },
+      { outcome: 'dropped', faults: ['duplicated', 'copy'] },
+    ]);
   });
 });

@@ -1,6 +1,7 @@
 /**
- * Makes the second delivery of a request. A network, a proxy or an impatient client may deliver any request twice. The second delivery has
- * the same body, unless the fault changes it. A changed body imitates a client that uses an idempotency key again for another request.
+ * Makes the second delivery of a request. A network, a proxy or an impatient client may deliver any request twice. The
+ * second delivery has the same body, unless the fault changes it. A changed body imitates a client that uses an
+ * idempotency key again for another request.
  */
 import type { FaultAction } from '../../../../../core/contracts/links.ts';
 
@@ -16,13 +17,17 @@ export function copyRequest(head: Buffer, body: Buffer): Buffer {
 }
 
 /** Returns the body of the second delivery, or `undefined` if there must be none. */
-export function repeatedBody(body: Buffer, action: FaultAction | undefined, originalStatus: number | undefined): Buffer | undefined {
+export function repeatedBody(
+  body: Buffer,
+  action: FaultAction | undefined,
+  originalStatus: number | undefined,
+): Buffer | undefined {
   switch (action?.does) {
     case 'repeat':
       return body;
     case 'repeat-changed': {
-      // If the callee did not carry out the first delivery, it could connect the idempotency key with the changed body. It would then
-      // refuse the caller's own request when the caller tries again.
+      // If the callee did not carry out the first delivery, it could connect the idempotency key with the changed body.
+      // It would then refuse the caller's own request when the caller tries again.
       const wasCarriedOut = originalStatus !== undefined && originalStatus >= 200 && originalStatus < 300;
       return wasCarriedOut ? action.change(body) : undefined;
     }

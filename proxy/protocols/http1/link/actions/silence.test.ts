@@ -11,7 +11,8 @@ describe('silence', () => {
     const port = await plane.edgeTo(callee.port);
     const caller = await callTcp(port);
     caller.socket.write(capture);
-    // Sends another request through the same proxy. If the silenced request were delivered, that would have happened by then.
+    // Sends another request through the same proxy. If the silenced request were delivered, that would have happened by
+    // then.
     await (await request(`http://127.0.0.1:${port}/read`)).body.dump();
     expect(caller.socket.destroyed).toBe(false);
     caller.socket.destroy();

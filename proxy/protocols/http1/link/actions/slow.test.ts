@@ -41,7 +41,10 @@ describe('a slow link', () => {
       send('first');
     });
     let waitMs = 20;
-    plane.plane.addRule({ id: 'narrow', decide: () => ({ label: 'narrow', does: 'slow', transferMs: () => waitMs--, until: forEver }) });
+    plane.plane.addRule({
+      id: 'narrow',
+      decide: () => ({ label: 'narrow', does: 'slow', transferMs: () => waitMs--, until: forEver }),
+    });
     const caller = await callTcp(await plane.edgeTo(callee.port));
     caller.socket.write('GET / HTTP/1.1\r\nHost: a\r\n\r\n');
     await caller.until('first');
@@ -58,9 +61,14 @@ describe('a slow link', () => {
         socket.end();
       });
     });
-    plane.plane.addRule({ id: 'narrow', decide: () => ({ label: 'narrow', does: 'slow', transferMs: () => 5, until: forEver }) });
+    plane.plane.addRule({
+      id: 'narrow',
+      decide: () => ({ label: 'narrow', does: 'slow', transferMs: () => 5, until: forEver }),
+    });
     await expect(
-      request(`http://127.0.0.1:${await plane.edgeTo(callee.port)}/`, { method: 'GET' }).then((response) => response.body.text()),
+      request(`http://127.0.0.1:${await plane.edgeTo(callee.port)}/`, { method: 'GET' }).then((response) =>
+        response.body.text(),
+      ),
     ).rejects.toThrow();
     expect(await plane.recorded(1)).toMatchObject([{ outcome: 'callee-closed' }]);
   });

@@ -13,8 +13,8 @@ export type BodyState = 'open' | 'complete' | 'malformed';
 export interface BodyReader {
   readonly state: BodyState;
   /**
-   * Reads from index `from`, and calls `onPayload` with the payload, without any chunk framing. Returns the index after the last byte that
-   * belongs to the body.
+   * Reads from index `from`, and calls `onPayload` with the payload, without any chunk framing. Returns the index after
+   * the last byte that belongs to the body.
    */
   read(bytes: Buffer, from: number, onPayload: (part: Buffer) => void): number;
   /** Must be called when the sender has closed the connection in an orderly way. */

@@ -1,5 +1,6 @@
 /**
- * Finds the end of a message body, however its bytes are split into pieces. The readers only look at the bytes, and don't copy the payload.
+ * Finds the end of a message body, however its bytes are split into pieces. The readers only look at the bytes, and
+ * don't copy the payload.
  */
 import type { BodyFraming, BodyReader, BodyState } from './body-reader.ts';
 import { ChunkedBody } from './chunked.ts';

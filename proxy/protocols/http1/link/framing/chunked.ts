@@ -1,14 +1,14 @@
 /**
- * Finds the end of a chunked body (RFC 9112, section 7.1), however its bytes are split into pieces. Passes on the payload without the chunk
- * framing.
+ * Finds the end of a chunked body (RFC 9112, section 7.1), however its bytes are split into pieces. Passes on the
+ * payload without the chunk framing.
  */
 import type { BodyReader, BodyState } from './body-reader.ts';
 
 const lineFeed = 0x0a;
 const carriageReturn = 0x0d;
 /**
- * Limit for one line of the framing. Real lines are short, because chunk extensions and trailers are hardly ever used. A longer line means
- * that the stream is not chunked.
+ * Limit for one line of the framing. Real lines are short, because chunk extensions and trailers are hardly ever used.
+ * A longer line means that the stream is not chunked.
  */
 const lineLimitBytes = 16 * 1024;
 const sizeLine = /^([0-9A-Fa-f]{1,12})[ \t]*(?:;.*)?$/;
@@ -42,7 +42,8 @@ export class ChunkedBody implements BodyReader {
   }
 
   close(): void {
-    // Only its last chunk and trailer end a chunked body. If the connection ends before them, the body stays incomplete.
+    // Only its last chunk and trailer end a chunked body. If the connection ends before them, the body stays
+    // incomplete.
   }
 
   #readLine(bytes: Buffer, from: number): number {

@@ -26,8 +26,13 @@ function chunkedOf(payloads: readonly Uint8Array[], trailer = ''): Buffer {
 
 describe('a request head', () => {
   test('gives the method, the path, and the fields by lower-case names, with repeated fields joined', () => {
-    const read = readRequestHead(bytesOf('POST /orders?wait=terminal HTTP/1.1\r\nHost: a\r\nX-Many: 1\r\nx-many:  2\t\r\n\r\nrest'));
-    expect(read).toMatchObject({ state: 'complete', head: { method: 'POST', path: '/orders?wait=terminal', body: { kind: 'none' } } });
+    const read = readRequestHead(
+      bytesOf('POST /orders?wait=terminal HTTP/1.1\r\nHost: a\r\nX-Many: 1\r\nx-many:  2\t\r\n\r\nrest'),
+    );
+    expect(read).toMatchObject({
+      state: 'complete',
+      head: { method: 'POST', path: '/orders?wait=terminal', body: { kind: 'none' } },
+    });
     if (read.state !== 'complete') return;
     expect({ ...read.head.headers }).toEqual({ host: 'a', 'x-many': '1, 2' });
     expect(read.end).toBe('POST /orders?wait=terminal HTTP/1.1\r\nHost: a\r\nX-Many: 1\r\nx-many:  2\t\r\n\r\n'.length);
@@ -108,7 +113,8 @@ describe('a body', () => {
           const reader = createBodyReader({ kind: 'chunked' });
           const seen: Buffer[] = [];
           let end = 0;
-          for (const part of parts) end += reader.state === 'complete' ? 0 : reader.read(part, 0, (payload) => seen.push(payload));
+          for (const part of parts)
+            end += reader.state === 'complete' ? 0 : reader.read(part, 0, (payload) => seen.push(payload));
           expect([end, reader.state]).toEqual([body.length, 'complete']);
           expect(Buffer.concat(seen)).toEqual(Buffer.concat(payloads));
         },
@@ -116,15 +122,21 @@ describe('a body', () => {
     );
   });
 
-  test.each(['zz\r\n', '\r\n', '-1\r\n', '3\nabc', '3\r\nabcd\r\n', '3\r\nabc\n0\r\n\r\n', `${'1'.repeat(13)}\r\n`, '3 4\r\nabc\r\n'])(
-    'in chunks is malformed: %j',
-    (text) => {
-      const reader = createBodyReader({ kind: 'chunked' });
-      expect(reader.read(bytesOf(text), 0, () => undefined)).toBe(text.length);
-      expect(reader.state).toBe('malformed');
-      expect(reader.read(bytesOf('more'), 0, () => undefined)).toBe(4);
-    },
-  );
+  test.each([
+    'zz\r\n',
+    '\r\n',
+    '-1\r\n',
+    '3\nabc',
+    '3\r\nabcd\r\n',
+    '3\r\nabc\n0\r\n\r\n',
+    `${'1'.repeat(13)}\r\n`,
+    '3 4\r\nabc\r\n',
+  ])('in chunks is malformed: %j', (text) => {
+    const reader = createBodyReader({ kind: 'chunked' });
+    expect(reader.read(bytesOf(text), 0, () => undefined)).toBe(text.length);
+    expect(reader.state).toBe('malformed');
+    expect(reader.read(bytesOf('more'), 0, () => undefined)).toBe(4);
+  });
 
   test('with a length ends after that many bytes, and closing the connection earlier does not complete it', () => {
     const reader = createBodyReader({ kind: 'length', bytes: 4 });
@@ -173,7 +185,10 @@ describe('a response', () => {
     reader.read(bytesOf('HTTP/1.1 200 OK\r\n\r\nabc'));
     expect([reader.state, reader.digest()]).toEqual(['body', undefined]);
     reader.close();
-    expect([reader.state, reader.digest()]).toEqual(['complete', createHash('sha256').update('abc').digest('hex').slice(0, 16)]);
+    expect([reader.state, reader.digest()]).toEqual([
+      'complete',
+      createHash('sha256').update('abc').digest('hex').slice(0, 16),
+    ]);
   });
 });
 

@@ -1,9 +1,9 @@
 /**
  * Reads the head of an HTTP/1.x message (RFC 9112, sections 2 to 6) from bytes that may not be complete yet.
  *
- * The reader is strict on purpose. The proxy forwards bytes unaltered. If it understood a head differently from the caller and the callee,
- * it would look for the end of the message at the wrong byte. So a head that is not clearly valid is `malformed`, and the proxy then passes
- * on the bytes of that connection unread.
+ * The reader is strict on purpose. The proxy forwards bytes unaltered. If it understood a head differently from the
+ * caller and the callee, it would look for the end of the message at the wrong byte. So a head that is not clearly
+ * valid is `malformed`, and the proxy then passes on the bytes of that connection unread.
  */
 import type { BodyFraming } from './body-reader.ts';
 
@@ -29,8 +29,8 @@ export type HeadRead<Head> =
   | { readonly state: 'complete'; readonly head: Head; readonly end: number };
 
 /**
- * Far above what servers accept (Node.js: 16 KiB). Without a limit, the proxy would collect a stream that is not HTTP until the memory is
- * full.
+ * Far above what servers accept (Node.js: 16 KiB). Without a limit, the proxy would collect a stream that is not HTTP
+ * until the memory is full.
  */
 const headLimitBytes = 64 * 1024;
 
@@ -62,10 +62,15 @@ export function readRequestHead(bytes: Buffer): HeadRead<RequestHead> {
   return { state: 'complete', head: { method, path, headers, body }, end: end + endOfHead.length };
 }
 
-/** The proxy and the client behind it read the same head one after the other. To compare it takes much less time than to read it again. */
+/**
+ * The proxy and the client behind it read the same head one after the other. To compare it takes much less time than to
+ * read it again.
+ */
 let lastResponse: { readonly text: string; readonly method: string; readonly head: ResponseHead } | undefined;
 
-/** `method` is the method of the request. It matters because a response to HEAD has no body, whatever its headers say. */
+/**
+ * `method` is the method of the request. It matters because a response to HEAD has no body, whatever its headers say.
+ */
 export function readResponseHead(bytes: Buffer, method: string): HeadRead<ResponseHead> {
   const end = bytes.indexOf(endOfHead);
   if (end === -1) return couldBecomeResponse(bytes) ? incomplete : malformed;
@@ -92,8 +97,8 @@ function skipEmptyLines(bytes: Buffer): number {
 }
 
 /**
- * Can these bytes still become a request head? Because of this check, the proxy passes on another protocol at its first bytes. Otherwise it
- * would wait for an empty line that may never come.
+ * Can these bytes still become a request head? Because of this check, the proxy passes on another protocol at its first
+ * bytes. Otherwise it would wait for an empty line that may never come.
  */
 function couldBecomeRequest(bytes: Buffer, start: number): boolean {
   if (bytes.length - start > headLimitBytes || hasBareLineFeed(bytes, start)) return false;
@@ -110,7 +115,10 @@ function couldBecomeResponse(bytes: Buffer): boolean {
   return bytes.compare(responsePrefix, 0, known, 0, known) === 0;
 }
 
-/** Lenient servers end lines with a bare line feed. Without this check, the proxy would wait for a CR LF that never comes. */
+/**
+ * Lenient servers end lines with a bare line feed. Without this check, the proxy would wait for a CR LF that never
+ * comes.
+ */
 function hasBareLineFeed(bytes: Buffer, start: number): boolean {
   for (let at = bytes.indexOf(lineFeed, start); at !== -1; at = bytes.indexOf(lineFeed, at + 1)) {
     if (at === start || bytes[at - 1] !== carriageReturn) return true;
@@ -119,8 +127,8 @@ function hasBareLineFeed(bytes: Buffer, start: number): boolean {
 }
 
 /**
- * Returns the fields by their names in lower case. The values of a repeated field are joined by commas (RFC 9110, 5.3). `undefined`: a line
- * is not a valid field.
+ * Returns the fields by their names in lower case. The values of a repeated field are joined by commas (RFC 9110, 5.3).
+ * `undefined`: a line is not a valid field.
  */
 function readHeaders(lines: readonly string[]): Headers | undefined {
   // No prototype: `__proto__` is a legal field name.
@@ -139,7 +147,10 @@ function readHeaders(lines: readonly string[]): Headers | undefined {
   return headers;
 }
 
-/** Removes the optional white space of HTTP, which is only spaces and tabs. `String.trim` would remove other characters too. */
+/**
+ * Removes the optional white space of HTTP, which is only spaces and tabs. `String.trim` would remove other characters
+ * too.
+ */
 function trimBlanks(value: string): string {
   let from = 0;
   let to = value.length;
@@ -149,14 +160,16 @@ function trimBlanks(value: string): string {
 }
 
 /**
- * RFC 9112, 6.3. Returns `undefined` if the framing is not clear. A head with both a length and a transfer coding is one such case: request
- * smuggling relies on servers that guess which of them counts.
+ * RFC 9112, 6.3. Returns `undefined` if the framing is not clear. A head with both a length and a transfer coding is
+ * one such case: request smuggling relies on servers that guess which of them counts.
  */
 function requestBody(headers: Headers, isVersion11: boolean): BodyFraming | undefined {
   const encoding = headers['transfer-encoding'];
   const length = headers['content-length'];
   if (encoding !== undefined) {
-    return length === undefined && isVersion11 && encoding.toLowerCase() === 'chunked' ? { kind: 'chunked' } : undefined;
+    return length === undefined && isVersion11 && encoding.toLowerCase() === 'chunked'
+      ? { kind: 'chunked' }
+      : undefined;
   }
   if (length === undefined) return { kind: 'none' };
   return decimal.test(length) ? { kind: 'length', bytes: Number(length) } : undefined;

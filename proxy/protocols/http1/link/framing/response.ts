@@ -1,6 +1,6 @@
 /**
- * Follows one response from its first byte to its last: interim heads (100, 103), the final head, the body. It only reads along. The proxy
- * passes on the bytes even if this reader does not understand them.
+ * Follows one response from its first byte to its last: interim heads (100, 103), the final head, the body. It only
+ * reads along. The proxy passes on the bytes even if this reader does not understand them.
  */
 import { BodyDigest } from '../digest.ts';
 import { ProblemReader } from '../problem.ts';
@@ -55,7 +55,10 @@ export class ResponseReader {
     return at;
   }
 
-  /** Must be called when the callee has closed the connection in an orderly way. This completes a response without a length. */
+  /**
+   * Must be called when the callee has closed the connection in an orderly way. This completes a response without a
+   * length.
+   */
   close(): void {
     if (this.#state !== 'body' || this.#body === undefined) return;
     this.#body.close();

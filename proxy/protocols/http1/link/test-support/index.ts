@@ -168,7 +168,11 @@ export function answer(response: ServerResponse, body: string | Buffer): void {
 }
 
 /** A promise and the functions that settle it. */
-export function deferred<Value = void>(): { readonly promise: Promise<Value>; resolve(value: Value): void; reject(error: Error): void } {
+export function deferred<Value = void>(): {
+  readonly promise: Promise<Value>;
+  resolve(value: Value): void;
+  reject(error: Error): void;
+} {
   let resolve: (value: Value) => void = () => undefined;
   let reject: (error: Error) => void = () => undefined;
   const promise = new Promise<Value>((onResolve, onReject) => {
@@ -179,17 +183,24 @@ export function deferred<Value = void>(): { readonly promise: Promise<Value>; re
 }
 
 /** The bytes of a POST request, as a test writes them to a socket. */
-export const capture = 'POST /capture HTTP/1.1\r\nHost: a\r\nIdempotency-Key: k1\r\nX-Attempt: 1\r\nContent-Length: 5\r\n\r\nmoney';
+export const capture =
+  'POST /capture HTTP/1.1\r\nHost: a\r\nIdempotency-Key: k1\r\nX-Attempt: 1\r\nContent-Length: 5\r\n\r\nmoney';
 
 /** Applies the action to every POST request and to no other. Returns a function that removes the rule. */
 export function toEveryPost({ plane }: TestPlane, action: FaultAction): () => void {
   return plane.addRule({ id: 'fault', decide: ({ method }) => (method === 'POST' ? action : undefined) });
 }
 
-/** Gives the proxy time by sending this many requests over another link. Anything that the proxy was about to do has happened by then. */
+/**
+ * Gives the proxy time by sending this many requests over another link. Anything that the proxy was about to do has
+ * happened by then.
+ */
 export async function passTime({ plane }: TestPlane, calls = 10): Promise<void> {
   const other = await serveHttp((_, response) => answer(response, 'ok'));
-  const { url } = await plane.openEdge({ from: 'clock', to: `port ${other.port}` }, { host: '127.0.0.1', port: other.port });
+  const { url } = await plane.openEdge(
+    { from: 'clock', to: `port ${other.port}` },
+    { host: '127.0.0.1', port: other.port },
+  );
   for (let call = 0; call < calls; call += 1) await (await request(url)).body.dump();
 }
 
