@@ -6,6 +6,7 @@ import { runClients } from '../client/index.ts';
 import { limit } from '../generator/test-support/generators.ts';
 import { type SimulatedCompletion, type Simulation, simulate } from '../generator/test-support/simulate.ts';
 import { registry } from '../registry.ts';
+import { counter } from './counter.ts';
 import type { PlaceOrderValue } from './orders/order-calls.ts';
 import { orders } from './orders/orders.ts';
 import { hotSkus, stock } from './orders/stock.ts';
@@ -40,6 +41,11 @@ const invoked = (history: readonly Operation[], f?: string): Operation[] =>
 
 const placed = (history: readonly Operation[]): PlaceOrderValue[] =>
   invoked(history, 'place-order').map(({ value }) => value as PlaceOrderValue);
+
+test('counter only adds positive amounts, so that additions that happen twice cannot cancel', () => {
+  const amounts = invoked(operationsOf(counter, 200).history, 'add').map(({ value }) => value);
+  expect(new Set(amounts)).toEqual(new Set([1, 2, 3, 4, 5]));
+});
 
 describe('every workload', () => {
   test.each(workloads.map((workload) => [workload.name, workload] as const))(

@@ -50,7 +50,12 @@ export const usualRequests: Readonly<Record<string, Requests>> = {
       body: { value: operation.value },
       ...refusable,
     }),
-    dequeue: (operation) => ({ method: 'POST', path: pathTo('queues', operation, '/take'), accept: property('value') }),
+    dequeue: (operation) => ({
+      method: 'POST',
+      path: pathTo('queues', operation, '/take'),
+      accept: property('value'),
+      ...refusable,
+    }),
   },
   log: {
     append: (operation) => ({
@@ -86,5 +91,5 @@ export const usualRequests: Readonly<Record<string, Requests>> = {
       ...refusable,
     }),
   },
-  'unique-ids': { generate: () => ({ method: 'POST', path: '/ids', accept: property('id') }) },
+  'unique-ids': { generate: () => ({ method: 'POST', path: '/ids', accept: property('id'), ...refusable }) },
 };
