@@ -1,3 +1,4 @@
+import type { Arrivals } from '../core/contracts/arrivals.ts';
 import type { Driver, MachinePart } from '../core/contracts/driver.ts';
 import type { FaultPlane } from '../core/contracts/links.ts';
 import type { FaultRecord, RunEvidence } from '../core/evidence/index.ts';
@@ -105,6 +106,8 @@ export interface PlanWindow {
 export interface NemesisNeeds {
   /** Length of the load. */
   readonly timeMs?: number;
+  /** How operations arrive, unless the workload has a default of its own. */
+  readonly arrivals?: Arrivals;
   /** The role whose capacity is measured before the load, and the share of that capacity that the load uses. */
   calibration?(target: object): { readonly role: string; readonly offeredShare: number } | undefined;
 }

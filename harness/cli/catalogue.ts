@@ -16,13 +16,18 @@ export async function loadCatalogue(
 ): Promise<Catalogue> {
   return {
     targets: targets.map(describeTarget),
-    workloads: workloads.map(describe),
+    workloads: workloads.map((workload) => ({
+      ...describe(workload),
+      ...defined({ arrivals: workload.defaults.arrivals }),
+    })),
     nemeses: nemeses.map((nemesis) => ({
       ...describe(nemesis),
       provenBy: nemesis.provenBy,
       options: nemesis.options,
       ...(nemesis.control === undefined ? {} : { hasControl: true }),
-      ...(nemesis.needs?.timeMs === undefined ? {} : { needs: { timeMs: nemesis.needs.timeMs } }),
+      ...(nemesis.needs === undefined
+        ? {}
+        : { needs: defined({ timeMs: nemesis.needs.timeMs, arrivals: nemesis.needs.arrivals }) }),
     })),
     checkers: checkers.map(({ name, question }) => ({ name, description: question })),
     bugs: bugs ?? (await readSeededBugs()),

@@ -2,6 +2,7 @@
  * The names that a configuration may use: targets, workloads, nemeses and so on. The command line fills the catalogue
  * from the registry, so that this folder doesn't have to import it.
  */
+import type { Arrivals } from '../../core/contracts/arrivals.ts';
 import type { PipelineSetting } from './pipeline-settings.ts';
 
 export interface CatalogueEntry {
@@ -30,7 +31,16 @@ export interface NemesisEntry extends CatalogueEntry {
   /** Whether `--control` can repeat the fault against a target with unlimited retries, for comparison. */
   readonly hasControl?: boolean;
   /** Default settings of a run with this nemesis. Settings that the user gives win. */
-  readonly needs?: { readonly timeMs?: number; readonly targetOptions?: Readonly<Record<string, NemesisOptionValue>> };
+  readonly needs?: {
+    readonly timeMs?: number;
+    readonly arrivals?: Arrivals;
+    readonly targetOptions?: Readonly<Record<string, NemesisOptionValue>>;
+  };
+}
+
+interface WorkloadEntry extends CatalogueEntry {
+  /** The default of the setting `arrivals`. */
+  readonly arrivals?: Arrivals;
 }
 
 export interface TargetEntry extends CatalogueEntry {
@@ -52,7 +62,7 @@ export interface BugEntry extends CatalogueEntry {
 
 export interface Catalogue {
   readonly targets: readonly TargetEntry[];
-  readonly workloads: readonly CatalogueEntry[];
+  readonly workloads: readonly WorkloadEntry[];
   readonly nemeses: readonly NemesisEntry[];
   readonly checkers: readonly CatalogueEntry[];
   readonly bugs: readonly BugEntry[];

@@ -27,6 +27,7 @@ export function replayCommand(config: ResolvedConfig, known: readonly NemesisEnt
     ['control', config.control || undefined],
     ['failFast', config.failFast || undefined],
     ['rate', config.rate],
+    ['arrivals', config.arrivals],
     ['concurrency', config.concurrency],
     ['opDeadline', config.opDeadlineMs === undefined ? undefined : formatDuration(config.opDeadlineMs)],
     ['checkers', config.checkers?.join(',')],

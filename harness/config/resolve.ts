@@ -100,6 +100,7 @@ export function resolveConfig({
     nemeses,
     timeMs: values.time ?? schedule?.timeMs ?? defaultTimeMs(nemeses, catalogue),
     ...defined({ rate: values.rate, concurrency: values.concurrency, opDeadlineMs: values.opDeadline }),
+    ...defined({ arrivals: values.arrivals ?? defaultArrivals(workload, nemeses, catalogue) }),
     seed: values.seed ?? schedule?.seed ?? drawSeed(),
     ...defined({ schedule: values.schedule }),
     repeat: values.repeat ?? 1,
@@ -219,6 +220,17 @@ function controlOf(
 function defaultTimeMs(nemeses: readonly NemesisChoice[], { nemeses: known }: Catalogue): number {
   const needed = nemeses.map(({ name }) => known.find((entry) => entry.name === name)?.needs?.timeMs ?? 0);
   return Math.max(defaults.timeMs, ...needed);
+}
+
+function defaultArrivals(
+  workload: string,
+  nemeses: readonly NemesisChoice[],
+  catalogue: Catalogue,
+): ResolvedConfig['arrivals'] {
+  const needed = nemeses.flatMap(
+    ({ name }) => catalogue.nemeses.find((entry) => entry.name === name)?.needs?.arrivals ?? [],
+  );
+  return catalogue.workloads.find(({ name }) => name === workload)?.arrivals ?? needed[0];
 }
 
 /**

@@ -3,6 +3,7 @@
  * there.
  */
 import { z } from 'zod';
+import { arrivalPatterns } from '../../core/contracts/arrivals.ts';
 import { sshSchema } from '../../core/contracts/ssh.ts';
 import { defaults } from './defaults.ts';
 import { longestDurationMs } from './duration.ts';
@@ -28,6 +29,8 @@ export const resolvedConfigSchema = z
     timeMs: durationMs,
     /** Operations per second. Absent: the default of the workload. */
     rate: z.number().positive().exactOptional(),
+    /** Absent: `poisson`, whatever the workload, since earlier versions knew nothing else. */
+    arrivals: z.enum(arrivalPatterns).exactOptional(),
     /** Number of logical clients. Absent: the default of the workload. */
     concurrency: count.exactOptional(),
     /** How long a client waits for an operation. Absent: the default of the workload. */

@@ -4,6 +4,7 @@
  * in `resolved.ts`.
  */
 import { z } from 'zod';
+import { arrivalPatterns } from '../../core/contracts/arrivals.ts';
 import { thresholdSyntax } from '../thresholds/index.ts';
 import { duration, list, onOff, path, positiveNumber, text, wholeNumber } from './setting-kinds.ts';
 
@@ -159,6 +160,16 @@ export const settings = {
     ...positiveNumber(1_000_000),
     description: 'Operations to start per second, even when responses are slow',
     defaultText: 'depends on the workload',
+  },
+  arrivals: {
+    group: 'Load',
+    kind: 'value',
+    placeholder: 'pattern',
+    description:
+      'How operations arrive: poisson (each by itself), bursts (those of a second at once), or mixed (one second in three is a burst)',
+    defaultText: 'poisson; bursts for the workload stock; mixed under random-pair',
+    schema: z.enum(arrivalPatterns),
+    expected: 'poisson, bursts or mixed',
   },
   concurrency: {
     group: 'Load',

@@ -24,6 +24,24 @@ describe('paced arrivals', () => {
   });
 });
 
+describe('bursts', () => {
+  const arrivalsWith = (burstEverySeconds?: number, intervalMs = 50) =>
+    intendedMs(run(timeLimit(6000, stagger(intervalMs, reads, random, { burstEverySeconds })), { concurrency: 100 }));
+  const secondOf = (ms: number) => Math.floor(ms / 1000);
+
+  test('send the same arrivals, each at the start of its second', () => {
+    expect(arrivalsWith(1)).toEqual(arrivalsWith().map((ms) => secondOf(ms) * 1000));
+  });
+
+  test('in one second of three leave the other seconds as they are', () => {
+    expect(arrivalsWith(3)).toEqual(arrivalsWith().map((ms) => (secondOf(ms) % 3 === 2 ? secondOf(ms) * 1000 : ms)));
+  });
+
+  test('lose no arrival when a second has more than the usual backlog', () => {
+    expect(arrivalsWith(1, 0.6)).toHaveLength(arrivalsWith(undefined, 0.6).length);
+  });
+});
+
 describe('Poisson arrivals', () => {
   const arrivals = intendedMs(run(limit(20_000, stagger(5, reads, random)), { concurrency: 100 }));
   const gaps = arrivals.map((at, n) => at - (arrivals[n - 1] ?? 0));

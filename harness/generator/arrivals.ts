@@ -14,9 +14,15 @@ import { done, type Generator, type GeneratorResult, nsPerMs, wrapNext } from '.
 export interface ArrivalOptions {
   /** At most this many arrivals wait for a process. Further ones are counted as missed and never invoked. */
   readonly backlogLimit?: number;
+  /**
+   * In every so many seconds, all arrivals of one second come at its start. Races need operations that meet, and at a
+   * low rate Poisson arrivals hardly ever do. Absent: never.
+   */
+  readonly burstEverySeconds?: number | undefined;
 }
 
 const defaultBacklogLimit = 1000;
+const nsPerSecond = 1000 * nsPerMs;
 
 /**
  * Poisson arrivals: the gaps, including the one before the first arrival, are exponentially distributed with the given
@@ -39,6 +45,9 @@ export function delay(intervalMs: number, generator: Generator, options: Arrival
 interface Schedule {
   readonly intervalNs: number;
   readonly backlogLimit: number;
+  readonly burstEverySeconds: number | undefined;
+  /** The time of the first call of `op`, from which seconds are counted. */
+  readonly beganAt: number | undefined;
   /** Absent for a fixed interval. */
   readonly random: Random | undefined;
   /**
@@ -53,21 +62,41 @@ interface Schedule {
 function scheduleOf(name: string, intervalMs: number, random: Random | undefined, options: ArrivalOptions): Schedule {
   // An interval of zero would mean infinitely many arrivals at once.
   if (!(intervalMs > 0)) throw new RangeError(`${name}: expected an interval above 0 ms, got ${intervalMs}`);
-  const backlogLimit = options.backlogLimit ?? defaultBacklogLimit;
+  const { burstEverySeconds } = options;
+  // A burst has to wait for processes even when the target is quick.
+  const burstSize = burstEverySeconds === undefined ? 0 : Math.ceil(1000 / intervalMs);
+  const backlogLimit = options.backlogLimit ?? defaultBacklogLimit + burstSize;
   if (!(backlogLimit >= 1)) throw new RangeError(`${name}: expected a backlogLimit of at least 1, got ${backlogLimit}`);
-  return { intervalNs: intervalMs * nsPerMs, backlogLimit, random, nextAt: undefined, waiting: emptyQueue };
+  const intervalNs = intervalMs * nsPerMs;
+  return {
+    intervalNs,
+    backlogLimit,
+    burstEverySeconds,
+    random,
+    beganAt: undefined,
+    nextAt: undefined,
+    waiting: emptyQueue,
+  };
+}
+
+/** When the arrival that was drawn for this time comes. */
+function dueAt({ burstEverySeconds, beganAt = 0 }: Schedule, at: number): number {
+  if (burstEverySeconds === undefined) return at;
+  const second = Math.floor((at - beganAt) / nsPerSecond);
+  return (second + 1) % burstEverySeconds === 0 ? beganAt + second * nsPerSecond : at;
 }
 
 /** Adds all arrivals up to `time` to the waiting ones. `missed` counts those that found the backlog full. */
-function advance(schedule: Schedule, time: number): { readonly schedule: Schedule; readonly missed: number } {
-  if (schedule.nextAt !== undefined && schedule.nextAt > time) return { schedule, missed: 0 };
+function advance(before: Schedule, time: number): { readonly schedule: Schedule; readonly missed: number } {
+  const schedule = before.beganAt === undefined ? { ...before, beganAt: time } : before;
+  if (schedule.nextAt !== undefined && dueAt(schedule, schedule.nextAt) > time) return { schedule, missed: 0 };
   const random = schedule.random?.clone();
   const gap = (): number => random?.exponential(schedule.intervalNs) ?? schedule.intervalNs;
   let { waiting } = schedule;
   let nextAt = schedule.nextAt ?? (random === undefined ? time : time + gap());
   let missed = 0;
-  for (; nextAt <= time; nextAt += gap()) {
-    if (waiting.length < schedule.backlogLimit) waiting = enqueue(waiting, Math.floor(nextAt));
+  for (; dueAt(schedule, nextAt) <= time; nextAt += gap()) {
+    if (waiting.length < schedule.backlogLimit) waiting = enqueue(waiting, Math.floor(dueAt(schedule, nextAt)));
     else missed++;
   }
   return { schedule: { ...schedule, random, nextAt, waiting }, missed };
@@ -82,7 +111,7 @@ function arrivals(before: Schedule, generator: Generator): Generator {
       }
       const { oldest } = schedule.waiting;
       if (oldest === undefined) {
-        const until = Math.ceil(schedule.nextAt ?? context.time);
+        const until = Math.ceil(dueAt(schedule, schedule.nextAt ?? context.time));
         return { kind: 'pending', until, waiting: 0, next: arrivals(schedule, generator) };
       }
       const result = generator.op(context);

@@ -3,12 +3,15 @@
  * how operations become requests. Each workload has its own file, and one line in `harness/registry.ts`.
  */
 
+import type { Arrivals } from '../../core/contracts/arrivals.ts';
 import type { Operation } from '../../core/history/index.ts';
 import type { OperationMeaning, RunClientsOptions } from '../client/index.ts';
 import { createRandom, delay, filter, type Generator, type Seed, stagger, timeLimit } from '../generator/index.ts';
 
-/** `poisson` and `paced` are open loops: operations begin on schedule, even when earlier ones have not completed. */
-export type ArrivalKind = 'poisson' | 'paced' | 'closed';
+/** All but `closed` are open loops: operations begin on schedule, even when earlier ones have not completed. */
+export type ArrivalKind = Arrivals | 'paced' | 'closed';
+
+const burstEverySeconds = { poisson: undefined, bursts: 1, mixed: 3 } as const;
 
 export interface WorkloadFunction extends OperationMeaning {
   /** The workload is still useful for a target that doesn't support this operation. */
@@ -22,6 +25,8 @@ export interface WorkloadDefaults {
   readonly concurrency: number;
   /** An operation that takes longer has an unknown outcome. */
   readonly opDeadlineMs: number;
+  /** Absent: `poisson`. */
+  readonly arrivals?: Arrivals;
 }
 
 export interface LoadOptions {
@@ -102,11 +107,13 @@ function loadOf(
   const scheduled = (): Generator => {
     switch (arrivals) {
       case 'poisson':
+      case 'bursts':
+      case 'mixed':
         return stagger(
           intervalMs,
           operations(seed, keySuffix, target),
           createRandom(seed, `workload/${name}/arrivals`),
-          backlog,
+          { ...backlog, burstEverySeconds: burstEverySeconds[arrivals] },
         );
       case 'paced':
         return delay(intervalMs, operations(seed, keySuffix, target), backlog);

@@ -40,6 +40,7 @@ export function randomPair(ofNodes: readonly (readonly Candidate[])[], ofRequest
         ({ nemesis, options }) => nemesis.requires?.({ ...defaultsOf(nemesis), ...options }) ?? [],
       ),
     colour: '#6b7280',
+    needs: { arrivals: 'mixed' },
     typicalDurationMs,
     plan: (window) => {
       const { target, random } = window;

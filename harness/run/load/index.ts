@@ -30,6 +30,7 @@ export async function load(run: Run, deployment: Deployment): Promise<void> {
   const clients = runClients({
     ...workload.load({
       rate: calibrated?.ratePerSecond ?? config.rate,
+      arrivals: config.arrivals,
       concurrency: config.concurrency,
       opDeadlineMs: config.opDeadlineMs,
       seed: config.seed,

@@ -49,7 +49,8 @@ function drawPlacement({ keyPrefix, random: before, placed }: Placements): {
 export const stock = withLoad({
   name: 'stock',
   description: 'A rush on three SKUs with too little stock, watched by readers.',
-  defaults: { ratePerSecond: 20, concurrency: 60, opDeadlineMs: 10_000 },
+  // Two orders must meet at the last unit.
+  defaults: { ratePerSecond: 20, concurrency: 60, opDeadlineMs: 10_000, arrivals: 'bursts' },
   checkers: ['saga', 'answers', 'exactly-once', 'acknowledged-loss', 'availability', 'latency', 'stats'],
   needsBooks: true,
   functions: { 'place-order': placeOrder, 'read-stock': readStock },
