@@ -16,3 +16,4 @@ export {
 } from './linearizable/index.ts';
 export type { Call, Model, ModelName } from './models/index.ts';
 export { modelNamed, models } from './models/index.ts';
+export { kindsAwaited, recovery } from './recovery/index.ts';

@@ -141,9 +141,12 @@ function pauseAround(storm: Span, others: readonly FaultRecord[]): Span {
   }
 }
 
-function endOfLoad({ windows }: RunEvidence, { invocationsMs }: Load): number {
+function endOfLoad({ windows, recovery }: RunEvidence, { invocationsMs }: Load): number {
   const quiesce = windows.find(({ name }) => name === 'quiesce');
-  return Math.min(quiesce === undefined ? Number.POSITIVE_INFINITY : quiesce.from / 1e6, invocationsMs.at(-1) ?? 0);
+  // Overtime has a lower rate, so goodput says nothing there.
+  const overtimeMs = (recovery?.overtime?.from ?? Number.POSITIVE_INFINITY) / 1e6;
+  const lastMs = invocationsMs.findLast((atMs) => atMs < overtimeMs) ?? 0;
+  return Math.min(quiesce === undefined ? Number.POSITIVE_INFINITY : quiesce.from / 1e6, lastMs);
 }
 
 export interface RecoveryFigures {

@@ -5,6 +5,7 @@
 import type { Operation } from '../history/index.ts';
 import type { FaultRecord } from './faults.ts';
 import type { LogRecord, NodeOutput } from './logs.ts';
+import type { RecoveryEvidence } from './recovery.ts';
 import type { SignalSample } from './signals.ts';
 import type { TrafficRecord } from './traffic.ts';
 
@@ -58,6 +59,8 @@ export interface RunEvidence {
   readonly initial?: unknown;
   readonly nemeses: readonly string[];
   readonly control?: RunControl;
+  /** Absent when the run did not look for a recovery. */
+  readonly recovery?: RecoveryEvidence;
 }
 
 /** Is this node one of the role? A name that is no node of the run, such as that of a client, has none. */

@@ -20,6 +20,11 @@ const nsPerMs = 1e6;
 
 export interface RunClientsOptions {
   readonly generator: Generator;
+  /**
+   * Called once, when `generator` has ended and no operation is open. The same processes go on with the generator that
+   * it returns.
+   */
+  readonly afterwards?: () => Promise<Generator | undefined>;
   /** Closed when the run ends. */
   readonly client: WorkloadClient;
   readonly recorder: Recorder;
@@ -56,9 +61,12 @@ class ClientRun {
   #timer: NodeJS.Timeout | undefined;
   #scheduled = false;
   #ended = false;
+  #afterwards: RunClientsOptions['afterwards'];
+  #isBetweenGenerators = false;
 
   constructor(options: RunClientsOptions, resolve: (stats: ClientStats) => void, reject: (error: unknown) => void) {
     this.#options = options;
+    this.#afterwards = options.afterwards;
     this.#resolve = resolve;
     this.#reject = reject;
     this.#calls = new Calls(options.client, options.opDeadlineMs);
@@ -91,7 +99,7 @@ class ClientRun {
   }
 
   #pass(): void {
-    if (this.#ended) return;
+    if (this.#ended || this.#isBetweenGenerators) return;
     clearTimeout(this.#timer);
     try {
       this.#recordReady();
@@ -125,10 +133,28 @@ class ClientRun {
           }
           return;
         case 'done':
-          if (this.#open.size === 0) this.#end(() => this.#resolve(this.#stats.total()));
+          if (this.#open.size === 0) this.#endOrContinue();
           return;
       }
     }
+  }
+
+  #endOrContinue(): void {
+    const afterwards = this.#afterwards;
+    this.#afterwards = undefined;
+    if (afterwards === undefined) {
+      this.#end(() => this.#resolve(this.#stats.total()));
+      return;
+    }
+    this.#isBetweenGenerators = true;
+    afterwards().then(
+      (generator) => {
+        if (generator !== undefined) this.#interpreter.continueWith(generator);
+        this.#isBetweenGenerators = false;
+        this.#pass();
+      },
+      (error: unknown) => this.#end(() => this.#reject(error)),
+    );
   }
 
   #invoke(invocation: Invocation): void {

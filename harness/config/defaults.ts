@@ -4,6 +4,7 @@ export const defaults = {
   workload: 'orders',
   nemesis: ['none'],
   timeMs: 60_000,
+  recoverWithinMs: 30_000,
   driver: 'local',
   sshPort: 22,
   sshNetwork: 'tunnel',

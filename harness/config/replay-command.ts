@@ -30,6 +30,7 @@ export function replayCommand(config: ResolvedConfig, known: readonly NemesisEnt
     ['arrivals', config.arrivals],
     ['concurrency', config.concurrency],
     ['opDeadline', config.opDeadlineMs === undefined ? undefined : formatDuration(config.opDeadlineMs)],
+    ['recoverWithin', config.recoverWithinMs === undefined ? undefined : formatDuration(config.recoverWithinMs)],
     ['checkers', config.checkers?.join(',')],
     ['thresholds', config.thresholds.length === 0 ? undefined : config.thresholds.join(',')],
     ['driver', unlessDefault(defaults.driver, config.driver)],

@@ -99,7 +99,12 @@ export function resolveConfig({
     workload,
     nemeses,
     timeMs: values.time ?? schedule?.timeMs ?? defaultTimeMs(nemeses, catalogue),
-    ...defined({ rate: values.rate, concurrency: values.concurrency, opDeadlineMs: values.opDeadline }),
+    ...defined({
+      rate: values.rate,
+      concurrency: values.concurrency,
+      opDeadlineMs: values.opDeadline,
+      recoverWithinMs: values.recoverWithin,
+    }),
     ...defined({ arrivals: values.arrivals ?? defaultArrivals(workload, nemeses, catalogue) }),
     seed: values.seed ?? schedule?.seed ?? drawSeed(),
     ...defined({ schedule: values.schedule }),

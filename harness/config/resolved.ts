@@ -35,6 +35,8 @@ export const resolvedConfigSchema = z
     concurrency: count.exactOptional(),
     /** How long a client waits for an operation. Absent: the default of the workload. */
     opDeadlineMs: durationMs.exactOptional(),
+    /** How long the target may take after the load to serve its clients again. Absent: the default. */
+    recoverWithinMs: durationMs.exactOptional(),
     seed: z.int().min(0),
     /** Schedule file with the faults to inject. Absent: the run plans its faults from the seed. */
     schedule: name.exactOptional(),

@@ -184,6 +184,12 @@ export const settings = {
       'How long a client waits for an operation; then its outcome is unknown, and the client begins the next',
     defaultText: 'depends on the workload',
   },
+  recoverWithin: {
+    group: 'Load',
+    ...duration,
+    description: 'If a kind of operation was not served again when the load ends: how long clients go on at a low rate',
+    defaultText: '30',
+  },
   failFast: {
     group: 'Load',
     ...onOff,

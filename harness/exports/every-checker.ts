@@ -21,6 +21,7 @@ import { followUps } from '../../checkers/orders/follow-ups.ts';
 import { orderIds } from '../../checkers/orders/ids.ts';
 import { saga } from '../../checkers/orders/saga/index.ts';
 import { queue } from '../../checkers/queue.ts';
+import { recovery } from '../../checkers/recovery/index.ts';
 import { boundedRetries } from '../../checkers/retries/index.ts';
 import { set } from '../../checkers/set/index.ts';
 import { signals } from '../../checkers/signals/index.ts';
@@ -46,6 +47,7 @@ export const everyChecker: readonly Checker[] = [
   log,
   lock,
   assertions,
+  recovery,
   logPattern,
   efficacy,
   leadership,

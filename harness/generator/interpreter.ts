@@ -85,6 +85,11 @@ export class Interpreter {
     this.#generator = this.#generator.update(this.#context(event.time), event);
   }
 
+  /** Replaces a generator that has ended. The processes stay the same. */
+  continueWith(generator: Generator): void {
+    this.#generator = generator;
+  }
+
   /**
    * Ends the generator. After this, `next` gives no operations, only notes, such as the number of arrivals that were
    * still waiting.

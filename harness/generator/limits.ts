@@ -22,16 +22,16 @@ export function timeLimit(durationMs: number, generator: Generator): Generator {
   };
 }
 
-function timeLimitUntil(until: number, generator: Generator): Generator {
+function timeLimitUntil(end: number, generator: Generator): Generator {
   return {
     op: (context) => {
-      // An arrival at exactly `until` is outside the limit, so the context ends 1 ns before.
-      if (context.time >= until) return abandon(generator, { ...context, time: until - 1, free: [] });
-      const result = wrapNext(generator.op(context), (next) => timeLimitUntil(until, next));
+      // An arrival at exactly `end` is outside the limit, so the context ends 1 ns before.
+      if (context.time >= end) return abandon(generator, { ...context, time: end - 1, free: [] });
+      const result = wrapNext(generator.op(context), (next) => timeLimitUntil(end, next));
       if (result.kind !== 'pending') return result;
-      return { ...result, until: Math.min(result.until ?? Number.POSITIVE_INFINITY, until) };
+      return { ...result, until: Math.min(result.until ?? Number.POSITIVE_INFINITY, end) };
     },
-    update: (context, event) => timeLimitUntil(until, generator.update(context, event)),
+    update: (context, event) => timeLimitUntil(end, generator.update(context, event)),
   };
 }
 
@@ -58,6 +58,21 @@ function abandon(generator: Generator, contextWithNoFree: GeneratorContext): Gen
         `a generator gave ${result.invocation.f} to process ${result.invocation.process} when no process was free`,
       );
   }
+}
+
+/**
+ * Ends the generator once `isOver` says so. It is asked whenever an operation could begin. Arrivals that still wait are
+ * not counted as missed.
+ */
+export function until(isOver: (time: number) => boolean, generator: Generator): Generator {
+  return {
+    op: (context) => {
+      if (isOver(context.time)) return done;
+      const result = wrapNext(generator.op(context), (next) => until(isOver, next));
+      return result.kind === 'pending' ? { ...result, waiting: 0 } : result;
+    },
+    update: (context, event) => until(isOver, generator.update(context, event)),
+  };
 }
 
 /**

@@ -25,7 +25,8 @@ export async function exerciseControl(run: Run): Promise<void> {
   run.observer.note(`control: repeating the load and the faults with the bug ${bug}`);
   const rate = seen.ratePerSecond ?? config.rate;
   const control = openRun(
-    { ...run, config: { ...config, bug, ...defined({ rate }) } },
+    // Without checkers, nothing waits for its recovery.
+    { ...run, config: { ...config, bug, checkers: [], ...defined({ rate }) } },
     // Nothing checks how the control's orders end. Without a limit on retries they may never end, so the control
     // doesn't wait long.
     {

@@ -1,5 +1,5 @@
 /** Runs small targets as real processes. */
-import { mkdtempSync, readdirSync, readFileSync, rmSync, symlinkSync } from 'node:fs';
+import { mkdtempSync, readdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { gunzipSync } from 'node:zlib';
@@ -10,15 +10,17 @@ import type { Nemesis } from '../../nemesis/index.ts';
 import type { Requests } from '../client/http1/index.ts';
 import { type ClientOperation, type ClientStats, noStats } from '../client/index.ts';
 import { resolveForTest } from '../config/test-support/index.ts';
+import { once } from '../generator/test-support/generators.ts';
 import { registry } from '../registry.ts';
 import type { Target } from '../targets/index.ts';
 import { limitedTo, type Workload } from '../workloads/index.ts';
-import { registers } from '../workloads/registers.ts';
+import { registers, uniqueRegisters } from '../workloads/registers.ts';
 import { exercise } from './exercise.ts';
 import { planFor } from './prepare/schedule.ts';
 import type { Remark } from './remarks.ts';
 import { openRun, type Run, type RunPlace, runLimits } from './run.ts';
 import {
+  breaksDown,
   crashes,
   losesData,
   readsNothing,
@@ -41,7 +43,7 @@ const none: Nemesis = {
 };
 
 /** The results of a run that these tests check. */
-type Results = Pick<Run['seen'], 'ledger' | 'leftovers'> & {
+type Results = Pick<Run['seen'], 'ledger' | 'leftovers' | 'recovery'> & {
   readonly stats: ClientStats;
   readonly history: readonly Operation[];
   readonly windows: readonly RunWindow[];
@@ -142,6 +144,7 @@ describe('a run', () => {
   it('that goes as planned has no remarks, and counts the operations of its clients', async () => {
     const result = await start(scriptTarget({ a: serves, b: serves })).result;
     expect(result.remarks).toEqual([]);
+    expect(result.recovery).toEqual({ withinMs: 30_000 });
     expect(result.stats.ok).toBeGreaterThan(0);
     expect(result.leftovers).toEqual([]);
     expect(result.windows.map(({ name }) => name)).toEqual([
@@ -210,6 +213,29 @@ describe('a run', () => {
       ]),
     );
     expect(result.history.length).toBeGreaterThan(0);
+  });
+
+  it('goes on after the load until writes are served again, and writes no value twice', async () => {
+    const run = start(scriptTarget({ a: breaksDown }), { workload: limitedTo({ write: 0 }, uniqueRegisters) });
+    await run.phase('recovery');
+    writeFileSync(path.join(run.runDirectory, 'data', 'a', 'repaired'), '');
+    const { history, recovery } = await run.result;
+    expect(recovery?.overtime?.isUsedUp).toBe(false);
+    expect(history.findLast(({ type }) => type === 'ok')?.time).toBeGreaterThan(recovery?.overtime?.from ?? Infinity);
+    const written = history
+      .filter(({ type }) => type === 'invoke')
+      .map(({ key, value }) => JSON.stringify([key, value]));
+    expect(new Set(written).size).toBe(written.length);
+  });
+
+  it('gives up on a recovery when its time is used up, and doubts final reads that all fail', async () => {
+    const workload = { ...registers, lastOperations: () => once({ f: 'read', key: 'x' }) };
+    const result = await start(scriptTarget({ a: breaksDown }), { workload, settings: { recoverWithinMs: 300 } })
+      .result;
+    expect(result.recovery?.overtime?.isUsedUp).toBe(true);
+    expect(doubts(result)).toContainEqual(
+      expect.stringMatching(/^the final read never succeeded; the last error: server-error/),
+    );
   });
 
   it('has no window quiesce when a node cannot be started again', async () => {

@@ -4,7 +4,7 @@
  */
 import { randomUUID } from 'node:crypto';
 import path from 'node:path';
-import type { EvidenceNode, FaultRecord, RunControl, RunWindow } from '../../core/evidence/index.ts';
+import type { EvidenceNode, FaultRecord, RunControl, RunEvidence, RunWindow } from '../../core/evidence/index.ts';
 import { createRecorder, type JsonLinesFile, openJsonLines, type Recorder } from '../../core/history/index.ts';
 import { defined } from '../../core/util/defined.ts';
 import { messageOf } from '../../core/util/message-of.ts';
@@ -65,6 +65,7 @@ export interface Seen {
   /** The final state of the target, read once it was quiet. */
   ledger: object | undefined;
   control: RunControl | undefined;
+  recovery: RunEvidence['recovery'];
   /** What the driver could not clean up, one text for each process, container or change. */
   leftovers: readonly string[];
 }
@@ -160,6 +161,7 @@ export function openRun(prepared: PreparedRun, place: RunPlace): Run {
       ratePerSecond: undefined,
       ledger: undefined,
       control: undefined,
+      recovery: undefined,
       leftovers: [],
     },
     enter(name) {

@@ -6,7 +6,16 @@
 import type { Arrivals } from '../../core/contracts/arrivals.ts';
 import type { Operation } from '../../core/history/index.ts';
 import type { OperationMeaning, RunClientsOptions } from '../client/index.ts';
-import { createRandom, delay, filter, type Generator, type Seed, stagger, timeLimit } from '../generator/index.ts';
+import {
+  createRandom,
+  delay,
+  filter,
+  type Generator,
+  resumable,
+  type Seed,
+  stagger,
+  timeLimit,
+} from '../generator/index.ts';
 
 /** All but `closed` are open loops: operations begin on schedule, even when earlier ones have not completed. */
 export type ArrivalKind = Arrivals | 'paced' | 'closed';
@@ -47,7 +56,10 @@ export interface LoadOptions {
   readonly backlogLimit?: number | undefined;
 }
 
-export type Load = Pick<RunClientsOptions, 'generator' | 'concurrency' | 'opDeadlineMs'>;
+export type Load = Pick<RunClientsOptions, 'generator' | 'concurrency' | 'opDeadlineMs'> & {
+  /** The operations that would have followed this history of the load, without a schedule. */
+  resume?(history: readonly Operation[]): Generator;
+};
 
 export interface Workload {
   readonly name: string;
@@ -104,25 +116,25 @@ function loadOf(
   const { seed, keySuffix, target, arrivals = 'poisson', rate = defaults.ratePerSecond, backlogLimit } = options;
   const intervalMs = 1000 / rate;
   const backlog = backlogLimit === undefined ? {} : { backlogLimit };
+  const { generator, resume } = resumable(operations(seed, keySuffix, target));
   const scheduled = (): Generator => {
     switch (arrivals) {
       case 'poisson':
       case 'bursts':
       case 'mixed':
-        return stagger(
-          intervalMs,
-          operations(seed, keySuffix, target),
-          createRandom(seed, `workload/${name}/arrivals`),
-          { ...backlog, burstEverySeconds: burstEverySeconds[arrivals] },
-        );
+        return stagger(intervalMs, generator, createRandom(seed, `workload/${name}/arrivals`), {
+          ...backlog,
+          burstEverySeconds: burstEverySeconds[arrivals],
+        });
       case 'paced':
-        return delay(intervalMs, operations(seed, keySuffix, target), backlog);
+        return delay(intervalMs, generator, backlog);
       case 'closed':
-        return operations(seed, keySuffix, target);
+        return generator;
     }
   };
   return {
     generator: timeLimit(options.timeMs, scheduled()),
+    resume,
     concurrency: options.concurrency ?? defaults.concurrency,
     opDeadlineMs: options.opDeadlineMs ?? defaults.opDeadlineMs,
   };

@@ -24,6 +24,7 @@ import { freshKeyPerRetry } from './fresh-key-per-retry.ts';
 import { keyPerLeader } from './key-per-leader.ts';
 import { keyWithoutFingerprint } from './key-without-fingerprint.ts';
 import { lastUnitsRefused } from './last-units-refused.ts';
+import { leakedPool } from './leaked-pool.ts';
 import { leaseTokenReused } from './lease-token-reused.ts';
 import { leaseWallClock } from './lease-wall-clock.ts';
 import { lostUpdate } from './lost-update.ts';
@@ -65,6 +66,7 @@ export const bugs: readonly Bug[] = [
   retriedChangeAppliedTwice,
   readOneReplica,
   readsFromCache,
+  leakedPool,
   successorForgetsUnfinished,
   keyPerLeader,
   dedupeAfterEffect,

@@ -12,6 +12,7 @@ import { lockGolden } from './lock.ts';
 import { logGolden } from './log.ts';
 import { logPatternGolden } from './log-pattern.ts';
 import { bankGolden, counterGolden, queueGolden, setGolden, uniqueIdsGolden } from './objects.ts';
+import { recoveryGolden } from './recovery.ts';
 import { sagaGolden } from './saga.ts';
 
 export const goldenByChecker: Readonly<Record<string, Golden>> = {
@@ -30,6 +31,7 @@ export const goldenByChecker: Readonly<Record<string, Golden>> = {
   bank: bankGolden,
   log: logGolden,
   lock: lockGolden,
+  recovery: recoveryGolden,
   assertions: assertionsGolden,
   'log-pattern': logPatternGolden,
 };

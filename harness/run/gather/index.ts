@@ -8,7 +8,7 @@ import { readTraffic } from './traffic.ts';
 
 export async function gather(run: Run): Promise<RunEvidence> {
   const { config, registry, target, directory, recorder, traffic, signals, windows, seen } = run;
-  const { faults, nodes, replicas, ledger, control } = seen;
+  const { faults, nodes, replicas, ledger, control, recovery } = seen;
   return {
     history: recorder.operations,
     traffic: await readTraffic(traffic.path, registry),
@@ -23,6 +23,6 @@ export async function gather(run: Run): Promise<RunEvidence> {
     target: JSON.parse(JSON.stringify(target)) as object,
     workload: config.workload,
     nemeses: config.nemeses.map(({ name }) => name),
-    ...defined({ ledger, control, initial: run.workload.initial }),
+    ...defined({ ledger, control, recovery, initial: run.workload.initial }),
   };
 }

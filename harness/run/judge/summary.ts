@@ -36,7 +36,12 @@ function statsOf({ config, windows, recorder, seen }: Run): RunSummary['stats'] 
   // An interrupted run had less load time than configured. Any other run lasts a little longer, because it waits for
   // the last responses.
   const loadedNs = windows.all.reduce((sum, { name, from, to }) => (loadWindows.has(name) ? sum + to - from : sum), 0);
-  return countOperations(recorder.operations, Math.min(config.timeMs * 1e6, loadedNs), seen.stats?.missed ?? 0);
+  const { from = 0, to = 0 } = seen.recovery?.overtime ?? {};
+  return countOperations(
+    recorder.operations,
+    Math.min(config.timeMs * 1e6, loadedNs) + to - from,
+    seen.stats?.missed ?? 0,
+  );
 }
 
 export function countOperations(history: readonly Operation[], loadedNs: number, missed: number): RunSummary['stats'] {

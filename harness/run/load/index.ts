@@ -14,6 +14,7 @@ import { runFiles } from '../stored/files.ts';
 import { calibrateLoad } from './calibration.ts';
 import { openClient, runOnce } from './client.ts';
 import { watchForViolation } from './fail-fast.ts';
+import { overtime } from './overtime.ts';
 
 /** Writes the results of clients and faults to `run.seen`. When the load ends, active faults end too. */
 export async function load(run: Run, deployment: Deployment): Promise<void> {
@@ -27,29 +28,39 @@ export async function load(run: Run, deployment: Deployment): Promise<void> {
   signal.addEventListener('abort', endLoad, { once: true });
   const stopWatching = watchViolations(run, endLoad);
 
+  // Aborted also when the clients have stopped.
+  const injecting = new AbortController();
+  loading.signal.addEventListener('abort', () => injecting.abort(loading.signal.reason), { once: true });
+  const { resume, ...scheduled } = workload.load({
+    rate: calibrated?.ratePerSecond ?? config.rate,
+    arrivals: config.arrivals,
+    concurrency: config.concurrency,
+    opDeadlineMs: config.opDeadlineMs,
+    seed: config.seed,
+    target,
+    keySuffix: seen.keySuffix,
+    timeMs: config.timeMs,
+  });
   const clients = runClients({
-    ...workload.load({
-      rate: calibrated?.ratePerSecond ?? config.rate,
-      arrivals: config.arrivals,
-      concurrency: config.concurrency,
-      opDeadlineMs: config.opDeadlineMs,
-      seed: config.seed,
-      target,
-      keySuffix: seen.keySuffix,
-      timeMs: config.timeMs,
-    }),
+    ...scheduled,
+    async afterwards() {
+      injecting.abort(new Error('the load has ended'));
+      await injected;
+      run.windows.end();
+      return resume && overtime(run, deployment, resume(recorder.operations), loading.signal);
+    },
     client,
     recorder,
     now: clock.now,
     signal: loading.signal,
   });
   let failure: { readonly error: unknown } | undefined;
-  const injected = inject(run, deployment, loading.signal, calibrated?.calibration).then(
+  const injected = inject(run, deployment, injecting.signal, calibrated?.calibration).then(
     (faults) => {
       seen.faults = faults;
     },
     (error: unknown) => {
-      if (loading.signal.aborted) return;
+      if (injecting.signal.aborted) return;
       // The error is stored here, and thrown after the clients have stopped. If this promise rejected now, nothing
       // would await it yet, and Node.js would end the harness.
       failure = { error };
@@ -66,7 +77,6 @@ export async function load(run: Run, deployment: Deployment): Promise<void> {
   }
   if (failure !== undefined) throw failure.error;
   run.evidence.throwIfLost();
-  run.windows.end();
 }
 
 async function readyClient(run: Run, deployment: Deployment): Promise<WorkloadClient> {

@@ -10,7 +10,7 @@ import { readTraffic } from '../gather/traffic.ts';
 import type { Run } from '../run.ts';
 import { performLastOperations } from './last-operations.ts';
 import { awaitQuiet, type Quiescence } from './quiesce.ts';
-import { startAllNodes } from './start-all-nodes.ts';
+import { heal } from './start-all-nodes.ts';
 
 const pendingWorkTimeoutMs = 20_000;
 /**
@@ -34,15 +34,8 @@ export async function settle(run: Run, deployment: Deployment): Promise<void> {
 }
 
 async function finalStateOf(run: Run, deployment: Deployment): Promise<object | undefined> {
-  const { driver, remarks, observer, limits, signal } = run;
-  observer.phase('heal');
-  const allNodesUp = await startAllNodes({
-    nodes: deployment.nodes.map(({ name }) => name),
-    driver,
-    healthy: () =>
-      deployment.healthy(uninterrupted, signal.aborted ? limits.patienceWhenInterrupted.limitMs : limits.healthyMs),
-    remarks,
-  });
+  const { remarks, observer, signal } = run;
+  const allNodesUp = await heal(run, deployment);
   for (let reading = 1; ; reading += 1) {
     const { pendingWork, unchangedForMs } = await waitUntilQuiet(run, deployment, allNodesUp);
     const ledger = await readFinalState(run, deployment);

@@ -37,6 +37,7 @@ export async function performLastOperations(run: Run, deployment: Deployment): P
         signal,
       });
       run.seen.stats = sumOfStats(run.seen.stats ?? noStats, stats);
+      doubtIfUnread(run);
     }
     if (target.teardown !== undefined) await runOnce('teardown', client, run);
   } catch (error) {
@@ -44,6 +45,13 @@ export async function performLastOperations(run: Run, deployment: Deployment): P
   } finally {
     await client.close();
   }
+}
+
+/** Each last operation is repeated until it succeeds. Without it, checkers can't see what was lost at the end. */
+function doubtIfUnread({ recorder, signal, doubt }: Run): void {
+  const last = recorder.operations.at(-1);
+  if (signal.aborted || last?.error === undefined) return;
+  doubt(`the final ${last.f} never succeeded; the last error: ${last.error.code}, ${last.error.message}`);
 }
 
 /**

@@ -5,7 +5,9 @@
 
 import { messageOf } from '../../../core/util/message-of.ts';
 import type { Driver } from '../../../drivers/index.ts';
+import type { Deployment } from '../deploy/index.ts';
 import type { Remarks } from '../remarks.ts';
+import type { Run } from '../run.ts';
 
 export interface StartAllNodesOptions {
   readonly nodes: readonly string[];
@@ -13,6 +15,26 @@ export interface StartAllNodesOptions {
   /** Resolves once every node is ready. */
   readonly healthy: () => Promise<void>;
   readonly remarks: Remarks;
+}
+
+/** The phase `heal`. Resolves like `startAllNodes`. */
+export function heal(
+  { driver, remarks, observer, limits, signal, seen }: Run,
+  deployment: Deployment,
+): Promise<boolean> {
+  observer.phase('heal');
+  // A target that has used up its time to recover doesn't get that time again.
+  const isPatient = (): boolean => !signal.aborted && seen.recovery?.overtime?.isUsedUp !== true;
+  return startAllNodes({
+    nodes: deployment.nodes.map(({ name }) => name),
+    driver,
+    healthy: () =>
+      deployment.healthy(
+        new AbortController().signal,
+        isPatient() ? limits.healthyMs : limits.patienceWhenInterrupted.limitMs,
+      ),
+    remarks,
+  });
 }
 
 /** Resolves with `true` when all nodes run and are ready. */

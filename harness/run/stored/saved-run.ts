@@ -35,7 +35,7 @@ export interface FinishedRun {
 
 type EvidenceHeader = Pick<
   RunEvidence,
-  'windows' | 'nodes' | 'replicas' | 'attached' | 'target' | 'workload' | 'initial' | 'nemeses'
+  'windows' | 'nodes' | 'replicas' | 'attached' | 'target' | 'workload' | 'initial' | 'nemeses' | 'recovery'
 > & {
   readonly controlBug?: string;
 };
@@ -59,12 +59,12 @@ const runHeader = z.looseObject({
 /** Writes the files that need the results of the whole run. */
 export async function saveRun({ config, report }: FinishedRun): Promise<void> {
   const { verdict, run, evidence } = report;
-  const { windows, nodes, replicas, attached, target, workload, initial, nemeses, control } = evidence;
+  const { windows, nodes, replicas, attached, target, workload, initial, nemeses, control, recovery } = evidence;
   const header: EvidenceHeader = {
     windows,
     nodes,
     replicas,
-    ...defined({ attached, target, initial }),
+    ...defined({ attached, target, initial, recovery }),
     workload,
     nemeses,
     ...(control === undefined ? {} : { controlBug: control.bug }),

@@ -28,6 +28,15 @@ export const losesData = `let reads = 0; require('node:http').createServer((requ
   answer.writeHead(isGone ? 404 : 200).end(isGone ? '' : '{"value":1}');
 })${listens}`;
 
+/**
+ * Serves five requests of clients. Then it responds with status 500, until its data directory has a file `repaired`.
+ */
+export const breaksDown = `let asked = 0; require('node:http').createServer((request, answer) => {
+  const isBroken = request.url !== '/' && ++asked > 5 && !require('node:fs').existsSync(process.env.DATA_DIR + '/repaired');
+  let text = '';
+  request.on('data', (part) => { text += part; }).on('end', () => answer.writeHead(isBroken ? 500 : 200).end(text || '{"value":1}'));
+})${listens}`;
+
 /** Is ready at once, but needs 400 ms for each request of a client. */
 export const slow = `require('node:http').createServer((request, answer) =>
   request.url === '/' ? answer.end() : setTimeout(() => answer.end('{"value":1}'), 400))${listens}`;

@@ -1,0 +1,118 @@
+/**
+ * Recovery: each kind of operation that was served before is served again once the faults are over. A refusal is an
+ * answer too, see `isServed`.
+ *
+ * No history can show that a target never recovers. So where the load leaves it open, the harness heals everything and
+ * goes on at a low rate for a stated time, the overtime. Only that time can make the verdict invalid.
+ */
+import type { FaultRecord, RunEvidence } from '../../core/evidence/index.ts';
+import { type CheckResult, isServed, type Operation } from '../../core/history/index.ts';
+import type { Checker } from '../checker.ts';
+import {
+  collectFindings,
+  invalidResult,
+  operationIndexes,
+  pairCalls,
+  type RecordedCall,
+  resultMaker,
+} from '../evidence/index.ts';
+import { endOf, leastTries, type UnservedKind, unservedKinds } from './unserved.ts';
+
+const question = 'Was each kind of operation that was served before the faults served again after them?';
+const clause = 'never-served-again';
+
+export const recovery: Checker = {
+  name: 'recovery',
+  question,
+  // That a target answers says nothing about its answers, so this alone must not make a run valid.
+  subject: 'run',
+  clauses: [clause],
+  applies: ({ recovery: seen, faults }) => seen !== undefined && (faults.length > 0 || seen.overtime !== undefined),
+  check: checkRecovery,
+};
+
+/** The kinds of operations that must still be served after this history of the load. */
+export function kindsAwaited(history: readonly Operation[], faults: readonly FaultRecord[]): readonly string[] {
+  return unservedKinds(pairCalls(history), faults).map(({ f }) => f);
+}
+
+function checkRecovery({ history, faults, windows, recovery: seen }: RunEvidence): CheckResult {
+  if (seen === undefined) return resultMaker(question, {})('unknown', 'The run did not wait for a recovery.');
+  const { withinMs, overtime } = seen;
+  const finalReadsAt = windows.find(({ name }) => name === 'final-reads')?.from ?? Number.POSITIVE_INFINITY;
+  const calls = pairCalls(history);
+  const ofLoad = calls.filter(({ invocation }) => invocation.time < (overtime?.from ?? finalReadsAt));
+  const ofOvertime = calls.slice(ofLoad.length).filter(({ invocation }) => invocation.time < finalReadsAt);
+  const served = new Set(ofLoad.flatMap(({ invocation, completion }) => (isServed(completion) ? [invocation.f] : [])));
+  const examined = { kinds: served.size, 'operations after the load': ofOvertime.length };
+  const result = resultMaker(question, examined);
+  if (served.size === 0) return result('unknown', 'No operation was ever served.');
+  if (faults.length === 0 && overtime === undefined) return result('unknown', 'There was no fault.');
+
+  const findings = collectFindings<string>();
+  const doubts: string[] = [];
+  const notAsked: string[] = [];
+  const unhealed = faults.find(({ healedAt }) => healedAt === undefined);
+  for (const kind of unservedKinds(ofLoad, faults)) {
+    const { f } = kind;
+    const tries = ofOvertime.filter(({ invocation }) => invocation.f === f);
+    if (tries.some(({ completion }) => isServed(completion))) continue;
+    if (overtime?.isUsedUp !== true) doubts.push(`${f} was not served again before the run was stopped`);
+    else if (tries.length === 0) notAsked.push(f);
+    else if (unhealed !== undefined) doubts.push(`${f} was not served again, but ${unhealed.id} may not have healed`);
+    else if (tries.length < leastTries)
+      doubts.push(
+        `${f} was not served again, but ${tries.length} of ${leastTries} tries are too few; a longer --recover-within or a shorter --op-deadline gives more`,
+      );
+    else findings.violation(clause, violationOf(kind, tries, ofLoad, faults, withinMs));
+  }
+  if (findings.total > 0) return invalidResult(question, findings, examined);
+  if (doubts.length > 0) return result('unknown', `${doubts.join('; ')}.`);
+  const late =
+    overtime === undefined || overtime.isUsedUp
+      ? ''
+      : `, the last ${seconds(overtime.to - overtime.from)} after the load`;
+  const except =
+    notAsked.length === 0 ? '' : ` Not judged, since the workload no longer asked for it: ${notAsked.join(', ')}.`;
+  return result('valid', `Every kind of operation was served again${late}.${except}`);
+}
+
+function violationOf(
+  { f, lastServed }: UnservedKind,
+  tries: readonly RecordedCall[],
+  ofLoad: readonly RecordedCall[],
+  faults: readonly FaultRecord[],
+  withinMs: number,
+): { summary: string; operations: readonly number[]; data: Record<string, unknown> } {
+  const servedAt = lastServed.completion?.time ?? lastServed.invocation.time;
+  const later = ({ invocation }: RecordedCall): boolean =>
+    invocation.f === f && invocation.index > lastServed.invocation.index;
+  const firstUnserved = ofLoad.find(later) ?? tries[0] ?? lastServed;
+  const fault = faultBefore(firstUnserved, faults);
+  const error = tries.at(-1)?.completion?.error;
+  const what = fault === undefined ? 'stopped serving without a fault' : `did not recover after ${fault.id}`;
+  return {
+    summary:
+      `The system ${what}: ${f} was last served ${seconds(servedAt)} into the run. It was tried ${tries.length} more times in ` +
+      `${seconds(withinMs * 1e6)} after the load, with everything healed${error === undefined ? '' : `; the last error: ${error.code}, ${error.message.replace(/\.$/, '')}`}.`,
+    operations: operationIndexes(lastServed, firstUnserved),
+    data: { f, what, tries: tries.length, ...(fault === undefined ? {} : { fault: fault.id }) },
+  };
+}
+
+/**
+ * The latest fault that had begun when this operation failed. An operation can also begin before a fault and hang in
+ * it.
+ */
+function faultBefore(
+  { invocation, completion }: RecordedCall,
+  faults: readonly FaultRecord[],
+): FaultRecord | undefined {
+  const begunBy = (time: number): readonly FaultRecord[] => faults.filter(({ startedAt }) => startedAt <= time);
+  const during = begunBy((completion ?? invocation).time).find((fault) => endOf(fault) >= invocation.time);
+  return during ?? begunBy(invocation.time).at(-1);
+}
+
+function seconds(ns: number): string {
+  return `${Number((ns / 1e9).toFixed(1))} s`;
+}
