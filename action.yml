@@ -8,31 +8,46 @@ inputs:
   name:
     description: Folder of the runs, and name of the artifact. Give each test of a workflow its own.
     default: seams
+  working-directory:
+    description: Where to run the command, relative to the repository. Paths in `test` begin there.
+    default: ""
 runs:
   using: composite
   steps:
+    - id: paths
+      shell: bash
+      env:
+        DIRECTORY: ${{ inputs.working-directory }}
+      run: echo "runs=${DIRECTORY:+${DIRECTORY%/}/}runs" >> "$GITHUB_OUTPUT"
     - uses: actions/cache/restore@v5
       with:
-        path: runs/trend.jsonl
+        path: ${{ steps.paths.outputs.runs }}/trend.jsonl
         key: trend-${{ inputs.name }}-${{ github.run_id }}-${{ github.run_attempt }}
         restore-keys: trend-${{ inputs.name }}-
-    # The flags come as a variable, so that the shell splits them into words but never runs them.
+    # The flags come as a variable, and are split into words without a shell, so that nothing in them is run.
     - shell: bash
+      working-directory: ${{ inputs.working-directory || '.' }}
       env:
         FLAGS: ${{ inputs.test }}
         NAME: ${{ inputs.name }}
       run: |
-        set -f
-        npx --no-install harness test $FLAGS --name "$NAME" --add-reporter github,trend
+        words=$(mktemp)
+        node "$GITHUB_ACTION_PATH/scripts/shell-words.mjs" "$FLAGS" > "$words"
+        flags=()
+        while IFS= read -r -d '' word; do flags+=("$word"); done < "$words"
+        rm "$words"
+        npx --no-install harness test "${flags[@]}" --name "$NAME" --add-reporter github,trend
     - uses: actions/cache/save@v5
       if: ${{ !cancelled() }}
       with:
-        path: runs/trend.jsonl
+        path: ${{ steps.paths.outputs.runs }}/trend.jsonl
         key: trend-${{ inputs.name }}-${{ github.run_id }}-${{ github.run_attempt }}
+    # data/ has the disks of the nodes. They are large, and no command reads them.
     - uses: actions/upload-artifact@v6
       if: ${{ !cancelled() }}
       with:
         name: ${{ inputs.name }}
         path: |
-          runs/${{ inputs.name }}
-          runs/trend.jsonl
+          ${{ steps.paths.outputs.runs }}/${{ inputs.name }}
+          !${{ steps.paths.outputs.runs }}/${{ inputs.name }}/**/data/**
+          ${{ steps.paths.outputs.runs }}/trend.jsonl
