@@ -25,13 +25,16 @@ export function createGithubReporter(
       const file = environment[summaryVariable] ?? '';
       if (file !== '') await appendFile(file, `${markdownReport(input, rules)}\n`);
     },
+    async reportAborted({ error, replayCommand }, out) {
+      out.stderr(`${workflowCommand('error', 'no verdict', `${error}\n${replayCommand}`)}\n`);
+    },
   };
 }
 
 /** An unknown checker is only a warning, because a run can be told to accept it. A violation always fails the run. */
 function annotations({ verdict, run }: ReportInput): readonly string[] {
   const annotation = (command: 'error' | 'warning', title: string, text: string): string =>
-    `${letThrough('::')}${command} title=${escapeProperty(title)}::${escapeData(`${text}\n${run.replayCommand}`)}`;
+    workflowCommand(command, title, `${text}\n${run.replayCommand}`);
   return [
     ...checkersByVerdict(verdict).flatMap(([name, result]) =>
       result.verdict === 'valid'
@@ -48,6 +51,10 @@ function annotations({ verdict, run }: ReportInput): readonly string[] {
       .filter(({ crossed }) => crossed)
       .map((one) => annotation('error', 'threshold crossed', describeThreshold(one))),
   ];
+}
+
+function workflowCommand(command: 'error' | 'warning', title: string, text: string): string {
+  return `${letThrough('::')}${command} title=${escapeProperty(title)}::${escapeData(text)}`;
 }
 
 /**

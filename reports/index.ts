@@ -18,10 +18,18 @@ export {
   steps,
   tellStory,
 } from './linearizability/index.ts';
-export { type ReporterFailure, runReporters } from './run-reporters.ts';
+export { type ReporterFailure, reportAborted, runReporters } from './run-reporters.ts';
 export type { Rules } from './story/index.ts';
 export { painter, verdictMark, verdictTone, wantsColour } from './text/colour.ts';
 export { escapeLine, escapeOutput } from './text/escape.ts';
 export { formatCount, formatDuration, formatRate, formatShare, plural } from './text/format.ts';
 export { brokenLines } from './text/wrap.ts';
-export type { OutcomeCounts, Reporter, ReporterEntry, ReportInput, ReportOutput, RunSummary } from './types.ts';
+export type {
+  AbortedRun,
+  OutcomeCounts,
+  Reporter,
+  ReporterEntry,
+  ReportInput,
+  ReportOutput,
+  RunSummary,
+} from './types.ts';

@@ -20,9 +20,19 @@ describe('junit.xml', () => {
     expect(xml).toContain('errors="0"');
   });
 
-  it('has an error for a run that failed although no checker did, for example by a crossed threshold', () => {
-    const xml = junitXml(smallInput({ a: smallResult() }, { run: { exitCode: 3 } }));
-    expect(xml).toMatch(/name="run" time="0"><error .*exit code 3/);
+  it('has an error for a run that failed although no checker did, for example in its clean-up', () => {
+    const xml = junitXml(smallInput({ a: smallResult() }, { run: { exitCode: 5 } }));
+    expect(xml).toMatch(/name="run" time="0"><error .*exit code 5/);
+  });
+
+  it('has a test case for each threshold, with its limit and the figure', () => {
+    const thresholds = [
+      { text: 'a:p(99)<0.2', value: 0.314, crossed: true },
+      { text: 'b<1', value: 0, crossed: false },
+    ];
+    const xml = junitXml(smallInput({ a: smallResult() }, { run: { exitCode: 3, thresholds } }));
+    expect(xml).toContain('tests="3" failures="1" errors="0"');
+    expect(xml).toContain('<failure type="threshold" message="threshold a:p(99)&lt;0.2 was crossed: 0.314"');
   });
 
   it('is never an empty suite, which would look like a pass, even if no checker ran', () => {

@@ -1,21 +1,25 @@
 /**
  * `junit`: writes `junit.xml`, which most CI systems can display. Each checker is a test case: `failure` if it is
  * invalid, `error` if it is unknown, because that must not look like a pass. If the run accepts unknown checkers (exit
- * code 0), they are `skipped`.
+ * code 0), they are `skipped`. Each threshold is a test case too.
  */
+
 import { writeFile } from 'node:fs/promises';
 import path from 'node:path';
 import type { CheckResult } from '../core/history/index.ts';
 import { evidenceByKind } from './evidence.ts';
 import { escapeUnseen } from './text/escape.ts';
 import { clip, formatValue } from './text/format.ts';
-import type { Reporter, ReportInput } from './types.ts';
+import { describeThreshold } from './text/threshold.ts';
+import type { AbortedRun, Reporter, ReportInput } from './types.ts';
 
 const maxDetailCharacters = 20_000;
 
 interface TestCase {
   readonly name: string;
   readonly outcome: 'passed' | 'failure' | 'error' | 'skipped';
+  /** Absent: the verdict that the outcome stands for. */
+  readonly type?: 'threshold' | 'aborted';
   readonly message: string;
   readonly detail: string;
 }
@@ -25,11 +29,19 @@ export const junitReporter: Reporter = {
   async report(input, out) {
     await writeFile(path.join(out.runDirectory, 'junit.xml'), junitXml(input));
   },
+  async reportAborted(run, out) {
+    const [message = ''] = run.error.split('\n', 1);
+    const detail = `${clip(run.error, maxDetailCharacters)}\nReplay: ${run.replayCommand}`;
+    const xml = suiteXml(run, [{ name: 'run', outcome: 'error', type: 'aborted', message, detail }]);
+    await writeFile(path.join(out.runDirectory, 'junit.xml'), xml);
+  },
 };
 
 export function junitXml(input: ReportInput): string {
-  const { run } = input;
-  const cases = testCases(input);
+  return suiteXml(input.run, testCases(input));
+}
+
+function suiteXml(run: Omit<AbortedRun, 'error'>, cases: readonly TestCase[]): string {
   const count = (outcome: TestCase['outcome']): number => cases.filter((one) => one.outcome === outcome).length;
   const seconds = (run.durationMs / 1000).toFixed(3);
   const counts = `tests="${cases.length}" failures="${count('failure')}" errors="${count('error')}"`;
@@ -59,12 +71,22 @@ function testCases({ verdict, run }: ReportInput): readonly TestCase[] {
     const outcome = outcomeOf(result, run.exitCode);
     return { name, outcome, message: result.summary, detail: detailOf(result, run.replayCommand) };
   });
-  // A run can fail although no checker did: a threshold was crossed, clean-up failed, the history is invalid, or there
-  // was no checker.
+  const hasCheckers = cases.length > 0;
+  for (const threshold of run.thresholds) {
+    const message = `threshold ${describeThreshold(threshold)}`;
+    cases.push({
+      name: `threshold ${threshold.text}`,
+      outcome: threshold.crossed ? 'failure' : 'passed',
+      type: 'threshold',
+      message,
+      detail: `${message}\nReplay: ${run.replayCommand}`,
+    });
+  }
+  // A run can fail although no test case did: clean-up failed, the history is invalid, or there was no checker.
   const hasFailure = cases.some(({ outcome }) => outcome === 'failure' || outcome === 'error');
   if (!hasFailure && (run.exitCode !== 0 || verdict.verdict !== 'valid')) {
     const outcome = verdict.verdict === 'invalid' ? 'failure' : run.exitCode === 0 ? 'skipped' : 'error';
-    if (outcome !== 'skipped' || cases.length === 0) {
+    if (outcome !== 'skipped' || !hasCheckers) {
       cases.push({
         name: 'run',
         outcome,
@@ -98,7 +120,7 @@ function detailOf(result: CheckResult, replayCommand: string): string {
   return `${body}\nReplay: ${replayCommand}`;
 }
 
-function testCaseXml({ name, outcome, message, detail }: TestCase, suite: string): string {
+function testCaseXml({ name, outcome, type, message, detail }: TestCase, suite: string): string {
   const open = `    <testcase classname="${escapeXml(suite)}" name="${escapeXml(name)}" time="0"`;
   switch (outcome) {
     case 'passed':
@@ -107,7 +129,7 @@ function testCaseXml({ name, outcome, message, detail }: TestCase, suite: string
       return `${open}><skipped message="${escapeXml(message)}"/></testcase>`;
     case 'failure':
     case 'error':
-      return `${open}><${outcome} type="${outcome === 'failure' ? 'invalid' : 'unknown'}" message="${escapeXml(message)}">${escapeXml(detail)}</${outcome}></testcase>`;
+      return `${open}><${outcome} type="${type ?? (outcome === 'failure' ? 'invalid' : 'unknown')}" message="${escapeXml(message)}">${escapeXml(detail)}</${outcome}></testcase>`;
   }
 }
 

@@ -2,7 +2,7 @@
  * Runs the chosen reporters one after another, because two of them may write to standard output. If a reporter throws,
  * only its own report is missing: the others still run, and the verdict doesn't change.
  */
-import type { ReporterEntry, ReportInput, ReportOutput } from './types.ts';
+import type { AbortedRun, Reporter, ReporterEntry, ReportInput, ReportOutput } from './types.ts';
 
 export interface ReporterFailure {
   readonly reporter: string;
@@ -10,11 +10,30 @@ export interface ReporterFailure {
 }
 
 /** Prints each failure on standard error and returns them all. Never throws. */
-export async function runReporters(
+export function runReporters(
   reporters: readonly ReporterEntry[],
   names: readonly string[],
   input: ReportInput,
   out: ReportOutput,
+): Promise<readonly ReporterFailure[]> {
+  return withEach(reporters, names, out, (reporter) => reporter.report(input, out));
+}
+
+/** Like `runReporters`, for a run without a verdict. */
+export function reportAborted(
+  reporters: readonly ReporterEntry[],
+  names: readonly string[],
+  run: AbortedRun,
+  out: ReportOutput,
+): Promise<readonly ReporterFailure[]> {
+  return withEach(reporters, names, out, (reporter) => reporter.reportAborted?.(run, out));
+}
+
+async function withEach(
+  reporters: readonly ReporterEntry[],
+  names: readonly string[],
+  out: ReportOutput,
+  report: (reporter: Reporter) => Promise<void> | undefined,
 ): Promise<readonly ReporterFailure[]> {
   const failures: ReporterFailure[] = [];
   for (const name of names) {
@@ -22,8 +41,7 @@ export async function runReporters(
       const entry = reporters.find((one) => one.name === name);
       if (entry === undefined)
         throw new Error(`there is no such reporter; choose from ${reporters.map((one) => one.name).join(', ')}`);
-      const reporter = await entry.load();
-      await reporter.report(input, out);
+      await report(await entry.load());
     } catch (thrown) {
       const failure = { reporter: name, message: thrown instanceof Error ? thrown.message : String(thrown) };
       failures.push(failure);

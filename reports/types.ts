@@ -65,9 +65,21 @@ export interface ReportOutput {
   stderr(text: string): void;
 }
 
+/** A run that ended with an error before it had a verdict, for example because the target didn't start. */
+export interface AbortedRun
+  extends Pick<
+    RunSummary,
+    'name' | 'startedAtIso' | 'durationMs' | 'seed' | 'replayCommand' | 'runDirectory' | 'nemeses' | 'workload'
+  > {
+  /** What happened. May have several lines. */
+  readonly error: string;
+}
+
 export interface Reporter {
   readonly name: string;
   report(input: ReportInput, out: ReportOutput): Promise<void>;
+  /** For reporters that a CI system reads: without their report, it would not show why the job failed. */
+  reportAborted?(run: AbortedRun, out: ReportOutput): Promise<void>;
 }
 
 /** A reporter in the list of reporters. Its code is loaded only when it is used. */

@@ -8,7 +8,7 @@ import { gather } from './gather/index.ts';
 import type { RunIo } from './io.ts';
 import { writeBeginning } from './judge/cut-off.ts';
 import { judge } from './judge/index.ts';
-import { type RunResult, report } from './judge/report.ts';
+import { type RunResult, report, reportError } from './judge/report.ts';
 import { type PreparedRun, prepare } from './prepare/index.ts';
 import type { Registry } from './registry.ts';
 import { openRun, type Run, runLimits } from './run.ts';
@@ -37,6 +37,9 @@ export async function runTest(
     const judgement = await judge(run, evidence);
     run.observer.phase('report');
     return await report(run, evidence, judgement, io);
+  } catch (error) {
+    await reportError(run, error, io);
+    throw error;
   } finally {
     run.observer.stop();
   }

@@ -1,4 +1,5 @@
 /** `harness shrink` searches for the smallest schedule and load with which a failed run still fails in the same way. */
+
 import path from 'node:path';
 import { formatDuration, plural } from '../../../reports/index.ts';
 import { defaults, durationSyntax, exitCodes, parseDurationMs, replayCommand, UsageError } from '../../config/index.ts';
@@ -12,6 +13,7 @@ import {
   shrink,
   shrunkDirectory,
 } from '../../run/several/shrink/index.ts';
+import { withRelativePaths } from '../../run/stored/project-paths.ts';
 import { lengthMs } from '../../run/stored/schedule-file.ts';
 import type { Command } from '../command.ts';
 import { exitCodeAfter } from '../interrupted-exit.ts';
@@ -113,7 +115,10 @@ export const shrinkCommand: Command = {
     const scheduleFile = path.join(shrunkDirectory(subject.directory), 'schedule.json');
     const commandFor = (best: Candidate): string =>
       replayCommand(
-        { ...candidateConfig(subject, best), schedule: path.relative(workingDirectory, scheduleFile) },
+        {
+          ...withRelativePaths(candidateConfig(subject, best), workingDirectory),
+          schedule: path.relative(workingDirectory, scheduleFile),
+        },
         registry.nemeses,
       );
     const unmeasured = { failures: 0, runs: 0 };

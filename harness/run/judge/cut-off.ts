@@ -3,7 +3,8 @@
  * files ended at different moments. So only the history counts, which is complete up to its last line: a violation in
  * it stays one, whatever followed. The verdict is never `valid`.
  */
-import { existsSync, writeFileSync } from 'node:fs';
+
+import { existsSync, realpathSync, writeFileSync } from 'node:fs';
 import { readFile } from 'node:fs/promises';
 import path from 'node:path';
 import { z } from 'zod';
@@ -19,6 +20,7 @@ import type { PreparedRun } from '../prepare/index.ts';
 import { entryNamed, type Registry } from '../registry.ts';
 import { courseChecker } from '../remarks.ts';
 import { runFiles } from '../stored/files.ts';
+import { locatedConfig, storedConfig } from '../stored/project-paths.ts';
 import { type FinishedRun, readStoredSignals } from '../stored/saved-run.ts';
 import { checkLimits } from './index.ts';
 import { countOperations } from './summary.ts';
@@ -26,13 +28,21 @@ import { countOperations } from './summary.ts';
 const beginning = z.object({
   schemaVersion: z.literal(1),
   config: resolvedConfigSchema,
+  workingDirectory: z.string().optional(),
   startedAtIso: z.string(),
   argv: z.array(z.string()),
   target: z.looseObject({}),
 });
 
 export function writeBeginning(directory: string, { config, target }: PreparedRun, startedAtIso: string): void {
-  const begun = { schemaVersion: 1, config, startedAtIso, argv: process.argv.slice(2), target };
+  const { file: _, ...described } = target;
+  const begun = {
+    schemaVersion: 1,
+    ...storedConfig(config, directory),
+    startedAtIso,
+    argv: process.argv.slice(2),
+    target: described,
+  };
   writeFileSync(path.join(directory, runFiles.begun), `${JSON.stringify(begun, undefined, 2)}\n`);
 }
 
@@ -43,9 +53,10 @@ export function isCutOff(directory: string): boolean {
 
 export async function judgeCutOff(directory: string, registry: Registry): Promise<FinishedRun> {
   const file = (name: string): string => path.join(directory, name);
-  const { config, target, startedAtIso, argv } = beginning.parse(
+  const { target, startedAtIso, argv, ...stored } = beginning.parse(
     JSON.parse(await readFile(file(runFiles.begun), 'utf8')),
   );
+  const config = locatedConfig(stored, realpathSync(directory));
   const workload = entryNamed(registry.workloads, 'workload', config.workload);
   const { operations } = await readHistory(file(runFiles.history));
   const signals = await readStoredSignals(directory);
@@ -81,7 +92,7 @@ export async function judgeCutOff(directory: string, registry: Registry): Promis
         durationMs: durationNs / 1e6,
         seed: config.seed,
         argv,
-        replayCommand: replayCommand(config, registry.nemeses),
+        replayCommand: replayCommand(stored.config, registry.nemeses),
         versions: {
           seamproof: packageVersion(),
           node: process.version,

@@ -1,12 +1,15 @@
 /** Saves a finished run and writes its reports. */
+
 import path from 'node:path';
 import type { RunEvidence } from '../../../core/evidence/index.ts';
-import { type ReporterEntry, type ReportInput, runReporters } from '../../../reports/index.ts';
+import { InfrastructureError } from '../../../core/util/infrastructure-error.ts';
+import { messageOf } from '../../../core/util/message-of.ts';
+import { type ReporterEntry, type ReportInput, reportAborted, runReporters } from '../../../reports/index.ts';
 import type { RunIo } from '../io.ts';
 import type { Run } from '../run.ts';
 import { saveRun } from '../stored/saved-run.ts';
 import type { Judgement } from './index.ts';
-import { summarize } from './summary.ts';
+import { identify, summarize } from './summary.ts';
 
 export interface RunResult {
   readonly exitCode: number;
@@ -37,4 +40,13 @@ export async function report(run: Run, evidence: RunEvidence, judgement: Judgeme
   });
   for (const leftover of seen.leftovers) stderr(`not cleaned up: ${leftover}; try \`harness recover\`\n`);
   return { exitCode: judgement.exitCode, runDirectory, report: input };
+}
+
+/** Tells CI systems why a run has no verdict. The command prints the error itself. */
+export async function reportError(run: Run, thrown: unknown, { colour, stdout, stderr }: RunIo): Promise<void> {
+  const { config, registry, directory: runDirectory, observer } = run;
+  const advice = thrown instanceof InfrastructureError && thrown.advice !== undefined ? `\nTry: ${thrown.advice}` : '';
+  observer.stop();
+  const aborted = { ...identify(run), error: `${messageOf(thrown)}${advice}` };
+  await reportAborted(registry.reporters, config.reporters, aborted, { runDirectory, colour, stdout, stderr });
 }

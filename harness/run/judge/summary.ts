@@ -1,4 +1,5 @@
 /** The summary of a run for its reports: settings, versions and figures. */
+
 import path from 'node:path';
 import { NEMESIS, type Operation } from '../../../core/history/index.ts';
 import { defined } from '../../../core/util/defined.ts';
@@ -6,29 +7,41 @@ import type { OutcomeCounts, RunSummary } from '../../../reports/index.ts';
 import { isTargetFile, replayCommand, targetName } from '../../config/index.ts';
 import { packageVersion } from '../../package-version.ts';
 import type { Run } from '../run.ts';
+import { withRelativePaths } from '../stored/project-paths.ts';
 import type { Judgement } from './index.ts';
 
 const loadWindows: ReadonlySet<string> = new Set(['warm-up', 'clean-before', 'faults', 'clean-after']);
 
 export function summarize(run: Run, { thresholds, exitCode }: Judgement): RunSummary {
-  const { config, registry, clock, directory, remarks } = run;
+  return {
+    ...identify(run),
+    stats: statsOf(run),
+    thresholds,
+    remarks: run.remarks.all.map(({ text }) => text),
+    exitCode,
+  };
+}
+
+/** The part of the summary that a run without a verdict has too. */
+export function identify({
+  config,
+  registry,
+  clock,
+  directory,
+}: Run): Omit<RunSummary, 'stats' | 'thresholds' | 'remarks' | 'exitCode'> {
   return {
     name: config.name,
     startedAtIso: clock.startedAtIso,
     durationMs: clock.now() / 1e6,
     seed: config.seed,
     argv: process.argv.slice(2),
-    replayCommand: replayCommand(config, registry.nemeses),
+    replayCommand: replayCommand(withRelativePaths(config), registry.nemeses),
     versions: { seamproof: packageVersion(), node: process.version, platform: `${process.platform} ${process.arch}` },
     runDirectory: directory,
     nemeses: config.nemeses.map(({ name }) => name),
     workload: config.workload,
     target: targetName(isTargetFile(config.target) ? path.resolve(config.target) : config.target),
     ...defined({ bug: config.bug }),
-    stats: statsOf(run),
-    thresholds,
-    remarks: remarks.all.map(({ text }) => text),
-    exitCode,
   };
 }
 

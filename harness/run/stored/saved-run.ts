@@ -2,6 +2,7 @@
  * Writes a finished run to its directory, beside the files that were written during the run, and reads all of them
  * back. `harness report` needs only these files to report a run again.
  */
+
 import { existsSync } from 'node:fs';
 import { readFile, realpath, writeFile } from 'node:fs/promises';
 import path from 'node:path';
@@ -20,12 +21,13 @@ import { type RunVerdict, readHistory, readJsonLines } from '../../../core/histo
 import { defined } from '../../../core/util/defined.ts';
 import type { SchedulePlan } from '../../../nemesis/index.ts';
 import type { ReportInput, RunSummary } from '../../../reports/index.ts';
-import { type ResolvedConfig, resolvedConfigSchema, targetName, UsageError } from '../../config/index.ts';
+import { isTargetFile, type ResolvedConfig, resolvedConfigSchema, targetName, UsageError } from '../../config/index.ts';
 import { readSignals } from '../gather/signals.ts';
 import { readTraffic } from '../gather/traffic.ts';
 import { withDefinitions } from '../own-definitions.ts';
 import type { Registry } from '../registry.ts';
 import { findLargeFile, isLongRun, runFiles } from './files.ts';
+import { locatedConfig, storedConfig } from './project-paths.ts';
 import { readSchedule } from './schedule-file.ts';
 
 export interface FinishedRun {
@@ -47,6 +49,7 @@ type EvidenceHeader = Pick<
 const runHeader = z.looseObject({
   schemaVersion: z.literal(1),
   config: resolvedConfigSchema,
+  workingDirectory: z.string().optional(),
   // Earlier versions of the harness did not write these properties.
   summary: z.looseObject({
     remarks: z.array(z.string()).default([]),
@@ -77,7 +80,10 @@ export async function saveRun({ config, report }: FinishedRun): Promise<void> {
     await writeFile(file(runFiles.ledger), asJson(evidence.ledger, isLongRun(config) ? 0 : 2));
   await writeFile(file(runFiles.events), evidence.logs.map((record) => `${JSON.stringify(record)}\n`).join(''));
   // Must be written last: this file marks the run as finished.
-  await writeFile(file(runFiles.run), asJson({ schemaVersion: 1, config, summary: run, evidence: header }));
+  await writeFile(
+    file(runFiles.run),
+    asJson({ schemaVersion: 1, ...storedConfig(config, run.runDirectory), summary: run, evidence: header }),
+  );
 }
 
 function asJson(value: unknown, indent = 2): string {
@@ -95,7 +101,8 @@ export async function readRun(
   const directory = await finishedRunDirectory(given);
   const file = (name: string) => path.join(directory, name);
   return unlessUnreadable(directory, async () => {
-    const { config, summary, evidence } = runHeader.parse(await readJson(file(runFiles.run)));
+    const { summary, evidence, ...stored } = runHeader.parse(await readJson(file(runFiles.run)));
+    const config = locatedConfig(stored, directory);
     const { controlBug, ...header } = evidence as unknown as EvidenceHeader;
     const traffic = await readStoredTraffic(directory, registry);
     const signals = await readStoredSignals(directory);
@@ -156,12 +163,18 @@ export interface RunSetup {
   readonly faults: readonly FaultRecord[];
 }
 
-/** Throws the same errors as `readRun`. */
-export async function readRunSetup(given: string, packaged: Registry): Promise<RunSetup> {
+/** `instead` replaces the files that the run names. Throws like `readRun`, and if one of those files is missing. */
+export async function readRunSetup(
+  given: string,
+  packaged: Registry,
+  instead: Partial<Pick<ResolvedConfig, 'target' | 'use'>> = {},
+): Promise<RunSetup> {
   const directory = await finishedRunDirectory(given);
   const file = (name: string) => path.join(directory, name);
   return unlessUnreadable(directory, async () => {
-    const { config } = runHeader.parse(await readJson(file(runFiles.run)));
+    const stored = runHeader.parse(await readJson(file(runFiles.run)));
+    const config = locatedConfig({ ...stored, config: { ...stored.config, ...instead } }, directory);
+    refuseMissingFiles(config, instead);
     const registry = await withDefinitions(packaged, config);
     return {
       directory,
@@ -172,6 +185,21 @@ export async function readRunSetup(given: string, packaged: Registry): Promise<R
       faults: (await readJson(file(runFiles.faults))) as readonly FaultRecord[],
     };
   });
+}
+
+/** A mistake in a file that was given instead is reported when it is loaded. */
+function refuseMissingFiles({ target, use = [] }: ResolvedConfig, instead: Partial<ResolvedConfig>): void {
+  const files = { target: isTargetFile(target) ? [target] : [], use };
+  for (const flag of ['target', 'use'] as const) {
+    const missing = flag in instead ? undefined : files[flag].find((file) => !existsSync(file));
+    if (missing === undefined) continue;
+    throw new UsageError({
+      code: 'run-unreadable',
+      happened: `the run was made with --${flag} ${path.basename(missing)}, but there is no ${missing}`,
+      expected: 'a working directory that is the same place in the project as that of the run',
+      advice: `harness replay with --${flag} and the path that the file has now`,
+    });
+  }
 }
 
 async function finishedRunDirectory(given: string): Promise<string> {
