@@ -2,8 +2,10 @@
  * Assertions: what the code of the system, or of its clients, says of itself. `always` must hold whenever it is
  * reached. `sometimes` must happen at least once, or the run has not exercised what it was meant to.
  */
+
 import { type AssertionFields, assertionEvents, type LogRecord, type RunEvidence } from '../core/evidence/index.ts';
 import type { CheckResult } from '../core/history/index.ts';
+import { counted } from '../core/util/counted.ts';
 import type { Checker } from './checker.ts';
 import { collectFindings, invalidResult, resultMaker } from './evidence/index.ts';
 
@@ -63,6 +65,6 @@ export function checkAssertions(evidence: RunEvidence): CheckResult {
   if (never.length > 0) return result('unknown', `This never happened: ${never.join('; ')}.`);
   return result(
     'valid',
-    `${always.size} assertions held whenever they were reached, and ${happened.size} things happened that must happen.`,
+    counted`${always.size} assertion[s] held whenever [it was|they were] reached, and ${happened.size} thing[s] happened that must happen.`,
   );
 }

@@ -22,7 +22,7 @@ export { type ReporterFailure, reportAborted, runReporters } from './run-reporte
 export type { Rules } from './story/index.ts';
 export { painter, verdictMark, verdictTone, wantsColour } from './text/colour.ts';
 export { escapeLine, escapeOutput } from './text/escape.ts';
-export { formatCount, formatDuration, formatRate, formatShare, plural } from './text/format.ts';
+export { formatCount, formatCounts, formatDuration, formatRate, formatShare, plural } from './text/format.ts';
 export { brokenLines } from './text/wrap.ts';
 export type {
   AbortedRun,

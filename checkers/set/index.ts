@@ -9,6 +9,8 @@
 
 import type { RunEvidence } from '../../core/evidence/index.ts';
 import type { CheckResult, Evidence, Operation } from '../../core/history/index.ts';
+import { counted } from '../../core/util/counted.ts';
+import { groupBy } from '../../core/util/group-by.ts';
 import type { Checker } from '../checker.ts';
 import {
   callsByKey,
@@ -56,7 +58,8 @@ export function checkSet({ history }: RunEvidence): CheckResult {
   for (const [key, calls] of isSet(history) ? callsByKey(history, functions) : []) {
     const reads = calls.flatMap(readOf);
     examined.reads += reads.length;
-    for (const element of elementsOf(calls, reads)) {
+    const elements = elementsOf(calls, reads);
+    for (const element of elements) {
       checkElement(key, element, findings);
       if (element.acknowledged) examined.acknowledged += 1;
       if (element.knownAt === undefined || element.removed) continue;
@@ -69,7 +72,7 @@ export function checkSet({ history }: RunEvidence): CheckResult {
       delays.add(delayMs);
       if (delayMs > 0) late.push({ key, element, delayMs });
     }
-    for (const read of reads) checkRead(key, read, findings);
+    checkDuplicates(key, reads, elements, findings);
   }
   examined.late = late.length;
   const visibility = visibilityOf(
@@ -82,9 +85,12 @@ export function checkSet({ history }: RunEvidence): CheckResult {
   if (examined.neverRead > 0)
     return result(
       'unknown',
-      `${examined.neverRead} acknowledged elements were never looked for: no read began after their addition.`,
+      counted`${examined.neverRead} acknowledged element[s] [was|were] never looked for: no read began after [its|their] addition.`,
     );
-  return result('valid', `All ${examined.judged} elements stayed in the set; ${late.length} of them appeared late.`);
+  return result(
+    'valid',
+    counted`[The|All] ${examined.judged} element[s] stayed in the set; ${late.length} of them appeared late.`,
+  );
 }
 
 function readOf(call: RecordedCall): readonly SetRead[] {
@@ -133,13 +139,32 @@ function checkElement(key: string, element: Element, findings: Findings<Clause>)
   );
 }
 
-function checkRead(key: string, { call, values, names }: SetRead, findings: Findings<Clause>): void {
-  if (names.size === values.length) return;
-  findings.violation('duplicated', {
-    summary: `A read${ofKey(key)} shows ${values.length - names.size} elements more than once.`,
-    operations: operationIndexes(call),
-    data: key === '' ? {} : { key },
-  });
+/** One violation for each doubled element, however many reads show it. */
+function checkDuplicates(
+  key: string,
+  reads: readonly SetRead[],
+  elements: readonly Element[],
+  findings: Findings<Clause>,
+): void {
+  const unreported = new Map(elements.map((element) => [canonical(element.value), element]));
+  for (const { call, values, names } of reads) {
+    if (names.size === values.length) continue;
+    for (const [name, copies] of groupBy(values, canonical)) {
+      const element = unreported.get(name);
+      if (copies.length === 1 || element === undefined) continue;
+      unreported.delete(name);
+      const additions = element.additions.filter(mayHaveHappened);
+      findings.violation(
+        'duplicated',
+        {
+          summary: counted`Element ${name}${ofKey(key)} is in the set ${copies.length} times. Clients added it ${additions.length} time[s].`,
+          operations: operationIndexes(...additions, call),
+          data: { value: element.value, ...(key === '' ? {} : { key }) },
+        },
+        additions.length === 1 ? additions[0] : undefined,
+      );
+    }
+  }
 }
 
 function visibilityOf(

@@ -9,7 +9,8 @@ import { formatDuration } from '../text/format.ts';
 const millisecond = 1e6;
 /** An operation of a checker's example counts. A checker can name thousands. */
 const readRecords = 50;
-const namedTargets = 3;
+/** Longer lists of targets are counted, so that the name fits into a column. */
+const maxTargetCharacters = 40;
 
 /**
  * When the evidence was complete: at the last operation or request that it names. `undefined`: only the final state
@@ -54,10 +55,11 @@ export function faultName({
   facts,
 }: Pick<FaultRecord, 'nemesis' | 'targets'> & Partial<Pick<FaultRecord, 'facts'>>): string {
   if (targets.length === 0) return nemesis;
-  const more = targets.length - namedTargets;
+  const list = targets.join(', ');
+  if (targets.length === 1 || list.length <= maxTargetCharacters) return `${nemesis} on ${list}`;
   // A list of links that is cut short doesn't say who was cut off.
-  if (more > 0 && typeof facts?.['partition'] === 'string') return `${nemesis} (${facts['partition']})`;
-  return `${nemesis} on ${targets.slice(0, namedTargets).join(', ')}${more > 0 ? ` and ${more} more` : ''}`;
+  if (typeof facts?.['partition'] === 'string') return `${nemesis} (${facts['partition']})`;
+  return `${nemesis} on ${targets[0] ?? ''} and ${targets.length - 1} more`;
 }
 
 /** `27.5 s into the run, during pause-leader on order-2`. Without a time, only the final state shows it. */

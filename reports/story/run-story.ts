@@ -2,8 +2,10 @@
  * What a run showed, in the few sentences that every report begins with: the verdict, its reason, and what stays
  * unknown.
  */
+
 import type { FaultRecord } from '../../core/evidence/index.ts';
 import type { CheckResult } from '../../core/history/index.ts';
+import { minOf } from '../../core/util/extremes.ts';
 import { clientOperations } from '../aggregate/operations.ts';
 import { firstSentence, formatDuration, formatShare, plural, shortenIds } from '../text/format.ts';
 import type { ReportInput } from '../types.ts';
@@ -112,11 +114,13 @@ function upperFirst(text: string): string {
 export function unservedBeforeFaults({ history, windows, faults }: ReportInput['evidence']): string | undefined {
   const window = windows.find(({ name }) => name === 'clean-before');
   if (window === undefined || faults.length === 0) return undefined;
-  const { count, startNs, served } = clientOperations(history);
+  const { count, startNs, endNs, served } = clientOperations(history);
+  // An operation that was still open when the first fault began may have failed because of it.
+  const firstFaultAt = minOf(faults.map(({ startedAt }) => startedAt));
   let [all, good] = [0, 0];
   for (let position = 0; position < count; position++) {
     const at = startNs[position] ?? 0;
-    if (at < window.from || at >= window.to) continue;
+    if (at < window.from || at >= window.to || (endNs[position] ?? 0) >= firstFaultAt) continue;
     all += 1;
     good += served[position] ?? 0;
   }

@@ -107,10 +107,13 @@ export function formatProperty(name: string, value: unknown, limit?: number): re
   return [formatField(name), formatValue(value, limit)];
 }
 
-/** `stale writes 12, retries 1`. The name comes first, so that it need not agree with the number. */
+/**
+ * `stale writes 12, retries 1`. The name comes first, so that it need not agree with the number. A user's checker has
+ * one count, `examined`, which the label before the counts already names.
+ */
 export function formatCounts(counts: Readonly<Record<string, number>>): string {
   return Object.entries(counts)
-    .map(([name, count]) => `${formatField(name)} ${formatCount(count)}`)
+    .map(([name, count]) => (name === 'examined' ? formatCount(count) : `${formatField(name)} ${formatCount(count)}`))
     .join(', ');
 }
 
@@ -140,10 +143,14 @@ export function listOf(words: readonly string[]): string {
 }
 
 /**
- * Keeps the first eight characters of long random ids. They are enough to recognise one, and leave a sentence readable.
+ * Keeps the first eight characters of long hexadecimal ids, which leaves a sentence readable. Numbers and keys that end
+ * in a counter stay whole, because only their ends differ.
  */
 export function shortenIds(text: string): string {
-  return text.replace(/\b(?=[a-f\d-]*\d)([a-f\d]{8})[a-f\d-]{8,}\b/g, '$1');
+  return text.replace(
+    /\b(?=[a-f\d-]*\d)(?!\d+\b(?!-[a-f\d]{4}-4))([a-f\d]{8})(?:-[a-f\d]{4}-4[a-f\d]{3}-[a-f\d]{4}-[a-f\d]{12}|[a-f\d]{8,})\b/g,
+    '$1',
+  );
 }
 
 /** The first sentence, without its full stop. */

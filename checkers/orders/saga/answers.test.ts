@@ -21,7 +21,9 @@ describe('saga, responses to customers', () => {
     const orders = withOrder(order('c', 400, 50, ['PENDING', 'REJECTING'], 300));
     const result = checkSaga(orderRun({ orders }));
     expect(clausesOf(result)).toEqual(['stuck']);
-    expect(result.summary).toMatch(/stuck in REJECTING for 5000 ms.*to REJECTING at hlc-000310/);
+    expect(result.summary).toMatch(
+      /still REJECTING at the end of the run, and had been for 5\.0 s.*to REJECTING at hlc-000310/,
+    );
   });
 
   it('reports a stuck order that was never acknowledged, but not as a violation', () => {

@@ -5,7 +5,9 @@
  *   no money;
  * - at every moment, 0 ≤ refunded ≤ captured.
  */
+
 import type { LedgerOrder, LedgerPayment, OrderLedger } from '../../../core/evidence/orders.ts';
+import { counted } from '../../../core/util/counted.ts';
 import type { Findings } from '../../evidence/index.ts';
 import type { Clause } from './clauses.ts';
 import type { Progress } from './progress.ts';
@@ -112,10 +114,11 @@ function checkOrderMoney(order: LedgerOrder, records: readonly PaymentRecord[], 
     findings.violation('confirmed-money', {
       summary:
         `Order ${order.orderId} is CONFIRMED for ${order.amountCents} cents, so it must have one capture of that amount and no refund; ` +
-        `it has ${captures.length} captures of ${capturedCents} and ${records.length - captures.length} refunds of ${refundedCents} cents.`,
+        counted`it has ${captures.length} capture[s] of ${capturedCents} and ${records.length - captures.length} refund[s] of ${refundedCents} cent[s].`,
       data,
     });
-  } else if (capturedCents !== refundedCents) {
+  } else if (capturedCents > refundedCents) {
+    // The opposite is `refunded-beyond-captured`: no money was kept.
     findings.violation('cancelled-money', {
       summary: `Order ${order.orderId} is ${order.status}, so no captured money may remain, but captured ${capturedCents} − refunded ${refundedCents} = ${capturedCents - refundedCents} cents.`,
       data,

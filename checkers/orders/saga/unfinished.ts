@@ -41,19 +41,21 @@ export function unfinishedOrders(calls: readonly OrderCall[], ledger: OrderLedge
 
 export function checkFinished(unfinished: readonly Unfinished[], findings: Findings<Clause>): void {
   for (const one of unfinished) {
-    if (one.placement !== undefined) findings.violation('stuck', describeUnfinished(one));
+    if (one.placement !== undefined) findings.violation('stuck', describeUnfinished(one), one.placement);
   }
 }
 
 export function describeUnfinished({ order, placement }: Unfinished): Evidence {
   const { orderId, status, ageMs, transitions } = order;
   const last = transitions.at(-1);
+  // A target that records no times gives 0.
+  const age = ageMs > 0 ? `, and had been for ${(ageMs / 1000).toFixed(1)} s` : '';
   return {
     kind: 'context',
     summary:
-      `Order ${orderId} is stuck in ${status} for ${ageMs} ms; its last step was ${last === undefined ? 'not recorded' : `to ${last.status} at ${last.hlc}`}.` +
+      `Order ${orderId} was still ${status} at the end of the run${age}${last === undefined ? '' : `; its last step was to ${last.status} at ${last.hlc}`}.` +
       (placement === undefined ? ' It was never acknowledged.' : ''),
     ...(placement === undefined ? {} : { operations: operationIndexes(placement) }),
-    data: { orderId, status, ageMs, transitions },
+    data: { orderId, status, ...(ageMs > 0 ? { ageMs } : {}), transitions },
   };
 }

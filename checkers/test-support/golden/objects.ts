@@ -58,7 +58,7 @@ export const setGolden: Golden = {
   },
   vacuous: {
     'No set was both added to and read afterwards': run(add(1, 10)),
-    '1 acknowledged elements were never looked for': run(add(1, 10), read([1], 20), add(2, 30)),
+    '1 acknowledged element was never looked for': run(add(1, 10), read([1], 20), add(2, 30)),
   },
 };
 

@@ -2,7 +2,7 @@
 import path from 'node:path';
 import type { Checker } from '../../../checkers/index.ts';
 import { type CheckResult, shortText } from '../../../core/history/index.ts';
-import { escapeLine, formatCount, painter, verdictMark, verdictTone } from '../../../reports/index.ts';
+import { escapeLine, formatCounts, painter, verdictMark, verdictTone } from '../../../reports/index.ts';
 import { checkerNamed } from '../../check/options.ts';
 import type { CheckerCheck } from '../../check/protocol.ts';
 import type { CheckSettings } from '../../check/settings.ts';
@@ -51,9 +51,8 @@ function describe(
   const paint = painter(colour);
   const verdictLine = `${paint(verdictTone[verdict], `${verdictMark[verdict]} ${verdict.toUpperCase()}`)}  ${sentence(summary)}`;
   if (quiet) return `${verdictLine}\n`;
-  const counts = Object.entries(examined).map(([what, count]) => `${formatCount(count)} ${what}`);
   const violations = evidence.map((found) => `  • ${sentence(found.summary)}`);
-  const facts = [...(read === undefined ? [] : [readWords(read)]), `examined ${counts.join(', ') || 'nothing'}`];
+  const facts = [...(read === undefined ? [] : [readWords(read)]), `examined ${formatCounts(examined) || 'nothing'}`];
   return `${[verdictLine, '', `  ${question}`, paint('quiet', `  ${facts.join(' · ')}`), ...violations].join('\n')}\n`;
 }
 
