@@ -33,7 +33,7 @@ const deliveriesOf = (world: World, key: string) =>
   world.records.filter(({ idempotencyKey }) => idempotencyKey === key);
 
 describe('lost-response', () => {
-  test('drops one complete response to each of `count` effects, and proves that each was retried', async () => {
+  test('drops one complete response to each of `count` effects, and waits until each was retried', async () => {
     const world = createWorld();
     let started = 0;
     world.every(
@@ -77,12 +77,21 @@ describe('lost-response', () => {
     expect(deliveriesOf(world, 'key-2').map(({ outcome }) => outcome)).not.toContain('dropped');
   });
 
-  test('proves nothing when callers do not retry', async () => {
+  test('is proven also when callers do not retry with the same key', async () => {
     const world = createWorld();
     world.every(100, () => void world.call({ ...effect, idempotencyKey: `once-${world.nowMs()}` }));
     const record = await world.inject(lostResponse, { count: 1 });
-    expect(record.proofs.map(({ holds }) => holds)).toEqual([true, false]);
-    expect(record.proofs[1]?.detail).toBe('0 of 1 effects');
+    expect(record.proofs.map(({ holds }) => holds)).toEqual([true]);
+    expect(world.notes).toEqual(['1 effects lost their response; callers retried 0 with the same key']);
+  });
+
+  test.each([
+    ['POST', true],
+    ['GET', false],
+  ])('can be aimed at the HTTP method %s', async (kind, isHit) => {
+    const world = createWorld();
+    world.every(100, () => void world.call({ from: 'order-1', to: 'payment-1' }));
+    expect(allHold(await world.inject(lostResponse, { kind }))).toBe(isHit);
   });
 
   test('does not count responses to failed requests, and goes on to the next effect', async () => {
@@ -90,7 +99,7 @@ describe('lost-response', () => {
     let tries = 0;
     world.every(100, () => void world.call({ ...effect, idempotencyKey: `key-${++tries}`, status: 503 }));
     const record = await world.inject(lostResponse, { count: 1 });
-    expect(record.proofs.map(({ holds }) => holds)).toEqual([false, false]);
+    expect(record.proofs.map(({ holds }) => holds)).toEqual([false]);
     expect(world.records.filter(({ outcome }) => outcome === 'dropped').length).toBeGreaterThan(3);
   });
 

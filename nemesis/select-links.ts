@@ -8,7 +8,10 @@ import type { EdgeName, RequestView } from '../core/contracts/links.ts';
 import { requestKinds } from '../core/evidence/index.ts';
 import type { PlannedFault, TargetProbe } from './nemesis.ts';
 
-export type SelectableRequest = Pick<RequestView, 'edge' | 'kind' | 'key'>;
+export type SelectableRequest = Pick<RequestView, 'edge' | 'kind' | 'key'> & { readonly method?: string };
+
+/** `kind` may name one of these, so that a fault can be aimed at HTTP requests without `classify`. */
+const httpMethods: ReadonlySet<unknown> = new Set(['GET', 'HEAD', 'POST', 'PUT', 'PATCH', 'DELETE']);
 
 export interface LinkSelector {
   readonly description: string;
@@ -40,11 +43,13 @@ export const effectOptions = { ...linkOptions, kind: { ...linkOptions.kind, defa
  */
 export function membersToSelect(options: PlannedFault['options'], hasCommands = false): readonly string[] {
   const { kind = '', key = '' } = options;
-  return (kind === '' && key === '') || namesCommand(options, hasCommands) ? [] : ['classify'];
+  return ((kind === '' || httpMethods.has(kind)) && key === '') || namesCommand(options, hasCommands)
+    ? []
+    : ['classify'];
 }
 
 /** Is the fault aimed at what a protocol calls by its own name, instead of at a kind that checkers know? */
-export function namesCommand({ kind = '' }: PlannedFault['options'], hasCommands = false): boolean {
+function namesCommand({ kind = '' }: PlannedFault['options'], hasCommands = false): boolean {
   return hasCommands && !Object.values<unknown>(requestKinds).includes(kind);
 }
 
@@ -64,8 +69,10 @@ export function selectLinks(
   const covers = (edge: EdgeName): boolean => (from?.has(edge.from) ?? true) && (to?.has(edge.to) ?? true);
   return {
     description: `${wanted('from') || 'any node'}->${wanted('to') || 'any node'}${about === '' ? '' : ` (${about})`}`,
-    matches: ({ edge, kind: requestKind, key = '' }) =>
-      covers(edge) && (kind === '' || kind === requestKind) && key.startsWith(prefix),
+    matches: ({ edge, kind: requestKind, method, key = '' }) =>
+      covers(edge) &&
+      (kind === '' || kind === requestKind || (httpMethods.has(kind) && kind === method)) &&
+      key.startsWith(prefix),
     covers,
   };
 }

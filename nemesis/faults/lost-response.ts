@@ -14,7 +14,7 @@ import { takeAim } from '../aim.ts';
 import { startRecording } from '../fault-recorder.ts';
 import type { Nemesis, NemesisContext, PlannedFault } from '../nemesis.ts';
 import { readOptions } from '../options.ts';
-import { effectOptions, linkNameOf, membersToSelect, namesCommand, selectLinks } from '../select-links.ts';
+import { effectOptions, linkNameOf, membersToSelect, selectLinks } from '../select-links.ts';
 import { waitFor } from '../wait.ts';
 
 const label = 'response-dropped';
@@ -29,12 +29,10 @@ const options = {
 export const lostResponse: Nemesis = {
   name: 'lost-response',
   description: 'Lets some effects happen but drops the responses, so that callers retry with the same key.',
-  provenBy: 'complete responses that the proxies discarded, and later requests with the same idempotency keys',
+  provenBy: 'complete responses that the proxies discarded',
   options,
   actsOnCalls: () => true,
-  // Only the final state shows whether an effect happened once. What a command did, clients can read.
-  requires: (given, hasCommands) =>
-    namesCommand(given, hasCommands) ? [] : [...membersToSelect(given, hasCommands), 'finalReads'],
+  requires: membersToSelect,
   colour: '#0891b2',
   typicalDurationMs: () => 4000,
   inject,
@@ -143,11 +141,9 @@ async function inject(fault: PlannedFault, context: NemesisContext, signal: Abor
     );
   else {
     const retried = discarded.filter((loss) => wasRetried(loss, 1));
-    context.note(`${discarded.length} effects lost their response; callers retried ${retried.length} of them`);
-    recorder.prove(
-      'callers retried with the same idempotency keys',
-      retried.length > 0,
-      `${retried.length} of ${discarded.length} effects`,
+    // Not a proof: how callers react is for checkers to judge.
+    context.note(
+      `${discarded.length} effects lost their response; callers retried ${retried.length} with the same key`,
     );
   }
   return recorder.close(facts.lostResponse, {

@@ -359,6 +359,14 @@ describe('exactly-once, among other checkers', () => {
     expect(exactlyOnce.applies?.(evidenceOf({ nemeses: ['lost-response:kind=COMMIT'] }))).toBe(false);
   });
 
+  it('does not apply to a run without orders, even if it has effects and a final state', () => {
+    const { traffic } = run(golden);
+    const ledger = { ...goldenLedger, orders: [], payments: [] };
+    expect(exactlyOnce.applies?.(evidenceOf({ workload: 'set', nemeses: ['lost-response'], traffic, ledger }))).toBe(
+      false,
+    );
+  });
+
   it('does not make a run without duplicates unknown, but a violation still counts', async () => {
     const quiet = { ...run(without(again)), nemeses: ['pause-leader'] };
     expect((await composeVerdict(quiet, [exactlyOnce], noLimits)).notExercised).toHaveProperty('exactly-once');

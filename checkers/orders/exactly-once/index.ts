@@ -12,7 +12,7 @@ import { ordersPart } from '../../../core/evidence/orders.ts';
 import type { CheckResult } from '../../../core/history/index.ts';
 import type { Checker } from '../../checker.ts';
 import { collectFindings, copiedKeys, groupBy, invalidResult, isCopy, operationOf } from '../../evidence/index.ts';
-import { type EffectCall, effectCalls, orderCalls, stockMayBeEventual } from '../evidence/index.ts';
+import { concernsOrders, type EffectCall, effectCalls, orderCalls, stockMayBeEventual } from '../evidence/index.ts';
 import { checkAnswers } from './answers.ts';
 import { type Clause, clauses } from './clauses.ts';
 import { findDuplicates } from './proofs.ts';
@@ -32,11 +32,11 @@ export const exactlyOnce: Checker = {
   question,
   clauses,
   reads: (record) => record.kind === requestKinds.effect || isCopy(record),
-  // A response can also be lost in a system that promises nothing of effects, such as a database.
-  applies: ({ nemeses, faults, ledger, traffic }) =>
-    nemeses.some((name) => duplicatingNemeses.has(name.split(':', 1)[0] ?? name)) &&
-    !isAimedElsewhere(faults) &&
-    (ledger !== undefined || traffic.some(({ kind }) => kind === requestKinds.effect)),
+  applies: (evidence) =>
+    concernsOrders(evidence) &&
+    evidence.nemeses.some((name) => duplicatingNemeses.has(name.split(':', 1)[0] ?? name)) &&
+    !isAimedElsewhere(evidence.faults) &&
+    (evidence.ledger !== undefined || evidence.traffic.some(({ kind }) => kind === requestKinds.effect)),
   check: checkExactlyOnce,
 };
 

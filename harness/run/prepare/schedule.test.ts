@@ -105,6 +105,7 @@ describe('the schedule for a target that defines only its nodes', () => {
     'latency',
     'slow:targets=store-1',
     'error-burst:kind=',
+    'lost-response:kind=POST',
     'none',
   ])('can have faults of nodes and of all calls: %s', (nemesis) => {
     expect(() => planOf({ nemesis }, plain)).not.toThrow();
@@ -116,7 +117,7 @@ describe('the schedule for a target that defines only its nodes', () => {
     ['latency:kind=effect', '`classify`,'],
     ['latency:key=r-1', '`classify`,'],
     ['error-burst', '`classify`,'],
-    ['lost-response:kind=', '`finalReads`,'],
+    ['lost-response', '`classify`,'],
     ['duplicate', '`classify`, `finalReads`,'],
     ['retry-storm', '`retries`, `classify`,'],
     ['random-pair', '`leader`,'],
