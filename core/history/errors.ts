@@ -28,7 +28,10 @@ export const errorRegistry = {
     description: 'The node is not the leader and could not forward the request to it; nothing was attempted.',
   },
   overloaded: { definite: true, description: 'The node was overloaded and refused the request before it began.' },
-  unavailable: { definite: true, description: 'No quorum responded, and nothing was proposed.' },
+  unavailable: {
+    definite: true,
+    description: 'No quorum responded, or the connection was lost, before anything that could take effect was sent.',
+  },
   fenced: {
     definite: false,
     description: 'A replica refused the fencing token; another leader may still complete the operation.',

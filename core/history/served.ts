@@ -14,6 +14,7 @@ const unavailableCodes: ReadonlySet<string> = new Set([
   'connection-lost',
   'server-error',
   'unexpected-response',
+  'client-failed',
   'timeout',
   'interrupted',
 ]);

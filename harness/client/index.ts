@@ -20,11 +20,12 @@ export {
 } from './definition.ts';
 export { Effects } from './effects.ts';
 export { missingLibraries } from './libraries.ts';
-export { placesOf } from './places.ts';
+export { placesOf, redirectsOf } from './places.ts';
 export { Refusal, refused } from './refusal.ts';
 export { type RunClientsOptions, runClients } from './run-clients.ts';
 export { type ClientStats, type FunctionStats, noStats, sumOfStats } from './stats.ts';
-export { startThreadClient, type ThreadClient } from './thread/index.ts';
+export { startThreadClient, type ThreadClient, type ThreadClientOptions } from './thread/index.ts';
+export { thrownWhile } from './thrown.ts';
 export type {
   Attempt,
   ClientOperation,

@@ -23,3 +23,23 @@ export function placesOf(
     return [{ node: name, role, ...hostAndPortOf(url), address: new URL(direct).host }];
   });
 }
+
+/** The proxy for each `host:port` under which clients may hear of a node. */
+export type Redirects = ReadonlyMap<string, { readonly host: string; readonly port: number }>;
+
+/** `hostOf`: the host under which its peers know a node, if nodes have addresses of their own. */
+export function redirectsOf(
+  addresses: ReadonlyMap<string, string>,
+  endpoints: readonly Endpoint[],
+  hostOf: (node: string) => string | undefined,
+): Redirects {
+  return new Map(
+    endpoints.flatMap(({ node, url }) => {
+      const direct = addresses.get(node);
+      if (direct === undefined) return [];
+      const { host, port } = hostAndPortOf(direct);
+      const names = [host, hostOf(node) ?? host, ...(host === '127.0.0.1' ? ['localhost'] : [])];
+      return names.map((name) => [`${name.toLowerCase()}:${port}`, hostAndPortOf(url)] as const);
+    }),
+  );
+}

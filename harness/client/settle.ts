@@ -4,6 +4,7 @@
  */
 import { isDefinite } from '../../core/history/index.ts';
 import { Deadlines } from './deadlines.ts';
+import { thrownError } from './thrown.ts';
 import type { Attempt, ClientOperation, Outcome, WorkloadClient } from './types.ts';
 
 /** Time that a client has after its deadline to return an outcome of its own. After that the outcome is `timeout`. */
@@ -87,7 +88,7 @@ function invoke(
 }
 
 function clientThrew(error: unknown): Outcome {
-  return { type: 'info', error: { code: 'unexpected-response', message: `the client threw: ${String(error)}` } };
+  return { type: 'info', error: thrownError('connected', String(error)) };
 }
 
 /**

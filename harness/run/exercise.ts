@@ -5,7 +5,7 @@
 import { messageOf } from '../../core/util/message-of.ts';
 import { deploy } from './deploy/index.ts';
 import { load } from './load/index.ts';
-import { remarkOnLoad } from './load/remarks.ts';
+import { remarkOnLinks, remarkOnLoad } from './load/remarks.ts';
 import type { Run } from './run.ts';
 import { settle } from './settle/index.ts';
 
@@ -50,6 +50,7 @@ async function tearDown(run: Run): Promise<void> {
   await attempt(() => evidence.throwIfLost());
   for (const part of [links, traffic, connections, signals, recorder]) await attempt(() => part.close());
   evidence.stop();
+  if (!run.hasFailed) remarkOnLinks(run);
   if (!run.hasFailed && failures.length === 0) return;
   for (const leftover of seen.leftovers) observer.note(`not cleaned up: ${leftover}; try \`harness recover\``);
   if (!run.hasFailed) throw failures[0];

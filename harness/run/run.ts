@@ -15,6 +15,7 @@ import type { DeploymentOptions } from '../targets/index.ts';
 import { type EvidenceWatch, watchEvidence } from './evidence-watch.ts';
 import { guard } from './guard.ts';
 import type { RunObserver } from './io.ts';
+import { clientBytesOf } from './load/bypass.ts';
 import type { PreparedRun } from './prepare/index.ts';
 import { entryNamed } from './registry.ts';
 import { createRemarks, type Remarks } from './remarks.ts';
@@ -80,6 +81,8 @@ export interface Run extends PreparedRun, RunPlace {
   readonly recorder: Recorder;
   readonly traffic: JsonLinesFile;
   readonly connections: JsonLinesFile;
+  /** What the links of clients carried, on connections that have ended. */
+  clientBytes(): number;
   readonly signals: JsonLinesFile;
   readonly evidence: EvidenceWatch;
   readonly deploymentOptions: DeploymentOptions;
@@ -120,13 +123,17 @@ export function openRun(prepared: PreparedRun, place: RunPlace): Run {
   driver.onLost((reason) => evidence.lose(reason));
   const traffic = openJsonLines(file(largeFileName(runFiles.traffic, config)));
   const connections = openJsonLines(file(largeFileName(runFiles.connections, config)));
+  let clientBytes = 0;
   const links = createProxyPlane({
     protocol: registry.protocol,
     now: clock.now,
     classify: target.classify ?? (() => ({})),
     ...defined({ headerNames: target.headerNames }),
     onRecord: (record) => evidence.keep(() => traffic.append(record)),
-    onConnection: (record) => evidence.keep(() => connections.append(record)),
+    onConnection: (record) => {
+      clientBytes += clientBytesOf(record);
+      evidence.keep(() => connections.append(record));
+    },
   });
   driver.onExit((node) => links.nodeEnded(node));
   const windows = createWindows(clock.now);
@@ -145,6 +152,7 @@ export function openRun(prepared: PreparedRun, place: RunPlace): Run {
     recorder: createRecorder({ path: file(runFiles.history), now: clock.now }),
     traffic,
     connections,
+    clientBytes: () => clientBytes,
     signals: openJsonLines(file(largeFileName(runFiles.signals, config))),
     evidence,
     deploymentOptions: deploymentOptionsOf(prepared),

@@ -17,6 +17,9 @@ export interface QueryReply {
 /** Connections were lost, servers were shut down, or the server itself doesn't know. */
 const uncertainCodes = /^(?:08|57P|58|XX|40003)/;
 
+/** The server's goodbye. It comes as the error of a statement, a moment before the connection ends. */
+const goodbyeCodes = /^(?:08|57P)/;
+
 /** The server's function that waits for replicas. Names of functions are the same in every language. */
 const waitForReplica = 'SyncRepWaitForLSN';
 
@@ -90,10 +93,12 @@ export class Connection {
   async send(text: string, values: readonly unknown[] = []): Promise<QueryReply> {
     if (this.#isLost) throw new Error('the connection to the server was lost before this statement');
     this.#replicaIsBehind = false;
+    const reply = await this.#client.query<Row>(text, [...values]).catch((error: { readonly code?: unknown }) => {
+      if (goodbyeCodes.test(String(error.code))) this.#isLost = true;
+      throw error;
+    });
     // `pg` returns a list of results if there were several statements.
-    const results = [
-      (await this.#client.query<Row>(text, [...values])) as pg.QueryResult<Row> | pg.QueryResult<Row>[],
-    ].flat();
+    const results = [reply as pg.QueryResult<Row> | pg.QueryResult<Row>[]].flat();
     if (this.#replicaIsBehind)
       throw new Error('the server committed, but stopped waiting for its replica, which may not know of it');
     return { rows: results.at(-1)?.rows ?? [], done: results.map(({ command }) => command) };
@@ -101,7 +106,10 @@ export class Connection {
 
   /** Ends a transaction that failed. A connection that can't do that is of no more use. */
   async rollBack(): Promise<void> {
-    await this.send('rollback').catch(() => this.#socket.destroy());
+    await this.send('rollback').catch(() => {
+      this.#isLost = true;
+      this.#socket.destroy();
+    });
   }
 
   /** Does this error of a statement, or of COMMIT, prove that the server rolled it back? */

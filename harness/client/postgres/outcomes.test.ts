@@ -132,6 +132,16 @@ test.skipIf(findPostgresql() === undefined)('claims only what the server did', a
         }),
     ],
     [
+      'a commit behind nested comments',
+      'info 1',
+      (db) =>
+        db.transaction(async (tx) => {
+          await tx.query('insert into done values (1)');
+          await tx.query('/* a /* b */ */ commit');
+          await tx.query('insert into done values (1)');
+        }),
+    ],
+    [
       'an error of other code',
       'info',
       (db) =>
@@ -185,6 +195,13 @@ test.skipIf(findPostgresql() === undefined)('claims only what the server did', a
   const slow: Work = (db) => db.query('insert into done select 1 from pg_sleep(60)');
   expect(await whileItWaits(session, 'cancel', slow), 'cancelled').toBe('fail');
   expect(await whileItWaits(session, 'terminate', slow), 'its connection was ended').toBe('info');
+
+  const dismissed = await open();
+  const isOpenAtGoodbye = await dismissed
+    .query('select pg_terminate_backend(pg_backend_pid())')
+    .catch(() => client.isOpen?.(dismissed));
+  expect(isOpenAtGoodbye).toBe(false);
+  expect(await judge(dismissed, insert), 'no connection is left').toBe('fail');
 
   const idle = await open();
   await admin.query('select pg_terminate_backend($1)', [await pidOf(idle)]);

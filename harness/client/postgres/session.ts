@@ -24,7 +24,7 @@ export class Session implements Postgres {
     this.#mustBeOutside(
       'statements of a transaction go to the argument of its function: db.transaction((tx) => tx.query(…))',
     );
-    return this.#effects.possible(
+    return this.#possible(
       async () => {
         const { rows, done } = await this.connection.send(text, values);
         if (done.some((command) => beginnings.has(command)))
@@ -71,7 +71,7 @@ export class Session implements Postgres {
 
   async #commit(): Promise<void> {
     let isRolledBack = false;
-    await this.#effects.possible(
+    await this.#possible(
       async () => {
         const { done } = await this.connection.send('commit');
         // The server answers the commit of a failed transaction without an error.
@@ -80,6 +80,14 @@ export class Session implements Postgres {
       },
       (error) => isRolledBack || this.connection.provesRollback(error),
     );
+  }
+
+  /** On a connection that is lost already, nothing is sent. */
+  #possible<Result>(
+    send: () => Promise<Result>,
+    excludes: (error: unknown) => Promise<boolean> | boolean,
+  ): Promise<Result> {
+    return this.connection.isOpen ? this.#effects.possible(send, excludes) : this.#effects.none(send);
   }
 
   #mustBeOutside(advice: string): void {

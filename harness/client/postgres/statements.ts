@@ -2,7 +2,7 @@
  * What the text of a statement tells about its effects. Where the text leaves a doubt, the answer is the careful one.
  */
 
-const leadingComments = /^(?:\s|--[^\n]*\n|\/\*(?:(?!\/\*)[\s\S])*?\*\/)+/;
+const leadingComments = /^(?:\s|--[^\n\r]*[\n\r]|\/\*(?:(?!\/\*)[\s\S])*?\*\/)+/;
 
 /** These happen as a whole or not at all. `CALL` and `DO` may commit what they did before their error. */
 const atomic = /^(?:select|insert|update|delete|merge|with|values|table|truncate)\b/i;
@@ -18,5 +18,7 @@ export function isAtomic(text: string): boolean {
 const ending = /^(?:commit|end|abort|prepare\s+transaction|rollback(?!\s+(?:(?:work|transaction)\s+)?to\b))\b/i;
 
 export function mayEndTransaction(text: string): boolean {
-  return ending.test(text.replace(leadingComments, '')) || secondStatement.test(text);
+  const statement = text.replace(leadingComments, '');
+  // Comments within comments are left over, and anything may follow them.
+  return ending.test(statement) || statement.startsWith('/*') || secondStatement.test(text);
 }

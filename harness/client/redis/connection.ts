@@ -42,6 +42,11 @@ export async function openConnection(
   }
 }
 
+/** The status of `ioredis` is still `ready` for a moment after its socket has ended. */
+export function isOpen({ status, stream }: Client): boolean {
+  return status === 'ready' && stream.writable;
+}
+
 function addressOf({ host, port }: ClientPlace) {
   return { host, port };
 }

@@ -5,7 +5,7 @@
 import { z } from 'zod';
 import { requireShape } from '../../definition-problem.ts';
 import type { OwnClient } from '../index.ts';
-import { openConnection } from './connection.ts';
+import { isOpen, openConnection } from './connection.ts';
 import { insideOf, openSession } from './session.ts';
 import type { Redis, RedisOptions } from './types.ts';
 import { workloads } from './workloads.ts';
@@ -26,7 +26,7 @@ export function redis(options: RedisOptions = {}): OwnClient<Redis> {
   return {
     libraries: ['ioredis'],
     connect: async (place, context) => openSession(await openConnection(place, options, context)),
-    isOpen: (session) => insideOf(session).client.status === 'ready',
+    isOpen: (session) => isOpen(insideOf(session).client),
     close: (session) => insideOf(session).client.disconnect(),
     forOperation: (session) => openSession(insideOf(session).client),
     isRefusal: (error, session) => insideOf(session).effects.areExcludedBy(error),

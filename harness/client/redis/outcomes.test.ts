@@ -6,6 +6,8 @@ import { freePort } from '../../../tests/test-support/postgresql.ts';
 import { askRedis, hasRedis, serveRedis } from '../../../tests/test-support/redis.ts';
 import { performWorkloads } from '../../../tests/test-support/workload-calls.ts';
 import { type Redis, redis } from './index.ts';
+import { scripts } from './scripts.ts';
+import { insideOf } from './session.ts';
 
 const client = redis();
 const context = {
@@ -63,6 +65,11 @@ test.skipIf(!hasRedis())('claims only what the server did', async () => {
       'info 1',
       (db) => db.eval("redis.call('sadd', 'done', 1) redis.call('sadd', 'text', 1)", 0),
     ],
+    [
+      'an error that a script makes up',
+      'info 1',
+      (db) => db.call('EVAL', "redis.call('sadd', 'done', 1) return redis.error_reply('BUSY but stored')", 0),
+    ],
     ['an error in a transaction', 'info 1', (db) => db.multi(['sadd', 'done', 1], ['sadd', 'text', 1])],
     ['a transaction that the server discards', 'fail', (db) => db.multi(['sadd', 'done', 1], ['nonsense'])],
   ];
@@ -80,9 +87,19 @@ test.skipIf(!hasRedis())('claims only what the server did', async () => {
   }
   await askRedis(port, 'replicaof', '127.0.0.1', String(await freePort()));
   expect(await judge(session, add), 'a replica').toBe('fail');
+  expect(await judge(session, (db) => db.eval(scripts.use, 1, 'token', 1)), 'a script of ours').toBe('fail');
   await askRedis(port, 'replicaof', 'no', 'one');
 
   await performWorkloads(client, session, context.library);
+
+  // `ioredis` learns of the end of its socket only in a later turn.
+  const ended = await open(port);
+  const endsFirst: Work = (db) => {
+    insideOf(db).client.stream.end();
+    expect(client.isOpen?.(db)).toBe(false);
+    return add(db);
+  };
+  expect(await judge(ended, endsFirst), 'a closed stream').toBe('fail');
 
   const idle = await open(port);
   await askRedis(port, 'client', 'kill', 'type', 'normal');

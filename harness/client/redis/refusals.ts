@@ -1,4 +1,6 @@
 /** Which errors of a server prove that it did nothing? Those that it sends before it runs a command. */
+import { scripts } from './scripts.ts';
+import type { Command } from './types.ts';
 
 /** A proxy in front of the server may send `ERR` for anything, also for a server that it lost. */
 const beforeRunning =
@@ -7,10 +9,13 @@ const beforeRunning =
 /** In a script, the commands before this one have happened. */
 const ofOneCommand = /^(?:WRONGTYPE|NOPERM)\b/;
 
-const scripts: ReadonlySet<string> = new Set(['eval', 'evalsha', 'fcall']);
+/** The variants that end in `_RO` can't write. */
+const runsScript = /^(?:eval|evalsha|fcall)$/i;
+const ownScripts: ReadonlySet<unknown> = new Set(Object.values(scripts));
 
-/** `command` in lower case. */
-export function provesNothingHappened(error: unknown, command: string): boolean {
+export function provesNothingHappened(error: unknown, [name, script]: Command): boolean {
   if (!(error instanceof Error) || error.name !== 'ReplyError') return false;
-  return beforeRunning.test(error.message) || (!scripts.has(command) && ofOneCommand.test(error.message));
+  // A script can return any error after it has written. Only of our own do we know that they don't.
+  if (runsScript.test(name)) return ownScripts.has(script) && beforeRunning.test(error.message);
+  return beforeRunning.test(error.message) || ofOneCommand.test(error.message);
 }

@@ -1,6 +1,7 @@
 /** What the functions of a target work with. It keeps account of what each operation may have changed. */
 import type { Redis as Client } from 'ioredis';
 import { Effects } from '../index.ts';
+import { isOpen } from './connection.ts';
 import { provesNothingHappened } from './refusals.ts';
 import type { Command, Part, Redis } from './types.ts';
 
@@ -19,8 +20,8 @@ export function insideOf(session: Redis): Inside {
 
 export function openSession(client: Client): Redis {
   const effects = new Effects();
-  const send = <Reply>(command: string, ask: () => Promise<Reply>): Promise<Reply> => {
-    if (client.status !== 'ready')
+  const send = <Reply>(command: Command, ask: () => Promise<Reply>): Promise<Reply> => {
+    if (!isOpen(client))
       return effects.none(() => Promise.reject(new Error('the connection was lost before this command')));
     return effects.possible(ask, (error) => {
       // The Sentinels know another primary by now, or soon will.
@@ -30,7 +31,7 @@ export function openSession(client: Client): Redis {
     });
   };
   const run = (command: string, parts: readonly Part[]): Promise<unknown> =>
-    send(command.toLowerCase(), () => client.call(command, ...parts));
+    send([command, ...parts], () => client.call(command, ...parts));
   const session = new Proxy(
     {},
     {
@@ -38,7 +39,7 @@ export function openSession(client: Client): Redis {
         // A value with a function `then` would be taken for a promise.
         if (typeof name !== 'string' || name === 'then') return undefined;
         if (name === 'multi')
-          return (...commands: readonly Command[]) => send('exec', () => transaction(client, commands));
+          return (...commands: readonly Command[]) => send(['exec'], () => transaction(client, commands));
         if (name === 'call') return (...[command, ...parts]: Command) => run(command, parts);
         return (...parts: readonly Part[]) => run(name, parts);
       },

@@ -3,6 +3,7 @@
  * and what has no key is set up anew, so that the server may contain the data of earlier runs.
  */
 import { refused, type WorkloadCalls } from '../index.ts';
+import { scripts } from './scripts.ts';
 import type { Redis } from './types.ts';
 
 type Calls = WorkloadCalls<Redis>;
@@ -21,9 +22,7 @@ const registers: Calls = {
     write: ({ key, value }, redis) => redis.set(own(key), value),
     cas: async ({ key, value: [expected, value] }, redis) => {
       if (expected === null) return (await redis.set(own(key), value, 'NX')) !== null;
-      const script =
-        "if redis.call('get', KEYS[1]) ~= ARGV[1] then return 0 end redis.call('set', KEYS[1], ARGV[2]) return 1";
-      return (await redis.eval(script, 1, own(key), expected, value)) === 1;
+      return (await redis.eval(scripts.cas, 1, own(key), expected, value)) === 1;
     },
   },
 };
@@ -36,12 +35,7 @@ const bank: Calls = {
     ),
   operations: {
     transfer: async ({ value: { from, to, amount } }, redis) => {
-      const script = `
-        if tonumber(redis.call('hget', KEYS[1], ARGV[1])) < tonumber(ARGV[3]) then return 0 end
-        redis.call('hincrby', KEYS[1], ARGV[1], '-' .. ARGV[3])
-        redis.call('hincrby', KEYS[1], ARGV[2], ARGV[3])
-        return 1`;
-      if ((await redis.eval(script, 1, accounts, from, to, amount)) === 0) throw refused('too little money');
+      if ((await redis.eval(scripts.transfer, 1, accounts, from, to, amount)) === 0) throw refused('too little money');
     },
     read: (_, redis) => redis.hgetall(accounts),
   },
@@ -81,29 +75,14 @@ const log: Calls = {
 const lock: Calls = {
   operations: {
     acquire: async ({ key }, redis) => {
-      // Only the client that gets the lock may raise the token, or an older token would follow a newer one.
-      const script = `
-        if redis.call('exists', KEYS[1]) == 1 then return 0 end
-        local token = redis.call('incr', KEYS[2])
-        redis.call('set', KEYS[1], token, 'NX', 'PX', ARGV[1])
-        return token`;
-      const token = await redis.eval(script, 2, own(key), `${own(key)}:token`, leaseMs);
+      const token = await redis.eval(scripts.acquire, 2, own(key), `${own(key)}:token`, leaseMs);
       return token === 0 ? false : token;
     },
     use: async ({ key, value: token }, redis) => {
-      const script = `
-        if tonumber(redis.call('get', KEYS[1]) or '0') > tonumber(ARGV[1]) then return 0 end
-        redis.call('set', KEYS[1], ARGV[1])
-        return 1`;
-      if ((await redis.eval(script, 1, `${own(key)}:protected`, token)) === 0) throw refused('a newer token was there');
+      if ((await redis.eval(scripts.use, 1, `${own(key)}:protected`, token)) === 0)
+        throw refused('a newer token was there');
     },
-    release: ({ key, value: token }, redis) =>
-      redis.eval(
-        "if redis.call('get', KEYS[1]) == ARGV[1] then return redis.call('del', KEYS[1]) end return 0",
-        1,
-        own(key),
-        token,
-      ),
+    release: ({ key, value: token }, redis) => redis.eval(scripts.release, 1, own(key), token),
   },
 };
 

@@ -24,6 +24,7 @@ export interface ThreadClientOptions {
   };
   readonly endpoints: readonly Endpoint[];
   readonly nodes?: readonly NodePlace[];
+  readonly redirects?: ThreadData['redirects'];
   readonly options?: ThreadData['options'];
   readonly random: Random;
   /** Gets what the client prints. On standard output it could be taken for a result of the harness. */
@@ -143,10 +144,10 @@ class Client implements ThreadClient {
   }
 
   #start(): Thread {
-    const { file, workload, nodes = [], options = {}, logFile } = this.#options;
+    const { file, workload, nodes = [], redirects = new Map(), options = {}, logFile } = this.#options;
     const { name, functions, initial } = workload;
     return startThread(
-      { file, workload: { name, functions: Object.keys(functions), initial }, nodes, options },
+      { file, workload: { name, functions: Object.keys(functions), initial }, nodes, redirects, options },
       logFile,
       {
         onReply: (reply) => this.#open.get(reply.id)?.(reply),

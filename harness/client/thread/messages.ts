@@ -1,6 +1,7 @@
 /** What the harness and the thread of a user's client tell each other. */
 import type { ErrorCode } from '../../../core/history/index.ts';
 import type { CallContext, NodePlace } from '../definition.ts';
+import type { Redirects } from '../places.ts';
 import type { ClientOperation, Endpoint } from '../types.ts';
 
 export interface ThreadData {
@@ -8,6 +9,7 @@ export interface ThreadData {
   readonly file: string;
   readonly workload: { readonly name: string; readonly functions: readonly string[]; readonly initial: unknown };
   readonly nodes: readonly NodePlace[];
+  readonly redirects: Redirects;
   readonly options: CallContext['options'];
   /** One number that the thread keeps raising, to show that its code doesn't block it. */
   readonly heartbeat: SharedArrayBuffer;

@@ -3,13 +3,26 @@ import type { Process } from '../../../core/history/index.ts';
 import type { CallContext, ClientPlace, NodePlace, OwnClient } from '../definition.ts';
 import { hostAndPortOf } from '../places.ts';
 import type { Endpoint } from '../types.ts';
+import { watchingConnections } from './sockets.ts';
 
 /** No session could be opened, so the operation never began. */
 export class NoSession extends Error {}
 
 interface Entry {
   readonly node: string;
-  readonly session: Promise<unknown>;
+  readonly session: unknown;
+  /** How often the connections that `connect` opened have ended: in all, and before an operation that succeeded. */
+  readonly ends: { all: number; survived: number };
+}
+
+/** The session of one operation. A read may end after its deadline, when its client has the next session already. */
+export interface Lease {
+  readonly session: unknown;
+  /** Has a connection of the session ended, without the session having worked since? */
+  isDisconnected(): boolean;
+  succeeded(): void;
+  /** Closes this session, and never a later one. */
+  drop(): void;
 }
 
 export class Sessions {
@@ -25,21 +38,39 @@ export class Sessions {
   }
 
   /** Rejects with `NoSession` if the client can't connect before the signal aborts. */
-  async of(process: Process, endpoint: Endpoint, context: CallContext): Promise<unknown> {
+  async lease(process: Process, endpoint: Endpoint, context: CallContext): Promise<Lease> {
+    const entry = await this.#entryOf(process, endpoint, context);
+    const { session, ends } = entry;
+    const endsBefore = ends.all;
+    const drop = (): void => this.#drop(process, entry);
+    // The function may ignore the signal for ever. Its connection must not outlive the operation.
+    context.signal.addEventListener('abort', drop, { once: true });
+    return {
+      session,
+      isDisconnected: () => ends.all > ends.survived,
+      succeeded: () => {
+        ends.survived = endsBefore;
+      },
+      drop,
+    };
+  }
+
+  async #entryOf(process: Process, endpoint: Endpoint, context: CallContext): Promise<Entry> {
     const known = this.#entries.get(process);
-    if (known?.node === endpoint.node) {
-      const opened = await known.session;
-      if (this.#client.isOpen?.(opened) !== false) return opened;
-    }
-    if (known !== undefined) this.drop(process);
-    const session = this.open(endpoint, context);
-    this.#entries.set(process, { node: endpoint.node, session });
-    try {
-      return await session;
-    } catch (error) {
-      if (this.#entries.get(process)?.session === session) this.#entries.delete(process);
-      throw error;
-    }
+    if (known?.node === endpoint.node && this.#client.isOpen?.(known.session) !== false) return known;
+    if (known !== undefined) this.#drop(process, known);
+    const ends = { all: 0, survived: 0 };
+    const session = await watchingConnections(
+      () => this.open(endpoint, context),
+      () => {
+        ends.all += 1;
+      },
+    );
+    // What ended while the session was opened, such as a request to log in, isn't its connection.
+    ends.survived = ends.all;
+    const entry = { node: endpoint.node, session, ends };
+    this.#entries.set(process, entry);
+    return entry;
   }
 
   async open(endpoint: Endpoint, context: CallContext): Promise<unknown> {
@@ -65,14 +96,10 @@ export class Sessions {
     }
   }
 
-  drop(process: Process): void {
-    const entry = this.#entries.get(process);
-    if (entry === undefined) return;
+  #drop(process: Process, entry: Entry): void {
+    if (this.#entries.get(process) !== entry) return;
     this.#entries.delete(process);
-    entry.session.then(
-      (session) => this.close(session),
-      () => undefined,
-    );
+    void this.close(entry.session);
   }
 
   /** Never rejects: a broken connection can't be closed properly. */
@@ -87,15 +114,7 @@ export class Sessions {
   async closeAll(): Promise<void> {
     const entries = [...this.#entries.values()];
     this.#entries.clear();
-    await Promise.all(
-      entries.map(async ({ session }) => {
-        const opened = await session.then(
-          (value) => ({ value }),
-          () => undefined,
-        );
-        if (opened !== undefined) await this.close(opened.value);
-      }),
-    );
+    await Promise.all(entries.map(({ session }) => this.close(session)));
   }
 
   #placeOf(endpoint: Endpoint): ClientPlace {

@@ -15,12 +15,13 @@ import {
   type WorkloadCalls,
 } from '../definition.ts';
 import { importLibrary } from '../libraries.ts';
-import { Refusal } from '../refusal.ts';
 import { heartbeatMs, type Order, type Reply, type ThreadData } from './messages.ts';
-import { plainJson } from './plain-data.ts';
+import { perform } from './perform.ts';
 import { NoSession, Sessions } from './sessions.ts';
+import { interceptConnections } from './sockets.ts';
 
-const { file, workload, nodes, options, heartbeat } = workerData as ThreadData;
+const { file, workload, nodes, redirects, options, heartbeat } = workerData as ThreadData;
+interceptConnections(redirects);
 const beats = new Int32Array(heartbeat);
 setInterval(() => Atomics.add(beats, 0, 1), heartbeatMs).unref();
 
@@ -47,35 +48,11 @@ async function load(): Promise<Properties> {
 
 function serve({ client = addressOnly, calls, teardown }: Properties): void {
   const sessions = new Sessions(client, nodes, strayError);
-  const open = new Map<number, { abort(): void }>();
+  const open = new Map<number, AbortController>();
+  const performer = { client, operations: calls.operations, sessions };
   const state: InitialState = { workload: workload.name, initial: workload.initial };
   const library = (name: string): Promise<unknown> => importLibrary(name, file);
   const contextOf = (signal: AbortSignal): CallContext => ({ workload: workload.name, options, signal, library });
-
-  const invoke = async (
-    { id, operation, endpoint }: Extract<Order, { does: 'invoke' }>,
-    signal: AbortSignal,
-  ): Promise<Reply> => {
-    const { process } = operation;
-    let session: unknown;
-    try {
-      const context = contextOf(signal);
-      session = await sessions.of(process, endpoint, context);
-      session = client.forOperation?.(session) ?? session;
-      const json = plainJson(await calls.operations[operation.f]?.(operation, session, context));
-      return { says: 'done', id, ...(json === undefined ? {} : { json }) };
-    } catch (error) {
-      if (error instanceof NoSession) return { says: 'failed', id, code: 'connection-refused', message: error.message };
-      if (error instanceof Refusal) return { says: 'failed', id, code: error.code, message: error.message };
-      if (client.isRefusal?.(error, session) === true)
-        return { says: 'failed', id, code: 'refused', message: messageOf(error) };
-      sessions.drop(process);
-      const isLost = session !== undefined && client.isOpen?.(session) === false;
-      return { says: 'failed', id, code: isLost ? 'connection-lost' : codeOf(error), message: messageOf(error) };
-    } finally {
-      if (signal.aborted) sessions.drop(process);
-    }
-  };
 
   const once = async (
     { does, id, endpoint }: Extract<Order, { does: 'setup' | 'teardown' }>,
@@ -101,7 +78,8 @@ function serve({ client = addressOnly, calls, teardown }: Properties): void {
 
   const obey = async (order: Order): Promise<void> => {
     if (order.does === 'abort') {
-      open.get(order.id)?.abort();
+      // `fetch` rejects with this reason.
+      open.get(order.id)?.abort(new DOMException('the deadline of the operation has passed', 'TimeoutError'));
       return;
     }
     if (order.does === 'close') {
@@ -110,40 +88,13 @@ function serve({ client = addressOnly, calls, teardown }: Properties): void {
       return;
     }
     const controller = new AbortController();
-    open.set(order.id, {
-      abort: () => {
-        // `fetch` rejects with this reason. Its name keeps a late response from counting as a wrong one.
-        controller.abort(new DOMException('the deadline of the operation has passed', 'TimeoutError'));
-        // The function may ignore the signal for ever. Its connection must not outlive the operation.
-        if (order.does === 'invoke') sessions.drop(order.operation.process);
-      },
-    });
-    const reply =
-      order.does === 'invoke' ? await invoke(order, controller.signal) : await once(order, controller.signal);
+    open.set(order.id, controller);
+    const { signal } = controller;
+    const reply = await (order.does === 'invoke' ? perform(performer, order, contextOf(signal)) : once(order, signal));
     open.delete(order.id);
     say(reply);
   };
   parentPort?.on('message', (order: Order) => void obey(order));
-}
-
-const networkErrors: ReadonlySet<unknown> = new Set([
-  'ECONNRESET',
-  'ECONNREFUSED',
-  'ECONNABORTED',
-  'EPIPE',
-  'ETIMEDOUT',
-  'EHOSTUNREACH',
-  'ENETUNREACH',
-  'UND_ERR_SOCKET',
-]);
-
-/** After any of them the operation may have happened. The code only says why its outcome is unknown. */
-function codeOf(error: unknown): 'connection-lost' | 'timeout' | 'unexpected-response' {
-  for (let cause = error; cause instanceof Error; cause = cause.cause) {
-    if (cause.name === 'AbortError' || cause.name === 'TimeoutError') return 'timeout';
-    if ('code' in cause && networkErrors.has(cause.code)) return 'connection-lost';
-  }
-  return 'unexpected-response';
 }
 
 try {

@@ -6,7 +6,15 @@ import path from 'node:path';
 import { withDeadline } from '../../../core/util/deadline.ts';
 import { InfrastructureError } from '../../../core/util/infrastructure-error.ts';
 import { messageOf } from '../../../core/util/message-of.ts';
-import { callsFor, placesOf, startThreadClient, type ThreadClient, type WorkloadClient } from '../../client/index.ts';
+import {
+  callsFor,
+  placesOf,
+  redirectsOf,
+  startThreadClient,
+  type ThreadClient,
+  type ThreadClientOptions,
+  type WorkloadClient,
+} from '../../client/index.ts';
 import { createRandom } from '../../generator/index.ts';
 import { optionValuesOf, requestsFor } from '../../targets/index.ts';
 import type { Deployment } from '../deploy/index.ts';
@@ -21,28 +29,33 @@ export async function openClient(
   deployment: Deployment,
   purpose: string,
 ): Promise<WorkloadClient | ThreadClient> {
-  const { config, registry, target, workload, links, observer, directory } = run;
+  const { config, registry, target, workload, links } = run;
   const random = createRandom(config.seed, `workload/${workload.name}/${purpose}`);
-  const endpoints = deployment.clientUrls;
-  if (target.file === undefined || callsFor(target, workload) === undefined)
-    return registry.createClient({
-      endpoints,
-      operations: workload.functions,
-      requests: requestsFor(target, workload.name),
-      random,
-      connect: links.connect,
-    });
-  const logFile = path.join(directory, runFiles.clientLog);
-  const nodes = placesOf(deployment.nodes, deployment.addresses, endpoints);
-  const options = optionValuesOf(target, config.targetOptions);
-  return startThreadClient({
-    file: target.file,
-    workload,
-    endpoints,
-    nodes,
-    options,
+  if (target.file !== undefined && callsFor(target, workload) !== undefined)
+    return startThread(run, deployment, { file: target.file, workload, random });
+  return registry.createClient({
+    endpoints: deployment.clientUrls,
+    operations: workload.functions,
+    requests: requestsFor(target, workload.name),
     random,
-    logFile,
+    connect: links.connect,
+  });
+}
+
+function startThread(
+  { config, target, driver, observer, directory }: Run,
+  { nodes, addresses, clientUrls: endpoints }: Deployment,
+  options: Pick<ThreadClientOptions, 'file' | 'workload' | 'random'>,
+): Promise<ThreadClient> {
+  const hostOf = (node: string): string | undefined =>
+    'attach' in driver ? undefined : driver.addresses?.nameOf(node);
+  return startThreadClient({
+    ...options,
+    endpoints,
+    nodes: placesOf(nodes, addresses, endpoints),
+    redirects: redirectsOf(addresses, endpoints, hostOf),
+    options: optionValuesOf(target, config.targetOptions),
+    logFile: path.join(directory, runFiles.clientLog),
     note: observer.note,
   }).catch((error: unknown) => {
     throw new InfrastructureError(
@@ -54,23 +67,31 @@ export async function openClient(
   });
 }
 
-/**
- * Runs the target's `setup` or `teardown`, if its operations are functions. Rejects with an `InfrastructureError` that
- * names it.
- */
+/** Runs the target's `setup` or `teardown`. Rejects with an `InfrastructureError` that names it. */
 export async function runOnce(
   does: 'setup' | 'teardown',
   client: WorkloadClient | ThreadClient,
-  { target, signal }: Run,
+  run: Run,
+  deployment: Deployment,
 ): Promise<void> {
-  if (!('once' in client)) return;
-  try {
-    await withDeadline(does === 'setup' ? signal : new AbortController().signal, onceTimeoutMs, (deadline) =>
-      client.once(does, deadline),
-    );
-  } catch (error) {
-    throw new InfrastructureError('deploy', `\`${does}\` of ${target.name} failed: ${messageOf(error)}`, undefined, {
-      cause: error,
+  const { config, target, workload, signal } = run;
+  if ('once' in client) {
+    try {
+      await withDeadline(does === 'setup' ? signal : new AbortController().signal, onceTimeoutMs, (deadline) =>
+        client.once(does, deadline),
+      );
+    } catch (error) {
+      throw new InfrastructureError('deploy', `\`${does}\` of ${target.name} failed: ${messageOf(error)}`, undefined, {
+        cause: error,
+      });
+    }
+  } else if (target.file !== undefined && target[does] !== undefined) {
+    // The operations are requests, so this function gets a thread that performs none.
+    const thread = await startThread(run, deployment, {
+      file: target.file,
+      workload: { ...workload, functions: {} },
+      random: createRandom(config.seed, does),
     });
+    await runOnce(does, thread, run, deployment).finally(() => thread.close());
   }
 }

@@ -82,7 +82,7 @@ export async function load(run: Run, deployment: Deployment): Promise<void> {
 async function readyClient(run: Run, deployment: Deployment): Promise<WorkloadClient> {
   const client = await openClient(run, deployment, 'homes');
   try {
-    await runOnce('setup', client, run);
+    await runOnce('setup', client, run, deployment);
     return client;
   } catch (error) {
     await client.close();

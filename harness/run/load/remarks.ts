@@ -1,6 +1,8 @@
 /** Remarks on the load: figures that differ from the configuration, and operations that never succeeded. */
 import { type ClientStats, noStats } from '../../client/index.ts';
 import type { Run } from '../run.ts';
+import { doubtOfBypass } from './bypass.ts';
+import { doubtsOfReads } from './doubtful-reads.ts';
 import { longestStandstillNs } from './standstill.ts';
 
 /** A smaller share of operations that were not started makes no visible difference to any figure. */
@@ -27,8 +29,15 @@ export function remarkOnLoad(run: Run): void {
   }
   remarkOnStandstill(run);
   doubtIfNoneSucceeded(run, stats);
-  doubtUnrecognisedResponses(run, stats);
+  const reads = { history: run.recorder.operations, faults: run.seen.faults, workload: run.workload };
+  if (!run.signal.aborted) for (const text of doubtsOfReads(reads)) run.doubt(text);
   doubtIfReadsFindNothing(run);
+}
+
+/** Needs the links to be closed, because only then are their bytes counted. */
+export function remarkOnLinks({ recorder, seen, workload, clientBytes, doubt }: Run): void {
+  const text = doubtOfBypass({ history: recorder.operations, faults: seen.faults, workload }, clientBytes());
+  if (text !== undefined) doubt(text);
 }
 
 function remarkOnStandstill({ config, workload, recorder, remarks }: Run): void {
@@ -55,29 +64,6 @@ function doubtIfNoneSucceeded({ workload, recorder, signal, doubt }: Run, { byFu
     const error = recorder.operations.find((operation) => operation.f === f && operation.error !== undefined)?.error;
     const reason = error === undefined ? '' : `; the first error: ${error.code}, ${error.message}`;
     doubt(`none of ${invoked} ${f} operations succeeded${reason}`);
-  }
-}
-
-/**
- * Finds reads that got a response which the target definition doesn't recognise as a result. Such reads tell checkers
- * nothing, but the response may mean that data is lost. A store that lost everything must not pass only because its
- * target doesn't say what a 404 means.
- */
-function doubtUnrecognisedResponses({ workload, recorder, signal, doubt }: Run, { byFunction }: ClientStats): void {
-  if (signal.aborted) return;
-  // If the workload needs the final state, checkers use that to decide whether a value that was not found should exist.
-  const unrecognised = new Set(['unexpected-response', ...(workload.needsBooks === true ? [] : ['not-found'])]);
-  for (const [f, { invoked, ok }] of Object.entries(byFunction)) {
-    if (ok === 0 || workload.functions[f]?.pure !== true) continue;
-    const reads = recorder.operations.filter(
-      (operation) => operation.f === f && unrecognised.has(operation.error?.code ?? ''),
-    );
-    const error = reads[0]?.error;
-    if (error === undefined) continue;
-    doubt(
-      `${reads.length} of ${invoked} ${f} operations got a response that is not a result, and may report lost data; ` +
-        `the first: ${error.code}, ${error.message}`,
-    );
   }
 }
 

@@ -3,19 +3,22 @@
  * they are part of the history. Afterwards the target can take back what its `setup` did.
  */
 
+import { defined } from '../../../core/util/defined.ts';
 import { messageOf } from '../../../core/util/message-of.ts';
 import { noStats, runClients, sumOfStats } from '../../client/index.ts';
-import { timeLimit } from '../../generator/index.ts';
+import { concat, type Generator, timeLimit } from '../../generator/index.ts';
+import { untilDone } from '../../workloads/index.ts';
 import type { Deployment } from '../deploy/index.ts';
 import { openClient, runOnce } from '../load/client.ts';
+import { readsToRepeat } from '../load/doubtful-reads.ts';
 import type { Run } from '../run.ts';
 
 const timeMs = 30_000;
 const opDeadlineMs = 10_000;
 
 export async function performLastOperations(run: Run, deployment: Deployment): Promise<void> {
-  const { workload, target, recorder, clock, signal, remarks } = run;
-  const operations = workload.lastOperations?.(run.seen.keySuffix, recorder.operations);
+  const { target, recorder, clock, signal, remarks } = run;
+  const operations = lastOperationsOf(run);
   if (operations === undefined && target.teardown === undefined) return;
   const client = await openClient(run, deployment, 'last operations');
   try {
@@ -39,7 +42,7 @@ export async function performLastOperations(run: Run, deployment: Deployment): P
       run.seen.stats = sumOfStats(run.seen.stats ?? noStats, stats);
       doubtIfUnread(run);
     }
-    if (target.teardown !== undefined) await runOnce('teardown', client, run);
+    if (target.teardown !== undefined) await runOnce('teardown', client, run, deployment);
   } catch (error) {
     remarks.add({ text: `the last operations failed: ${messageOf(error)}`, preventsValid: true });
   } finally {
@@ -65,4 +68,14 @@ function nextProcess({ recorder }: Run): number {
       -1,
     ) + 1
   );
+}
+
+/** Those of the workload, and then the reads that must show that an error of a client was no loss of data. */
+function lastOperationsOf({ workload, recorder, seen }: Run): Generator | undefined {
+  const history = recorder.operations;
+  const own = workload.lastOperations?.(seen.keySuffix, history);
+  const repeated = readsToRepeat({ history, faults: seen.faults, workload }).map(({ f, key, value }) =>
+    untilDone({ f }, () => ({ f, value, ...defined({ key }) })),
+  );
+  return repeated.length === 0 ? own : concat(...(own === undefined ? [] : [own]), ...repeated);
 }
