@@ -8,7 +8,7 @@ import type { RunEvidence } from '../core/evidence/index.ts';
 import { type CheckResult, type Evidence, isServed } from '../core/history/index.ts';
 import type { Checker } from './checker.ts';
 import { pairCalls, type RecordedCall } from './evidence/index.ts';
-import { intendedAt } from './latency.ts';
+import { intendedAt, momentUnder } from './latency.ts';
 
 const question = 'What share of operations was served, and for how long was none?';
 
@@ -30,11 +30,12 @@ interface Share {
   readonly served: number;
 }
 
-export function checkAvailability({ history, windows }: RunEvidence): CheckResult {
+export function checkAvailability({ history, windows, faults }: RunEvidence): CheckResult {
+  const momentOf = momentUnder(faults);
   const calls = [...pairCalls(history)].sort((a, b) => intendedAt(a) - intendedAt(b));
   const total = shareOf(calls);
   const rows = windows.flatMap(({ name, from, to }): readonly Evidence[] => {
-    const share = shareOf(calls.filter((call) => intendedAt(call) >= from && intendedAt(call) < to));
+    const share = shareOf(calls.filter((call) => momentOf(call) >= from && momentOf(call) < to));
     return share.invoked === 0 ? [] : [asEvidence(name, share)];
   });
   const outage = longestOutage(calls);

@@ -3,9 +3,10 @@
  * nothing can be compared with it: every later failure would look normal.
  */
 import type { RunEvidence } from '../core/evidence/index.ts';
+import { counted } from '../core/util/counted.ts';
 import { wasServed } from './availability.ts';
 import { pairCalls } from './evidence/index.ts';
-import { intendedAt } from './latency.ts';
+import { intendedAt, momentUnder } from './latency.ts';
 
 /** With fewer operations, one slow response could decide. */
 const leastOperations = 10;
@@ -13,11 +14,21 @@ const leastOperations = 10;
 const leastServed = 0.5;
 
 /** Why the clean window before the faults shows nothing normal. `undefined`: it does, or there is none. */
-export function doubtOfBaseline({ history, windows }: Pick<RunEvidence, 'history' | 'windows'>): string | undefined {
+export function doubtOfBaseline({
+  history,
+  windows,
+  faults,
+}: Pick<RunEvidence, 'history' | 'windows' | 'faults'>): string | undefined {
   const window = windows.find(({ name }) => name === 'clean-before');
   if (window === undefined) return undefined;
-  const calls = pairCalls(history).filter((call) => intendedAt(call) >= window.from && intendedAt(call) < window.to);
-  const served = calls.filter(wasServed).length;
-  if (calls.length < leastOperations || served / calls.length > leastServed) return undefined;
-  return `before the first fault, only ${served} of ${calls.length} operations were served, so nothing is compared with that time`;
+  const due = pairCalls(history).filter((call) => intendedAt(call) >= window.from && intendedAt(call) < window.to);
+  // Operations that the first fault found open have not failed before it. They can't be left out either: a target that
+  // hangs from the start has no others.
+  if (due.length < leastOperations || due.filter(wasServed).length / due.length > leastServed) return undefined;
+  const momentOf = momentUnder(faults);
+  const ended = due.filter((call) => momentOf(call) < window.to);
+  const open = due.length - ended.length;
+  const served = counted`only ${ended.filter(wasServed).length} of ${String(due.length)} operations [was|were] served`;
+  if (!windows.some(({ name }) => name === 'faults') && faults.length === 0) return `${served}, without any fault`;
+  return `before the first fault, ${served}${open === 0 ? '' : counted` and ${open} [was|were] still open`}, so nothing is compared with that time`;
 }

@@ -6,7 +6,7 @@
  * This checker only reports: no figure makes a run valid or invalid.
  */
 
-import type { RunEvidence, RunWindow } from '../core/evidence/index.ts';
+import { countedAtUnder, type FaultRecord, type RunEvidence, type RunWindow } from '../core/evidence/index.ts';
 import type { CheckResult, Evidence } from '../core/history/index.ts';
 import type { Checker } from './checker.ts';
 import { createDurationCounter, type DurationCounter, pairCalls, type RecordedCall } from './evidence/index.ts';
@@ -29,6 +29,12 @@ export function intendedAt({ invocation }: RecordedCall): number {
   return invocation.intended ?? invocation.time;
 }
 
+/** The moment that decides in which window a call counts. */
+export function momentUnder(faults: readonly FaultRecord[]): (call: RecordedCall) => number {
+  const countedAt = countedAtUnder(faults);
+  return (call) => countedAt(intendedAt(call), call.completion?.time ?? Number.POSITIVE_INFINITY);
+}
+
 interface Row {
   readonly f: string;
   readonly window: string;
@@ -40,7 +46,8 @@ interface Row {
   unanswered: number;
 }
 
-export function checkLatency({ history, windows }: RunEvidence): CheckResult {
+export function checkLatency({ history, windows, faults }: RunEvidence): CheckResult {
+  const momentOf = momentUnder(faults);
   const during = windows.filter(({ name }) => loadWindows.has(name));
   const rows = new Map<string, Row>();
   const all = createDurationCounter();
@@ -52,13 +59,13 @@ export function checkLatency({ history, windows }: RunEvidence): CheckResult {
   };
   for (const call of pairCalls(history)) {
     const { invocation, completion } = call;
-    const at = intendedAt(call);
+    const at = momentOf(call);
     const window = during.find(({ from, to }) => at >= from && at < to);
     const ofCall = [rowOf(invocation.f, 'all'), ...(window === undefined ? [] : [rowOf(invocation.f, window.name)])];
     if (completion === undefined || completion.type === 'info') for (const row of ofCall) row.unanswered += 1;
     // Refusals are left out. They are quick, so counting them would make an overloaded target look fast.
     else if (completion.type === 'ok') {
-      const milliseconds = (completion.time - at) / 1e6;
+      const milliseconds = (completion.time - intendedAt(call)) / 1e6;
       all.add(milliseconds);
       for (const { durations } of ofCall) durations.add(milliseconds);
     }

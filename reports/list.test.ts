@@ -39,7 +39,7 @@ describe('the end of a run in the terminal', () => {
     expect(text).toBe(
       [
         '',
-        '  kill on node-1    2.0 s to   3.0 s     1 violation',
+        '  kill on node-1    2.0 s to   3.0 s    2 violations (1 after it)',
         '  kill on node-2    8.0 s to   9.0 s',
         '',
         '  ✗ Order 7977d914 is gone',
@@ -74,6 +74,17 @@ describe('the end of a run in the terminal', () => {
       smallInput({ shop: smallResult({ ...lost, evidence: [gone] }) }, { evidence: { history, faults } }),
     );
     expect(text).toContain(`was acknowledged 2.5 s into the run, ${cause}\n`);
+  });
+
+  it('credits a fault with the damage to an operation before it, but not with what was seen before it', () => {
+    const textWith = (data: Record<string, unknown>): string => {
+      const evidence = [{ kind: 'violation', summary: 'It is gone.', operations: [0, 1], data }] as const;
+      const violations = [{ clause: 'lost', count: 1, operations: [1], traffic: [] }];
+      const shop = smallResult({ ...lost, evidence, violations });
+      return end(smallInput({ shop }, { evidence: { history, faults: [fault(1, 3, 4)] } }));
+    };
+    expect(textWith({ clause: 'lost', originIndex: 1 })).toContain('4.0 s     1 violation (begun before it)\n');
+    expect(textWith({ clause: 'lost' })).toContain('3.0 s to   4.0 s\n');
   });
 
   it('puts lasting damage before more frequent violations, and says after which fault one came', () => {
@@ -150,6 +161,16 @@ describe('the end of a run in the terminal', () => {
       '? 50.0 % of operations failed before the first fault, so when customers noticed is unknown.',
     );
     expect(text).toMatch(/✓ VALID {2}.*, 1 fault, proven\./);
+  });
+
+  it('does not say that operations failed before a fault that found them open, and shows why there is no baseline', () => {
+    const open = Array.from({ length: 20 }, (_, number) => operation(number, 1e9, 5.5e9, 'info'));
+    const windows = [{ name: 'clean-before', from: 0, to: 3e9 }] as const;
+    const evidence = { history: historyOf(...open), windows, faults: [fault(1, 5, 6)] };
+    const remarks = ['before the first fault, only 0 of 20 operations were served and 20 were still open'];
+    const text = end(smallInput({ saga: smallResult() }, { evidence, run: { remarks } }));
+    expect(text).toContain('? Before the first fault, only 0 of 20 operations were served and 20 were still open.');
+    expect(end(smallInput({ saga: smallResult() }, { evidence }))).not.toContain('first fault');
   });
 
   it('never shows an unknown run as valid, and gives the reasons', () => {

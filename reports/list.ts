@@ -5,7 +5,15 @@
 import path from 'node:path';
 import { groupBy } from '../core/util/group-by.ts';
 import { detailedReport } from './details.ts';
-import { faultName, isActive, type Rules, type RunStory, tellRun, type ViolationGroup } from './story/index.ts';
+import {
+  type Blame,
+  blameFor,
+  faultName,
+  type Rules,
+  type RunStory,
+  tellRun,
+  type ViolationGroup,
+} from './story/index.ts';
 import { type Paint, painter, verdictMark, verdictTone } from './text/colour.ts';
 import { escapeLine } from './text/escape.ts';
 import { formatCount, formatDuration, plural } from './text/format.ts';
@@ -67,23 +75,38 @@ export function listReport(input: ReportInput, rules: Rules, out: Pick<ReportOut
 function faultLines({ evidence }: ReportInput, groups: readonly ViolationGroup[], limits: Limits): readonly string[] {
   const faults = [...evidence.faults].sort((a, b) => a.startedAt - b.startedAt);
   const isComplete = groups.every(({ count, times }) => times.length === count);
-  const violationsIn = (one: (typeof faults)[number]): number =>
-    isComplete ? groups.reduce((sum, { times }) => sum + times.filter((at) => isActive(one, at)).length, 0) : 0;
+  const blames = (isComplete ? groups : []).flatMap(({ times, isDatedByOrigin = false }) =>
+    times.flatMap((at) => blameFor(at, isDatedByOrigin, faults)),
+  );
+  const byFault = groupBy(blames, ({ fault }) => fault);
   if (faults.length > limits.faults) {
     const kinds = groupBy(faults, ({ nemesis }) => nemesis);
     return [...kinds].map(([nemesis, ofKind]) => {
-      const bad = ofKind.filter((fault) => violationsIn(fault) > 0).length;
+      const bad = ofKind.filter((fault) => byFault.has(fault)).length;
       return `${formatCount(ofKind.length)} × ${escapeLine(nemesis)}${bad === 0 ? '' : `, ${formatCount(bad)} with violations`}`;
     });
   }
   const names = faults.map((fault) => escapeLine(faultName(fault)));
   const nameWidth = Math.min(width - 40, Math.max(0, ...names.map((name) => name.length)));
   return faults.map((fault, position) => {
-    const count = violationsIn(fault);
+    const own = byFault.get(fault) ?? [];
     const from = formatDuration(fault.startedAt / 1e6).padStart(7);
     const to = fault.healedAt === undefined ? 'the end' : formatDuration(fault.healedAt / 1e6).padStart(7);
-    return `${(names[position] ?? '').padEnd(nameWidth)}  ${from} to ${to}${count === 0 ? '' : `  ${plural(count, 'violation').padStart(14)}`}`;
+    const span = `${(names[position] ?? '').padEnd(nameWidth)}  ${from} to ${to}`;
+    if (own.length === 0) return span;
+    const line = `${span}  ${plural(own.length, 'violation').padStart(14)}`;
+    const whole = `${line}${outsideOfFault(own)}`;
+    return whole.length <= width - 2 ? whole : line;
   });
+}
+
+/** ` (1 begun before it, 2 after it)`, for the violations that did not happen while their fault was active. */
+function outsideOfFault(blames: readonly Blame[]): string {
+  const parts = Object.entries({ before: 'begun before it', after: 'after it' }).flatMap(([which, words]) => {
+    const count = blames.filter(({ relation }) => relation === which).length;
+    return count === 0 ? [] : [count === blames.length ? words : `${formatCount(count)} ${words}`];
+  });
+  return parts.length === 0 ? '' : ` (${parts.join(', ')})`;
 }
 
 /** The worst violation in sentences, and how often the rules of its checker were broken. */

@@ -11,6 +11,8 @@ import type { Reading, Signal } from './readings.ts';
 const deviations = 4;
 /** With fewer readings there is no baseline. */
 const baselineMin = 5;
+/** A signal has settled after so many normal readings in a row. Counters rise in bursts, with pauses between. */
+const settledReadings = 4;
 
 export interface Baseline {
   readonly mean: number;
@@ -19,6 +21,8 @@ export interface Baseline {
 }
 
 export interface Alarm {
+  /** Since when the signal has been unsettled: earlier than `beganAt` if it only dipped below its threshold between. */
+  readonly unsettledAt: number;
   /** When its first reading was taken. */
   readonly beganAt: number;
   /** When it would have been raised. */
@@ -75,11 +79,15 @@ export function alarmsIn(signal: Signal, readings: readonly Reading[], baseline:
   const alarms: Mutable<Alarm>[] = [];
   let running = 0;
   let beganAt = 0;
+  let normal = settledReadings;
+  let unsettledAt = 0;
   for (const reading of readings) {
     running = isBeyond(reading) ? running + 1 : 0;
     if (running === 1) beganAt = reading.time;
+    if (running === 1 && normal >= settledReadings) unsettledAt = reading.time;
+    normal = running === 0 ? normal + 1 : 0;
     const enough = atOnce ? 1 : 2;
-    if (running === enough) alarms.push({ beganAt, raisedAt: reading.time, endedAt: reading.time });
+    if (running === enough) alarms.push({ unsettledAt, beganAt, raisedAt: reading.time, endedAt: reading.time });
     else if (running > enough) (alarms.at(-1) as Mutable<Alarm>).endedAt = reading.time;
   }
   return alarms;

@@ -83,13 +83,19 @@ export function checkSignals(evidence: RunEvidence): CheckResult {
 interface Horizon {
   readonly from: number;
   readonly to: number;
+  /** Did another fault begin earlier? */
+  readonly followsFault: boolean;
 }
 
 /** A fault can be detected until the next fault begins, or until the clean window after all faults. */
 function horizonOf({ startedAt, healedAt = startedAt }: FaultRecord, { faults, windows }: RunEvidence): Horizon {
   const next = faults.map((fault) => fault.startedAt).filter((at) => at > startedAt && at >= healedAt);
   const clean = windows.filter(({ name, from }) => name === 'clean-after' && from > startedAt).map(({ from }) => from);
-  return { from: startedAt, to: minOf([...next, ...clean]) };
+  return {
+    from: startedAt,
+    to: minOf([...next, ...clean]),
+    followsFault: faults.some((fault) => fault.startedAt < startedAt),
+  };
 }
 
 interface Story {
@@ -102,7 +108,7 @@ interface Story {
 
 function storyOf(
   fault: FaultRecord,
-  { from, to }: Horizon,
+  { from, to, followsFault }: Horizon,
   judged: readonly JudgedSignal[],
   noticed: readonly number[],
   interval: number,
@@ -110,8 +116,11 @@ function storyOf(
   const detectedMs = new Map<string, number>();
   const trusted = new Map<string, number>();
   for (const { signal, alarms, falseAlarms } of judged) {
-    // An alarm that began before the fault was not caused by it.
-    const alarm = alarms.find(({ beganAt, raisedAt }) => beganAt >= from && raisedAt < to);
+    // An alarm that began before the fault was not caused by it, nor is one of a signal that has not settled since an
+    // earlier fault.
+    const alarm = alarms.find(
+      ({ unsettledAt, beganAt, raisedAt }) => (followsFault ? unsettledAt : beganAt) >= from && raisedAt < to,
+    );
     if (alarm === undefined) continue;
     detectedMs.set(signal.name, (alarm.raisedAt - from) / 1e6);
     if (falseAlarms === 0) trusted.set(signal.name, (alarm.raisedAt - from) / 1e6);

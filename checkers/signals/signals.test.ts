@@ -214,6 +214,14 @@ describe('signals, the first to detect a fault', () => {
     expect(storyOf(run, 1).detectedMs['lag']).toBe(1750);
     expect(judge(run)).toMatchObject({ examined: { faults: 2, caught: 1, missed: 1 } });
   });
+
+  it('is not one that was still high from the fault before, unless it settled in between', () => {
+    const faults = [fault(20, 21, 'pause-1'), fault(24, 25, 'pause-2')];
+    const lagUntil = (calmFrom: number) =>
+      line('lag', (at) => ((at > 20 && at < calmFrom) || (at > 24.5 && at < 27) ? 20 : calm(at)));
+    const detected = (calmFrom: number) => storyOf({ samples: [up, lagUntil(calmFrom)], faults }, 1).detectedMs['lag'];
+    expect([25, 24, 23, 22].map(detected)).toEqual([null, null, null, 1250]);
+  });
 });
 
 describe('signals, a customer', () => {

@@ -5,6 +5,7 @@
 
 export { type AssertionFields, assertionEvents, assertionReader } from './assertions.ts';
 export type { ConnectionRecord } from './connections.ts';
+export { countedAtUnder } from './counted-at.ts';
 export { type FactsOf, type FaultKind, type FaultOf, type FaultRecord, factsOf, isFault } from './faults.ts';
 export type { Complaint, LogRecord, NodeOutput } from './logs.ts';
 export { type EvidencePart, type EvidenceSources, partOf } from './part.ts';

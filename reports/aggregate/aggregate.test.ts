@@ -110,4 +110,16 @@ describe('the figures by window', () => {
     ]);
     expect(figures[3]?.p99Ms).toBe(200);
   });
+
+  it('count an operation that the first fault found open under that fault', () => {
+    const open = historyOf(operation(0, second, 5 * second, 'info'));
+    const windows = [{ name: 'clean-before', from: 0, to: 3 * second }] as const;
+    const faults = [
+      { id: 'a', nemesis: 'pause', targets: [], startedAt: 4 * second, healedAt: 6 * second, proofs: [], facts: {} },
+    ];
+    expect(windowFigures(smallEvidence({ history: open, windows, faults }), clientOperations(open))).toMatchObject([
+      { name: 'Clean, before faults', info: 0 },
+      { name: 'During pause', info: 1 },
+    ]);
+  });
 });

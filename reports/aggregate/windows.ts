@@ -2,7 +2,7 @@
  * What clients saw in each window of the run (clean before, faults, clean after) and during each kind of fault. The
  * table has the same data as the charts, for readers who can't see the charts or want exact figures.
  */
-import type { RunEvidence, RunWindow } from '../../core/evidence/index.ts';
+import { countedAtUnder, type RunEvidence, type RunWindow } from '../../core/evidence/index.ts';
 import { second } from './axis.ts';
 import { nearestRank, sortedLatencies } from './latency.ts';
 import type { ClientOperations } from './operations.ts';
@@ -31,9 +31,10 @@ const windowNames: Partial<Readonly<Record<RunWindow['name'], string>>> = {
   'clean-after': 'Clean, after faults',
 };
 
-/** An operation counts in the window that contains its intended start. */
 export function windowFigures(evidence: RunEvidence, operations: ClientOperations): readonly WindowFigures[] {
-  return spansOf(evidence).map((named) => figuresOf(named, operations));
+  const countedAt = countedAtUnder(evidence.faults);
+  const moments = operations.startNs.map((dueAt, position) => countedAt(dueAt, operations.endNs[position] ?? dueAt));
+  return spansOf(evidence).map((named) => figuresOf(named, operations, moments));
 }
 
 function spansOf({ windows, faults }: RunEvidence): readonly NamedSpans[] {
@@ -67,14 +68,14 @@ function merged(spans: readonly (readonly [number, number])[]): readonly (readon
   return joined;
 }
 
-function figuresOf({ name, spans }: NamedSpans, operations: ClientOperations): WindowFigures {
+function figuresOf({ name, spans }: NamedSpans, operations: ClientOperations, moments: Float64Array): WindowFigures {
   const counts = [0, 0, 0];
   let served = 0;
   const [latencies = new Float64Array()] = sortedLatencies(operations, 1, (position) => {
-    return operations.outcomeOf[position] === 0 && within(spans, operations.startNs[position] ?? 0) ? 0 : -1;
+    return operations.outcomeOf[position] === 0 && within(spans, moments[position] ?? 0) ? 0 : -1;
   });
   for (let position = 0; position < operations.count; position++) {
-    if (!within(spans, operations.startNs[position] ?? 0)) continue;
+    if (!within(spans, moments[position] ?? 0)) continue;
     const outcome = operations.outcomeOf[position] ?? 0;
     counts[outcome] = (counts[outcome] ?? 0) + 1;
     served += operations.served[position] ?? 0;

@@ -6,7 +6,8 @@
 import type { RunEvidence, TrafficRecord } from '../../core/evidence/index.ts';
 import type { Evidence, Operation } from '../../core/history/index.ts';
 import { resolveOperations, resolveTraffic } from '../evidence.ts';
-import { clip, formatCount, formatInstant, formatLatency, formatProperty, formatValue } from '../text/format.ts';
+import { clip, formatCount, formatInstant, formatLatency, formatValue } from '../text/format.ts';
+import { fieldTable } from './fields.ts';
 import { html, type Markup } from './markup.ts';
 import { prose } from './prose.ts';
 
@@ -88,15 +89,4 @@ function trafficTable(requests: readonly TrafficRecord[]): Markup {
     }</td><td>${formatLatency(request.endedAt - request.receivedAt)}</td><td>${request.idempotencyKey ?? request.key}</td><td class="mono">${request.method} ${request.path}</td></tr>
 `,
   )}</tbody></table></div>`;
-}
-
-function fieldTable(data: Readonly<Record<string, unknown>>): Markup {
-  // An empty list says nothing to a reader. A story has a picture of its own.
-  const shown = Object.entries(data).filter(
-    ([field, value]) => field !== 'story' && !(Array.isArray(value) && value.length === 0),
-  );
-  return html`<dl class="fields">${shown.map(([field, value]) => {
-    const [name, text] = formatProperty(field, value, maxLineCharacters);
-    return html`<div><dt>${name}</dt><dd class="mono">${fieldsOf(text)}</dd></div>`;
-  })}</dl>`;
 }

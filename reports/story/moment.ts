@@ -44,7 +44,7 @@ export function momentsOf({ operations, traffic }: RuleViolations, run: RunEvide
 }
 
 /** A fault that was never healed lasts until the end. */
-export function isActive({ startedAt, healedAt = Number.POSITIVE_INFINITY }: FaultRecord, at: number): boolean {
+function isActive({ startedAt, healedAt = Number.POSITIVE_INFINITY }: FaultRecord, at: number): boolean {
   return at >= startedAt && at <= healedAt;
 }
 
@@ -69,10 +69,7 @@ export function whenText(at: number | undefined, faults: readonly FaultRecord[])
   if (faults.length === 0) return time;
   const active = faults.filter((fault) => isActive(fault, at));
   if (active.length > 0) return `${time}, during ${active.map(faultName).join(' and ')}`;
-  const ended = faults
-    .filter(({ healedAt }) => healedAt !== undefined && healedAt < at)
-    .sort((a, b) => (a.healedAt ?? 0) - (b.healedAt ?? 0))
-    .at(-1);
+  const ended = lastEnded(at, faults);
   if (ended?.healedAt === undefined) return `${time}, before the first fault`;
   return `${time}, ${formatDuration((at - ended.healedAt) / millisecond)} after ${faultName(ended)} had ended`;
 }
@@ -91,9 +88,39 @@ export function originOf(evidence: Evidence, run: RunEvidence): Operation | unde
  */
 export function originText({ f, type, time }: Operation, faults: readonly FaultRecord[]): string {
   const what = `${f} ${type === 'ok' ? 'was acknowledged' : 'began'}`;
-  const [next] = faults.filter(({ startedAt }) => startedAt > time).sort((a, b) => a.startedAt - b.startedAt);
-  const isCloser = ({ startedAt, healedAt = time }: FaultRecord): boolean =>
-    startedAt <= time && time - healedAt <= (next?.startedAt ?? time) - time;
-  if (next === undefined || faults.some(isCloser)) return `${what} ${whenText(time, faults)}`;
+  const next = nextIfNearest(time, faults);
+  if (next === undefined) return `${what} ${whenText(time, faults)}`;
   return `${what} ${whenText(time, [])}, ${formatDuration((next.startedAt - time) / millisecond)} before ${faultName(next)}`;
+}
+
+/** A fault that a violation is told with, and whether the violation's moment lies before, during or after it. */
+export interface Blame {
+  readonly fault: FaultRecord;
+  readonly relation: 'before' | 'during' | 'after';
+}
+
+/** The faults that `whenText` names for this moment, or `originText` if it is that of an origin. */
+export function blameFor(at: number, isOrigin: boolean, faults: readonly FaultRecord[]): readonly Blame[] {
+  const active = faults.filter((fault) => isActive(fault, at));
+  if (active.length > 0) return active.map((fault) => ({ fault, relation: 'during' }));
+  const next = isOrigin ? nextIfNearest(at, faults) : undefined;
+  if (next !== undefined) return [{ fault: next, relation: 'before' }];
+  const ended = lastEnded(at, faults);
+  return ended === undefined ? [] : [{ fault: ended, relation: 'after' }];
+}
+
+function lastEnded(at: number, faults: readonly FaultRecord[]): FaultRecord | undefined {
+  return faults
+    .filter(({ healedAt }) => healedAt !== undefined && healedAt < at)
+    .sort((a, b) => (a.healedAt ?? 0) - (b.healedAt ?? 0))
+    .at(-1);
+}
+
+/** The next fault to begin, unless an earlier one is nearer. */
+function nextIfNearest(at: number, faults: readonly FaultRecord[]): FaultRecord | undefined {
+  const [next] = faults.filter(({ startedAt }) => startedAt > at).sort((a, b) => a.startedAt - b.startedAt);
+  if (next === undefined) return undefined;
+  const isCloser = ({ startedAt, healedAt = at }: FaultRecord): boolean =>
+    startedAt <= at && at - healedAt <= next.startedAt - at;
+  return faults.some(isCloser) ? undefined : next;
 }

@@ -3,9 +3,8 @@
  * unknown.
  */
 
-import type { FaultRecord } from '../../core/evidence/index.ts';
+import { countedAtUnder, type FaultRecord } from '../../core/evidence/index.ts';
 import type { CheckResult } from '../../core/history/index.ts';
-import { minOf } from '../../core/util/extremes.ts';
 import { clientOperations } from '../aggregate/operations.ts';
 import { firstSentence, formatDuration, formatShare, plural, shortenIds } from '../text/format.ts';
 import type { ReportInput } from '../types.ts';
@@ -82,13 +81,12 @@ function doubtsOf({ verdict, evidence, run }: ReportInput): readonly string[] {
   const undecided = Object.entries(verdict.checkers)
     .filter(([name, result]) => result.verdict === 'unknown' && name !== 'course')
     .map(([name, result]) => `${name}: ${sentence(result)}`);
-  const baseline = unservedBeforeFaults(evidence);
-  // The baseline has its own sentence below.
-  const remarks = run.remarks
-    .filter((remark) => !remark.startsWith('before the first fault'))
-    .map((remark) => `${upperFirst(shortenIds(remark)).replace(/\.+$/, '')}.`);
-  // Without a final state several checkers can't decide. The reason must come before these consequences.
-  const isCause = (remark: string): boolean => remark.startsWith('The final reads failed');
+  // The run's own remark on its baseline says the same, and also why checkers compared nothing.
+  const hasRemark = run.remarks.some((remark) => remark.startsWith('before the first fault'));
+  const baseline = hasRemark ? undefined : unservedBeforeFaults(evidence);
+  const remarks = run.remarks.map((remark) => `${upperFirst(shortenIds(remark)).replace(/\.+$/, '')}.`);
+  // Without a final state or a baseline several checkers can't decide. The reason must come before these consequences.
+  const isCause = (remark: string): boolean => /^(?:The final reads failed|Before the first fault)/.test(remark);
   return [
     ...remarks.filter(isCause),
     ...undecided,
@@ -115,12 +113,11 @@ export function unservedBeforeFaults({ history, windows, faults }: ReportInput['
   const window = windows.find(({ name }) => name === 'clean-before');
   if (window === undefined || faults.length === 0) return undefined;
   const { count, startNs, endNs, served } = clientOperations(history);
-  // An operation that was still open when the first fault began may have failed because of it.
-  const firstFaultAt = minOf(faults.map(({ startedAt }) => startedAt));
+  const countedAt = countedAtUnder(faults);
   let [all, good] = [0, 0];
   for (let position = 0; position < count; position++) {
-    const at = startNs[position] ?? 0;
-    if (at < window.from || at >= window.to || (endNs[position] ?? 0) >= firstFaultAt) continue;
+    const at = countedAt(startNs[position] ?? 0, endNs[position] ?? 0);
+    if (at < window.from || at >= window.to) continue;
     all += 1;
     good += served[position] ?? 0;
   }

@@ -29,6 +29,8 @@ export interface ViolationGroup {
   readonly when: string;
   /** When they happened. Shorter than `count` if not every time is known. */
   readonly times: readonly number[];
+  /** The times are those of the operations whose effect was harmed, so a later fault can be the cause. */
+  readonly isDatedByOrigin?: boolean;
   /** For a contradiction between operations: how they contradict each other. */
   readonly story?: Story;
 }
@@ -90,6 +92,7 @@ function groupsOf(checker: string, result: CheckResult, run: RunEvidence, rules:
       at,
       when: origin === undefined ? whenText(at, run.faults) : originText(origin, run.faults),
       times: timesOf(rule, examples, counted, run),
+      isDatedByOrigin: origin !== undefined,
     };
   });
 }

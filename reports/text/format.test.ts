@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { clip, formatDuration, formatLatency, formatShare, formatValue } from './format.ts';
+import { clip, formatCounts, formatDuration, formatLatency, formatShare, formatValue } from './format.ts';
 
 describe('numbers for people', () => {
   it('writes a latency in µs, ms or s, with three digits', () => {
@@ -33,4 +33,9 @@ describe('numbers for people', () => {
     expect(formatValue({ a: 'x'.repeat(20) }, 10)).toBe('{"a":"xxxx… (18 more characters)');
     expect(clip('ab😀cd', 3)).toBe('ab… (3 more characters)');
   });
+});
+
+it('does not repeat the label "examined" in the count of a user’s checker', () => {
+  expect(formatCounts({ examined: 81 })).toBe('81');
+  expect(formatCounts({ staleWrites: 12, retries: 1 })).toBe('stale writes 12, retries 1');
 });

@@ -1,6 +1,5 @@
 /**
- * What clients saw in each window of the run. It counts operations like the graphs do: where they were meant to begin,
- * and served by one rule.
+ * What clients saw in each window of the run. It counts operations by the same rules as the checkers do.
  */
 import { windowFigures } from '../../aggregate/windows.ts';
 import { formatCount, formatDuration, formatLatency, formatRate, formatShare } from '../../text/format.ts';
