@@ -10,6 +10,7 @@ import { writeBeginning } from './judge/cut-off.ts';
 import { judge } from './judge/index.ts';
 import { type RunResult, report, reportError } from './judge/report.ts';
 import { type PreparedRun, prepare } from './prepare/index.ts';
+import { partsWithoutEffect } from './prepare/without-effect.ts';
 import type { Registry } from './registry.ts';
 import { openRun, type Run, runLimits } from './run.ts';
 import { runFiles } from './stored/files.ts';
@@ -30,6 +31,7 @@ export async function runTest(
   const prepared = await prepare(config, registry, given);
   const run = begin(prepared, io);
   try {
+    for (const text of partsWithoutEffect(prepared)) run.remarks.add({ text, preventsValid: false });
     await exercise(run);
     if (config.control && !io.signal.aborted) await exerciseControl(run);
     run.observer.phase('check');

@@ -8,6 +8,7 @@ import type { Classify } from '../../core/contracts/links.ts';
 import { requestKinds } from '../../core/evidence/index.ts';
 import { withDeadline } from '../../core/util/deadline.ts';
 import { defined } from '../../core/util/defined.ts';
+import { hostAndPortOf } from '../client/index.ts';
 import { UsageError } from '../config/index.ts';
 import type { TargetConventions } from './conventions.ts';
 import type { GivenCommand, StartOptions, TargetDefinition } from './definition.ts';
@@ -149,8 +150,7 @@ function usualSign(ports: Ports | undefined): string {
 function isReady(url: string, sign: string, signal: AbortSignal): Promise<boolean> {
   return withDeadline(signal, readyTimeoutMs, async (deadline) => {
     if (sign === accepts) {
-      const { hostname, port } = new URL(url);
-      const socket = connect({ host: hostname, port: Number(port), signal: deadline });
+      const socket = connect({ ...hostAndPortOf(url), signal: deadline });
       await once(socket, 'connect').finally(() => socket.destroy());
       return true;
     }

@@ -71,3 +71,11 @@ it('says how it read the file, and shortens a long value', async () => {
   expect([code, stdout]).toEqual([1, expect.stringContaining('jsonl, in the order of its times')]);
   expect(stdout.length).toBeLessThan(3_000);
 });
+
+it.each([
+  ['--use mine.mjs', '--use has no effect: there is no --checker'],
+  ['--checker linearizable --workers 2', '--workers has no effect'],
+])('says that check %s has a flag without effect', async (flags, note) => {
+  writeFileSync(path.join(directory.path, 'one.jsonl'), jsonLines([0, 'write', 1, 1, 1, 2]));
+  expect((await runHarness(directory.path, `check one.jsonl ${flags}`)).stderr).toContain(`note: ${note}`);
+});

@@ -2,11 +2,12 @@
 import path from 'node:path';
 import type { Checker } from '../../../checkers/index.ts';
 import { type CheckResult, shortText } from '../../../core/history/index.ts';
+import { defined } from '../../../core/util/defined.ts';
 import { escapeLine, formatCounts, painter, verdictMark, verdictTone } from '../../../reports/index.ts';
 import { checkerNamed } from '../../check/options.ts';
 import type { CheckerCheck } from '../../check/protocol.ts';
 import type { CheckSettings } from '../../check/settings.ts';
-import { exitCodeForVerdict } from '../../config/index.ts';
+import { definitionFilesIn, exitCodeForVerdict } from '../../config/index.ts';
 import { withDefinitions } from '../../run/own-definitions.ts';
 import { readRun } from '../../run/stored/saved-run.ts';
 import type { Arguments, LightContext } from '../command.ts';
@@ -18,16 +19,24 @@ export async function findChecker(name: string, args: Arguments, context: LightC
   return checkerNamed(name, (await registryFor(args, { ...context, registry: await context.loadRegistry() })).checkers);
 }
 
-/** Judges all evidence of a finished run, with the checkers that its own files define now. */
+/** Judges all evidence of a finished run, with the checkers that its own files and those of `--use` define now. */
 export async function checkRun(
   name: string,
   historyFile: string,
   settings: CheckSettings,
+  args: Arguments,
   context: LightContext,
 ): Promise<CheckerCheck> {
   const registry = await context.loadRegistry();
   const { config, report } = await readRun(path.dirname(historyFile), registry);
-  const { checkers } = await withDefinitions(registry, config);
+  const given = definitionFilesIn({ flags: args, environment: {} })?.map((file) =>
+    path.resolve(context.workingDirectory, file),
+  );
+  // The run's files come last, and only if they are needed: `--use` may name a copy of one, or one that has moved.
+  const { checkers: ofFlag } = await withDefinitions(registry, defined({ use: given }));
+  const { checkers } = ofFlag.some((checker) => checker.name === name)
+    ? { checkers: ofFlag }
+    : await withDefinitions(registry, config);
   return { kind: 'checker', notes: [], result: await checkerNamed(name, checkers).check(report.evidence, settings) };
 }
 

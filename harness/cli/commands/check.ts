@@ -53,6 +53,9 @@ export const checkCommand: LightCommand = {
     const input = await findHistory(resolved, known.linearizableWorkloads);
     const { file, run } = input;
     const { model, checker } = flags.options;
+    const noteIgnored = (names: readonly string[], reason: string): void => {
+      for (const name of names) if (args[name] !== undefined) io.stderr(`note: --${name} has no effect: ${reason}\n`);
+    };
     if (run !== undefined && flags.mapFile !== undefined)
       throw new UsageError({
         code: 'conflicting-settings',
@@ -60,20 +63,26 @@ export const checkCommand: LightCommand = {
         expected: 'a history file',
       });
     if (run !== undefined && (model ?? checker) === undefined && !(await concernsTransactions(file, flags.options))) {
-      if (run.isCutOff === true && run.model === undefined && run.workload !== undefined)
+      if (run.isCutOff === true && run.model === undefined && run.workload !== undefined) {
+        noteIgnored(allFlagsExcept('json'), 'a run that was cut off is judged by its own checkers');
         return checkCutOff(path.dirname(file), context, flags.json);
+      }
       refuseWithoutModel(input);
     }
-    const check =
-      typeof checker === 'string' && run !== undefined && run.isCutOff !== true
-        ? await (await import('../check/by-checker.ts')).checkRun(checker, file, flags.settings, context)
-        : await checkWithProgress(
-            input,
-            file === resolved ? given : file,
-            await withUserCode(flags, args, context),
-            flags,
-            io,
-          );
+    const judgesWholeRun = typeof checker === 'string' && run !== undefined && run.isCutOff !== true;
+    if (checker === undefined) noteIgnored(['use'], 'there is no --checker');
+    else noteIgnored(['workers'], 'a checker has one thread');
+    if (judgesWholeRun)
+      noteIgnored(['format', 'order', 'partition', 'nil-reads'], 'the files of a run need no interpretation');
+    const check = judgesWholeRun
+      ? await (await import('../check/by-checker.ts')).checkRun(checker, file, flags.settings, args, context)
+      : await checkWithProgress(
+          input,
+          file === resolved ? given : file,
+          await withUserCode(flags, args, context),
+          flags,
+          io,
+        );
     // The description of transactions has its notes in it.
     if (check.kind !== 'transactions') for (const note of check.notes) io.stderr(`note: ${note}\n`);
     if (check.kind === 'model' && check.result.verdict === 'valid' && run?.doubt !== undefined)
@@ -82,6 +91,10 @@ export const checkCommand: LightCommand = {
     return exitCodeForVerdict(check.result.verdict, { allowUnknown: false });
   },
 };
+
+function allFlagsExcept(used: string): readonly string[] {
+  return checkFlags.map(({ name }) => name).filter((name) => name !== used);
+}
 
 async function withUserCode(
   { options, mapFile }: CheckFlags,

@@ -5,7 +5,7 @@
 import path from 'node:path';
 import { isInside } from '../../../drivers/networks/enter.ts';
 import { exitCodes, type ResolvedConfig } from '../../config/index.ts';
-import type { Command, CommandContext } from '../command.ts';
+import type { Arguments, Command, CommandContext } from '../command.ts';
 import { configOf, settingFlags } from '../config-of.ts';
 import { describeSchedule } from '../describe-schedule.ts';
 import { runInOwnNetworks } from '../own-networks.ts';
@@ -54,10 +54,12 @@ export const testCommand: Command = {
   ownsNodes: true,
   run: async (args, context) => {
     const config = await configOf(args, context);
-    if (args['dry-run'] === true) return printSchedule(config, context);
+    if (args['dry-run'] === true) return printSchedule(args, config, context);
     const run = async (): Promise<number> => {
       const elsewhere = await runInOwnNetworks([config], context);
       if (elsewhere !== undefined) return elsewhere;
+      const { prepare, flagsWithoutEffect } = await import('../../run/index.ts');
+      printNotes(flagsWithoutEffect(flagsIn(args), await prepare(config, context.registry)), context);
       if (!config.quiet) context.io.stderr(`seed ${config.seed}\n`);
       return runRepeatedly(config, context);
     };
@@ -68,12 +70,23 @@ export const testCommand: Command = {
   },
 };
 
-async function printSchedule(config: ResolvedConfig, { io, registry }: CommandContext): Promise<number> {
-  const [{ prepare }, { scheduleText }] = await Promise.all([
+function flagsIn(args: Arguments): readonly string[] {
+  return Object.keys(args).filter((flag) => args[flag] !== undefined && args[flag] !== false);
+}
+
+function printNotes(notes: readonly string[], { io }: CommandContext): void {
+  for (const note of notes) io.stderr(`note: ${note}\n`);
+}
+
+async function printSchedule(args: Arguments, config: ResolvedConfig, context: CommandContext): Promise<number> {
+  const { io, registry } = context;
+  const [{ prepare, flagsWithoutEffect, partsWithoutEffect }, { scheduleText }] = await Promise.all([
     import('../../run/index.ts'),
     import('../../run/stored/schedule-file.ts'),
   ]);
-  const { plan } = await prepare(config, registry);
+  const prepared = await prepare(config, registry);
+  const { plan } = prepared;
+  printNotes([...flagsWithoutEffect(flagsIn(args), prepared), ...partsWithoutEffect(prepared)], context);
   io.stdout(config.json ? scheduleText({ seed: config.seed, plan }) : describeSchedule(plan, config.seed));
   return exitCodes.valid.code;
 }

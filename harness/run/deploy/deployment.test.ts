@@ -36,7 +36,9 @@ async function open(scripts: Readonly<Record<string, string>>, { basePort, overr
     await plane.close();
     rmSync(runDirectory, { recursive: true });
   });
+  const notes: string[] = [];
   const deployment = await deploy({
+    note: (note) => notes.push(note),
     target: scriptTarget(scripts, overrides),
     driver,
     plane,
@@ -51,7 +53,7 @@ async function open(scripts: Readonly<Record<string, string>>, { basePort, overr
     sleep: (ms, signal) => timer(ms, undefined, { signal }),
   });
   const healthy = (timeoutMs = 10_000) => deployment.healthy(new AbortController().signal, timeoutMs);
-  return { deployment, driver, healthy };
+  return { deployment, driver, healthy, notes };
 }
 
 describe('a deployment', () => {
@@ -64,11 +66,12 @@ describe('a deployment', () => {
   });
 
   it('names the node that never becomes ready, with the reason', async () => {
-    const { healthy } = await open({ a: serves, mute: 'setInterval(() => {}, 1000)' });
+    const { healthy, notes } = await open({ a: serves, mute: 'console.log("replaying"); setInterval(() => {}, 1000)' });
     await expect(healthy(4000)).rejects.toMatchObject({
       failure: 'deploy',
       message: expect.stringMatching(/^the target was not healthy after 4 s: mute \(.+\)$/),
     });
+    expect(notes).toContainEqual(expect.stringMatching(/^waiting for mute \(.+\); its last line: replaying$/));
   });
 
   it('does not wait for a node that ended by itself, and shows its last output', async () => {

@@ -15,6 +15,7 @@ import { changeMembers } from './membership.ts';
 import { lastLogLines } from './node-ends.ts';
 import { leadThroughProxies } from './peers.ts';
 import { prepareNodes } from './start-nodes.ts';
+import { noteWaiting } from './waiting-notes.ts';
 
 /** Nodes that are away, because a fault let them leave the system, are not among the nodes, replicas and addresses. */
 export interface Deployment {
@@ -54,6 +55,7 @@ export interface DeployOptions {
   /** See `NodeEnds`. */
   readonly mayEnd: (node: string) => void;
   readonly sleep: (ms: number, signal: AbortSignal) => Promise<void>;
+  readonly note: (message: string) => void;
 }
 
 /** The name of the caller on links from the harness's own clients. */
@@ -167,7 +169,9 @@ async function awaitHealth(
         }
       }),
     );
-  await withDeadline(signal, timeoutMs, ask);
+  const waited = new AbortController();
+  void noteWaiting(waiting, options, waited.signal);
+  await withDeadline(signal, timeoutMs, ask).finally(() => waited.abort());
   signal.throwIfAborted();
   const unready = [...waiting];
   // Nodes that were ready early may have ended by themselves since then. One that the next fault has stopped is not at

@@ -34,6 +34,7 @@ export async function deploy(run: Run): Promise<Deployment> {
     endedByItself: nodeEnds.of,
     mayEnd: nodeEnds.mayEnd,
     sleep: clock.sleep,
+    note: observer.note,
   });
   seen.nodes = deployment.nodes.map(({ name, role }) => ({ name, role }));
   seen.replicas = deployment.replicas;

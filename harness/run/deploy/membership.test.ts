@@ -47,6 +47,7 @@ async function open(overrides: Partial<Membership> = {}) {
     deployment: testDeployment,
     endedByItself: () => undefined,
     mayEnd: (node) => mayEnd.push(node),
+    note: () => undefined,
     sleep: (ms, stop) => timer(ms, undefined, { signal: stop }),
   });
   onTestFinished(async () => {

@@ -1,0 +1,105 @@
+/**
+ * Finds what a user defined, and what can have no effect. It gets a note rather than a refusal, since earlier versions
+ * accepted it. A part that only this run doesn't need gets neither.
+ */
+import { defaultHeaderNames } from '../../../core/contracts/headers.ts';
+import type { RetriesTarget } from '../../../core/contracts/retries.ts';
+import type { FenceRefusal } from '../../../core/evidence/fencing.ts';
+import type { OrderPromises } from '../../../core/evidence/orders.ts';
+import { callsFor } from '../../client/index.ts';
+import { type ResolvedConfig, suggest } from '../../config/index.ts';
+import type { PreparedRun } from './prepared-run.ts';
+
+type Members<Part> = Record<keyof NonNullable<Part>, unknown>;
+
+/** Parts whose unknown members pass the validation of a target. The types keep the lists complete. */
+const membersOf = {
+  headerNames: defaultHeaderNames,
+  fenceRefusal: { status: 0, problem: 0, logged: 0 } satisfies Members<FenceRefusal>,
+  orders: { declinesAboveCents: 0, scarceSkus: 0, waitsForEndMs: 0, announcesEnds: 0 } satisfies Members<OrderPromises>,
+  retries: {
+    edge: 0,
+    attemptsMax: 0,
+    budgetShare: 0,
+    budgetFloorPerSecond: 0,
+    budgetWindowMs: 0,
+    timeoutMs: 0,
+    longestBackoffMs: 0,
+    onTimeMs: 0,
+    brokenBy: 0,
+  } satisfies Members<RetriesTarget['retries']>,
+};
+
+/** One sentence for each part of a user's target, without a full stop. */
+export function partsWithoutEffect({ config, registry, target }: PreparedRun): readonly string[] {
+  if (target.file === undefined) return [];
+  const { client, operations, setup, teardown, options = {}, work = {} } = target;
+  const found: string[] = [];
+  const add = (part: string, reason: string): void =>
+    void found.push(`\`${part}\` of the target has no effect: ${reason}`);
+  const addUnknown = (part: string, given: object, what: string, known: readonly string[]): void => {
+    for (const name of Object.keys(given).filter((one) => !known.includes(one))) {
+      const similar = suggest(name, known);
+      add(`${part}.${name}`, `there is no such ${what}${similar === undefined ? '' : `; did you mean ${similar}?`}`);
+    }
+  };
+  for (const [part, members] of Object.entries(membersOf))
+    addUnknown(part, (Reflect.get(target, part) as object | undefined) ?? {}, 'part', Object.keys(members));
+  addUnknown(
+    'work',
+    work,
+    'role',
+    target.nodes(config).map(({ role }) => role),
+  );
+  for (const [name, { under = {} }] of Object.entries(options))
+    addUnknown(
+      `options.${name}.under`,
+      under,
+      'nemesis',
+      registry.nemeses.map((nemesis) => nemesis.name),
+    );
+  if (target.clock !== undefined && target.nodeFaults !== undefined) add('clock', '`nodeFaults` reads the clocks');
+  if (client !== undefined && (operations ?? client.workloads ?? setup ?? teardown) === undefined)
+    add('client', 'there are no `operations` that could use it');
+  for (const f of Object.keys(target.requests)) {
+    const workloads = registry.workloads.filter(({ functions }) => Object.hasOwn(functions, f));
+    if (workloads.every((workload) => callsFor(target, workload) !== undefined))
+      add(`requests.${f}`, 'its workloads are performed by `operations` or by the client, and never by both');
+  }
+  return found;
+}
+
+type Reason = (run: PreparedRun) => string | false;
+
+const onlyWith =
+  (wanted: ResolvedConfig['driver']): Reason =>
+  ({ config: { driver } }) =>
+    driver !== wanted && `it is for --driver ${wanted}`;
+const withoutFaults: Reason = ({ plan }) => plan.faults.length === 0 && 'the run has no faults';
+
+const flagReasons: Readonly<Record<string, Reason>> = {
+  'docker-base': onlyWith('docker'),
+  'node-memory-mb': onlyWith('docker'),
+  'node-cpus': onlyWith('docker'),
+  'ssh-user': onlyWith('ssh'),
+  'ssh-port': onlyWith('ssh'),
+  'ssh-key': onlyWith('ssh'),
+  'ssh-known-hosts': (run) => onlyWith('ssh')(run) || (run.config.ssh?.trustAnyHost === true && 'any host is trusted'),
+  'ssh-trust-any-host': onlyWith('ssh'),
+  'ssh-network': onlyWith('ssh'),
+  'ssh-node': onlyWith('ssh'),
+  'nemesis-interval': withoutFaults,
+  'keep-going': ({ config }) => config.repeat === 1 && 'there is no --repeat',
+  'recover-within': ({ config }) => config.checkers?.includes('recovery') === false && '--checkers leaves out recovery',
+  'fail-fast': ({ workload }) =>
+    !['write', 'cas', 'txn'].some((f) => Object.hasOwn(workload.functions, f)) &&
+    'only registers and transactions are judged during the load',
+};
+
+/** `given`: the flags on the command line. A file or the environment may hold settings for other runs too. */
+export function flagsWithoutEffect(given: readonly string[], run: PreparedRun): readonly string[] {
+  return Object.entries(flagReasons).flatMap(([flag, reasonIn]) => {
+    const reason = given.includes(flag) && reasonIn(run);
+    return reason === false ? [] : [`--${flag} has no effect: ${reason}`];
+  });
+}
