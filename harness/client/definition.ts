@@ -75,6 +75,11 @@ export interface OwnClient<Session = unknown> {
    * functions got.
    */
   isRefusal?(error: unknown, session: Session): boolean;
+  /**
+   * Does this refusal say that the system can't serve at all, as a demoted primary does? Absent: every refusal is an
+   * answer, and shows that the system has recovered.
+   */
+  isOutage?(error: unknown): boolean;
   /** Packages that people install themselves, for `context.library`. A run without them is refused. */
   readonly libraries?: readonly string[];
   /**

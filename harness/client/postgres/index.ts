@@ -27,6 +27,9 @@ const promised = {
   serializable: 'serializable',
 } as const;
 
+/** SQLSTATE of a server that is read-only, out of resources, shutting down or unable to use its disk. */
+const outageStates = /^(?:25006|53|57P|58)/;
+
 /** For `client` of a target. Its functions then get a connection: `(operation, db) => db.query('select …')`. */
 export function postgres(options: PostgresOptions = {}): OwnClient<Postgres> {
   requireShape('postgres', schema, options, "postgres({ isolation: 'serializable' })");
@@ -38,6 +41,7 @@ export function postgres(options: PostgresOptions = {}): OwnClient<Postgres> {
     close: (session) => sessionIn(session).connection.close(),
     forOperation: (session) => new Session(sessionIn(session).connection),
     isRefusal: (error, session) => sessionIn(session).excludes(error),
+    isOutage: (error) => error instanceof Error && 'code' in error && outageStates.test(String(error.code)),
     workloads,
   };
 }

@@ -6,6 +6,7 @@ import { z } from 'zod';
 import { requireShape } from '../../definition-problem.ts';
 import type { OwnClient } from '../index.ts';
 import { isOpen, openConnection } from './connection.ts';
+import { isOutage } from './refusals.ts';
 import { insideOf, openSession } from './session.ts';
 import type { Redis, RedisOptions } from './types.ts';
 import { workloads } from './workloads.ts';
@@ -30,6 +31,7 @@ export function redis(options: RedisOptions = {}): OwnClient<Redis> {
     close: (session) => insideOf(session).client.disconnect(),
     forOperation: (session) => openSession(insideOf(session).client),
     isRefusal: (error, session) => insideOf(session).effects.areExcludedBy(error),
+    isOutage,
     workloads,
   };
 }

@@ -13,6 +13,13 @@ const ofOneCommand = /^(?:WRONGTYPE|NOPERM)\b/;
 const runsScript = /^(?:eval|evalsha|fcall)$/i;
 const ownScripts: ReadonlySet<unknown> = new Set(Object.values(scripts));
 
+/** These are about the state of the server, not about the request. */
+const ofServer = /^(?:READONLY|LOADING|MASTERDOWN|CLUSTERDOWN|NOREPLICAS|MISCONF|OOM|BUSY)\b/;
+
+export function isOutage(error: unknown): boolean {
+  return error instanceof Error && ofServer.test(error.message);
+}
+
 export function provesNothingHappened(error: unknown, [name, script]: Command): boolean {
   if (!(error instanceof Error) || error.name !== 'ReplyError') return false;
   // A script can return any error after it has written. Only of our own do we know that they don't.

@@ -3,6 +3,8 @@ import net, { type AddressInfo, type Socket } from 'node:net';
 import { describe, expect, onTestFinished, test } from 'vitest';
 import type { OwnClient, PerformOperation } from '../definition.ts';
 import { type Redirects, redirectsOf } from '../places.ts';
+import { postgres } from '../postgres/index.ts';
+import { redis } from '../redis/index.ts';
 import { perform } from './perform.ts';
 import { Sessions } from './sessions.ts';
 import { interceptConnections } from './sockets.ts';
@@ -133,4 +135,18 @@ describe('connections of a client', () => {
     );
     expect(await reached((listener) => net.connect(other, '127.0.0.1', listener))).toBe(other);
   });
+});
+
+test.each([
+  [redis(), new Error('READONLY You cannot write against a replica.'), 'unavailable'],
+  [redis(), new Error('WRONGTYPE Operation against a key'), 'refused'],
+  [postgres(), Object.assign(new Error('read-only transaction'), { code: '25006' }), 'unavailable'],
+  [postgres(), Object.assign(new Error('could not serialize'), { code: '40001' }), 'refused'],
+])('a refusal is an answer only if it is about the request (%#)', async (client, error, code) => {
+  const run = performerOf({
+    ...closable,
+    isRefusal: () => true,
+    isOutage: (thrown) => client.isOutage?.(thrown) === true,
+  });
+  expect(await run(() => Promise.reject(error))).toBe(`${code}: ${error.message}`);
 });

@@ -59,7 +59,8 @@ function failureOf(error: unknown, { client, lease, session, signal }: Circumsta
   if (error instanceof Refusal) return { code: error.code, message };
   const isLost = session !== undefined && client.isOpen?.(session) === false;
   // A refusal counts as an answer of the system. A connection that broke before COMMIT is none.
-  if (client.isRefusal?.(error, session) === true) return { code: isLost ? 'unavailable' : 'refused', message };
+  if (client.isRefusal?.(error, session) === true)
+    return { code: isLost || client.isOutage?.(error) === true ? 'unavailable' : 'refused', message };
   lease?.drop();
   // At the deadline the harness closed the connection, and libraries have their own words for that.
   if (signal.aborted) return { code: 'timeout', message };
