@@ -8,36 +8,57 @@ import { lostConnection } from './faults/lost-connection.ts';
 import type { PlannedFault } from './nemesis.ts';
 import { allHold, createWorld } from './test-support/index.ts';
 
-/** Injects the fault on the link `order-1->replica-1`, which lasts until `heal` is called. */
-async function inject(options: PlannedFault['options'], ports: ReadonlyMap<string, readonly number[]> = new Map()) {
+/** The link `order-1->replica-1`, to a callee that echoes. */
+async function openLink(ports: ReadonlyMap<string, readonly number[]> = new Map()) {
   const { plane, now } = openPlane({ protocol: tcp });
   const callee = await serveTcp((socket) => socket.pipe(socket));
   const { port } = await plane.openEdge({ from: 'order-1', to: 'replica-1' }, { host: '127.0.0.1', port: callee.port });
-  const lasting = deferred();
-  const world = createWorld({ target: { ports } });
-  const context = { ...world.context, plane, now, sleep: () => lasting.promise };
-  const record = lostConnection.inject(
-    { id: 'lost-connection-1', nemesis: 'lost-connection', atMs: 0, options },
-    context,
-    world.signal,
-  );
-  const healed = async () => {
-    lasting.resolve();
-    return record;
+  /** Returns the function that heals the fault. */
+  const start = (options: PlannedFault['options']) => {
+    const lasting = deferred();
+    const world = createWorld({ target: { ports } });
+    const context = { ...world.context, plane, now, sleep: () => lasting.promise };
+    const record = lostConnection.inject(
+      { id: 'lost-connection-1', nemesis: 'lost-connection', atMs: 0, options },
+      context,
+      world.signal,
+    );
+    return async () => {
+      lasting.resolve();
+      return record;
+    };
   };
-  /** Resolves with what came back, or with the error of the connection. */
-  const call = async (): Promise<unknown> => {
+  /** `result` resolves with what came back, or with the error of the connection. */
+  const open = () => {
     const socket = connect({ port, host: '127.0.0.1' });
     onTestFinished(() => void socket.destroy());
     const failed = new Promise((resolve) => socket.on('error', ({ message }) => resolve(message)));
-    socket.write('hello');
-    return Promise.race([failed, once(socket, 'data').then(([bytes]) => String(bytes))]);
+    return { socket, failed, result: Promise.race([failed, once(socket, 'data').then(([bytes]) => String(bytes))]) };
   };
-  return { call, healed, calleePort: callee.port };
+  const call = async (): Promise<unknown> => {
+    const { socket, result } = open();
+    socket.write('hello');
+    return result;
+  };
+  const openSilent = async () => {
+    const before = callee.connections.length;
+    const connection = open();
+    await expect.poll(() => callee.connections.length).toBe(before + 1);
+    return connection;
+  };
+  return { start, call, openSilent };
 }
 
-test('the first connections are lost, and later ones pass', async () => {
-  const { call, healed } = await inject({ to: 'replica', onlyNew: true, count: 2 });
+/** Injects the fault on a link without connections. It lasts until `healed` is called. */
+async function inject(options: PlannedFault['options'], ports?: ReadonlyMap<string, readonly number[]>) {
+  const { start, call } = await openLink(ports);
+  return { call, healed: start(options) };
+}
+
+test('the first new connections are lost, and later ones pass', async () => {
+  const { start, call } = await openLink();
+  await call();
+  const healed = start({ to: 'replica', onlyNew: true, count: 2 });
   for (const _ of [1, 2]) expect(await call()).toMatch(/ECONNRESET|EPIPE/);
   expect(await call()).toBe('hello');
   const record = await healed();
@@ -47,6 +68,37 @@ test('the first connections are lost, and later ones pass', async () => {
     facts: { brokenConnections: 2 },
     proofs: [{ detail: '2 of 2 connections' }],
   });
+});
+
+test('the reset of connections that never carried a byte proves nothing', async () => {
+  const { start, call, openSilent } = await openLink();
+  const silent = await openSilent();
+  const healed = start({});
+  expect(await silent.failed).toMatch(/ECONNRESET/);
+  for (const _ of [1, 2]) expect(await call()).toMatch(/ECONNRESET|EPIPE/);
+  expect((await healed()).proofs).toMatchObject([
+    { holds: false, detail: '3 of 3 connections; 3 of them had never carried a byte' },
+  ]);
+});
+
+test.each([{}, { count: 1 }])('with %j, a connection in use is a proof, also beside a silent one', async (options) => {
+  const { start, openSilent } = await openLink();
+  await openSilent();
+  const used = await openSilent();
+  used.socket.write('hello');
+  await used.result;
+  const healed = start(options);
+  expect(await used.failed).toMatch(/ECONNRESET/);
+  expect(allHold(await healed())).toBe(true);
+});
+
+test('a connection that breaks after its first bytes is a proof', async () => {
+  const { start, openSilent } = await openLink();
+  const healed = start({ afterBytes: 2, direction: 'request' });
+  const { socket } = await openSilent();
+  socket.write('hello');
+  await expect.poll(() => socket.destroyed).toBe(true);
+  expect(allHold(await healed())).toBe(true);
 });
 
 test('after healing, connections pass', async () => {

@@ -1,6 +1,6 @@
 /** Breaks connections for faults: those that are open, and new ones. */
 
-import type { ConnectionFault, EdgeName } from '../core/contracts/links.ts';
+import type { ConnectionFault, EdgeName, OpenConnection } from '../core/contracts/links.ts';
 import type { CallerConnection, Directions } from './protocol.ts';
 
 /** What a broken connection has among its `faults`. */
@@ -13,6 +13,7 @@ export interface Breakable {
   /** What faults have done to it. */
   readonly faults: Set<string>;
   readonly connection: Pick<CallerConnection, 'reset' | 'end'>;
+  hasCarriedBytes(): boolean;
 }
 
 export class Breaks {
@@ -22,7 +23,8 @@ export class Breaks {
   add(fault: ConnectionFault, open: Iterable<Breakable>): () => void {
     const added = { ...fault };
     this.#active.set(added, []);
-    for (const connection of open) this.#apply(added, connection, false);
+    for (const connection of open)
+      this.#apply(added, connection, { isNew: false, isInUse: connection.hasCarriedBytes() });
     return () => {
       for (const lift of this.#active.get(added) ?? []) lift();
       this.#active.delete(added);
@@ -30,12 +32,17 @@ export class Breaks {
   }
 
   /** For a connection that has just been accepted. */
-  opened(connection: Breakable): void {
-    for (const fault of this.#active.keys()) if (this.#apply(fault, connection, true)) return;
+  opened(connection: Breakable, isLinkInUse: boolean): void {
+    for (const fault of this.#active.keys())
+      if (this.#apply(fault, connection, { isNew: true, isInUse: isLinkInUse })) return;
   }
 
-  #apply(fault: ConnectionFault, { edge, port, directions, faults, connection }: Breakable, isNew: boolean): boolean {
-    const open = { edge, port, isNew };
+  #apply(
+    fault: ConnectionFault,
+    { edge, port, directions, faults, connection }: Breakable,
+    use: Pick<OpenConnection, 'isNew' | 'isInUse'>,
+  ): boolean {
+    const open = { edge, port, ...use };
     if (Object.values(labels).some((label) => faults.has(label)) || !fault.chooses(open)) return false;
     const strike = (): void => {
       faults.add(labels[fault.oneWay ? 'oneWay' : 'whole']);

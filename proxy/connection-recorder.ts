@@ -23,6 +23,7 @@ export interface ConnectionRecorderOptions {
 export class ConnectionRecorder {
   readonly #options: ConnectionRecorderOptions;
   readonly #open = new Set<Breakable>();
+  #hasCarriedBytes = false;
 
   constructor(options: ConnectionRecorderOptions) {
     this.#options = options;
@@ -31,6 +32,12 @@ export class ConnectionRecorder {
   /** The connections that are open. */
   get open(): Iterable<Breakable> {
     return this.#open;
+  }
+
+  /** Has any connection of the link carried a byte so far? */
+  get hasCarriedBytes(): boolean {
+    this.#hasCarriedBytes ||= [...this.#open].some((connection) => connection.hasCarriedBytes());
+    return this.#hasCarriedBytes;
   }
 
   accept(caller: Socket): void {
@@ -45,6 +52,8 @@ export class ConnectionRecorder {
       port: link.target.port,
       directions,
       faults,
+      // What a caller of this process writes is counted as read at once, even if the connection is reset unread.
+      hasCarriedBytes: () => connection !== undefined && caller.bytesRead + LinkSocket.bytesWrittenTo(caller) > 0,
       connection: {
         reset: () => {
           isLost = true;
@@ -58,7 +67,7 @@ export class ConnectionRecorder {
       },
     };
     this.#record(caller, breakable, () => isLost);
-    breaks.opened(breakable);
+    breaks.opened(breakable, this.hasCarriedBytes);
     if (isLost) return;
     connection = protocol.accept(caller, this.#linkOf(directions, faults));
     for (const direction of endedBefore) connection.end(direction);
@@ -74,6 +83,7 @@ export class ConnectionRecorder {
     });
     caller.on('close', () => {
       this.#open.delete(breakable);
+      this.#hasCarriedBytes ||= breakable.hasCarriedBytes();
       onClosed({
         edge: `${link.edge.from}->${link.edge.to}`,
         port: link.target.port,

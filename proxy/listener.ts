@@ -38,6 +38,11 @@ export class LinkListener {
     options.callee.onChange(() => this.regulate());
   }
 
+  /** Has a caller that connected during the cut sent anything? */
+  get hasPendingBytes(): boolean {
+    return [...this.#pendingConnections].some(({ bytesRead }) => bytesRead > 0);
+  }
+
   /** Resolves with the port. */
   async open(): Promise<number> {
     const { port } = this.#options;

@@ -5,6 +5,7 @@
 export class PartitionSwitch {
   #waiting: (() => void)[] = [];
   #cuts = 0;
+  #hasHeldBytes = false;
 
   get isShut(): boolean {
     return this.#cuts > 0;
@@ -12,6 +13,17 @@ export class PartitionSwitch {
 
   get isHolding(): boolean {
     return this.#waiting.length > 0;
+  }
+
+  /** Have bytes ever waited here, and not just the start or the end of a connection? */
+  get hasHeldBytes(): boolean {
+    return this.#hasHeldBytes;
+  }
+
+  /** Like `pass`, for bytes that were read while the partition switch is shut. */
+  hold(arrive: () => void): void {
+    this.#hasHeldBytes = true;
+    this.pass(arrive);
   }
 
   /** Calls `arrive` at once, or when the partition switch is open again and everything before it has arrived. */

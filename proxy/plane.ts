@@ -139,19 +139,22 @@ export function createProxyPlane(options: ProxyPlaneOptions): ProxyPlane {
       ),
 
     cut(directionsOf) {
-      const shut = [...routes.values()].flatMap(({ name, edge, switches, recorder }) =>
+      const shut = [...routes.values()].flatMap(({ name, edge, switches, recorder, listener }) =>
         directionsOf(edge).map((direction) => {
           recorder.cut();
-          return { name, partitionSwitch: switches[direction], open: switches[direction].shut() };
+          const partitionSwitch = switches[direction];
+          // A silent caller counts on a link that is in use, because it may be waiting for the callee's greeting.
+          const isHolding = (): boolean =>
+            partitionSwitch.isHolding &&
+            (partitionSwitch.hasHeldBytes || listener.hasPendingBytes || recorder.hasCarriedBytes);
+          return { name, isHolding, open: partitionSwitch.shut() };
         }),
       );
       for (const { listener } of routes.values()) listener.regulate();
       return {
         links: [...new Set(shut.map(({ name }) => name))],
         heal: () => {
-          const holding = new Set(
-            shut.filter(({ partitionSwitch }) => partitionSwitch.isHolding).map(({ name }) => name),
-          );
+          const holding = new Set(shut.filter(({ isHolding }) => isHolding()).map(({ name }) => name));
           for (const { open } of shut) open();
           for (const { listener } of routes.values()) listener.regulate();
           return holding.size;

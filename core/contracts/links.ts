@@ -166,7 +166,10 @@ export type Direction = 'request' | 'response';
 export interface LinkCut {
   /** `from->to` of each link that is cut. */
   readonly links: readonly string[];
-  /** Lets everything go that has waited. Returns how many links had something waiting. */
+  /**
+   * Lets everything go that has waited. Returns how many links had something waiting, without those on which no byte
+   * was ever sent.
+   */
   heal(): number;
 }
 
@@ -176,6 +179,8 @@ export interface OpenConnection {
   readonly port: number;
   /** It was opened while the fault lasted. */
   readonly isNew: boolean;
+  /** It has carried bytes. A new one has had no chance to, so it is in use if its link has carried some. */
+  readonly isInUse: boolean;
 }
 
 /** Breaks connections, whatever is spoken there. */

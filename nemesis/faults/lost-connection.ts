@@ -40,7 +40,7 @@ const options = {
 export const lostConnection: Nemesis = {
   name: 'lost-connection',
   description: 'Breaks connections on some links: at once, after some bytes, or in one direction only.',
-  provenBy: 'the connections that the proxies broke',
+  provenBy: 'the connections that the proxies broke, if they were in use',
   options,
   actsOnCalls: () => true,
   colour: '#c026d3',
@@ -59,6 +59,7 @@ async function inject(fault: PlannedFault, context: NemesisContext, signal: Abor
   const links = await chooseLinks(fault, choice, context, signal);
   let chosen = 0;
   let broken = 0;
+  let unused = 0;
   const heal = context.plane.breakConnections({
     direction,
     afterBytes,
@@ -66,12 +67,15 @@ async function inject(fault: PlannedFault, context: NemesisContext, signal: Abor
     chooses(connection) {
       const isWanted = links.covers(connection.edge) && isPort(connection.port) && (connection.isNew || !onlyNew);
       if (!isWanted || (count > 0 && chosen >= count)) return false;
+      // A spare connection of a pool must not take the place of one that matters.
+      if (count > 0 && afterBytes === 0 && !connection.isNew && !connection.isInUse) return false;
       chosen += 1;
       return true;
     },
     broke(connection) {
       recorder.hit(linkNameOf(connection));
       broken += 1;
+      if (afterBytes === 0 && !connection.isInUse) unused += 1;
     },
   });
   try {
@@ -81,12 +85,13 @@ async function inject(fault: PlannedFault, context: NemesisContext, signal: Abor
   }
   const where = `${links.description}${port === '' ? '' : `, port ${port}`}`;
   const when = afterBytes === 0 ? '' : ` after ${afterBytes} bytes of ${direction}s`;
+  const silent = unused === 0 ? '' : `; ${unused} of them had never carried a byte`;
   recorder.prove(
     oneWay
       ? `the ${direction} direction of connections on ${where} ended${when}`
       : `connections on ${where} were reset${when}`,
-    broken > 0,
-    chosen === 0 ? 'could not aim: there were no such connections' : `${broken} of ${chosen} connections`,
+    broken > unused,
+    chosen === 0 ? 'could not aim: there were no such connections' : `${broken} of ${chosen} connections${silent}`,
   );
   context.note(`${broken} connections broke`);
   return recorder.close(facts.lostConnection, {

@@ -28,6 +28,11 @@ export class Flow {
     this.#partitionSwitch.pass(arrive);
   }
 
+  /** See `PartitionSwitch`. */
+  hold(arrive: () => void): void {
+    this.#partitionSwitch.hold(arrive);
+  }
+
   /** Calls `reached` once, just after so many more bytes have passed. Returns a function that lifts the limit. */
   limit(bytes: number, reached: () => void): () => void {
     const limit = { bytesLeft: bytes, reached };

@@ -12,7 +12,7 @@ export function readThrough(socket: Socket, flow: Flow, read: (bytes: Buffer) =>
       return;
     }
     socket.pause();
-    flow.pass(() => {
+    flow.hold(() => {
       socket.resume();
       flow.deliver(bytes, read);
     });

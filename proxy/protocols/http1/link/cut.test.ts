@@ -182,3 +182,34 @@ describe('a caller that connects during a cut', () => {
     await caller.closed;
   });
 });
+
+describe('a link has had something waiting', () => {
+  test.each([
+    { isUsed: false, sent: '', links: 0 },
+    { isUsed: false, sent: read, links: 1 },
+    { isUsed: true, sent: '', links: 1 },
+  ])('only if a byte was ever sent on it: %j', async ({ isUsed, sent, links }) => {
+    const plane = openPlane();
+    const port = await plane.edgeTo((await serveLedger()).port);
+    if (isUsed) {
+      const earlier = await callTcp(port);
+      earlier.socket.write(read);
+      await earlier.until('entry 1');
+    }
+    const cut = cutCaller(plane);
+    (await callTcp(port)).socket.write(sent);
+    await passTime(plane);
+    expect(cut.heal()).toBe(links);
+  });
+
+  test('if its first bytes are a greeting of the callee', async () => {
+    const plane = openPlane();
+    const callee = await serveTcp((socket) => socket.write('welcome'));
+    const port = await plane.edgeTo(callee.port);
+    const cut = cutCaller(plane, ['response']);
+    await callTcp(port);
+    await expect.poll(() => callee.connections.length).toBe(1);
+    await passTime(plane);
+    expect(cut.heal()).toBe(1);
+  });
+});
