@@ -65,11 +65,13 @@ const options: NonNullable<TargetDefinition['options']> = {
     description: 'Time one charge or refund takes at the acquirer, milliseconds',
     under: { 'retry-storm': 60 },
   },
+  retentionMs: { default: 120_000, description: 'How long finished reservations are kept at least, milliseconds' },
 };
 const environmentNames: Readonly<Record<string, string>> = {
   paymentConcurrency: 'PAYMENT_CONCURRENCY',
   paymentQueue: 'PAYMENT_QUEUE',
   paymentWorkMs: 'PAYMENT_WORK_MS',
+  retentionMs: 'RETENTION_MS',
 };
 
 /** Must match the pipeline's retry policy. A test compares them. */

@@ -19,6 +19,7 @@ import { fenceSequenceOnly } from './fence-sequence-only.ts';
 import { fenceSweeperUnfenced } from './fence-sweeper-unfenced.ts';
 import { fenceTokenNotPersisted } from './fence-token-not-persisted.ts';
 import { fingerprintOfTheMoment } from './fingerprint-of-the-moment.ts';
+import { forgetsByTheClock } from './forgets-by-the-clock.ts';
 import { forgetsUnfinishedAccepts } from './forgets-unfinished-accepts.ts';
 import { freshKeyPerRetry } from './fresh-key-per-retry.ts';
 import { keyPerLeader } from './key-per-leader.ts';
@@ -77,6 +78,7 @@ export const bugs: readonly Bug[] = [
   answersAnew,
   cachesTransientFailure,
   noTombstone,
+  forgetsByTheClock,
   fingerprintOfTheMoment,
   unknownIsSuccess,
   notSentIsFailure,

@@ -27,6 +27,8 @@ export interface ServiceCall {
   /** Sent as JSON, with exactly the same bytes in every attempt. */
   readonly body: unknown;
   readonly idempotencyKey: string;
+  /** Sent in addition to the client's own. */
+  readonly headers?: Readonly<Record<string, string>>;
   /**
    * Fencing token of the leader that makes the call. The receiver refuses it once it has seen a newer token in the same
    * scope.
@@ -177,6 +179,7 @@ export function createRetryingClient(
   ): Promise<AttemptOutcome> {
     const { method, idempotencyKey, round, fence, signal } = request;
     const headers = {
+      ...request.headers,
       'content-type': 'application/json',
       [idempotencyKeyHeader]: keyOfAttempt({ planned: idempotencyKey, attempt, round, token: fence.token }),
       'x-attempt': String(attempt),

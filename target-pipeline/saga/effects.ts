@@ -10,6 +10,7 @@ import {
   stepNamed,
   wasConfirmed,
 } from './order-record.ts';
+import type { Tickets } from './tickets.ts';
 
 export interface FinalOutcome {
   readonly kind: 'final';
@@ -64,8 +65,8 @@ export interface EffectsOptions {
 
 /** Sends the request of one step. `round` is how often the saga has attempted this step before. */
 export interface Effects {
-  reserve(term: Term, record: OrderRecord, item: Item, round: number): Promise<StepOutcome>;
-  release(term: Term, record: OrderRecord, item: Item, round: number): Promise<StepOutcome>;
+  reserve(term: Term, tickets: Tickets, record: OrderRecord, item: Item, round: number): Promise<StepOutcome>;
+  release(term: Term, tickets: Tickets, record: OrderRecord, item: Item, round: number): Promise<StepOutcome>;
   capture(term: Term, record: OrderRecord, round: number): Promise<StepOutcome>;
   refund(term: Term, record: OrderRecord, round: number): Promise<StepOutcome>;
 }
@@ -73,6 +74,8 @@ export interface Effects {
 /** The term and the order for which a step is attempted, and how often the saga has attempted it before. */
 interface StepContext {
   readonly term: Term;
+  /** Only for requests for stock. */
+  readonly tickets?: Tickets;
   readonly record: OrderRecord;
   readonly round: number;
 }
@@ -84,7 +87,7 @@ export function createEffects(options: EffectsOptions): Effects {
     verb: Verb,
     step: StepRecord,
     body: object,
-    { term, record: { orderId }, round }: StepContext,
+    { term, tickets, record: { orderId }, round }: StepContext,
   ): Promise<StepOutcome> => {
     // Checked before every request, because a deposed leader must not start anything new after a pause. Its earlier
     // requests are fenced.
@@ -99,6 +102,7 @@ export function createEffects(options: EffectsOptions): Effects {
       path: `/${service === 'payment' ? 'payments' : 'stock'}/${encodeURIComponent(subject)}/${verb}`,
       body: { ...body, cause: step.plannedAt },
       idempotencyKey: step.idempotencyKey,
+      headers: tickets?.headersOf(orderId) ?? {},
       fence: term.fence,
       deadlineMs: options.stepTimeoutMs,
       round,
@@ -108,16 +112,16 @@ export function createEffects(options: EffectsOptions): Effects {
   };
 
   return {
-    reserve: (term, record, item, round) =>
+    reserve: (term, tickets, record, item, round) =>
       sendStep(
         'inventory',
         item.sku,
         'reserve',
         stepNamed(record, reserveStep(item.sku)),
         { orderId: record.orderId, quantity: item.quantity },
-        { term, record, round },
+        { term, tickets, record, round },
       ),
-    release: (term, record, item, round) =>
+    release: (term, tickets, record, item, round) =>
       sendStep(
         'inventory',
         item.sku,
@@ -125,7 +129,7 @@ export function createEffects(options: EffectsOptions): Effects {
         stepNamed(record, releaseStep(item.sku)),
         // The inventory may have deleted its record of a confirmed sale. Then it learns the quantity from this request.
         { orderId: record.orderId, ...(wasConfirmed(record) ? { sold: item.quantity } : {}) },
-        { term, record, round },
+        { term, tickets, record, round },
       ),
     capture: (term, record, round) =>
       sendStep(

@@ -22,3 +22,4 @@ export {
   wasConfirmed,
 } from './order-record.ts';
 export { type Compensate, type FindUnfinished, type MakeTransition, type SagaRules, sagaRules } from './rules.ts';
+export { lowWaterMarkHeader, ticketHeader } from './tickets.ts';

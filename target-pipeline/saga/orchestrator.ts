@@ -13,6 +13,7 @@ import type { Registers } from '../store/index.ts';
 import type { Effects, FinalOutcome, StepOutcome } from './effects.ts';
 import { isOpen, isTerminal, type OrderRecord, type OrderStatus, published, transition } from './order-record.ts';
 import type { SagaRules } from './rules.ts';
+import { Tickets } from './tickets.ts';
 import { Turns } from './turns.ts';
 
 export interface OrchestratorOptions {
@@ -49,6 +50,7 @@ export class Orchestrator {
   readonly #options: OrchestratorOptions;
   /** The orders whose sagas are in progress, with the monotonic time at which this node started each, milliseconds. */
   readonly #active = new Map<string, number>();
+  readonly #tickets = new Tickets();
   readonly #resumedSagas = new Turns(resumedSagasMax);
 
   constructor(runtime: Runtime, options: OrchestratorOptions) {
@@ -71,25 +73,43 @@ export class Orchestrator {
   }
 
   /**
-   * Until the term ends, scans regularly for unfinished sagas and continues them. The first scan finds those of the
-   * previous leader.
+   * Until the term ends, scans regularly for unfinished sagas and continues them, the oldest first. The first scan
+   * finds those of the previous leader.
    */
   async sweep(): Promise<void> {
     const { term, sweepMs, registers, rules } = this.#options;
     while (term.isValid()) {
       const keys = await rules.findUnfinished(registers, orderPrefix);
       for (const key of keys ?? []) this.drive(key.slice(orderPrefix.length));
+      if (keys !== undefined) this.#tickets.endInheritance();
       await this.#runtime.timers.sleep(keys === undefined ? 200 : sweepMs, term.signal).catch(() => undefined);
     }
   }
 
   /**
+   * Keeps the order's ticket during `work`, which reads a record and passes it to `drive`. The saga may finish in
+   * between, and `drive` then repeats its requests, so the inventory must still have their responses.
+   */
+  async holding<Result>(orderId: string, work: () => Promise<Result>): Promise<Result> {
+    this.#tickets.hold(orderId, work);
+    try {
+      return await work();
+    } finally {
+      this.#tickets.release(orderId, work);
+    }
+  }
+
+  /**
    * Executes the saga of one order in the background. Has no effect if that saga is already in progress or finished.
+   * `known` must have been read within `holding`.
    */
   drive(orderId: string, known?: OrderRecord): void {
     if (this.#active.has(orderId) || !this.#options.term.isValid()) return;
     this.#active.set(orderId, this.#runtime.clock.monotonicMs());
+    this.#tickets.hold(orderId, this);
     this.#run(orderId, known)
+      // A saga that has crashed keeps its ticket, because the next scan continues it.
+      .then(() => this.#tickets.release(orderId, this))
       .catch((error: unknown) =>
         this.#runtime.log.error('saga.crashed', {
           orderId,
@@ -166,7 +186,9 @@ export class Orchestrator {
   async #reserve(record: OrderRecord, round: number): Promise<OrderRecord | undefined> {
     const outcomes: FinalOutcome[] = [];
     for (const item of record.items) {
-      const step = this.#endTermIfFenced(await this.#options.effects.reserve(this.#options.term, record, item, round));
+      const step = this.#endTermIfFenced(
+        await this.#options.effects.reserve(this.#options.term, this.#tickets, record, item, round),
+      );
       if (step.kind !== 'final') return undefined;
       outcomes.push(step);
       if (step.outcome !== 'reserved') return this.#makeTransition(record, 'REJECTING', outcomes, 'insufficient-stock');
@@ -192,7 +214,7 @@ export class Orchestrator {
     const { effects, term, rules } = this.#options;
     const attempts = [
       ...(refund ? [(round: number) => effects.refund(term, record, round)] : []),
-      ...record.items.map((item) => (round: number) => effects.release(term, record, item, round)),
+      ...record.items.map((item) => (round: number) => effects.release(term, this.#tickets, record, item, round)),
     ];
     const outcomes: FinalOutcome[] = [];
     for (const attempt of attempts) {
@@ -206,7 +228,7 @@ export class Orchestrator {
   }
 
   async #publish(record: OrderRecord): Promise<OrderRecord | undefined> {
-    if (record.unpublished.length === 0) return record;
+    if (!isOpen(record)) return record;
     for (const event of record.unpublished) {
       if (!(await this.#options.events.append(event))) return undefined;
     }

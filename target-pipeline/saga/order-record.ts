@@ -55,6 +55,11 @@ export interface OrderRecord {
    * log.
    */
   readonly unpublished: readonly OrderEvent[];
+  /**
+   * Keeps a rejected order open for one more write, as its event does for other orders. If the write that ends a saga
+   * also closed the order, and reached only one replica, a new leader's scan could miss a saga that is to be repeated.
+   */
+  readonly closing?: true;
 }
 
 export interface OrderRequest {
@@ -142,12 +147,12 @@ export function transition(
         .filter((step) => !plannedSteps.has(step))
         .map((step) => planStep(record.orderId, step, hlc)),
     ],
-    ...defined({ rejection }),
+    ...defined({ rejection, closing: status === 'REJECTED' ? (true as const) : undefined }),
     unpublished: [...record.unpublished, ...eventsOf(record, status, hlc)],
   };
 }
 
-export function published(record: OrderRecord, eventIds: ReadonlySet<string>): OrderRecord {
+export function published({ closing: _closing, ...record }: OrderRecord, eventIds: ReadonlySet<string>): OrderRecord {
   return { ...record, unpublished: record.unpublished.filter((event) => !eventIds.has(event.id)) };
 }
 
@@ -161,7 +166,7 @@ export function isTerminal(status: OrderStatus): boolean {
 
 /** Does the saga still have work to do for this order? */
 export function isOpen(record: OrderRecord): boolean {
-  return !isTerminal(record.status) || record.unpublished.length > 0;
+  return !isTerminal(record.status) || record.unpublished.length > 0 || record.closing === true;
 }
 
 export function stepNamed(record: OrderRecord, step: string): StepRecord {

@@ -1,6 +1,6 @@
 /** The decisions of an orchestrator. A seeded bug can replace each of them. */
 import type { OrderEvent } from '../events/event.ts';
-import { type Registers, scanAllKeys } from '../store/index.ts';
+import { type Registers, scanAll } from '../store/index.ts';
 import type { StepOutcome } from './effects.ts';
 import type { OrderRecord } from './order-record.ts';
 
@@ -39,14 +39,26 @@ export type MakeTransition = (transition: PendingTransition) => Promise<OrderRec
  */
 export const eventsInOutbox: MakeTransition = ({ store }) => store('in-outbox');
 
-/** Returns the keys of orders whose sagas may be unfinished; `undefined` if no quorum of replicas responded. */
+/**
+ * Returns the keys of orders whose sagas may be unfinished, in the order in which to continue them; `undefined` if no
+ * quorum of replicas responded.
+ */
 export type FindUnfinished = (registers: Registers, prefix: string) => Promise<readonly string[] | undefined>;
 
 const unfinishedMax = 500;
 const scanTimeoutMs = 1000;
 
-export const findByScan: FindUnfinished = (registers, prefix) =>
-  scanAllKeys(registers, { prefix, openOnly: true, limit: unfinishedMax, deadlineMs: scanTimeoutMs });
+/**
+ * The oldest orders come first. Terms may be too short for all, and in the order of the keys the same orders would be
+ * left over each time.
+ */
+const findByScan: FindUnfinished = async (registers, prefix) => {
+  const found = await scanAll(registers, { prefix, openOnly: true, limit: unfinishedMax, deadlineMs: scanTimeoutMs });
+  return found
+    ?.map(({ key, value }) => ({ key, placedAt: (value as OrderRecord).transitions[0]?.hlc ?? '' }))
+    .sort((a, b) => Number(a.placedAt > b.placedAt) - Number(a.placedAt < b.placedAt))
+    .map(({ key }) => key);
+};
 
 export interface SagaRules {
   readonly compensate: Compensate;

@@ -9,6 +9,6 @@ export { openRecoveringAcceptor } from './recovering-acceptor.ts';
 export { Registers } from './registers.ts';
 export { createReplicaPeer } from './replica-peer.ts';
 export { createReplicaService } from './replica-service.ts';
-export { scanAllKeys, scanEntries } from './scan.ts';
+export { scanAll, scanEntries } from './scan.ts';
 export { newestOf, settledValue } from './settled.ts';
 export { AppendRefusedError, CorruptLogError, openWriteAheadLog, type WriteAheadLog } from './write-ahead-log.ts';

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { defined } from '../runtime/defined.ts';
 import { type Cluster, startCluster } from '../test-support/cluster.ts';
-import { scanAllKeys, scanEntries, scanKeys } from './scan.ts';
+import { scanAll, scanEntries } from './scan.ts';
 
 const scanOptions = { prefix: 'order/', openOnly: false, limit: 3, deadlineMs: 100 };
 
@@ -29,11 +29,13 @@ describe('a scan over a read quorum', () => {
     for (const silent of [undefined, ...cluster.replicas]) {
       cluster.world.network.planCall = ({ to }) => (to === silent ? { fate: 'refused' } : {});
       for (const limit of [1, 3, 7, 100]) {
-        const keys = await cluster.world.until(scanAllKeys(cluster.registersOn('reader'), { ...scanOptions, limit }));
-        expect(keys).toEqual(Array.from({ length: 20 }, (_, n) => `order/${String(n).padStart(2, '0')}`));
+        const found = await cluster.world.until(scanAll(cluster.registersOn('reader'), { ...scanOptions, limit }));
+        expect(found).toEqual(
+          Array.from({ length: 20 }, (_, n) => ({ key: `order/${String(n).padStart(2, '0')}`, value: n })),
+        );
       }
       const open = await cluster.world.until(
-        scanAllKeys(cluster.registersOn('reader'), { ...scanOptions, openOnly: true }),
+        scanAll(cluster.registersOn('reader'), { ...scanOptions, openOnly: true }),
       );
       expect(open).toHaveLength(10);
     }
@@ -59,7 +61,7 @@ describe('a scan over a read quorum', () => {
     const cluster = await clusterWithOrders();
     cluster.world.network.planCall = ({ to }) => (to === 'replica-1' ? {} : { fate: 'refused' });
     const registers = cluster.registersOn('reader');
-    expect(await cluster.world.until(scanKeys(registers, scanOptions))).toBeUndefined();
+    expect(await cluster.world.until(scanAll(registers, scanOptions))).toBeUndefined();
     expect(await cluster.world.until(scanEntries(registers, scanOptions))).toBeUndefined();
   });
 });

@@ -20,32 +20,31 @@ export interface ScanOptions {
   readonly deadlineMs: number;
 }
 
-export interface KeysPage {
+interface KeysPage {
   readonly keys: readonly string[];
   /** The `after` option of the next page; absent on the last page. */
   readonly next?: string;
 }
 
-/** One page of keys, sorted; `undefined` if fewer than R replicas responded. */
-export async function scanKeys(registers: Registers, options: ScanOptions): Promise<KeysPage | undefined> {
-  const pages = await scanReplicas(registers, options);
-  return pages === undefined ? undefined : mergePages(pages);
-}
-
-/** All keys, sorted; `undefined` if fewer than R replicas responded. */
-export async function scanAllKeys(
+/**
+ * All keys, sorted; `undefined` if fewer than R replicas responded. Each comes with the value that one replica has,
+ * which may be outdated, or may never be chosen.
+ */
+export async function scanAll(
   registers: Registers,
   options: Omit<ScanOptions, 'after'>,
-): Promise<readonly string[] | undefined> {
-  const keys: string[] = [];
+): Promise<readonly { readonly key: string; readonly value: unknown }[] | undefined> {
+  const found: { key: string; value: unknown }[] = [];
   let after: string | undefined;
   do {
-    const page: KeysPage | undefined = await scanKeys(registers, { ...options, ...defined({ after }) });
-    if (page === undefined) return undefined;
-    keys.push(...page.keys);
-    after = page.next;
+    const pages = await scanReplicas(registers, { ...options, ...defined({ after }) });
+    if (pages === undefined) return undefined;
+    const values = new Map(pages.flatMap(({ cells }) => cells.map(({ key, envelope }) => [key, envelope?.value])));
+    const { keys, next } = mergePages(pages);
+    found.push(...keys.map((key) => ({ key, value: values.get(key) })));
+    after = next;
   } while (after !== undefined);
-  return keys;
+  return found;
 }
 
 /**

@@ -4,6 +4,7 @@ import {
   fold,
   initialStock,
   type ReleaseRequest,
+  type Removable,
   type ReserveRequest,
   release,
   reserve,
@@ -19,8 +20,7 @@ export interface StockRegister {
 
 export interface ReserveCall extends StockRegister {
   readonly request: ReserveRequest;
-  /** Finished reservations that last changed before this stamp are removed. */
-  readonly foldBeforeHlc: string;
+  readonly removable: Removable;
 }
 
 export interface ReleaseCall extends StockRegister {
@@ -39,8 +39,8 @@ export type ReleaseStock = (
 ) => Promise<ChangeOutcome<StockDecision>>;
 
 /** Checks the stock and reserves units in one change, so two orders can't both get the last unit. */
-export const reserveInOneChange: ReserveStock = (registers, { request, foldBeforeHlc, ...register }, options) =>
-  decideInOneChange(registers, register, (stock) => reserve(fold(stock, foldBeforeHlc), request), options);
+export const reserveInOneChange: ReserveStock = (registers, { request, removable, ...register }, options) =>
+  decideInOneChange(registers, register, (stock) => reserve(fold(stock, removable), request), options);
 
 export const releaseInOneChange: ReleaseStock = (registers, { request, ...register }, options) =>
   decideInOneChange(registers, register, (stock) => release(stock, request), options);

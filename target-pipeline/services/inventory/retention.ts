@@ -1,35 +1,36 @@
-/**
- * Decides which finished reservations are old enough to be removed, even if clocks are wrong. Removing one too early
- * can't be undone.
- */
-import type { Clock } from '../../runtime/port.ts';
+/** Reads from a leader's request where it stands among all requests, and which finished reservations may be removed. */
+import { formatStamp, parseStamp } from '../../events/hybrid-logical-clock.ts';
+import type { IncomingRequest } from '../../runtime/port.ts';
+import { lowWaterMarkHeader, ticketHeader } from '../../saga/index.ts';
+import type { Fence } from '../../store/index.ts';
+import { ProblemError } from '../http.ts';
+import type { Ticket } from './stock.ts';
 
-interface Reading {
-  readonly monotonicMs: number;
-  /** The wall clock minus the monotonic clock. */
-  readonly aheadMs: number;
+/** A request without a ticket counts as one of the first of its term. */
+export function ticketOf(request: IncomingRequest, fence: Fence): Ticket {
+  return ticketIn(ticketHeader, request, fence) ?? [fence.token, 0];
 }
 
-/** How many readings of the clocks are kept for one retention time. */
-const readingsMax = 100;
+export function lowWaterMarkOf(request: IncomingRequest, fence: Fence): Ticket | undefined {
+  return ticketIn(lowWaterMarkHeader, request, fence);
+}
+
+function ticketIn(header: string, { headers }: IncomingRequest, { token }: Fence): Ticket | undefined {
+  const text = headers[header];
+  if (text === undefined) return undefined;
+  if (/^\d{1,15}$/.test(text)) return [token, Number(text)];
+  throw new ProblemError({
+    code: 'invalid-request',
+    status: 400,
+    detail: `The header ${header} must be a whole number of at most 15 digits.`,
+  });
+}
 
 /**
- * Returns a function that takes the caller's wall-clock time, and returns the time before which reservations may be
- * removed. That is `retentionMs` ago, by the clock that is further behind: the caller's or this node's. A clock that
- * jumps ahead counts only after it has been ahead for `retentionMs`. Nothing is removed in the first `retentionMs`
- * after a start.
+ * The stamp of `retentionMs` ago, by this node's clock or by that of the request's cause, whichever is further behind.
+ * If both are ahead, only copies of requests that no saga waits for lose their stored response early.
  */
-export function createRetention(clock: Clock, retentionMs: number): (callerWallMs: number) => number {
-  let readings: readonly Reading[] = [];
-  return (callerWallMs) => {
-    const monotonicMs = clock.monotonicMs();
-    const now = { monotonicMs, aheadMs: clock.wallMs() - monotonicMs };
-    if (monotonicMs - (readings.at(-1)?.monotonicMs ?? Number.NEGATIVE_INFINITY) >= retentionMs / readingsMax)
-      readings = [...readings, now];
-    const firstNeeded = readings.findLastIndex((reading) => monotonicMs - reading.monotonicMs >= retentionMs);
-    if (firstNeeded === -1) return 0;
-    readings = readings.slice(firstNeeded);
-    const wallMs = monotonicMs + Math.min(now.aheadMs, ...readings.map(({ aheadMs }) => aheadMs));
-    return Math.max(0, Math.floor(Math.min(wallMs, callerWallMs) - retentionMs));
-  };
+export function retainedSince(wallMs: number, cause: string, retentionMs: number): string {
+  const nowMs = Math.min(wallMs, parseStamp(cause).wallMs);
+  return formatStamp({ wallMs: Math.max(0, Math.floor(nowMs - retentionMs)), counter: 0, node: 'fold' });
 }

@@ -5,7 +5,7 @@
 import { z } from 'zod';
 import type { Term } from '../../coordination/index.ts';
 import type { OrderEvent } from '../../events/event.ts';
-import { formatStamp, type HybridLogicalClock, parseStamp } from '../../events/hybrid-logical-clock.ts';
+import type { HybridLogicalClock } from '../../events/hybrid-logical-clock.ts';
 import { fingerprint } from '../../resilience/index.ts';
 import { defined } from '../../runtime/defined.ts';
 import type { IncomingRequest, OutgoingResponse, Runtime } from '../../runtime/port.ts';
@@ -20,7 +20,8 @@ import {
   requireIdempotencyKey,
 } from '../http.ts';
 import { keyReused } from '../payment/service.ts';
-import { createRetention } from './retention.ts';
+import { lowWaterMarkOf, retainedSince, ticketOf } from './retention.ts';
+import type { Ticket } from './stock.ts';
 import type { BookAnswer, StockBook } from './stock-book.ts';
 
 export interface InventoryOptions {
@@ -28,10 +29,7 @@ export interface InventoryOptions {
   readonly clock: HybridLogicalClock;
   /** Units of each SKU before the first order. Other SKUs can't be ordered. */
   readonly catalogue: ReadonlyMap<string, number>;
-  /**
-   * How long finished reservations are kept, in milliseconds. It must exceed the longest retry time plus the longest
-   * pause of a node.
-   */
+  /** How long finished reservations are kept at least, in milliseconds. */
   readonly retentionMs: number;
 }
 
@@ -50,6 +48,7 @@ interface RequestParts<Body> {
   readonly body: Body;
   readonly key: string;
   readonly fingerprint: string;
+  readonly ticket: Ticket;
   readonly hlc: string;
   readonly stock: { readonly sku: string; readonly initial: number };
 }
@@ -64,7 +63,6 @@ export function unknownSku(sku: string): ProblemError {
 
 export function inventoryRoutes(runtime: Runtime, options: InventoryOptions): readonly Route[] {
   const { book, clock } = options;
-  const removableBeforeMs = createRetention(runtime.clock, options.retentionMs);
   const dedupeHits = runtime.metrics.counter('dedupe_hits_total', 'Repeated requests that had no second effect.', [
     'service',
   ]);
@@ -88,6 +86,7 @@ export function inventoryRoutes(runtime: Runtime, options: InventoryOptions): re
       body,
       key,
       fingerprint: shortFingerprint(body),
+      ticket: ticketOf(request, fence),
       hlc: clock.after([body.cause]),
       stock: { sku, initial },
     };
@@ -95,12 +94,12 @@ export function inventoryRoutes(runtime: Runtime, options: InventoryOptions): re
     switch (decision.kind) {
       case 'mismatch':
         throw keyReused();
-      case 'undecidable':
-        runtime.log.error('stock.undecidable', { sku, orderId: body.orderId, key, cause: body.cause });
+      case 'gone':
         throw new ProblemError({
-          code: 'indeterminate',
-          status: 504,
-          detail: `This request is so old that it may have been carried out and forgotten. An operator must check the stock of ${sku}.`,
+          code: 'refused',
+          status: 410,
+          detail:
+            'The saga that sent this request has finished, and its response is no longer stored. Nothing was done.',
         });
       case 'duplicate':
         dedupeHits.inc({ service: 'inventory' });
@@ -118,12 +117,11 @@ export function inventoryRoutes(runtime: Runtime, options: InventoryOptions): re
       path: '/stock/:sku/reserve',
       handle: (request, params) =>
         handle(request, params['sku'] ?? '', reserveSchema, ({ body, stock, ...call }, fence) => {
-          const foldBeforeHlc = formatStamp({
-            wallMs: removableBeforeMs(parseStamp(body.cause).wallMs),
-            counter: 0,
-            node: 'fold',
-          });
-          return book.reserve({ ...stock, request: { ...call, ...body }, foldBeforeHlc }, fence);
+          const removable = {
+            lowWaterMark: lowWaterMarkOf(request, fence),
+            beforeHlc: retainedSince(runtime.clock.wallMs(), body.cause, options.retentionMs),
+          };
+          return book.reserve({ ...stock, request: { ...call, ...body }, removable }, fence);
         }),
     },
     {

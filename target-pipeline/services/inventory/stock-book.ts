@@ -4,7 +4,7 @@
  */
 import type { Term } from '../../coordination/index.ts';
 import type { Fence } from '../../store/index.ts';
-import type { ReleaseRequest, ReserveRequest, StockAnswer } from './stock.ts';
+import type { ReleaseRequest, Removable, ReserveRequest, StockAnswer } from './stock.ts';
 
 interface StockCall {
   readonly sku: string;
@@ -14,8 +14,7 @@ interface StockCall {
 
 export interface ReserveCall extends StockCall {
   readonly request: ReserveRequest;
-  /** Finished reservations that last changed before this stamp may be removed. */
-  readonly foldBeforeHlc: string;
+  readonly removable: Removable;
 }
 
 export interface ReleaseCall extends StockCall {
@@ -26,8 +25,8 @@ export type BookAnswer =
   | { readonly kind: 'apply' | 'duplicate'; readonly answer: StockAnswer }
   /** The idempotency key was used before for a different request. */
   | { readonly kind: 'mismatch' }
-  /** The request is so old that it may have been carried out and forgotten. Carrying it out twice would be wrong. */
-  | { readonly kind: 'undecidable' };
+  /** A late copy of a request whose saga has finished, and whose response is no longer stored. */
+  | { readonly kind: 'gone' };
 
 /** The units of one SKU that a confirmed order has bought. */
 export interface Sale extends StockCall {

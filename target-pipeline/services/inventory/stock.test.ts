@@ -1,9 +1,11 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { defined } from '../../runtime/defined.ts';
-import { commit, fold, initialStock, release, reserve, type Stock, type StockDecision } from './stock.ts';
+import { commit, fold, initialStock, release, reserve, type Stock, type StockDecision, type Ticket } from './stock.ts';
 
 const stamp = (n: number): string => String(n).padStart(6, '0');
+const ticket = (n: number): Ticket => [1, n];
+const foldAt = (stock: Stock, n: number): Stock => fold(stock, { lowWaterMark: ticket(n), beforeHlc: stamp(n) });
 
 type Step =
   | { readonly kind: 'reserve'; readonly orderId: string; readonly quantity: number }
@@ -21,6 +23,7 @@ const reserveAt = (stock: Stock, id: string, quantity: number, at: number, cause
     quantity,
     key: `${id}:reserve`,
     fingerprint: String(quantity),
+    ticket: ticket(cause),
     cause: stamp(cause),
     hlc: stamp(at),
   });
@@ -35,6 +38,7 @@ const releaseAt = (
     orderId: id,
     key: `${id}:release`,
     fingerprint: `release ${sold}`,
+    ticket: ticket(cause),
     cause: stamp(cause),
     hlc: stamp(at),
     ...defined({ sold }),
@@ -55,7 +59,7 @@ const countersOf = ({ available, reserved, sold }: Stock): object => ({ availabl
 /** Returns a stock of ten units, of which `o1` has bought three. The reservation of `o1` has been removed. */
 function soldAndFolded(foldedBefore = 100): Stock {
   const reserved = apply(initialStock(10), { kind: 'reserve', orderId: 'o1', quantity: 3 }, 1).stock;
-  const folded = fold(commit(reserved, ['o1'], stamp(2)), stamp(foldedBefore));
+  const folded = foldAt(commit(reserved, ['o1'], stamp(2)), foldedBefore);
   expect([countersOf(folded), folded.reservations]).toEqual([{ available: 7, reserved: 0, sold: 3 }, {}]);
   return folded;
 }
@@ -114,6 +118,7 @@ describe('the stock of a SKU', () => {
       quantity: 1,
       key: 'o1:reserve',
       fingerprint: 'of o2',
+      ticket: ticket(2),
       cause: stamp(2),
       hlc: stamp(2),
     };
@@ -134,20 +139,27 @@ describe('folding', () => {
       { kind: 'release', orderId: 'recent' },
     ];
     const stock = steps.reduce((now, one, at) => apply(now, one, at).stock, initialStock(5));
-    const folded = fold(stock, stamp(5));
+    const folded = foldAt(stock, 5);
     expect(Object.keys(folded.reservations)).toEqual(['kept', 'recent']);
     expect(countersOf(folded)).toEqual(countersOf(stock));
-    expect(fold(folded, stamp(5))).toBe(folded);
+    expect(foldAt(folded, 5)).toBe(folded);
+  });
+
+  it('needs both the low-water mark and the retention time to have passed', () => {
+    // The late reserve has a lower ticket than the release, whose saga may still ask again.
+    const released = apply(initialStock(10), { kind: 'release', orderId: 'o1' }, 5).stock;
+    const late = reserveAt(released, 'o1', 3, 6, 2);
+    if (late.kind !== 'apply') throw new Error(late.kind);
+    const keeps = (lowWaterMark: Ticket | undefined, at: number): boolean =>
+      fold(late.stock, { lowWaterMark, beforeHlc: stamp(at) }) === late.stock;
+    expect([keeps(undefined, 999), keeps([1, 5], 999), keeps([0, 9], 999), keeps([1, 6], 6)]).not.toContain(false);
+    expect([keeps([1, 6], 7), keeps([2, 1], 7)]).toEqual([false, false]);
   });
 
   it('limits the size of a popular SKU to the reservations of the retention time', () => {
     let stock = initialStock(1_000_000);
     for (let at = 0; at < 3000; at += 1) {
-      stock = apply(
-        fold(stock, stamp(Math.max(0, at - 50))),
-        { kind: 'reserve', orderId: `o${at}`, quantity: 1 },
-        at,
-      ).stock;
+      stock = apply(foldAt(stock, Math.max(0, at - 50)), { kind: 'reserve', orderId: `o${at}`, quantity: 1 }, at).stock;
       stock = commit(stock, [`o${at}`], stamp(at));
     }
     expect([Object.keys(stock.reservations).length, stock.sold]).toEqual([51, 3000]);
@@ -160,23 +172,18 @@ describe('folding', () => {
     expect(releaseAt(restocked.stock, 'o1', 160, { sold: 3 })).toEqual({ kind: 'duplicate', answer: restocked.answer });
   });
 
-  it('does not decide about a release that may have been carried out and forgotten', () => {
+  it('refuses a late copy of a release that it has forgotten', () => {
     const restocked = releaseAt(soldAndFolded(), 'o1', 150, { sold: 3, cause: 140 });
     if (restocked.kind !== 'apply') throw new Error(restocked.kind);
-    const forgotten = fold(restocked.stock, stamp(200));
+    const forgotten = foldAt(restocked.stock, 200);
     expect(forgotten.reservations).toEqual({});
-    expect(releaseAt(forgotten, 'o1', 210, { sold: 3, cause: 140 })).toEqual({ kind: 'undecidable' });
+    expect(releaseAt(forgotten, 'o1', 210, { sold: 3, cause: 140 })).toEqual({ kind: 'gone' });
   });
 
   it('refuses a reserve that is older than the removed reservations, and accepts a newer one', () => {
     const cancelled = apply(initialStock(10), { kind: 'release', orderId: 'o1' }, 5).stock;
-    const forgotten = fold(cancelled, stamp(100));
-    const late = reserveAt(forgotten, 'o1', 3, 110, 4);
-    expect(late).toMatchObject({
-      kind: 'apply',
-      answer: { outcome: 'expired' },
-      stock: { available: 10, reserved: 0 },
-    });
+    const forgotten = foldAt(cancelled, 100);
+    expect(reserveAt(forgotten, 'o1', 3, 110, 4)).toEqual({ kind: 'gone' });
     expect(reserveAt(forgotten, 'o2', 3, 110, 105)).toMatchObject({ kind: 'apply', answer: { outcome: 'reserved' } });
   });
 
@@ -187,7 +194,7 @@ describe('folding', () => {
         let stock = initialStock(10);
         const bought = new Map<string, number>();
         for (const [at, [one, keepFor]] of steps.entries()) {
-          stock = fold(stock, stamp(Math.max(0, at - keepFor)));
+          stock = foldAt(stock, Math.max(0, at - keepFor));
           const known = Object.hasOwn(stock.reservations, one.orderId) ? stock.reservations[one.orderId] : undefined;
           if (one.kind === 'commit' && known?.state === 'reserved') bought.set(one.orderId, known.quantity);
           const sold = one.kind === 'release' && known === undefined ? bought.get(one.orderId) : undefined;

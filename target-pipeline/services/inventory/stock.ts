@@ -3,21 +3,22 @@
  * one change writes an effect together with its idempotency key. All functions here are pure. A release that arrives
  * before its reserve leaves a tombstone, which makes the late reserve fail.
  *
- * Finished reservations are removed ("folded") after a while, or the value of a popular SKU would grow with every order
- * ever placed. Their units stay in the counters.
- *
- * So a request may be about a reservation that was removed. Its stamps show whether that is possible. Every removed
- * reservation last changed before `foldedBefore`, and a request never changes a reservation before the stamp of its own
- * cause. So a request whose cause is later than `foldedBefore` was never carried out.
+ * Finished reservations are removed ("folded"), or the value of a popular SKU would grow with every order ever placed.
+ * Their units stay in the counters. A reservation goes only when the low-water mark has passed the tickets of all its
+ * requests (`saga/tickets.ts`), so no saga will ask for one of its responses again. A confirmed order may still be
+ * cancelled, but that is a new request with a new ticket, and it says how many units were sold.
  */
 import { claim, type IdempotencyRecord } from '../../resilience/index.ts';
 
 export type ReservationState = 'reserved' | 'committed' | 'released' | 'refused';
 
-/**
- * `expired`: the request is so old that it may have been carried out, undone and forgotten. It is not carried out now.
- */
-export type StockOutcome = 'reserved' | 'insufficient' | 'released' | 'expired';
+export type StockOutcome = 'reserved' | 'insufficient' | 'released';
+
+/** The leader's fencing token, and the number that it gave the order in that term. */
+export type Ticket = readonly [token: number, number: number];
+
+const isBefore = (a: Ticket, b: Ticket): boolean => a[0] < b[0] || (a[0] === b[0] && a[1] < b[1]);
+const laterOf = (a: Ticket | undefined, b: Ticket): Ticket => (a === undefined || isBefore(a, b) ? b : a);
 
 export interface StockAnswer {
   readonly outcome: StockOutcome;
@@ -30,6 +31,8 @@ export interface Reservation {
   readonly state: ReservationState;
   /** Stamp of the last change. */
   readonly hlc: string;
+  /** The latest ticket of its requests. Absent in data that was stored before requests had tickets. */
+  readonly ticket?: Ticket;
   /**
    * The stored responses. A repeated request gets the first response again, even if the reservation has changed since.
    */
@@ -42,10 +45,8 @@ export interface Stock {
   readonly sold: number;
   /** By order id. */
   readonly reservations: Readonly<Record<string, Reservation>>;
-  /**
-   * Finished reservations that last changed before this stamp may have been removed. Absent when none was removed yet.
-   */
-  readonly foldedBefore?: string;
+  /** The highest low-water mark under which reservations were removed. Absent when none was removed yet. */
+  readonly foldedBelow?: Ticket;
 }
 
 interface StockCall {
@@ -54,6 +55,7 @@ interface StockCall {
   readonly fingerprint: string;
   /** Stamp of the transition that caused the request. It is the same in every attempt. */
   readonly cause: string;
+  readonly ticket: Ticket;
   /** Stamp of the effect, if the request has one. */
   readonly hlc: string;
 }
@@ -68,14 +70,14 @@ export interface ReleaseRequest extends StockCall {
 }
 
 /**
- * `undecidable`: the request is so old that it may have been carried out and forgotten. Carrying it out twice would be
- * wrong.
+ * `gone`: a late copy of a request whose saga has finished. It may have been carried out and forgotten, so it is not
+ * carried out now.
  */
 export type StockDecision =
   | { readonly kind: 'apply'; readonly stock: Stock; readonly answer: StockAnswer }
   | { readonly kind: 'duplicate'; readonly answer: StockAnswer }
   | { readonly kind: 'mismatch' }
-  | { readonly kind: 'undecidable' };
+  | { readonly kind: 'gone' };
 
 export function initialStock(available: number): Stock {
   return { available, reserved: 0, sold: 0, reservations: {} };
@@ -85,11 +87,12 @@ function reservationOf(stock: Stock, orderId: string): Reservation | undefined {
   return Object.hasOwn(stock.reservations, orderId) ? stock.reservations[orderId] : undefined;
 }
 
-/** Returns the earlier decision for the same key, or `undefined` if the key is new. */
-function earlierDecision(stock: Stock, { key, fingerprint }: StockCall): StockDecision | undefined {
+/** Returns the decision about a request that is not new; `undefined` if it is new. */
+function earlierDecision(stock: Stock, { key, fingerprint, ticket }: StockCall): StockDecision | undefined {
   const earlier = Object.values(stock.reservations).find(({ answers }) => answers.some((record) => record.key === key));
   const claimed = claim(earlier?.answers ?? [], key, fingerprint);
-  if (claimed === 'new') return undefined;
+  if (claimed === 'new')
+    return stock.foldedBelow !== undefined && isBefore(ticket, stock.foldedBelow) ? { kind: 'gone' } : undefined;
   return claimed === 'mismatch' ? { kind: 'mismatch' } : { kind: 'duplicate', answer: claimed.result };
 }
 
@@ -98,20 +101,17 @@ function changeReservation(
   stock: Stock,
   call: StockCall,
   outcome: StockOutcome,
-  reservation: Omit<Reservation, 'answers'>,
+  reservation: Omit<Reservation, 'answers' | 'ticket'>,
 ): StockDecision {
   const answer = { outcome, hlc: call.hlc };
-  const before = reservationOf(stock, call.orderId)?.answers ?? [];
-  const answers = [...before, { key: call.key, fingerprint: call.fingerprint, result: answer }];
+  const before = reservationOf(stock, call.orderId);
+  const ticket = laterOf(before?.ticket, call.ticket);
+  const answers = [...(before?.answers ?? []), { key: call.key, fingerprint: call.fingerprint, result: answer }];
   return {
     kind: 'apply',
     answer,
-    stock: { ...stock, reservations: { ...stock.reservations, [call.orderId]: { ...reservation, answers } } },
+    stock: { ...stock, reservations: { ...stock.reservations, [call.orderId]: { ...reservation, ticket, answers } } },
   };
-}
-
-function mayBeFolded({ foldedBefore }: Stock, { cause }: StockCall): boolean {
-  return foldedBefore !== undefined && cause < foldedBefore;
 }
 
 const outcomeOfState: Readonly<Record<ReservationState, StockOutcome>> = {
@@ -131,7 +131,6 @@ export function reserve(stock: Stock, call: ReserveRequest): StockDecision {
     if (known.quantity !== quantity && known.quantity !== 0) return { kind: 'mismatch' };
     return changeReservation(stock, call, outcomeOfState[known.state], { ...known, hlc });
   }
-  if (mayBeFolded(stock, call)) return changeReservation(stock, call, 'expired', { quantity, state: 'refused', hlc });
   if (stock.available < quantity)
     return changeReservation(stock, call, 'insufficient', { quantity, state: 'refused', hlc });
   return takeUnits(stock, call);
@@ -151,7 +150,6 @@ export function release(stock: Stock, call: ReleaseRequest): StockDecision {
   if (before !== undefined) return before;
   const known = reservationOf(stock, orderId);
   if (known === undefined && sold !== undefined) {
-    if (mayBeFolded(stock, call)) return { kind: 'undecidable' };
     return changeReservation(giveBack(stock, 'committed', sold), call, 'released', {
       quantity: sold,
       state: 'released',
@@ -196,15 +194,21 @@ export const commit: Sell = (stock, orderIds, hlc) =>
     };
   }, stock);
 
-/** Removes finished reservations that last changed before `beforeHlc`. */
-export function fold(stock: Stock, beforeHlc: string): Stock {
+/** A finished reservation may be removed if it meets both conditions. */
+export interface Removable {
+  /** Its ticket is below this one. `undefined`: the leader doesn't know yet which sagas have finished. */
+  readonly lowWaterMark: Ticket | undefined;
+  /** It last changed before this stamp. Until then, a late copy of a request still gets the first response. */
+  readonly beforeHlc: string;
+}
+
+export function fold(stock: Stock, { lowWaterMark, beforeHlc }: Removable): Stock {
+  if (lowWaterMark === undefined) return stock;
   const all = Object.entries(stock.reservations);
-  const kept = all.filter(([, one]) => one.state === 'reserved' || one.hlc >= beforeHlc);
+  const kept = all.filter(
+    ([, { state, hlc, ticket = [0, 0] as const }]) =>
+      state === 'reserved' || hlc >= beforeHlc || !isBefore(ticket, lowWaterMark),
+  );
   if (kept.length === all.length) return stock;
-  const { foldedBefore = beforeHlc } = stock;
-  return {
-    ...stock,
-    reservations: Object.fromEntries(kept),
-    foldedBefore: foldedBefore > beforeHlc ? foldedBefore : beforeHlc,
-  };
+  return { ...stock, reservations: Object.fromEntries(kept), foldedBelow: laterOf(stock.foldedBelow, lowWaterMark) };
 }

@@ -35,10 +35,7 @@ export interface OrdersOptions {
   readonly orderUrls: ReadonlyMap<string, string>;
   /** The longest time that a request may take, in milliseconds. */
   readonly requestTimeoutMs: number;
-  /**
-   * New orders are refused while this many are unfinished. Otherwise an order could take so long that the inventory
-   * forgets it.
-   */
+  /** New orders are refused while this many are unfinished, so that the backlog stays bounded. */
   readonly unfinishedMax: number;
 }
 
@@ -151,7 +148,9 @@ export function orderRoutes(runtime: Runtime, options: OrdersOptions): readonly 
       const orderId = fingerprintOf({ key }).slice(0, 20);
       const terminal = leadership.watch(orderId, () => true);
       try {
-        const { record, created } = await create(leading, orderId, key, wanted);
+        const { record, created } = await leading.orchestrator.holding(orderId, () =>
+          create(leading, orderId, key, wanted),
+        );
         if (!created) dedupeHits.inc({ service: 'order' });
         const waits = request.query.get('wait') === 'terminal' && !customerRules.hasEnded(record);
         const reached = waits
@@ -207,7 +206,11 @@ export function orderRoutes(runtime: Runtime, options: OrdersOptions): readonly 
       const deadline = requestDeadline(request.headers, runtime.clock, options.requestTimeoutMs);
       const cancelled = leadership.watch(orderId, (record) => record.status === 'CANCELLED');
       try {
-        const record = await startCancelling(term, orderId);
+        const record = await orchestrator.holding(orderId, async () => {
+          const stored = await startCancelling(term, orderId);
+          if (stored.status === 'CANCELLING') orchestrator.drive(orderId, stored);
+          return stored;
+        });
         if (record.status === 'REJECTING' || record.status === 'REJECTED') {
           throw new ProblemError({
             code: 'not-cancellable',
@@ -216,7 +219,6 @@ export function orderRoutes(runtime: Runtime, options: OrdersOptions): readonly 
           });
         }
         if (record.status === 'CANCELLED') return json(200, orderView(record));
-        orchestrator.drive(orderId, record);
         return json(
           200,
           orderView(

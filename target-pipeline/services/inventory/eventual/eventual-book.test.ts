@@ -18,8 +18,21 @@ function setUp() {
     );
   const reserve = (book: EventualBook, n: number) => {
     const hlc = `${String(n).padStart(12, '0')}.0000.n`;
-    const request = { orderId: `o${n}`, quantity: 1, key: `k${n}`, fingerprint: 'f', cause: hlc, hlc };
-    return world.until(book.reserve({ sku: 'apple', initial: 1000, request, foldBeforeHlc: '' }, fence));
+    const request = {
+      orderId: `o${n}`,
+      quantity: 1,
+      key: `k${n}`,
+      fingerprint: 'f',
+      ticket: [1, 0] as const,
+      cause: hlc,
+      hlc,
+    };
+    return world.until(
+      book.reserve(
+        { sku: 'apple', initial: 1000, request, removable: { lowWaterMark: undefined, beforeHlc: '' } },
+        fence,
+      ),
+    );
   };
   return { world, node, open, reserve };
 }
@@ -69,7 +82,7 @@ describe('an eventual book', () => {
     const { world, node, open, reserve } = setUp();
     const release = (book: EventualBook, fingerprint: string) => {
       const hlc = '000000000002.0000.n';
-      const request = { orderId: 'o1', key: 'r1', fingerprint, cause: hlc, hlc };
+      const request = { orderId: 'o1', key: 'r1', fingerprint, ticket: [1, 0] as const, cause: hlc, hlc };
       return world.until(book.release({ sku: 'apple', initial: 1000, request }, fence));
     };
     const book = await open();
