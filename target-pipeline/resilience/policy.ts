@@ -59,10 +59,8 @@ export function createDefaultRetryingClient(
       attemptTimeoutMs: policy.attemptTimeoutMs,
       backoff: createBackoff(policy.backoff, random),
       keyOfAttempt,
-      createGuards: (_service, onBreakerChange) => ({
-        budget: createBudget(policy.budget, clock),
-        breaker: createBreaker(policy.breaker, clock, onBreakerChange),
-      }),
+      createBudget: () => createBudget(policy.budget, clock),
+      createBreaker: (onChange) => createBreaker(policy.breaker, clock, onChange),
     },
   );
 }

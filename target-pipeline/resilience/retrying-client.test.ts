@@ -12,6 +12,7 @@ const generous: RetryPolicy = { ...defaultRetryPolicy, budget: { share: 0.2, flo
 
 const baseCall: ServiceCall = {
   service: 'payment',
+  endpoint: 'capture',
   urls: ['http://payment-1:80', 'http://payment-2:80'],
   method: 'POST',
   path: '/captures',
@@ -292,12 +293,14 @@ describe('the circuit breaker in the client', () => {
     ).toEqual(['closed → open', 'open → half-open', 'half-open → closed']);
   });
 
-  it('is separate for each service', async () => {
-    const { call, world } = setUp(['refused']);
+  it('is separate for each service and endpoint, and its metric shows the worst', async () => {
+    const { call, world, runtime } = setUp(['refused']);
     for (let n = 0; n < 7; n++) await call();
     world.network.planCall = () => ({});
     expect((await call()).kind).toBe('not-sent');
     expect((await call({ service: 'inventory' })).kind).toBe('answered');
+    expect((await call({ endpoint: 'refund' })).kind).toBe('answered');
+    expect(await runtime.metrics.expose()).toContain('breaker_state{service="payment"} 2');
   });
 
   it('stays closed while one of two nodes of a service is down', async () => {

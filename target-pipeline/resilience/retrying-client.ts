@@ -19,6 +19,8 @@ import type { RetryBudget } from './retry-budget.ts';
 
 export interface ServiceCall {
   readonly service: string;
+  /** The kind of request, such as `release`. */
+  readonly endpoint: string;
   /** Base URLs of the service's nodes. The first attempt goes to the first one, and each retry to the next. */
   readonly urls: readonly string[];
   readonly method: string;
@@ -59,10 +61,13 @@ export interface RetryingClient {
   call(call: ServiceCall): Promise<CallOutcome>;
 }
 
-/** Each service has its own retry budget and circuit breaker. */
-export interface Guards {
+/**
+ * A service has one retry budget, and a circuit breaker for each endpoint. With one breaker for all, requests that
+ * can't succeed yet would take every probe, and keep it open for the others too.
+ */
+interface Guards {
   readonly budget: RetryBudget;
-  readonly breaker: CircuitBreaker;
+  readonly breakers: Map<string, CircuitBreaker>;
 }
 
 /** Returns the idempotency key of an attempt. Seeded bugs replace this function. */
@@ -82,7 +87,8 @@ export interface RetryingClientOptions {
   readonly attemptTimeoutMs: number;
   readonly backoff: Backoff;
   readonly keyOfAttempt: KeyOfAttempt;
-  readonly createGuards: (service: string, onBreakerChange: (from: BreakerState, to: BreakerState) => void) => Guards;
+  readonly createBudget: () => RetryBudget;
+  readonly createBreaker: (onChange: (from: BreakerState, to: BreakerState) => void) => CircuitBreaker;
 }
 
 export function createRetryingClient(
@@ -90,7 +96,7 @@ export function createRetryingClient(
   options: RetryingClientOptions,
 ): RetryingClient {
   const { clock, timers, transport, metrics, log } = runtime;
-  const { attemptsMax, attemptTimeoutMs, backoff, keyOfAttempt, createGuards } = options;
+  const { attemptsMax, attemptTimeoutMs, backoff, keyOfAttempt, createBudget, createBreaker } = options;
   const retriesTotal = metrics.counter('retries_total', 'Retries sent.', ['service']);
   const retriesDenied = metrics.counter('retries_denied_total', 'Retries that the retry budget did not allow.', [
     'service',
@@ -102,23 +108,24 @@ export function createRetryingClient(
   const guardsByService = new Map<string, Guards>();
 
   metrics.beforeExpose(() => {
-    for (const [service, { budget, breaker }] of guardsByService) {
+    for (const [service, { budget, breakers }] of guardsByService) {
       budgetAvailable.set(budget.available(), { service });
-      breakerState.set(breakerStateNumber[breaker.state()], { service });
+      breakerState.set(Math.max(...[...breakers.values()].map((one) => breakerStateNumber[one.state()])), { service });
     }
   });
 
-  function guardsOf(service: string): Guards {
-    let guards = guardsByService.get(service);
-    if (guards === undefined) {
-      guards = createGuards(service, (from, to) => log.warn('breaker.changed', { service, from, to }));
-      guardsByService.set(service, guards);
-    }
-    return guards;
+  function guardsOf({ service, endpoint }: ServiceCall): { budget: RetryBudget; breaker: CircuitBreaker } {
+    const guards: Guards = guardsByService.get(service) ?? { budget: createBudget(), breakers: new Map() };
+    guardsByService.set(service, guards);
+    const breaker =
+      guards.breakers.get(endpoint) ??
+      createBreaker((from, to) => log.warn('breaker.changed', { service, endpoint, from, to }));
+    guards.breakers.set(endpoint, breaker);
+    return { budget: guards.budget, breaker };
   }
 
   async function call(request: ServiceCall): Promise<CallOutcome> {
-    const guards = guardsOf(request.service);
+    const guards = guardsOf(request);
     const deadline = deadlineIn(request.deadlineMs, clock);
     const body = JSON.stringify(request.body);
     let mayHaveEffect = false;

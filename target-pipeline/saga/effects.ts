@@ -94,6 +94,7 @@ export function createEffects(options: EffectsOptions): Effects {
     if (!term.isValid()) return { kind: 'pending', reason: 'this node is no longer the leader' };
     const result = await options.client.call({
       service,
+      endpoint: verb,
       urls:
         service === 'payment'
           ? inPreferredOrder(options.paymentUrls, subject, round)
