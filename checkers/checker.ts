@@ -1,4 +1,4 @@
-import type { RunEvidence, TrafficRecord } from '../core/evidence/index.ts';
+import type { RunEvidence, RunOutline, TrafficRecord } from '../core/evidence/index.ts';
 import type { CheckResult } from '../core/history/index.ts';
 
 /** Bounds on a checker's own effort. Past them the verdict is `unknown`, never a guess. */
@@ -18,10 +18,10 @@ export interface Checker {
    */
   reads?(record: TrafficRecord): boolean;
   /**
-   * The same for a checker that can leave out a record because of earlier ones. The returned function is asked about
-   * each record of one run, in their order.
+   * The same for a checker that can leave out a record because of earlier ones, or by what the target says. The
+   * returned function is asked about each record of one run, in their order.
    */
-  selects?(): (record: TrafficRecord) => boolean;
+  selects?(run: RunOutline): (record: TrafficRecord) => boolean;
   /**
    * The rules it can find violated, as evidence names them. For each there are golden histories in
    * `test-support/golden/`, good and bad.

@@ -110,6 +110,14 @@ export interface NemesisNeeds {
   readonly arrivals?: Arrivals;
   /** The role whose capacity is measured before the load, and the share of that capacity that the load uses. */
   calibration?(target: object): { readonly role: string; readonly offeredShare: number } | undefined;
+  /** The checker that judges its faults, and what that lacks in a run, each as a clause. Such a run is refused. */
+  readonly judgedBy?: { readonly checker: string; lacks(run: PlannedRun): readonly string[] };
+}
+
+export interface PlannedRun {
+  readonly target: { readonly work?: Readonly<Record<string, unknown>> };
+  readonly roles: readonly string[];
+  readonly workload: { readonly name: string; readonly callsPerOperation?: Readonly<Record<string, number>> };
 }
 
 export interface Nemesis {

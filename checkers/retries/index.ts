@@ -5,6 +5,8 @@
  * There are two verdicts, *bounded* and *recovered*, because each can hold without the other. A client that gives up
  * for ever is bounded, but does not recover. A client that retries without limit may recover if the callee has spare
  * capacity. The run is valid when both hold. `bounded.ts`, `recovery.ts` and `jitter.ts` define the rules D1 to D7.
+ *
+ * They need a retry storm, except for the limit of attempts, which `attempt-limit.ts` judges under every fault.
  */
 
 import type { RunEvidence } from '../../core/evidence/index.ts';
@@ -16,6 +18,7 @@ import { maxOf } from '../../core/util/extremes.ts';
 import { doubtOfBaseline } from '../baseline.ts';
 import type { Checker } from '../checker.ts';
 import { collectFindings, type Findings, invalidResult, mayHaveChangedClockRate } from '../evidence/index.ts';
+import { type CountedAttempts, countAttempts, onLimitedLink, reportNumbers, reportTooLong } from './attempt-limit.ts';
 import { attemptsOn } from './attempts.ts';
 import { checkBounded } from './bounded.ts';
 import { type Clause, clauses } from './clauses.ts';
@@ -32,10 +35,19 @@ export const boundedRetries: Checker = {
   question,
   clauses,
   reads: ({ kind }) => kind === requestKinds.effect,
-  // A storm that was drawn at random among other faults is too small, and has too little time after it, to show both.
-  applies: ({ nemeses }) => nemeses.some((name) => name.split(':', 1)[0] === nemesis),
+  selects: onLimitedLink,
+  applies: (evidence) => asksForStorm(evidence) || showsLimit(countAttempts(evidence)),
   check: checkBoundedRetries,
 };
+
+/** A storm that was drawn at random among other faults is too small, and has too little time after it, to show both. */
+function asksForStorm({ nemeses }: RunEvidence): boolean {
+  return nemeses.some((name) => name.split(':', 1)[0] === nemesis);
+}
+
+function showsLimit(counted: CountedAttempts | undefined): counted is CountedAttempts {
+  return counted !== undefined && counted.usedUp > 0 && counted.unclear === 0;
+}
 
 /** What one storm showed. */
 interface JudgedStorm {
@@ -54,15 +66,28 @@ export function checkBoundedRetries(evidence: RunEvidence): CheckResult {
     .filter((fault) => fault.nemesis === nemesis)
     .map((fault) => withRightClocks(stormOf(fault), evidence));
   const unreadable = read.filter((storm) => typeof storm === 'string');
-  const judged = read.flatMap((storm) => (typeof storm === 'string' ? [] : [judge(storm, evidence, findings)]));
+  const counted = countAttempts(evidence);
+  const isOverLimit = (counted?.tooLong.length ?? 0) > 0;
+  const judged = read.flatMap((storm) =>
+    typeof storm === 'string' ? [] : [judge(storm, evidence, isOverLimit, findings)],
+  );
+  if (counted !== undefined) {
+    // A storm has already reported the numbers that callers gave their attempts.
+    if (!findings.countByClause.has('D1-attempts')) reportNumbers(counted, findings);
+    reportTooLong(counted, findings);
+  }
   const proven = judged.filter(({ bounded, recovered }) => bounded === 'valid' && recovered === 'valid');
-  const examined = {
+  const ofStorms = {
     storms: read.length,
     firstAttempts: maxOf([0, ...judged.map(({ counts }) => counts.firstAttempts)]),
     retries: maxOf([0, ...judged.map(({ counts }) => counts.retries)]),
     stormsBounded: judged.filter(({ bounded }) => bounded === 'valid').length,
     stormsRecovered: judged.filter(({ recovered }) => recovered === 'valid').length,
   };
+  const examined =
+    counted !== undefined && read.length === 0
+      ? { requests: counted.requests, roundsAtLimit: counted.usedUp }
+      : ofStorms;
   const told = judged.map(asEvidence);
   if (findings.total > 0) return invalidResult(question, findings, examined, told);
   const result = (verdict: Verdict, summary: string): CheckResult => ({
@@ -72,7 +97,18 @@ export function checkBoundedRetries(evidence: RunEvidence): CheckResult {
     examined,
     evidence: told,
   });
-  if (read.length === 0) return result('unknown', 'No retry storm was made, so no retry budget was needed.');
+  if (proven.length === 0 && !asksForStorm(evidence) && showsLimit(counted)) {
+    const { limit, usedUp } = counted;
+    return result(
+      'valid',
+      `${limit.edge.fromRole} gave up after attempt ${limit.attemptsMax}, as promised, for ${usedUp} of its requests to ${limit.edge.toRole}. Its retry budget is judged only under ${nemesis}.`,
+    );
+  }
+  if (read.length === 0) {
+    const attempts =
+      counted === undefined ? '' : ' The traffic does not show whether callers stop after `attemptsMax` attempts.';
+    return result('unknown', `No retry storm was made, so no retry budget was needed.${attempts}`);
+  }
   if (proven.length === 0) {
     const nearest = judged.reduce<JudgedStorm | undefined>(
       (best, next) => (best === undefined || next.missing.length < best.missing.length ? next : best),
@@ -107,7 +143,7 @@ function withRightClocks(storm: Storm | string, { faults, nodes }: RunEvidence):
     : `${storm.faultId} cannot be judged: ${skew.id} had changed the clock rate of its callers, and so their retry budgets`;
 }
 
-function judge(storm: Storm, evidence: RunEvidence, findings: Findings<Clause>): JudgedStorm {
+function judge(storm: Storm, evidence: RunEvidence, isOverLimit: boolean, findings: Findings<Clause>): JudgedStorm {
   const attempts = attemptsOn(storm.facts, evidence);
   const load = loadOf(storm, attempts, evidence);
   const doubt = doubtOfBaseline(evidence);
@@ -121,7 +157,7 @@ function judge(storm: Storm, evidence: RunEvidence, findings: Findings<Clause>):
   const beforeBounded = findings.total;
   const bounded = checkBounded(storm, attempts, evidence.traffic, after, findings);
   const jitter = checkJitter(storm, attempts, evidence.traffic, findings);
-  const boundBroken = findings.total > beforeBounded;
+  const boundBroken = isOverLimit || findings.total > beforeBounded;
   const beforeRecovered = findings.total;
   const recovery =
     after === undefined || baseline === undefined ? undefined : checkRecovered(storm, load, baseline, after, findings);

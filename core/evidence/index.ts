@@ -9,6 +9,14 @@ export { countedAtUnder } from './counted-at.ts';
 export { type FactsOf, type FaultKind, type FaultOf, type FaultRecord, factsOf, isFault } from './faults.ts';
 export type { Complaint, LogRecord, NodeOutput } from './logs.ts';
 export { type EvidencePart, type EvidenceSources, partOf } from './part.ts';
-export { type EvidenceNode, nodesOfRole, type RunControl, type RunEvidence, type RunWindow } from './run.ts';
+export {
+  type EvidenceNode,
+  nodesOfRole,
+  type RunControl,
+  type RunEvidence,
+  type RunOutline,
+  type RunWindow,
+  rulesRevision,
+} from './run.ts';
 export type { SignalSample } from './signals.ts';
 export { copyLabel, requestKinds, saysDone, type TrafficRecord } from './traffic.ts';

@@ -1,6 +1,7 @@
 /** The limits of retries between two roles, and the facts that a `retry-storm` fault records to test them. */
 import { z } from 'zod';
 import { faultKind } from './faults.ts';
+import type { RunOutline } from './run.ts';
 
 /**
  * What a `retry-storm` fault records in `FaultRecord.facts`. The fault stalls all nodes of one role (the callees) for a
@@ -69,27 +70,42 @@ export type RetryPromise = Pick<
 const positive = z.number().positive();
 const notNegative = z.number().min(0);
 
+const attemptLimit = z.object({
+  edge: z.object({ fromRole: z.string(), toRole: z.string() }),
+  attemptsMax: positive,
+  timeoutMs: positive,
+  longestBackoffMs: notNegative,
+});
+
+/** The part of the promise that is judged under every fault. */
+export type AttemptLimit = z.infer<typeof attemptLimit>;
+
+/** `undefined` if the target states no limit. Before revision 2, a limit held only in a retry storm. */
+export function attemptLimitOf({ target, revision = 1 }: RunOutline): AttemptLimit | undefined {
+  return revision < 2 ? undefined : z.object({ retries: attemptLimit }).safeParse(target).data?.retries;
+}
+
+/** All of the promise, which a retry storm needs. */
+export const retryPromise = attemptLimit.extend({
+  budgetShare: notNegative,
+  budgetFloorPerSecond: notNegative,
+  budgetWindowMs: positive,
+  onTimeMs: positive,
+});
+
 /**
  * Capacity and load are absent if they were not measured. Reports can then draw the storm, but the checker can't judge
  * it.
  */
 export const retryStorm = faultKind(
   'retry-storm',
-  z.object({
-    edge: z.object({ fromRole: z.string(), toRole: z.string() }),
-    attemptsMax: positive,
-    budgetShare: notNegative,
-    budgetFloorPerSecond: notNegative,
-    budgetWindowMs: positive,
+  retryPromise.extend({
     clientProcesses: positive,
     capacityPerSecond: positive.exactOptional(),
     offeredPerSecond: positive.exactOptional(),
     stallStartedAt: notNegative,
     stallEndedAt: notNegative,
-    timeoutMs: positive,
-    longestBackoffMs: notNegative,
     graceMs: notNegative,
-    onTimeMs: positive,
     control: z
       .object({
         amplification: z.number(),

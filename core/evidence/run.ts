@@ -61,7 +61,18 @@ export interface RunEvidence {
   readonly control?: RunControl;
   /** Absent when the run did not look for a recovery. */
   readonly recovery?: RecoveryEvidence;
+  /** See `rulesRevision`. Absent: 1. */
+  readonly revision?: number;
 }
+
+/**
+ * Goes up when a checker begins to hold targets to more than before. Such a rule applies only to runs of its revision
+ * and later ones, so that stored runs keep their verdicts.
+ */
+export const rulesRevision = 2;
+
+/** What is known of a run before its traffic is read. */
+export type RunOutline = Pick<RunEvidence, 'nodes' | 'target' | 'revision'>;
 
 /** Is this node one of the role? A name that is no node of the run, such as that of a client, has none. */
 export function nodesOfRole({ nodes }: Pick<RunEvidence, 'nodes'>, role: string): ReadonlySet<string> {

@@ -16,10 +16,10 @@ import type { FaultAction, RequestView } from '../../core/contracts/links.ts';
 import { retriesOf } from '../../core/contracts/retries.ts';
 import type { FactsOf, FaultRecord } from '../../core/evidence/index.ts';
 import { requestKinds } from '../../core/evidence/index.ts';
-import { retryStorm as kind, type RetryStormFacts } from '../../core/evidence/retries.ts';
+import { retryStorm as kind, type RetryStormFacts, retryPromise } from '../../core/evidence/retries.ts';
 import { defined } from '../../core/util/defined.ts';
 import { startRecording } from '../fault-recorder.ts';
-import type { Nemesis, NemesisContext, PlannedFault } from '../nemesis.ts';
+import type { Nemesis, NemesisContext, PlannedFault, PlannedRun } from '../nemesis.ts';
 import { millisecondsOf, readOptions } from '../options.ts';
 import { linkNameOf } from '../select-links.ts';
 
@@ -62,11 +62,30 @@ export const retryStorm: Nemesis = {
       const retries = retriesOf(target);
       return retries === undefined ? undefined : { role: retries.edge.toRole, offeredShare: 0.42 };
     },
+    judgedBy: { checker: 'bounded-retries', lacks },
   },
   // The stall, and four times as long for the retries after it: the checker judges whether the storm ends.
   typicalDurationMs: (_target, given) => 5 * millisecondsOf(given, 'durationMs', options.durationMs),
   inject,
 };
+
+function lacks({ target, roles, workload }: PlannedRun): readonly string[] {
+  const { data, error } = retryPromise.safeParse(retriesOf(target));
+  if (data === undefined)
+    return [`\`retries\` has no valid ${error.issues.map(({ path }) => `\`${path.join('.')}\``).join(', ')}`];
+  const { fromRole, toRole } = data.edge;
+  const unknown = [fromRole, toRole].filter((role) => !roles.includes(role));
+  if (unknown.length > 0)
+    return [`\`retries.edge\` names ${unknown.join(' and ')}, but the roles are ${roles.join(', ')}`];
+  return [
+    ...(target.work?.[toRole] === undefined ? [`the target has no \`work\` to measure the capacity of ${toRole}`] : []),
+    ...(workload.callsPerOperation?.[toRole] === undefined
+      ? [
+          `the load that the workload ${workload.name} puts on ${toRole} is unknown (only that of orders on payment is known)`,
+        ]
+      : []),
+  ];
+}
 
 async function inject(fault: PlannedFault, context: NemesisContext, signal: AbortSignal): Promise<FaultRecord> {
   const { durationMs, how, cutMs } = readOptions(fault, options);

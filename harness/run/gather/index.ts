@@ -1,5 +1,5 @@
 /** Collects the evidence for the checkers, from the results of the phases and from the files of the run. */
-import type { RunEvidence } from '../../../core/evidence/index.ts';
+import { type RunEvidence, rulesRevision } from '../../../core/evidence/index.ts';
 import { defined } from '../../../core/util/defined.ts';
 import type { Run } from '../run.ts';
 import { readNodeLogs } from './node-logs.ts';
@@ -9,18 +9,18 @@ import { readTraffic } from './traffic.ts';
 export async function gather(run: Run): Promise<RunEvidence> {
   const { config, registry, target, directory, recorder, traffic, signals, windows, seen } = run;
   const { faults, nodes, replicas, ledger, control, recovery } = seen;
+  // The target without its functions. Checkers read settings such as `retries` from it.
+  const setup = { nodes, target: JSON.parse(JSON.stringify(target)) as object, revision: rulesRevision };
   return {
+    ...setup,
     history: recorder.operations,
-    traffic: await readTraffic(traffic.path, registry),
+    traffic: await readTraffic(traffic.path, registry, setup),
     ...(await readNodeLogs(directory, target)),
     faults,
     windows: windows.all,
     signals: await readSignals(signals.path),
-    nodes,
     replicas,
     ...(config.attach === undefined ? {} : { attached: true }),
-    // Without its functions. Checkers read settings such as `retries` from it.
-    target: JSON.parse(JSON.stringify(target)) as object,
     workload: config.workload,
     nemeses: config.nemeses.map(({ name }) => name),
     ...defined({ ledger, control, recovery, initial: run.workload.initial }),

@@ -18,7 +18,7 @@ it('keeps only the records that some checker reads, such as withdrawn orders and
   try {
     const file = path.join(directory, 'traffic.jsonl');
     writeFileSync(file, records.map((record) => `${JSON.stringify(record)}\n`).join(''));
-    expect((await readTraffic(file, registry)).map(({ id }) => id)).toEqual([0, 1, 4]);
+    expect((await readTraffic(file, registry, { nodes: [] })).map(({ id }) => id)).toEqual([0, 1, 4]);
   } finally {
     rmSync(directory, { recursive: true });
   }

@@ -1,5 +1,5 @@
 /** Reads the traffic of a run from its file. */
-import type { TrafficRecord } from '../../../core/evidence/index.ts';
+import type { RunOutline, TrafficRecord } from '../../../core/evidence/index.ts';
 import { readJsonLines } from '../../../core/history/index.ts';
 import type { Registry } from '../registry.ts';
 import { trafficColumns } from './traffic-columns.ts';
@@ -11,11 +11,12 @@ import { trafficColumns } from './traffic-columns.ts';
 export async function readTraffic(
   file: string,
   { checkers }: Pick<Registry, 'checkers'>,
+  run: RunOutline,
   complete = (record: TrafficRecord): TrafficRecord => record,
 ): Promise<readonly TrafficRecord[]> {
   const readers = checkers.flatMap(({ reads, selects }) => [
     ...(reads === undefined ? [] : [reads]),
-    ...(selects === undefined ? [] : [selects()]),
+    ...(selects === undefined ? [] : [selects(run)]),
   ]);
   const store = trafficColumns();
   const needed: TrafficRecord[] = [];

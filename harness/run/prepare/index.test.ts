@@ -2,19 +2,23 @@
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
-import { expect, it, onTestFinished } from 'vitest';
+import { describe, expect, it, onTestFinished } from 'vitest';
+import type { ResolvedConfig } from '../../config/index.ts';
 import { resolveForTest } from '../../config/test-support/index.ts';
 import { registry } from '../../registry.ts';
 import { prepare as prepareRun } from './index.ts';
 
 /** Prepares a run with a minimal target definition and these additional properties. */
-function prepare(workload: string, more: string) {
+function prepare(workload: string, more: string, settings: Partial<ResolvedConfig> = {}) {
   const directory = mkdtempSync(path.join(tmpdir(), 'seamproof-prepare-'));
   onTestFinished(() => rmSync(directory, { recursive: true }));
   const target = path.join(directory, 'target.mjs');
   const required = "name: 'shop', nodes: { api: 1 }, clientRole: 'api', start: () => ({ argv: ['shop'], env: {} })";
   writeFileSync(target, `export default { ${required}, ${more} };`);
-  return prepareRun({ ...resolveForTest(), target, workload, nemeses: [{ name: 'none', options: {} }] }, registry);
+  return prepareRun(
+    { ...resolveForTest(), target, workload, nemeses: [{ name: 'none', options: {} }], ...settings },
+    registry,
+  );
 }
 
 const readAndWrite = 'requests: { read: () => ({}), write: () => ({}) }';
@@ -56,5 +60,30 @@ it('refuses a role for clients that none of the nodes has, also if a function re
   expect(problem).toMatchObject({
     happened: expect.stringContaining('`clientRole` of the target shop is api'),
     expected: 'one of checkout',
+  });
+});
+
+describe('retry-storm', () => {
+  const storm = { nemeses: [{ name: 'retry-storm', options: {} }], timeMs: 75_000 };
+  const numbers =
+    'attemptsMax: 3, budgetShare: 0.2, budgetFloorPerSecond: 5, budgetWindowMs: 1e4, timeoutMs: 1e3, longestBackoffMs: 1e3';
+  const shop = (toRole: string, more = 'onTimeMs: 3e3') =>
+    `nodes: { api: 1, payment: 1, bank: 1 }, classify: () => ({}), finalReads: () => ({}), work: { payment: () => true },
+     retries: { edge: { fromRole: 'api', toRole: '${toRole}' }, ${numbers}, ${more} }`;
+
+  it.each([
+    ['`retries` has no valid `onTimeMs`', 'orders', shop('payment', '')],
+    ['names paymnet, but the roles are api, payment, bank', 'orders', shop('paymnet')],
+    ['no `work` to measure the capacity of bank', 'orders', shop('bank')],
+    ['the workload registers puts on payment is unknown', 'registers', shop('payment')],
+  ])('is refused before the run: %s', async (reason, workload, definition) => {
+    await expect(prepare(workload, definition, storm)).rejects.toMatchObject({
+      problem: { code: 'unsupported-fault', happened: expect.stringContaining(reason) },
+    });
+  });
+
+  it('is accepted if nothing is missing, or if other checkers judge it', async () => {
+    await expect(prepare('orders', shop('payment'), storm)).resolves.toHaveProperty('plan');
+    await expect(prepare('orders', shop('bank'), { ...storm, checkers: ['saga'] })).resolves.toHaveProperty('plan');
   });
 });

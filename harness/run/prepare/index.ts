@@ -24,6 +24,7 @@ export async function prepare(config: ResolvedConfig, packaged: Registry, given?
   const workload = workloadFor(target, config.workload, registry);
   await refuseWithoutLibraries(target);
   const plan = scheduled(config, target, registry, given);
+  refuseWhatCannotBeJudged(config, target, workload, registry);
   const prepared = {
     config,
     registry,
@@ -45,6 +46,27 @@ function refuseUnknownClientRole(target: Target, config: ResolvedConfig): void {
     happened: `\`clientRole\` of the target ${target.name} is ${target.clientRole}, but no node has that role`,
     expected: `one of ${roles.join(', ')}`,
   });
+}
+
+/** Such a run could only end as unknown. It may go ahead if `--checkers` leaves out the checker in question. */
+function refuseWhatCannotBeJudged(
+  config: ResolvedConfig,
+  target: Target,
+  workload: Workload,
+  { nemeses }: Registry,
+): void {
+  const roles = [...new Set(target.nodes(config).map(({ role }) => role))];
+  for (const { name } of config.nemeses) {
+    const judgedBy = entryNamed(nemeses, 'nemesis', name).needs?.judgedBy;
+    if (judgedBy === undefined || config.checkers?.includes(judgedBy.checker) === false) continue;
+    const lacking = judgedBy.lacks({ target, roles, workload });
+    if (lacking.length === 0) continue;
+    throw new UsageError({
+      code: 'unsupported-fault',
+      happened: `${name} can't be judged on ${target.name}: ${lacking.join('; ')}`,
+      expected: `what ${judgedBy.checker} needs for it (docs/target.md), another nemesis, or --checkers without ${judgedBy.checker}`,
+    });
+  }
 }
 
 function workloadFor(target: Target, name: string, { workloads }: Registry): Workload {

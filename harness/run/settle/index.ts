@@ -88,7 +88,7 @@ async function readFinalState(run: Run, deployment: Deployment): Promise<object 
   run.enter('final-reads');
   try {
     await run.traffic.flush();
-    const keys = target.keysOfInterest(await readTraffic(run.traffic.path, run.registry));
+    const keys = target.keysOfInterest(await readTraffic(run.traffic.path, run.registry, run.seen));
     const ledger = await withDeadline(uninterrupted, limits.finalReadsMs + readingShare * config.timeMs, (deadline) =>
       finalReads(deployment.addresses, keys, deploymentOptions, deadline),
     );

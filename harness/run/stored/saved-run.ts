@@ -12,6 +12,7 @@ import type {
   LogRecord,
   RunControl,
   RunEvidence,
+  RunOutline,
   SignalSample,
   TrafficRecord,
 } from '../../../core/evidence/index.ts';
@@ -37,7 +38,16 @@ export interface FinishedRun {
 
 type EvidenceHeader = Pick<
   RunEvidence,
-  'windows' | 'nodes' | 'replicas' | 'attached' | 'target' | 'workload' | 'initial' | 'nemeses' | 'recovery'
+  | 'windows'
+  | 'nodes'
+  | 'replicas'
+  | 'attached'
+  | 'target'
+  | 'workload'
+  | 'initial'
+  | 'nemeses'
+  | 'recovery'
+  | 'revision'
 > & {
   readonly controlBug?: string;
 };
@@ -62,12 +72,13 @@ const runHeader = z.looseObject({
 /** Writes the files that need the results of the whole run. */
 export async function saveRun({ config, report }: FinishedRun): Promise<void> {
   const { verdict, run, evidence } = report;
-  const { windows, nodes, replicas, attached, target, workload, initial, nemeses, control, recovery } = evidence;
+  const { windows, nodes, replicas, attached, target, workload, initial, nemeses, control, recovery, revision } =
+    evidence;
   const header: EvidenceHeader = {
     windows,
     nodes,
     replicas,
-    ...defined({ attached, target, initial, recovery }),
+    ...defined({ attached, target, initial, recovery, revision }),
     workload,
     nemeses,
     ...(control === undefined ? {} : { controlBug: control.bug }),
@@ -104,7 +115,7 @@ export async function readRun(
     const { summary, evidence, ...stored } = runHeader.parse(await readJson(file(runFiles.run)));
     const config = locatedConfig(stored, directory);
     const { controlBug, ...header } = evidence as unknown as EvidenceHeader;
-    const traffic = await readStoredTraffic(directory, registry);
+    const traffic = await readStoredTraffic(directory, registry, header);
     const signals = await readStoredSignals(directory);
     const lines = async <T>(name: string) =>
       existsSync(file(name)) ? (await readJsonLines(file(name), (value) => value as T)).values : [];
@@ -241,7 +252,7 @@ async function readControl(
   registry: Pick<Registry, 'checkers' | 'conventions'>,
 ): Promise<RunControl> {
   const faults = (await readJson(path.join(directory, runFiles.faults))) as readonly FaultRecord[];
-  return { bug, faults, traffic: await readStoredTraffic(directory, registry) };
+  return { bug, faults, traffic: await readStoredTraffic(directory, registry, { nodes: [] }) };
 }
 
 /**
@@ -251,10 +262,11 @@ async function readControl(
 async function readStoredTraffic(
   directory: string,
   { checkers, conventions }: Pick<Registry, 'checkers' | 'conventions'>,
+  run: RunOutline,
 ): Promise<readonly TrafficRecord[]> {
   const file = findLargeFile(directory, runFiles.traffic);
   if (file === undefined) return [];
-  return readTraffic(file, { checkers }, (record) => {
+  return readTraffic(file, { checkers }, run, (record) => {
     const step =
       record.kind === requestKinds.effect
         ? (record.step ?? conventions.stepOf(record.path, record.idempotencyKey))
