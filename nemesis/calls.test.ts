@@ -94,6 +94,20 @@ describe('lost-response', () => {
     expect(allHold(await world.inject(lostResponse, { kind }))).toBe(isHit);
   });
 
+  test.each([
+    [{}, true],
+    [{ command: 'POST' }, true],
+    [{ method: 'GET' }, false],
+    [{ command: 'Read', path: '/shop.Store/Read' }, false],
+    [{ method: 'DELETE', command: 'DELETE', path: 'DELETE FROM jobs' }, false],
+  ])('without `classify`, takes an unsafe HTTP request for an effect: %j, %s', async (request, isHit) => {
+    const world = createWorld({ target: { unclassified: true } });
+    world.every(100, () => void world.call({ from: 'order-1', to: 'payment-1', ...request }));
+    const record = await world.inject(lostResponse);
+    expect(allHold(record)).toBe(isHit);
+    expect(record.facts).toEqual({ keys: [], otherKind: 'POST, PUT, PATCH, DELETE' });
+  });
+
   test('does not count responses to failed requests, and goes on to the next effect', async () => {
     const world = createWorld();
     let tries = 0;

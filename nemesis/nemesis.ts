@@ -8,6 +8,8 @@ import type { NodeFaultSwitch } from './node-fault-switch.ts';
 export interface TargetProbe {
   /** The target has no leader, or cannot say which node it is. */
   readonly leaderless?: true;
+  /** The target has no `classify`. */
+  readonly unclassified?: true;
   /** The node that leads now, according to the target, and its fencing token. `undefined` while there is no leader. */
   leader(signal: AbortSignal): Promise<{ readonly node: string; readonly token: number } | undefined>;
   /** Resolves when every node is ready. */
@@ -145,8 +147,9 @@ export interface Nemesis {
   /**
    * Properties that the target must have so that the fault is possible, with these options, and can be judged. Absent:
    * none. `hasCommands`: links of the target speak a protocol that names the kind of each request, such as `COMMIT`.
+   * `hasHttp`: some link may carry HTTP.
    */
-  requires?(options: PlannedFault['options'], hasCommands?: boolean): readonly string[];
+  requires?(options: PlannedFault['options'], hasCommands?: boolean, hasHttp?: boolean): readonly string[];
   /** What it does that is possible only with nodes that the harness starts itself, such as `loses packets`. */
   readonly needsOwnNodes?: string;
   /** It starts nodes with empty disks, so the driver must be able to empty them. */

@@ -1,20 +1,29 @@
 /**
  * Selects the requests that a fault hits. `from` and `to` each name a node or a role; empty means any node. `kind` is
  * the kind of request, as the target classifies it, or the command of a protocol that has commands. `key` is a prefix
- * of the key of the object that the request is about.
+ * of the key of the object that the request is about. For a target without `classify`, an effect is an HTTP request
+ * whose method isn't safe (RFC 9110).
  */
 
 import type { EdgeName, RequestView } from '../core/contracts/links.ts';
 import { requestKinds } from '../core/evidence/index.ts';
 import type { PlannedFault, TargetProbe } from './nemesis.ts';
 
-export type SelectableRequest = Pick<RequestView, 'edge' | 'kind' | 'key'> & { readonly method?: string };
+export type SelectableRequest = Pick<RequestView, 'edge' | 'kind' | 'key' | 'command'> &
+  Partial<Pick<RequestView, 'method' | 'path'>>;
 
+const unsafeMethods: readonly unknown[] = ['POST', 'PUT', 'PATCH', 'DELETE'];
 /** `kind` may name one of these, so that a fault can be aimed at HTTP requests without `classify`. */
-const httpMethods: ReadonlySet<unknown> = new Set(['GET', 'HEAD', 'POST', 'PUT', 'PATCH', 'DELETE']);
+const httpMethods: ReadonlySet<unknown> = new Set(['GET', 'HEAD', ...unsafeMethods]);
+
+/** Not a call of gRPC, which is a POST even if it only reads, and not the DELETE of SQL. */
+const isUnsafeHttp = ({ method, command, path = '' }: SelectableRequest): boolean =>
+  unsafeMethods.includes(method) && (command === undefined || (command === method && path.startsWith('/')));
 
 export interface LinkSelector {
   readonly description: string;
+  /** What it is aimed at, if that is a certain kind of request, but not what the target calls an effect. */
+  readonly otherKind?: string;
   matches(request: SelectableRequest): boolean;
   /** Can a request on this link match? */
   covers(edge: EdgeName): boolean;
@@ -39,13 +48,16 @@ export const effectOptions = { ...linkOptions, kind: { ...linkOptions.kind, defa
 
 /**
  * Properties that the target must have for these options: only its `classify` knows the kind and the key of a request.
- * `hasCommands`: a protocol of its links names them too.
+ * `hasCommands`: a protocol of its links names them too. `hasHttp`: some link may carry HTTP.
  */
-export function membersToSelect(options: PlannedFault['options'], hasCommands = false): readonly string[] {
+export function membersToSelect(
+  options: PlannedFault['options'],
+  hasCommands = false,
+  hasHttp = true,
+): readonly string[] {
   const { kind = '', key = '' } = options;
-  return ((kind === '' || httpMethods.has(kind)) && key === '') || namesCommand(options, hasCommands)
-    ? []
-    : ['classify'];
+  const isKnown = kind === '' || httpMethods.has(kind) || (kind === requestKinds.effect && hasHttp);
+  return (isKnown && key === '') || namesCommand(options, hasCommands) ? [] : ['classify'];
 }
 
 /** Is the fault aimed at what a protocol calls by its own name, instead of at a kind that checkers know? */
@@ -56,7 +68,7 @@ function namesCommand({ kind = '' }: PlannedFault['options'], hasCommands = fals
 /** Throws if `from` or `to` is neither a node nor a role of the target. */
 export function selectLinks(
   fault: PlannedFault,
-  target: Pick<TargetProbe, 'nodes' | 'nodesOfRole'>,
+  target: Pick<TargetProbe, 'nodes' | 'nodesOfRole' | 'unclassified'>,
   definitions: typeof linkOptions | typeof effectOptions = linkOptions,
 ): LinkSelector {
   const wanted = (option: keyof typeof linkOptions): string =>
@@ -65,14 +77,18 @@ export function selectLinks(
   const to = namesOf(fault, 'to', wanted('to'), target);
   const kind = wanted('kind');
   const prefix = wanted('key');
-  const about = [kind, prefix === '' ? '' : `${prefix}…`].filter((part) => part !== '').join(' ');
+  const byMethod = kind === requestKinds.effect && target.unclassified === true;
+  const named = byMethod ? unsafeMethods.join(', ') : kind;
+  const isOfKind = (request: SelectableRequest): boolean =>
+    byMethod
+      ? isUnsafeHttp(request)
+      : kind === '' || kind === request.kind || (httpMethods.has(kind) && kind === request.method);
+  const about = [named, prefix === '' ? '' : `${prefix}…`].filter((part) => part !== '').join(' ');
   const covers = (edge: EdgeName): boolean => (from?.has(edge.from) ?? true) && (to?.has(edge.to) ?? true);
   return {
     description: `${wanted('from') || 'any node'}->${wanted('to') || 'any node'}${about === '' ? '' : ` (${about})`}`,
-    matches: ({ edge, kind: requestKind, method, key = '' }) =>
-      covers(edge) &&
-      (kind === '' || kind === requestKind || (httpMethods.has(kind) && kind === method)) &&
-      key.startsWith(prefix),
+    ...(named === '' || named === requestKinds.effect ? {} : { otherKind: named }),
+    matches: (request) => covers(request.edge) && isOfKind(request) && (request.key ?? '').startsWith(prefix),
     covers,
   };
 }

@@ -23,6 +23,8 @@ export const duplicate = faultKind(
   'duplicate',
   z.object({
     mutate: z.boolean(),
+    /** What it was aimed at, if the target doesn't say which requests are effects: `POST`. */
+    otherKind: z.string().exactOptional(),
     keys: z.array(z.string()),
     /** Status → how many of the second deliveries got a response with it. */
     answers: z.record(z.string(), count),

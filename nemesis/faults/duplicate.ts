@@ -7,6 +7,7 @@
 import * as facts from '../../core/evidence/facts.ts';
 import type { FaultRecord, TrafficRecord } from '../../core/evidence/index.ts';
 import { copyLabel } from '../../core/evidence/index.ts';
+import { defined } from '../../core/util/defined.ts';
 import { takeAim } from '../aim.ts';
 import { startRecording } from '../fault-recorder.ts';
 import { mutateJson } from '../mutate-json.ts';
@@ -36,8 +37,7 @@ export const duplicate: Nemesis = {
   provenBy: 'two deliveries with the same idempotency key that both got a response; with `mutate`, their bodies differ',
   options,
   actsOnCalls: () => true,
-  // Only the final state shows whether an effect happened once.
-  requires: (given, hasCommands) => [...membersToSelect(given, hasCommands), 'finalReads'],
+  requires: membersToSelect,
   colour: '#059669',
   typicalDurationMs: () => 2500,
   inject,
@@ -106,6 +106,8 @@ async function inject(fault: PlannedFault, context: NemesisContext, signal: Abor
   );
   return recorder.close(facts.duplicate, {
     mutate,
+    // With `classify`, requests of any kind may be effects too.
+    ...(context.target.unclassified === true ? defined({ otherKind: links.otherKind }) : {}),
     keys: copies.map(({ idempotencyKey }) => idempotencyKey),
     answers: tally(copies.map(({ status }) => String(status))),
   });

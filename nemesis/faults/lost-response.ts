@@ -10,6 +10,7 @@
 import type { FaultAction, RequestView } from '../../core/contracts/links.ts';
 import * as facts from '../../core/evidence/facts.ts';
 import { type FaultRecord, requestKinds, saysDone, type TrafficRecord } from '../../core/evidence/index.ts';
+import { defined } from '../../core/util/defined.ts';
 import { takeAim } from '../aim.ts';
 import { startRecording } from '../fault-recorder.ts';
 import type { Nemesis, NemesisContext, PlannedFault } from '../nemesis.ts';
@@ -148,7 +149,7 @@ async function inject(fault: PlannedFault, context: NemesisContext, signal: Abor
   }
   return recorder.close(facts.lostResponse, {
     keys: [...losses].filter(([, loss]) => loss.lost.length > 0).map(([key]) => key),
-    ...(kind === requestKinds.effect || kind === '' ? {} : { otherKind: kind }),
+    ...defined({ otherKind: links.otherKind }),
   });
 }
 

@@ -24,6 +24,8 @@ export interface FakeCall {
   readonly key?: string;
   readonly idempotencyKey?: string;
   readonly fencingToken?: number;
+  /** POST by default. */
+  readonly method?: string;
   readonly path?: string;
   readonly body?: string;
   /** Status of the response; a function is called when the request arrives. 200 by default. */

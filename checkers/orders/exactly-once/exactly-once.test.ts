@@ -367,6 +367,12 @@ describe('exactly-once, among other checkers', () => {
     );
   });
 
+  it('finds no violation in a run without orders', () => {
+    const traffic = run(golden).traffic.map((record) => ({ ...record, responseDigest: `response ${record.id}` }));
+    expect(checkExactlyOnce(evidenceOf({ workload: 'orders', traffic })).verdict).toBe('invalid');
+    expect(checkExactlyOnce(evidenceOf({ workload: 'set', traffic })).verdict).toBe('unknown');
+  });
+
   it('does not make a run without duplicates unknown, but a violation still counts', async () => {
     const quiet = { ...run(without(again)), nemeses: ['pause-leader'] };
     expect((await composeVerdict(quiet, [exactlyOnce], noLimits)).notExercised).toHaveProperty('exactly-once');

@@ -5,7 +5,7 @@
  * not repeat the effect. Only a key that was delivered twice can show that, so a run without one is `unknown`.
  */
 
-import { lostResponse } from '../../../core/evidence/facts.ts';
+import { duplicate, lostResponse } from '../../../core/evidence/facts.ts';
 import type { RunEvidence } from '../../../core/evidence/index.ts';
 import { factsOf, partOf, requestKinds } from '../../../core/evidence/index.ts';
 import { ordersPart } from '../../../core/evidence/orders.ts';
@@ -46,10 +46,16 @@ export const exactlyOnce: Checker = {
  */
 function isAimedElsewhere(faults: RunEvidence['faults']): boolean {
   const duplicating = faults.filter(({ nemesis }) => duplicatingNemeses.has(nemesis));
-  return duplicating.length > 0 && duplicating.every((fault) => factsOf(fault, lostResponse)?.otherKind !== undefined);
+  return (
+    duplicating.length > 0 &&
+    duplicating.every((fault) => (factsOf(fault, lostResponse) ?? factsOf(fault, duplicate))?.otherKind !== undefined)
+  );
 }
 
 export function checkExactlyOnce(evidence: RunEvidence): CheckResult {
+  // Its rules are promises of a shop. Another system may well answer a repeated request differently.
+  if (!concernsOrders(evidence))
+    return { verdict: 'unknown', question, summary: 'The run has no orders.', examined: {}, evidence: [] };
   const { ledger } = partOf(evidence, ordersPart);
   const findings = collectFindings<Clause>();
   const effects = effectCalls(evidence.traffic).toSorted((a, b) => a.record.receivedAt - b.record.receivedAt);

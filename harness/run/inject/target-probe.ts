@@ -20,6 +20,7 @@ export function probeOf({ target, deployment, leaseMs, healthyMs, faultKey, cali
   return {
     ...defined({ nodeFaults, membership: deployment.membership }),
     ...(target.leader === undefined ? { leaderless: true } : {}),
+    ...(target.classify === undefined ? { unclassified: true } : {}),
     leader: async (signal) => target.leader?.(deployment.addresses, signal),
     healthy: (signal) => deployment.healthy(signal, healthyMs),
     replicas: deployment.replicas,

@@ -105,7 +105,10 @@ describe('the schedule for a target that defines only its nodes', () => {
     'latency',
     'slow:targets=store-1',
     'error-burst:kind=',
+    'error-burst',
+    'lost-response',
     'lost-response:kind=POST',
+    'duplicate',
     'none',
   ])('can have faults of nodes and of all calls: %s', (nemesis) => {
     expect(() => planOf({ nemesis }, plain)).not.toThrow();
@@ -114,11 +117,8 @@ describe('the schedule for a target that defines only its nodes', () => {
   it.each([
     ['pause-leader', '`leader`, `leaderScope`, `replicaTokens`, `classify`, `finalReads`'],
     ['kill:targets=leaders', '`leader`,'],
-    ['latency:kind=effect', '`classify`,'],
+    ['latency:kind=report', '`classify`,'],
     ['latency:key=r-1', '`classify`,'],
-    ['error-burst', '`classify`,'],
-    ['lost-response', '`classify`,'],
-    ['duplicate', '`classify`, `finalReads`,'],
     ['retry-storm', '`retries`, `classify`,'],
     ['random-pair', '`leader`,'],
   ])('is refused for %s, with the missing parts of the definition', (nemesis, parts) => {
@@ -126,7 +126,9 @@ describe('the schedule for a target that defines only its nodes', () => {
     expect(code).toBe('unsupported-fault');
     expect(happened).toContain('the target plain');
     expect(expected).toContain(`a target with ${parts}`);
-    expect(expected).toMatch(/: pause, kill, restart, latency, slow, partition, lost-connection, none$/);
+    expect(expected).toMatch(
+      /: pause, kill, restart, lost-response, duplicate, error-burst, latency, slow, partition, lost-connection, none$/,
+    );
   });
 
   it('can have faults of commands, if a port speaks a protocol that has them', () => {

@@ -75,8 +75,9 @@ function refuseWithoutParts(
     ),
   );
   const hasCommands = protocols.some((protocol) => protocol.hasCommands === true && spoken.has(protocol.name));
+  const hasHttp = spoken.size === 0 || [...spoken].some((name) => name === undefined || name.startsWith('http'));
   const missingFor = (name: string, options: PlannedFault['options']): readonly string[] => {
-    const needed = new Set<string>(entryNamed(nemeses, 'nemesis', name).requires?.(options, hasCommands));
+    const needed = new Set<string>(entryNamed(nemeses, 'nemesis', name).requires?.(options, hasCommands, hasHttp));
     if (options[choiceOption] === 'leaders') needed.add('leader');
     return [...needed].filter((part) => (target as unknown as Readonly<Record<string, unknown>>)[part] === undefined);
   };
