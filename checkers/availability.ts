@@ -6,6 +6,7 @@
 
 import type { RunEvidence } from '../core/evidence/index.ts';
 import { type CheckResult, type Evidence, isServed } from '../core/history/index.ts';
+import { counted } from '../core/util/counted.ts';
 import type { Checker } from './checker.ts';
 import { pairCalls, type RecordedCall } from './evidence/index.ts';
 import { intendedAt, momentUnder } from './latency.ts';
@@ -47,7 +48,7 @@ export function checkAvailability({ history, windows, faults }: RunEvidence): Ch
       : [
           {
             kind: 'context' as const,
-            summary: `The longest time without a served operation was ${(outage.lengthMs / 1000).toFixed(2)} s, from ${(outage.fromNs / 1e9).toFixed(2)} s on; ${outage.invoked} operations were due in that time.`,
+            summary: counted`The longest time without a served operation was ${(outage.lengthMs / 1000).toFixed(2)} s, from ${(outage.fromNs / 1e9).toFixed(2)} s on; ${outage.invoked} operation[s] [was|were] due in that time.`,
             data: { ...outage },
           },
         ]),

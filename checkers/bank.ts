@@ -6,6 +6,7 @@
 
 import type { RunEvidence } from '../core/evidence/index.ts';
 import type { CheckResult } from '../core/history/index.ts';
+import { counted } from '../core/util/counted.ts';
 import type { Checker } from './checker.ts';
 import {
   callsByKey,
@@ -64,7 +65,7 @@ export function checkBank({ history, initial }: RunEvidence): CheckResult {
   if (examined.reads < 2 || examined.transfers === 0)
     return result(
       'unknown',
-      `${examined.transfers} transfers and ${examined.reads} reads of all accounts were acknowledged, too few to compare.`,
+      counted`${examined.transfers} transfer[s] and ${examined.reads} read[s] of all accounts were acknowledged, too few to compare.`,
     );
   if (neverAsAtFirst !== undefined)
     return result(

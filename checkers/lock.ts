@@ -5,8 +5,10 @@
  * back. A client certainly holds the lock from the response to its `acquire` until it begins to release it. A lock that
  * expires may be given to the next one in that time. Then only tokens protect.
  */
+
 import type { RunEvidence } from '../core/evidence/index.ts';
 import type { CheckResult } from '../core/history/index.ts';
+import { counted } from '../core/util/counted.ts';
 import type { Checker } from './checker.ts';
 import {
   callsByKey,
@@ -58,12 +60,12 @@ export function checkLock({ history }: RunEvidence): CheckResult {
   if (findings.total > 0) return invalidResult(question, findings, examined);
   const result = resultMaker(question, examined);
   if (examined.acquired < 2)
-    return result('unknown', `The lock was acquired ${examined.acquired} times, too few to tell.`);
+    return result('unknown', counted`The lock was acquired ${examined.acquired} time[s], too few to tell.`);
   if (examined.used === 0) return result('unknown', 'Nobody used what the lock protects.');
   const overlapping =
     examined.overlaps === 0
       ? 'no two holders at once'
-      : `${examined.overlaps} times two at once, but no old token was accepted after a newer one`;
+      : counted`${examined.overlaps} time[s] two at once, but no old token was accepted after a newer one`;
   return result('valid', `The lock was acquired ${examined.acquired} times, with ${overlapping}.`);
 }
 

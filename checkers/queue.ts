@@ -10,6 +10,7 @@
 
 import type { RunEvidence } from '../core/evidence/index.ts';
 import type { CheckResult } from '../core/history/index.ts';
+import { counted } from '../core/util/counted.ts';
 import type { Checker } from './checker.ts';
 import {
   callsByKey,
@@ -71,7 +72,7 @@ export function checkQueue(evidence: RunEvidence): CheckResult {
   if (examined.undrained > 0)
     return result(
       'unknown',
-      `${examined.undrained} queues were not drained after the last enqueue, so missing values may still be in them.`,
+      counted`${examined.undrained} queue[s] [was|were] not drained after the last enqueue, so missing values may still be in [it|them].`,
     );
   if (unexplained.length > 0) return result('unknown', unexplained.join(' '));
   return result('valid', `All ${examined.acknowledged} acknowledged values came out, and none came out too often.`);
@@ -120,7 +121,7 @@ function checkOne(
   if (missing.length > mayBeTaken) reportLost(key, missing, mayBeTaken, findings);
   else if (missing.length > 0)
     unexplained.push(
-      `${missing.length} values${ofKey(key)} did not come out, and ${openDequeues.length} dequeues with an unknown outcome may have taken them.`,
+      counted`${missing.length} value[s]${ofKey(key)} did not come out, and ${openDequeues.length} dequeue[s] with an unknown outcome may have taken ${missing.length === 1 ? 'it' : 'them'}.`,
     );
 }
 

@@ -5,6 +5,7 @@
 
 import type { RunEvidence } from '../core/evidence/index.ts';
 import type { CheckResult, Evidence } from '../core/history/index.ts';
+import { counted } from '../core/util/counted.ts';
 import type { Checker } from './checker.ts';
 import { groupBy, pairCalls, type RecordedCall } from './evidence/index.ts';
 
@@ -41,7 +42,7 @@ export function checkStats(evidence: RunEvidence): CheckResult {
     verdict: 'valid',
     question,
     summary:
-      `${totals.ok} of ${calls.length} operations succeeded, ${totals.fail} failed, ${totals.info + totals.open} have an unknown outcome` +
+      counted`${totals.ok} of ${calls.length} operation[s] succeeded, ${totals.fail} failed, ${totals.info + totals.open} [has|have] an unknown outcome` +
       `${neverSucceeded.length === 0 ? '' : `; functions without a success: ${neverSucceeded.join(', ')}`}.`,
     examined,
     evidence: rows,

@@ -87,6 +87,12 @@ describe('the end of a run in the terminal', () => {
     expect(textWith({ clause: 'lost' })).toContain('3.0 s to   4.0 s\n');
   });
 
+  it('says "at least" of a fault if the time of some violations is unknown', () => {
+    const shop = smallResult({ ...lost, violations: [{ clause: 'lost', count: 2, operations: [1], traffic: [] }] });
+    const text = end(smallInput({ shop }, { evidence: { history, faults: [fault(1, 2, 3)] } }));
+    expect(text).toContain('3.0 s  at least 1 violation\n');
+  });
+
   it('puts lasting damage before more frequent violations, and says after which fault one came', () => {
     const stale = smallResult({
       ...lost,

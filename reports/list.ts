@@ -74,8 +74,9 @@ export function listReport(input: ReportInput, rules: Rules, out: Pick<ReportOut
 
 function faultLines({ evidence }: ReportInput, groups: readonly ViolationGroup[], limits: Limits): readonly string[] {
   const faults = [...evidence.faults].sort((a, b) => a.startedAt - b.startedAt);
-  const isComplete = groups.every(({ count, times }) => times.length === count);
-  const blames = (isComplete ? groups : []).flatMap(({ times, isDatedByOrigin = false }) =>
+  // Violations without a known time may belong to any fault.
+  const atLeast = groups.every(({ count, times }) => times.length === count) ? '' : 'at least ';
+  const blames = groups.flatMap(({ times, isDatedByOrigin = false }) =>
     times.flatMap((at) => blameFor(at, isDatedByOrigin, faults)),
   );
   const byFault = groupBy(blames, ({ fault }) => fault);
@@ -83,7 +84,7 @@ function faultLines({ evidence }: ReportInput, groups: readonly ViolationGroup[]
     const kinds = groupBy(faults, ({ nemesis }) => nemesis);
     return [...kinds].map(([nemesis, ofKind]) => {
       const bad = ofKind.filter((fault) => byFault.has(fault)).length;
-      return `${formatCount(ofKind.length)} × ${escapeLine(nemesis)}${bad === 0 ? '' : `, ${formatCount(bad)} with violations`}`;
+      return `${formatCount(ofKind.length)} × ${escapeLine(nemesis)}${bad === 0 ? '' : `, ${bad < ofKind.length ? atLeast : ''}${formatCount(bad)} with violations`}`;
     });
   }
   const names = faults.map((fault) => escapeLine(faultName(fault)));
@@ -94,7 +95,7 @@ function faultLines({ evidence }: ReportInput, groups: readonly ViolationGroup[]
     const to = fault.healedAt === undefined ? 'the end' : formatDuration(fault.healedAt / 1e6).padStart(7);
     const span = `${(names[position] ?? '').padEnd(nameWidth)}  ${from} to ${to}`;
     if (own.length === 0) return span;
-    const line = `${span}  ${plural(own.length, 'violation').padStart(14)}`;
+    const line = `${span}  ${`${atLeast}${plural(own.length, 'violation')}`.padStart(14)}`;
     const whole = `${line}${outsideOfFault(own)}`;
     return whole.length <= width - 2 ? whole : line;
   });

@@ -11,6 +11,7 @@ import { fencingPart, pauseLeader } from '../../core/evidence/fencing.ts';
 import type { RunEvidence } from '../../core/evidence/index.ts';
 import { partOf } from '../../core/evidence/index.ts';
 import type { CheckResult, Evidence } from '../../core/history/index.ts';
+import { counted } from '../../core/util/counted.ts';
 import { defined } from '../../core/util/defined.ts';
 import type { Checker } from '../checker.ts';
 import { collectFindings, invalidResult } from '../evidence/index.ts';
@@ -108,7 +109,7 @@ export function checkFencing(evidence: RunEvidence): CheckResult {
   const refusals = examined.staleArrivalsRefusedByFence;
   return result(
     'valid',
-    `In ${proven.length} of ${changes.length} leader changes, the deposed leader's write reached all ${replicas.length} replicas, and each of them refused it ` +
+    counted`In ${proven.length} of ${changes.length} leader change[s], the deposed leader's write reached all ${replicas.length} replicas, and each of them refused it ` +
       `(${refusals} refusals in all). Final reads through every quorum show the successor's data.`,
     proven.flatMap(({ proofs }) => proofs),
   );
@@ -121,7 +122,9 @@ function summaryWithoutProof(evidence: RunEvidence, exercises: readonly Exercise
       : 'No leader was deposed, so no stale write was ever attempted.';
   }
   const nearest = exercises.reduce((best, next) => (next.missing.length < best.missing.length ? next : best));
-  return `None of ${exercises.length} leader changes proved fencing; ${nearest.change.faultId}: ${nearest.missing.join('; ')}.`;
+  const none =
+    exercises.length === 1 ? 'The leader change did not prove' : `None of ${exercises.length} leader changes proved`;
+  return `${none} fencing; ${nearest.change.faultId}: ${nearest.missing.join('; ')}.`;
 }
 
 /** Events that are neither a violation nor a proof, but that a reader may ask about. */

@@ -3,8 +3,10 @@
  * again, and the target still keeps every promise: some clients only wait longer. A machine that is too slow for the
  * leases does the same, so the result is never `invalid`.
  */
+
 import type { FaultRecord, RunEvidence, SignalSample } from '../../core/evidence/index.ts';
 import type { CheckResult } from '../../core/history/index.ts';
+import { counted } from '../../core/util/counted.ts';
 import type { Checker } from '../checker.ts';
 import { groupBy, resultMaker } from '../evidence/index.ts';
 
@@ -57,7 +59,7 @@ export function checkLeadership({ signals, faults }: Pick<RunEvidence, 'signals'
   if (restless === undefined)
     return result(
       'valid',
-      `Leaders changed ${examined.changes} times, ${examined.changesWithoutFault} times without a fault.`,
+      counted`Leaders changed ${examined.changes} time[s], ${examined.changesWithoutFault} time[s] without a fault.`,
     );
   const { scope, withoutFault } = restless;
   return result(

@@ -1,6 +1,8 @@
 /** The checker that judges every register key of a run as a linearizable cas-register. */
+
 import type { RunEvidence } from '../../core/evidence/index.ts';
 import type { CheckResult, Evidence, Operation } from '../../core/history/index.ts';
+import { counted } from '../../core/util/counted.ts';
 import type { Checker, CheckLimits } from '../checker.ts';
 import { casRegister } from '../models/register.ts';
 import { allowedResults } from './counterexample/allowed-results.ts';
@@ -109,7 +111,7 @@ function evidenceOf(result: LinearizabilityResult, allowed: readonly unknown[] |
   if (result.verdict === 'valid') {
     evidence.push({
       kind: 'proof',
-      summary: `An order was found on each of ${examined.partitions} keys, for ${examined.constraining} completed operations.`,
+      summary: counted`An order was found on [|each of ]${examined.partitions} key[s], for ${examined.constraining} completed operation[s].`,
     });
   }
   return evidence;

@@ -6,6 +6,7 @@
 
 import type { Complaint, RunEvidence } from '../../core/evidence/index.ts';
 import type { CheckResult } from '../../core/history/index.ts';
+import { counted } from '../../core/util/counted.ts';
 import type { Checker } from '../checker.ts';
 import { collectFindings } from '../evidence/index.ts';
 import { defaultLogPatterns } from './patterns.ts';
@@ -52,7 +53,7 @@ export function checkLogPattern(evidence: RunEvidence): CheckResult {
   const summary =
     lines === 0
       ? 'There are no log lines.'
-      : `The nodes printed ${lines} lines, and none of them matches a forbidden pattern.`;
+      : counted`The nodes printed ${lines} line[s], [which matches no|and none of them matches a] forbidden pattern.`;
   return { verdict: lines === 0 ? 'unknown' : 'valid', question, summary, examined, evidence: [] };
 }
 

@@ -4,6 +4,7 @@
  *
  * The checker counts effects, not messages: an outbox sends twice by design, and the receiver must notice that.
  */
+
 import { partOf, type RunEvidence } from '../../core/evidence/index.ts';
 import {
   type LedgerFollowUp,
@@ -13,6 +14,7 @@ import {
   ordersWaitingFor,
 } from '../../core/evidence/orders.ts';
 import type { CheckResult } from '../../core/history/index.ts';
+import { counted } from '../../core/util/counted.ts';
 import type { Checker } from '../checker.ts';
 import { collectFindings, type Findings, groupBy, invalidResult, resultMaker } from '../evidence/index.ts';
 import { firstCallsByOrder, type OrderCall, orderCalls, reachable } from './evidence/index.ts';
@@ -50,7 +52,7 @@ function checkFollowUps(evidence: RunEvidence): CheckResult {
   // its time.
   const progress = progressOf(
     evidence,
-    waiting.length === 0 ? ledger : { unrest: `${waiting.length} follow-ups are missing`, ...ledger },
+    waiting.length === 0 ? ledger : { unrest: counted`${waiting.length} follow-up[s] [is|are] missing`, ...ledger },
   );
   const calls = orderCalls(evidence.history);
   const [placements, cancellations] = [

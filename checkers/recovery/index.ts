@@ -62,7 +62,7 @@ function checkRecovery({ history, faults, windows, recovery: seen }: RunEvidence
     else if (unhealed !== undefined) doubts.push(`${f} was not served again, but ${unhealed.id} may not have healed`);
     else if (tries.length < leastTries)
       doubts.push(
-        `${f} was not served again, but ${tries.length} of ${leastTries} tries are too few; a longer --recover-within or a shorter --op-deadline gives more`,
+        `${f} was not served again, but had only ${tries.length} of the ${leastTries} tries that a verdict needs; a longer --recover-within or a shorter --op-deadline gives more`,
       );
     else findings.violation(clause, violationOf(kind, tries, ofLoad, faults, withinMs));
   }
@@ -93,10 +93,10 @@ function violationOf(
   const what = fault === undefined ? 'stopped serving without a fault' : `did not recover after ${fault.id}`;
   return {
     summary:
-      `The system ${what}: ${f} was last served ${seconds(servedAt)} into the run. It was tried ${tries.length} more times in ` +
-      `${seconds(withinMs * 1e6)} after the load, with everything healed${error === undefined ? '' : `; the last error: ${error.code}, ${error.message.replace(/\.$/, '')}`}.`,
+      `The system ${what}: ${f} is no longer served. It was last served ${seconds(servedAt)} into the run. After the load, with everything healed, ` +
+      `all ${tries.length} tries in ${seconds(withinMs * 1e6)} went unserved.${error === undefined ? '' : ` The last error (${error.code}): ${error.message.replace(/\.$/, '')}.`}`,
     operations: operationIndexes(lastServed, firstUnserved),
-    data: { f, what, tries: tries.length, ...(fault === undefined ? {} : { fault: fault.id }) },
+    data: { f, tries: tries.length, ...(fault === undefined ? {} : { fault: fault.id, nemesis: fault.nemesis }) },
   };
 }
 

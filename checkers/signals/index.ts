@@ -8,6 +8,7 @@
 
 import type { FaultRecord, RunEvidence } from '../../core/evidence/index.ts';
 import type { CheckResult, Evidence } from '../../core/history/index.ts';
+import { counted } from '../../core/util/counted.ts';
 import { minOf } from '../../core/util/extremes.ts';
 import { doubtOfBaseline } from '../baseline.ts';
 import type { Checker } from '../checker.ts';
@@ -187,7 +188,7 @@ function tableOf(judged: readonly JudgedSignal[], stories: readonly Story[]): Ev
   const noisy = rows.filter(({ cleanAlarms: alarms }) => alarms > 0).map(({ signal }) => signal);
   return {
     kind: 'context',
-    summary: `Of ${rows.length} signals ${noisy.length === 0 ? 'none raised an alarm' : `${noisy.length} raised alarms (${noisy.join(', ')})`} while nothing was wrong.`,
+    summary: counted`Of ${rows.length} signal[s] ${noisy.length === 0 ? 'none raised an alarm' : `${noisy.length} raised alarms (${noisy.join(', ')})`} while nothing was wrong.`,
     data: { signals: rows },
   };
 }

@@ -22,14 +22,21 @@ interface Row {
   /** `undefined`: no response. */
   readonly to: number | undefined;
   readonly outcome: string;
+  /** `, after 5 ms`. A phone has no room for it. */
+  readonly took?: string;
   readonly isServed: boolean;
 }
 
 const maxRows = 6;
 const rowPx = 46;
 const maxCharacters = 48;
+/** About so many fit across a phone. */
+const phoneCharacters = 44;
 
-export function evidencePicture({ example, lasting }: ViolationGroup, { input }: ReportModel): Markup | undefined {
+export function evidencePicture(
+  { example, lasting, atEnd }: ViolationGroup,
+  { input }: ReportModel,
+): Markup | undefined {
   const { evidence } = input;
   const all = [
     ...rowsOfOperations(resolveOperations(example, evidence, 40).records, evidence.history),
@@ -45,6 +52,8 @@ export function evidencePicture({ example, lasting }: ViolationGroup, { input }:
   const faults = frame.faults.filter(({ from, to }) => to >= frame.from && from <= frame.to);
   const headPx = faults.length === 0 ? 0 : 30;
   const height = headPx + rowPx * (rows.length + Number(lasting));
+  const [beginText, endText] = [begin, end].map((at) => timeText(Number(at.toFixed(3))));
+  const showsEnd = end - begin >= length * 0.2 && endText !== beginText;
   const visible = {
     ...frame,
     faults: faults.map((one) => ({ ...one, from: Math.max(one.from, frame.from), to: Math.min(one.to, frame.to) })),
@@ -56,10 +65,10 @@ export function evidencePicture({ example, lasting }: ViolationGroup, { input }:
   }
 ${rows.map((row, position) => laneOf(row, position === rows.length - 1 && !lasting, headPx + rowPx * position, frame))}${
   lasting
-    ? html`<rect class="wrong" x="0" width="100%" y="${height - rowPx}" height="${rowPx}"/><text x="8" y="${height - rowPx + 16}" class="strong bad">Final state</text><svg x="100%" y="${height - 16}" overflow="visible" width="1" height="1"><path class="cross" transform="translate(-16)" d="M-5-5L5 5M5-5L-5 5"/></svg><text class="bad" x="100%" dx="-30" text-anchor="end" y="${height - 12}">does not agree with this</text>`
+    ? html`<rect class="wrong" x="0" width="100%" y="${height - rowPx}" height="${rowPx}"/><text x="8" y="${height - rowPx + 16}" class="strong bad">${atEnd === undefined ? 'Final state' : 'At the end'}</text><svg x="100%" y="${height - 16}" overflow="visible" width="1" height="1"><path class="cross" transform="translate(-16)" d="M-5-5L5 5M5-5L-5 5"/></svg><text class="bad" x="100%" dx="-30" text-anchor="end" y="${height - 12}">${short(atEnd ?? 'does not agree with this')}</text>`
     : undefined
 }
-${[begin, end].map((at, position) => html`<text class="q" ${place(frame, at)} text-anchor="${position === 0 ? 'start' : 'end'}" y="${height + 17}">${position === 1 && end - begin < length * 0.2 ? '' : timeText(Number(at.toFixed(3)))}</text>`)}</svg>${
+${[begin, end].map((at, position) => html`<text class="q" ${place(frame, at)} text-anchor="${position === 0 ? 'start' : 'end'}" y="${height + 17}">${position === 0 ? beginText : showsEnd ? endText : ''}</text>`)}</svg>${
     all.length > rows.length
       ? html`<figcaption class="small quiet">${plural(all.length - rows.length, 'more')} in between</figcaption>`
       : undefined
@@ -68,7 +77,7 @@ ${[begin, end].map((at, position) => html`<text class="q" ${place(frame, at)} te
 }
 
 function laneOf(
-  { name, detail, from, to, outcome, isServed }: Row,
+  { name, detail, from, to, outcome, took = '', isServed }: Row,
   isWrong: boolean,
   top: number,
   frame: { from: number; to: number },
@@ -79,9 +88,14 @@ function laneOf(
   // On a phone, there is no room behind an operation that began late.
   const isLate = to !== undefined && from > (frame.from + frame.to) / 2;
   const isBefore = isLate || to === undefined;
+  const label = (screen: string, text: string, endsThere: boolean): Markup =>
+    html`<text class="halo ${screen} ${tone}" x="${percent(frame, isLate ? from : end)}" dx="${endsThere ? -10 : 10}" text-anchor="${endsThere ? 'end' : 'start'}" y="${y + 4}">${text}</text>`;
+  const isCutOnPhone =
+    outcome.length > (phoneCharacters * (frame.to - end)) / (frame.to - frame.from) &&
+    end > (frame.from + frame.to) / 2;
   return html`${isWrong ? html`<rect class="wrong" x="0" width="100%" y="${top}" height="${rowPx}"/>` : undefined}<line class="rail" x1="0" x2="100%" y1="${top + 0.5}" y2="${top + 0.5}"/><text x="8" y="${top + 16}" class="strong ${tone}">${name}<tspan class="q role" dx="6">${detail}</tspan></text><line class="span ${isServed ? '' : 'open'} ${tone}" x1="${percent(frame, from)}" x2="${percent(frame, end)}" y1="${y}" y2="${y}"/><circle class="hit" cx="${percent(frame, from)}" cy="${y}" r="4"/>${
     to === undefined ? undefined : html`<circle class="hit" cx="${percent(frame, to)}" cy="${y}" r="4"/>`
-  }<text class="halo ${tone}" x="${percent(frame, isLate ? from : end)}" dx="${isBefore ? -10 : 10}" text-anchor="${isBefore ? 'end' : 'start'}" y="${y + 4}">${outcome}</text>
+  }${label('wide', `${outcome}${took}`, isBefore)}${label('narrow', outcome, isBefore || isCutOnPhone)}
 `;
 }
 
@@ -109,7 +123,8 @@ function rowOfOperation(invocation: Operation, completion: Operation | undefined
     detail: `${short(what)}${node === undefined ? '' : ` through ${node}`}`,
     from: time / second,
     to: completion?.type === 'info' ? undefined : completion === undefined ? undefined : completion.time / second,
-    outcome: `${outcomeOf(completion)}${completion?.type === 'info' ? '' : took}`,
+    outcome: outcomeOf(completion),
+    took: completion?.type === 'info' ? '' : took,
     isServed: completion?.type === 'ok',
   };
 }
@@ -140,8 +155,9 @@ function rowOfRequest({
     detail: short(`${method} ${path}`),
     from: (forwardedAt ?? receivedAt) / second,
     to: (respondedAt ?? endedAt) / second,
-    outcome: status === undefined ? outcome : `response ${status}`,
-    isServed: status !== undefined && status < 400,
+    // The proxy also records the status of a response that never reached the caller.
+    outcome: status === undefined ? outcome : `response ${status}${outcome === 'completed' ? '' : ', lost'}`,
+    isServed: outcome === 'completed' && status !== undefined && status < 400,
   };
 }
 

@@ -2,6 +2,7 @@ import { createHash } from 'node:crypto';
 import { describe, expect, it } from 'vitest';
 import { loadProofs, loadRules } from '../../harness/registry.ts';
 import { fixtureInput } from '../test-support/fixture.ts';
+import { repeatedRefund } from '../test-support/lost-response.ts';
 import { historyOf, hostile, operation, smallInput, smallResult } from '../test-support/small.ts';
 import type { ReportInput } from '../types.ts';
 import { escapeHtml, html, scriptJson } from './markup.ts';
@@ -36,6 +37,30 @@ describe('html', () => {
 });
 
 describe('the page', () => {
+  it('draws a response that never reached its caller as lost', async () => {
+    const traffic = repeatedRefund(1e9).traffic.map((request, id) => ({ ...request, id }));
+    const evidence = [{ kind: 'violation', summary: 'It was paid twice.', traffic: [0, 1] }] as const;
+    const page = await reportPage(
+      smallInput({ a: smallResult({ verdict: 'invalid', evidence }) }, { evidence: { traffic } }),
+    );
+    expect(page).toMatch(/refund: response 200, lost; [^;]*refund: response 200"/);
+  });
+
+  it('says once that a system did not recover, and does not call that a wrong final state', async () => {
+    const summary = 'The system did not recover after kill-1: read is no longer served. It was last served at 1 s.';
+    const data = { clause: 'never-served-again', f: 'read', nemesis: 'kill' };
+    const recovery = smallResult({
+      verdict: 'invalid',
+      evidence: [{ kind: 'violation', summary, operations: [0, 1], data }],
+    });
+    const page = await reportPage(
+      smallInput({ recovery }, { evidence: { history: historyOf(operation(0, 1e9, 2e9, 'ok')) } }),
+    );
+    expect(page).toContain('>read is still not served<');
+    expect(page).toContain('>It was last served at 1 s.<');
+    expect(page).not.toContain('does not agree');
+  });
+
   it('lists every fault that had no effect, but only a hundred of the others', async () => {
     const faults = Array.from({ length: 500 }, (_, at) => ({
       id: `kill-${at}`,

@@ -2,11 +2,19 @@
  * Headlines for promises that any system can make. Most evidence of these checkers begins with a short sentence anyway.
  */
 import type { Rules } from './rules.ts';
+import { sentencesOf } from './violations.ts';
 
 export const generalRules: Rules = {
   set: { lost: { lasting: true } },
   queue: { lost: { lasting: true } },
   log: { lost: { lasting: true }, 'offset-reused': { lasting: true } },
-  recovery: { 'never-served-again': { headline: 'The system {what}: {f} is no longer served', lasting: true } },
+  recovery: {
+    'never-served-again': {
+      headline: 'The system did not recover after {nemesis}: {f} is no longer served',
+      lasting: true,
+      atEnd: '{f} is still not served',
+      explain: ({ summary }) => sentencesOf(summary).explanation,
+    },
+  },
   bank: { 'wrong-total': { headline: 'Money appeared or disappeared between accounts' } },
 };

@@ -28,7 +28,7 @@ export const orderRules: Rules = {
     'sold-as-confirmed': { headline: '{sold} of {sku} were sold, but confirmed orders have {confirmedQuantity}' },
     'stock-still-reserved': { headline: '{reserved} of {sku} stay reserved for nobody' },
     oversold: { headline: 'More of {sku} were sold than there were' },
-    stuck: { headline: 'Order {orderId} is stuck in {status}', lasting },
+    stuck: { headline: 'Order {orderId} is stuck in {status}', lasting, atEnd: 'still {status}' },
     'read-went-backwards': { headline: 'Order {orderId} was {seen}, and later {read} again' },
     'seen-but-never-recorded': {
       headline: 'A customer saw order {orderId} as {seen}, and then that was overwritten',
@@ -37,7 +37,11 @@ export const orderRules: Rules = {
     'failed-yet-happened': { headline: 'Order {orderId} was reported as failed, but it happened', lasting },
   },
   'exactly-once': {
-    'effect-twice': { lasting },
+    'effect-twice': {
+      headline: 'Order {orderId} got its {step} more than once',
+      lasting,
+      atEnd: 'more than one {step}',
+    },
     'effect-missing': { headline: 'Order {orderId} has no {step}, though it should have one', lasting },
     'effect-without-call': { lasting },
     'failed-yet-charged': {

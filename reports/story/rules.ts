@@ -19,6 +19,8 @@ export interface Rule {
    * requests say it.
    */
   readonly atMember?: string;
+  /** What the end of the run shows, in a few words, where it doesn't contradict the operations. Like `headline`. */
+  readonly atEnd?: string;
   /** What else a reader needs to understand the headline, in a sentence or two. */
   readonly explain?: (violation: Evidence, run: RunEvidence) => string | undefined;
 }
@@ -26,11 +28,11 @@ export interface Rule {
 /** Checker → name of the rule, as in `verdict.json` → what to say. */
 export type Rules = Readonly<Record<string, Readonly<Record<string, Rule>>>>;
 
-/** `undefined` if the data lack a member that the headline names. */
-export function headlineOf({ headline }: Rule, data: Evidence['data']): string | undefined {
-  if (headline === undefined) return undefined;
+/** `undefined` if the data lack a member that the template names. */
+export function filledIn(template: string | undefined, data: Evidence['data']): string | undefined {
+  if (template === undefined) return undefined;
   let complete = true;
-  const text = headline.replace(/\{(\w+)\}/g, (_, member: string) => {
+  const text = template.replace(/\{(\w+)\}/g, (_, member: string) => {
     const value = data !== undefined && Object.hasOwn(data, member) ? data[member] : undefined;
     if (typeof value !== 'string' && typeof value !== 'number') complete = false;
     return String(value);

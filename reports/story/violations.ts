@@ -10,7 +10,7 @@ import { impossibleCall, reason } from '../linearizability/words.ts';
 import { firstSentence, shortenIds } from '../text/format.ts';
 import type { ReportInput } from '../types.ts';
 import { momentOf, momentsOf, originOf, originText, whenText } from './moment.ts';
-import { headlineOf, type Rule, type Rules, ruleInWords } from './rules.ts';
+import { filledIn, type Rule, type Rules, ruleInWords } from './rules.ts';
 
 export interface ViolationGroup {
   readonly checker: string;
@@ -19,6 +19,8 @@ export interface ViolationGroup {
   readonly count: number;
   /** Data are still wrong at the end of the run. */
   readonly lasting: boolean;
+  /** How the example is still wrong then, in a few words. */
+  readonly atEnd?: string;
   /** One of them in a short sentence, without a full stop. */
   readonly headline: string;
   readonly explanation?: string;
@@ -78,7 +80,8 @@ function groupsOf(checker: string, result: CheckResult, run: RunEvidence, rules:
     const counted = result.violations?.find((one) => one.clause === clause);
     const origin = originOf(example, run);
     const at = origin?.time ?? statedMoment(rule, example) ?? momentOf(example, run);
-    const headline = headlineOf(rule, example.data);
+    const headline = filledIn(rule.headline, example.data);
+    const atEnd = filledIn(rule.atEnd, example.data);
     const explanation =
       rule.explain?.(example, run) ?? (headline === undefined ? undefined : shortenIds(example.summary));
     return {
@@ -86,6 +89,7 @@ function groupsOf(checker: string, result: CheckResult, run: RunEvidence, rules:
       rule: clause === '' ? 'violation' : ruleInWords(clause),
       count: counted?.count ?? countInSummary(result.summary, clause) ?? examples.length,
       lasting: rule.lasting ?? isOnlyInFinalState(example),
+      ...(atEnd === undefined ? {} : { atEnd }),
       ...(headline === undefined ? sentencesOf(example.summary) : { headline }),
       ...(explanation === undefined ? {} : { explanation }),
       example,
@@ -146,7 +150,7 @@ function contradiction(checker: string, story: Story, example: Evidence, run: Ru
 }
 
 /** The first sentence is the headline, and the others explain it. */
-function sentencesOf(summary: string): { readonly headline: string; readonly explanation?: string } {
+export function sentencesOf(summary: string): { readonly headline: string; readonly explanation?: string } {
   const text = shortenIds(summary);
   const headline = firstSentence(text);
   const explanation = text.slice(headline.length).replace(/^\.?\s*/, '');

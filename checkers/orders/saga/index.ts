@@ -12,6 +12,7 @@ import { partOf } from '../../../core/evidence/index.ts';
 import type { OrderLedger } from '../../../core/evidence/orders.ts';
 import { ordersPart } from '../../../core/evidence/orders.ts';
 import type { CheckResult } from '../../../core/history/index.ts';
+import { counted } from '../../../core/util/counted.ts';
 import type { Checker } from '../../checker.ts';
 import { collectFindings, invalidResult, isCopy, resultMaker } from '../../evidence/index.ts';
 import { concernsOrders, orderCalls } from '../evidence/index.ts';
@@ -75,7 +76,7 @@ export function checkSaga(evidence: RunEvidence): CheckResult {
     const example = unrecorded[0] ?? '';
     return result(
       'unknown',
-      `The ledger does not have ${unrecorded.length} acknowledged orders, for example ${example}, so it is unknown how they ended.`,
+      counted`The ledger does not have ${unrecorded.length} acknowledged order[s], [|for example ]${example}, so it is unknown how [it|they] ended.`,
     );
   }
   if (answers.acknowledgedOrders === 0)

@@ -55,11 +55,11 @@ describe('saga, money', () => {
     expect(clausesOf(checkSaga(orderRun({ payments })))).toEqual(['cancelled-money', 'money-balance']);
   });
 
-  it('is violated when more was refunded than captured', () => {
+  it('is violated when more was refunded than captured, and does not say that money was kept', () => {
     const payments = goldenLedger.payments.map((each) =>
       each.orderId === 'b' ? payment('b', ['capture', 200, 215], ['refund', 300, 235]) : each,
     );
-    expect(clausesOf(checkSaga(orderRun({ payments })))).toContain('refunded-beyond-captured');
+    expect(clausesOf(checkSaga(orderRun({ payments })))).toEqual(['money-balance', 'refunded-beyond-captured']);
   });
 
   it('is violated by a negative record', () => {

@@ -114,7 +114,7 @@ function checkOrderMoney(order: LedgerOrder, records: readonly PaymentRecord[], 
     findings.violation('confirmed-money', {
       summary:
         `Order ${order.orderId} is CONFIRMED for ${order.amountCents} cents, so it must have one capture of that amount and no refund; ` +
-        counted`it has ${captures.length} capture[s] of ${capturedCents} and ${records.length - captures.length} refund[s] of ${refundedCents} cent[s].`,
+        counted`it has ${captures.length} capture[s] and ${records.length - captures.length} refund[s]: ${capturedCents} cent[s] taken, ${refundedCents} given back.`,
       data,
     });
   } else if (capturedCents > refundedCents) {

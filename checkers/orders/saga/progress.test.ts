@@ -20,7 +20,7 @@ describe('saga, a pipeline that had no time to finish its work', () => {
   it('is unknown, and reports the unfinished work', () => {
     const result = checkSaga(cutShort(unfinished, 5000));
     expect(result.verdict).toBe('unknown');
-    expect(result.summary).toMatch(/given 5\.0 s of the 20 s .* 1 orders are unfinished and 1 SKUs have reservations/);
+    expect(result.summary).toMatch(/given 5\.0 s of the 20 s .* 1 order is unfinished and 1 SKU has reservations/);
     expect(result.evidence[0]?.summary).toContain('Order d was still RESERVED');
     expect(checkSaga({ ...unfinished, windows: [] }).verdict).toBe('unknown');
   });

@@ -4,8 +4,10 @@
  * violation. The result is `unknown` if the run was interrupted, if the pipeline is slow but still makes progress, or
  * if its leader changed recently (which happens on a machine that is too busy for the leases).
  */
+
 import type { RunEvidence } from '../../../core/evidence/index.ts';
 import type { OrderLedger } from '../../../core/evidence/orders.ts';
+import { counted } from '../../../core/util/counted.ts';
 import { terminalStatuses } from '../evidence/index.ts';
 
 /** How long a healed pipeline may take to finish its work. */
@@ -23,7 +25,7 @@ export function progressOf(evidence: RunEvidence, ledger: OrderLedger): Progress
   if (isQuiet && ledger.unrest === undefined) return { settled: true };
   const remainingWork = isQuiet
     ? `${ledger.unrest ?? ''}.`
-    : `${unfinished} orders are unfinished and ${reserved} SKUs have reservations.`;
+    : counted`${unfinished} order[s] [is|are] unfinished and ${reserved} SKU[s] [has|have] reservations.`;
   const quiesceWindow = evidence.windows.findLast(({ name }) => name === 'quiesce');
   const givenMs = quiesceWindow === undefined ? 0 : (quiesceWindow.to - quiesceWindow.from) / 1e6;
   if (ledger.unchangedForMs !== undefined && ledger.unchangedForMs < settleLimitMs && givenMs >= settleLimitMs) {

@@ -24,7 +24,7 @@ export const followUpsGolden: Golden = {
   },
   vacuous: {
     'names no follow-ups': withoutLedger(invoiced('a')),
-    '1 follow-ups are missing': cutShort(invoiced('b')),
+    '1 follow-up is missing': cutShort(invoiced('b')),
     'No order came far enough': orderRun({
       orders: [],
       followUps: [{ name: 'invoice', after: 'CONFIRMED', orderIds: [] }],

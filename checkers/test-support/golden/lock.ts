@@ -70,7 +70,7 @@ export const lockGolden: Golden = {
     },
   },
   vacuous: {
-    'acquired 1 times, too few to tell': run(...turn(1, 0)),
+    'acquired 1 time, too few to tell': run(...turn(1, 0)),
     'Nobody used what the lock protects': run([1, 'acquire', 0, 1], [1, 'release', 2, 3], [2, 'acquire', 4, 5]),
   },
 };

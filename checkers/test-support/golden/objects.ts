@@ -122,7 +122,7 @@ export const queueGolden: Golden = {
   },
   vacuous: {
     'No enqueue was ever acknowledged': run(put('a', 10, 'info'), empty),
-    '1 queues were not drained': run(put('a', 10), take('a', 20)),
+    '1 queue was not drained': run(put('a', 10), take('a', 20)),
   },
 };
 

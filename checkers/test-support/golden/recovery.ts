@@ -46,7 +46,7 @@ export const recoveryGolden: Golden = {
   vacuous: {
     'did not wait': evidenceOf({ history: historyOf([served('read', 1), ...failing('read', 5, 9)]), faults: [pause] }),
     'no fault': run([], { faults: [], recovery: { withinMs: 30_000 } }),
-    '4 of 5 tries': run([...failing('read', 5, 9), ...failing('read', 10, 4)]),
+    '4 of the 5 tries': run([...failing('read', 5, 9), ...failing('read', 10, 4)]),
     'the run was stopped': run(failing('read', 10, 9), {}, false),
     'pause-1 may not have healed': run(failing('read', 10, 9), { faults: [unhealed] }),
   },

@@ -15,6 +15,8 @@ describe('the state of a target before the run', () => {
 
   it('has a violation when a customer was charged twice', async () => {
     const payments = [payment('a', ['capture', 100, 115], ['capture', 100, 116]), ...goldenLedger.payments.slice(1)];
-    expect(await violationIn({ ...goldenLedger, payments }, checkers)).toContain('it has 2 captures of 200');
+    expect(await violationIn({ ...goldenLedger, payments }, checkers)).toContain(
+      'it has 2 captures and 0 refunds: 200 cents',
+    );
   });
 });

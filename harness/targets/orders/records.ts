@@ -1,4 +1,5 @@
 /** Turns the records of a shop, as its own tables have them, into the final state that the checkers of orders read. */
+
 import { isDeepStrictEqual } from 'node:util';
 import { z } from 'zod';
 import type { Addresses } from '../../../core/contracts/addresses.ts';
@@ -9,6 +10,7 @@ import {
   type OrderStatus,
   ordersWaitingFor,
 } from '../../../core/evidence/orders.ts';
+import { counted } from '../../../core/util/counted.ts';
 import { messageOf } from '../../../core/util/message-of.ts';
 
 /** Reads records from the nodes, for example from a database or an API. */
@@ -165,10 +167,19 @@ function readFollowUps(
 
 /** A message may be anywhere between two services. So the shop counts as busy until the effect of each is there. */
 function unfinishedIn({ orders, followUps = [] }: OrderLedger, waiting: number): string {
-  const counts: readonly (readonly [number, string])[] = [
-    [orders.filter(({ status }) => !ended.has(status)).length, 'orders have not ended'],
-    ...followUps.map((kind) => [ordersWaitingFor(kind, orders).length, `orders have no ${kind.name}`] as const),
-    [waiting, 'records are waiting'],
+  const counts: readonly (readonly [number, (count: number) => string])[] = [
+    [
+      orders.filter(({ status }) => !ended.has(status)).length,
+      (count) => counted`${count} order[s] [has|have] not ended`,
+    ],
+    ...followUps.map(
+      (kind) =>
+        [
+          ordersWaitingFor(kind, orders).length,
+          (count: number) => counted`${count} order[s] [has|have] no ${kind.name}`,
+        ] as const,
+    ),
+    [waiting, (count) => counted`${count} record[s] [is|are] waiting`],
   ];
-  return counts.flatMap(([count, what]) => (count === 0 ? [] : [`${count} ${what}`])).join(', ');
+  return counts.flatMap(([count, inWords]) => (count === 0 ? [] : [inWords(count)])).join(', ');
 }

@@ -83,7 +83,7 @@ describe('the final state of a shop', () => {
       waiting: rows({}, {}, {}),
     });
     expect(ledger.unrest).toBe(
-      '1 orders have not ended, 1 orders have no invoice, 2 orders have no mail, 3 records are waiting',
+      '1 order has not ended, 1 order has no invoice, 2 orders have no mail, 3 records are waiting',
     );
   });
 

@@ -5,6 +5,7 @@
 
 import { z } from 'zod';
 import { readSignals, type Signal } from '../../../checkers/signals/readings.ts';
+import { counted } from '../../../core/util/counted.ts';
 import { maxOf, minOf } from '../../../core/util/extremes.ts';
 import { second } from '../../aggregate/axis.ts';
 import { formatLatency } from '../../text/format.ts';
@@ -101,7 +102,7 @@ export function signalLane(
   return {
     title,
     note,
-    description: `${title} over time. It crossed its threshold during ${alarms.length} of ${detections.length} faults.`,
+    description: counted`${title} over time. It crossed its threshold during ${alarms.length} of ${detections.length} fault[s].`,
     heightPx,
     domain: [low, high > low ? high : low + 1],
     layers: [{ name: 'curve', shape: 'steps', rows: shown.map(({ time, value }) => ({ at: time / second, value })) }],
