@@ -36,7 +36,7 @@ export async function checkFile(given: string, options: CheckOptions, context: C
     ...defined({ format: options.format, run }),
   };
   const check = await runner(request, { ...userCode(request, options.map, checker), report: onProgress });
-  return check.kind === 'model' && run?.isCutOff === true ? withoutEnd(check) : check;
+  return run?.isCutOff === true ? withoutEnd(check) : check;
 }
 
 export async function concernsTransactions(file: string, options: CheckOptions): Promise<boolean> {

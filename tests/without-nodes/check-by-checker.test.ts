@@ -61,6 +61,15 @@ it('never calls a run valid that was cut off', async () => {
   expect([code, stdout]).toEqual([2, expect.stringContaining('the run was cut off')]);
 });
 
+it('never calls the transactions of a run valid that was cut off', async () => {
+  mkdirSync(path.join(directory.path, 'transactions'));
+  const append = [['append', 'x', 1]];
+  const history = jsonLines([0, 'txn', append, append, 1, 2], [1, 'txn', [['r', 'x', null]], [['r', 'x', [1]]], 3, 4]);
+  writeFileSync(path.join(directory.path, 'transactions', 'history.jsonl'), history);
+  const { code, stdout } = await runHarness(directory.path, 'check transactions');
+  expect([code, stdout]).toEqual([2, expect.stringContaining('the run was cut off')]);
+});
+
 it('says how it read the file, and shortens a long value', async () => {
   const long = 'x '.repeat(50_000);
   writeFileSync(
