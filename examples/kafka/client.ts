@@ -61,7 +61,7 @@ export async function fetchFrom(
     // This one says that records are gone. All others say that the broker can't serve the read now.
     if (!(error instanceof Error) || ('type' in error && error.type === 'OFFSET_OUT_OF_RANGE')) throw error;
     session.isOutdated = true;
-    throw refused(error.message);
+    throw refused(error.message, 'unavailable');
   }
 }
 
