@@ -25,6 +25,7 @@ import {
 import { commit, type Sell } from './services/inventory/stock.ts';
 import { type CustomerRules, customerRules } from './services/order/customer-rules.ts';
 import { type ReadOrder, readFromQuorum } from './services/order/reading.ts';
+import type { StockReader } from './services/order/stock-reading.ts';
 import { type MoveMoney, moveInOneChange } from './services/payment/paying.ts';
 import {
   type AcceptorRules,
@@ -55,6 +56,8 @@ export interface Components {
   readonly sell: Sell;
   readonly takeBatch: TakeBatch;
   readonly readOrder: ReadOrder;
+  /** Returns the reader that answers customers. The reference uses the node's reader as it is. */
+  readonly stockReader: (reader: StockReader, timers: Timers) => StockReader;
   readonly customerRules: CustomerRules;
 }
 
@@ -84,5 +87,6 @@ export const components: Components = {
   sell: commit,
   takeBatch: acknowledgeAfterwards,
   readOrder: readFromQuorum,
+  stockReader: (reader) => reader,
   customerRules,
 };

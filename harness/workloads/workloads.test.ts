@@ -128,6 +128,8 @@ describe('orders', () => {
     );
     const amounts = values.map(({ amountCents }) => amountCents);
     for (const amount of [1000, 1001]) expect(amounts).toContain(amount);
+    expect(amounts.some((amount) => (amount | 0) < 0)).toBe(true);
+    expect(amounts.some((amount) => amount > 2 ** 32 && (amount | 0) <= 1000)).toBe(true);
     const sold = values.flatMap(({ items }) =>
       items.filter(({ sku }) => sku === 'rare-1').map(({ quantity }) => quantity),
     );

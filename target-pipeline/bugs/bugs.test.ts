@@ -221,6 +221,28 @@ describe('the response to a caller', () => {
     expect((await captureTwice(6, 'key-without-fingerprint')).map(([status]) => status)).toEqual([200, 200]);
   });
 
+  it('rejects an order of more than 2³² cents, except with the bug amount-in-32-bits', async () => {
+    const statusOf = async (bug?: string): Promise<unknown> => {
+      const pipeline = await startPipeline({ seed: 7, ...defined({ bug }) });
+      const huge = { ...basket, amountCents: 2 ** 32 + 5 };
+      return (await pipeline.world.until(place(pipeline, await pipeline.untilLed(), 'k1', huge))).body['status'];
+    };
+    expect([await statusOf(), await statusOf('amount-in-32-bits')]).toEqual(['REJECTED', 'CONFIRMED']);
+  });
+
+  it('shows the current stock, except with the bug stock-from-cache', async () => {
+    const taken = async (bug?: string): Promise<number> => {
+      const pipeline = await startPipeline({ seed: 7, ...defined({ bug }) });
+      const leader = await pipeline.untilLed();
+      const available = async () =>
+        Number((await pipeline.world.until(pipeline.call(leader, 'GET', '/stock/apple'))).body['available']);
+      const before = await available();
+      await pipeline.world.until(place(pipeline, leader, 'k1'));
+      return before - (await available());
+    };
+    expect([await taken(), await taken('stock-from-cache')]).toEqual([2, 0]);
+  });
+
   it('shows the current status of an order, except with the bug reads-from-cache', async () => {
     const readTwice = async (bug?: string): Promise<unknown> => {
       const pipeline = await startPipeline({ seed: 7, ...defined({ bug }) });

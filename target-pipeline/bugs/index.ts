@@ -2,6 +2,7 @@
 
 import { ackBeforeFsync } from './ack-before-fsync.ts';
 import { ackBeforeProcessing } from './ack-before-processing.ts';
+import { amountIn32Bits } from './amount-in-32-bits.ts';
 import { answersAnew } from './answers-anew.ts';
 import { answersBeforeTheEnd } from './answers-before-the-end.ts';
 import { breakerNeverCloses } from './breaker-never-closes.ts';
@@ -47,6 +48,7 @@ import { skipsPrepareOnRetry } from './skips-prepare-on-retry.ts';
 import { skipsPrepareToKeep } from './skips-prepare-to-keep.ts';
 import { skipsWhatFails } from './skips-what-fails.ts';
 import { stampsByWallClock } from './stamps-by-wall-clock.ts';
+import { stockFromCache } from './stock-from-cache.ts';
 import { successorForgetsUnfinished } from './successor-forgets-unfinished.ts';
 import { timeoutIsFailure } from './timeout-is-failure.ts';
 import { unboundedRetries } from './unbounded-retries.ts';
@@ -101,6 +103,8 @@ export const bugs: readonly Bug[] = [
   repeatedKeyOtherOrder,
   answersBeforeTheEnd,
   lastUnitsRefused,
+  amountIn32Bits,
+  stockFromCache,
   skipsFirstPrepare,
   skipsPrepareOnRetry,
   skipsPrepareToKeep,

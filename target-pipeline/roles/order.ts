@@ -37,7 +37,7 @@ export function createOrder(runtime: Runtime, config: NodeConfig, components: Co
     electionRules: components.electionRules,
     sweepMs: config.SWEEP_MS,
   });
-  const stock = createStockReader(runtime, config, registers);
+  const stock = components.stockReader(createStockReader(runtime, config, registers), runtime.timers);
   const router = createRouter([
     ...orderRoutes(runtime, {
       node: config.NODE_NAME,

@@ -8,7 +8,7 @@
  */
 import type { LedgerOrder, OrderLedger, OrderPromises } from '../../../core/evidence/orders.ts';
 import { type Findings, operationIndexes, stringField } from '../../evidence/index.ts';
-import { type OrderCall, quantitiesBySku, showsItems, stockMayBeEventual } from '../evidence/index.ts';
+import { Holdings, type OrderCall, quantitiesBySku, showsItems, stockMayBeEventual } from '../evidence/index.ts';
 import type { Placements } from './bodies.ts';
 import type { Clause } from './clauses.ts';
 
@@ -40,7 +40,7 @@ export function checkReasons(
   const courses = ledger.orders.map((order) =>
     courseOf(order, callsByOrder.get(order.orderId) ?? [], placements.of(order.orderId)),
   );
-  const shortage = new Shortage(courses, ledger);
+  const mayBeShort = shortageOf(courses, ledger);
   const hasItems = showsItems(ledger);
   const { declinesAboveCents } = promises;
   const mayBeDeclined = ({ amountCents }: LedgerOrder): boolean =>
@@ -62,7 +62,7 @@ export function checkReasons(
     const isExplained =
       Math.min(course.to, endedAt) - course.from > patienceNs ||
       (stated !== 'insufficient-stock' && mayBeDeclined(order)) ||
-      (stated !== 'payment-declined' && (!hasItems || shortage.isPossible(course)));
+      (stated !== 'payment-declined' && (!hasItems || mayBeShort(course)));
     if (isExplained) {
       rejectionsExplained += 1;
       continue;
@@ -98,73 +98,16 @@ function courseOf(order: LedgerOrder, calls: readonly OrderCall[], placements: r
   };
 }
 
-/** Running sums of units, by time. */
-class Sums {
-  readonly #times: number[] = [];
-  readonly #sums: number[] = [];
-
-  constructor(entries: readonly (readonly [time: number, units: number])[]) {
-    let sum = 0;
-    for (const [time, units] of [...entries].sort(([a], [b]) => a - b)) {
-      sum += units;
-      this.#times.push(time);
-      this.#sums.push(sum);
-    }
-  }
-
-  /** The units of all entries up to this time. */
-  upTo(time: number): number {
-    let [low, high] = [0, this.#times.length];
-    while (low < high) {
-      const middle = (low + high) >> 1;
-      if ((this.#times[middle] as number) <= time) low = middle + 1;
-      else high = middle;
-    }
-    return low === 0 ? 0 : (this.#sums[low - 1] as number);
-  }
-}
-
 /** Says whether the stock of an order can have been short. */
-class Shortage {
-  readonly #initial: ReadonlyMap<string, number>;
-  readonly #begun = new Map<string, Sums>();
-  readonly #ended = new Map<string, Sums>();
-
-  constructor(courses: readonly Course[], ledger: OrderLedger) {
-    // With eventual stock, a node refuses by what it knows, which may be less than there is.
-    this.#initial = stockMayBeEventual(ledger)
-      ? new Map()
-      : new Map(ledger.stock?.map(({ sku, initial }) => [sku, initial]));
-    const begun = new Map<string, (readonly [number, number])[]>();
-    const ended = new Map<string, (readonly [number, number])[]>();
-    const add = (
-      entries: Map<string, (readonly [number, number])[]>,
-      sku: string,
-      time: number,
-      units: number,
-    ): void => {
-      const ofSku = entries.get(sku);
-      if (ofSku === undefined) entries.set(sku, [[time, units]]);
-      else ofSku.push([time, units]);
-    };
-    for (const { order, from, to } of courses) {
-      for (const [sku, quantity] of quantitiesBySku(order.items)) {
-        add(begun, sku, from, quantity);
-        if (to !== Number.POSITIVE_INFINITY) add(ended, sku, to, quantity);
-      }
-    }
-    for (const [sku, entries] of begun) this.#begun.set(sku, new Sums(entries));
-    for (const [sku, entries] of ended) this.#ended.set(sku, new Sums(entries));
-  }
-
-  isPossible({ order, from, to }: Course): boolean {
-    return [...quantitiesBySku(order.items)].some(([sku, quantity]) => {
-      const initial = this.#initial.get(sku);
-      if (initial === undefined) return true;
-      // The sum of all that can have held units at any moment of the order contains the order itself.
-      const before = this.#ended.get(sku)?.upTo(from - 1) ?? 0;
-      const held = (this.#begun.get(sku)?.upTo(to) ?? 0) - before - quantity;
-      return initial - held < quantity;
-    });
-  }
+function shortageOf(courses: readonly Course[], ledger: OrderLedger): (course: Course) => boolean {
+  // With eventual stock, a node refuses by what it knows, which may be less than there is.
+  const initialUnits = new Map(
+    stockMayBeEventual(ledger) ? [] : ledger.stock?.map(({ sku, initial }) => [sku, initial]),
+  );
+  const holdings = new Holdings(courses.map(({ order, from, to }) => ({ items: order.items, from, to })));
+  // What can have been held at some moment of an order contains the order itself.
+  return ({ order, from, to }) =>
+    [...quantitiesBySku(order.items).keys()].some(
+      (sku) => holdings.atMost(sku, from, to) > (initialUnits.get(sku) ?? Number.NEGATIVE_INFINITY),
+    );
 }

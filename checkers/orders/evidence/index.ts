@@ -11,4 +11,5 @@ export {
   stockMayBeEventual,
 } from './calls.ts';
 export { type EffectCall, effectCalls, stepName } from './effects.ts';
+export { type Holding, Holdings } from './holdings.ts';
 export { mayMove, reachable, terminalStatuses } from './states.ts';

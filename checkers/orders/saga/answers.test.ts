@@ -11,6 +11,7 @@ import {
   payment,
   placing,
   reading,
+  readingStock,
   stock,
   withOrder,
 } from '../../test-support/orders.ts';
@@ -126,6 +127,13 @@ describe('saga, responses to customers', () => {
   it('allows concurrent reads to disagree, including reads that touch at one instant', () => {
     expect(checkSaga(orderRun({}, [...goldenCalls, reading('a', 'RESERVED', 405)])).verdict).toBe('valid');
     expect(checkSaga(orderRun({}, [...goldenCalls, reading('a', 'RESERVED', 410)])).verdict).toBe('valid');
+  });
+
+  it('is violated when a read of stock still shows the units of an order that had been cancelled', () => {
+    const calls = [...goldenCalls, reading('c', 'REJECTED', 320), readingStock(5, 0, 5)];
+    const result = checkSaga({ ...orderRun({}, calls), revision: 2 });
+    expect(clausesOf(result)).toEqual(['stock-read-stale']);
+    expect(result.evidence[0]?.summary).toContain('could hold only 2');
   });
 
   it('allows a repeated placement to get its first response again', () => {

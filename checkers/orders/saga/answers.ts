@@ -1,14 +1,12 @@
 /**
  * Rules about responses to customers, compared with real time and with the final state:
  * - a failed placement left no order, and a failed cancellation cancelled none;
- * - reads of one order never go backwards, and show only states that the order itself recorded;
- * - a stock read adds up and has no negative count. With eventual stock, which only the ledger can show, `available`
- *   may be negative for a while.
+ * - reads of one order never go backwards, and show only states that the order itself recorded.
  */
 
 import type { TrafficRecord } from '../../../core/evidence/index.ts';
 import type { LedgerOrder, OrderLedger, OrderStatus } from '../../../core/evidence/orders.ts';
-import { copiedKeys, type Findings, groupBy, numberField, operationIndexes } from '../../evidence/index.ts';
+import { copiedKeys, type Findings, groupBy, operationIndexes } from '../../evidence/index.ts';
 import { mayHaveCancelled, type OrderCall, reachable, stockMayBeEventual } from '../evidence/index.ts';
 import type { Clause } from './clauses.ts';
 
@@ -16,7 +14,6 @@ export interface AnswersExamined {
   readonly acknowledgedOrders: number;
   readonly failedPlacements: number;
   readonly statusesSeen: number;
-  readonly stockReads: number;
 }
 
 export function checkAnswers(
@@ -27,21 +24,17 @@ export function checkAnswers(
 ): AnswersExamined {
   const placements = calls.filter(({ f }) => f === 'place-order');
   const reportedStates = calls.flatMap(reportedStateOf);
-  const stockReads = calls.filter(({ f, completion }) => f === 'read-stock' && completion?.type === 'ok');
-  const mayOversell = stockMayBeEventual(ledger);
-  for (const read of stockReads) checkStockRead(read, mayOversell, findings);
   checkNeverBackwards(reportedStates, findings);
   if (ledger !== undefined) {
     const copied = copiedKeys(traffic);
     checkFailedPlacements(placements, copied, ledger, findings);
-    if (!mayOversell) checkFailedCancellations(calls, copied, ledger, findings);
+    if (!stockMayBeEventual(ledger)) checkFailedCancellations(calls, copied, ledger, findings);
     checkRecorded(reportedStates, ledger, findings);
   }
   return {
     acknowledgedOrders: placements.filter(({ completion }) => completion?.type === 'ok').length,
     failedPlacements: placements.filter(({ completion }) => completion?.type === 'fail').length,
     statusesSeen: reportedStates.length,
-    stockReads: stockReads.length,
   };
 }
 
@@ -177,30 +170,6 @@ function checkRecorded(
       summary: `A customer saw order ${orderId} as ${status}, but the order did not record that state (${[...recordedStates].join(' → ')}): it was overwritten.`,
       operations: operationIndexes(call),
       data: { orderId, seen: status, recorded: [...recordedStates] },
-    });
-  }
-}
-
-function checkStockRead(call: OrderCall, mayOversell: boolean, findings: Findings<Clause>): void {
-  const value = call.completion?.value;
-  const [initial, available, reserved, sold] = ['initial', 'available', 'reserved', 'sold'].map((name) =>
-    numberField(value, name),
-  );
-  if (initial === undefined || available === undefined || reserved === undefined || sold === undefined) return;
-  const data = { sku: call.invocation.key, initial, available, reserved, sold };
-  const sku = call.invocation.key ?? 'a SKU';
-  if ((available < 0 && !mayOversell) || reserved < 0 || sold < 0) {
-    findings.violation('stock-read-negative', {
-      summary: `Stock of ${sku} was read with a negative count: available ${available}, reserved ${reserved}, sold ${sold}.`,
-      operations: operationIndexes(call),
-      data,
-    });
-  }
-  if (available + reserved + sold !== initial) {
-    findings.violation('stock-read-sum', {
-      summary: `Stock of ${sku} was read as available ${available} + reserved ${reserved} + sold ${sold}, which does not add up to the initial ${initial}.`,
-      operations: operationIndexes(call),
-      data,
     });
   }
 }

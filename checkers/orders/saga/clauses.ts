@@ -17,6 +17,7 @@ const stock = [
   'stock-without-order',
   'stock-read-sum',
   'stock-read-negative',
+  'stock-read-stale',
   'confirmed-stock',
   'cancelled-stock',
   'sold-as-confirmed',

@@ -23,6 +23,7 @@ import { checkMoney } from './money.ts';
 import { progressOf } from './progress.ts';
 import { checkStates } from './states.ts';
 import { checkStock } from './stock.ts';
+import { checkStockReads } from './stock-reads.ts';
 import { checkFinished, describeUnfinished, unfinishedOrders, unrecordedOrders } from './unfinished.ts';
 
 const question = 'Is every order all done or all undone, with money and stock to match?';
@@ -41,6 +42,7 @@ export function checkSaga(evidence: RunEvidence): CheckResult {
   const findings = collectFindings<Clause>();
   const calls = orderCalls(evidence.history);
   const answers = checkAnswers(calls, evidence.traffic, ledger, findings);
+  const stockReads = checkStockReads(calls, evidence, ledger, findings);
   const progress = ledger === undefined ? undefined : progressOf(evidence, ledger);
   const unfinished = ledger === undefined ? [] : unfinishedOrders(calls, ledger);
   if (ledger !== undefined && progress !== undefined) {
@@ -54,6 +56,7 @@ export function checkSaga(evidence: RunEvidence): CheckResult {
   const examined = {
     orders: ledger?.orders.length ?? 0,
     ...answers,
+    stockReads,
     confirmed: countOf('CONFIRMED'),
     cancelled: countOf('CANCELLED'),
     rejected: countOf('REJECTED'),

@@ -9,6 +9,8 @@ import {
   order,
   orderRun,
   payment,
+  placing,
+  reading,
   readingStock,
   rejected,
   sku,
@@ -34,6 +36,17 @@ const partlyTold = ['initial', 'available', 'reserved', 'sold'].reduce((calls, m
   );
   return [...calls, { ...readingStock(0, 0, 0), result: Object.fromEntries(counts) }];
 }, goldenCalls);
+
+/** When this read begins, `a` is known to be confirmed, `b` to be cancelled, and `c` to be rejected. */
+const taking = (units: number, from = 600, calls = [...goldenCalls, reading('c', 'REJECTED', 320)]) => ({
+  ...orderRun({}, [...calls, { ...readingStock(10 - units, 0, units), from, to: from + 10 }]),
+  revision: 2,
+});
+const placingSix = (outcome: 'fail' | 'info') => [
+  ...goldenCalls,
+  reading('c', 'REJECTED', 320),
+  { ...placing('d', 100, 6, 605), outcome, result: null },
+];
 
 const [a] = orderRun().ledger?.orders ?? [];
 const inTwoLines = a === undefined ? [] : withOrder({ ...a, items: [1, 1].map((quantity) => ({ sku, quantity })) });
@@ -83,6 +96,20 @@ export const sagaStock = {
         { stock: [{ ...stock, oversoldUnits: 1 }] },
         withRead(-1, 5, 6),
       ),
+    },
+  },
+  'stock-read-stale': {
+    broken: taking(1),
+    legal: {
+      'exactly what is held': taking(2),
+      'a read that begins when the confirmation is first shown': taking(0, 410),
+      'a read that ends after a cancellation began, and shows it': taking(2, 495),
+      'a read that begins before a cancellation ended, and does not show it': taking(5, 510),
+      'units of a placement without a response': taking(8, 600, placingSix('info')),
+      'units of a placement that failed': taking(8, 600, placingSix('fail')),
+      'eventually consistent stock': { ...taking(1), ledger: kept({ oversoldUnits: 0 }).ledger ?? {} },
+      'an attached system': { ...taking(3), attached: true },
+      'a run from before this rule': { ...taking(1), revision: 1 },
     },
   },
   'confirmed-stock': {

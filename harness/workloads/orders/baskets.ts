@@ -38,7 +38,8 @@ export function drawBasket(random: Random, promises: OrderPromises): Basket {
 
 /**
  * Small and large amounts are equally likely, and most are odd: so amounts hardly ever repeat, and a wrong balance
- * shows which order caused it. Some are at the limits.
+ * shows which order caused it. Some are at the limit, and some would be small or negative if they were cut
+ * to 32 bits.
  */
 function drawAmount(random: Random, { declinesAboveCents }: OrderPromises): number {
   const usual = Math.max(1, Math.floor(usualAmountMax ** random.float()));
@@ -46,7 +47,8 @@ function drawAmount(random: Random, { declinesAboveCents }: OrderPromises): numb
   if (kind < 0.03) return 1;
   if (declinesAboveCents === undefined || kind >= 0.1) return usual;
   if (kind < 0.05) return declinesAboveCents;
-  return declinesAboveCents + (kind < 0.07 ? 1 : usual);
+  if (kind < 0.08) return declinesAboveCents + (kind < 0.07 ? 1 : usual);
+  return 2 ** (kind < 0.09 ? 31 : 32) + usual;
 }
 
 /**
