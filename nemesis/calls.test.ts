@@ -1,6 +1,7 @@
 /** Faults that change requests: what each does to them, what it proves, and which requests it leaves alone. */
 import { describe, expect, test } from 'vitest';
 import type { FaultRule } from '../core/contracts/links.ts';
+import type { TrafficRecord } from '../core/evidence/index.ts';
 import { defined } from '../core/util/defined.ts';
 import { delay } from '../proxy/protocols/http1/link/test-support/index.ts';
 import { duplicate } from './faults/duplicate.ts';
@@ -199,7 +200,21 @@ describe('lost-response', () => {
   });
 });
 
+/** From now on, the nemesis sees every record with these changes. */
+function withRecords(world: World, change: (record: TrafficRecord) => TrafficRecord): void {
+  const { plane } = world.context;
+  const onTraffic: typeof plane.onTraffic = (listener) => plane.onTraffic((record) => listener(change(record)));
+  Object.assign(world.context, { plane: { ...plane, onTraffic } });
+}
+
 describe('duplicate', () => {
+  test('is proven although the callee responds to no delivery', async () => {
+    const world = createWorld();
+    withRecords(world, ({ status: _, ...record }) => ({ ...record, outcome: 'callee-closed' }));
+    load(world);
+    expect(allHold(await world.inject(duplicate))).toBe(true);
+  });
+
   test('delivers `count` requests twice, and proves it by both deliveries', async () => {
     const world = createWorld();
     load(world);
@@ -228,14 +243,7 @@ describe('duplicate', () => {
 
   test('proves no mutation when both deliveries have the same body', async () => {
     const world = createWorld();
-    const { plane } = world.context;
-    Object.assign(world.context, {
-      plane: {
-        ...plane,
-        onTraffic: (listener: Parameters<typeof plane.onTraffic>[0]) =>
-          plane.onTraffic((record) => listener({ ...record, requestDigest: 'same' })),
-      },
-    });
+    withRecords(world, (record) => ({ ...record, requestDigest: 'same' }));
     load(world);
     expect(allHold(await world.inject(duplicate, { mutate: true, windowMs: 1000 }))).toBe(false);
   });
@@ -392,6 +400,13 @@ describe('slow', () => {
       expect(tookMs[place]).toBeGreaterThanOrEqual(leastMs);
       expect(tookMs[place]).toBeLessThan(leastMs + 20);
     }
+  });
+
+  test('is proven although callers give up every request', async () => {
+    const world = createWorld();
+    withRecords(world, (record) => ({ ...record, outcome: 'caller-closed' }));
+    world.every(200, () => void world.call(large));
+    expect(allHold(await world.inject(slow, { kilobytesPerSecond: 10 }))).toBe(true);
   });
 
   test('proves nothing when requests were not slowed, or were too small to show it', async () => {

@@ -109,22 +109,20 @@ describe('clock-skew', () => {
 });
 
 describe('disk-full', () => {
-  test('is proven by failed appends and refused writes', async () => {
+  test.each([503, 200])('is proven by failed appends, while the replica responds with %d', async (status) => {
     const world = createWorld();
-    writes(world, { status: () => (world.nodeFaults.faultsOf('replica-1').disk.full ? 503 : 200) });
-    world.nodeFaults.count('replica-1', { refusedAppends: 4 });
+    writes(world, { status: () => status });
+    world.at(100, () => world.nodeFaults.count('replica-1', { refusedAppends: 4 }));
     const record = await world.inject(diskFull, { targets: 'replica-1' });
     expect(allHold(record)).toBe(true);
     expect(record.targets).toEqual(['replica-1']);
   });
 
-  test('is not proven when the replica acknowledged a write', async () => {
+  test('is not proven by appends that failed before it', async () => {
     const world = createWorld();
-    let calls = 0;
-    writes(world, { status: () => (calls++ === 20 ? 200 : 503) });
     world.nodeFaults.count('replica-1', { refusedAppends: 4 });
     expect(failedClaims(await world.inject(diskFull, { targets: 'replica-1' }))).toEqual([
-      'the replicas acknowledged no write while their disks were full',
+      'appends to the disk of replica-1 failed',
     ]);
   });
 
@@ -134,14 +132,12 @@ describe('disk-full', () => {
 });
 
 describe('disk-slow', () => {
-  test('is not proven when a write was faster than the disk', async () => {
+  test('is proven by the syncs that it delayed, even if the replica does not wait for them', async () => {
     const world = createWorld();
     writes(world, { status: () => 200 });
-    world.nodeFaults.count('replica-1', { delayedSyncs: 4 });
-    expect(failedClaims(await world.inject(diskSlow, { targets: 'replica-1' }))).toEqual([
-      'no write was acknowledged in less than 250 ms',
-    ]);
-    expect(allHold(await world.inject(diskSlow, { targets: 'replica-1', syncMs: 1 }))).toBe(true);
+    world.at(100, () => world.nodeFaults.count('replica-1', { delayedSyncs: 4 }));
+    expect(allHold(await world.inject(diskSlow, { targets: 'replica-1' }))).toBe(true);
+    expect(failedClaims(await world.inject(diskSlow, { targets: 'replica-1' }))).toEqual(['the disks delayed syncs']);
   });
 });
 

@@ -45,9 +45,9 @@ export function requireDisks(
 }
 
 /**
- * Switches a fault on in these nodes, runs `work`, and then always switches the fault off in all of them. A node that
- * has exited needs no healing: it starts without faults. Throws if a node had to be restarted because it did not switch
- * the fault off.
+ * Switches a fault on in these nodes, runs `work` with their states at that moment, and then always switches the fault
+ * off in all of them. A node that has exited needs no healing: it starts without faults. Throws if a node had to be
+ * restarted because it did not switch the fault off.
  */
 export async function whileBroken<Result>(
   {
@@ -58,17 +58,18 @@ export async function whileBroken<Result>(
   }: { fault: PlannedFault; nodes: readonly string[]; change: NodeFaultChange; healing: NodeFaultChange },
   context: NemesisContext,
   signal: AbortSignal,
-  work: () => Promise<Result>,
+  work: (before: ReadonlyMap<string, NodeFaultState>) => Promise<Result>,
 ): Promise<Result> {
   const faults = requireSwitch(fault, context);
   const broken: string[] = [];
+  const before = new Map<string, NodeFaultState>();
   try {
     for (const node of nodes) {
       // Noted before the request: the node may switch the fault on although its response is lost.
       broken.push(node);
-      await faults.apply(node, change, signal);
+      before.set(node, await faults.apply(node, change, signal));
     }
-    return await work();
+    return await work(before);
   } finally {
     await healAll(fault, broken, healing, context);
   }

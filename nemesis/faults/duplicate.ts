@@ -34,7 +34,7 @@ const options = {
 export const duplicate: Nemesis = {
   name: 'duplicate',
   description: 'Delivers requests with an effect twice; optionally the second time with another body.',
-  provenBy: 'two deliveries with the same idempotency key that both got a response; with `mutate`, their bodies differ',
+  provenBy: 'two deliveries with the same idempotency key; with `mutate`, their bodies differ',
   options,
   actsOnCalls: () => true,
   requires: membersToSelect,
@@ -50,11 +50,9 @@ async function inject(fault: PlannedFault, context: NemesisContext, signal: Abor
   const recorder = startRecording(fault, context);
   const label = mutate ? 'mutated' : 'duplicated';
   const deliveries = new Map<string, { readonly originals: TrafficRecord[]; readonly copies: TrafficRecord[] }>();
+  // Whether the callee responds is its own affair: it may crash on a second delivery.
   const isProof = (copy: TrafficRecord, originals: readonly TrafficRecord[]): boolean =>
-    copy.status !== undefined &&
-    originals.some(
-      ({ status, requestDigest }) => status !== undefined && (requestDigest !== copy.requestDigest) === mutate,
-    );
+    originals.some(({ requestDigest }) => (requestDigest !== copy.requestDigest) === mutate);
   const provenCopies = (): readonly TrafficRecord[] =>
     [...deliveries.values()].flatMap(({ originals, copies }) =>
       copies.filter((copy) => isProof(copy, originals)).slice(0, 1),
@@ -109,7 +107,7 @@ async function inject(fault: PlannedFault, context: NemesisContext, signal: Abor
     // With `classify`, requests of any kind may be effects too.
     ...(context.target.unclassified === true ? defined({ otherKind: links.otherKind }) : {}),
     keys: copies.map(({ idempotencyKey }) => idempotencyKey),
-    answers: tally(copies.map(({ status }) => String(status))),
+    answers: tally(copies.map(({ status }) => String(status ?? 'none'))),
   });
 }
 

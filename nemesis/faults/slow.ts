@@ -61,7 +61,11 @@ async function inject(fault: PlannedFault, context: NemesisContext, signal: Abor
     // Timers round down to whole milliseconds.
     return Math.ceil(doneMs - nowMs + context.random() * jitterMs) + 1;
   };
+  const neededMsOf = (record: TrafficRecord): number => (record.requestBytes + record.responseBytes) / bytesPerMs;
   const completed: TrafficRecord[] = [];
+  /** Requests whose callers stopped waiting for the link. */
+  let givenUp = 0;
+  let longestGivenUpMs = 0;
   let slowedBytes = 0;
   let bytesTooFast = 0;
   let begun = 0;
@@ -70,6 +74,10 @@ async function inject(fault: PlannedFault, context: NemesisContext, signal: Abor
     if (!record.faults.includes(label)) return;
     ended += 1;
     if (isActive && record.outcome === 'completed') completed.push(record);
+    if (record.outcome !== 'caller-closed') return;
+    givenUp += 1;
+    const waitedMs = Math.min(neededMsOf(record), (record.endedAt - record.receivedAt) / 1e6);
+    longestGivenUpMs = Math.max(longestGivenUpMs, waitedMs);
   });
   const removeRule = context.plane.addRule({
     id: fault.id,
@@ -102,10 +110,10 @@ async function inject(fault: PlannedFault, context: NemesisContext, signal: Abor
   await waitFor(context, () => (ended >= begun ? true : undefined), drainMsMax, signal);
   stopListening();
   const needed = completed.map((record) => ({
-    neededMs: (record.requestBytes + record.responseBytes) / bytesPerMs,
+    neededMs: neededMsOf(record),
     tookMs: (record.endedAt - record.receivedAt) / 1e6,
   }));
-  const largestMs = needed.reduce((most, { neededMs }) => Math.max(most, neededMs), 0);
+  const longestWaitMs = needed.reduce((most, { neededMs }) => Math.max(most, neededMs), longestGivenUpMs);
   const tooFast = needed.filter(({ neededMs, tookMs }) => tookMs < neededMs).length;
   if (slowedBytes > 0) {
     recorder.prove(
@@ -117,13 +125,13 @@ async function inject(fault: PlannedFault, context: NemesisContext, signal: Abor
   if (begun > 0 || slowedBytes === 0) {
     recorder.prove(
       `requests on ${links.description} were slowed`,
-      completed.length > 0,
-      `${completed.length} of ${begun} completed during the fault`,
+      completed.length + givenUp > 0,
+      `${completed.length} of ${begun} completed during the fault, and callers gave up ${givenUp}`,
     );
     recorder.prove(
       `each took at least as long as the transfer of its bytes needs, and one needed ${noticeableMs} ms or more`,
-      completed.length > 0 && tooFast === 0 && largestMs >= noticeableMs,
-      `${tooFast} were faster; the largest transfer needed ${Math.round(largestMs)} ms`,
+      tooFast === 0 && longestWaitMs >= noticeableMs,
+      `${tooFast} were faster; the longest transfer needed ${Math.round(longestWaitMs)} ms`,
     );
   }
   return recorder.close(facts.slow, { edges: links.description, slowedCalls: begun, kilobytesPerSecond });
