@@ -5,7 +5,7 @@
 
 import { withControlFigures } from '../checkers/retries/control.ts';
 import { fencingFields } from '../core/contracts/fencing.ts';
-import { retriesFields, retriesOf } from '../core/contracts/retries.ts';
+import { ineffectiveRetries, retriesFields, retriesOf } from '../core/contracts/retries.ts';
 import { fencingPart } from '../core/evidence/fencing.ts';
 import { requestKinds } from '../core/evidence/index.ts';
 import { ordersPart } from '../core/evidence/orders.ts';
@@ -152,6 +152,7 @@ const faultsOfRequests: readonly Candidate[] = [
 export const registry: Registry = {
   targets: [completeTarget({ ...reference, requests }, conventions)],
   targetFields: { ...fencingFields, ...ordersFields, ...retriesFields },
+  findIneffective: [ineffectiveRetries],
   conventions,
   protocol: http1,
   createClient,

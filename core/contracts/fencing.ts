@@ -2,6 +2,7 @@
 import { z } from 'zod';
 import type { FenceRefusal } from '../evidence/fencing.ts';
 import type { Addresses } from './addresses.ts';
+import { loosePart } from './loose-part.ts';
 
 export interface FencingTarget {
   /** Fencing scope of the leader's writes. */
@@ -22,7 +23,7 @@ const text = z.string().min(1).optional();
 export const fencingFields = {
   leaderScope: text,
   leaseKey: text,
-  fenceRefusal: z.looseObject({}).optional(),
+  fenceRefusal: loosePart<FenceRefusal>({ status: true, problem: true, logged: true }),
   replicaTokens: z.custom((value) => typeof value === 'function', 'expected a function').optional(),
 } satisfies Record<keyof FencingTarget, z.ZodType>;
 

@@ -3,6 +3,7 @@
  * gets.
  */
 import type { Checker } from '../../checkers/index.ts';
+import type { FindIneffective } from '../../core/contracts/loose-part.ts';
 import type { EvidencePart } from '../../core/evidence/index.ts';
 import type { DriverKind } from '../../drivers/index.ts';
 import type { Nemesis } from '../../nemesis/index.ts';
@@ -20,6 +21,8 @@ export interface Registry extends Known {
   readonly createClient: (options: ClientOptions) => WorkloadClient;
   /** What links can speak. */
   readonly protocols: readonly LinkProtocol[];
+  /** What domains know of parts of a target that can have no effect. */
+  readonly findIneffective: readonly FindIneffective[];
   readonly drivers: readonly DriverKind[];
   readonly reporters: readonly ReporterEntry[];
   /** What reports say about violated rules. Loaded only when a report is written. */

@@ -31,6 +31,11 @@ it.each([
   ['fenceRefusal: { status: 409, logged: false, code: "old" }', /^`fenceRefusal.code`/],
   ['orders: { declinesAbove: 1 }', /^`orders.declinesAbove`/],
   ['retries: { maxAttempts: 4 }', /^`retries.maxAttempts`/],
+  ['retries: { attemptsMax: 4, timeoutMs: 9 }', /^`retries.attemptsMax` .* without edge, longestBackoffMs/],
+  [
+    'retries: { attemptsMax: 4, timeoutMs: 9, longestBackoffMs: 0, edge: { fromRole: "api", toRole: "pay" } }',
+    /^`retries.edge` .* no role pay/,
+  ],
   ['work: { payment: f }', /^`work.payment` .* no such role/],
   ['options: { a: { default: 1, description: "", under: { kil: 2 } } }', /^`options.a.under.kil` .* did you mean kill/],
   ['clock: f, nodeFaults: f', /^`clock`/],

@@ -3,32 +3,10 @@
  * accepted it. A part that only this run doesn't need gets neither.
  */
 import { defaultHeaderNames } from '../../../core/contracts/headers.ts';
-import type { RetriesTarget } from '../../../core/contracts/retries.ts';
-import type { FenceRefusal } from '../../../core/evidence/fencing.ts';
-import type { OrderPromises } from '../../../core/evidence/orders.ts';
+import { membersOf } from '../../../core/contracts/loose-part.ts';
 import { callsFor } from '../../client/index.ts';
 import { type ResolvedConfig, suggest } from '../../config/index.ts';
 import type { PreparedRun } from './prepared-run.ts';
-
-type Members<Part> = Record<keyof NonNullable<Part>, unknown>;
-
-/** Parts whose unknown members pass the validation of a target. The types keep the lists complete. */
-const membersOf = {
-  headerNames: defaultHeaderNames,
-  fenceRefusal: { status: 0, problem: 0, logged: 0 } satisfies Members<FenceRefusal>,
-  orders: { declinesAboveCents: 0, scarceSkus: 0, waitsForEndMs: 0, announcesEnds: 0 } satisfies Members<OrderPromises>,
-  retries: {
-    edge: 0,
-    attemptsMax: 0,
-    budgetShare: 0,
-    budgetFloorPerSecond: 0,
-    budgetWindowMs: 0,
-    timeoutMs: 0,
-    longestBackoffMs: 0,
-    onTimeMs: 0,
-    brokenBy: 0,
-  } satisfies Members<RetriesTarget['retries']>,
-};
 
 /** One sentence for each part of a user's target, without a full stop. */
 export function partsWithoutEffect({ config, registry, target }: PreparedRun): readonly string[] {
@@ -43,14 +21,15 @@ export function partsWithoutEffect({ config, registry, target }: PreparedRun): r
       add(`${part}.${name}`, `there is no such ${what}${similar === undefined ? '' : `; did you mean ${similar}?`}`);
     }
   };
-  for (const [part, members] of Object.entries(membersOf))
-    addUnknown(part, (Reflect.get(target, part) as object | undefined) ?? {}, 'part', Object.keys(members));
-  addUnknown(
-    'work',
-    work,
-    'role',
-    target.nodes(config).map(({ role }) => role),
-  );
+  addUnknown('headerNames', target.headerNames ?? {}, 'part', Object.keys(defaultHeaderNames));
+  for (const [part, schema] of Object.entries(registry.targetFields)) {
+    const members = membersOf(schema);
+    if (members !== undefined)
+      addUnknown(part, (Reflect.get(target, part) as object | undefined) ?? {}, 'part', members);
+  }
+  const roles = target.nodes(config).map(({ role }) => role);
+  addUnknown('work', work, 'role', roles);
+  for (const [part, reason] of registry.findIneffective.flatMap((find) => find(target, roles))) add(part, reason);
   for (const [name, { under = {} }] of Object.entries(options))
     addUnknown(
       `options.${name}.under`,

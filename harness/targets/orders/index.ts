@@ -1,7 +1,8 @@
 /**
  * What a shop promises its customers. The workload `orders` uses it to choose orders, and checkers hold the shop to it.
  */
-import { z } from 'zod';
+import type { z } from 'zod';
+import { loosePart } from '../../../core/contracts/loose-part.ts';
 import type { OrderPromises } from '../../../core/evidence/orders.ts';
 
 export interface OrdersTarget {
@@ -9,7 +10,14 @@ export interface OrdersTarget {
   readonly orders?: OrderPromises;
 }
 
-export const ordersFields = { orders: z.looseObject({}).optional() } satisfies Record<keyof OrdersTarget, z.ZodType>;
+export const ordersFields = {
+  orders: loosePart<OrderPromises>({
+    declinesAboveCents: true,
+    scarceSkus: true,
+    waitsForEndMs: true,
+    announcesEnds: true,
+  }),
+} satisfies Record<keyof OrdersTarget, z.ZodType>;
 
 export function orderPromisesOf(target: object): OrderPromises {
   return (target as OrdersTarget).orders ?? {};
