@@ -5,19 +5,27 @@
 import type { Socket } from 'node:net';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import type { Direction } from '../core/contracts/links.ts';
-import type { ConnectionRecord } from '../core/evidence/index.ts';
+import type { ConnectionRecord, Darkness } from '../core/evidence/index.ts';
 import type { Breakable, Breaks } from './breaks.ts';
 import { Flow } from './bytes/flow.ts';
 import { LinkSocket } from './link-socket.ts';
 import type { PartitionSwitch } from './partition-switch.ts';
-import type { CallerConnection, Directions, Link, LinkProtocol } from './protocol.ts';
+import type { CallerConnection, Directions, Link, LinkProtocol, SharedLink } from './protocol.ts';
+
+const byteLabels = { delay: 'delayed', reset: 'reset', lose: 'turn-lost' } as const;
 
 export interface ConnectionRecorderOptions {
-  readonly link: Omit<Link, 'directions'>;
+  readonly link: SharedLink;
   readonly switches: Readonly<Record<Direction, PartitionSwitch>>;
   readonly protocol: LinkProtocol;
   readonly breaks: Breaks;
   onClosed(record: ConnectionRecord): void;
+}
+
+/** What is learned of a connection while it lasts. */
+interface Seen {
+  readonly connection: number;
+  dark?: Darkness;
 }
 
 export class ConnectionRecorder {
@@ -46,6 +54,7 @@ export class ConnectionRecorder {
     const faults = new Set<string>();
     let connection: CallerConnection | undefined;
     let isLost = false;
+    const seen: Seen = { connection: link.nextConnection() };
     const endedBefore: Direction[] = [];
     const breakable: Breakable = {
       edge: link.edge,
@@ -66,14 +75,14 @@ export class ConnectionRecorder {
         },
       },
     };
-    this.#record(caller, breakable, () => isLost);
+    this.#record(caller, breakable, seen, () => isLost);
     breaks.opened(breakable, this.hasCarriedBytes);
     if (isLost) return;
-    connection = protocol.accept(caller, this.#linkOf(directions, faults));
+    connection = protocol.accept(caller, this.#linkOf(directions, faults, seen));
     for (const direction of endedBefore) connection.end(direction);
   }
 
-  #record(caller: Socket, breakable: Breakable, isReset: () => boolean): void {
+  #record(caller: Socket, breakable: Breakable, seen: Seen, isReset: () => boolean): void {
     const { link, protocol, onClosed } = this.#options;
     const openedAt = link.now();
     let failed = false;
@@ -87,6 +96,7 @@ export class ConnectionRecorder {
       onClosed({
         edge: `${link.edge.from}->${link.edge.to}`,
         port: link.target.port,
+        ...seen,
         protocol: protocol.name,
         openedAt,
         closedAt: link.now(),
@@ -99,9 +109,10 @@ export class ConnectionRecorder {
   }
 
   /** The link as one of its connections sees it. It notices what faults do to the connection. */
-  #linkOf(directions: Directions, faults: Set<string>): Link {
+  #linkOf(directions: Directions, faults: Set<string>, seen: Seen): Link {
     const { link } = this.#options;
-    const { edge, target, headerNames, classify, now, record, refused, isOpen, opened, closed } = link;
+    const { edge, target, headerNames, classify, now, record, refused, isOpen, opened, closed, shared } = link;
+    let hasCallerSpoken = false;
     // Spelled out, because `...` in front of other properties takes V8 much longer.
     return {
       edge,
@@ -114,15 +125,24 @@ export class ConnectionRecorder {
       isOpen,
       opened,
       closed,
+      shared,
       directions,
+      connection: seen.connection,
+      wentDark: (why) => {
+        seen.dark ??= why;
+      },
       decide: (request) => {
         const action = link.decide(request);
         if (action !== undefined) faults.add(action.label);
         return action;
       },
-      decideBytes: (direction, bytes, isUnderstood) => {
-        const action = link.decideBytes(direction, bytes, isUnderstood);
-        if (action !== undefined) faults.add(action.does === 'delay' ? 'delayed' : 'reset');
+      decideBytes: (direction, bytes, isUnderstood = false) => {
+        const endsTurn = hasCallerSpoken && direction === 'response' && !isUnderstood;
+        hasCallerSpoken = direction === 'request' && !isUnderstood;
+        const action = faults.has(byteLabels.lose)
+          ? undefined
+          : link.decideBytes(direction, bytes, isUnderstood, endsTurn);
+        if (action !== undefined) faults.add(byteLabels[action.does]);
         return action;
       },
     };

@@ -13,7 +13,7 @@ import { ConnectionRecorder } from './connection-recorder.ts';
 import { LinkListener } from './listener.ts';
 import { PartitionSwitch } from './partition-switch.ts';
 import { Presence } from './presence.ts';
-import type { Link, LinkConnection, LinkProtocol, UnnumberedRecord } from './protocol.ts';
+import type { LinkConnection, LinkProtocol, SharedLink, UnnumberedRecord } from './protocol.ts';
 import { Rules } from './rules.ts';
 
 const closeWithinMs = 1000;
@@ -92,6 +92,8 @@ export function createProxyPlane(options: ProxyPlaneOptions): ProxyPlane {
   const fronts: LinkListener[] = [];
   const callees = new Map<string, Presence>();
   const connections = new Set<LinkConnection>();
+  const states = new Map<() => unknown, unknown>();
+  let connectionCount = 0;
   let nextRecordId = 0;
   let closed = false;
 
@@ -109,19 +111,23 @@ export function createProxyPlane(options: ProxyPlaneOptions): ProxyPlane {
     return callee;
   };
 
-  const linkTo = (
-    edge: EdgeName,
-    target: Address,
-    callee: Presence,
-    protocol: LinkProtocol,
-  ): Omit<Link, 'directions'> => ({
+  const linkTo = (edge: EdgeName, target: Address, callee: Presence, protocol: LinkProtocol): SharedLink => ({
     edge,
     target,
     headerNames,
     classify: options.classify,
     now: options.now,
     decide: (request) => rules.decide(request, protocol),
-    decideBytes: (direction, bytes, isUnderstood) => rules.decideBytes(edge, protocol, direction, bytes, isUnderstood),
+    decideBytes: (direction, bytes, isUnderstood, endsTurn) =>
+      rules.decideBytes(edge, protocol, direction, bytes, isUnderstood, endsTurn),
+    nextConnection: () => {
+      connectionCount += 1;
+      return connectionCount;
+    },
+    shared: <State>(create: () => State): State => {
+      if (!states.has(create)) states.set(create, create());
+      return states.get(create) as State;
+    },
     record,
     refused: () => void callee.doubt(),
     isOpen: () => !closed,

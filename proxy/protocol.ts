@@ -13,7 +13,7 @@ import type {
   FaultAction,
   RequestView,
 } from '../core/contracts/links.ts';
-import type { TrafficRecord } from '../core/evidence/index.ts';
+import type { Darkness, TrafficRecord } from '../core/evidence/index.ts';
 import type { Flow } from './bytes/flow.ts';
 
 /** The links number records in the order in which requests end. */
@@ -51,6 +51,8 @@ export interface Directions {
 export interface Link {
   readonly edge: EdgeName;
   readonly target: Address;
+  /** The number of the connection in the run. */
+  readonly connection: number;
   readonly directions: Directions;
   readonly headerNames: HeaderNames;
   readonly classify: Classify | undefined;
@@ -60,6 +62,10 @@ export interface Link {
   /** `isUnderstood`: they belong to no request, as a handshake does. Otherwise a request could hide in them. */
   decideBytes(direction: Direction, bytes: number, isUnderstood?: boolean): ByteAction | undefined;
   record(record: UnnumberedRecord): void;
+  /** No more requests can be found on this connection. */
+  wentDark(why: Darkness): void;
+  /** What `create` has returned for this run. Some things that a protocol learns on one connection hold on others. */
+  shared<State>(create: () => State): State;
   /** The callee refused a connection. Callers are refused too from now on, until it accepts one. */
   refused(): void;
   /** `false` once the links are being closed. Then no new connection may be opened. */
@@ -67,6 +73,12 @@ export interface Link {
   /** Registers a connection, so that it is aborted when the links are closed. */
   opened(connection: LinkConnection): void;
   closed(connection: LinkConnection): void;
+}
+
+/** A link as all its connections have it in common. */
+export interface SharedLink extends Omit<Link, 'connection' | 'directions' | 'decideBytes' | 'wentDark'> {
+  nextConnection(): number;
+  decideBytes(direction: Direction, bytes: number, isUnderstood: boolean, endsTurn: boolean): ByteAction | undefined;
 }
 
 export interface LinkProtocol {

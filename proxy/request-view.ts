@@ -4,18 +4,28 @@
  */
 
 import type { HeaderNames } from '../core/contracts/headers.ts';
-import type { Classify, EdgeName, RequestView } from '../core/contracts/links.ts';
+import type { RequestMeaning, RequestView } from '../core/contracts/links.ts';
+import type { Effect, RequestFacts } from '../core/evidence/index.ts';
 import type { Draft } from '../core/util/draft.ts';
-import type { UnnumberedRecord } from './protocol.ts';
+import type { Link, UnnumberedRecord } from './protocol.ts';
 
 /** What a protocol reads of a request before its body. Headers have lower-case names. */
-export type ReadHead = Pick<RequestView, 'method' | 'path' | 'headers' | 'key'>;
+export type ReadHead = Pick<RequestView, 'method' | 'path' | 'headers' | 'key' | 'idempotencyKey'>;
+
+/** What all requests of a connection have in common. The names of headers are in lower case. */
+export interface Viewpoint extends Pick<Link, 'edge' | 'classify' | 'connection' | 'headerNames'> {
+  readonly protocol: string;
+}
+
+export function viewpointOf({ edge, classify, connection, headerNames }: Link, protocol: string): Viewpoint {
+  return { edge, classify, connection, protocol, headerNames: inLowerCase(headerNames) };
+}
 
 /**
  * Header names are case-insensitive, and the proxy reads them in lower case. So the configured names must be in lower
  * case too.
  */
-export function inLowerCase(names: HeaderNames): HeaderNames {
+function inLowerCase(names: HeaderNames): HeaderNames {
   return {
     idempotencyKey: names.idempotencyKey.toLowerCase(),
     fencingToken: names.fencingToken.toLowerCase(),
@@ -27,23 +37,29 @@ export function inLowerCase(names: HeaderNames): HeaderNames {
 
 const wholeNumber = /^[0-9]{1,16}$/;
 
-/** `names` must be in lower case. The `command` is also the kind of requests to which the target gives none. */
+/** The `command` is also the kind of requests to which the target gives none. */
 export function viewRequest(
-  edge: EdgeName,
+  { edge, classify, connection, protocol, headerNames: names }: Viewpoint,
   head: ReadHead,
+  meaning: RequestMeaning,
   receivedAt: number,
-  names: HeaderNames,
-  classify: Classify | undefined,
   command?: string,
 ): RequestView {
   const { method, path, headers } = head;
   const { kind = command, key = head.key, step } = classify?.(method, path, headers) ?? {};
-  const idempotencyKey = headers[names.idempotencyKey];
+  const idempotencyKey = headers[names.idempotencyKey] ?? head.idempotencyKey;
   const fenceScope = headers[names.fenceScope];
   const fencingToken = parseWholeNumber(headers[names.fencingToken]);
   const attempt = parseWholeNumber(headers[names.attempt]);
   const round = parseWholeNumber(headers[names.round]);
-  const view: Draft<RequestView> = { edge, method, path, headers, receivedAt };
+  const view: Draft<RequestView> = { edge, protocol, connection, method, path, headers, receivedAt };
+  view.name = meaning.name ?? command ?? method;
+  view.purpose = meaning.purpose ?? 'work';
+  copyDetails(view, meaning, undefined);
+  if (meaning.mayWrite === true) view.mayWrite = true;
+  if (meaning.isOneWay === true) view.isOneWay = true;
+  if (meaning.otherKinds !== undefined) view.otherKinds = meaning.otherKinds;
+  if (meaning.offers !== undefined) view.offers = meaning.offers;
   if (kind !== undefined) view.kind = kind;
   if (key !== undefined) view.key = key;
   if (step !== undefined) view.step = step;
@@ -56,19 +72,57 @@ export function viewRequest(
   return view;
 }
 
+/** A record stays a short line, however many rows or messages its request has. */
+const listedMax = 100;
+
+/** The response may know better than the request. */
+function copyDetails(to: Draft<RequestFacts>, asked: RequestFacts, told: RequestFacts | undefined): void {
+  const shape = told?.shape ?? asked.shape;
+  const durability = told?.durability ?? asked.durability;
+  const transaction = told?.transaction ?? asked.transaction;
+  const ids = told?.ids === undefined ? asked.ids : [...new Set([...(asked.ids ?? []), ...told.ids])];
+  const messages = told?.messages ?? asked.messages;
+  if (shape !== undefined) to.shape = shape;
+  if (durability !== undefined) to.durability = durability;
+  if (transaction !== undefined) to.transaction = transaction;
+  if (ids !== undefined && ids.length > 0) to.ids = ids.slice(0, listedMax);
+  if (messages !== undefined && messages.length > 0) to.messages = messages.slice(0, listedMax);
+}
+
+/** `mayHaveArrived`: some of the request was sent to the callee. */
+export function effectOf(request: RequestView, told: RequestFacts | undefined, mayHaveArrived: boolean): Effect {
+  return told?.effect ?? (request.mayWrite === true && mayHaveArrived ? 'unknown' : 'none');
+}
+
 /** What became of a request. `undefined`: the record doesn't have this property. */
 type Result = Pick<UnnumberedRecord, 'requestBytes' | 'responseBytes' | 'endedAt' | 'outcome' | 'faults'> & {
   readonly [Name in 'requestDigest' | 'responseDigest' | 'status' | 'problem' | 'forwardedAt' | 'respondedAt']?:
     | UnnumberedRecord[Name]
     | undefined;
+} & {
+  readonly effect: Effect;
+  /** What the response tells of the request. */
+  readonly told?: RequestFacts | undefined;
 };
+
+const secretInQuery = /([?&][\w.-]{0,30}(?:password|passwd|pwd|secret|api[_-]?key|access[_-]?token)=)[^&]*/gi;
 
 /** The properties are assigned in the order that they have in the file. */
 export function trafficRecord(request: RequestView, result: Result): UnnumberedRecord {
   const { edge, method, path, kind, key, step, idempotencyKey, fenceScope, fencingToken, attempt, round } = request;
   const { requestDigest, responseDigest, status, problem, forwardedAt, respondedAt } = result;
   const { from, to } = edge;
-  const record: Partial<Draft<UnnumberedRecord>> = { edge: `${from}->${to}`, from, to, method, path };
+  const { protocol, connection } = request;
+  const { told } = result;
+  const record: Partial<Draft<UnnumberedRecord>> = { edge: `${from}->${to}`, from, to };
+  if (protocol !== undefined) record.protocol = protocol;
+  if (connection !== undefined) record.connection = connection;
+  record.method = method;
+  record.path = path.includes('?') ? path.replace(secretInQuery, '$1…') : path;
+  record.name = told?.name ?? request.name ?? method;
+  record.purpose = told?.purpose ?? request.purpose ?? 'work';
+  record.effect = result.effect;
+  copyDetails(record, request, told);
   if (kind !== undefined) record.kind = kind;
   if (key !== undefined) record.key = key;
   if (step !== undefined) record.step = step;

@@ -36,9 +36,12 @@ export class Rules {
     direction: Direction,
     bytes: number,
     isUnderstood = false,
+    endsTurn = false,
   ): ByteAction | undefined {
     for (const rule of this.#rules) {
-      if (rule.decideBytes === undefined && !isUnderstood)
+      const loss = endsTurn ? rule.decideTurn?.(edge) : undefined;
+      if (loss !== undefined) return { does: 'lose', loss };
+      if (rule.decideBytes === undefined && rule.decideTurn === undefined && !isUnderstood)
         rule.passedOver?.(edge, actions.length === 0 ? name : `something other than ${name}`);
       const action = rule.decideBytes?.(edge, direction, bytes);
       if (action !== undefined) return action;

@@ -1,4 +1,4 @@
-import type { TrafficRecord } from '../evidence/index.ts';
+import type { Effect, RequestFacts, TrafficRecord } from '../evidence/index.ts';
 
 /** The address that a connection goes to. */
 export interface Address {
@@ -28,11 +28,39 @@ export type ByteAction =
       passed(afterMs: number): void;
     }
   /** Resets the connection on both sides. */
-  | { readonly does: 'reset' };
+  | { readonly does: 'reset' }
+  /** These bytes and all behind them are lost. The sender is still read, so that it finishes what it is doing. */
+  | { readonly does: 'lose'; readonly loss: Loss };
+
+/**
+ * What a caller gets in place of a response; clients react differently to each. `close` is an orderly end. Silence ends
+ * with a reset when the caller hangs up, or when `until` settles.
+ */
+export type Loss = { readonly how: 'reset' | 'close' } | { readonly how: 'silence'; readonly until: Promise<void> };
+
+/**
+ * What only the reader of a protocol can do, by changing bytes. `fail`: the caller gets an error, and the server is
+ * left in a state that this error allows. `redeliver`: an acknowledgement has no effect, and the broker delivers again.
+ */
+export type Rewrite = 'fail' | 'redeliver';
+
+/** What is known of a request before its response. */
+export interface RequestMeaning extends Omit<RequestFacts, 'effect'> {
+  /** It asks for a change. Only the response tells whether there was one. */
+  readonly mayWrite?: boolean;
+  /** Further values of `kind` that mean it, such as `INSERT` for `WITH … INSERT`. */
+  readonly otherKinds?: readonly string[];
+  /** No response will come. */
+  readonly isOneWay?: boolean;
+  /** The rewrites that are possible for it. */
+  readonly offers?: readonly Rewrite[];
+}
 
 /** The request head as the proxy saw it, before anything is forwarded. */
-export interface RequestView {
+export interface RequestView extends RequestMeaning {
   readonly edge: EdgeName;
+  readonly protocol?: string;
+  readonly connection?: number;
   readonly method: string;
   readonly path: string;
   /** Lower-case names. */
@@ -57,18 +85,33 @@ export type FaultAction = { readonly label: string } & (
   | Hold
   | Delay
   | Slow
-  | { readonly does: 'refuse'; readonly afterMs?: number }
+  | { readonly does: 'refuse'; readonly afterMs?: number; readonly how?: 'reset' | 'close' }
   | { readonly does: 'answer'; readonly response: InjectedResponse; readonly afterMs?: number }
   | LoseResponse
   | Silence
   | Repeat
+  | { readonly does: Rewrite }
 );
 
-/** Delivers the request, reads and records the whole response, then drops it and resets the caller's connection. */
+/** Delivers the request, reads and records the whole response, then drops it and ends the caller's connection. */
 interface LoseResponse {
   readonly does: 'lose-response';
   /** A response that begins after this returns `true` passes. Absent: it never does. */
   isHealed?(): boolean;
+  /** Default: a reset. */
+  readonly loss?: Loss;
+  /**
+   * Decides once the response shows how the request ended, while the response waits. `pass` lets it go on as touched
+   * by the fault, and `undefined` as untouched. `seen` is `undefined` if the response is too long to wait for.
+   */
+  choose?(seen: SeenResponse | undefined): Choice | Promise<Choice>;
+}
+
+export type Choice = Loss | 'pass' | undefined;
+
+export interface SeenResponse extends RequestFacts {
+  readonly status: number;
+  readonly effect: Effect;
 }
 
 /** Forwards the request only once `until` settles, even if the caller has gone by then. */
@@ -147,6 +190,11 @@ export interface FaultRule {
   decide(request: RequestView): FaultAction | undefined;
   /** The same for bytes without a request. Absent: the fault is aimed at requests, and lets them pass. */
   decideBytes?(edge: EdgeName, direction: Direction, bytes: number): ByteAction | undefined;
+  /**
+   * Where no requests can be found, a turn is bytes of the caller and then bytes of the callee. This is asked at the
+   * first of the callee's, and may lose them.
+   */
+  decideTurn?(edge: EdgeName): Loss | undefined;
   /**
    * What `decide` returns, for a fault that does just one thing. It is then asked only where the protocol of the link
    * can do that.

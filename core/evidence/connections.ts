@@ -1,3 +1,6 @@
+/** Why the proxy could find no more requests on a connection. */
+export type Darkness = 'tls' | 'compression' | 'unknown';
+
 /**
  * One connection through a proxy, whatever was spoken on it. Each is a line of `connections.jsonl`. Times are those of
  * the history.
@@ -7,7 +10,11 @@ export interface ConnectionRecord {
   readonly edge: string;
   /** The port of the callee. */
   readonly port: number;
+  /** The `connection` of its requests. Absent in older runs. */
+  readonly connection?: number;
   readonly protocol: string;
+  /** Some of its bytes passed unread, for this reason. */
+  readonly dark?: Darkness;
   readonly openedAt: number;
   readonly closedAt: number;
   /** What the caller sent, and what it got. */

@@ -4,7 +4,7 @@
  */
 
 export { type AssertionFields, assertionEvents, assertionReader } from './assertions.ts';
-export type { ConnectionRecord } from './connections.ts';
+export type { ConnectionRecord, Darkness } from './connections.ts';
 export { countedAtUnder } from './counted-at.ts';
 export { type FactsOf, type FaultKind, type FaultOf, type FaultRecord, factsOf, isFault } from './faults.ts';
 export type { Complaint, LogRecord, NodeOutput } from './logs.ts';
@@ -19,4 +19,12 @@ export {
   rulesRevision,
 } from './run.ts';
 export type { SignalSample } from './signals.ts';
-export { copyLabel, requestKinds, saysDone, type TrafficRecord } from './traffic.ts';
+export {
+  copyLabel,
+  type Effect,
+  type Purpose,
+  type RequestFacts,
+  requestKinds,
+  saysDone,
+  type TrafficRecord,
+} from './traffic.ts';

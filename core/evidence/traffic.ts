@@ -1,16 +1,49 @@
 /**
+ * `work`: what the caller is there for. `delivery`: a broker hands over messages. `ack`: a consumer has done with some.
+ * `setup`: logins, declarations, preparations. `idle`: heartbeats, and polls that found nothing.
+ */
+export type Purpose = 'work' | 'delivery' | 'ack' | 'setup' | 'idle';
+
+/**
+ * What the response says of a change. `applied` is the server's promise, as strong as `durability`. `pending`: it
+ * happens only if its transaction commits. `unknown`: there was no response, or it doesn't say.
+ */
+export type Effect = 'none' | 'pending' | 'applied' | 'unknown';
+
+/** What every protocol tells of a request in the same terms. Older runs have none of it. */
+export interface RequestFacts {
+  /** Without values: `INSERT orders`, `COMMIT(UPDATE orders, INSERT outbox)`, `POST /orders/:id/cancel`. */
+  readonly name?: string;
+  /** A digest of the request without its values. It tells different statements with one name apart. */
+  readonly shape?: string;
+  readonly purpose?: Purpose;
+  readonly effect?: Effect;
+  /** As the caller asked for it: `w=1`, `acks=all`. */
+  readonly durability?: string;
+  /** The same for all requests of a transaction, its COMMIT included, and for no others of the run. */
+  readonly transaction?: string;
+  /** Ids that it carries, such as those in a path, or a message's. Absent if there are none. */
+  readonly ids?: readonly string[];
+  /** The messages that it delivers or acknowledges, each with the same text in every delivery and acknowledgement. */
+  readonly messages?: readonly string[];
+}
+
+/**
  * One request that passed through a proxy, and its response. Each is a line of `traffic.jsonl`.
  * All times are nanoseconds since the run began, on the same clock as the history.
  */
-export interface TrafficRecord {
+export interface TrafficRecord extends RequestFacts {
   /** Position in the file, from 0 and without gaps. Requests are in the order in which they *ended*. */
   readonly id: number;
   /** `from->to`, for example `order-1->replica-2`. */
   readonly edge: string;
   readonly from: string;
   readonly to: string;
+  /** Absent in older runs, like `connection`, which is the number of its connection in the run. */
+  readonly protocol?: string;
+  readonly connection?: number;
   readonly method: string;
-  /** Path with query, as sent. */
+  /** Path with query, as sent, but without passwords. */
   readonly path: string;
   /**
    * What the request means to the target. Its `classify` decides that, for example by the path: `replica-write`,
@@ -53,7 +86,9 @@ export interface TrafficRecord {
   readonly responseBytes: number;
   /** When the first byte of the request reached the proxy. */
   readonly receivedAt: number;
-  /** When the proxy had sent the complete request to the callee. Absent if that never happened. */
+  /**
+   * When the proxy had sent the complete request to the callee, or a delivery to the caller. Absent if it never did.
+   */
   readonly forwardedAt?: number;
   /** When the last byte of the response reached the proxy. Absent if that never happened. */
   readonly respondedAt?: number;

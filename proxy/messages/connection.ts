@@ -7,19 +7,20 @@
  * before it tells the callee.
  */
 import type { Socket } from 'node:net';
-import type { HeaderNames } from '../../core/contracts/headers.ts';
-import type { Direction } from '../../core/contracts/links.ts';
+import type { Direction, Loss } from '../../core/contracts/links.ts';
 import type { TrafficRecord } from '../../core/evidence/index.ts';
 import { settled } from '../bytes/healing.ts';
 import { readThrough } from '../bytes/read-through.ts';
 import { WriteQueue } from '../bytes/write-queue.ts';
+import { choose, isUndecided, lossOf } from '../choice.ts';
 import { endIfEndless } from '../endless.ts';
 import { LinkSocket } from '../link-socket.ts';
 import type { CallerConnection, Link } from '../protocol.ts';
-import { inLowerCase, viewRequest } from '../request-view.ts';
+import { effectOf, type Viewpoint, viewpointOf, viewRequest } from '../request-view.ts';
 import { Timers } from '../timers.ts';
 import { delayOf, type Exchange, isKeptBack, outlivesCaller, recordOf, startExchange } from './exchange.ts';
 import type { MessageReader, Part, RequestHead } from './reader.ts';
+import { rewriteRequest, rewriteResponse } from './rewrite.ts';
 
 /**
  * When the callee refuses the connection, the first request may still be on its way. Wait for it, so that the attempt
@@ -39,7 +40,7 @@ export class MessageConnection implements CallerConnection {
   readonly #caller: Socket;
   readonly #callee = new LinkSocket();
   readonly #link: Link;
-  readonly #headerNames: HeaderNames;
+  readonly #viewpoint: Viewpoint;
   readonly #reader: MessageReader;
   readonly #queues: Readonly<Record<Direction, WriteQueue>>;
   readonly #timers = new Timers();
@@ -50,8 +51,6 @@ export class MessageConnection implements CallerConnection {
   #isOpaque = false;
   /** A fault keeps a request from the callee, and so everything behind it. */
   #isWithheld = false;
-  /** A fault keeps a response from the caller, and so everything behind it. */
-  #isLost = false;
   /** A fault has ended the way back to the caller, so it gets no more responses. */
   #isMuted = false;
   #isRefused = false;
@@ -63,11 +62,11 @@ export class MessageConnection implements CallerConnection {
   #isPatient = true;
   #openSockets = 2;
 
-  constructor(caller: Socket, link: Link, reader: MessageReader) {
+  constructor(caller: Socket, link: Link, protocol: string, reader: MessageReader) {
     const callee = this.#callee;
     this.#caller = caller;
     this.#link = link;
-    this.#headerNames = inLowerCase(link.headerNames);
+    this.#viewpoint = viewpointOf(link, protocol);
     this.#reader = reader;
     const { request, response } = link.directions;
     this.#queues = {
@@ -132,39 +131,51 @@ export class MessageConnection implements CallerConnection {
 
   #passRequest(part: Part): void {
     if (this.#isClosing) return;
-    const { id, request, bytes, isLast, cancels } = part;
-    if (id !== undefined && request !== undefined) this.#begin(id, request);
+    const { id, request, bytes, cancels } = part;
+    if (id !== undefined && request !== undefined) this.#begin(id, request, 'request');
     const exchange = id === undefined ? undefined : this.#exchanges.get(id);
     if (exchange !== undefined) exchange.requestBytes += bytes.length;
     if (this.#isWithheld) {
       if (id !== undefined && cancels !== undefined) this.#cancel(id);
       return;
     }
-    if (id === undefined || exchange === undefined) {
-      this.#passBytes('request', bytes);
-      return;
-    }
-    const { action } = exchange;
-    const delay = delayOf(
-      action,
-      { direction: 'request', isFirst: request !== undefined, bytes: bytes.length },
-      this.#wait,
-    );
+    if (id === undefined || exchange === undefined) this.#passBytes('request', bytes);
+    else this.#forward('request', id, exchange, part);
+  }
+
+  /** Passes on a part of a request, or of a one-way message of the callee. */
+  #forward(direction: Direction, id: number, exchange: Exchange, part: Part): void {
+    const rewritten = rewriteRequest(this.#reader, id, exchange, part);
+    if (rewritten === undefined) return;
+    const { bytes } = rewritten;
+    const { isLast, cancels } = part;
+    const { isOneWay } = exchange.request;
+    const piece = { direction, isFirst: !exchange.isBegun, bytes: bytes.length, isOneWay };
+    const delay = rewritten.delay ?? delayOf(exchange.action, piece, this.#wait);
+    const queue = this.#queues[direction];
+    exchange.isBegun = true;
     if (isLast === undefined && cancels === undefined) {
-      this.#queues.request.send(bytes, { delay });
+      queue.send(bytes, { delay });
       return;
     }
-    this.#queues.request.send(bytes, {
+    queue.send(bytes, {
       delay,
       // Read the clock before the write, so that everything the callee does with the complete request is later than
       // this time.
       begins: () => {
-        exchange.writtenAt = this.#link.now();
+        if (!queue.isLosing) exchange.writtenAt = this.#link.now();
       },
       accepted: () => {
         exchange.forwardedAt = exchange.writtenAt;
       },
-      passed: cancels === undefined ? undefined : () => this.#cancel(id),
+      passed: () => {
+        if (cancels !== undefined) this.#cancel(id);
+        else if (isOneWay === true) {
+          const isSent = !queue.isLosing && (direction === 'request' ? this.#callee : this.#caller).writable;
+          if (isSent) exchange.forwardedAt = exchange.writtenAt;
+          this.#finish(id, isSent ? 'completed' : 'dropped');
+        }
+      },
     });
   }
 
@@ -179,20 +190,30 @@ export class MessageConnection implements CallerConnection {
       this.#breakOff('dropped');
   }
 
-  #begin(id: number, head: RequestHead): void {
-    const { edge, classify, now, decide } = this.#link;
-    const request = viewRequest(edge, head, now(), this.#headerNames, classify, head.command ?? head.method);
-    const action = this.#isWithheld ? undefined : decide(request);
+  #begin(id: number, head: RequestHead, direction: Direction): void {
+    const meaning = direction === 'request' ? head : { ...head, isOneWay: true };
+    const request = viewRequest(this.#viewpoint, head, meaning, this.#link.now(), head.command ?? head.method);
+    const wanted = this.#isWithheld || this.#queues[direction].isLosing ? undefined : this.#link.decide(request);
+    // What has no response can't lose it. A delivery is what the caller hears, so it is lost like one.
+    const isImpossible = wanted?.does === 'lose-response' && request.isOneWay === true && direction === 'request';
+    const action = isImpossible ? undefined : wanted;
     this.#exchanges.set(id, startExchange(request, action));
     if (this.#isRefused) this.#breakOff('callee-refused');
     else if (action?.does === 'refuse')
-      this.#withhold(action.afterMs === undefined ? Promise.resolve() : this.#wait(action.afterMs));
-    else if (action?.does === 'silence') this.#withhold(settled(action.until));
+      this.#withhold(
+        direction,
+        action.afterMs === undefined ? Promise.resolve() : this.#wait(action.afterMs),
+        action.how,
+      );
+    else if (action?.does === 'silence') this.#withhold(direction, settled(action.until));
+    else if (action?.does === 'lose-response' && direction === 'response') this.#withhold(direction, Promise.resolve());
   }
 
-  #withhold(until: Promise<void>): void {
+  #withhold(direction: Direction, until: Promise<void>, how?: 'reset' | 'close'): void {
     this.#isWithheld = true;
-    void until.then(() => this.#breakOff('dropped'));
+    const { response } = this.#queues;
+    if (direction === 'response') response.after(() => response.lose());
+    void until.then(() => this.#breakOff('dropped', how));
   }
 
   #onCallerLeft(how: Departure): void {
@@ -242,10 +263,12 @@ export class MessageConnection implements CallerConnection {
     });
     callee.on('end', () =>
       response.pass(() => {
+        this.#chooseAll();
         if (!this.#isOpaque) this.#passRest('response');
         this.#queues.response.after(() => this.#onCalleeLeft('end'));
       }),
     );
+    callee.on('close', () => response.pass(() => this.#chooseAll()));
     callee.on('close', () =>
       response.pass(() =>
         this.#queues.response.after(() => {
@@ -259,46 +282,90 @@ export class MessageConnection implements CallerConnection {
 
   #passResponse(part: Part, at: number): void {
     if (this.#isClosing) return;
-    const { id, bytes, isLast, answer, isUpkeep } = part;
+    const { id, request, isLast } = part;
+    const isUpkeep = part.isUpkeep === true;
+    const queue = this.#queues.response;
+    if (id !== undefined && request !== undefined) this.#begin(id, request, 'response');
     const exchange = id === undefined ? undefined : this.#exchanges.get(id);
     if (id === undefined || exchange === undefined) {
-      if (!this.#isLost || isUpkeep !== undefined) this.#passBytes('response', bytes);
+      if (isUpkeep && queue.isLosing) queue.send(part.bytes, { isUpkeep });
+      else this.#passBytes('response', part.bytes);
       return;
     }
+    if (exchange.request.isOneWay === true) {
+      exchange.requestBytes += part.bytes.length;
+      this.#forward('response', id, exchange, part);
+      return;
+    }
+    exchange.responseBytes += part.bytes.length;
+    const rewritten = rewriteResponse(exchange, part);
+    if (rewritten === undefined) return;
+    const { bytes, answer } = rewritten;
     const isFirst = !exchange.hasResponse;
     if (isFirst && exchange.action?.does === 'lose-response' && exchange.action.isHealed?.() === true)
       exchange.action = undefined;
-    const { action } = exchange;
     exchange.hasResponse = true;
-    exchange.responseBytes += bytes.length;
     if (isLast !== undefined) {
       exchange.respondedAt = at;
       exchange.answer = answer;
     }
-    if (isUpkeep !== undefined) exchange.writtenAt = undefined;
-    else if (action?.does === 'lose-response') this.#lose(id, exchange);
-    if (!this.#isLost || isUpkeep !== undefined) {
-      const delay = delayOf(action, { direction: 'response', isFirst, bytes: bytes.length }, this.#wait);
-      this.#queues.response.send(bytes, {
-        delay,
-        passed: isLast === undefined ? undefined : () => this.#finish(id, 'completed'),
-      });
-    } else if (isLast !== undefined) {
-      this.#queues.response.after(() => {
-        this.#finish(id, 'dropped');
-        if (action?.does === 'lose-response') this.#breakOff('dropped');
-      });
-    }
+    if (isUpkeep) exchange.writtenAt = undefined;
+    else if (exchange.action?.does === 'lose-response' && !exchange.isIntercepted) this.#intercept(id, exchange);
+    const delay = delayOf(exchange.action, { direction: 'response', isFirst, bytes: bytes.length }, this.#wait);
+    queue.send(bytes, {
+      delay,
+      isUpkeep,
+      passed: isLast === undefined ? undefined : () => this.#onResponsePassed(id, exchange),
+    });
+    if (isLast !== undefined) exchange.choose?.();
   }
 
-  #lose(id: number, exchange: Exchange): void {
-    if (this.#isLost) return;
-    this.#isLost = true;
-    endIfEndless(
-      () => (this.#exchanges.get(id) === exchange ? exchange.responseBytes : undefined),
-      this.#wait,
-      () => this.#breakOff('dropped'),
-    );
+  /** The response and all behind it wait until the fault has chosen, and are lost from there on if it says so. */
+  #intercept(id: number, exchange: Exchange): void {
+    const queue = this.#queues.response;
+    const { action } = exchange;
+    exchange.isIntercepted = true;
+    const received = (): number | undefined =>
+      this.#exchanges.get(id) === exchange && exchange.respondedAt === undefined ? exchange.responseBytes : undefined;
+    const lose = (): void => {
+      if (exchange.action?.does !== 'lose-response') return;
+      queue.lose();
+      this.#allowMore();
+      endIfEndless(received, this.#wait, () => this.#endAfterLoss(lossOf(exchange.action)));
+    };
+    if (!isUndecided(action)) {
+      queue.after(lose);
+      return;
+    }
+    const chosen = new Promise<void>((resolve) => {
+      exchange.choose = () => {
+        exchange.choose = undefined;
+        const { request, answer } = exchange;
+        choose(action, answer && { ...answer, effect: effectOf(request, answer, true) }, (choice) => {
+          exchange.action = choice;
+          resolve();
+        });
+      };
+    });
+    queue.after(lose, chosen);
+    endIfEndless(received, this.#wait, () => exchange.choose?.());
+  }
+
+  #onResponsePassed(id: number, { action }: Exchange): void {
+    const { isLosing } = this.#queues.response;
+    this.#finish(id, isLosing ? 'dropped' : 'completed');
+    if (isLosing && action?.does === 'lose-response') this.#endAfterLoss(lossOf(action));
+  }
+
+  #endAfterLoss(loss: Loss): void {
+    if (loss.how !== 'silence') this.#breakOff('dropped', loss.how);
+    else if (this.#callerLeft) this.#breakOff('dropped');
+    else this.#withhold('response', settled(loss.until));
+  }
+
+  /** The end of a response that waits for a fault's choice won't come. */
+  #chooseAll(): void {
+    for (const exchange of this.#exchanges.values()) exchange.choose?.();
   }
 
   #onCalleeLeft(how: Departure): void {
@@ -318,7 +385,7 @@ export class MessageConnection implements CallerConnection {
 
   /** Stands in for a caller that doesn't get the responses. Otherwise it would allow the callee to send more. */
   #allowMore(): void {
-    if (!(this.#isLost || this.#caller.destroyed) || this.#isOpaque || this.#isClosing) return;
+    if (!(this.#queues.response.isLosing || this.#caller.destroyed) || this.#isOpaque || this.#isClosing) return;
     const bytes = this.#reader.allowMore?.();
     if (bytes !== undefined && bytes.length > 0) this.#queues.request.send(bytes);
   }
@@ -328,20 +395,32 @@ export class MessageConnection implements CallerConnection {
 
   #partsOf(direction: Direction, bytes: Buffer): readonly Part[] {
     if (this.#isOpaque) return [{ bytes }];
-    const parts = direction === 'request' ? this.#reader.fromCaller(bytes) : this.#reader.fromCallee(bytes);
+    const parts = this.#read(direction, bytes);
     if (parts !== undefined && parts.at(-1)?.isOpaque === undefined) return parts;
     // Where a response to lose ends can't be found any more.
-    if (this.#isLost) this.#breakOff('dropped');
+    if (this.#queues.response.isLosing) this.#breakOff('dropped');
+    this.#chooseAll();
     this.#isOpaque = true;
+    const dark = parts?.at(-1)?.dark ?? 'unknown';
+    if (dark !== false) this.#link.wentDark(dark);
     this.#passRest(direction === 'request' ? 'response' : 'request');
     this.#passDeparture();
     return parts ?? [{ bytes: this.#rest(direction) }, { bytes }];
   }
 
+  /** A defect of a reader must not end the run. What it had kept is then in doubt, so the connection ends. */
+  #read(direction: Direction, bytes: Buffer): readonly Part[] | undefined {
+    try {
+      return direction === 'request' ? this.#reader.fromCaller(bytes) : this.#reader.fromCallee(bytes);
+    } catch {
+      this.#breakOff('callee-closed');
+      return [{ bytes, isOpaque: true }];
+    }
+  }
+
   /** Passes on what the reader has kept back of a message that never became complete. */
   #passRest(direction: Direction): void {
-    const isKeptBack = direction === 'request' ? this.#isWithheld : this.#isLost;
-    if (!isKeptBack) this.#passBytes(direction, this.#rest(direction));
+    if (direction === 'response' || !this.#isWithheld) this.#passBytes(direction, this.#rest(direction));
   }
 
   #rest(direction: Direction): Buffer {
@@ -358,8 +437,8 @@ export class MessageConnection implements CallerConnection {
     );
   }
 
-  /** Ends the requests in progress because of a fault or a refusal, and resets the caller's connection. */
-  #breakOff(outcome: TrafficRecord['outcome']): void {
+  /** Ends the requests in progress because of a fault or a refusal, and the caller's connection with them. */
+  #breakOff(outcome: TrafficRecord['outcome'], how: 'reset' | 'close' = 'reset'): void {
     if (this.#isClosing) return;
     this.#isClosing = true;
     this.#finishAll(outcome);
@@ -367,7 +446,8 @@ export class MessageConnection implements CallerConnection {
     this.#link.directions.response.pass(() => {
       // Responses before this one may still wait for the rest of their chunk.
       this.#caller.uncork();
-      this.#caller.resetAndDestroy();
+      if (how === 'close') this.#caller.destroySoon();
+      else this.#caller.resetAndDestroy();
     });
   }
 
@@ -379,7 +459,10 @@ export class MessageConnection implements CallerConnection {
     const exchange = this.#exchanges.get(id);
     if (exchange === undefined) return;
     this.#exchanges.delete(id);
-    const seen = this.#callerLeft ? 'caller-closed' : outcome === 'completed' && this.#isMuted ? 'dropped' : outcome;
+    // A one-way message has passed for good, whatever its sender did next.
+    const hasPassed = exchange.request.isOneWay === true && outcome === 'completed';
+    const withoutCaller = outcome === 'completed' && this.#isMuted ? 'dropped' : outcome;
+    const seen = hasPassed ? outcome : this.#callerLeft ? 'caller-closed' : withoutCaller;
     this.#link.record(recordOf(exchange, seen, this.#link.now()));
     this.#passDeparture();
   }

@@ -4,8 +4,8 @@ import type { Direction, FaultAction, RequestView } from '../../core/contracts/l
 import type { TrafficRecord } from '../../core/evidence/index.ts';
 import { orHealed, settled } from '../bytes/healing.ts';
 import type { UnnumberedRecord } from '../protocol.ts';
-import { trafficRecord } from '../request-view.ts';
-import type { ResponseSummary } from './reader.ts';
+import { effectOf, trafficRecord } from '../request-view.ts';
+import type { ResponseSummary, Rewriting } from './reader.ts';
 
 export interface Exchange {
   readonly request: RequestView;
@@ -19,6 +19,15 @@ export interface Exchange {
   forwardedAt: number | undefined;
   respondedAt: number | undefined;
   answer: ResponseSummary | undefined;
+  /** Some of the request has been handed on towards its receiver. */
+  isBegun: boolean;
+  /** Its response has been stopped for a fault that may lose it. */
+  isIntercepted: boolean;
+  /** Asks the fault whether it loses the response that waits. Absent: no response waits for that. */
+  choose: (() => void) | undefined;
+  /** The parts so far of a request or response that is to be rewritten. */
+  collected: Buffer[];
+  rewriting: Rewriting | undefined;
 }
 
 export function startExchange(request: RequestView, action: FaultAction | undefined): Exchange {
@@ -32,6 +41,11 @@ export function startExchange(request: RequestView, action: FaultAction | undefi
     forwardedAt: undefined,
     respondedAt: undefined,
     answer: undefined,
+    isBegun: false,
+    isIntercepted: false,
+    choose: undefined,
+    collected: [],
+    rewriting: undefined,
   };
 }
 
@@ -52,6 +66,8 @@ export function recordOf(exchange: Exchange, outcome: TrafficRecord['outcome'], 
   return trafficRecord(request, {
     status: answer?.status,
     problem: answer?.problem,
+    effect: effectOf(request, answer, exchange.isBegun),
+    told: answer,
     requestBytes,
     responseBytes,
     forwardedAt,
@@ -72,15 +88,20 @@ export function recordOf(exchange: Exchange, outcome: TrafficRecord['outcome'], 
  */
 export function delayOf(
   action: FaultAction | undefined,
-  part: { readonly direction: Direction; readonly isFirst: boolean; readonly bytes: number },
+  part: {
+    readonly direction: Direction;
+    readonly isFirst: boolean;
+    readonly bytes: number;
+    readonly isOneWay?: boolean | undefined;
+  },
   wait: (milliseconds: number) => Promise<void>,
 ): Promise<void> | undefined {
-  const { direction, isFirst, bytes } = part;
+  const { direction, isFirst, bytes, isOneWay = false } = part;
   switch (action?.does) {
     case 'slow':
       return orHealed(wait(action.transferMs(direction, bytes)), action.until);
     case 'hold':
-      return isFirst && direction === 'request' ? settled(action.until) : undefined;
+      return isFirst && (direction === 'request' || isOneWay) ? settled(action.until) : undefined;
     case 'delay': {
       const milliseconds = direction === 'request' ? action.requestMs : action.responseMs;
       return isFirst && milliseconds > 0 ? orHealed(wait(milliseconds), action.until) : undefined;

@@ -1,21 +1,33 @@
 /** Makes a protocol of a reader that finds requests and responses among the bytes of a connection. */
+import type { Rewrite } from '../../core/contracts/links.ts';
+import { LinkSocket } from '../link-socket.ts';
 import type { LinkProtocol } from '../protocol.ts';
 import { MessageConnection } from './connection.ts';
-import type { MessageReader } from './reader.ts';
+import type { MessageReader, ReaderContext } from './reader.ts';
 
-export type { MessageReader, Part, RequestHead, ResponseSummary } from './reader.ts';
+export type { MessageReader, Part, ReaderContext, RequestHead, ResponseSummary, Rewriting } from './reader.ts';
 
-/** `described`: the name of the protocol, and one sentence about it. */
+/** The name of the protocol, and one sentence about it. `rewrites`: what it can do to some requests. */
 export function messageProtocol(
-  described: Pick<LinkProtocol, 'name' | 'description'>,
-  read: () => MessageReader,
+  {
+    rewrites = [],
+    ...described
+  }: Pick<LinkProtocol, 'name' | 'description'> & { readonly rewrites?: readonly Rewrite[] },
+  read: (context: ReaderContext) => MessageReader,
 ): LinkProtocol {
   return {
     ...described,
-    actions: ['hold', 'delay', 'slow', 'refuse', 'lose-response', 'silence'],
+    actions: ['hold', 'delay', 'slow', 'refuse', 'lose-response', 'silence', ...rewrites],
     hasCommands: true,
     accept: (caller, link) => {
-      const connection = new MessageConnection(caller, link, read());
+      const { edge, shared, target } = link;
+      const reader = read({
+        connection: link.connection,
+        edge,
+        shared,
+        connect: () => new LinkSocket().connect(target),
+      });
+      const connection = new MessageConnection(caller, link, described.name, reader);
       link.opened(connection);
       return connection;
     },

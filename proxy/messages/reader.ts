@@ -2,6 +2,16 @@
  * What a protocol with messages must know: where requests and responses begin and end among the bytes of a connection.
  * `messageProtocol` makes the rest of it.
  */
+import type { Socket } from 'node:net';
+import type { RequestMeaning, Rewrite } from '../../core/contracts/links.ts';
+import type { Darkness, RequestFacts } from '../../core/evidence/index.ts';
+import type { Link } from '../protocol.ts';
+
+/** `connection` makes names unique in the run, such as that of a transaction. */
+export interface ReaderContext extends Pick<Link, 'connection' | 'edge' | 'shared'> {
+  /** Opens another connection to the callee, which no fault hits and nothing records. The reader closes it. */
+  connect(): Socket;
+}
 
 /**
  * Finds the requests and responses among the bytes of one connection. Each connection has its own. It never changes or
@@ -23,8 +33,26 @@ export interface MessageReader {
    * the middle of a message, and nothing can stand there.
    */
   allowMore?(): Buffer;
+  /**
+   * Called for a request whose head `offers` this, when all its bytes have been read and none has passed. The reader
+   * may have read later requests by then. `undefined`: it passes as it is, untouched by the fault.
+   */
+  rewrite?(id: number, does: Rewrite, request: Buffer): Rewriting | undefined;
 }
 
+export interface Rewriting {
+  /** What the callee gets in place of the request. It must respond to that, unless the request is one-way. */
+  readonly request: Buffer;
+  /** The request waits until this settles, and so does everything behind it. */
+  readonly after?: Promise<unknown>;
+  /** Gets all parts of the response together, and returns what the caller gets and the record says instead. */
+  response?(bytes: Buffer, answer: ResponseSummary): { readonly bytes: Buffer; readonly answer: ResponseSummary };
+}
+
+/**
+ * If one message answers several requests, each but the last gets a last part without bytes. These stand before the
+ * part that has the bytes, so that a fault at any of the requests holds or loses the message.
+ */
 export interface Part {
   readonly bytes: Buffer;
   /**
@@ -32,9 +60,9 @@ export interface Part {
    * belong to none, as a handshake.
    */
   readonly id?: number;
-  /** This part begins the request. */
+  /** This part begins the request. From the callee: it begins a one-way message, such as a delivery. */
   readonly request?: RequestHead;
-  /** This part ends the request, or its response. A request is over when its response has ended. */
+  /** This part ends the request, or its response. A request is over when its response has ended, or it is one-way. */
   readonly isLast?: true;
   /** How the request ended. Only on the last part of a response. */
   readonly answer?: ResponseSummary;
@@ -50,9 +78,12 @@ export interface Part {
    * more, for neither side.
    */
   readonly isOpaque?: true;
+  /** With `isOpaque`: why. Default: `unknown`. `false`: the rest is known to hold no requests, as a subscription. */
+  readonly dark?: Darkness | false;
 }
 
-export interface RequestHead {
+/** Without a `name`, it is named by its command. Without a `purpose`, it is work. */
+export interface RequestHead extends RequestMeaning {
   readonly method: string;
   readonly path: string;
   /** Lower-case names. */
@@ -64,9 +95,15 @@ export interface RequestHead {
   readonly command?: string;
   /** The object that the request is about, if the protocol names one. `classify` of the target may name another. */
   readonly key?: string;
+  /** The protocol's own, by which the server recognises a repeated request. */
+  readonly idempotencyKey?: string;
 }
 
-export interface ResponseSummary {
+/**
+ * Its facts replace those of the request, and its `ids` are added. Without an `effect`, that of a request which may
+ * write is unknown.
+ */
+export interface ResponseSummary extends RequestFacts {
   /** As HTTP would say it: 200 is done, 400 and up are errors. */
   readonly status: number;
   /** The protocol's own code of the error. */

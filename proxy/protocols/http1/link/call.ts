@@ -5,8 +5,9 @@
 
 import type { FaultAction, InjectedResponse, RequestView } from '../../../../core/contracts/links.ts';
 import type { TrafficRecord } from '../../../../core/evidence/index.ts';
+import { effectOfHttp } from '../../../http-meaning.ts';
 import type { UnnumberedRecord } from '../../../protocol.ts';
-import { trafficRecord } from '../../../request-view.ts';
+import { effectOf, trafficRecord } from '../../../request-view.ts';
 import { withholdsResponse } from './actions/index.ts';
 import { type Arrival, awaitArrival } from './arrival.ts';
 import { Backlog } from './backlog.ts';
@@ -34,6 +35,8 @@ export interface ProxiedCall {
   injected: InjectedResponse | undefined;
   requestReleased: boolean;
   responseReleased: boolean;
+  /** The fault has been asked whether it loses the response. */
+  isChoosing: boolean;
   /** Part of the request has been written to the callee, so the proxy can't move the request to another connection. */
   begun: boolean;
   /** The caller ended its side before it had the whole response. */
@@ -58,6 +61,7 @@ export function startCall(request: RequestView, framing: BodyFraming, action: Fa
     injected: undefined,
     requestReleased: true,
     responseReleased: true,
+    isChoosing: false,
     begun: false,
     callerLeft: false,
     requestBytes: 0,
@@ -83,6 +87,8 @@ export function recordOf(call: ProxiedCall, outcome: TrafficRecord['outcome'], e
     responseDigest,
     status,
     problem,
+    effect:
+      response.status === undefined ? effectOf(request, undefined, call.begun) : effectOfHttp(request, response.status),
     requestBytes: call.requestBytes,
     responseBytes: call.responseBytes,
     forwardedAt,

@@ -11,8 +11,10 @@
  */
 import type { Socket } from 'node:net';
 import type { Address, ByteAction, Direction, FaultAction, RequestView } from '../../../../core/contracts/links.ts';
-import type { TrafficRecord } from '../../../../core/evidence/index.ts';
+import type { Darkness, TrafficRecord } from '../../../../core/evidence/index.ts';
+import { settled } from '../../../bytes/healing.ts';
 import { joinBytes } from '../../../bytes/join.ts';
+import { lossOf } from '../../../choice.ts';
 import type { CallerConnection, Directions, UnnumberedRecord } from '../../../protocol.ts';
 import { Timers } from '../../../timers.ts';
 import {
@@ -47,6 +49,7 @@ export interface ConnectionContext {
   record(record: UnnumberedRecord): void;
   /** The callee refused the connection. */
   refused(): void;
+  wentDark(why: Darkness): void;
   /** Delivers the request of this call a second time; that delivery lives on when the connection is closed. */
   deliverAgain(call: ProxiedCall, copy: RequestCopy): void;
   /** Both sockets are closed and nothing is pending. */
@@ -222,8 +225,8 @@ export class Connection implements CallerConnection {
 
   #releaseRequest(call: ProxiedCall, passage: Passage): void {
     if (this.#call !== call || this.#mode !== 'calls') return;
-    if (passage === 'reset') {
-      this.#breakOff(call);
+    if (passage === 'reset' || passage === 'end') {
+      this.#breakOff(call, 'dropped', passage);
       return;
     }
     if (passage !== 'pass') {
@@ -349,6 +352,7 @@ export class Connection implements CallerConnection {
     if (ending === undefined) return;
     this.#finish(call, ending.outcome);
     if (ending.closeCaller === undefined) this.#continue();
+    else if (ending.outcome === 'dropped') this.#endAfterLoss(call);
     else this.#closeCaller(ending.closeCaller);
   }
 
@@ -364,11 +368,22 @@ export class Connection implements CallerConnection {
     this.#continue();
   }
 
-  /** Ends the request because of a fault, and resets the caller's connection. */
-  #breakOff(call: ProxiedCall, outcome: TrafficRecord['outcome'] = 'dropped'): void {
+  /** Ends the request because of a fault, and the caller's connection with it. */
+  #breakOff(call: ProxiedCall, outcome: TrafficRecord['outcome'] = 'dropped', how?: Departure): void {
     if (this.#call !== call || this.#mode !== 'calls') return;
     this.#finish(call, call.callerLeft ? 'caller-closed' : outcome);
-    this.#closeCaller('reset');
+    if (how === undefined) this.#endAfterLoss(call);
+    else this.#closeCaller(how);
+  }
+
+  #endAfterLoss({ action }: ProxiedCall): void {
+    const loss = lossOf(action);
+    if (loss.how !== 'silence' || this.#caller.ended) this.#closeCaller(loss.how === 'close' ? 'end' : 'reset');
+    else {
+      this.#mode = 'closing';
+      this.#link.discard();
+      void settled(loss.until).then(() => this.#caller.reset());
+    }
   }
 
   /** Continues with the next request, or closes both sides if there is none and the caller has ended. */
@@ -397,6 +412,7 @@ export class Connection implements CallerConnection {
       return;
     }
     this.#mode = 'raw';
+    this.#context.wentDark('unknown');
     this.#timers.clear();
     const call = this.#call;
     const callee = this.#link.detach();

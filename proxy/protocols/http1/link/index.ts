@@ -1,22 +1,24 @@
 /** Follows the HTTP/1.x requests on a link. Bytes that are not clearly HTTP pass unread. */
 import type { Socket } from 'node:net';
+import { meaningOfHttp } from '../../../http-meaning.ts';
 import type { CallerConnection, Link } from '../../../protocol.ts';
-import { inLowerCase, viewRequest } from '../../../request-view.ts';
+import { viewpointOf, viewRequest } from '../../../request-view.ts';
 import { Connection } from './connection.ts';
 import { deliverAgain } from './second-delivery.ts';
 
 export function accept(caller: Socket, link: Link): CallerConnection {
-  const { edge, target, directions, now, decide, decideBytes, record, refused, closed } = link;
-  const headerNames = inLowerCase(link.headerNames);
+  const { target, directions, now, decide, decideBytes, record, refused, closed } = link;
+  const viewpoint = viewpointOf(link, 'http1');
   const connection: Connection = new Connection(caller, {
     target,
     directions,
     now,
-    view: (head, receivedAt) => viewRequest(edge, head, receivedAt, headerNames, link.classify),
+    view: (head, receivedAt) => viewRequest(viewpoint, head, meaningOfHttp(head), receivedAt),
     decide,
     decideBytes,
     record,
     refused,
+    wentDark: link.wentDark,
     deliverAgain: (call, copy) => {
       if (!link.isOpen()) return;
       const ofItsOwn = { request: directions.request.another(), response: directions.response.another() };

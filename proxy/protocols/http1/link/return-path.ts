@@ -1,6 +1,9 @@
 /** The way of responses back to the caller. A fault may delay them, keep them back, or let their parts flow slowly. */
+import type { SeenResponse } from '../../../../core/contracts/links.ts';
 import { orHealed } from '../../../bytes/healing.ts';
+import { choose, isUndecided } from '../../../choice.ts';
 import { endIfEndless } from '../../../endless.ts';
+import { effectOfHttp } from '../../../http-meaning.ts';
 import { responseDelay, type Wait, withholdsResponse } from './actions/index.ts';
 import type { ProxiedCall } from './call.ts';
 import type { CallerLink } from './caller-link.ts';
@@ -29,10 +32,7 @@ export class ReturnPath {
   begin(call: ProxiedCall): void {
     if (call.action?.does === 'lose-response') {
       if (call.action.isHealed?.() === true) call.action = undefined;
-      else {
-        const received = (): number | undefined => (this.#events.isCurrent(call) ? call.responseBytes : undefined);
-        endIfEndless(received, this.#wait, () => this.#events.endless(call));
-      }
+      else this.#watch(call);
     }
     const delayed = responseDelay(call.action, this.#wait);
     if (delayed === undefined) return;
@@ -43,7 +43,39 @@ export class ReturnPath {
     });
   }
 
+  #watch(call: ProxiedCall): void {
+    const { action } = call;
+    const isWatched = (): boolean => this.#events.isCurrent(call) && call.action === action && !call.isChoosing;
+    endIfEndless(
+      () => (isWatched() ? call.responseBytes : undefined),
+      this.#wait,
+      () => (isUndecided(action) ? this.#choose(call, undefined) : this.#events.endless(call)),
+    );
+  }
+
+  #choose(call: ProxiedCall, seen: SeenResponse | undefined): void {
+    if (!isUndecided(call.action) || call.isChoosing) return;
+    call.isChoosing = true;
+    choose(call.action, seen, (action, isAtOnce) => {
+      call.action = action;
+      call.isChoosing = false;
+      const waiting = call.inbound.take();
+      if (withholdsResponse(action)) this.#watch(call);
+      else if (this.#events.isCurrent(call)) for (const part of waiting) this.#caller.write(part);
+      // Otherwise the connection is in the middle of reading the response, and goes on by itself.
+      if (!isAtOnce || seen === undefined) this.#write(call, () => []);
+    });
+  }
+
   send(call: ProxiedCall, bytes: Buffer): void {
+    if (isUndecided(call.action)) {
+      const { status } = call.response;
+      // An interim response may be what the caller waits for before it sends its body.
+      if (call.requestBody.state !== 'complete' && status === undefined) this.#caller.write(bytes);
+      else call.inbound.push(bytes);
+      if (status !== undefined) this.#choose(call, { status, effect: effectOfHttp(call.request, status) });
+      return;
+    }
     if (withholdsResponse(call.action)) return;
     if (call.action?.does === 'slow') {
       call.inbound.push(bytes);

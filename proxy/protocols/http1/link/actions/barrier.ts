@@ -8,9 +8,10 @@ export type Wait = (milliseconds: number) => Promise<void>;
 
 /**
  * What happens to a message after its delay. `pass`: the proxy forwards it. `reset`: the proxy resets the caller's
- * connection. A response: the proxy sends this response to the caller, and the callee never gets the request.
+ * connection, and with `end` it closes it. A response: the proxy sends this response to the caller, and the callee
+ * never gets the request.
  */
-export type Passage = 'pass' | 'reset' | InjectedResponse;
+export type Passage = 'pass' | 'reset' | 'end' | InjectedResponse;
 
 /**
  * Returns `undefined` if the fault doesn't delay the request, as in most cases. What `bytes` returns must resolve once
@@ -34,7 +35,7 @@ export function requestBarrier(
       // When the silence ends, the proxy resets the caller's connection.
       return settled(action.until).then(() => 'reset');
     case 'refuse':
-      return after(action.afterMs, wait).then(() => 'reset');
+      return after(action.afterMs, wait).then(() => (action.how === 'close' ? 'end' : 'reset'));
     case 'answer':
       return after(action.afterMs, wait).then(() => action.response);
     default:
@@ -58,7 +59,7 @@ export function withholdsRequest(action: FaultAction | undefined): boolean {
   return action?.does === 'refuse' || action?.does === 'answer' || action?.does === 'silence';
 }
 
-/** Does the proxy read and record the response without returning it? It then resets the caller's connection. */
+/** Does the proxy read and record the response without returning it? It then ends the caller's connection. */
 export function withholdsResponse(action: FaultAction | undefined): boolean {
   return action?.does === 'lose-response';
 }
