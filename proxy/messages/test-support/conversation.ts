@@ -64,11 +64,11 @@ export function readAll(reader: MessageReader, conversation: Conversation): Read
   };
   for (const { side, bytes } of conversation) {
     const other = side === 'fromCaller' ? 'fromCallee' : 'fromCaller';
-    const parts = isOpaque ? [{ bytes }] : reader[side](bytes);
+    const parts: readonly Part[] | undefined = isOpaque ? [{ bytes }] : reader[side](bytes);
     for (const part of parts ?? [{ bytes: reader.rest()[side] }, { bytes }]) take(side, part);
     if (isOpaque) continue;
     keptBytesMax = Math.max(keptBytesMax, reader.rest()[side].length);
-    isOpaque = parts === undefined || (parts.at(-1) as Part | undefined)?.isOpaque === true;
+    isOpaque = parts === undefined || parts.at(-1)?.isOpaque === true;
     if (isOpaque) passed[other].push(reader.rest()[other]);
   }
   const all = (side: Side): Buffer => Buffer.concat([...passed[side], ...(isOpaque ? [] : [reader.rest()[side]])]);
