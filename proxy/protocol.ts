@@ -81,6 +81,12 @@ export interface SharedLink extends Omit<Link, 'connection' | 'directions' | 'de
   decideBytes(direction: Direction, bytes: number, isUnderstood: boolean, endsTurn: boolean): ByteAction | undefined;
 }
 
+/** All that each side of a connection has sent so far. */
+export interface FirstBytes {
+  readonly fromCaller: Buffer;
+  readonly fromCallee: Buffer;
+}
+
 export interface LinkProtocol {
   readonly name: string;
   /** One sentence, for `harness list protocols`. */
@@ -89,6 +95,11 @@ export interface LinkProtocol {
   readonly actions: readonly FaultAction['does'][];
   /** Each request has a command, which is its kind if the target names no other. */
   readonly hasCommands?: true;
+  /**
+   * Does a connection that begins so speak this protocol? `undefined`: more bytes are needed. These pass meanwhile, so
+   * the answer must come before the first request is complete.
+   */
+  readonly recognise?: (first: FirstBytes) => boolean | undefined;
   /** Takes over a caller's connection. */
   accept(caller: Socket, link: Link): CallerConnection;
 }

@@ -12,7 +12,7 @@ export function messageProtocol(
   {
     rewrites = [],
     ...described
-  }: Pick<LinkProtocol, 'name' | 'description'> & { readonly rewrites?: readonly Rewrite[] },
+  }: Pick<LinkProtocol, 'name' | 'description' | 'recognise'> & { readonly rewrites?: readonly Rewrite[] },
   read: (context: ReaderContext) => MessageReader,
 ): LinkProtocol {
   return {

@@ -1,7 +1,8 @@
 import { messageProtocol } from '../../messages/index.ts';
 import { readHttp2 } from './reader.ts';
+import { recognise } from './recognise.ts';
 
 export const http2 = messageProtocol(
-  { name: 'http2', description: 'HTTP/2 without TLS, and gRPC, with every call as a request.' },
+  { name: 'http2', description: 'HTTP/2 without TLS, and gRPC, with every call as a request.', recognise },
   readHttp2,
 );

@@ -1,7 +1,8 @@
 import { messageProtocol } from '../../messages/index.ts';
 import { PostgresReader } from './reader.ts';
+import { recognise } from './recognise.ts';
 
 export const postgres = messageProtocol(
-  { name: 'postgres', description: 'PostgreSQL, with every statement as a request, such as COMMIT.' },
+  { name: 'postgres', description: 'PostgreSQL, with every statement as a request, such as COMMIT.', recognise },
   () => new PostgresReader(),
 );

@@ -1,6 +1,7 @@
 /** The protocol of Redis (RESP 2 and 3). Each command is a request, also in a pipeline or a transaction. */
 import { type MessageReader, messageProtocol } from '../../messages/index.ts';
 import { Commands } from './commands.ts';
+import { recognise } from './recognise.ts';
 import { Replies } from './replies.ts';
 
 export function createReader(): MessageReader {
@@ -14,6 +15,6 @@ export function createReader(): MessageReader {
 }
 
 export const redis = messageProtocol(
-  { name: 'redis', description: 'Redis, with every command as a request.' },
+  { name: 'redis', description: 'Redis, with every command as a request.', recognise },
   createReader,
 );
