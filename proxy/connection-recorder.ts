@@ -111,12 +111,13 @@ export class ConnectionRecorder {
   /** The link as one of its connections sees it. It notices what faults do to the connection. */
   #linkOf(directions: Directions, faults: Set<string>, seen: Seen): Link {
     const { link } = this.#options;
-    const { edge, target, headerNames, classify, now, record, refused, isOpen, opened, closed, shared } = link;
+    const { edge, target, dial, headerNames, classify, now, record, refused, isOpen, opened, closed, shared } = link;
     let hasCallerSpoken = false;
     // Spelled out, because `...` in front of other properties takes V8 much longer.
     return {
       edge,
       target,
+      dial,
       headerNames,
       classify,
       now,

@@ -10,6 +10,7 @@ import type { ConnectionRecord, TrafficRecord } from '../core/evidence/index.ts'
 import { httpUrl } from '../core/util/http-url.ts';
 import { Breaks } from './breaks.ts';
 import { ConnectionRecorder } from './connection-recorder.ts';
+import { dialTo } from './dial.ts';
 import { LinkListener } from './listener.ts';
 import { PartitionSwitch } from './partition-switch.ts';
 import { Presence } from './presence.ts';
@@ -114,6 +115,7 @@ export function createProxyPlane(options: ProxyPlaneOptions): ProxyPlane {
   const linkTo = (edge: EdgeName, target: Address, callee: Presence, protocol: LinkProtocol): SharedLink => ({
     edge,
     target,
+    dial: dialTo(target),
     headerNames,
     classify: options.classify,
     now: options.now,

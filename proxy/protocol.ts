@@ -15,6 +15,7 @@ import type {
 } from '../core/contracts/links.ts';
 import type { Darkness, TrafficRecord } from '../core/evidence/index.ts';
 import type { Flow } from './bytes/flow.ts';
+import type { Dial } from './dial.ts';
 
 /** The links number records in the order in which requests end. */
 export type UnnumberedRecord = Omit<TrafficRecord, 'id'>;
@@ -51,6 +52,8 @@ export interface Directions {
 export interface Link {
   readonly edge: EdgeName;
   readonly target: Address;
+  /** The only way to the callee: the link may have connected already, or may have to encrypt. */
+  readonly dial: Dial;
   /** The number of the connection in the run. */
   readonly connection: number;
   readonly directions: Directions;

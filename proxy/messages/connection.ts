@@ -14,7 +14,6 @@ import { readThrough } from '../bytes/read-through.ts';
 import { WriteQueue } from '../bytes/write-queue.ts';
 import { choose, isUndecided, lossOf } from '../choice.ts';
 import { endIfEndless } from '../endless.ts';
-import { LinkSocket } from '../link-socket.ts';
 import type { CallerConnection, Link } from '../protocol.ts';
 import { effectOf, type Viewpoint, viewpointOf, viewRequest } from '../request-view.ts';
 import { Timers } from '../timers.ts';
@@ -38,7 +37,7 @@ type Departure = 'end' | 'close' | 'reset';
 
 export class MessageConnection implements CallerConnection {
   readonly #caller: Socket;
-  readonly #callee = new LinkSocket();
+  readonly #callee: Socket;
   readonly #link: Link;
   readonly #viewpoint: Viewpoint;
   readonly #reader: MessageReader;
@@ -63,7 +62,8 @@ export class MessageConnection implements CallerConnection {
   #openSockets = 2;
 
   constructor(caller: Socket, link: Link, protocol: string, reader: MessageReader) {
-    const callee = this.#callee;
+    const { socket: callee, connect } = link.dial();
+    this.#callee = callee;
     this.#caller = caller;
     this.#link = link;
     this.#viewpoint = viewpointOf(link, protocol);
@@ -75,7 +75,7 @@ export class MessageConnection implements CallerConnection {
     };
     this.#watchCaller();
     this.#watchCallee();
-    callee.connect(link.target);
+    connect();
   }
 
   abort(): void {

@@ -1,6 +1,5 @@
 /** Makes a protocol of a reader that finds requests and responses among the bytes of a connection. */
 import type { Rewrite } from '../../core/contracts/links.ts';
-import { LinkSocket } from '../link-socket.ts';
 import type { LinkProtocol } from '../protocol.ts';
 import { MessageConnection } from './connection.ts';
 import type { MessageReader, ReaderContext } from './reader.ts';
@@ -20,12 +19,12 @@ export function messageProtocol(
     actions: ['hold', 'delay', 'slow', 'refuse', 'lose-response', 'silence', ...rewrites],
     hasCommands: true,
     accept: (caller, link) => {
-      const { edge, shared, target } = link;
+      const { edge, shared } = link;
       const reader = read({
         connection: link.connection,
         edge,
         shared,
-        connect: () => new LinkSocket().connect(target),
+        connect: () => link.dial().connect(),
       });
       const connection = new MessageConnection(caller, link, described.name, reader);
       link.opened(connection);

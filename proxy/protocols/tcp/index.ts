@@ -1,6 +1,5 @@
 /** Any protocol over TCP. Faults hit its bytes; it names no requests to aim at. */
 import { joinBytes } from '../../bytes/join.ts';
-import { LinkSocket } from '../../link-socket.ts';
 import type { CallerConnection, LinkProtocol } from '../../protocol.ts';
 
 export const tcp: LinkProtocol = {
@@ -8,7 +7,7 @@ export const tcp: LinkProtocol = {
   description: 'Anything else. Faults hit bytes and connections, but no single requests.',
   actions: [],
   accept(caller, link) {
-    const callee = new LinkSocket();
+    const { socket: callee, connect } = link.dial();
     const connection: CallerConnection = {
       abort: () => {
         for (const socket of [caller, callee]) socket.destroy();
@@ -23,7 +22,7 @@ export const tcp: LinkProtocol = {
     callee.on('error', (error: NodeJS.ErrnoException) => {
       if (error.code === 'ECONNREFUSED') link.refused();
     });
-    callee.connect(link.target);
+    connect();
     return connection;
   },
 };

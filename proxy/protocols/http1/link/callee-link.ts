@@ -1,8 +1,7 @@
 /** The proxy's connection to the callee. Its last event is `refused` or `left`, and nothing is reported after that. */
 import type { Socket } from 'node:net';
-import type { Address } from '../../../../core/contracts/links.ts';
 import { readThrough } from '../../../bytes/read-through.ts';
-import { LinkSocket } from '../../../link-socket.ts';
+import type { Dial } from '../../../dial.ts';
 import type { Directions } from '../../../protocol.ts';
 
 /** How a connection was closed. `end`: in an orderly way. `reset`: in any other way. */
@@ -30,13 +29,14 @@ export class CalleeLink {
   #detached = false;
   readonly #stopReading: () => void;
 
-  constructor(target: Address, events: CalleeEvents, directions: Directions) {
+  constructor(dial: Dial, events: CalleeEvents, directions: Directions) {
     this.#events = events;
-    this.socket = new LinkSocket();
+    const { socket, connect } = dial();
+    this.socket = socket;
     this.#stopReading = this.#watch(directions);
     directions.request.pass(() => {
       if (this.#state !== 'connecting') return;
-      this.socket.connect(target);
+      connect();
       this.#connectTimer = setTimeout(() => this.socket.destroy(), connectTimeoutMs);
     });
   }

@@ -10,11 +10,12 @@
  * awaited and recorded.
  */
 import type { Socket } from 'node:net';
-import type { Address, ByteAction, Direction, FaultAction, RequestView } from '../../../../core/contracts/links.ts';
+import type { ByteAction, Direction, FaultAction, RequestView } from '../../../../core/contracts/links.ts';
 import type { Darkness, TrafficRecord } from '../../../../core/evidence/index.ts';
 import { settled } from '../../../bytes/healing.ts';
 import { joinBytes } from '../../../bytes/join.ts';
 import { lossOf } from '../../../choice.ts';
+import type { Dial } from '../../../dial.ts';
 import type { CallerConnection, Directions, UnnumberedRecord } from '../../../protocol.ts';
 import { Timers } from '../../../timers.ts';
 import {
@@ -39,7 +40,7 @@ import { RequestCopy } from './request-copy.ts';
 import { ReturnPath } from './return-path.ts';
 
 export interface ConnectionContext {
-  readonly target: Address;
+  readonly dial: Dial;
   readonly directions: Directions;
   /** Nanoseconds since the run began. */
   now(): number;
@@ -220,7 +221,7 @@ export class Connection implements CallerConnection {
       drained: () => this.#regulate(),
       left: (how) => this.#onCalleeLeft(how),
     };
-    return new CalleeLink(this.#context.target, events, this.#context.directions);
+    return new CalleeLink(this.#context.dial, events, this.#context.directions);
   }
 
   #releaseRequest(call: ProxiedCall, passage: Passage): void {

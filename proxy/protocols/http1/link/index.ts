@@ -7,10 +7,10 @@ import { Connection } from './connection.ts';
 import { deliverAgain } from './second-delivery.ts';
 
 export function accept(caller: Socket, link: Link): CallerConnection {
-  const { target, directions, now, decide, decideBytes, record, refused, closed } = link;
+  const { dial, directions, now, decide, decideBytes, record, refused, closed } = link;
   const viewpoint = viewpointOf(link, 'http1');
   const connection: Connection = new Connection(caller, {
-    target,
+    dial,
     directions,
     now,
     view: (head, receivedAt) => viewRequest(viewpoint, head, meaningOfHttp(head), receivedAt),
@@ -22,7 +22,7 @@ export function accept(caller: Socket, link: Link): CallerConnection {
     deliverAgain: (call, copy) => {
       if (!link.isOpen()) return;
       const ofItsOwn = { request: directions.request.another(), response: directions.response.another() };
-      const delivery = deliverAgain(copy, call, { target, directions: ofItsOwn, now, record, closed });
+      const delivery = deliverAgain(copy, call, { dial, directions: ofItsOwn, now, record, closed });
       if (delivery !== undefined) link.opened(delivery);
     },
     closed,

@@ -3,9 +3,9 @@
  * doesn't get it. The delivery goes on even if the caller has gone, or if the first delivery got no response.
  */
 
-import type { Address } from '../../../../core/contracts/links.ts';
 import type { TrafficRecord } from '../../../../core/evidence/index.ts';
 import { copyLabel } from '../../../../core/evidence/index.ts';
+import type { Dial } from '../../../dial.ts';
 import type { Directions, UnnumberedRecord } from '../../../protocol.ts';
 import { Timers } from '../../../timers.ts';
 import { copyRequest, repeatedBody } from './actions/index.ts';
@@ -14,7 +14,7 @@ import { type CalleeEvents, CalleeLink, type Departure } from './callee-link.ts'
 import type { RequestCopy } from './request-copy.ts';
 
 export interface DeliveryContext {
-  readonly target: Address;
+  readonly dial: Dial;
   readonly directions: Directions;
   now(): number;
   record(record: UnnumberedRecord): void;
@@ -66,7 +66,7 @@ export class SecondDelivery {
       drained: () => undefined,
       left: (how) => this.#onCalleeLeft(how),
     };
-    this.#link = new CalleeLink(context.target, events, context.directions);
+    this.#link = new CalleeLink(context.dial, events, context.directions);
     this.#timers.after(answerTimeoutMs, () => this.#end('dropped'));
   }
 
