@@ -32,7 +32,7 @@ function follow(
   steps: readonly (readonly ['caller' | 'callee', ...Buffer[]])[],
   size = Number.POSITIVE_INFINITY,
 ): Found {
-  const reader = new PostgresReader();
+  const reader = new PostgresReader(1);
   const found: Found = { requests: [], endings: [], isOpaque: false };
   for (const [side, ...messages] of steps) {
     const bytes = Buffer.concat(messages);
@@ -201,6 +201,34 @@ test('several executions in one request have the name of the last', () => {
   ]);
 });
 
+test('an injected conflict at a COMMIT also ends the transaction, and the caller sees one error', () => {
+  const reader = new PostgresReader(1);
+  const inTransaction = message('Z', Buffer.from('T'));
+  reader.fromCaller(startup);
+  reader.fromCallee(ready);
+  reader.fromCaller(query('begin; insert into a values (1)'));
+  reader.fromCallee(Buffer.concat([done('BEGIN'), done('INSERT 0 1'), inTransaction]));
+  const prepared = Buffer.concat([parse('', 'commit'), bind('', '')]);
+  const request = Buffer.concat([prepared, execute(), sync]);
+  reader.fromCaller(request);
+  const rewriting = reader.rewrite(2, 'fail', request);
+  const missing = 'serialization failure injected by seamproof';
+  expect(rewriting?.request).toEqual(Buffer.concat([prepared, execute(missing), sync, query('ROLLBACK')]));
+  const failure = message('E', text('C34000'), text(`Mportal "${missing}" does not exist`), Buffer.alloc(1));
+  const response = [message('1'), message('2'), failure, message('Z', Buffer.from('E')), done('ROLLBACK'), ready];
+  const [part, ...more] = reader.fromCallee(Buffer.concat(response)) ?? [];
+  expect(more).toEqual([]);
+  const seen = part?.answer && rewriting?.response?.(part.bytes, part.answer);
+  expect(seen?.answer).toMatchObject({ status: 500, problem: '40001', effect: 'none' });
+  expect(seen?.bytes.toString('latin1')).toMatch(/^1.{4}2.{4}E.*C40001\0M[a-z ]+\0\0Z.{4}I$/s);
+});
+
+test('TLS is the reason that a connection goes dark', () => {
+  const reader = new PostgresReader(1);
+  reader.fromCaller(Buffer.concat([int(8), int(80_877_103)]));
+  expect(reader.fromCallee(Buffer.from('S'))).toMatchObject([{ isOpaque: true, dark: 'tls' }]);
+});
+
 test('a cursor is known by its name until the transaction ends', () => {
   const found = follow([
     ...opening,
@@ -216,7 +244,7 @@ test.each([
   ['HTTP', Buffer.from('GET / HTTP/1.1\r\n\r\n')],
   ['TLS from the first byte', Buffer.from([0x16, 3, 1, 2, 0, 1, 0, 1, 0xfc, 3])],
 ])('%s is not understood', (_, bytes) => {
-  expect(new PostgresReader().fromCaller(bytes)).toBeUndefined();
+  expect(new PostgresReader(1).fromCaller(bytes)).toBeUndefined();
 });
 
 test('a request to cancel another one passes as bytes', () => {

@@ -3,15 +3,24 @@
  * a Sync. Its response ends with ReadyForQuery. The start of a connection, and a request to cancel another one, pass as
  * bytes.
  */
-import type { MessageReader, Part } from '../../messages/index.ts';
+import type { Rewrite } from '../../../core/contracts/links.ts';
+import type { MessageReader, Part, Rewriting } from '../../messages/index.ts';
+import { postgresDialect, Session } from '../../sql/index.ts';
+import { failWithConflict } from './conflict.ts';
 import { Requests } from './requests.ts';
 import { Responses } from './responses.ts';
 import { Startup } from './startup.ts';
 
 export class PostgresReader implements MessageReader {
   readonly #startup = new Startup();
-  readonly #requests = new Requests();
-  readonly #responses = new Responses(this.#requests);
+  readonly #requests: Requests;
+  readonly #responses: Responses;
+
+  constructor(connection: number) {
+    const session = new Session(connection, postgresDialect);
+    this.#requests = new Requests(session);
+    this.#responses = new Responses(this.#requests, session.ledger);
+  }
 
   fromCaller(bytes: Buffer): readonly Part[] | undefined {
     if (this.#startup.isOver) return this.#requests.read(bytes);
@@ -22,6 +31,11 @@ export class PostgresReader implements MessageReader {
 
   fromCallee(bytes: Buffer): readonly Part[] | undefined {
     return this.#startup.awaitsConsent ? this.#startup.fromCallee(bytes) : this.#responses.read(bytes);
+  }
+
+  rewrite(id: number, _does: Rewrite, request: Buffer): Rewriting | undefined {
+    const awaited = this.#requests.awaited.find((one) => one.id === id);
+    return awaited && failWithConflict(awaited, request);
   }
 
   rest() {

@@ -1,22 +1,26 @@
-/** Finds the responses among the messages of a server, and how each request ended. */
-import type { Part, ResponseSummary } from '../../messages/index.ts';
+/** Finds the responses among the messages of a server. */
+import type { Part } from '../../messages/index.ts';
+import type { Ledger } from '../../sql/index.ts';
+import { Outcome } from './outcome.ts';
 import type { Requests } from './requests.ts';
 import { Scanner, type Visitor } from './scanner.ts';
 
 /** In an error, each field has a letter before it; this one is its SQLSTATE. */
 const codeField = 'C';
 const idle = 'I'.charCodeAt(0);
+const read = { C: 64, E: 2048, Z: 1 };
 
 export class Responses {
   readonly #requests: Requests;
+  readonly #outcome: Outcome;
   readonly #scanner = new Scanner();
   /** The server was ready for a first query. What it sends before belongs to the start of the connection. */
   #hasStarted = false;
-  #problem: string | undefined;
-  #lastTag = '';
+  #isInTransaction = false;
 
-  constructor(requests: Requests) {
+  constructor(requests: Requests, ledger: Ledger) {
     this.#requests = requests;
+    this.#outcome = new Outcome(ledger);
   }
 
   get kept(): Buffer {
@@ -26,37 +30,40 @@ export class Responses {
   read(received: Buffer): readonly Part[] {
     const bytes = this.#scanner.join(received);
     const parts: Part[] = [];
+    const { awaited } = this.#requests;
+    const outcome = this.#outcome;
     let from = 0;
-    const cut = (to: number, isLast = false, more: Pick<Part, 'isUpkeep'> = {}): void => {
-      const awaited = this.#hasStarted ? this.#requests.awaited[0] : undefined;
-      const ending = isLast && awaited !== undefined ? { isLast, answer: this.#answerTo(awaited.method) } : {};
-      if (to > from)
-        parts.push({
-          bytes: bytes.subarray(from, to),
-          ...(awaited === undefined ? {} : { id: awaited.id }),
-          ...ending,
-          ...more,
-        });
+    const cut = (to: number, more?: Omit<Part, 'bytes'>): void => {
+      const id = this.#hasStarted ? awaited[0]?.id : undefined;
+      const piece = bytes.subarray(from, to);
+      if (to > from) parts.push(id === undefined ? { bytes: piece } : { bytes: piece, id, ...more });
       from = to;
-      if (isLast && this.#hasStarted) this.#requests.awaited.shift();
     };
     const visitor: Visitor = {
       types: '123ACDEGHIKNRSTVWZcdnstv',
-      read: 'CEZ',
+      read,
       began: (type, body) => {
-        if (type === 'E') this.#problem ??= codeIn(body);
-        else if (type === 'C') this.#lastTag = body.toString('latin1', 0, body.indexOf(0));
-        else if (type === 'Z' && body[0] === idle) this.#requests.transactionEnded();
+        if (!this.#hasStarted) return;
+        const request = awaited[0];
+        if (type === 'E') outcome.failed(request, codeIn(body));
+        else if (type === 'Z') this.#isInTransaction = body[0] !== idle;
+        else if (request === undefined) return;
+        else if (type === 'C') outcome.completed(request, body.toString('latin1', 0, body.length - 1));
+        else if (type === 'I' || type === 's') outcome.completed(request);
       },
       ended: (type, at) => {
         // The server waits for the data of a COPY.
-        if (type === 'G') cut(at, false, { isUpkeep: true });
+        if (type === 'G') cut(at, { isUpkeep: true });
         // Both sides send what they like after `W`, as in replication.
         if (type !== 'Z' && type !== 'W') return false;
-        cut(at, true);
+        const request = this.#hasStarted ? awaited[0] : undefined;
+        if (request?.isRolledBack === true) {
+          request.isRolledBack = false;
+          return false;
+        }
+        cut(at, { isLast: true, answer: outcome.ended(request, this.#isInTransaction) });
+        if (request !== undefined) awaited.shift();
         this.#hasStarted = true;
-        this.#problem = undefined;
-        this.#lastTag = '';
         return type === 'W';
       },
     };
@@ -64,13 +71,6 @@ export class Responses {
     cut(end);
     this.#scanner.keep(bytes, isOver ? bytes.length : end, isOver ? bytes.length : end);
     return isOver ? [...parts, { bytes: bytes.subarray(end), isOpaque: true }] : parts;
-  }
-
-  #answerTo(method: string): ResponseSummary {
-    // A failed transaction can't be committed. The server says so in the name of what it did instead, and not in an
-    // error.
-    const problem = this.#problem ?? (method === 'COMMIT' && this.#lastTag === 'ROLLBACK' ? this.#lastTag : undefined);
-    return problem === undefined ? { status: 200 } : { status: 500, problem };
   }
 }
 

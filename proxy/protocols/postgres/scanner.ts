@@ -3,18 +3,16 @@
  * beginning of a body is read; the rest is skipped by its length.
  */
 
-/** Enough for the command of a statement, for names, and for the code of an error. */
-const readBytes = 2048;
-const headerBytes = 5;
+export const headerBytes = 5;
 const nothing = Buffer.alloc(0);
 
 export interface Visitor {
   /** `types` of messages that this side may send. */
   readonly types: string;
-  /** Types whose body `began` wants to see. */
-  readonly read: string;
-  /** A message begins at `at`. `body` is its beginning, or empty. */
-  began(type: string, body: Buffer, at: number): void;
+  /** How many bytes of its body `began` wants to see, by type. */
+  readonly read: Readonly<Record<string, number>>;
+  /** A message of `size` bytes begins at `at`. `body` is its beginning, or empty. */
+  began(type: string, body: Buffer, at: number, size: number): void;
   /** A message ended before `at`. Returns `true` if no messages follow. */
   ended(type: string, at: number): boolean;
 }
@@ -54,9 +52,10 @@ export class Scanner {
       if (bytes.length - at < headerBytes) break;
       const length = bytes.readUInt32BE(at + 1);
       if (length < headerBytes - 1) return { end: at, isOver: true };
-      const known = visitor.read.includes(type) ? Math.min(length + 1, readBytes) : headerBytes;
+      const known = Math.min(length + 1, headerBytes + (visitor.read[type] ?? 0));
       if (bytes.length - at < known) break;
-      visitor.began(type, bytes.subarray(at + headerBytes, at + known), at);
+      const body = known === headerBytes ? nothing : bytes.subarray(at + headerBytes, at + known);
+      visitor.began(type, body, at, length + 1);
       this.#type = type;
       this.#left = length + 1;
     }

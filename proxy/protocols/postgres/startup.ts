@@ -11,6 +11,7 @@ const headBytes = 8;
 /** The server accepts no longer one. */
 const messageBytesMax = 10_000;
 const refusal = 'N'.charCodeAt(0);
+const consentToTls = 'S'.charCodeAt(0);
 const nothing = Buffer.alloc(0);
 
 export class Startup {
@@ -40,6 +41,7 @@ export class Startup {
 
   fromCallee(bytes: Buffer): readonly Part[] {
     this.awaitsConsent = false;
-    return bytes.length === 1 && bytes[0] === refusal ? [{ bytes }] : [{ bytes, isOpaque: true }];
+    if (bytes.length === 1 && bytes[0] === refusal) return [{ bytes }];
+    return [{ bytes, isOpaque: true, dark: bytes[0] === consentToTls ? 'tls' : 'unknown' }];
   }
 }
