@@ -16,6 +16,7 @@ import { requests } from '../examples/reference/requests.ts';
 import { stepOf } from '../examples/reference/step.ts';
 import { reference } from '../examples/reference/target.ts';
 import { clockSkew } from '../nemesis/faults/clock-skew.ts';
+import { crashPoint } from '../nemesis/faults/crash-point.ts';
 import { diskFull } from '../nemesis/faults/disk-full.ts';
 import { diskSlow } from '../nemesis/faults/disk-slow.ts';
 import { duplicate } from '../nemesis/faults/duplicate.ts';
@@ -24,6 +25,7 @@ import { kill } from '../nemesis/faults/kill.ts';
 import { latency as latencyFault } from '../nemesis/faults/latency.ts';
 import { loseUnsyncedWrites } from '../nemesis/faults/lose-unsynced-writes.ts';
 import { lostConnection } from '../nemesis/faults/lost-connection.ts';
+import { lostRequest } from '../nemesis/faults/lost-request.ts';
 import { lostResponse } from '../nemesis/faults/lost-response.ts';
 import { membership } from '../nemesis/faults/membership.ts';
 import { none } from '../nemesis/faults/none.ts';
@@ -31,6 +33,7 @@ import { packetLoss } from '../nemesis/faults/packet-loss.ts';
 import { partition } from '../nemesis/faults/partition.ts';
 import { pause } from '../nemesis/faults/pause.ts';
 import { type Candidate, randomPair } from '../nemesis/faults/random-pair.ts';
+import { redelivery } from '../nemesis/faults/redelivery.ts';
 import { restart } from '../nemesis/faults/restart.ts';
 import { slow } from '../nemesis/faults/slow.ts';
 import { upgrade } from '../nemesis/faults/upgrade.ts';
@@ -180,6 +183,9 @@ export const registry: Registry = {
     upgrade,
     membership,
     lostResponse,
+    lostRequest,
+    redelivery,
+    crashPoint,
     duplicate,
     errorBurst,
     { ...retryStorm, control: { bugOf: (target) => retriesOf(target)?.brokenBy, compare: withControlFigures } },

@@ -106,7 +106,7 @@ describe('lost-response', () => {
     world.every(100, () => void world.call({ from: 'order-1', to: 'payment-1', ...request }));
     const record = await world.inject(lostResponse);
     expect(allHold(record)).toBe(isHit);
-    expect(record.facts).toEqual({ keys: [], otherKind: 'POST, PUT, PATCH, DELETE' });
+    expect(record.facts).toEqual({ keys: [], otherKind: 'writes' });
   });
 
   test('does not count responses to failed requests, and goes on to the next effect', async () => {

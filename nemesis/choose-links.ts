@@ -25,6 +25,7 @@ export async function chooseLinks(
   if (targets === '') return named;
   const called = new Set(await chooseNodes(fault, { targets, role: to }, context, signal));
   return {
+    ...named,
     description: `${from || 'any node'}->${[...called].sort().join(', ')}`,
     matches: (request) => called.has(request.edge.to) && named.matches(request),
     covers: (edge) => called.has(edge.to) && named.covers(edge),

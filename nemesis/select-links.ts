@@ -1,8 +1,9 @@
 /**
  * Selects the requests that a fault hits. `from` and `to` each name a node or a role; empty means any node. `kind` is
  * the kind of request, as the target classifies it, or the command of a protocol that has commands. `key` is a prefix
- * of the key of the object that the request is about. For a target without `classify`, an effect is an HTTP request
- * whose method isn't safe (RFC 9110).
+ * of the key of the object that the request is about. `name` is how the request's name begins. For a target without
+ * `classify`, an effect is an HTTP request whose method isn't safe (RFC 9110), or a write in another protocol. A target
+ * with `classify` has said what its effects are, so other writes count only on the way to a node that `to` names.
  */
 
 import type { EdgeName, RequestView } from '../core/contracts/links.ts';
@@ -10,7 +11,7 @@ import { requestKinds } from '../core/evidence/index.ts';
 import type { PlannedFault, TargetProbe } from './nemesis.ts';
 
 export type SelectableRequest = Pick<RequestView, 'edge' | 'kind' | 'key' | 'command'> &
-  Partial<Pick<RequestView, 'method' | 'path'>>;
+  Partial<Pick<RequestView, 'method' | 'path' | 'name' | 'purpose' | 'mayWrite' | 'otherKinds' | 'offers'>>;
 
 const unsafeMethods: readonly unknown[] = ['POST', 'PUT', 'PATCH', 'DELETE'];
 /** `kind` may name one of these, so that a fault can be aimed at HTTP requests without `classify`. */
@@ -20,7 +21,20 @@ const httpMethods: ReadonlySet<unknown> = new Set(['GET', 'HEAD', ...unsafeMetho
 const isUnsafeHttp = ({ method, command, path = '' }: SelectableRequest): boolean =>
   unsafeMethods.includes(method) && (command === undefined || (command === method && path.startsWith('/')));
 
+/** Only if `classify` has given it no kind. */
+const isOtherWrite = ({ kind, command, mayWrite, purpose = 'work', path = '' }: SelectableRequest): boolean =>
+  mayWrite === true &&
+  command !== undefined &&
+  kind === command &&
+  purpose === 'work' &&
+  !(httpMethods.has(command) && path.startsWith('/'));
+
 export interface LinkSelector {
+  /** The fault says which requests it means, rather than effects of any kind. */
+  readonly namesKind: boolean;
+  readonly byName?: boolean;
+  /** It asks nothing of a request, so a link on which none can be found will do. */
+  readonly allowsTurns: boolean;
   readonly description: string;
   /** What it is aimed at, if that is a certain kind of request, but not what the target calls an effect. */
   readonly otherKind?: string;
@@ -37,6 +51,11 @@ export const linkOptions = {
     description:
       'kind of request, as the target classifies it (effect, replica-write, …), or a command (COMMIT, SET); any kind if empty',
   },
+  name: {
+    default: '',
+    description:
+      'only requests whose name begins like this, with * for any text (INSERT orders, POST /orders/*/cancel)',
+  },
   key: {
     default: '',
     description: 'only requests about objects whose key begins with this (stock/, sku-7); any object if empty',
@@ -48,15 +67,11 @@ export const effectOptions = { ...linkOptions, kind: { ...linkOptions.kind, defa
 
 /**
  * Properties that the target must have for these options: only its `classify` knows the kind and the key of a request.
- * `hasCommands`: a protocol of its links names them too. `hasHttp`: some link may carry HTTP.
+ * `hasCommands`: a protocol of its links names them too.
  */
-export function membersToSelect(
-  options: PlannedFault['options'],
-  hasCommands = false,
-  hasHttp = true,
-): readonly string[] {
+export function membersToSelect(options: PlannedFault['options'], hasCommands = false): readonly string[] {
   const { kind = '', key = '' } = options;
-  const isKnown = kind === '' || httpMethods.has(kind) || (kind === requestKinds.effect && hasHttp);
+  const isKnown = kind === '' || httpMethods.has(kind) || kind === requestKinds.effect;
   return (isKnown && key === '') || namesCommand(options, hasCommands) ? [] : ['classify'];
 }
 
@@ -75,22 +90,45 @@ export function selectLinks(
     String(fault.options[option] ?? definitions[option].default);
   const from = namesOf(fault, 'from', wanted('from'), target);
   const to = namesOf(fault, 'to', wanted('to'), target);
-  const kind = wanted('kind');
+  const name = wanted('name');
+  const kind = name !== '' && wanted('kind') === requestKinds.effect ? '' : wanted('kind');
   const prefix = wanted('key');
   const byMethod = kind === requestKinds.effect && target.unclassified === true;
-  const named = byMethod ? unsafeMethods.join(', ') : kind;
+  const meansAnyWrite = kind === requestKinds.effect && (byMethod || to !== undefined);
+  const named = byMethod ? 'writes' : `${kind} ${name}`.trim();
   const isOfKind = (request: SelectableRequest): boolean =>
-    byMethod
-      ? isUnsafeHttp(request)
-      : kind === '' || kind === request.kind || (httpMethods.has(kind) && kind === request.method);
+    kind === '' ||
+    kind === request.kind ||
+    request.otherKinds?.includes(kind) === true ||
+    (httpMethods.has(kind) && kind === request.method) ||
+    (byMethod && isUnsafeHttp(request)) ||
+    (meansAnyWrite && isOtherWrite(request));
   const about = [named, prefix === '' ? '' : `${prefix}…`].filter((part) => part !== '').join(' ');
   const covers = (edge: EdgeName): boolean => (from?.has(edge.from) ?? true) && (to?.has(edge.to) ?? true);
   return {
     description: `${wanted('from') || 'any node'}->${wanted('to') || 'any node'}${about === '' ? '' : ` (${about})`}`,
     ...(named === '' || named === requestKinds.effect ? {} : { otherKind: named }),
-    matches: (request) => covers(request.edge) && isOfKind(request) && (request.key ?? '').startsWith(prefix),
+    namesKind: kind !== requestKinds.effect,
+    byName: name !== '',
+    allowsTurns: (kind === '' || meansAnyWrite) && name === '' && prefix === '',
+    matches: (request) =>
+      covers(request.edge) &&
+      isOfKind(request) &&
+      (request.key ?? '').startsWith(prefix) &&
+      beginsLike(request.name ?? '', name),
     covers,
   };
+}
+
+/** A `*` in the pattern stands for any text. */
+function beginsLike(text: string, pattern: string): boolean {
+  const [first = '', ...others] = pattern.split('*');
+  let at = text.startsWith(first) ? first.length : -1;
+  for (const part of others) {
+    const found = at === -1 ? -1 : text.indexOf(part, at);
+    at = found === -1 ? -1 : found + part.length;
+  }
+  return at !== -1;
 }
 
 function namesOf(

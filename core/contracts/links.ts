@@ -36,7 +36,11 @@ export type ByteAction =
  * What a caller gets in place of a response; clients react differently to each. `close` is an orderly end. Silence ends
  * with a reset when the caller hangs up, or when `until` settles.
  */
-export type Loss = { readonly how: 'reset' | 'close' } | { readonly how: 'silence'; readonly until: Promise<void> };
+export type Loss =
+  | { readonly how: 'reset' | 'close' }
+  | { readonly how: 'silence'; readonly until: Promise<void> }
+  /** Only where the protocol can `answer`. */
+  | { readonly how: 'answer'; readonly response: InjectedResponse };
 
 /**
  * What only the reader of a protocol can do, by changing bytes. `fail`: the caller gets an error, and the server is

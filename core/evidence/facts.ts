@@ -19,6 +19,13 @@ export const lostResponse = faultKind(
     otherKind: z.string().exactOptional(),
   }),
 );
+export const lostRequest = faultKind('lost-request', z.object({ edges: z.string(), lostCalls: count }));
+export const redelivery = faultKind('redelivery', z.object({ edges: z.string(), lostAcks: count, redelivered: count }));
+/** `request` is its name and its link. */
+export const crashPoint = faultKind(
+  'crash-point',
+  z.object({ nodes, does: z.string(), when: z.string(), request: z.string(), durationMs: ms }),
+);
 export const duplicate = faultKind(
   'duplicate',
   z.object({
@@ -77,6 +84,9 @@ export const generalFaults = [
   kill,
   restart,
   lostResponse,
+  lostRequest,
+  redelivery,
+  crashPoint,
   duplicate,
   errorBurst,
   latency,

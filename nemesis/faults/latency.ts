@@ -62,7 +62,8 @@ async function inject(fault: PlannedFault, context: NemesisContext, signal: Abor
   let slowestBytesMs = 0;
   const ended: TrafficRecord[] = [];
   const stopListening = context.plane.onTraffic((record) => {
-    if (record.faults.includes(label) && record.respondedAt !== undefined) ended.push(record);
+    if (record.faults.includes(label) && (record.respondedAt !== undefined || record.outcome === 'completed'))
+      ended.push(record);
   });
   const removeRule = context.plane.addRule({
     id: fault.id,
@@ -92,6 +93,11 @@ async function inject(fault: PlannedFault, context: NemesisContext, signal: Abor
   });
   // With many requests, at least one has a random delay of a quarter of the jitter or more.
   const wantedMs = requestMs + responseMs + jitterMs / 4;
+  /** A message without a response waits on one way only. */
+  const isDelayed = ({ respondedAt, purpose, receivedAt, endedAt }: TrafficRecord): boolean => {
+    const neededMs = wantedMs - (respondedAt !== undefined ? 0 : purpose === 'delivery' ? requestMs : responseMs);
+    return neededMs > 0 && endedAt - receivedAt >= neededMs * 1e6;
+  };
   const slowestMs = (): number =>
     ended.reduce((most, { receivedAt, endedAt }) => Math.max(most, endedAt - receivedAt), 0) / 1e6;
   try {
@@ -102,7 +108,7 @@ async function inject(fault: PlannedFault, context: NemesisContext, signal: Abor
     const longestMs = requestMs + responseMs + 2 * jitterMs + responseTimeMs;
     await waitFor(
       context,
-      () => (delayedRequests === 0 || slowestMs() >= wantedMs ? true : undefined),
+      () => (delayedRequests === 0 || ended.some(isDelayed) ? true : undefined),
       longestMs,
       signal,
     );
@@ -113,18 +119,23 @@ async function inject(fault: PlannedFault, context: NemesisContext, signal: Abor
     heal();
     stopListening();
   }
-  if (delayedBytes > 0) {
+  // A link may carry both, and few of one of them.
+  const areBytesDelayed = delayedBytes > 0 && slowestBytesMs >= Math.max(requestMs, responseMs);
+  const areRequestsDelayed = ended.some(isDelayed);
+  if (areBytesDelayed || (delayedBytes > 0 && !areRequestsDelayed)) {
     recorder.prove(
       `bytes of other protocols on ${links.description} were delayed`,
-      slowestBytesMs >= Math.max(requestMs, responseMs),
+      areBytesDelayed,
       `${delayedBytes} bytes; the slowest waited ${Math.round(slowestBytesMs)} ms`,
     );
   }
-  if (delayedRequests > 0 || delayedBytes === 0) {
+  if (areRequestsDelayed || (!areBytesDelayed && (delayedRequests > 0 || delayedBytes === 0))) {
     recorder.prove(`requests on ${links.description} were delayed`, delayedRequests > 0, `${delayedRequests} requests`);
     recorder.prove(
-      `a delayed request took at least ${wantedMs} ms`,
-      slowestMs() >= wantedMs,
+      slowestMs() < wantedMs && areRequestsDelayed
+        ? 'a message without a response took as long as its way was delayed'
+        : `a delayed request took at least ${wantedMs} ms`,
+      areRequestsDelayed,
       `the slowest took ${Math.round(slowestMs())} ms`,
     );
   }

@@ -127,8 +127,8 @@ async function refuseRequests(
  * Did this request, or its response, get across the cut? That is possible if another fault decided what happens to the
  * request, so that this fault could not cut it.
  */
-function crossedCut({ forwardedAt, outcome }: TrafficRecord, half: 'request' | 'response'): boolean {
-  return forwardedAt !== undefined && (half === 'request' || outcome === 'completed');
+function crossedCut({ forwardedAt, respondedAt, outcome }: TrafficRecord, half: 'request' | 'response'): boolean {
+  return forwardedAt !== undefined && (half === 'request' || (outcome === 'completed' && respondedAt !== undefined));
 }
 
 /** The network of the driver if packet filters make the cut; `undefined` if the proxies do. */

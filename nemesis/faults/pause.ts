@@ -8,6 +8,7 @@ import type { FaultRecord } from '../../core/evidence/index.ts';
 import { startRecording } from '../fault-recorder.ts';
 import type { Nemesis, NemesisContext, PlannedFault } from '../nemesis.ts';
 import { millisecondsOf, readOptions } from '../options.ts';
+import { pauseNodes } from '../pausing.ts';
 import { chooseNodes, targetOptions } from '../targets.ts';
 
 const options = {
@@ -26,30 +27,9 @@ export const pause: Nemesis = {
 };
 
 async function inject(fault: PlannedFault, context: NemesisContext, signal: AbortSignal): Promise<FaultRecord> {
-  const { driver } = context;
   const { durationMs, ...choice } = readOptions(fault, options);
   const recorder = startRecording(fault, context);
   const nodes = await chooseNodes(fault, choice, context, signal);
-  const stateOf = async (node: string): Promise<string> => (await driver.status(node)).state;
-  try {
-    for (const node of nodes) {
-      await driver.pause(node);
-      recorder.hit(node);
-      const state = await stateOf(node);
-      recorder.prove(`${node} was paused`, state === 'paused', `state: ${state}`);
-    }
-    context.note(`${nodes.join(', ')} paused`);
-    await context.sleep(durationMs, signal).catch(() => undefined);
-    for (const node of nodes) {
-      const state = await stateOf(node);
-      recorder.prove(`${node} stayed paused until it was resumed`, state === 'paused', `state: ${state}`);
-    }
-  } finally {
-    await Promise.all(nodes.map((node) => driver.resume(node)));
-  }
-  for (const node of nodes) {
-    const state = await stateOf(node);
-    recorder.prove(`${node} was running after it was resumed`, state === 'running', `state: ${state}`);
-  }
+  await pauseNodes(nodes, durationMs, { recorder, context, signal });
   return recorder.close(facts.pause, { nodes, durationMs });
 }

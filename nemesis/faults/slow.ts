@@ -115,14 +115,17 @@ async function inject(fault: PlannedFault, context: NemesisContext, signal: Abor
   }));
   const longestWaitMs = needed.reduce((most, { neededMs }) => Math.max(most, neededMs), longestGivenUpMs);
   const tooFast = needed.filter(({ neededMs, tookMs }) => tookMs < neededMs).length;
-  if (slowedBytes > 0) {
+  // A link may carry both, and too little of one of them to show anything.
+  const showBytes = slowedBytes / bytesPerMs >= noticeableMs;
+  const showRequests = longestWaitMs >= noticeableMs;
+  if (showBytes || (slowedBytes > 0 && !showRequests)) {
     recorder.prove(
       `bytes of other protocols on ${links.description} took as long as their transfer needs`,
-      bytesTooFast === 0 && slowedBytes / bytesPerMs >= noticeableMs,
+      bytesTooFast === 0 && showBytes,
       `${slowedBytes} bytes`,
     );
   }
-  if (begun > 0 || slowedBytes === 0) {
+  if (showRequests || (!showBytes && (begun > 0 || slowedBytes === 0))) {
     recorder.prove(
       `requests on ${links.description} were slowed`,
       completed.length + givenUp > 0,
@@ -130,7 +133,7 @@ async function inject(fault: PlannedFault, context: NemesisContext, signal: Abor
     );
     recorder.prove(
       `each took at least as long as the transfer of its bytes needs, and one needed ${noticeableMs} ms or more`,
-      tooFast === 0 && longestWaitMs >= noticeableMs,
+      tooFast === 0 && showRequests,
       `${tooFast} were faster; the longest transfer needed ${Math.round(longestWaitMs)} ms`,
     );
   }

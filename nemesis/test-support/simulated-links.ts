@@ -6,16 +6,20 @@ import type {
   FaultAction,
   FaultPlane,
   FaultRule,
+  RequestMeaning,
   RequestView,
 } from '../../core/contracts/links.ts';
-import type { TrafficRecord } from '../../core/evidence/index.ts';
+import type { Effect, TrafficRecord } from '../../core/evidence/index.ts';
+import { choose, isUndecided } from '../../proxy/choice.ts';
 import { repeatedBody } from '../../proxy/protocols/http1/link/actions/index.ts';
 import type { Time } from './virtual-time.ts';
 
 /** How long a caller waits for a response. */
 const callerTimeoutMs = 1000;
 
-export interface FakeCall {
+export interface FakeCall extends RequestMeaning {
+  /** What the response says. By default, that a request without an error took effect. */
+  readonly effect?: Effect;
   readonly from: string;
   readonly to: string;
   readonly kind?: string;
@@ -61,7 +65,7 @@ export function createPlane(time: Time, nodes: readonly string[]): FakePlane {
     return numbered;
   };
   const call = async (wanted: FakeCall): Promise<TrafficRecord> => {
-    const { from, to, status, isRefused, body = '{}', ...meaning } = wanted;
+    const { from, to, status, isRefused, effect, body = '{}', ...meaning } = wanted;
     const receivedAt = nowNs();
     const view: RequestView = {
       edge: { from, to },
@@ -79,10 +83,7 @@ export function createPlane(time: Time, nodes: readonly string[]): FakePlane {
       cut.waiting.add(`${from}->${to}`);
       return Promise.race([cut.healed.then(() => true), time.sleep(callerTimeoutMs).then(() => false)]);
     };
-    const action = [...rules].reduce<FaultAction | undefined>(
-      (decided, rule) => decided ?? rule.decide(view),
-      undefined,
-    );
+    let action = [...rules].reduce<FaultAction | undefined>((decided, rule) => decided ?? rule.decide(view), undefined);
     const { edge, headers: _headers, command: _command, ...common } = view;
     const base = {
       ...common,
@@ -134,6 +135,12 @@ export function createPlane(time: Time, nodes: readonly string[]): FakePlane {
       status: typeof status === 'function' ? status() : (status ?? 200),
       respondedAt: nowNs(),
     };
+    if (isUndecided(action)) {
+      const undecided = action;
+      const seen = { status: response.status, effect: effect ?? (response.status < 300 ? 'applied' : 'none') } as const;
+      action = await new Promise((resolve) => choose(undecided, seen, resolve));
+      if (action === undefined) base.faults = [];
+    }
     if (action?.does === 'lose-response' && action.isHealed?.() !== true) return end('dropped', response);
     if (!(await passes('response'))) return end('caller-closed', response);
     if (action?.does === 'delay') await delay(action.responseMs, action.until);

@@ -358,7 +358,7 @@ export class MessageConnection implements CallerConnection {
   }
 
   #endAfterLoss(loss: Loss): void {
-    if (loss.how !== 'silence') this.#breakOff('dropped', loss.how);
+    if (loss.how !== 'silence') this.#breakOff('dropped', loss.how === 'close' ? 'close' : 'reset');
     else if (this.#callerLeft) this.#breakOff('dropped');
     else this.#withhold('response', settled(loss.until));
   }

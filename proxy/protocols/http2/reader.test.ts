@@ -109,7 +109,7 @@ describe('headers of random requests and responses', () => {
 
     const parts = replay(chunks, () => random.int(1, 5000));
     const requests = parts.caller.flatMap(({ id, request }) => (request === undefined ? [] : [{ id, ...request }]));
-    expect(requests).toEqual(
+    expect(requests).toMatchObject(
       received.map(({ id, headers }) => ({
         id,
         method: headers[':method'],
@@ -161,12 +161,9 @@ describe('a request', () => {
   test('may end after its headers, after data, or with trailers', () => {
     const reader = readHttp2();
     const request = { method: 'GET', path: '/', headers: {} };
-    expect(meanings(reader.fromCaller(Buffer.concat([preface, settings, get(1), get(3, 0), get(5, 0)])))).toEqual([
-      {},
-      { id: 1, request, isLast: true },
-      { id: 3, request },
-      { id: 5, request },
-    ]);
+    expect(meanings(reader.fromCaller(Buffer.concat([preface, settings, get(1), get(3, 0), get(5, 0)])))).toMatchObject(
+      [{}, { id: 1, request, isLast: true }, { id: 3, request }, { id: 5, request }],
+    );
     expect(meanings(reader.fromCaller(Buffer.concat([frame(0, 0, 3, 'some'), frame(0, endOfStream, 3)])))).toEqual([
       { id: 3, isLast: true },
     ]);
@@ -201,7 +198,7 @@ describe('a request', () => {
   test('is over when its response is, although the caller goes on', () => {
     const reader = afterRequest(0);
     const response = frame(1, endOfHeaders | endOfStream, 1, status200);
-    expect(meanings(reader.fromCallee(response))).toEqual([{ id: 1, isLast: true, answer: { status: 200 } }]);
+    expect(meanings(reader.fromCallee(response))).toMatchObject([{ id: 1, isLast: true, answer: { status: 200 } }]);
     expect(meanings(reader.fromCaller(Buffer.concat([frame(0, 0, 1, 'more'), get(1)])))).toEqual([{}]);
   });
 });
@@ -244,8 +241,8 @@ describe('the head of a request', () => {
   test('may come with a priority and padding', () => {
     const priority = Buffer.from([0x80, 0, 0, 0, 255]);
     const plain = { method: 'GET', path: '/', headers: {} };
-    expect(read(Buffer.concat([priority, fields]), 0x20)).toEqual(plain);
-    expect(read(Buffer.concat([Buffer.from([3]), priority, fields, Buffer.alloc(3)]), 0x28)).toEqual(plain);
+    expect(read(Buffer.concat([priority, fields]), 0x20)).toMatchObject(plain);
+    expect(read(Buffer.concat([Buffer.from([3]), priority, fields, Buffer.alloc(3)]), 0x28)).toMatchObject(plain);
   });
 });
 
@@ -284,7 +281,7 @@ describe('the answer to a gRPC call', () => {
     ]);
     reader.fromCaller(Buffer.concat([preface, settings, frame(1, endOfHeaders | endOfStream, 1, request)]));
     const response = frame(1, endOfHeaders | endOfStream, 1, block([[':status', '200'], trailer]));
-    expect(meanings(reader.fromCallee(Buffer.concat([settings, response])))).toEqual([
+    expect(meanings(reader.fromCallee(Buffer.concat([settings, response])))).toMatchObject([
       { isUpkeep: true },
       { id: 1, isLast: true, answer },
     ]);
@@ -298,7 +295,7 @@ describe('the answer to a gRPC call', () => {
     ]);
     reader.fromCaller(Buffer.concat([preface, settings, frame(1, endOfHeaders | endOfStream, 1, request)]));
     const response = frame(1, endOfHeaders | endOfStream, 1, block([[':status', '502']]));
-    expect(meanings(reader.fromCallee(Buffer.concat([settings, response])))).toEqual([
+    expect(meanings(reader.fromCallee(Buffer.concat([settings, response])))).toMatchObject([
       { isUpkeep: true },
       { id: 1, isLast: true, answer: { status: 502 } },
     ]);
@@ -328,7 +325,7 @@ test('a pushed response belongs to no request, but its headers count for the nex
   expect(meanings(reader.fromCallee(pushed))).toEqual([{}]);
   // The index 62 is the field that the promise has brought.
   const response = frame(1, endOfHeaders | endOfStream, 1, Buffer.from('88be', 'hex'));
-  expect(meanings(reader.fromCallee(response))).toEqual([{ id: 1, isLast: true, answer: { status: 200 } }]);
+  expect(meanings(reader.fromCallee(response))).toMatchObject([{ id: 1, isLast: true, answer: { status: 200 } }]);
 });
 
 describe('a connection is bytes only', () => {

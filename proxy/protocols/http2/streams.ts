@@ -1,4 +1,5 @@
 /** The requests in progress on a connection. Each has a stream, whose number is its id. */
+import { effectOfHttp, meaningOfHttp } from '../../http-meaning.ts';
 import type { Part, RequestHead, ResponseSummary } from '../../messages/index.ts';
 import { grpcAnswer, isGrpc, methodIn } from './grpc.ts';
 import type { Field } from './hpack/tables.ts';
@@ -21,6 +22,7 @@ export interface Side {
 }
 
 interface Request {
+  readonly head: RequestHead;
   readonly isGrpc: boolean;
   status: number;
   grpcStatus: string | undefined;
@@ -62,6 +64,7 @@ export class Streams {
       this.#newest = stream;
       const request = requestHead(fields);
       this.#requests.set(stream, {
+        head: request,
         isGrpc: isGrpc(request.headers['content-type']),
         status: 0,
         grpcStatus: undefined,
@@ -123,8 +126,10 @@ export class Streams {
   }
 }
 
-function answerOf({ isGrpc, status, grpcStatus }: Request): ResponseSummary {
-  return grpcStatus !== undefined || (isGrpc && status === 200) ? grpcAnswer(grpcStatus) : { status };
+function answerOf({ head, isGrpc, status, grpcStatus }: Request): ResponseSummary {
+  return grpcStatus !== undefined || (isGrpc && status === 200)
+    ? { ...grpcAnswer(grpcStatus), effect: 'unknown' }
+    : { status, effect: effectOfHttp(head, status) };
 }
 
 function requestHead(fields: readonly Field[]): RequestHead {
@@ -141,5 +146,8 @@ function requestHead(fields: readonly Field[]): RequestHead {
   if (method === undefined) throw new Malformed('a request has no method');
   // CONNECT has no path. HTTP/1 has the authority in its place.
   const path = pseudo.get(':path') ?? pseudo.get(':authority') ?? '';
-  return { method, path, headers, ...(isGrpc(headers['content-type']) ? { command: methodIn(path) } : {}) };
+  if (!isGrpc(headers['content-type'])) return { method, path, headers, ...meaningOfHttp({ method, path }) };
+  // Every call of gRPC is a POST, so nothing tells a write from a read.
+  const purpose = path.startsWith('/grpc.health.') ? 'idle' : 'work';
+  return { method, path, headers, command: methodIn(path), name: path.slice(1), purpose };
 }

@@ -10,7 +10,7 @@ const textLength = 200;
 const withoutKey = new Set(
   `ACL ASKING AUTH BGREWRITEAOF BGSAVE CLIENT CLUSTER COMMAND CONFIG DBSIZE DEBUG DISCARD ECHO EXEC FAILOVER FLUSHALL FLUSHDB FUNCTION HELLO INFO KEYS
   LASTSAVE LATENCY MIGRATE MODULE MONITOR MULTI PING PSYNC PUBSUB QUIT RANDOMKEY READONLY READWRITE REPLCONF REPLICAOF RESET ROLE SAVE SCAN SCRIPT SELECT
-  SHUTDOWN SLAVEOF SLOWLOG SWAPDB SYNC TIME UNWATCH WAIT WAITAOF XREAD XREADGROUP`.split(/\s+/),
+  SHUTDOWN SLAVEOF SLOWLOG SWAPDB SYNC TIME UNWATCH WAIT WAITAOF`.split(/\s+/),
 );
 /** These have a second word that says what they do. */
 const withSecondWord = new Set(
@@ -22,6 +22,9 @@ const positions: Readonly<Record<string, number>> = {
   ...{ LMPOP: 2, SINTERCARD: 2, ZDIFF: 2, ZINTER: 2, ZINTERCARD: 2, ZMPOP: 2, ZUNION: 2 },
   ...{ BLMPOP: 3, BZMPOP: 3, EVAL: 3, EVAL_RO: 3, EVALSHA: 3, EVALSHA_RO: 3, FCALL: 3, FCALL_RO: 3 },
 };
+/** Their keys follow the word STREAMS, behind a few options. */
+const streamReads = /^XREAD(?:GROUP)?$/;
+const wordsBeforeStreamsMax = 12;
 const scripts = /^(?:EVAL|FCALL)/;
 
 /** The longest text of an argument that is read. */
@@ -31,6 +34,7 @@ export const argumentBytesMax = textLength;
 export function wordsOf(command: string): number {
   const name = command.toUpperCase();
   if (name === 'CLIENT') return 3;
+  if (streamReads.test(name)) return wordsBeforeStreamsMax + 2;
   if (withoutKey.has(name)) return withSecondWord.has(name) ? 2 : 1;
   return (positions[name] ?? 1) + 1;
 }
@@ -40,8 +44,16 @@ export function headOf(words: readonly string[]): RequestHead {
   if (withoutKey.has(method))
     return { method, path: withSecondWord.has(method) ? (words[1] ?? '').toUpperCase() : '', headers: {} };
   const hasNoKeys = scripts.test(method) && words[2] === '0';
-  const key = hasNoKeys ? undefined : words[positions[method] ?? 1]?.slice(0, textLength);
+  const key = hasNoKeys ? undefined : words[positionOfKey(method, words)]?.slice(0, textLength);
   return { method, path: key ?? '', headers: {}, ...(key === undefined ? {} : { key }) };
+}
+
+function positionOfKey(method: string, words: readonly string[]): number {
+  if (!streamReads.test(method)) return positions[method] ?? 1;
+  // A group or a consumer may be called "streams" too.
+  const from = words[1]?.toUpperCase() === 'GROUP' ? 4 : 1;
+  const at = words.findIndex((word, index) => index >= from && word.toUpperCase() === 'STREAMS');
+  return at === -1 ? -1 : at + 1;
 }
 
 /** After the response to this command, both sides send what they like. */

@@ -1,7 +1,8 @@
 /** Finds the commands of a caller. */
-import type { Part } from '../../messages/index.ts';
+import type { Part, RequestHead } from '../../messages/index.ts';
 import { argumentBytesMax, headOf, silencesResponses, wordsOf } from './command.ts';
 import { numberIn, readLine } from './line.ts';
+import type { Meanings } from './meaning.ts';
 
 /** A command is kept until its key has arrived, but not if that needs more than this. */
 const keptBytesMax = 64 * 1024;
@@ -14,6 +15,7 @@ const nothing = Buffer.alloc(0);
 export interface Awaited {
   readonly id: number;
   readonly method: string;
+  readonly request: RequestHead;
 }
 
 interface Opening {
@@ -32,6 +34,11 @@ export class Commands {
   /** Of the command that is arriving. */
   #argumentsLeft = 0;
   #bytesLeft = 0;
+  readonly #meanings: Meanings;
+
+  constructor(meanings: Meanings) {
+    this.#meanings = meanings;
+  }
 
   read(received: Buffer): readonly Part[] {
     const bytes = this.kept.length === 0 ? received : Buffer.concat([this.kept, received]);
@@ -79,9 +86,10 @@ export class Commands {
           from = end;
           continue;
         }
-        const request = headOf(words);
+        const head = headOf(words);
+        const request = Object.assign(head, this.#meanings.of(head));
         this.#lastId += 1;
-        this.awaited.push({ id: this.#lastId, method: request.method });
+        this.awaited.push({ id: this.#lastId, method: request.method, request });
         begins = { request };
         at = Math.min(end, bytes.length);
         this.#bytesLeft = end - at;

@@ -1,11 +1,12 @@
 /** The protocol of Redis (RESP 2 and 3). Each command is a request, also in a pipeline or a transaction. */
-import { type MessageReader, messageProtocol } from '../../messages/index.ts';
+import { type MessageReader, messageProtocol, type ReaderContext } from '../../messages/index.ts';
 import { Commands } from './commands.ts';
+import { Meanings } from './meaning.ts';
 import { recognise } from './recognise.ts';
 import { Replies } from './replies.ts';
 
-export function createReader(): MessageReader {
-  const commands = new Commands();
+export function createReader({ connection }: Pick<ReaderContext, 'connection'>): MessageReader {
+  const commands = new Commands(new Meanings(connection));
   const replies = new Replies(commands);
   return {
     fromCaller: (bytes) => commands.read(bytes),

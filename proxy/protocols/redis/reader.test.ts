@@ -13,7 +13,7 @@ interface Found {
 
 /** Sends the texts in turn, each cut into pieces of this size, and returns what was found. */
 function follow(size: number, ...steps: readonly (readonly ['caller' | 'callee', string])[]): Found {
-  const reader = createReader();
+  const reader = createReader({ connection: 1 });
   const found: Found = { requests: [], endings: [], isOpaque: false };
   for (const [side, text] of steps) {
     const bytes = Buffer.from(text);
@@ -126,7 +126,7 @@ test.each([
   ['a command that leaves out responses', Buffer.from(command('CLIENT', 'REPLY', 'OFF'))],
   ['an argument without a length', Buffer.from('*2\r\n$3\r\nGET\r\n:1\r\n')],
 ])('after %s the connection is bytes only', (_, bytes) => {
-  const parts = createReader().fromCaller(bytes);
+  const parts = createReader({ connection: 1 }).fromCaller(bytes);
   expect(parts?.at(-1)?.isOpaque).toBe(true);
   expect(Buffer.concat(parts?.map((part) => part.bytes) ?? [])).toEqual(bytes);
 });

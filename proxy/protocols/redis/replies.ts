@@ -3,6 +3,7 @@ import type { Part, ResponseSummary } from '../../messages/index.ts';
 import { startsStream } from './command.ts';
 import type { Commands } from './commands.ts';
 import { type Line, numberIn, readLine } from './line.ts';
+import { answerTo } from './meaning.ts';
 
 const nothing = Buffer.alloc(0);
 const lineEndBytes = 2;
@@ -28,6 +29,8 @@ export class Replies {
   #bytesLeft = 0;
   /** The server sends this by itself. It answers nothing. */
   #isPush = false;
+  #firstLine = '';
+  /** Absent unless the command failed. */
   #answer: ResponseSummary | undefined;
   /** What has arrived of an error that has a length before it. Absent: this response is none. */
   #problem: string | undefined;
@@ -43,7 +46,10 @@ export class Replies {
     let at = 0;
     const cut = (isLast: boolean): void => {
       const awaited = this.#isPush ? undefined : this.#commands.awaited[0];
-      const ending = isLast && awaited !== undefined ? { isLast, answer: this.#answer ?? { status: 200 } } : {};
+      const ending =
+        isLast && awaited !== undefined
+          ? { isLast, answer: answerTo(awaited.request, this.#firstLine, this.#answer) }
+          : {};
       if (at > from)
         parts.push({
           bytes: bytes.subarray(from, at),
@@ -53,9 +59,9 @@ export class Replies {
       from = at;
       if (isLast && awaited !== undefined) this.#commands.awaited.shift();
     };
-    const opaque = (): readonly Part[] => {
+    const opaque = (dark: 'unknown' | false = 'unknown'): readonly Part[] => {
       this.kept = nothing;
-      return [...parts, { bytes: bytes.subarray(at), isOpaque: true }];
+      return [...parts, { bytes: bytes.subarray(at), isOpaque: true, dark }];
     };
     while (at < bytes.length) {
       if (this.#bytesLeft > 0) {
@@ -86,7 +92,7 @@ export class Replies {
       const method = this.#isPush ? undefined : this.#commands.awaited[0]?.method;
       const isStream = method !== undefined && startsStream(method) && this.#answer === undefined;
       cut(true);
-      if (isStream) return opaque();
+      if (isStream) return opaque(false);
     }
     cut(false);
     this.kept = at === bytes.length ? nothing : bytes.subarray(at);
@@ -100,6 +106,7 @@ export class Replies {
     const awaited = this.#commands.awaited[0]?.method;
     if (isFirst) {
       this.#elementsLeft = 1;
+      this.#firstLine = line.text;
       this.#isPush = type === push && !(awaited !== undefined && startsStream(awaited));
       this.#answer = undefined;
       this.#problem = undefined;

@@ -377,9 +377,11 @@ export class Connection implements CallerConnection {
     else this.#closeCaller(how);
   }
 
-  #endAfterLoss({ action }: ProxiedCall): void {
+  #endAfterLoss({ action, request }: ProxiedCall): void {
     const loss = lossOf(action);
-    if (loss.how !== 'silence' || this.#caller.ended) this.#closeCaller(loss.how === 'close' ? 'end' : 'reset');
+    if (loss.how === 'answer') this.#caller.write(responseBytes(loss.response, request.method));
+    if (loss.how === 'close' || loss.how === 'answer') this.#closeCaller('end');
+    else if (loss.how !== 'silence' || this.#caller.ended) this.#closeCaller('reset');
     else {
       this.#mode = 'closing';
       this.#link.discard();

@@ -1,0 +1,63 @@
+import { describe, expect, it } from 'vitest';
+import { type Conversation, itKeepsTheLawsOfReaders, readAll } from '../../messages/test-support/conversation.ts';
+import { createReader } from './index.ts';
+
+const encoded = (command: string): Buffer => {
+  const words = command.split(' ');
+  return Buffer.from(`*${words.length}\r\n${words.map((word) => `$${word.length}\r\n${word}\r\n`).join('')}`);
+};
+const talk = (steps: readonly (readonly string[])[]): Conversation =>
+  steps.flatMap(([command = '', reply]) => [
+    { side: 'fromCaller' as const, bytes: encoded(command) },
+    { side: 'fromCallee' as const, bytes: Buffer.from(`${reply}\r\n`) },
+  ]);
+const found = (steps: readonly (readonly string[])[]) =>
+  readAll(createReader({ connection: 7 }), talk(steps)).requests.map(({ head, answer }) => ({ ...head, ...answer }));
+
+const single = [
+  ['AUTH secret', '+OK', 'AUTH', 'setup', 'none'],
+  ['PING', '+PONG', 'PING', 'idle', 'none'],
+  ['GET cart:17', '$1\r\na', 'GET cart:*', 'work', 'none'],
+  ['SET cart:17:items a', '+OK', 'SET cart:*:items', 'work', 'applied'],
+  ['SET lock a NX', '$-1', 'SET lock', 'work', 'none'],
+  ['INCRBY n -1', ':0', 'INCRBY n', 'work', 'applied'],
+  ['SETNX n 1', ':0', 'SETNX n', 'work', 'none'],
+  ['LPUSH n 1', '-WRONGTYPE no', 'LPUSH n', 'work', 'none'],
+  ['EVAL script 1 n', '-ERR in line 3', 'EVAL n', 'work', 'unknown'],
+  ['BRPOP jobs 1', '*-1', 'BRPOP jobs', 'idle', 'none'],
+  ['XREADGROUP GROUP streams c COUNT 1 STREAMS paid >', '*1\r\n+a', 'XREADGROUP paid', 'work', 'applied'],
+  ['XREAD BLOCK 5 STREAMS paid $', '_', 'XREAD paid', 'idle', 'none'],
+];
+const transaction = [
+  ['MULTI', '+OK'],
+  ['INCR n', '+QUEUED'],
+  ['GET n', '+QUEUED'],
+  ['EXEC', '*2\r\n:1\r\n:1'],
+];
+
+describe('the meaning of commands', () => {
+  it.each(single)('%s with the reply %j is %s: %s, %s', (command, reply, name, purpose, effect) => {
+    expect(found([[command, reply]])).toMatchObject([{ name, purpose, effect }]);
+  });
+
+  it('has the key of a stream that is read', () => {
+    expect(found(single.slice(-2)).map(({ key }) => key)).toEqual(['paid', 'paid']);
+  });
+
+  it('is pending until EXEC, which is applied only if something was', () => {
+    const empty = [transaction[0] ?? [], ['EXEC', '*0']];
+    expect(
+      found([...transaction, ...empty, ['INCR n', ':2']]).map((one) => [one.name, one.effect, one.transaction]),
+    ).toEqual([
+      ['MULTI', 'none', '7.1'],
+      ['INCR n', 'pending', '7.1'],
+      ['GET n', 'none', '7.1'],
+      ['EXEC(INCR n)', 'applied', '7.1'],
+      ['MULTI', 'none', '7.2'],
+      ['EXEC', 'none', '7.2'],
+      ['INCR n', 'applied', undefined],
+    ]);
+  });
+
+  itKeepsTheLawsOfReaders(createReader, { 'talk with Redis': talk([...single, ...transaction]) });
+});
