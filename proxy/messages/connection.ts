@@ -12,12 +12,12 @@ import type { TrafficRecord } from '../../core/evidence/index.ts';
 import { settled } from '../bytes/healing.ts';
 import { readThrough } from '../bytes/read-through.ts';
 import { WriteQueue } from '../bytes/write-queue.ts';
-import { choose, isUndecided, lossOf } from '../choice.ts';
-import { endIfEndless } from '../endless.ts';
+import { lossOf } from '../choice.ts';
 import type { CallerConnection, Link } from '../protocol.ts';
-import { effectOf, type Viewpoint, viewpointOf, viewRequest } from '../request-view.ts';
+import { type Viewpoint, viewpointOf, viewRequest } from '../request-view.ts';
 import { Timers } from '../timers.ts';
 import { delayOf, type Exchange, isKeptBack, outlivesCaller, recordOf, startExchange } from './exchange.ts';
+import { intercept } from './intercept.ts';
 import type { MessageReader, Part, RequestHead } from './reader.ts';
 import { rewriteRequest, rewriteResponse } from './rewrite.ts';
 
@@ -320,35 +320,14 @@ export class MessageConnection implements CallerConnection {
     if (isLast !== undefined) exchange.choose?.();
   }
 
-  /** The response and all behind it wait until the fault has chosen, and are lost from there on if it says so. */
   #intercept(id: number, exchange: Exchange): void {
-    const queue = this.#queues.response;
-    const { action } = exchange;
-    exchange.isIntercepted = true;
-    const received = (): number | undefined =>
-      this.#exchanges.get(id) === exchange && exchange.respondedAt === undefined ? exchange.responseBytes : undefined;
-    const lose = (): void => {
-      if (exchange.action?.does !== 'lose-response') return;
-      queue.lose();
-      this.#allowMore();
-      endIfEndless(received, this.#wait, () => this.#endAfterLoss(lossOf(exchange.action)));
-    };
-    if (!isUndecided(action)) {
-      queue.after(lose);
-      return;
-    }
-    const chosen = new Promise<void>((resolve) => {
-      exchange.choose = () => {
-        exchange.choose = undefined;
-        const { request, answer } = exchange;
-        choose(action, answer && { ...answer, effect: effectOf(request, answer, true) }, (choice) => {
-          exchange.action = choice;
-          resolve();
-        });
-      };
+    intercept(exchange, {
+      queue: this.#queues.response,
+      wait: this.#wait,
+      isCurrent: () => this.#exchanges.get(id) === exchange,
+      losing: () => this.#allowMore(),
+      endless: () => this.#endAfterLoss(lossOf(exchange.action)),
     });
-    queue.after(lose, chosen);
-    endIfEndless(received, this.#wait, () => exchange.choose?.());
   }
 
   #onResponsePassed(id: number, { action }: Exchange): void {
