@@ -39,6 +39,7 @@ import { slow } from '../nemesis/faults/slow.ts';
 import { upgrade } from '../nemesis/faults/upgrade.ts';
 import { pauseLeader } from '../nemesis/fencing/pause-leader.ts';
 import { retryStorm } from '../nemesis/retries/retry-storm.ts';
+import { bytes } from '../proxy/bytes/protocol.ts';
 import { http1 } from '../proxy/protocols/http1/index.ts';
 import { http2 } from '../proxy/protocols/http2/index.ts';
 import { postgres } from '../proxy/protocols/postgres/index.ts';
@@ -157,9 +158,10 @@ export const registry: Registry = {
   targetFields: { ...fencingFields, ...ordersFields, ...retriesFields },
   findIneffective: [ineffectiveRetries],
   conventions,
-  protocol: http1,
+  protocol: tcp,
   createClient,
-  protocols: [http1, http2, postgres, redis, tcp],
+  // Connections are recognised in this order. Kafka's first bytes are the least distinct, so it is the last reader.
+  protocols: [http1, http2, postgres, redis, tcp, bytes],
   workloads: [
     orders,
     registers,

@@ -5,19 +5,27 @@
 import type { Socket } from 'node:net';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import type { Direction } from '../core/contracts/links.ts';
-import type { ConnectionRecord, Darkness } from '../core/evidence/index.ts';
+import type { ConnectionRecord } from '../core/evidence/index.ts';
+import { defined } from '../core/util/defined.ts';
 import type { Breakable, Breaks } from './breaks.ts';
 import { Flow } from './bytes/flow.ts';
+import { bytes as unread } from './bytes/protocol.ts';
+import type { Dial } from './dial.ts';
 import { LinkSocket } from './link-socket.ts';
+import type { Candidates } from './opening/choose.ts';
+import { type LinkTls, Opening } from './opening/index.ts';
 import type { PartitionSwitch } from './partition-switch.ts';
-import type { CallerConnection, Directions, Link, LinkProtocol, SharedLink } from './protocol.ts';
+import type { CallerConnection, Directions, Link, SharedLink } from './protocol.ts';
+import type { Rules, Spoken } from './rules.ts';
 
 const byteLabels = { delay: 'delayed', reset: 'reset', lose: 'turn-lost' } as const;
 
 export interface ConnectionRecorderOptions {
   readonly link: SharedLink;
   readonly switches: Readonly<Record<Direction, PartitionSwitch>>;
-  readonly protocol: LinkProtocol;
+  readonly candidates: Candidates;
+  readonly tls: LinkTls;
+  readonly rules: Rules;
   readonly breaks: Breaks;
   onClosed(record: ConnectionRecord): void;
 }
@@ -25,7 +33,8 @@ export interface ConnectionRecorderOptions {
 /** What is learned of a connection while it lasts. */
 interface Seen {
   readonly connection: number;
-  dark?: Darkness;
+  spoken: Spoken;
+  tlsProblem?: string;
 }
 
 export class ConnectionRecorder {
@@ -49,12 +58,12 @@ export class ConnectionRecorder {
   }
 
   accept(caller: Socket): void {
-    const { link, switches, protocol, breaks } = this.#options;
+    const { link, switches, candidates, breaks } = this.#options;
     const directions = { request: new Flow(switches.request), response: new Flow(switches.response) };
     const faults = new Set<string>();
     let connection: CallerConnection | undefined;
     let isLost = false;
-    const seen: Seen = { connection: link.nextConnection() };
+    const seen: Seen = { connection: link.nextConnection(), spoken: candidates.declared };
     const endedBefore: Direction[] = [];
     const breakable: Breakable = {
       edge: link.edge,
@@ -78,12 +87,30 @@ export class ConnectionRecorder {
     this.#record(caller, breakable, seen, () => isLost);
     breaks.opened(breakable, this.hasCarriedBytes);
     if (isLost) return;
-    connection = protocol.accept(caller, this.#linkOf(directions, faults, seen));
+    connection = this.#start(caller, seen, (dial) => this.#linkOf(directions, faults, seen, dial));
     for (const direction of endedBefore) connection.end(direction);
   }
 
+  #start(caller: Socket, seen: Seen, linkWith: (dial: Dial) => Link): CallerConnection {
+    const { candidates, tls } = this.#options;
+    const link = linkWith(this.#options.link.dial);
+    if (candidates.declared === unread) return unread.accept(caller, link);
+    return new Opening(caller, {
+      link,
+      candidates,
+      tls,
+      start: (protocol, socket, dial) => {
+        if (protocol !== unread) seen.spoken = protocol;
+        return protocol.accept(socket, linkWith(dial));
+      },
+      tlsFailed: (problem) => {
+        seen.tlsProblem ??= problem;
+      },
+    });
+  }
+
   #record(caller: Socket, breakable: Breakable, seen: Seen, isReset: () => boolean): void {
-    const { link, protocol, onClosed } = this.#options;
+    const { link, onClosed } = this.#options;
     const openedAt = link.now();
     let failed = false;
     this.#open.add(breakable);
@@ -96,8 +123,9 @@ export class ConnectionRecorder {
       onClosed({
         edge: `${link.edge.from}->${link.edge.to}`,
         port: link.target.port,
-        ...seen,
-        protocol: protocol.name,
+        connection: seen.connection,
+        protocol: seen.spoken.name,
+        ...defined({ dark: seen.spoken.dark, tlsProblem: seen.tlsProblem }),
         openedAt,
         closedAt: link.now(),
         requestBytes: caller.bytesRead,
@@ -109,9 +137,9 @@ export class ConnectionRecorder {
   }
 
   /** The link as one of its connections sees it. It notices what faults do to the connection. */
-  #linkOf(directions: Directions, faults: Set<string>, seen: Seen): Link {
-    const { link } = this.#options;
-    const { edge, target, dial, headerNames, classify, now, record, refused, isOpen, opened, closed, shared } = link;
+  #linkOf(directions: Directions, faults: Set<string>, seen: Seen, dial: Dial): Link {
+    const { link, rules } = this.#options;
+    const { edge, target, headerNames, classify, now, record, refused, isOpen, opened, closed, shared } = link;
     let hasCallerSpoken = false;
     // Spelled out, because `...` in front of other properties takes V8 much longer.
     return {
@@ -130,10 +158,10 @@ export class ConnectionRecorder {
       directions,
       connection: seen.connection,
       wentDark: (why) => {
-        seen.dark ??= why;
+        seen.spoken = { dark: why, ...seen.spoken };
       },
       decide: (request) => {
-        const action = link.decide(request);
+        const action = rules.decide(request, seen.spoken);
         if (action !== undefined) faults.add(action.label);
         return action;
       },
@@ -142,7 +170,7 @@ export class ConnectionRecorder {
         hasCallerSpoken = direction === 'request' && !isUnderstood;
         const action = faults.has(byteLabels.lose)
           ? undefined
-          : link.decideBytes(direction, bytes, isUnderstood, endsTurn);
+          : rules.decideBytes(edge, seen.spoken, direction, bytes, isUnderstood, endsTurn);
         if (action !== undefined) faults.add(byteLabels[action.does]);
         return action;
       },

@@ -16,5 +16,6 @@ export type {
   InjectedResponse,
   RequestView,
 } from '../core/contracts/links.ts';
-export { createProxyPlane, type OpenEdge, type ProxyPlane, type ProxyPlaneOptions } from './plane.ts';
+export { createProxyPlane, type ListenOn, type OpenEdge, type ProxyPlane, type ProxyPlaneOptions } from './plane.ts';
 export type { Link, LinkProtocol } from './protocol.ts';
+export type { TlsIdentity } from './tls/sockets.ts';

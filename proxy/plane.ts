@@ -12,6 +12,8 @@ import { Breaks } from './breaks.ts';
 import { ConnectionRecorder } from './connection-recorder.ts';
 import { dialTo } from './dial.ts';
 import { LinkListener } from './listener.ts';
+import type { Candidates } from './opening/choose.ts';
+import type { LinkTls } from './opening/index.ts';
 import { PartitionSwitch } from './partition-switch.ts';
 import { Presence } from './presence.ts';
 import type { LinkConnection, LinkProtocol, SharedLink, UnnumberedRecord } from './protocol.ts';
@@ -22,6 +24,8 @@ const closeWithinMs = 1000;
 export interface ProxyPlaneOptions {
   /** What is spoken on links that don't say otherwise. */
   readonly protocol: LinkProtocol;
+  /** The protocols that are recognised where none is named, in the order in which they are tested. */
+  readonly known?: readonly LinkProtocol[];
   /** Nanoseconds since the run began. Monotonic, the same clock as in the history. */
   readonly now: () => number;
   /** Header names that differ from the defaults. */
@@ -40,6 +44,7 @@ export interface ListenOn {
   readonly port?: number;
   /** What is spoken there. Default: the protocol of the proxies. */
   readonly protocol?: LinkProtocol;
+  readonly tls?: LinkTls;
 }
 
 export interface OpenEdge {
@@ -92,6 +97,7 @@ export function createProxyPlane(options: ProxyPlaneOptions): ProxyPlane {
   const listeners = new Map<string, LinkListener>();
   const fronts: LinkListener[] = [];
   const callees = new Map<string, Presence>();
+  const memories = new Map<string, Candidates['memory']>();
   const connections = new Set<LinkConnection>();
   const states = new Map<() => unknown, unknown>();
   let connectionCount = 0;
@@ -112,16 +118,13 @@ export function createProxyPlane(options: ProxyPlaneOptions): ProxyPlane {
     return callee;
   };
 
-  const linkTo = (edge: EdgeName, target: Address, callee: Presence, protocol: LinkProtocol): SharedLink => ({
+  const linkTo = (edge: EdgeName, target: Address, callee: Presence): SharedLink => ({
     edge,
     target,
     dial: dialTo(target),
     headerNames,
     classify: options.classify,
     now: options.now,
-    decide: (request) => rules.decide(request, protocol),
-    decideBytes: (direction, bytes, isUnderstood, endsTurn) =>
-      rules.decideBytes(edge, protocol, direction, bytes, isUnderstood, endsTurn),
     nextConnection: () => {
       connectionCount += 1;
       return connectionCount;
@@ -178,17 +181,22 @@ export function createProxyPlane(options: ProxyPlaneOptions): ProxyPlane {
 
     watches: ({ from, to }) => [...routes.values()].some(({ name }) => name === `${from}->${to}`),
 
-    async openEdge(edge, target, { host = '127.0.0.1', port, protocol = options.protocol } = {}) {
+    async openEdge(edge, target, { host = '127.0.0.1', port, protocol = options.protocol, tls = {} } = {}) {
       const name = `${edge.from}->${edge.to}`;
       const id = `${name}:${target.port}`;
       if (closed) throw new Error(`Cannot open link ${name}: the proxies are closed.`);
       if (routes.has(id)) throw new Error(`Link ${name} is already open; each link has one proxy.`);
       const switches = { request: new PartitionSwitch(), response: new PartitionSwitch() };
       const callee = calleeAt(target);
+      const calleePort = `${edge.to}:${target.port}`;
+      const memory = memories.get(calleePort) ?? {};
+      memories.set(calleePort, memory);
       const recorder = new ConnectionRecorder({
-        link: linkTo(edge, target, callee, protocol),
+        link: linkTo(edge, target, callee),
         switches,
-        protocol,
+        candidates: { declared: protocol, known: options.known ?? [], memory },
+        tls,
+        rules,
         breaks,
         onClosed: (record) => options.onConnection?.(record),
       });

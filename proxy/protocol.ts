@@ -79,9 +79,8 @@ export interface Link {
 }
 
 /** A link as all its connections have it in common. */
-export interface SharedLink extends Omit<Link, 'connection' | 'directions' | 'decideBytes' | 'wentDark'> {
+export interface SharedLink extends Omit<Link, 'connection' | 'directions' | 'decide' | 'decideBytes' | 'wentDark'> {
   nextConnection(): number;
-  decideBytes(direction: Direction, bytes: number, isUnderstood: boolean, endsTurn: boolean): ByteAction | undefined;
 }
 
 /** All that each side of a connection has sent so far. */
@@ -103,6 +102,18 @@ export interface LinkProtocol {
    * the answer must come before the first request is complete.
    */
   readonly recognise?: (first: FirstBytes) => boolean | undefined;
+  /** It names no protocol, so each connection is given to the one that recognises it. */
+  readonly standsForAny?: true;
+  /**
+   * For a protocol that begins in plain text and may then switch to TLS: how many of the first bytes of each side only
+   * ask for that. If the proxy opens TLS, the reader never sees them. `false`: the caller doesn't ask. `undefined`:
+   * more bytes are needed.
+   */
+  readonly upgrade?: (
+    first: FirstBytes,
+  ) => { readonly fromCaller: number; readonly fromCallee: number } | false | undefined;
+  /** Its name in the handshake of TLS, if servers insist on one. */
+  readonly alpn?: string;
   /** Takes over a caller's connection. */
   accept(caller: Socket, link: Link): CallerConnection;
 }

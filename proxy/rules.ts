@@ -1,7 +1,13 @@
 /** The fault rules of a run. The first one that returns an action decides. */
 
 import type { ByteAction, Direction, EdgeName, FaultAction, FaultRule, RequestView } from '../core/contracts/links.ts';
+import type { Darkness } from '../core/evidence/index.ts';
 import type { LinkProtocol } from './protocol.ts';
+
+/** What is spoken on a connection at this moment. */
+export interface Spoken extends Pick<LinkProtocol, 'name' | 'actions'> {
+  readonly dark?: Darkness;
+}
 
 export class Rules {
   readonly #rules = new Set<FaultRule>();
@@ -18,7 +24,7 @@ export class Rules {
     return () => void this.#rules.delete(added);
   }
 
-  decide(request: RequestView, { name, actions }: LinkProtocol): FaultAction | undefined {
+  decide(request: RequestView, { name, actions }: Spoken): FaultAction | undefined {
     for (const rule of this.#rules) {
       if (rule.does !== undefined && !actions.includes(rule.does)) {
         rule.passedOver?.(request.edge, name);
@@ -32,7 +38,7 @@ export class Rules {
 
   decideBytes(
     edge: EdgeName,
-    { name, actions }: LinkProtocol,
+    spoken: Spoken,
     direction: Direction,
     bytes: number,
     isUnderstood = false,
@@ -42,10 +48,18 @@ export class Rules {
       const loss = endsTurn ? rule.decideTurn?.(edge) : undefined;
       if (loss !== undefined) return { does: 'lose', loss };
       if (rule.decideBytes === undefined && rule.decideTurn === undefined && !isUnderstood)
-        rule.passedOver?.(edge, actions.length === 0 ? name : `something other than ${name}`);
+        rule.passedOver?.(edge, inWords(spoken));
       const action = rule.decideBytes?.(edge, direction, bytes);
       if (action !== undefined) return action;
     }
     return undefined;
   }
+}
+
+/** Completes "the link speaks …" for bytes in which no request can be found. */
+function inWords({ name, actions, dark }: Spoken): string {
+  if (dark === 'tls')
+    return "TLS, which hides its requests (give the server's key as `tls` of its port, or turn TLS off)";
+  if (dark === 'compression') return `${name} with compression, which hides its requests (turn it off in the client)`;
+  return actions.length === 0 ? name : `something other than ${name}`;
 }

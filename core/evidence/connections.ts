@@ -12,9 +12,12 @@ export interface ConnectionRecord {
   readonly port: number;
   /** The `connection` of its requests. Absent in older runs. */
   readonly connection?: number;
+  /** What was declared or recognised; `tcp` if neither. */
   readonly protocol: string;
   /** Some of its bytes passed unread, for this reason. */
   readonly dark?: Darkness;
+  /** Why the proxy's own TLS failed, for example `with the caller: tlsv1 alert unknown ca`. */
+  readonly tlsProblem?: string;
   readonly openedAt: number;
   readonly closedAt: number;
   /** What the caller sent, and what it got. */

@@ -16,6 +16,7 @@ import { type EvidenceWatch, watchEvidence } from './evidence-watch.ts';
 import { guard } from './guard.ts';
 import type { RunObserver } from './io.ts';
 import { clientBytesOf } from './load/bypass.ts';
+import { collectUnreadLinks, type UnreadLinks } from './load/unread-links.ts';
 import type { PreparedRun } from './prepare/index.ts';
 import { entryNamed } from './registry.ts';
 import { createRemarks, type Remarks } from './remarks.ts';
@@ -83,6 +84,7 @@ export interface Run extends PreparedRun, RunPlace {
   readonly connections: JsonLinesFile;
   /** What the links of clients carried, on connections that have ended. */
   clientBytes(): number;
+  readonly unreadLinks: UnreadLinks;
   readonly signals: JsonLinesFile;
   readonly evidence: EvidenceWatch;
   readonly deploymentOptions: DeploymentOptions;
@@ -124,14 +126,17 @@ export function openRun(prepared: PreparedRun, place: RunPlace): Run {
   const traffic = openJsonLines(file(largeFileName(runFiles.traffic, config)));
   const connections = openJsonLines(file(largeFileName(runFiles.connections, config)));
   let clientBytes = 0;
+  const unreadLinks = collectUnreadLinks();
   const links = createProxyPlane({
     protocol: registry.protocol,
+    known: registry.protocols,
     now: clock.now,
     classify: target.classify ?? (() => ({})),
     ...defined({ headerNames: target.headerNames }),
     onRecord: (record) => evidence.keep(() => traffic.append(record)),
     onConnection: (record) => {
       clientBytes += clientBytesOf(record);
+      unreadLinks.add(record);
       evidence.keep(() => connections.append(record));
     },
   });
@@ -153,6 +158,7 @@ export function openRun(prepared: PreparedRun, place: RunPlace): Run {
     traffic,
     connections,
     clientBytes: () => clientBytes,
+    unreadLinks,
     signals: openJsonLines(file(largeFileName(runFiles.signals, config))),
     evidence,
     deploymentOptions: deploymentOptionsOf(prepared),

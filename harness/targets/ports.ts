@@ -4,7 +4,10 @@ import type { NodePorts } from '../../drivers/index.ts';
 
 export interface Port {
   readonly port: number;
-  /** What is spoken there, see `harness list protocols`. Default: `http1`; what isn't HTTP passes as bytes. */
+  /**
+   * What is spoken there, see `harness list protocols`. Default: it is recognised from the first bytes. `bytes`:
+   * nothing is read.
+   */
   readonly protocol?: string;
 }
 

@@ -11,7 +11,9 @@ export function messageProtocol(
   {
     rewrites = [],
     ...described
-  }: Pick<LinkProtocol, 'name' | 'description' | 'recognise'> & { readonly rewrites?: readonly Rewrite[] },
+  }: Pick<LinkProtocol, 'name' | 'description' | 'recognise' | 'upgrade' | 'alpn'> & {
+    readonly rewrites?: readonly Rewrite[];
+  },
   read: (context: ReaderContext) => MessageReader,
 ): LinkProtocol {
   return {

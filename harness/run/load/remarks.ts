@@ -35,7 +35,8 @@ export function remarkOnLoad(run: Run): void {
 }
 
 /** Needs the links to be closed, because only then are their bytes counted. */
-export function remarkOnLinks({ recorder, seen, workload, clientBytes, doubt }: Run): void {
+export function remarkOnLinks({ recorder, seen, workload, clientBytes, unreadLinks, remarks, doubt }: Run): void {
+  for (const text of unreadLinks.remarks()) remarks.add({ text, preventsValid: false });
   const text = doubtOfBypass({ history: recorder.operations, faults: seen.faults, workload }, clientBytes());
   if (text !== undefined) doubt(text);
 }

@@ -108,6 +108,8 @@ describe('the schedule for a target that defines only its nodes', () => {
     'error-burst',
     'lost-response',
     'lost-response:kind=POST',
+    'latency:kind=INSERT',
+    'latency:key=r-1',
     'duplicate',
     'none',
   ])('can have faults of nodes and of all calls: %s', (nemesis) => {
@@ -117,8 +119,6 @@ describe('the schedule for a target that defines only its nodes', () => {
   it.each([
     ['pause-leader', '`leader`, `leaderScope`, `replicaTokens`, `classify`, `finalReads`'],
     ['kill:targets=leaders', '`leader`,'],
-    ['latency:kind=report', '`classify`,'],
-    ['latency:key=r-1', '`classify`,'],
     ['retry-storm', '`retries`, `classify`,'],
     ['random-pair', '`leader`,'],
   ])('is refused for %s, with the missing parts of the definition', (nemesis, parts) => {
@@ -131,15 +131,17 @@ describe('the schedule for a target that defines only its nodes', () => {
     );
   });
 
-  it('can have faults of commands, if a port speaks a protocol that has them', () => {
-    const database = { ...plain, ports: { store: { port: 5432, protocol: 'postgres' } } };
+  it('can have faults of commands, unless every port is declared to speak a protocol without them', () => {
+    const speaking = (protocol: string) => ({ ...plain, ports: { store: { port: 5432, protocol } } });
+    const database = speaking('postgres');
     for (const nemesis of [
       'lost-response:kind=COMMIT',
       'error-burst:kind=INSERT:status=reset',
       'latency:kind=COMMIT',
     ]) {
       expect(() => planOf({ nemesis, time: '120' }, database)).not.toThrow();
-      expect(() => planOf({ nemesis, time: '120' }, plain)).toThrow();
+      expect(() => planOf({ nemesis, time: '120' }, speaking('tcp'))).not.toThrow();
+      expect(problemOf(() => planOf({ nemesis, time: '120' }, speaking('http1'))).expected).toContain('`classify`');
     }
     expect(() => planOf({ nemesis: 'lost-response', time: '120' }, database)).toThrow();
   });

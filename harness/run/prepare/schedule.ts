@@ -74,8 +74,13 @@ function refuseWithoutParts(
       Object.values(portsByName(ports)).map(({ protocol }) => protocol),
     ),
   );
-  const hasCommands = protocols.some((protocol) => protocol.hasCommands === true && spoken.has(protocol.name));
-  const hasHttp = spoken.size === 0 || [...spoken].some((name) => name === undefined || name.startsWith('http'));
+  // What a port without a declared protocol speaks shows only during the run.
+  const isUndeclared =
+    spoken.size === 0 ||
+    spoken.has(undefined) ||
+    protocols.some(({ name, standsForAny }) => standsForAny === true && spoken.has(name));
+  const hasCommands = isUndeclared || protocols.some(({ name, hasCommands: has }) => has === true && spoken.has(name));
+  const hasHttp = isUndeclared || [...spoken].some((name) => name?.startsWith('http'));
   const missingFor = (name: string, options: PlannedFault['options']): readonly string[] => {
     const needed = new Set<string>(entryNamed(nemeses, 'nemesis', name).requires?.(options, hasCommands, hasHttp));
     if (options[choiceOption] === 'leaders') needed.add('leader');

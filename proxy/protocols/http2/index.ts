@@ -3,6 +3,6 @@ import { readHttp2 } from './reader.ts';
 import { recognise } from './recognise.ts';
 
 export const http2 = messageProtocol(
-  { name: 'http2', description: 'HTTP/2 without TLS, and gRPC, with every call as a request.', recognise },
+  { name: 'http2', description: 'HTTP/2 and gRPC, with every call as a request.', recognise, alpn: 'h2' },
   readHttp2,
 );

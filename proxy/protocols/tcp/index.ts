@@ -1,28 +1,10 @@
-/** Any protocol over TCP. Faults hit its bytes; it names no requests to aim at. */
-import { joinBytes } from '../../bytes/join.ts';
-import type { CallerConnection, LinkProtocol } from '../../protocol.ts';
+/** Any protocol over TCP. The first bytes of each connection tell which. */
+import { bytes } from '../../bytes/protocol.ts';
+import type { LinkProtocol } from '../../protocol.ts';
 
 export const tcp: LinkProtocol = {
+  ...bytes,
   name: 'tcp',
-  description: 'Anything else. Faults hit bytes and connections, but no single requests.',
-  actions: [],
-  accept(caller, link) {
-    const { socket: callee, connect } = link.dial();
-    const connection: CallerConnection = {
-      abort: () => {
-        for (const socket of [caller, callee]) socket.destroy();
-      },
-      reset: () => {
-        for (const socket of [caller, callee]) socket.resetAndDestroy();
-      },
-      end: (direction) => end(direction),
-    };
-    link.opened(connection);
-    const end = joinBytes(caller, callee, link, () => link.closed(connection));
-    callee.on('error', (error: NodeJS.ErrnoException) => {
-      if (error.code === 'ECONNREFUSED') link.refused();
-    });
-    connect();
-    return connection;
-  },
+  description: 'The default: the protocol is recognised from the first bytes. An unknown one passes as bytes.',
+  standsForAny: true,
 };

@@ -301,7 +301,7 @@ export class Connection implements CallerConnection {
     const call = this.#call;
     if (call === undefined) {
       // The callee sent bytes without a request. It speaks another protocol, or reports an error before it closes.
-      this.#becomeRaw();
+      this.#becomeRaw(bytes.toString('latin1', 0, 5) !== 'HTTP/');
       this.#caller.write(bytes);
     } else if (call.begun) this.#readResponse(call, bytes, at);
     // The callee gave up on a connection that was idle while the request was held. These bytes are no response to that
@@ -324,7 +324,7 @@ export class Connection implements CallerConnection {
       const rest = bytes.subarray(end);
       this.#finish(call, call.callerLeft ? 'caller-closed' : 'completed');
       for (const part of call.inbound.take()) this.#caller.write(part);
-      this.#becomeRaw();
+      this.#becomeRaw(!call.response.switchesProtocol);
       this.#caller.write(rest);
     } else {
       this.#settle(call);
@@ -409,13 +409,14 @@ export class Connection implements CallerConnection {
     if (copy !== undefined) this.#context.deliverAgain(call, copy);
   }
 
-  #becomeRaw(): void {
+  /** `mayHideRequests` is false where HTTP itself has ended the requests, as an upgrade to a WebSocket does. */
+  #becomeRaw(mayHideRequests = true): void {
     if (this.#link.state === 'closed') {
       this.#closeCaller('reset');
       return;
     }
     this.#mode = 'raw';
-    this.#context.wentDark('unknown');
+    if (mayHideRequests) this.#context.wentDark('unknown');
     this.#timers.clear();
     const call = this.#call;
     const callee = this.#link.detach();
