@@ -232,10 +232,13 @@ export class MessageConnection implements CallerConnection {
   }
 
   #passDeparture(): void {
-    if (this.#departure === undefined) return;
+    const departure = this.#departure;
+    if (departure === undefined) return;
     if (this.#isPatient && !this.#isOpaque && [...this.#exchanges.values()].some(outlivesCaller)) return;
-    if (this.#departure === 'end') this.#callee.end();
-    else if (this.#departure === 'reset') this.#callee.resetAndDestroy();
+    // Otherwise the end of each request would search all others again, and a publisher can leave very many.
+    this.#departure = undefined;
+    if (departure === 'end') this.#callee.end();
+    else if (departure === 'reset') this.#callee.resetAndDestroy();
     else this.#callee.destroySoon();
   }
 
