@@ -40,8 +40,10 @@ import { upgrade } from '../nemesis/faults/upgrade.ts';
 import { pauseLeader } from '../nemesis/fencing/pause-leader.ts';
 import { retryStorm } from '../nemesis/retries/retry-storm.ts';
 import { bytes } from '../proxy/bytes/protocol.ts';
+import { amqp } from '../proxy/protocols/amqp/index.ts';
 import { http1 } from '../proxy/protocols/http1/index.ts';
 import { http2 } from '../proxy/protocols/http2/index.ts';
+import { nats } from '../proxy/protocols/nats/index.ts';
 import { postgres } from '../proxy/protocols/postgres/index.ts';
 import { redis } from '../proxy/protocols/redis/index.ts';
 import { tcp } from '../proxy/protocols/tcp/index.ts';
@@ -161,7 +163,7 @@ export const registry: Registry = {
   protocol: tcp,
   createClient,
   // Connections are recognised in this order. Kafka's first bytes are the least distinct, so it is the last reader.
-  protocols: [http1, http2, postgres, redis, tcp, bytes],
+  protocols: [http1, http2, postgres, redis, amqp, nats, tcp, bytes],
   workloads: [
     orders,
     registers,

@@ -11,7 +11,7 @@ const start = `
   exec rabbitmq-server`;
 
 export const rabbitmq: Image = {
-  port: { port: 5672, protocol: 'tcp' },
+  port: { port: 5672, protocol: 'amqp' },
   start: ({ environment }, { dataDirectory }) => ({
     argv: scriptWith(program, start),
     env: {

@@ -1,0 +1,24 @@
+/**
+ * A map that forgets old entries, so that a program under test can't fill the memory. It keeps at least the last `size`
+ * entries that were set, and at most twice as many.
+ */
+export class RecentMap<Key, Value> {
+  readonly #size: number;
+  #newer = new Map<Key, Value>();
+  #older = new Map<Key, Value>();
+
+  constructor(size: number) {
+    this.#size = size;
+  }
+
+  get(key: Key): Value | undefined {
+    return this.#newer.get(key) ?? this.#older.get(key);
+  }
+
+  set(key: Key, value: Value): void {
+    this.#newer.set(key, value);
+    if (this.#newer.size < this.#size) return;
+    this.#older = this.#newer;
+    this.#newer = new Map();
+  }
+}
