@@ -34,6 +34,7 @@ export class Ledger {
   #requestTransaction: string | undefined;
   #ownChange: number = change.none;
   #committed = noChanges;
+  #hadPending = false;
   #hasCommit = false;
   #purpose = -1;
 
@@ -62,6 +63,7 @@ export class Ledger {
     this.#requestTransaction = this.#transaction;
     this.#ownChange = change.none;
     this.#committed = noChanges;
+    this.#hadPending = this.hasPending;
     this.#hasCommit = false;
     this.#purpose = -1;
   }
@@ -130,7 +132,8 @@ export class Ledger {
     }
     const { names } = this.#committed;
     if (this.#hasCommit) summary.name = names.length === 0 ? 'COMMIT' : `COMMIT(${names.join(', ')})`;
-    const purpose = purposes[this.#purpose];
+    // In MySQL even a BEGIN or a SET may commit earlier writes.
+    const purpose = this.#hadPending && this.#committed.change !== change.none ? 'work' : purposes[this.#purpose];
     if (purpose !== undefined) summary.purpose = purpose;
     return summary;
   }

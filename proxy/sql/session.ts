@@ -16,6 +16,8 @@ export class Session {
   /** The same if all requests on their way succeed: a COMMIT may be sent before the responses to its writes. */
   readonly #forecast: Ledger;
   readonly #commitsImplicitly: boolean;
+  /** Otherwise the first statement begins a transaction, as MySQL allows. */
+  isAutocommit = true;
 
   constructor(connection: number, dialect: Dialect) {
     this.ledger = new Ledger(connection);
@@ -35,6 +37,7 @@ export class Session {
     const statements = scripts.length === 1 && only ? only.statements : scripts.flatMap((script) => script.statements);
     for (const statement of statements) {
       if (this.#commitsImplicitly && statement.mayCommit === true && forecast.hasPending) forecast.mayHaveCommitted();
+      if (!this.isAutocommit && statement.role === 'write') forecast.open();
       forecast.did(statement, 1);
     }
     if (!forecast.isOpen) forecast.commit();

@@ -215,7 +215,11 @@ export class Requests {
     const head: Draft<RequestHead> =
       scripts.length === 0
         ? { method, path, headers: {}, name: named(method, parsed?.statements[0]?.name), purpose: 'setup' }
-        : this.#session.expect(id, scripts, this.awaited.length === 0);
+        : this.#session.expect(
+            id,
+            scripts,
+            this.awaited.every((earlier) => earlier.statements.length === 0),
+          );
     if (!isWhole) head.mayWrite = true;
     if (mayFail && head.purpose === 'work' && placeOfConflict(statements, request.isSimple) !== -1)
       head.offers = offersFailure;

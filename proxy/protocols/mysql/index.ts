@@ -1,0 +1,13 @@
+import { messageProtocol } from '../../messages/index.ts';
+import { MysqlReader } from './reader.ts';
+import { recognise } from './recognise.ts';
+
+export const mysql = messageProtocol(
+  {
+    name: 'mysql',
+    description: 'MySQL and MariaDB, with every statement as a request, such as COMMIT.',
+    recognise,
+    rewrites: ['fail'],
+  },
+  ({ connection }) => new MysqlReader(connection),
+);
