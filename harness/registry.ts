@@ -43,6 +43,8 @@ import { bytes } from '../proxy/bytes/protocol.ts';
 import { amqp } from '../proxy/protocols/amqp/index.ts';
 import { http1 } from '../proxy/protocols/http1/index.ts';
 import { http2 } from '../proxy/protocols/http2/index.ts';
+import { kafka } from '../proxy/protocols/kafka/index.ts';
+import { mongodb } from '../proxy/protocols/mongodb/index.ts';
 import { mysql } from '../proxy/protocols/mysql/index.ts';
 import { nats } from '../proxy/protocols/nats/index.ts';
 import { postgres } from '../proxy/protocols/postgres/index.ts';
@@ -164,7 +166,7 @@ export const registry: Registry = {
   protocol: tcp,
   createClient,
   // Connections are recognised in this order. Kafka's first bytes are the least distinct, so it is the last reader.
-  protocols: [http1, http2, mysql, postgres, redis, amqp, nats, tcp, bytes],
+  protocols: [http1, http2, mysql, postgres, redis, amqp, nats, mongodb, kafka, tcp, bytes],
   workloads: [
     orders,
     registers,
