@@ -22,7 +22,7 @@ const runs = {
 /** Runs with a few nodes and little load, which mostly wait. */
 const light = {
   maxWorkers: 3,
-  include: ['tests/*.test.ts'],
+  include: ['tests/*.test.ts', 'tests/protocols/**/*.test.ts'],
   exclude: [...never, ...Object.values(runs).flatMap(({ include }) => include)],
 };
 
