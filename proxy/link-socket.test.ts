@@ -6,6 +6,7 @@ import { devNull } from 'node:os';
 import { buffer } from 'node:stream/consumers';
 import { expect, onTestFinished, test } from 'vitest';
 import { LinkSocket } from './link-socket.ts';
+import { fateOf } from './test-support/fate.ts';
 
 /** A socket that a proxy has accepted, and the ordinary one at the other end. */
 async function accepted(): Promise<{ readonly socket: LinkSocket; readonly peer: Socket }> {
@@ -97,4 +98,20 @@ test('a closed socket never writes to the file that has its descriptor now', asy
     for (const file of files) closeSync(file);
   });
   expect(closed.writeAtOnce(Buffer.from('b'), 1)).toBe(0);
+});
+
+test('a paused socket gives the bytes before a reset first, and then the reset', async () => {
+  const { socket, peer } = await accepted();
+  socket.pause();
+  peer.write('last words');
+  peer.resetAndDestroy();
+  await expect.poll(() => socket.readableLength, { interval: 1 }).toBe(10);
+  expect(await fateOf(socket)).toEqual({ text: 'last words', how: 'reset' });
+});
+
+test('a socket that is reset while it sends its end is closed', async () => {
+  const { socket } = await accepted();
+  socket.end();
+  await new Promise((resolve) => process.nextTick(resolve));
+  expect(await once(socket.resetAndDestroy(), 'close')).toEqual([false]);
 });

@@ -2,7 +2,7 @@
  * A socket of a proxy. To its users it is an ordinary socket, but it takes less time for each read: Node.js allocates
  * 64 kB for every read of an ordinary one, and these all read into the same buffer.
  */
-import { writeSync } from 'node:fs';
+import { readSync, writeSync } from 'node:fs';
 import { type OnReadOpts, Socket } from 'node:net';
 import { Duplex } from 'node:stream';
 
@@ -35,6 +35,8 @@ export class LinkSocket extends Socket {
   #borrower: Borrower | undefined;
   #descriptor: number | undefined;
   #writtenAtOnce = 0;
+  /** A reset that is reported once the bytes before it have been read. */
+  #reset: Error | undefined;
 
   /** Without a handle, the socket is still to be connected. */
   constructor(handle?: object) {
@@ -108,7 +110,37 @@ export class LinkSocket extends Socket {
   }
 
   override read(size?: number): unknown {
-    return Duplex.prototype.read.call(this, size);
+    const bytes: unknown = Duplex.prototype.read.call(this, size);
+    if (#reset in this && this.#reset !== undefined && this.readableLength === 0) this.destroy(this.#reset);
+    return bytes;
+  }
+
+  /**
+   * Node.js reports a reset that comes right after data as an orderly end, because libuv then doesn't read again.
+   * Clients treat the two differently, so one more read tells them apart.
+   */
+  override push(bytes: Buffer | null): boolean {
+    if (bytes !== null) return super.push(bytes);
+    this.#reset ??= this.#readToEnd();
+    return this.#reset === undefined && super.push(null);
+  }
+
+  /** Node.js can't reset a socket whose end is still being sent: it would stay open for ever. */
+  override resetAndDestroy(): this {
+    return this.writableEnded && !this.writableFinished ? this.destroy() : super.resetAndDestroy();
+  }
+
+  /** Returns the error of a reset. */
+  #readToEnd(): Error | undefined {
+    const descriptor = (this as WithHandle)._handle?.fd ?? -1;
+    if (descriptor < 0) return undefined;
+    try {
+      for (let length = readSync(descriptor, shared); length > 0; length = readSync(descriptor, shared))
+        super.push(copyOf(shared, 0, length));
+    } catch (error) {
+      if ((error as NodeJS.ErrnoException).code === 'ECONNRESET') return error as Error;
+    }
+    return undefined;
   }
 
   /** Returns `false` to stop reading. */

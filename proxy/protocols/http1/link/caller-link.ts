@@ -27,6 +27,7 @@ export class CallerLink {
   readonly #stopReading: () => void;
   #ended = false;
   #gone = false;
+  #hasReset = false;
 
   constructor(socket: Socket, events: CallerEvents, directions: Directions) {
     this.socket = socket;
@@ -36,8 +37,10 @@ export class CallerLink {
     this.#stopReading = readThrough(socket, request, (bytes) => events.data(bytes));
     socket.on('drain', () => events.drained());
     socket.on('end', () => request.pass(() => this.#end()));
-    // Node.js always emits `close` after an error, and the `close` handler does all that is needed.
-    socket.on('error', () => undefined);
+    // Node.js always emits `close` after an error.
+    socket.on('error', () => {
+      this.#hasReset = true;
+    });
     socket.on('close', () =>
       request.pass(() => {
         this.#gone = true;
@@ -57,6 +60,10 @@ export class CallerLink {
     return this.#ended;
   }
 
+  get hasReset(): boolean {
+    return this.#hasReset;
+  }
+
   get gone(): boolean {
     return this.#gone;
   }
@@ -68,7 +75,14 @@ export class CallerLink {
   }
 
   reset(): void {
-    this.#directions.response.pass(() => this.socket.resetAndDestroy());
+    const { socket } = this;
+    this.#directions.response.pass(() => {
+      // A reset would overtake the rest of a response that is on record as complete.
+      if (socket.writable && socket.writableLength > 0) {
+        socket.write(Buffer.alloc(0), () => socket.resetAndDestroy());
+        this.#timers.after(lingerMs, () => socket.resetAndDestroy());
+      } else socket.resetAndDestroy();
+    });
   }
 
   /** Ends the connection in an orderly way, and gives the caller `lingerMs` to end its side too. */

@@ -335,7 +335,7 @@ export class Connection implements CallerConnection {
   #onCalleeLeft(how: Departure): void {
     const call = this.#call;
     if (call === undefined) {
-      this.#closeCaller('end');
+      this.#closeCaller(how);
       return;
     }
     if (how === 'end') call.response.close();
@@ -442,6 +442,7 @@ export class Connection implements CallerConnection {
   /** Closes both sides after the caller has ended. The caller still gets the bytes that were already written to it. */
   #closeBoth(): void {
     this.#mode = 'closing';
+    if (this.#caller.hasReset && this.#link.state === 'open') this.#link.socket.resetAndDestroy();
     this.#link.discard();
     if (this.#caller.gone) this.#dispose();
     else this.#caller.end();
