@@ -18,4 +18,5 @@ export type {
 } from '../core/contracts/links.ts';
 export { createProxyPlane, type ListenOn, type OpenEdge, type ProxyPlane, type ProxyPlaneOptions } from './plane.ts';
 export type { Link, LinkProtocol } from './protocol.ts';
+export { issueCertificate, type RunCertificate } from './tls/certificates.ts';
 export type { TlsIdentity } from './tls/sockets.ts';

@@ -1,20 +1,15 @@
 /** Fills in the defaults of a user's target definition. */
-import { once } from 'node:events';
-import { connect } from 'node:net';
-import { request } from 'undici';
 import { z } from 'zod';
 import { defaultHeaderNames } from '../../core/contracts/headers.ts';
 import type { Classify } from '../../core/contracts/links.ts';
 import { requestKinds } from '../../core/evidence/index.ts';
-import { withDeadline } from '../../core/util/deadline.ts';
 import { defined } from '../../core/util/defined.ts';
-import { hostAndPortOf } from '../client/index.ts';
 import { UsageError } from '../config/index.ts';
 import type { TargetConventions } from './conventions.ts';
 import type { GivenCommand, StartOptions, TargetDefinition } from './definition.ts';
 import { optionValuesOf } from './option-values.ts';
-import { type Ports, portsByName } from './ports.ts';
 import { nodeName } from './problem-in.ts';
+import { isReady, usualSign } from './readiness.ts';
 import type { DeploymentOptions, StartCommand, Target, TargetNode } from './target.ts';
 
 const nodesSchema = z.array(z.looseObject({ name: nodeName, role: z.string() }), 'expected a list of nodes').min(1);
@@ -131,31 +126,4 @@ function nodesOf(counts: Readonly<Record<string, number>>): readonly TargetNode[
   return Object.entries(counts).flatMap(([role, count]) =>
     Array.from({ length: count }, (_, index) => ({ name: `${role}-${index + 1}`, role })),
   );
-}
-
-const readyTimeoutMs = 2000;
-const accepts = 'tcp';
-const anyResponse = '';
-
-/** What shows that a node is ready if its target doesn't say: a database gives no answer to HTTP. */
-function usualSign(ports: Ports | undefined): string {
-  const [main] = Object.values(ports === undefined ? {} : portsByName(ports));
-  return main?.protocol === undefined || main.protocol === 'http1' ? anyResponse : accepts;
-}
-
-/**
- * With a path, the response must have a 2xx status. Without one any response is enough: a node that responds with 404
- * is running.
- */
-function isReady(url: string, sign: string, signal: AbortSignal): Promise<boolean> {
-  return withDeadline(signal, readyTimeoutMs, async (deadline) => {
-    if (sign === accepts) {
-      const socket = connect({ ...hostAndPortOf(url), signal: deadline });
-      await once(socket, 'connect').finally(() => socket.destroy());
-      return true;
-    }
-    const response = await request(`${url}${sign === anyResponse ? '/' : sign}`, { signal: deadline });
-    await response.body.dump();
-    return sign === anyResponse || (response.statusCode >= 200 && response.statusCode < 300);
-  });
 }

@@ -6,7 +6,7 @@ export type { TargetConventions } from './conventions.ts';
 export { findTarget } from './find-target.ts';
 export type { Known } from './known.ts';
 export { optionValuesOf } from './option-values.ts';
-export { type Port, type Ports, portNumbers, portsByName } from './ports.ts';
+export { expectsHttp, mainPortOf, type Port, type Ports, portNumbers, portsByName } from './ports.ts';
 export { requestsFor } from './requests-for.ts';
 export type {
   DeploymentOptions,
@@ -16,4 +16,5 @@ export type {
   StartCommand,
   Target,
   TargetNode,
+  TlsFiles,
 } from './target.ts';

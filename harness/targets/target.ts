@@ -39,6 +39,16 @@ export interface NodePlacement extends Placement {
   readonly ports: Readonly<Record<string, number>>;
   /** The host under which every node reaches this one, itself included. Only for targets with `ports`. */
   hostOf(node: string): string;
+  /** The files of the run's certificate. Only for targets with a port that says `tls: 'run'`. */
+  readonly tls?: TlsFiles;
+}
+
+/** Paths of PEM files, in `tls/` of the node's data directory. */
+export interface TlsFiles {
+  readonly key: string;
+  readonly cert: string;
+  /** The authority that callers must trust. */
+  readonly ca: string;
 }
 
 export interface StartCommand {

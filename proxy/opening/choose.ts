@@ -18,8 +18,11 @@ export interface Candidates {
 }
 
 export type Choice =
-  /** The caller's bytes from `holdFrom` on may begin a handshake that is meant for the proxy. The others pass. */
-  | { readonly does: 'wait'; readonly holdFrom?: number }
+  /**
+   * The caller's bytes from `holdFrom` on may begin a handshake that is meant for the proxy. The others pass.
+   * `protocol`: it is known, and may still switch to TLS.
+   */
+  | { readonly does: 'wait'; readonly holdFrom?: number; readonly protocol?: LinkProtocol }
   | { readonly does: 'read'; readonly protocol: LinkProtocol; readonly dark?: 'tls' | 'unknown' }
   | {
       readonly does: 'open';
@@ -50,13 +53,13 @@ function chooseOrWait(first: FirstBytes, candidates: Candidates, hasKey: boolean
   if (protocol === undefined) return { does: 'wait' };
   if (protocol === false) return withoutMore(first, candidates);
   const asked = hasKey && protocol.upgrade !== undefined ? protocol.upgrade(first) : false;
-  if (asked === undefined) return { does: 'wait' };
+  if (asked === undefined) return { does: 'wait', protocol };
   if (asked === false || beginsTls(fromCaller.subarray(asked.fromCaller)) === false) return { does: 'read', protocol };
   const choice = opening(fromCaller, asked.fromCaller);
-  return choice.does === 'open' ? { ...choice, upgrade: { protocol, ...asked } } : choice;
+  return choice.does === 'open' ? { ...choice, upgrade: { protocol, ...asked } } : { ...choice, protocol };
 }
 
-function opening(fromCaller: Buffer, at: number): Choice {
+function opening(fromCaller: Buffer, at: number): Exclude<Choice, { does: 'read' }> {
   const wishes = wishesIn(fromCaller.subarray(at));
   return wishes === undefined ? { does: 'wait', holdFrom: at } : { does: 'open', wishes };
 }

@@ -35,7 +35,9 @@ export class Opening implements CallerConnection {
   readonly #link: OpeningOptions['link'];
   readonly #timers = new Timers();
   readonly #ended: Direction[] = [];
-  #options: OpeningOptions;
+  readonly #options: OpeningOptions;
+  #candidates: Candidates;
+  #tls: LinkTls;
   #dial: Dial;
   #caller: Socket;
   #callee: Socket;
@@ -51,6 +53,8 @@ export class Opening implements CallerConnection {
     const { socket, connect } = options.link.dial();
     this.#options = options;
     this.#link = options.link;
+    this.#candidates = options.candidates;
+    this.#tls = options.tls;
     this.#dial = options.link.dial;
     this.#caller = caller;
     this.#callee = socket;
@@ -89,10 +93,12 @@ export class Opening implements CallerConnection {
 
   #listen(): void {
     const stops = [this.#listenTo(this.#caller, 'request'), this.#listenTo(this.#callee, 'response')];
-    this.#callee.once('connect', () => {
+    const onConnect = (): void => {
       this.#calleeIs = 'connected';
-    });
+    };
+    const callee = this.#callee.on('connect', onConnect);
     this.#stopListening = () => {
+      callee.off('connect', onConnect);
       for (const stop of stops) stop();
     };
   }
@@ -100,12 +106,11 @@ export class Opening implements CallerConnection {
   #listenTo(socket: Socket, direction: Direction): () => void {
     const onData = (bytes: Buffer): void => {
       this.#transcript.add(direction, bytes);
-      const { candidates, tls } = this.#options;
-      this.#follow(choose(this.#transcript.first, candidates, tls.identity !== undefined), direction);
+      this.#follow(choose(this.#transcript.first, this.#candidates, this.#tls.identity !== undefined), direction);
     };
     // The protocol knows how to pass on an end, so it takes over and is told again.
     const handOver = (event: 'end' | 'error', error?: Error): void => {
-      this.#follow(withoutMore(this.#transcript.first, this.#options.candidates), direction, false);
+      this.#follow(withoutMore(this.#transcript.first, this.#candidates), direction, false);
       socket.emit(event, error);
     };
     const onEnd = (): void => handOver('end');
@@ -132,9 +137,10 @@ export class Opening implements CallerConnection {
 
   /** `mayEncrypt` is false once a side has left: TLS would not learn of that. */
   #follow(choice: Choice, direction: Direction, mayEncrypt = true): void {
-    const { identity, encrypts = false } = this.#options.tls;
+    const { identity, encrypts = false } = this.#tls;
     const lacksTls = encrypts && mayEncrypt && this.#transcript.first.fromCallee.length === 0;
     if (choice.does === 'wait') {
+      if (choice.protocol !== undefined) this.#candidates = { ...this.#candidates, declared: choice.protocol };
       this.#holdFrom = choice.holdFrom ?? (lacksTls ? 0 : undefined);
       this.#link.directions[direction].pass(() => {
         if (this.#stopListening === undefined) return;
@@ -176,7 +182,7 @@ export class Opening implements CallerConnection {
     const wishes = { alpn: alpn === undefined ? [] : [alpn] };
     this.#dial = encrypting(this.#dial, wishes);
     if (this.#calleeIs === 'refused') return;
-    this.#callee = encrypt(this.#callee.removeAllListeners('connect'), wishes);
+    this.#callee = encrypt(this.#callee, wishes);
     this.#callee.on('error', (error) => this.#noteTls('callee', error));
     this.#calleeIs = 'connecting';
   }
@@ -196,10 +202,9 @@ export class Opening implements CallerConnection {
     const ready = (caller: Socket): void => {
       caller.on('error', ignore);
       if (this.#isClosed || callee.readableEnded || callee.destroyed) return;
-      const { candidates } = this.#options;
-      const declared = upgrade?.protocol ?? candidates.declared;
-      this.#options = { ...this.#options, candidates: { ...candidates, declared }, tls: {} };
+      this.#tls = {};
       if (upgrade === undefined) this.#dial = encrypting(this.#dial, wishes);
+      else this.#candidates = { ...this.#candidates, declared: upgrade.protocol };
       this.#caller = caller;
       this.#callee = callee;
       this.#calleeIs = 'connected';

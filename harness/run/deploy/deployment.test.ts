@@ -43,6 +43,7 @@ async function open(scripts: Readonly<Record<string, string>>, { basePort, overr
     driver,
     plane,
     protocols: [],
+    atEnd: onTestFinished,
     actsOnCalls: false,
     signal: new AbortController().signal,
     healthyMs: 10_000,

@@ -4,17 +4,27 @@
  */
 import path from 'node:path';
 import { withDeadline } from '../../../core/util/deadline.ts';
+import { defined } from '../../../core/util/defined.ts';
 import { httpUrl } from '../../../core/util/http-url.ts';
 import { InfrastructureError } from '../../../core/util/infrastructure-error.ts';
 import { messageOf } from '../../../core/util/message-of.ts';
 import type { AttachedDriver, NodeAddress, Preparation, RunDriver } from '../../../drivers/index.ts';
 import type { ChangingMembers } from '../../../nemesis/index.ts';
-import type { LinkProtocol, ProxyPlane } from '../../../proxy/index.ts';
-import { type DeploymentOptions, portNumbers, portsByName, type Target, type TargetNode } from '../../targets/index.ts';
+import type { LinkProtocol, ListenOn, ProxyPlane } from '../../../proxy/index.ts';
+import {
+  type DeploymentOptions,
+  mainPortOf,
+  type Port,
+  portNumbers,
+  type Target,
+  type TargetNode,
+} from '../../targets/index.ts';
 import { changeMembers } from './membership.ts';
 import { lastLogLines } from './node-ends.ts';
 import { leadThroughProxies } from './peers.ts';
 import { prepareNodes } from './start-nodes.ts';
+import { type IdentityOf, identities } from './tls.ts';
+import { trustNodes } from './trust.ts';
 import { noteWaiting } from './waiting-notes.ts';
 
 /** Nodes that are away, because a fault let them leave the system, are not among the nodes, replicas and addresses. */
@@ -56,6 +66,7 @@ export interface DeployOptions {
   readonly mayEnd: (node: string) => void;
   readonly sleep: (ms: number, signal: AbortSignal) => Promise<void>;
   readonly note: (message: string) => void;
+  readonly atEnd: (stop: () => void) => void;
 }
 
 /** The name of the caller on links from the harness's own clients. */
@@ -68,20 +79,24 @@ export async function deploy(options: DeployOptions): Promise<Deployment> {
   const ofRole = (role: string): readonly TargetNode[] => nodes.filter((node) => node.role === role);
   const prepared = 'attach' in driver ? undefined : await prepareNodes({ ...options, driver }, nodes);
   const attached = 'attach' in driver ? await driver.attach(nodes.map((node) => withPorts(node, target))) : undefined;
-  if ('attach' in driver && options.actsOnCalls) await leadThroughProxies(driver, { ...options, nodes });
+  const identityOf = prepared?.identityOf ?? identities();
+  if ('attach' in driver && options.actsOnCalls) await leadThroughProxies(driver, { ...options, nodes, identityOf });
   const addressOf = ({ name }: TargetNode): NodeAddress => {
     const address = (prepared?.addresses ?? attached)?.get(name);
     if (address === undefined) throw new Error(`the driver returned no address for ${name}`);
     return address;
   };
-  const urls = new Map(nodes.map((node) => [node.name, httpUrl(addressOf(node))]));
+  const urlOf = (node: TargetNode): string =>
+    httpUrl(addressOf(node)).replace(/^http/, hasTls(mainPortOf(target.ports?.[node.role])) ? 'https' : 'http');
+  const urls = new Map(nodes.map((node) => [node.name, urlOf(node)]));
+  options.atEnd(trustNodes(urls.values()));
   await prepared?.start((first) => awaitHealth(options, first, urls, options.signal, options.healthyMs));
   const clientUrls: { node: string; url: string }[] = [];
   for (const node of ofRole(target.clientRole)) {
     const { url } = await plane.openEdge(
       { from: clientCaller, to: node.name },
       addressOf(node),
-      spokenAt(node.role, options),
+      clientLinkTo(mainPortOf(target.ports?.[node.role]), options, identityOf),
     );
     clientUrls.push({ node: node.name, url });
   }
@@ -125,11 +140,16 @@ function withPorts(node: TargetNode, { ports }: Target): Preparation['nodes'][nu
   return ports === undefined ? node : { ...node, ports: portNumbers(ports[node.role]) ?? {} };
 }
 
-/** Clients speak what their target says of the first port. If it says nothing, the proxies expect HTTP. */
-function spokenAt(role: string, { target, protocols }: DeployOptions): { readonly protocol?: LinkProtocol } {
-  const [first] = Object.values(portsByName(target.ports?.[role] ?? {}));
-  const protocol = protocols.find(({ name }) => name === first?.protocol);
-  return protocol === undefined ? {} : { protocol };
+function hasTls(port: Port | undefined): boolean {
+  return (port?.tls ?? false) !== false;
+}
+
+/** The proxy adds TLS for clients that speak without, so their requests can be read without the server's key. */
+function clientLinkTo(port: Port | undefined, { protocols }: DeployOptions, identityOf: IdentityOf): ListenOn {
+  return {
+    ...defined({ protocol: protocols.find(({ name }) => name === port?.protocol) }),
+    tls: { encrypts: hasTls(port), ...defined({ identity: identityOf(port ?? {}) }) },
+  };
 }
 
 async function awaitHealth(

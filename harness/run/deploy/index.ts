@@ -35,6 +35,7 @@ export async function deploy(run: Run): Promise<Deployment> {
     mayEnd: nodeEnds.mayEnd,
     sleep: clock.sleep,
     note: observer.note,
+    atEnd: run.atEnd,
   });
   seen.nodes = deployment.nodes.map(({ name, role }) => ({ name, role }));
   seen.replicas = deployment.replicas;

@@ -40,6 +40,7 @@ async function open(overrides: Partial<Membership> = {}) {
     driver,
     plane,
     protocols: [],
+    atEnd: () => undefined,
     actsOnCalls: false,
     signal,
     healthyMs: 10_000,

@@ -5,6 +5,7 @@ import { httpUrl } from '../../../core/util/http-url.ts';
 import type { AttachedDriver, NodeAddress, NodePlace, ProxyRoute, RunDriver } from '../../../drivers/index.ts';
 import type { LinkProtocol, ProxyPlane } from '../../../proxy/index.ts';
 import { type Port, portsByName, type Target, type TargetNode } from '../../targets/index.ts';
+import type { IdentityOf } from './tls.ts';
 
 export interface Peers {
   /** Names and URLs of the nodes of a role, for the node `caller`. */
@@ -19,6 +20,7 @@ export interface PeersOptions {
   readonly protocols: readonly LinkProtocol[];
   readonly nodes: readonly TargetNode[];
   readonly places: ReadonlyMap<string, NodePlace>;
+  readonly identityOf: IdentityOf;
 }
 
 /**
@@ -92,13 +94,13 @@ interface Sites {
 
 /** Opens a proxy for each caller of each port. */
 async function openRoutes(
-  { plane, protocols, nodes }: Pick<PeersOptions, 'plane' | 'protocols' | 'nodes'>,
+  { plane, protocols, nodes, identityOf }: Pick<PeersOptions, 'plane' | 'protocols' | 'nodes' | 'identityOf'>,
   { portsOf, addressOf, listenHost, calledFrom, callsItself }: Sites,
 ): Promise<readonly ProxyRoute[]> {
   const routes: ProxyRoute[] = [];
   for (const from of nodes) {
     for (const to of nodes.filter(({ name }) => callsItself || name !== from.name)) {
-      for (const { port, protocol: spoken } of portsOf(to)) {
+      for (const { port, protocol: spoken, ...rest } of portsOf(to)) {
         const protocol = protocols.find(({ name }) => name === spoken);
         const callee = {
           get host() {
@@ -111,6 +113,7 @@ async function openRoutes(
         };
         const link = await plane.openEdge({ from: from.name, to: to.name }, callee, {
           host: listenHost(from.name),
+          tls: defined({ identity: identityOf(rest) }),
           ...defined({ protocol }),
         });
         routes.push({ from: from.name, to: to.name, port, proxyPort: link.port });
@@ -123,7 +126,7 @@ async function openRoutes(
 /** Leads what nodes send each other through proxies, although they run already. */
 export async function leadThroughProxies(
   driver: AttachedDriver,
-  options: Pick<PeersOptions, 'target' | 'plane' | 'protocols' | 'nodes'>,
+  options: Pick<PeersOptions, 'target' | 'plane' | 'protocols' | 'nodes' | 'identityOf'>,
 ): Promise<void> {
   const { ports = {} } = options.target;
   const redirects = await driver.openRedirects();

@@ -13,6 +13,7 @@ import {
   type TargetNode,
 } from '../../targets/index.ts';
 import { type Peers, peersByCaller, peersByName } from './peers.ts';
+import { certificateFor, commandToInstall, type IdentityOf, identities, tlsFilesIn } from './tls.ts';
 
 export interface StartOptions {
   readonly target: Target;
@@ -28,6 +29,7 @@ type AwaitReady = (nodes: readonly TargetNode[]) => Promise<void>;
 export interface PreparedNodes {
   /** The address at which the harness reaches each node. */
   readonly addresses: ReadonlyMap<string, NodeAddress>;
+  readonly identityOf: IdentityOf;
   start(awaitReady: AwaitReady): Promise<void>;
   /** See `NodePlacement`. */
   hostOf(node: string): string;
@@ -53,8 +55,20 @@ export async function prepareNodes(options: StartOptions, nodes: readonly Target
     files: target.files,
     asOrdinaryUser: target.ports !== undefined,
   });
-  const peers = await (driver.addresses === undefined ? peersByCaller : peersByName)({ ...options, nodes, places });
-  const specOf = commandsIn(places, peers, options);
+  const certificate = await certificateFor(target, driver, nodes, places);
+  const identityOf = identities(certificate);
+  const peers = await (driver.addresses === undefined ? peersByCaller : peersByName)({
+    ...options,
+    nodes,
+    places,
+    identityOf,
+  });
+  const specOf = commandsIn(places, peers, options, certificate !== undefined);
+  const giveCertificate = async (node: TargetNode): Promise<void> => {
+    if (certificate === undefined) return;
+    if (driver.run === undefined) throw new Error(`the driver ${driver.name} can't give nodes a certificate`);
+    await driver.run(specOf(node, (placement) => commandToInstall(certificate, placement)) as NodeSpec);
+  };
   /** The versions of nodes that were upgraded. */
   const versions = new Map<string, string>();
   const nodeNamed = (name: string): TargetNode => {
@@ -64,11 +78,16 @@ export async function prepareNodes(options: StartOptions, nodes: readonly Target
   };
   return {
     addresses: new Map([...places].map(([node, { reachedAt }]) => [node, reachedAt])),
-    start: (awaitReady) => startInOrder(options, nodes, specOf, awaitReady),
+    identityOf,
+    async start(awaitReady) {
+      await startAll(nodes, giveCertificate);
+      await startInOrder(options, nodes, specOf, awaitReady);
+    },
     hostOf: (node) => peers.hostOf(node),
     async startAnew(name, joins) {
       if (driver.emptyDisk === undefined) throw new Error(`the driver ${driver.name} can't empty the disk of a node`);
       await driver.emptyDisk(name);
+      await giveCertificate(nodeNamed(name));
       const deployment = { ...options.deployment, ...defined({ version: versions.get(name) }), joins };
       await startNode(nodeNamed(name), { ...options, deployment }, specOf);
     },
@@ -111,7 +130,12 @@ type SpecOf = (
 ) => NodeSpec | undefined;
 
 /** Tells commands of nodes where they run. */
-function commandsIn(places: ReadonlyMap<string, NodePlace>, peers: Peers, { target, driver }: StartOptions): SpecOf {
+function commandsIn(
+  places: ReadonlyMap<string, NodePlace>,
+  peers: Peers,
+  { target, driver }: StartOptions,
+  hasCertificate: boolean,
+): SpecOf {
   return (node, command) => {
     const place = places.get(node.name);
     if (place === undefined) throw new Error(`the ${driver.name} driver has no place for ${node.name}`);
@@ -127,6 +151,7 @@ function commandsIn(places: ReadonlyMap<string, NodePlace>, peers: Peers, { targ
       },
       peers: (role: string) => peers.of(node.name, role),
       hostOf: (name: string) => peers.hostOf(name),
+      ...(hasCertificate ? { tls: tlsFilesIn(place.dataDirectory) } : {}),
     };
     const given = command(placement);
     return given === undefined ? undefined : { ...node, port: place.port, ...given };

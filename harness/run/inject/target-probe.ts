@@ -3,7 +3,7 @@ import { request } from 'undici';
 import { withDeadline } from '../../../core/util/deadline.ts';
 import { defined } from '../../../core/util/defined.ts';
 import type { Calibration, TargetProbe } from '../../../nemesis/index.ts';
-import { type Ports, portsByName, type Target } from '../../targets/index.ts';
+import { expectsHttp, portsByName, type Target } from '../../targets/index.ts';
 import type { Deployment } from '../deploy/deployment.ts';
 
 export interface ProbeOptions {
@@ -58,14 +58,9 @@ async function readClock(
   if (node === undefined || url === undefined) return undefined;
   return withDeadline(signal, clockTimeoutMs, async (deadline) => {
     const shown = await target.clock?.(node, url, deadline);
-    if (shown !== undefined || !speaksHttp(target.ports?.[node.role])) return shown;
+    if (shown !== undefined || !expectsHttp(target.ports?.[node.role])) return shown;
     const { headers, body } = await request(url, { signal: deadline });
     await body.dump();
     return typeof headers.date === 'string' ? Date.parse(headers.date) : undefined;
   });
-}
-
-function speaksHttp(ports: Ports | undefined): boolean {
-  const [main] = Object.values(ports === undefined ? {} : portsByName(ports));
-  return (main?.protocol ?? 'http1') === 'http1';
 }

@@ -9,7 +9,7 @@ import type { Service } from '../services.ts';
  */
 export interface Image {
   /** The port that others call, whether the compose file names it or not. */
-  readonly port: Required<Port>;
+  readonly port: Required<Pick<Port, 'port' | 'protocol'>>;
   prepare?(service: Service, placement: Placement): GivenCommand;
   start(service: Service, placement: Placement): GivenCommand;
   /** Absent: it is ready once it accepts connections. */
