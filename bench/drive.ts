@@ -19,6 +19,7 @@ import { createRandom } from '../harness/generator/index.ts';
 import { uniqueRegisters } from '../harness/workloads/registers.ts';
 import { createProxyPlane } from '../proxy/index.ts';
 import { http1 } from '../proxy/protocols/http1/index.ts';
+import { tcp } from '../proxy/protocols/tcp/index.ts';
 
 const rounds = 5;
 const timeMs = 3_000;
@@ -69,7 +70,8 @@ async function drive(port: number, round: number): Promise<Figures> {
   const traffic = openJsonLines(file('traffic'));
   const connections = openJsonLines(file('connections'));
   const links = createProxyPlane({
-    protocol: http1,
+    protocol: tcp,
+    known: [http1],
     now,
     onRecord: (record) => traffic.append(record),
     onConnection: (record) => connections.append(record),

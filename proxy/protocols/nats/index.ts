@@ -21,6 +21,8 @@ export const nats = messageProtocol(
     description: 'NATS and JetStream, with every publish, delivery and acknowledgement as a request.',
     rewrites: ['fail', 'redeliver'],
     recognise,
+    // After the greeting, the client simply begins its handshake.
+    upgrade: () => ({ fromCaller: 0, fromCallee: 0 }),
   },
   createReader,
 );
