@@ -1,6 +1,5 @@
 /** Producers and consumers of Kafka, over the library `kafkajs`. */
-import { connect } from 'node:net';
-import { type Admin, type Cluster, type ISocketFactory, Kafka, logLevel, Partitioners, type Producer } from 'kafkajs';
+import { type Admin, type Cluster, Kafka, logLevel, Partitioners, type Producer } from 'kafkajs';
 import { type ClientPlace, refused } from 'seamproof';
 
 export interface Session {
@@ -20,16 +19,10 @@ interface Fetched {
   }[];
 }
 
-/** Brokers tell clients the addresses of other brokers. Clients must reach those through the proxies too. */
-export async function open({ host, port, nodes }: Pick<ClientPlace, 'host' | 'port' | 'nodes'>): Promise<Session> {
-  const socketFactory: ISocketFactory = ({ onConnect, ...told }) => {
-    const { host: to, port: at } = nodes.find(({ node }) => node === told.host) ?? told;
-    return connect({ host: to, port: at, noDelay: true }, onConnect);
-  };
+export async function open({ host, port }: Pick<ClientPlace, 'host' | 'port'>): Promise<Session> {
   // A retry could append a record twice.
   const settings = {
     brokers: [`${host}:${port}`],
-    socketFactory,
     retry: { retries: 0 },
     requestTimeout: 4000,
     connectionTimeout: 2000,
@@ -40,7 +33,13 @@ export async function open({ host, port, nodes }: Pick<ClientPlace, 'host' | 'po
     allowAutoTopicCreation: false,
   });
   const { default: Brokers } = await import('kafkajs/src/cluster/index.js');
-  const cluster = new Brokers({ ...settings, logger: kafka.logger(), allowAutoTopicCreation: false });
+  const { default: sockets } = await import('kafkajs/src/network/socketFactory.js');
+  const cluster = new Brokers({
+    ...settings,
+    socketFactory: sockets(),
+    logger: kafka.logger(),
+    allowAutoTopicCreation: false,
+  });
   await Promise.all([producer.connect(), cluster.connect()]);
   return { admin: kafka.admin(), producer, cluster };
 }
@@ -82,7 +81,7 @@ async function fetchFromLeader(
 /** What is missing until all brokers know the same leaders, and every replica is in sync. */
 export async function disagreementAt(url: string, topics: readonly string[]): Promise<string | undefined> {
   const { hostname, port } = new URL(url);
-  const session = await open({ host: hostname, port: Number(port), nodes: [] });
+  const session = await open({ host: hostname, port: Number(port) });
   try {
     await session.cluster.refreshMetadata();
     const ids = session.cluster.getNodeIds();

@@ -42,7 +42,7 @@ function settingsOf(
 export default defineTarget<Session>({
   name: 'kafka',
   nodes: { kafka: 3 },
-  ports: { kafka: { broker: { port: 9092, protocol: 'tcp' }, controller: { port: 9093, protocol: 'tcp' } } },
+  ports: { kafka: { broker: { port: 9092, protocol: 'kafka' }, controller: { port: 9093, protocol: 'kafka' } } },
   options: {
     acks: {
       default: 'all',
