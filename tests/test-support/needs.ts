@@ -28,6 +28,12 @@ export function hasProgram(program: string, debianPackage = program): boolean {
   return found || lacking(`tests with ${program}`, `apt-get install ${debianPackage}`);
 }
 
+/** `pipPackage` is for the advice. */
+export function hasPythonModule(module: string, pipPackage = module): boolean {
+  const found = spawnSync('python3', ['-c', `import ${module}`]).status === 0;
+  return found || lacking(`tests with ${pipPackage}`, `pip install ${pipPackage}`);
+}
+
 const shared = path.resolve(import.meta.dirname, '../../../shared');
 
 /** Inputs with known answers. They are not part of this project, but lie beside it. */
