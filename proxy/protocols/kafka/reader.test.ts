@@ -173,6 +173,14 @@ describe('a consumer', () => {
     expect(delivered('kafkajs-group', later)).toEqual(['orders-billing orders/0@3', 'orders-billing orders/0@5']);
   });
 
+  it('is not delivered the beginning of a batch either', () => {
+    const conversation = recorded('java-fetch');
+    const { bytes = Buffer.alloc(0) } = conversation[indexOf(conversation, keys.fetch)] ?? {};
+    // The last byte of the offset, behind the header, the limits, the topic's id, the partition and its epoch.
+    bytes[bytes.indexOf('shop') + 59] = 1;
+    expect(delivered(conversation)).toEqual(['? shipped/0@1']);
+  });
+
   it('has no group if its client reads the topic for two', () => {
     const other = recorded('kafkajs-group').map(({ side, bytes }) => ({
       side,

@@ -122,7 +122,7 @@ describe.skipIf(!hasMongodb() || !hasOwnNetworksAnd())(
       ['careless', 'invalid'],
       ['careful', 'valid'],
     ])('is %s and %s', async (mode, verdict) => {
-      const flags = `--target ${target} --target-option mode=${mode} --workload set --time 6 --rate 20`;
+      const flags = `--target ${target} --target-option mode=${mode} --workload set --time 8 --rate 20`;
       await expectVerdicts(directory.path, `${flags} --nemesis lost-response:to=db:kind=insert`, {
         verdict,
         set: verdict,
