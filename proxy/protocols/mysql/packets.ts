@@ -84,8 +84,9 @@ export class Fields {
     return first === 0xfe ? this.integer(8) : first;
   }
 
+  /** Stops at the end: a length may be so large that positions behind it can't be counted. */
   skip(size: number): this {
-    this.at += size;
+    this.at = Math.min(this.#end, this.at + size);
     return this;
   }
 

@@ -66,6 +66,14 @@ it('goes on reading behind a request for TLS if the proxy has opened it', () => 
   expect(ask(loggedIn(packet(1, wish)), 'delete from a', ok(1))?.effect).toBe('applied');
 });
 
+it('gets past a query attribute whose name claims a length of 2^64', () => {
+  const reader = new MysqlReader(1);
+  for (const { side, bytes } of readConversation(new URL('test-support/cli.txt', import.meta.url)).slice(0, -1))
+    reader[side](bytes);
+  const bytes = packet(0, Buffer.from([3, 2, 1, 0, 1, 0xfe, 0, 0xfe, ...Buffer.alloc(8, 0xff)]));
+  expect(reader.fromCaller(bytes)).toMatchObject([{ bytes, request: { method: 'EMPTY' }, isLast: true }]);
+});
+
 it('takes a report of progress for no error', () => {
   expect(ask(loggedIn(), 'alter table a force', error(0xff_ff), ok())).toMatchObject({ status: 200 });
 });
