@@ -223,6 +223,14 @@ test('an injected conflict at a COMMIT also ends the transaction, and the caller
   expect(seen?.bytes.toString('latin1')).toMatch(/^1.{4}2.{4}E.*C40001\0M[a-z ]+\0\0Z.{4}I$/s);
 });
 
+test('a consent to encryption does not overtake the beginning of a message', () => {
+  const reader = new PostgresReader(1);
+  reader.fromCallee(Buffer.from('N'));
+  reader.fromCaller(Buffer.concat([int(8), int(80_877_103)]));
+  expect(reader.fromCallee(Buffer.from('S'))).toBeUndefined();
+  expect(reader.rest().fromCallee).toEqual(Buffer.from('N'));
+});
+
 test('TLS is the reason that a connection goes dark', () => {
   const reader = new PostgresReader(1);
   reader.fromCaller(Buffer.concat([int(8), int(80_877_103)]));

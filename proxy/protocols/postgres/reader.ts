@@ -30,7 +30,9 @@ export class PostgresReader implements MessageReader {
   }
 
   fromCallee(bytes: Buffer): readonly Part[] | undefined {
-    return this.#startup.awaitsConsent ? this.#startup.fromCallee(bytes) : this.#responses.read(bytes);
+    if (!this.#startup.awaitsConsent) return this.#responses.read(bytes);
+    // The consent can't stand in the middle of a message.
+    return this.#responses.kept.length === 0 ? this.#startup.fromCallee(bytes) : undefined;
   }
 
   rewrite(id: number, _does: Rewrite, request: Buffer): Rewriting | undefined {
