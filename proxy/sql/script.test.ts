@@ -57,6 +57,7 @@ it('gives statements one shape if they differ only in values, rows and spelling'
   const shapeOf = (sql: string): string => scriptOf(sql, postgresDialect).shape;
   const shape = shapeOf('insert into a (b, c) values ($1, $2)');
   expect(shapeOf("INSERT INTO a(b,c) /* trace 17 */ VALUES (-1.5, 'x'), (null, 'y')")).toBe(shape);
+  expect(shapeOf(`insert into a (b, c) values ${"(1, 'x'), ".repeat(999)}(2, 'y')`)).toBe(shape);
   expect(shapeOf('insert into a (b, d) values ($1, $2)')).not.toBe(shape);
   expect(shapeOf('savepoint s1')).toBe(shapeOf('savepoint s2'));
 });

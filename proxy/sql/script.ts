@@ -22,6 +22,9 @@ export const sqlBytesMax = 64 * 1024;
 const statementsMax = 256;
 const pathLength = 200;
 const cachedLengthMax = 8 * 1024;
+/** Without its repetitions, an insert of a thousand rows is parsed as quickly as one of a single row. */
+const equalValues = /\?(?:\s*,\s*\?)+/g;
+const equalRows = /(\([^()]*(?:\([^()]*\)[^()]*)*\))(?:\s*,\s*\1)+/g;
 const mayHoldSecret = /passw|pwd|secret|identified|conninfo|connection|dblink|crypt|:\/\/[^\s/@]{0,200}@/i;
 
 /** By the text without values, since some clients put them into the text. */
@@ -29,8 +32,9 @@ const caches = { postgres: new BoundedMap<string, Parsed>(1024), mysql: new Boun
 
 /** `isCut`: this is only the beginning of the query. */
 export function scriptOf(sql: string, dialect: Dialect, isCut = false): Script {
-  const masked = maskValues(sql, dialect);
-  const cache = isCut || sql.length > cachedLengthMax ? undefined : caches[dialect.name];
+  const all = maskValues(sql, dialect);
+  const masked = all.length > pathLength ? all.replace(equalValues, '?').replace(equalRows, '$1') : all;
+  const cache = isCut || masked.length > cachedLengthMax ? undefined : caches[dialect.name];
   let parsed = cache?.get(masked);
   if (parsed === undefined) {
     parsed = parse(masked, dialect, isCut);
