@@ -147,9 +147,8 @@ export interface Nemesis {
   /**
    * Properties that the target must have so that the fault is possible, with these options, and can be judged. Absent:
    * none. `hasCommands`: links of the target speak a protocol that names the kind of each request, such as `COMMIT`.
-   * `hasHttp`: some link may carry HTTP.
    */
-  requires?(options: PlannedFault['options'], hasCommands?: boolean, hasHttp?: boolean): readonly string[];
+  requires?(options: PlannedFault['options'], hasCommands?: boolean): readonly string[];
   /** What it does that is possible only with nodes that the harness starts itself, such as `loses packets`. */
   readonly needsOwnNodes?: string;
   /** It starts nodes with empty disks, so the driver must be able to empty them. */

@@ -51,7 +51,8 @@ export class Session {
       shape: shapeOf(scripts),
       purpose,
     };
-    if (effect !== 'none') head.mayWrite = true;
+    // A COMMIT of nothing is no read: its lost response must not count as one.
+    if (effect !== 'none' || statements.some(({ role }) => role === 'commit')) head.mayWrite = true;
     if (transaction !== undefined) head.transaction = transaction;
     const otherKinds = otherKindsOf(statements, command);
     if (otherKinds.length > 0) head.otherKinds = otherKinds;

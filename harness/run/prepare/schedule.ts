@@ -80,9 +80,8 @@ function refuseWithoutParts(
     spoken.has(undefined) ||
     protocols.some(({ name, standsForAny }) => standsForAny === true && spoken.has(name));
   const hasCommands = isUndeclared || protocols.some(({ name, hasCommands: has }) => has === true && spoken.has(name));
-  const hasHttp = isUndeclared || [...spoken].some((name) => name?.startsWith('http'));
   const missingFor = (name: string, options: PlannedFault['options']): readonly string[] => {
-    const needed = new Set<string>(entryNamed(nemeses, 'nemesis', name).requires?.(options, hasCommands, hasHttp));
+    const needed = new Set<string>(entryNamed(nemeses, 'nemesis', name).requires?.(options, hasCommands));
     if (options[choiceOption] === 'leaders') needed.add('leader');
     return [...needed].filter((part) => (target as unknown as Readonly<Record<string, unknown>>)[part] === undefined);
   };

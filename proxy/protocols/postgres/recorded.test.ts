@@ -83,7 +83,8 @@ it('knows the name and the transaction of a COMMIT before its response', () => {
   expect(work?.head.transaction).toBe('7.5');
   expect(work?.answer?.transaction).toBe('7.5');
   expect(poll?.head).toMatchObject({ name: 'COMMIT', purpose: 'idle' });
-  expect(poll?.head.mayWrite).toBeUndefined();
+  // Otherwise a fault that names COMMIT would take it for a read, whose lost response is a proof.
+  expect([poll?.head.mayWrite, poll?.answer?.effect]).toEqual([true, 'none']);
 });
 
 it('keeps the first word as the kind, and adds the verbs behind it', () => {
