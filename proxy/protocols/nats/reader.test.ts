@@ -135,7 +135,9 @@ describe('a request', () => {
       read(client(`CONNECT ${options}`), inbox, client(ask('_INBOX.a.1')))[1]?.head.offers;
     expect([offers('{}'), offers('{"no_responders": true}')]).toEqual([undefined, ['fail']]);
     const rewriting = createReader().rewrite?.(1, 'fail', linesOf(['PUB orders _INBOX.a.1 2', 'é']));
-    expect(rewriting?.request).toEqual(linesOf(['PUB _SEAMPROOF.nowhere _INBOX.a.1 2', 'é']));
+    expect(rewriting?.request).toEqual(
+      linesOf(['PUB _SEAMPROOF.a.subject.to.which.no.client.subscribes _INBOX.a.1 2', 'é']),
+    );
   });
 });
 

@@ -32,7 +32,8 @@ const ofServer: Grammar = new Map([
 const subscriptionsMax = 100_000;
 /** Pings wait like requests, under a name that no subject can have. */
 const pongSubject = ' ';
-const nowhere = '_SEAMPROOF.nowhere';
+/** It has many tokens, so that no stream or service with a subject such as `*.*` takes the message. */
+const nowhere = '_SEAMPROOF.a.subject.to.which.no.client.subscribes';
 const failOffered = ['fail'] as const;
 const done: ResponseSummary = { status: 200 };
 
