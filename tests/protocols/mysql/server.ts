@@ -46,7 +46,8 @@ export async function startMysql(
   };
   const hasDatabase = async (): Promise<boolean> => {
     const client = await createConnection({ host: '127.0.0.1', port, user: 'root' }).catch(() => undefined);
-    await client?.query('create database shop').finally(() => client.end());
+    await client?.query('create database shop');
+    await client?.end();
     return client !== undefined;
   };
   if (await becomes(hasDatabase, 120_000).catch(() => false)) return stop;
