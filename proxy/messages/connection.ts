@@ -145,13 +145,12 @@ export class MessageConnection implements CallerConnection {
 
   /** Passes on a part of a request, or of a one-way message of the callee. */
   #forward(direction: Direction, id: number, exchange: Exchange, part: Part): void {
-    const rewritten = rewriteRequest(this.#reader, id, exchange, part);
-    if (rewritten === undefined) return;
-    const { bytes } = rewritten;
+    const bytes = rewriteRequest(this.#reader, id, exchange, part);
+    if (bytes === undefined) return;
     const { isLast, cancels } = part;
     const { isOneWay } = exchange.request;
     const piece = { direction, isFirst: !exchange.isBegun, bytes: bytes.length, isOneWay };
-    const delay = rewritten.delay ?? delayOf(exchange.action, piece, this.#wait);
+    const delay = delayOf(exchange.action, piece, this.#wait);
     const queue = this.#queues[direction];
     exchange.isBegun = true;
     if (isLast === undefined && cancels === undefined) {

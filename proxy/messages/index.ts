@@ -21,14 +21,7 @@ export function messageProtocol(
     actions: ['hold', 'delay', 'slow', 'refuse', 'lose-response', 'silence', ...rewrites],
     hasCommands: true,
     accept: (caller, link) => {
-      const { edge, shared } = link;
-      const reader = read({
-        connection: link.connection,
-        edge,
-        shared,
-        connect: () => link.dial().connect(),
-      });
-      const connection = new MessageConnection(caller, link, described.name, reader);
+      const connection = new MessageConnection(caller, link, described.name, read(link));
       link.opened(connection);
       return connection;
     },

@@ -2,16 +2,12 @@
  * What a protocol with messages must know: where requests and responses begin and end among the bytes of a connection.
  * `messageProtocol` makes the rest of it.
  */
-import type { Socket } from 'node:net';
 import type { RequestMeaning, Rewrite } from '../../core/contracts/links.ts';
 import type { Darkness, RequestFacts } from '../../core/evidence/index.ts';
 import type { Link } from '../protocol.ts';
 
 /** `connection` makes names unique in the run, such as that of a transaction. */
-export interface ReaderContext extends Pick<Link, 'connection' | 'edge' | 'shared'> {
-  /** Opens another connection to the callee, which no fault hits and nothing records. The reader closes it. */
-  connect(): Socket;
-}
+export type ReaderContext = Pick<Link, 'connection' | 'edge' | 'shared'>;
 
 /**
  * Finds the requests and responses among the bytes of one connection. Each connection has its own. It never changes or
@@ -43,8 +39,6 @@ export interface MessageReader {
 export interface Rewriting {
   /** What the callee gets in place of the request. It must respond to that, unless the request is one-way. */
   readonly request: Buffer;
-  /** The request waits until this settles, and so does everything behind it. */
-  readonly after?: Promise<unknown>;
   /** Gets all parts of the response together, and returns what the caller gets and the record says instead. */
   response?(bytes: Buffer, answer: ResponseSummary): { readonly bytes: Buffer; readonly answer: ResponseSummary };
 }

@@ -8,31 +8,18 @@ const collectedBytesMax = 1024 * 1024;
 const sizeOf = (parts: readonly Buffer[]): number => parts.reduce((sum, { length }) => sum + length, 0);
 
 /** Returns what passes now; `undefined` while the rest of the request is awaited. */
-export function rewriteRequest(
-  reader: MessageReader,
-  id: number,
-  exchange: Exchange,
-  part: Part,
-): { readonly bytes: Buffer; readonly delay?: Promise<void> } | undefined {
+export function rewriteRequest(reader: MessageReader, id: number, exchange: Exchange, part: Part): Buffer | undefined {
   const does = exchange.action?.does;
-  if ((does !== 'fail' && does !== 'redeliver') || exchange.isBegun) return part;
+  if ((does !== 'fail' && does !== 'redeliver') || exchange.isBegun) return part.bytes;
   exchange.collected.push(part.bytes);
   const isPossible = exchange.request.offers?.includes(does) === true && part.cancels === undefined;
   if (isPossible && part.isLast === undefined && sizeOf(exchange.collected) <= collectedBytesMax) return undefined;
   const bytes = Buffer.concat(exchange.collected.splice(0));
   const rewriting = isPossible && part.isLast !== undefined ? reader.rewrite?.(id, does, bytes) : undefined;
   exchange.rewriting = rewriting;
-  if (rewriting === undefined) {
-    exchange.action = undefined;
-    return { bytes };
-  }
-  const { request, after } = rewriting;
-  return after === undefined
-    ? { bytes: request }
-    : { bytes: request, delay: Promise.allSettled([after]).then(nothing) };
+  if (rewriting === undefined) exchange.action = undefined;
+  return rewriting?.request ?? bytes;
 }
-
-const nothing = (): void => undefined;
 
 /** Returns what passes now; `undefined` while the rest of the response is awaited. */
 export function rewriteResponse(

@@ -1,6 +1,5 @@
 /** Recorded conversations between real clients and servers, and what must hold for every reader of them. */
 import { readFileSync } from 'node:fs';
-import { Socket } from 'node:net';
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { cases, firstSeed } from '../../../tests/test-support/cases.ts';
@@ -31,7 +30,6 @@ export function contexts(): () => ReaderContext {
     connection: ++connection,
     edge: { from: 'caller', to: 'callee' },
     shared,
-    connect: () => new Socket(),
   });
 }
 
