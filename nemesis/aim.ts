@@ -5,7 +5,7 @@ import { type LinkSelector, linkNameOf } from './select-links.ts';
 const namedLinksMax = 3;
 const namedKindsMax = 6;
 
-export interface Aim extends Pick<LinkSelector, 'namesKind'> {
+export interface Aim extends Pick<LinkSelector, 'namesKind' | 'isChatter'> {
   matches(request: RequestView): boolean;
   readonly passedOver: NonNullable<FaultRule['passedOver']>;
   /** Returns the detail of a proof: `found`, or why there was nothing to find. */
@@ -19,6 +19,7 @@ export function takeAim(links: LinkSelector): Aim {
   let hasMatched = false;
   return {
     namesKind: links.namesKind,
+    isChatter: links.isChatter,
     matches(request) {
       const isMatch = links.matches(request);
       const other = links.byName === true ? request.name : request.kind;

@@ -39,6 +39,11 @@ export interface LinkSelector {
   /** What it is aimed at, if that is a certain kind of request, but not what the target calls an effect. */
   readonly otherKind?: string;
   matches(request: SelectableRequest): boolean;
+  /**
+   * Would a fault at this request mean nothing? That is so for a COMMIT of nothing, and for heartbeats and polls unless
+   * the fault names them.
+   */
+  isChatter(request: Pick<RequestView, 'purpose' | 'mayWrite' | 'isPoll'>): boolean;
   /** Can a request on this link match? */
   covers(edge: EdgeName): boolean;
 }
@@ -93,6 +98,7 @@ export function selectLinks(
   const name = wanted('name');
   const kind = name !== '' && wanted('kind') === requestKinds.effect ? '' : wanted('kind');
   const prefix = wanted('key');
+  const isExplicit = name !== '' || (kind !== '' && kind !== requestKinds.effect);
   const byMethod = kind === requestKinds.effect && target.unclassified === true;
   const meansAnyWrite = kind === requestKinds.effect && (byMethod || to !== undefined);
   const named = byMethod ? 'writes' : `${kind} ${name}`.trim();
@@ -110,6 +116,8 @@ export function selectLinks(
     ...(named === '' || named === requestKinds.effect ? {} : { otherKind: named }),
     namesKind: kind !== requestKinds.effect,
     byName: name !== '',
+    isChatter: ({ purpose, mayWrite, isPoll }) =>
+      isExplicit ? purpose === 'idle' && mayWrite === true : purpose === 'idle' || isPoll === true,
     allowsTurns: (kind === '' || meansAnyWrite) && name === '' && prefix === '',
     matches: (request) =>
       covers(request.edge) &&

@@ -57,6 +57,7 @@ export function viewRequest(
   view.purpose = meaning.purpose ?? 'work';
   copyDetails(view, meaning, undefined);
   if (meaning.mayWrite === true) view.mayWrite = true;
+  if (meaning.isPoll === true) view.isPoll = true;
   if (meaning.isOneWay === true) view.isOneWay = true;
   if (meaning.otherKinds !== undefined) view.otherKinds = meaning.otherKinds;
   if (meaning.offers !== undefined) view.offers = meaning.offers;

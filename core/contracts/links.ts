@@ -52,6 +52,8 @@ export type Rewrite = 'fail' | 'redeliver';
 export interface RequestMeaning extends Omit<RequestFacts, 'effect'> {
   /** It asks for a change. Only the response tells whether there was one. */
   readonly mayWrite?: boolean;
+  /** It asks for work that is mostly not there, and writes only if there is some. */
+  readonly isPoll?: boolean;
   /** Further values of `kind` that mean it, such as `INSERT` for `WITH … INSERT`. */
   readonly otherKinds?: readonly string[];
   /** No response will come. */

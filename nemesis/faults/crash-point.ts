@@ -91,7 +91,8 @@ async function inject(fault: PlannedFault, context: NemesisContext, signal: Abor
     decide(request) {
       // The clients of the harness are no nodes.
       if (!isWaiting || !context.target.nodes.includes(nodeOf(request))) return undefined;
-      if (when === 'before') return aim.matches(request) && isTheOne(request) ? before : undefined;
+      if (when === 'before')
+        return aim.matches(request) && !aim.isChatter(request) && isTheOne(request) ? before : undefined;
       return effects.matches(request)
         ? { label, does: 'lose-response', choose: (seen) => after(request, seen) }
         : undefined;

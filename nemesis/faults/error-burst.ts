@@ -63,7 +63,9 @@ async function inject(fault: PlannedFault, context: NemesisContext, signal: Abor
     passedOver: aim.passedOver,
     decide(request) {
       if (!aim.matches(request) || (count > 0 && chosen >= count) || context.random() >= share) return undefined;
-      chosen += 1;
+      const isChatter = aim.isChatter(request);
+      if (isChatter && count > 0) return undefined;
+      if (!isChatter) chosen += 1;
       recorder.hit(linkNameOf(request));
       return action;
     },
@@ -74,10 +76,11 @@ async function inject(fault: PlannedFault, context: NemesisContext, signal: Abor
     removeRule();
     stopListening();
   }
+  const holds = failed > 0 && chosen > 0;
   recorder.prove(
     `the proxy ${status === reset ? 'reset' : `responded with ${status === transient ? 'a transient error' : status} to`} requests on ${links.description}`,
-    failed > 0,
-    aim.explain(failed > 0, `${failed} requests`),
+    holds,
+    aim.explain(holds, `${failed} requests${failed > 0 && !holds ? ', all of them idle' : ''}`),
   );
   return recorder.close(facts.errorBurst, { status, failedCalls: failed });
 }

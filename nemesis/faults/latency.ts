@@ -68,7 +68,8 @@ async function inject(fault: PlannedFault, context: NemesisContext, signal: Abor
   const removeRule = context.plane.addRule({
     id: fault.id,
     decide(request) {
-      if (!links.matches(request) || (count > 0 && delayedRequests >= count)) return undefined;
+      if (!links.matches(request) || (count > 0 && (delayedRequests >= count || links.isChatter(request))))
+        return undefined;
       recorder.hit(linkNameOf(request));
       delayedRequests += 1;
       return {

@@ -48,7 +48,7 @@ async function inject(fault: PlannedFault, context: NemesisContext, signal: Abor
     does: 'refuse',
     passedOver: aim.passedOver,
     decide(request): FaultAction | undefined {
-      if (!aim.matches(request) || chosen >= count) return undefined;
+      if (!aim.matches(request) || aim.isChatter(request) || chosen >= count) return undefined;
       chosen += 1;
       recorder.hit(linkNameOf(request));
       const loss = losses.next();

@@ -21,6 +21,9 @@ export interface Effects {
 export function watchEffects(aim: Aim): Effects {
   const followed = new Set<string>();
   let ineffective = 0;
+  const follow = (transaction: string | undefined): void => {
+    if (transaction !== undefined && followed.size < followedMax) followed.add(transaction);
+  };
   const isDone = (request: RequestView, seen: SeenResponse | undefined): boolean => {
     const { command, mayWrite } = request;
     if (seen === undefined) return aim.namesKind && mayWrite !== true;
@@ -28,16 +31,19 @@ export function watchEffects(aim: Aim): Effects {
     // In HTTP, `classify` may call anything an effect, even a GET.
     if (seen.effect === 'applied' || command === undefined || request.kind !== command) return true;
     // Where the fault names a read, or the server doesn't tell, the lost response is all that can be asked for.
-    return aim.namesKind;
+    return aim.namesKind && !aim.isChatter({ purpose: seen.purpose ?? request.purpose ?? 'work' });
   };
   return {
-    matches: (request) =>
-      request.isOneWay !== true &&
-      ((request.mayWrite === true && followed.has(request.transaction ?? '')) || aim.matches(request)),
+    matches(request) {
+      if (request.isOneWay === true) return false;
+      const isWrite = request.mayWrite === true;
+      if (!aim.matches(request)) return isWrite && followed.has(request.transaction ?? '');
+      // In a pipeline, the COMMIT is sent before this response comes.
+      if (isWrite) follow(request.transaction);
+      return true;
+    },
     counts(request, seen) {
-      const transaction = seen?.transaction ?? request.transaction;
-      if (seen?.effect === 'pending' && transaction !== undefined && followed.size < followedMax)
-        followed.add(transaction);
+      if (seen?.effect === 'pending') follow(seen.transaction);
       const holds = seen?.effect !== 'pending' && isDone(request, seen);
       if (!holds) ineffective += 1;
       return holds;

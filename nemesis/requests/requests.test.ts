@@ -107,6 +107,33 @@ describe('lost-response', () => {
   });
 });
 
+it('lost-response follows a write to a commit that is sent with it', async () => {
+  const world = createWorld();
+  world.every(100, () => {
+    const transaction = String(world.nowMs());
+    void world.call(sql('INCR', { effect: 'pending', transaction }));
+    void world.call(sql('EXEC', { transaction }));
+  });
+  expect(allHold(await world.inject(lostResponse, { kind: 'INCR' }))).toBe(true);
+});
+
+describe.each([
+  { nemesis: lostRequest, options: {} },
+  { nemesis: crashPoint, options: { when: 'before' } },
+  { nemesis: errorBurst, options: { status: 'reset' } },
+  { nemesis: errorBurst, options: { status: 'reset', count: 1 } },
+])('$nemesis.name with $options', ({ nemesis, options }) => {
+  it.each<[string, Record<string, string>, FakeCall, boolean]>([
+    ['a COMMIT of nothing', { kind: 'COMMIT' }, sql('COMMIT', { purpose: 'idle' }), false],
+    ['a COMMIT of something', { kind: 'COMMIT' }, sql('COMMIT'), true],
+    ['a poll that it does not name', {}, sql('BRPOP', { isPoll: true }), false],
+    ['a poll that it names', { kind: 'BRPOP' }, sql('BRPOP', { isPoll: true }), true],
+    ['a heartbeat that it does not name', { kind: '' }, sql('PING', { mayWrite: false, purpose: 'idle' }), false],
+  ])('is judged rightly at %s', async (_, aim, call, isProven) => {
+    expect(allHold(await sending(unclassified(), call).inject(nemesis, { ...options, ...aim }))).toBe(isProven);
+  });
+});
+
 describe('lost-request', () => {
   it.each(['reset', 'close', 'silence'])('keeps `count` requests from the callee, by %s', async (how) => {
     const world = sending(unclassified(), sql('SELECT'), sql('INSERT'));

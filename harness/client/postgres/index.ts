@@ -27,8 +27,11 @@ const promised = {
   serializable: 'serializable',
 } as const;
 
-/** SQLSTATE of a server that is read-only, out of resources, shutting down or unable to use its disk. */
-const outageStates = /^(?:25006|53|57P|58)/;
+/**
+ * SQLSTATE of a server that is read-only, out of resources, shutting down, unable to use its disk, or that gave up
+ * waiting, as for a lock that is never released.
+ */
+const outageStates = /^(?:25006|53|55P03|57|58)/;
 
 /** For `client` of a target. Its functions then get a connection: `(operation, db) => db.query('select …')`. */
 export function postgres(options: PostgresOptions = {}): OwnClient<Postgres> {

@@ -140,6 +140,7 @@ describe('connections of a client', () => {
 test.each([
   [redis(), new Error('READONLY You cannot write against a replica.'), 'unavailable'],
   [redis(), new Error('WRONGTYPE Operation against a key'), 'refused'],
+  [postgres(), Object.assign(new Error('lock timeout'), { code: '55P03' }), 'unavailable'],
   [postgres(), Object.assign(new Error('read-only transaction'), { code: '25006' }), 'unavailable'],
   [postgres(), Object.assign(new Error('could not serialize'), { code: '40001' }), 'refused'],
 ])('a refusal is an answer only if it is about the request (%#)', async (client, error, code) => {

@@ -48,7 +48,7 @@ export class Meanings {
       this.#queued = new Set();
     }
     const queued = this.#queued;
-    if (queued === undefined) return { name, purpose, mayWrite, ids };
+    if (queued === undefined) return { name, purpose, mayWrite, ids, isPoll: polls.test(method) };
     const transaction = `${this.#connection}.${this.#transactions}`;
     if (method === 'EXEC' || method === 'DISCARD' || method === 'RESET') this.#queued = undefined;
     else if (mayWrite && queued.size < namedInExecMax) queued.add(name);
