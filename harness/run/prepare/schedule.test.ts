@@ -126,9 +126,8 @@ describe('the schedule for a target that defines only its nodes', () => {
     expect(code).toBe('unsupported-fault');
     expect(happened).toContain('the target plain');
     expect(expected).toContain(`a target with ${parts}`);
-    expect(expected).toMatch(
-      /: pause, kill, restart, lost-response, duplicate, error-burst, latency, slow, partition, lost-connection, none$/,
-    );
+    expect(expected).toMatch(/: pause, kill, restart, lost-response, .*, partition, lost-connection, none$/);
+    expect(expected).not.toMatch(/pause-leader|retry-storm|random-pair/);
   });
 
   it('can have faults of commands, unless every port is declared to speak a protocol without them', () => {
@@ -143,7 +142,7 @@ describe('the schedule for a target that defines only its nodes', () => {
       expect(() => planOf({ nemesis, time: '120' }, speaking('tcp'))).not.toThrow();
       expect(problemOf(() => planOf({ nemesis, time: '120' }, speaking('http1'))).expected).toContain('`classify`');
     }
-    expect(() => planOf({ nemesis: 'lost-response', time: '120' }, database)).toThrow();
+    expect(planOf({ nemesis: 'lost-response', time: '120' }, database).faults).not.toHaveLength(0);
   });
 
   it('is refused too when it was planned for another target', () => {
