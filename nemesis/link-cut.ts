@@ -36,7 +36,6 @@ export async function cutLinks({
   };
   const cutAt = context.now();
   const cut = context.plane.cut(directionsOf);
-  recorder.hit(...cut.links);
   context.note(partition.description);
   let through = 0;
   const duringCut = (time: number | undefined): boolean => time !== undefined && time > cutAt;
@@ -52,6 +51,7 @@ export async function cutLinks({
     await context.sleep(durationMs, signal).catch(() => undefined);
   } finally {
     stopListening();
+    recorder.hit(...cut.links);
     waiting = cut.heal();
   }
   recorder.prove(

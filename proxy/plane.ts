@@ -5,11 +5,10 @@
 import type { Socket } from 'node:net';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { defaultHeaderNames, type HeaderNames } from '../core/contracts/headers.ts';
-import type { Address, Classify, Direction, EdgeName, FaultPlane } from '../core/contracts/links.ts';
+import type { Callee, Classify, Direction, EdgeName, FaultPlane } from '../core/contracts/links.ts';
 import type { ConnectionRecord, TrafficRecord } from '../core/evidence/index.ts';
 import { httpUrl } from '../core/util/http-url.ts';
 import { Breaks } from './breaks.ts';
-import { ConnectionRecorder } from './connection-recorder.ts';
 import { dialTo } from './dial.ts';
 import { LinkListener } from './listener.ts';
 import type { Candidates } from './opening/choose.ts';
@@ -17,6 +16,7 @@ import type { LinkTls } from './opening/index.ts';
 import { PartitionSwitch } from './partition-switch.ts';
 import { Presence } from './presence.ts';
 import type { LinkConnection, LinkProtocol, SharedLink, UnnumberedRecord } from './protocol.ts';
+import { Route, type ShutDirection } from './route.ts';
 import { Rules } from './rules.ts';
 
 const closeWithinMs = 1000;
@@ -37,14 +37,17 @@ export interface ProxyPlaneOptions {
   readonly onConnection?: (record: ConnectionRecord) => void;
 }
 
-export interface ListenOn {
+export interface Spoken {
+  /** What is spoken there. Default: the protocol of the proxies. */
+  readonly protocol?: LinkProtocol;
+  readonly tls?: LinkTls;
+}
+
+export interface ListenOn extends Spoken {
   /** Default: 127.0.0.1. Callers with their own loopback interface, such as containers, need another address. */
   readonly host?: string;
   /** Default: any free port. */
   readonly port?: number;
-  /** What is spoken there. Default: the protocol of the proxies. */
-  readonly protocol?: LinkProtocol;
-  readonly tls?: LinkTls;
 }
 
 export interface OpenEdge {
@@ -54,9 +57,18 @@ export interface OpenEdge {
   readonly port: number;
 }
 
+export interface OpenLink {
+  /** Takes over a caller that has connected elsewhere. Its socket must be half-open. */
+  admit(caller: Socket): void;
+  /** Opens one more listener that leads into the link. */
+  listen(listenOn?: Pick<ListenOn, 'host' | 'port'>): Promise<OpenEdge>;
+}
+
 export interface ProxyPlane extends FaultPlane {
+  /** The route of a caller to one port of a node. The first call makes it, and faults that are under way cover it. */
+  link(edge: EdgeName, target: Callee, spoken?: Spoken): OpenLink;
   /** Opens the route of a caller to one port of a node. Each can be opened once. */
-  openEdge(edge: EdgeName, target: Address, listenOn?: ListenOn): Promise<OpenEdge>;
+  openEdge(edge: EdgeName, target: Callee, listenOn?: ListenOn): Promise<OpenEdge>;
   /**
    * Listens at one address for all callers of a port that have a route there already. `callerOf` tells who has
    * connected; a caller that can't be found has gone by then.
@@ -77,14 +89,10 @@ export interface ProxyPlane extends FaultPlane {
 
 export type CallerOf = (caller: Socket) => Promise<string | undefined>;
 
-interface Route {
-  /** `from->to`. A node with several ports has as many routes with this name. */
-  readonly name: string;
-  readonly edge: EdgeName;
-  readonly switches: Readonly<Record<Direction, PartitionSwitch>>;
-  readonly listener: LinkListener;
-  readonly callee: Presence;
-  readonly recorder: ConnectionRecorder;
+/** A fault that cuts links. It also covers those that are made while it lasts. */
+interface Cut {
+  readonly directionsOf: (edge: EdgeName) => readonly Direction[];
+  readonly shut: ShutDirection[];
 }
 
 export function createProxyPlane(options: ProxyPlaneOptions): ProxyPlane {
@@ -95,6 +103,7 @@ export function createProxyPlane(options: ProxyPlaneOptions): ProxyPlane {
   /** By `from->to:port`, with the port of the callee. */
   const routes = new Map<string, Route>();
   const listeners = new Map<string, LinkListener>();
+  const cuts = new Set<Cut>();
   const fronts: LinkListener[] = [];
   const callees = new Map<string, Presence>();
   const memories = new Map<string, Candidates['memory']>();
@@ -111,14 +120,14 @@ export function createProxyPlane(options: ProxyPlaneOptions): ProxyPlane {
     for (const observer of observers) observer(numbered);
   };
 
-  const calleeAt = (target: Address): Presence => {
+  const calleeAt = (target: Callee): Presence => {
     const address = `${target.host}:${target.port}`;
-    const callee = callees.get(address) ?? new Presence(target);
+    const callee = callees.get(address) ?? new Presence(dialTo(target));
     callees.set(address, callee);
     return callee;
   };
 
-  const linkTo = (edge: EdgeName, target: Address, callee: Presence): SharedLink => ({
+  const linkTo = (edge: EdgeName, target: Callee, callee: Presence): SharedLink => ({
     edge,
     target,
     dial: dialTo(target),
@@ -140,6 +149,41 @@ export function createProxyPlane(options: ProxyPlaneOptions): ProxyPlane {
     closed: (connection) => void connections.delete(connection),
   });
 
+  const cover = ({ directionsOf, shut }: Cut, route: Route): void =>
+    void shut.push(...directionsOf(route.edge).map((direction) => route.shut(direction)));
+
+  const idOf = ({ from, to }: EdgeName, port: number): string => `${from}->${to}:${port}`;
+
+  const routeTo = (edge: EdgeName, target: Callee, { protocol = options.protocol, tls = {} }: Spoken): Route => {
+    const known = routes.get(idOf(edge, target.port));
+    if (known !== undefined) return known;
+    const callee = calleeAt(target);
+    const calleePort = `${edge.to}:${target.port}`;
+    const memory = memories.get(calleePort) ?? {};
+    memories.set(calleePort, memory);
+    const route = new Route(callee, {
+      link: linkTo(edge, target, callee),
+      candidates: { declared: protocol, known: options.known ?? [], memory },
+      tls,
+      rules,
+      breaks,
+      onClosed: (record) => options.onConnection?.(record),
+    });
+    routes.set(idOf(edge, target.port), route);
+    for (const cut of cuts) cover(cut, route);
+    return route;
+  };
+
+  const listen = async (route: Route, { host = '127.0.0.1', port }: ListenOn): Promise<OpenEdge> => {
+    if (closed) throw new Error(`Cannot open link ${route.name}: the proxies are closed.`);
+    const listener = route.addListener(host, port);
+    const listening = await listener.open();
+    if (closed) throw new Error(`Cannot open link ${route.name}: the proxies were closed in the meantime.`);
+    const url = httpUrl({ host, port: listening });
+    listeners.set(url, listener);
+    return { url, host, port: listening };
+  };
+
   return {
     addRule: (rule) => rules.add(rule),
 
@@ -150,24 +194,17 @@ export function createProxyPlane(options: ProxyPlaneOptions): ProxyPlane {
       ),
 
     cut(directionsOf) {
-      const shut = [...routes.values()].flatMap(({ name, edge, switches, recorder, listener }) =>
-        directionsOf(edge).map((direction) => {
-          recorder.cut();
-          const partitionSwitch = switches[direction];
-          // A silent caller counts on a link that is in use, because it may be waiting for the callee's greeting.
-          const isHolding = (): boolean =>
-            partitionSwitch.isHolding &&
-            (partitionSwitch.hasHeldBytes || listener.hasPendingBytes || recorder.hasCarriedBytes);
-          return { name, isHolding, open: partitionSwitch.shut() };
-        }),
-      );
-      for (const { listener } of routes.values()) listener.regulate();
+      const cut: Cut = { directionsOf, shut: [] };
+      cuts.add(cut);
+      for (const route of routes.values()) cover(cut, route);
       return {
-        links: [...new Set(shut.map(({ name }) => name))],
+        get links() {
+          return [...new Set(cut.shut.map(({ name }) => name))];
+        },
         heal: () => {
-          const holding = new Set(shut.filter(({ isHolding }) => isHolding()).map(({ name }) => name));
-          for (const { open } of shut) open();
-          for (const { listener } of routes.values()) listener.regulate();
+          cuts.delete(cut);
+          const holding = new Set(cut.shut.filter(({ isHolding }) => isHolding()).map(({ name }) => name));
+          for (const { open } of cut.shut) open();
           return holding.size;
         },
       };
@@ -181,39 +218,19 @@ export function createProxyPlane(options: ProxyPlaneOptions): ProxyPlane {
 
     watches: ({ from, to }) => [...routes.values()].some(({ name }) => name === `${from}->${to}`),
 
-    async openEdge(edge, target, { host = '127.0.0.1', port, protocol = options.protocol, tls = {} } = {}) {
-      const name = `${edge.from}->${edge.to}`;
-      const id = `${name}:${target.port}`;
-      if (closed) throw new Error(`Cannot open link ${name}: the proxies are closed.`);
-      if (routes.has(id)) throw new Error(`Link ${name} is already open; each link has one proxy.`);
-      const switches = { request: new PartitionSwitch(), response: new PartitionSwitch() };
-      const callee = calleeAt(target);
-      const calleePort = `${edge.to}:${target.port}`;
-      const memory = memories.get(calleePort) ?? {};
-      memories.set(calleePort, memory);
-      const recorder = new ConnectionRecorder({
-        link: linkTo(edge, target, callee),
-        switches,
-        candidates: { declared: protocol, known: options.known ?? [], memory },
-        tls,
-        rules,
-        breaks,
-        onClosed: (record) => options.onConnection?.(record),
-      });
-      const listener = new LinkListener({
-        host,
-        port,
-        requests: switches.request,
-        callee,
-        accept: (caller) => recorder.accept(caller),
-      });
-      routes.set(id, { name, edge, switches, listener, callee, recorder });
+    link(edge, target, spoken = {}) {
+      const route = routeTo(edge, target, spoken);
+      return {
+        admit: (caller) => (closed ? void caller.destroy() : route.admit(caller)),
+        listen: (listenOn = {}) => listen(route, listenOn),
+      };
+    },
+
+    async openEdge(edge, target, listenOn = {}) {
+      const id = idOf(edge, target.port);
+      if (routes.has(id)) throw new Error(`Link ${edge.from}->${edge.to} is already open; each link has one proxy.`);
       try {
-        const listening = await listener.open();
-        if (closed) throw new Error(`Cannot open link ${name}: the proxies were closed in the meantime.`);
-        const url = httpUrl({ host, port: listening });
-        listeners.set(url, listener);
-        return { url, host, port: listening };
+        return await listen(routeTo(edge, target, listenOn), listenOn);
       } catch (error) {
         routes.delete(id);
         throw error;
@@ -231,8 +248,8 @@ export function createProxyPlane(options: ProxyPlaneOptions): ProxyPlane {
         const route = toPort.find(({ edge }) => edge.from === from);
         // A caller that has gone already may have left a message. The proxy lets it pass unless a fault cuts off one of
         // the callers.
-        if (route !== undefined) route.listener.admit(caller);
-        else if (toPort.every(({ switches }) => !switches.request.isShut)) first.listener.admit(caller);
+        if (route !== undefined) route.admit(caller);
+        else if (toPort.every(({ isCut }) => !isCut)) first.admit(caller);
         else caller.resetAndDestroy();
       };
       const front = new LinkListener({
@@ -259,7 +276,7 @@ export function createProxyPlane(options: ProxyPlaneOptions): ProxyPlane {
     async close() {
       closed = true;
       for (const callee of callees.values()) callee.close();
-      for (const listener of [...fronts, ...[...routes.values()].map((route) => route.listener)]) listener.close();
+      for (const listening of [...fronts, ...routes.values()]) listening.close();
       for (const connection of [...connections]) connection.abort();
       // Their sockets close a moment later, and are recorded then.
       await Promise.race([

@@ -2,22 +2,21 @@
  * Knows whether a callee accepts connections. All links to one port of a node share this, so that a node that is down
  * is asked only once.
  */
-import { connect } from 'node:net';
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { Address } from '../core/contracts/links.ts';
+import type { Dial } from './dial.ts';
 
 const askAgainMs = 25;
 const answerMs = 1000;
 
 export class Presence {
-  readonly #target: Address;
+  readonly #dial: Dial;
   readonly #changed: (() => void)[] = [];
   #isDown = false;
   #isAsking = false;
   #closed = false;
 
-  constructor(target: Address) {
-    this.#target = target;
+  constructor(dial: Dial) {
+    this.#dial = dial;
   }
 
   get isDown(): boolean {
@@ -32,7 +31,7 @@ export class Presence {
   async doubt(): Promise<void> {
     if (this.#isAsking) return;
     this.#isAsking = true;
-    while (!this.#closed && (await refuses(this.#target))) {
+    while (!this.#closed && (await refuses(this.#dial))) {
       this.#become(true);
       await sleep(askAgainMs, undefined, { ref: false });
     }
@@ -52,9 +51,9 @@ export class Presence {
 }
 
 /** Only a refusal is one. A callee that is paused or out of reach doesn't refuse. */
-function refuses(target: Address): Promise<boolean> {
+function refuses(dial: Dial): Promise<boolean> {
   return new Promise((resolve) => {
-    const socket = connect(target);
+    const socket = dial().connect();
     socket.setTimeout(answerMs, () => socket.destroy());
     socket.on('connect', () => socket.destroy());
     socket.on('error', (error: NodeJS.ErrnoException) => resolve(error.code === 'ECONNREFUSED'));

@@ -171,6 +171,8 @@ export interface NodeExit {
   readonly exit: string;
   /** True when the driver was asked to end the node. */
   readonly expected: boolean;
+  /** It ended by itself, and its restart policy starts it again. */
+  readonly restarts?: true;
 }
 
 /** A driver that also reports when a node exits, and when it can't reach its nodes any more. */

@@ -1,3 +1,4 @@
+import type { Socket } from 'node:net';
 import type { Effect, RequestFacts, TrafficRecord } from '../evidence/index.ts';
 
 /** The address that a connection goes to. */
@@ -6,6 +7,18 @@ export interface Address {
   readonly port: number;
   /** The address that the callee sees as its caller's. Absent: the system chooses. */
   readonly localAddress?: string;
+}
+
+/** Two steps, so that the protocol can listen to the socket first, and wait while the link is cut. */
+export interface Dialling {
+  /** Emits `connect` once the callee has accepted. What is written after `connect()` waits for that. */
+  readonly socket: Socket;
+  connect(): Socket;
+}
+
+export interface Callee extends Address {
+  /** Reaches it where no route leads to its address. A refusal is an error with the code `ECONNREFUSED`. */
+  readonly dial?: () => Dialling;
 }
 
 /** Names a link by its caller and its receiver. Callers are nodes, and also `client` and `harness`. */
@@ -218,7 +231,7 @@ export type Direction = 'request' | 'response';
 
 /** A cut of links, open connections included. */
 export interface LinkCut {
-  /** `from->to` of each link that is cut. */
+  /** `from->to` of each link that is cut. Links that are first used during the cut are added. */
   readonly links: readonly string[];
   /**
    * Lets everything go that has waited. Returns how many links had something waiting, without those on which no byte

@@ -19,6 +19,7 @@ const coreFields = {
   name: text,
   description: text.optional(),
   files: z.array(text).optional(),
+  project: z.looseObject({ files: z.array(text), variablesOf: fn }, 'expected what compose() returns').optional(),
   options: z
     .record(
       z.string(),

@@ -5,6 +5,7 @@
  */
 
 import type { Addresses } from '../../core/contracts/addresses.ts';
+import type { ComposeProject } from '../../core/contracts/project.ts';
 import type { LogRecord, TrafficRecord } from '../../core/evidence/index.ts';
 import type { NodeFaultSwitch } from '../../nemesis/index.ts';
 import type { Classify, HeaderNames } from '../../proxy/index.ts';
@@ -128,6 +129,8 @@ export interface Target extends ClientProperties {
   readonly description: string;
   /** Files on this machine that nodes need. When nodes run on another machine, the driver copies the files there. */
   readonly files: readonly string[];
+  /** The compose project that the nodes are the services of. `compose()` sets it. */
+  readonly project?: ComposeProject;
   /** Options that only this target has. */
   readonly options?: Readonly<Record<string, TargetOption>>;
   /**

@@ -26,10 +26,19 @@ export interface ComposeOptions {
   readonly commands?: Readonly<Record<string, string>>;
   /** Services that the run doesn't need, such as a dashboard. */
   readonly without?: readonly string[];
+  /** Hosts outside the project that its containers may call, such as `api.pay.example`. They reach no others. */
+  readonly outside?: readonly string[];
+  /**
+   * Sources of bind mounts that containers get as they are, so that they can change your files. Others are copied.
+   * Relative paths start at the compose file.
+   */
+  readonly mountAsIs?: readonly string[];
 }
 
 interface Parts
-  extends Required<Pick<TargetDefinition, 'nodes' | 'ports' | 'options' | 'prepare' | 'start' | 'readyWithinMs'>> {
+  extends Required<
+    Pick<TargetDefinition, 'project' | 'nodes' | 'ports' | 'options' | 'prepare' | 'start' | 'readyWithinMs'>
+  > {
   /** By service. */
   readonly ready: Readonly<Record<string, string | Target['ready']>>;
 }
@@ -37,6 +46,8 @@ interface Parts
 const schema = z.strictObject({
   commands: z.record(z.string(), z.string().min(1)).optional(),
   without: z.array(z.string()).optional(),
+  outside: z.array(z.hostname('expected the name of a host, such as api.pay.example')).optional(),
+  mountAsIs: z.array(z.string().min(1)).optional(),
 });
 
 /** A relative path starts at the directory in which the command runs. Throws if the file can't be used. */
@@ -47,10 +58,9 @@ export function compose(location: string | URL, options: ComposeOptions = {}): P
     options,
     "compose('compose.yaml', { commands: { api: 'node server.js' }, without: ['grafana'] })",
   );
-  const { commands = {}, without = [] } = options;
-  const { defaults, servicesWith } = read(
-    typeof location === 'string' ? path.resolve(location) : fileURLToPath(location),
-  );
+  const { commands = {}, without = [], outside = [], mountAsIs = [] } = options;
+  const file = typeof location === 'string' ? path.resolve(location) : fileURLToPath(location);
+  const { defaults, servicesWith } = read(file);
   const all = servicesWith({});
   const unknown = [...Object.keys(commands), ...without].find((name) => !all.some((service) => service.name === name));
   if (unknown !== undefined)
@@ -73,6 +83,14 @@ export function compose(location: string | URL, options: ComposeOptions = {}): P
     );
   };
   return {
+    project: {
+      files: [file],
+      profiles: [],
+      without,
+      outside,
+      mountAsIs: mountAsIs.map((source) => path.resolve(path.dirname(file), source)),
+      variablesOf: (given) => variablesOf(given, defaults),
+    },
     nodes: () => services.map(({ name }) => ({ name, role: name })),
     ports: Object.fromEntries(services.flatMap((service) => portsOf(service).map((ports) => [service.name, ports]))),
     options: Object.fromEntries(
@@ -134,13 +152,10 @@ function read(file: string): ComposeFile {
     defaults,
     servicesWith: (options) =>
       explained(() => {
-        const chosen = Object.entries(options).flatMap(([name, value]) =>
-          value === '' || !defaults.has(name) ? [] : [[name, String(value)] as const],
-        );
         const values = {
           ...readVariables(path.join(directory, '.env')),
           ...process.env,
-          ...Object.fromEntries(chosen),
+          ...variablesOf(options, defaults),
         };
         return servicesIn(
           mapTexts(parsed, (text) => interpolate(text, values)),
@@ -149,6 +164,17 @@ function read(file: string): ComposeFile {
         );
       }),
   };
+}
+
+function variablesOf(
+  options: StartOptions['targetOptions'],
+  defaults: ComposeFile['defaults'],
+): Record<string, string> {
+  return Object.fromEntries(
+    Object.entries(options).flatMap(([name, value]) =>
+      value === '' || !defaults.has(name) ? [] : [[name, String(value)]],
+    ),
+  );
 }
 
 /** None for a service that listens nowhere, such as a worker. */
