@@ -20,6 +20,8 @@ export interface NodeStatus {
   readonly pid?: number;
   /** Exit code or signal name of the last exit. Absent while the node has not exited. */
   readonly exit?: string;
+  /** What the health check of its container says. Absent: the driver runs none. */
+  readonly health?: 'starting' | 'healthy' | 'unhealthy';
 }
 
 /** A link to cut. `request` drops everything on it, requests and responses. `response` drops only the responses. */
@@ -110,6 +112,8 @@ export interface Driver {
   pause(node: string): Promise<void>;
   resume(node: string): Promise<void>;
   status(node: string): Promise<NodeStatus>;
+  /** Brings the node's log in the run directory up to date. Absent: it always is. */
+  collectLog?(node: string): Promise<void>;
   /** Present only if each node has a network of its own. */
   readonly network?: NodeNetwork | undefined;
   /** Present only in runs with a fault that breaks the disks of any program. */

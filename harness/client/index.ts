@@ -20,7 +20,7 @@ export {
 } from './definition.ts';
 export { Effects } from './effects.ts';
 export { missingLibraries } from './libraries.ts';
-export { hostAndPortOf, placesOf, redirectsOf } from './places.ts';
+export { hostAndPortOf, placesOf, type Redirects, redirectsOf } from './places.ts';
 export { Refusal, refused } from './refusal.ts';
 export { type RunClientsOptions, runClients } from './run-clients.ts';
 export { type ClientStats, type FunctionStats, noStats, sumOfStats } from './stats.ts';

@@ -3,34 +3,20 @@ import { statSync } from 'node:fs';
 import path from 'node:path';
 import { defined } from '../../../core/util/defined.ts';
 import { InfrastructureError } from '../../../core/util/infrastructure-error.ts';
-import type { NodeAddress, NodePlace, NodeSpec, RunDriver } from '../../../drivers/index.ts';
+import type { NodePlace, NodeSpec, RunDriver } from '../../../drivers/index.ts';
 import type { LinkProtocol, ProxyPlane } from '../../../proxy/index.ts';
-import {
-  type DeploymentOptions,
-  portNumbers,
-  type StartCommand,
-  type Target,
-  type TargetNode,
-} from '../../targets/index.ts';
+import { type DeploymentOptions, portNumbers, type Target, type TargetNode } from '../../targets/index.ts';
 import { type Peers, peersByCaller, peersByName } from './peers.ts';
-import { certificateFor, commandToInstall, type IdentityOf, identities, tlsFilesIn } from './tls.ts';
+import type { Site } from './site.ts';
+import { type SpecOf, type Starting, startAll, startInOrder, startNode } from './start-in-order.ts';
+import { certificateFor, commandToInstall, identities, tlsFilesIn } from './tls.ts';
 
-export interface StartOptions {
-  readonly target: Target;
-  readonly driver: RunDriver;
+export interface StartOptions extends Starting {
   readonly plane: ProxyPlane;
   readonly protocols: readonly LinkProtocol[];
-  readonly deployment: DeploymentOptions;
 }
 
-/** Resolves once these nodes are ready. */
-type AwaitReady = (nodes: readonly TargetNode[]) => Promise<void>;
-
-export interface PreparedNodes {
-  /** The address at which the harness reaches each node. */
-  readonly addresses: ReadonlyMap<string, NodeAddress>;
-  readonly identityOf: IdentityOf;
-  start(awaitReady: AwaitReady): Promise<void>;
+export interface PreparedNodes extends Site {
   /** See `NodePlacement`. */
   hostOf(node: string): string;
   /** Starts a node that is down with an empty disk. `joins`: see `DeploymentOptions`. */
@@ -124,11 +110,6 @@ function refuseSharedAddresses({ name, ports }: Target, { name: driver, givesAdd
   );
 }
 
-type SpecOf = (
-  node: TargetNode,
-  command: (placement: Parameters<Target['start']>[1]) => StartCommand | undefined,
-) => NodeSpec | undefined;
-
 /** Tells commands of nodes where they run. */
 function commandsIn(
   places: ReadonlyMap<string, NodePlace>,
@@ -156,63 +137,4 @@ function commandsIn(
     const given = command(placement);
     return given === undefined ? undefined : { ...node, port: place.port, ...given };
   };
-}
-
-/** All nodes at once; or one role after the other, if the target prepares its nodes. */
-async function startInOrder(
-  options: StartOptions,
-  nodes: readonly TargetNode[],
-  specOf: SpecOf,
-  awaitReady: AwaitReady,
-): Promise<void> {
-  const { target, driver, deployment } = options;
-  if (target.prepare === undefined) {
-    const specs = nodes.map(
-      (node) => specOf(node, (placement) => target.start(node, placement, deployment)) as NodeSpec,
-    );
-    await startAll(specs, (spec) => driver.start(spec));
-    return;
-  }
-  if (driver.run === undefined) {
-    throw new InfrastructureError(
-      'deploy',
-      `the target ${target.name} has \`prepare\`, which the driver ${driver.name} can't do`,
-      '--driver local or docker; or prepare the node in its start command',
-    );
-  }
-  const roles = [...new Set(nodes.map(({ role }) => role))];
-  for (const role of roles) {
-    const ofRole = nodes.filter((node) => node.role === role);
-    await startAll(ofRole, (node) => startNode(node, options, specOf));
-    if (role !== roles.at(-1)) await awaitReady(ofRole);
-  }
-}
-
-/** Prepares one node, if its target says how, and starts it. */
-async function startNode(
-  node: TargetNode,
-  { target, driver, deployment }: StartOptions,
-  specOf: SpecOf,
-): Promise<void> {
-  const preparation = specOf(node, (placement) => target.prepare?.(node, placement, deployment));
-  if (preparation !== undefined) await driver.run?.(preparation);
-  await driver.start(specOf(node, (placement) => target.start(node, placement, deployment)) as NodeSpec);
-}
-
-/**
- * After a failure, waits for the other attempts before it rejects. So no node can start after the run has stopped all
- * others.
- */
-async function startAll<Item>(items: readonly Item[], start: (item: Item) => Promise<void>): Promise<void> {
-  const attempts = await Promise.allSettled(items.map(start));
-  const reasons = attempts.flatMap((attempt): readonly unknown[] =>
-    attempt.status === 'rejected' ? [attempt.reason] : [],
-  );
-  if (reasons.length === 0) return;
-  // Usually all nodes fail for the same reason, so the message contains each reason once.
-  const messages = [
-    ...new Set(reasons.map((reason) => (reason instanceof Error ? reason.message : String(reason)))),
-  ].join('; ');
-  const advice = reasons.find((reason) => reason instanceof InfrastructureError)?.advice;
-  throw new InfrastructureError('deploy', `the target did not deploy: ${messages}`, advice, { cause: reasons[0] });
 }

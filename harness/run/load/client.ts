@@ -9,7 +9,6 @@ import { messageOf } from '../../../core/util/message-of.ts';
 import {
   callsFor,
   placesOf,
-  redirectsOf,
   startThreadClient,
   type ThreadClient,
   type ThreadClientOptions,
@@ -43,17 +42,15 @@ export async function openClient(
 }
 
 function startThread(
-  { config, target, driver, observer, directory }: Run,
-  { nodes, addresses, clientUrls: endpoints }: Deployment,
+  { config, target, observer, directory }: Run,
+  { nodes, addresses, clientUrls: endpoints, redirects }: Deployment,
   options: Pick<ThreadClientOptions, 'file' | 'workload' | 'random'>,
 ): Promise<ThreadClient> {
-  const hostOf = (node: string): string | undefined =>
-    'attach' in driver ? undefined : driver.addresses?.nameOf(node);
   return startThreadClient({
     ...options,
     endpoints,
     nodes: placesOf(nodes, addresses, endpoints),
-    redirects: redirectsOf(addresses, endpoints, hostOf),
+    redirects,
     options: optionValuesOf(target, config.targetOptions),
     logFile: path.join(directory, runFiles.clientLog),
     note: observer.note,

@@ -1,0 +1,20 @@
+/** The nodes of a run where a driver has placed or found them. */
+import type { Callee } from '../../../core/contracts/links.ts';
+import type { NodeAddress } from '../../../drivers/index.ts';
+import type { Redirects } from '../../client/index.ts';
+import type { TargetNode } from '../../targets/index.ts';
+import type { IdentityOf } from './tls.ts';
+
+/** Resolves once these nodes are ready. */
+export type AwaitReady = (nodes: readonly TargetNode[]) => Promise<void>;
+
+export interface Site {
+  /** The address at which the harness reaches each node. */
+  readonly addresses: ReadonlyMap<string, NodeAddress>;
+  readonly identityOf: IdentityOf;
+  start(awaitReady: AwaitReady): Promise<void>;
+  /** How proxies reach the main port of a node. Absent: at its address. */
+  calleeOf?(node: string): Callee;
+  /** Further names and ports under which clients may call nodes. Is called once, after `start`. */
+  redirects?(): Promise<Redirects>;
+}

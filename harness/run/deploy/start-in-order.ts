@@ -1,0 +1,75 @@
+/** Prepares and starts nodes, each after those that it needs. */
+import { InfrastructureError } from '../../../core/util/infrastructure-error.ts';
+import type { NodeSpec, RunDriver } from '../../../drivers/index.ts';
+import type { DeploymentOptions, StartCommand, Target, TargetNode } from '../../targets/index.ts';
+import type { AwaitReady } from './site.ts';
+
+export interface Starting {
+  readonly target: Target;
+  readonly driver: RunDriver;
+  readonly deployment: DeploymentOptions;
+}
+
+export type SpecOf = (
+  node: TargetNode,
+  command: (placement: Parameters<Target['start']>[1]) => StartCommand | undefined,
+) => NodeSpec | undefined;
+
+/** All nodes at once; or one role after the other, if the target prepares its nodes. */
+export async function startInOrder(
+  options: Starting,
+  nodes: readonly TargetNode[],
+  specOf: SpecOf,
+  awaitReady: AwaitReady,
+): Promise<void> {
+  const { target, driver, deployment } = options;
+  if (target.prepare === undefined) {
+    const specs = nodes.map(
+      (node) => specOf(node, (placement) => target.start(node, placement, deployment)) as NodeSpec,
+    );
+    await startAll(specs, (spec) => driver.start(spec));
+    return;
+  }
+  if (driver.run === undefined) {
+    throw new InfrastructureError(
+      'deploy',
+      `the target ${target.name} has \`prepare\`, which the driver ${driver.name} can't do`,
+      '--driver local or docker; or prepare the node in its start command',
+    );
+  }
+  const roles = [...new Set(nodes.map(({ role }) => role))];
+  for (const role of roles) {
+    const ofRole = nodes.filter((node) => node.role === role);
+    await startAll(ofRole, (node) => startNode(node, options, specOf));
+    if (role !== roles.at(-1)) await awaitReady(ofRole);
+  }
+}
+
+/** Prepares one node, if its target says how, and starts it. */
+export async function startNode(
+  node: TargetNode,
+  { target, driver, deployment }: Starting,
+  specOf: SpecOf,
+): Promise<void> {
+  const preparation = specOf(node, (placement) => target.prepare?.(node, placement, deployment));
+  if (preparation !== undefined) await driver.run?.(preparation);
+  await driver.start(specOf(node, (placement) => target.start(node, placement, deployment)) as NodeSpec);
+}
+
+/**
+ * After a failure, waits for the other attempts before it rejects. So no node can start after the run has stopped all
+ * others.
+ */
+export async function startAll<Item>(items: readonly Item[], start: (item: Item) => Promise<void>): Promise<void> {
+  const attempts = await Promise.allSettled(items.map(start));
+  const reasons = attempts.flatMap((attempt): readonly unknown[] =>
+    attempt.status === 'rejected' ? [attempt.reason] : [],
+  );
+  if (reasons.length === 0) return;
+  // Usually all nodes fail for the same reason, so the message contains each reason once.
+  const messages = [
+    ...new Set(reasons.map((reason) => (reason instanceof Error ? reason.message : String(reason)))),
+  ].join('; ');
+  const advice = reasons.find((reason) => reason instanceof InfrastructureError)?.advice;
+  throw new InfrastructureError('deploy', `the target did not deploy: ${messages}`, advice, { cause: reasons[0] });
+}
