@@ -20,6 +20,7 @@ const coreFields = {
   description: text.optional(),
   files: z.array(text).optional(),
   project: z.looseObject({ files: z.array(text), variablesOf: fn }, 'expected what compose() returns').optional(),
+  services: fn.optional(),
   options: z
     .record(
       z.string(),

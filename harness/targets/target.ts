@@ -12,6 +12,7 @@ import type { Classify, HeaderNames } from '../../proxy/index.ts';
 import type { ClientProperties } from '../client/index.ts';
 import type { PipelineSetting } from '../config/index.ts';
 import type { Ports } from './ports.ts';
+import type { Services } from './services.ts';
 
 export interface TargetNode {
   readonly name: string;
@@ -131,6 +132,8 @@ export interface Target extends ClientProperties {
   readonly files: readonly string[];
   /** The compose project that the nodes are the services of. `compose()` sets it. */
   readonly project?: ComposeProject;
+  /** What the compose file says of the life of its services, under all options of the target. `compose()` sets it. */
+  services?(options: NonNullable<DeploymentOptions['targetOptions']>): Services;
   /** Options that only this target has. */
   readonly options?: Readonly<Record<string, TargetOption>>;
   /**

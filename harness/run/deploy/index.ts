@@ -1,5 +1,6 @@
 /** Deploys the target, or finds it when it already runs, and waits until every node is ready. */
 import { startScraping } from '../../signals/index.ts';
+import { optionValuesOf } from '../../targets/index.ts';
 import { entryNamed } from '../registry.ts';
 import type { Run } from '../run.ts';
 import { type Deployment, deploy as start } from './deployment.ts';
@@ -19,6 +20,13 @@ export async function deploy(run: Run): Promise<Deployment> {
   const nodeEnds = watchNodeEnds(run);
   run.atEnd(nodeEnds.stop);
   run.enter('deploy');
+  const services = target.services?.(optionValuesOf(target, deploymentOptions.targetOptions));
+  const notApplied = 'prepare' in driver ? (services?.checkAsProcesses() ?? []) : [];
+  if (notApplied.length > 0)
+    run.remarks.add({
+      text: `not applied: ${notApplied.join(', ')}; services run as processes, unless you say --driver docker`,
+      preventsValid: false,
+    });
   const deployment = await start({
     target,
     driver,

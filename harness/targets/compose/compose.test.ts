@@ -47,6 +47,28 @@ describe('the services of a compose file', () => {
     expect((nodes as () => unknown)()).toEqual(['disk', 'db', 'api'].map((name) => ({ name, role: name })));
   });
 
+  it('are as many nodes as they have replicas', () => {
+    const { nodes } = composed('services: { a: { scale: 0 }, b: { deploy: { replicas: 2 } } }');
+    expect((nodes as () => unknown)()).toEqual(['b-1', 'b-2'].map((name) => ({ name, role: 'b' })));
+  });
+
+  it('come from a file and its override, or from just the files of a list', () => {
+    const beside = { 'compose.override.yml': '', 'ci.yaml': 'services: { app: { command: echo ci } }' };
+    const { directory, project } = composed('services: { app: { command: echo base } }', {}, beside);
+    const [main = '', override, ci = ''] = ['compose.yaml', ...Object.keys(beside)].map((name) =>
+      path.join(directory, name),
+    );
+    expect(project.files).toEqual([main, override]);
+    expect(compose(ci).project.files).toEqual([ci]);
+    expect(printedBy({ directory, ...compose([main, ci]) })).toBe('ci');
+  });
+
+  it('have the profiles of the option, else of COMPOSE_PROFILES', () => {
+    const profilesOf = (options: ComposeOptions) =>
+      composed('services: { app: {} }', options, { '.env': 'COMPOSE_PROFILES=a,b' }).project.profiles;
+    expect([profilesOf({}), profilesOf({ profiles: ['c'] })]).toEqual([['a', 'b'], ['c']]);
+  });
+
   it('have the TCP ports of their containers, however they are written', () => {
     const { ports } = composed(`services:
       api: { ports: [80, '8000:81', '127.0.0.1:8001-8002:82-83/tcp', '53:53/udp', { target: 84, published: 1 }, '[::1]:1:85'], expose: ['80', 86] }
@@ -112,8 +134,7 @@ describe('a compose file that cannot be used', () => {
     ['services: [', /compose\.yaml: .*line 1/],
     ['services: { a: { depends_on: [b] } }', /a depends on b, which is no service/],
     ['services: { a: { depends_on: [b] }, b: { depends_on: [a] } }', /depend on each other: a → b → a/],
-    ['services: { a: { extends: b } }', /services\.a\.extends: is not supported; `docker compose config`/],
-    ['services: { a: { deploy: { replicas: 3 } } }', /a has 3 replicas, but a service is one node/],
+    ['services: { a: { scale: many } }', /a: expected a number of replicas, got many/],
     ['services: { a: { ports: [http] } }', /a: expected a port such as/],
     ['services: { a: { env_file: none.env } }', /there is no .*none\.env/],
     [`services: { a: { command: "\${SEAM_NONE:?set it}" } }`, /SEAM_NONE has no value: set it/],
@@ -121,11 +142,7 @@ describe('a compose file that cannot be used', () => {
     expect(() => composed(text)).toThrow(message);
   });
 
-  it('says what to do about a service that only its image can start, and about a name that is no service', () => {
-    const { prepare } = composed('services: { db: { image: postgres }, app: { image: mysql }, api: { build: . } }');
-    expect(() => prepare({ name: 'db', role: 'db' }, placement, given())).toThrow(
-      /no `command` for app, api;.*commands: \{ app:.*--attach/,
-    );
+  it('is refused if an option names no service', () => {
     expect(() => composed('services: { app: {} }', { without: ['ap'] })).toThrow('there is no service ap, only app');
   });
 
@@ -150,6 +167,7 @@ it.each([
   [`$$A $\${A} $`, `$A \${A} $`],
   [`\${SECRET} \${NONE:-$SECRET}`, `$A\${A} $A\${A}`],
   [`\${constructor:-x}`, 'x'],
+  [`\${NONE:-{"a":{}}}|\${A:-{}}|}`, '{"a":{}}|1|}'],
 ])('variables are replaced as compose does it: %s', (text, replaced) => {
   expect(interpolate(text, { A: '1', EMPTY: '', SECRET: `$A\${A}` })).toBe(replaced);
 });

@@ -1,7 +1,8 @@
+import { statSync } from 'node:fs';
 import type { GivenCommand } from '../../definition.ts';
 import type { Port } from '../../ports.ts';
 import type { Placement } from '../../target.ts';
-import type { Service } from '../services.ts';
+import { type Service, sourceOf } from '../services.ts';
 
 /**
  * How the program of this machine stands in for a well-known image, where nodes are processes. Its version is that of
@@ -10,6 +11,16 @@ import type { Service } from '../services.ts';
 export interface Image {
   /** The port that others call, whether the compose file names it or not. */
   readonly port: Required<Pick<Port, 'port' | 'protocol'>>;
+  /** What a command passes to the server. `undefined`: it starts another program. */
+  optionsIn(command: readonly string[]): readonly string[] | undefined;
+  /** Finds the start of the server in a script. */
+  readonly inScript: RegExp;
+  /** Does the stand-in do what a mount at this path is for? `source`: see `Mount`. */
+  applies(target: string, source: string | undefined): boolean;
+  /** Variables that the image reads and the stand-in doesn't. */
+  readonly unreadVariables?: RegExp;
+  /** Why the stand-in would be another system than the image, for this service. */
+  obstacleTo?(service: Service): string | undefined;
   prepare?(service: Service, placement: Placement): GivenCommand;
   start(service: Service, placement: Placement): GivenCommand;
   /** Absent: it is ready once it accepts connections. */
@@ -33,7 +44,20 @@ export function scriptWith(
   return ['sh', '-euc', [find, need, script].join('\n'), 'sh', ...given];
 }
 
-/** What follows the name of the program in `command`. The images also take options without that name. */
-export function optionsIn({ command }: Service, program: string): string {
-  return command.replace(new RegExp(`^'?${program}'?(?:\\s+|$)`), '');
+/** What follows the name of the server. The images also take options without that name, if the first is `option`. */
+export function optionsAfter(server: string, command: readonly string[], option = /^-/): readonly string[] | undefined {
+  const words = command[0]?.endsWith('docker-entrypoint.sh') === true ? command.slice(1) : command;
+  const [first] = words;
+  if (first === undefined || option.test(first)) return words;
+  return first.split('/').at(-1) === server ? words.slice(1) : undefined;
+}
+
+/** Replaces the paths of mounted files, alone or as in `config_file=/etc/my.conf`, by those on this machine. */
+export function withMountedFiles(service: Service, words: readonly string[]): readonly string[] {
+  return words.map((word) =>
+    word.replace(/(?<=^|^[\w.-]+=)\/.*/s, (inside) => {
+      const source = sourceOf(service, inside);
+      return source !== undefined && statSync(source, { throwIfNoEntry: false })?.isFile() === true ? source : inside;
+    }),
+  );
 }

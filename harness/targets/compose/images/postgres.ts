@@ -1,10 +1,10 @@
 import { once } from 'node:events';
-import { readdirSync, statSync } from 'node:fs';
+import { existsSync, readdirSync, statSync } from 'node:fs';
 import { connect } from 'node:net';
 import path from 'node:path';
 import { hostAndPortOf } from '../../../client/places.ts';
-import type { Service } from '../services.ts';
-import { type Image, optionsIn, scriptWith } from './image.ts';
+import type { Mount, Service } from '../services.ts';
+import { type Image, optionsAfter, scriptWith, withMountedFiles } from './image.ts';
 
 const program = { program: 'initdb', folders: '/usr/lib/postgresql/*/bin', debian: 'postgresql' };
 /** In shared memory, a server that is killed would leave it behind. */
@@ -19,28 +19,58 @@ const prepare = `
   trap 'kill -INT $server; wait $server' EXIT
   until pg_isready -q -d postgres; do kill -0 $server; sleep 0.1; done
   [ "$PGDATABASE" = postgres ] || createdb
-  for file; do case $file in *.sh) bash "$file" ;; *) psql -q -v ON_ERROR_STOP=1 -f "$file" ;; esac; done`;
+  while [ $# -gt 0 ]; do case $1 in *.sh) bash "$2" ;; *) psql -q -v ON_ERROR_STOP=1 -f "$2" ;; esac; shift 2; done`;
 
 const firstStart = '/docker-entrypoint-initdb.d';
 
-/** The files that the image runs before its first start, in the order of their names. */
-function scriptsOf({ mounts }: Service): readonly string[] {
-  const files = [...mounts].flatMap(([inside, source]) => {
-    if (inside !== firstStart)
-      return path.posix.dirname(inside) === firstStart ? [{ name: path.posix.basename(inside), source }] : [];
-    return statSync(source).isDirectory()
-      ? readdirSync(source).map((name) => ({ name, source: path.join(source, name) }))
-      : [];
-  });
-  const scripts = files.filter(({ name }) => /\.(?:sql|sh)$/.test(name));
-  return scripts.sort((a, b) => (a.name < b.name ? -1 : 1)).map(({ source }) => source);
+const isScript = /\.(?:sql|sh)$/;
+const isCompressed = /\.sql\.(?:gz|xz|zst)$/;
+const isForFirstStart = (target: string): boolean => [target, path.posix.dirname(target)].includes(firstStart);
+
+/** What the image finds in its folder of scripts, in the order of the names. `.` is a folder that can't be read. */
+function filesOf({ mounts }: Service): readonly (readonly [name: string, mount: Mount])[] {
+  const files = new Map<string, Mount>();
+  const folder = mounts.get(firstStart);
+  const source = folder?.source;
+  if (folder !== undefined && source === undefined) files.set('.', folder);
+  // The engine mounts an empty folder for a source that is missing.
+  if (source !== undefined && statSync(source, { throwIfNoEntry: false })?.isDirectory() === true)
+    for (const name of readdirSync(source)) files.set(name, { key: 'volumes', source: path.join(source, name) });
+  for (const [target, mount] of mounts)
+    if (path.posix.dirname(target) === firstStart) files.set(path.posix.basename(target), mount);
+  return [...files].filter(([name]) => !/^\../.test(name)).sort(([a], [b]) => (a < b ? -1 : 1));
 }
+
+/** In pairs: the name in the container, whose ending says what runs it, and the file of this machine. */
+function scriptsOf(service: Service): readonly string[] {
+  return filesOf(service).flatMap(([name, { source }]) =>
+    isScript.test(name) && source !== undefined ? [name, source] : [],
+  );
+}
+
+function skippedScriptOf(service: Service): string | undefined {
+  const [name, mount] =
+    filesOf(service).find(
+      ([file, { source = '' }]) =>
+        file === '.' || isCompressed.test(file) || (isScript.test(file) && !existsSync(source)),
+    ) ?? [];
+  if (name === undefined || mount === undefined) return undefined;
+  const reason = isCompressed.test(name) ? 'it is compressed' : 'it is not on this machine';
+  return `${service.name} would skip ${path.posix.join(firstStart, name)} of its \`${mount.key}\`, because ${reason}`;
+}
+
+const optionsIn: Image['optionsIn'] = (command) => optionsAfter('postgres', command);
 
 /** The first message of a client: its length, version 3.0 of the protocol, and a user. */
 const hello = Buffer.from('\0\0\0\x17\0\x03\0\0user\0postgres\0\0', 'latin1');
 
 export const postgres: Image = {
   port: { port: 5432, protocol: 'postgres' },
+  optionsIn,
+  inScript: /docker-entrypoint\.sh|(?:-c|[;&\n]|\bexec|\bgosu \S+)\s*postgres(?:\s|$)/,
+  applies: (target, source) => isForFirstStart(target) || (source === undefined && target.startsWith('/var/')),
+  unreadVariables: /^POSTGRES_(?:INITDB_ARGS|USER_FILE|DB_FILE)$/,
+  obstacleTo: skippedScriptOf,
   prepare: (service, { dataDirectory }) => {
     const { POSTGRES_USER: user = 'postgres', POSTGRES_DB: database = user } = service.environment;
     const env = { ...service.environment, POSTGRES_USER: user, POSTGRES_DB: database };
@@ -49,9 +79,10 @@ export const postgres: Image = {
   start: (service, { host, dataDirectory }) => ({
     argv: scriptWith(
       program,
-      `data=$1/pg; exec ${server} ${optionsIn(service, 'postgres')} -h "$2"`,
+      `data=$1/pg; host=$2; shift 2; exec ${server} "$@" -h "$host"`,
       dataDirectory,
       host,
+      ...withMountedFiles(service, optionsIn(service.command) ?? []),
     ),
   }),
   // A server accepts connections while it still recovers, and refuses them with this code.

@@ -1,4 +1,4 @@
-import { type Image, scriptWith } from './image.ts';
+import { type Image, optionsAfter, scriptWith } from './image.ts';
 
 /** Debian's program of the same name in PATH only starts this one as the user `rabbitmq`. */
 const program = { program: 'rabbitmq-server', folders: '/usr/lib/rabbitmq/bin', debian: 'rabbitmq-server' };
@@ -12,6 +12,9 @@ const start = `
 
 export const rabbitmq: Image = {
   port: { port: 5672, protocol: 'amqp' },
+  optionsIn: (command) => optionsAfter('rabbitmq-server', command),
+  inScript: /docker-entrypoint\.sh|\brabbitmq-server\b/,
+  applies: (target, source) => source === undefined && target.startsWith('/var/'),
   start: ({ environment }, { dataDirectory }) => ({
     argv: scriptWith(program, start),
     env: {

@@ -1,0 +1,97 @@
+import { execFileSync } from 'node:child_process';
+import { chmodSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import path from 'node:path';
+import { afterAll, describe, expect, it } from 'vitest';
+import type { StartOptions } from '../definition.ts';
+import type { NodePlacement } from '../target.ts';
+import { type ComposeOptions, compose } from './index.ts';
+
+const root = mkdtempSync(path.join(tmpdir(), 'seamproof compose '));
+afterAll(() => rmSync(root, { recursive: true }));
+const files = {
+  'a.sql': '',
+  'a.sql.gz': '',
+  'my.conf': 'dir /data\nappendonly yes\n',
+  'redis-server': '#!/bin/sh\necho "$@"',
+};
+for (const [name, content] of Object.entries(files)) writeFileSync(path.join(root, name), content);
+chmodSync(path.join(root, 'redis-server'), 0o755);
+
+function composed(services: string, options?: ComposeOptions) {
+  const file = path.join(root, 'compose.yaml');
+  writeFileSync(file, `configs: { file: { file: a.sql }, text: { content: select 1 } }\nservices: { ${services} }`);
+  return compose(file, options);
+}
+const scripts = '/docker-entrypoint-initdb.d';
+const app = { name: 'app', role: 'app' };
+const given = { targetOptions: {} } as StartOptions;
+const placement = { host: '198.18.7.10', dataDirectory: root, hostOf: (node: string) => node } as NodePlacement;
+
+describe('services as processes', () => {
+  it.each([
+    ['app: { image: "bitnami/redis:7" }', 'app has the image bitnami/redis:7, which is set up differently'],
+    ['app: { image: ghcr.example/acme/postgres }', 'app has the image'],
+    ['app: { image: postgres, build: . }', 'app builds its own postgres'],
+    [`app: { image: redis, command: "sh -c 'tune && redis-server'" }`, 'through a script'],
+    [`app: { image: postgres, configs: [{ source: text, target: ${scripts}/1.sql }] }`, '1.sql of its `configs`'],
+    [`app: { image: postgres, volumes: ['.:${scripts}'] }`, 'a.sql.gz of its `volumes`, because it is compressed'],
+    [`app: { image: postgres, volumes: ['named:${scripts}'] }`, `would skip ${scripts} of`],
+    ['app: { command: a, scale: 2 }', 'app has 2 replicas'],
+    ['app: { command: a, expose: [1000-2000] }', 'app has 1001 ports'],
+    ['app: { image: mysql }, api: { build: . }', 'no `command` for app, api'],
+  ])('are refused before they start, and not when the file is read: %s', (services, reason) => {
+    const { checkAsProcesses } = composed(services).services({});
+    expect(checkAsProcesses).toThrow(
+      expect.objectContaining({
+        message: expect.stringContaining(reason),
+        advice: expect.stringContaining('--driver docker'),
+      }),
+    );
+  });
+
+  it('have no note if every key has its effect', () => {
+    const { services } = composed(
+      `db: { image: mirror.example/postgres, volumes: ['data:/var/lib/postgresql/data'], configs: [{ source: file, target: ${scripts}/1.sql }] },
+       cache: { image: redis, command: /my.conf, volumes: ['./my.conf:/my.conf'], networks: [default] },
+       own: { image: bitnami/redis },
+       api: { command: a, volumes: ['.:/app'], working_dir: /app, labels: [a], x-mine: 1, healthcheck: { test: a }, deploy: { replicas: 1 } }`,
+      { commands: { own: 'exec redis-server' } },
+    );
+    expect(services({}).checkAsProcesses()).toEqual([]);
+  });
+
+  it('have each key named that has none', () => {
+    const { services } = composed(
+      `api: { command: a, volumes: ['./logs:/logs'], secrets: [key], deploy: { resources: {} } },
+       db: { image: postgres, mem_limit: 1g, volumes: ['./old:/var/lib/postgresql/data'], environment: [POSTGRES_INITDB_ARGS=-k] },
+       off: { command: a, user: root }`,
+      { without: ['off'] },
+    );
+    expect(services({}).checkAsProcesses()).toEqual([
+      'volumes of api and db',
+      'secrets of api',
+      'deploy.resources of api',
+      'mem_limit of db',
+      'POSTGRES_INITDB_ARGS of db',
+    ]);
+  });
+
+  it('give Redis its mounted configuration, without the folders of the container', () => {
+    const { start } = composed(
+      `app: { image: redis, command: redis-server /etc/redis/my.conf --dir /data --save 1 1, volumes: ['.:/etc/redis'] }`,
+    );
+    const [program = '', ...words] = start(app, placement, given).argv;
+    const printed = execFileSync(program, words, { env: { PATH: `${root}:${process.env['PATH']}` }, encoding: 'utf8' });
+    expect(printed).toBe(`${root}/redis.conf --save 1 1 --bind 198.18.7.10 --dir ${root} --protected-mode no\n`);
+    expect(readFileSync(path.join(root, 'redis.conf'), 'utf8')).toBe('appendonly yes\n');
+  });
+
+  it('run another program of an image as it is, and not the server', () => {
+    const { start, prepare, ports } = composed(
+      `app: { image: postgres, command: psql -U postgres -f /a.sql, volumes: ['./a.sql:/a.sql'] }`,
+    );
+    expect([ports, prepare(app, placement, given)]).toEqual([{}, undefined]);
+    expect(start(app, placement, given).argv[2]).toContain(`exec 'psql' '-U' 'postgres' '-f' '${root}/a.sql'`);
+  });
+});

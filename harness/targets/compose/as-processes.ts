@@ -1,0 +1,95 @@
+/** How far processes of this machine are the system that a compose file describes. */
+import { InfrastructureError } from '../../../core/util/infrastructure-error.ts';
+import { imageOf, isOfficial, serverOf } from './images/index.ts';
+import { healthCheckOf } from './life.ts';
+import { type Service, sourceOf } from './services.ts';
+
+/** Each port that a service lists gets a proxy for each caller. */
+export const portsMax = 100;
+
+/** By service, the command that the target gives it. */
+type Commands = Readonly<Record<string, string>>;
+
+/** Throws if the processes would be another system than the containers. */
+export function refuseOtherSystem(services: readonly Service[], commands: Commands): void {
+  const isOwn = ({ name }: Service): boolean => Object.hasOwn(commands, name);
+  const obstacles = services.flatMap((service) => obstacleTo(service, isOwn(service)) ?? []);
+  const unstartable = services.flatMap((service) =>
+    service.command.length === 0 && !isOwn(service) && serverOf(service) === undefined ? [service.name] : [],
+  );
+  if (unstartable.length > 0) obstacles.push(`the compose file has no \`command\` for ${unstartable.join(', ')}`);
+  if (obstacles.length === 0) return;
+  const otherwise =
+    unstartable.length === 0
+      ? ''
+      : `; or say how each starts on this machine, as in compose(file, { commands: { ${unstartable[0]}: 'exec bin/server' } })`;
+  throw new InfrastructureError(
+    'deploy',
+    `these services can't run as processes: ${obstacles.join('; ')}`,
+    `--driver docker, which starts the containers${otherwise}`,
+  );
+}
+
+function obstacleTo(service: Service, hasOwnCommand: boolean): string | undefined {
+  const { name, replicas, ports, given } = service;
+  if (replicas > 1) return `${name} has ${replicas} replicas, which share one name`;
+  const server = serverOf(service);
+  if (server === undefined)
+    return ports.length > portsMax ? `${name} has ${ports.length} ports, more than ${portsMax}` : undefined;
+  if (hasOwnCommand) return undefined;
+  if (given.build) return `${name} builds its own ${given.image}, which may do more than the official image`;
+  if (!isOfficial(service))
+    return `${name} has the image ${given.image}, which is set up differently from the official one`;
+  if (server.optionsIn(service.command) === undefined)
+    return `${name} starts its server through a script, which needs the image`;
+  return server.obstacleTo?.(service);
+}
+
+/** Keys that are applied, or that don't change how a service behaves. */
+const accounted = new Set(
+  `image build entrypoint command environment env_file ports expose depends_on profiles restart scale container_name
+  hostname links labels label_file annotations logging pull_policy pull_refresh_after platform attach develop tty
+  stdin_open init deploy.replicas deploy.restart_policy deploy.labels deploy.mode deploy.placement
+  deploy.update_config deploy.rollback_config`.split(/\s+/),
+);
+
+/** Such as `volumes of api and worker`, for each key that has no effect on processes. */
+export function notApplied(services: readonly Service[], commands: Commands): readonly string[] {
+  const byKey = new Map<string, readonly string[]>();
+  for (const service of services) {
+    const keys = keysWithoutEffect(service, services, Object.hasOwn(commands, service.name));
+    for (const key of new Set(keys)) byKey.set(key, [...(byKey.get(key) ?? []), service.name]);
+  }
+  return [...byKey].map(([key, names]) => `${key} of ${names.join(' and ')}`);
+}
+
+function keysWithoutEffect(service: Service, all: readonly Service[], hasOwnCommand: boolean): readonly string[] {
+  const { volumes: _, configs: __, secrets: ___, deploy, ...given } = service.given;
+  const server = hasOwnCommand ? undefined : serverOf(service);
+  const isApplied: Readonly<Record<string, boolean>> = {
+    working_dir: sourceOf(service, given.working_dir ?? '') === service.directory,
+    healthcheck: serverOf(service) === undefined || healthCheckOf(service) === undefined,
+    // Every process reaches every other.
+    networks: all.every((other) => networksOf(other).some((network) => networksOf(service).includes(network))),
+  };
+  const keys = [
+    ...Object.entries(given),
+    ...Object.entries(deploy ?? {}).map(([key, value]) => [`deploy.${key}`, value] as const),
+  ].flatMap(([key, value]) =>
+    value === null || /(?:^|\.)x-/.test(key) || accounted.has(key) || isApplied[key] === true ? [] : [key],
+  );
+  const mounts = [...service.mounts].flatMap(([target, { key, source }]) => {
+    const isNamed = service.command.some((word) => `=${word}`.endsWith(`=${target}`));
+    const isRead = source !== undefined && isNamed && imageOf(service) !== undefined && !hasOwnCommand;
+    // A process runs in its folder, and the data of a server survive a restart.
+    const isAsGood = server === undefined ? source === service.directory : server.applies(target, source);
+    return isRead || isAsGood ? [] : [key];
+  });
+  const variables = Object.keys(service.environment).filter((name) => server?.unreadVariables?.test(name));
+  return [...mounts, ...keys, ...variables];
+}
+
+function networksOf({ given: { networks } }: Service): readonly string[] {
+  const names = Object.keys(networks ?? {});
+  return names.length === 0 ? ['default'] : names;
+}

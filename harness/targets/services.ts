@@ -1,0 +1,34 @@
+/** What a compose file says of the life of its services. `compose()` reads it, and the deployment acts on it. */
+
+/** What `depends_on` waits for. */
+export type Condition = 'service_started' | 'service_healthy' | 'service_completed_successfully';
+
+export interface RestartPolicy {
+  /** It also starts a service again that has ended with 0. */
+  readonly afterSuccess: boolean;
+  readonly attemptsMax: number;
+}
+
+/** A command that ends with 0 while its service is healthy. */
+export interface HealthCheck {
+  readonly argv: readonly string[];
+  readonly timeoutMs: number;
+}
+
+export interface ServiceLife {
+  /** By service. */
+  readonly dependsOn: ReadonlyMap<string, Condition>;
+  readonly restart: RestartPolicy | undefined;
+  /** For nodes that are processes. Containers have theirs run by the engine. */
+  readonly healthCheck: HealthCheck | undefined;
+}
+
+export interface Services {
+  /** By role. */
+  readonly lives: ReadonlyMap<string, ServiceLife>;
+  /**
+   * Is called before the services start as processes. Returns what is not applied then, such as `volumes of api`.
+   * Throws an `InfrastructureError` if the processes would be another system.
+   */
+  checkAsProcesses(): readonly string[];
+}
