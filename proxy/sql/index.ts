@@ -1,5 +1,4 @@
 /** What the protocols of SQL databases share: the names of statements, and the effects of transactions. */
-export { BoundedMap } from './bounded-map.ts';
 export { Ledger } from './ledger.ts';
 export { type Dialect, mysqlDialect, mysqlDialectWithoutEscapes, postgresDialect } from './mask.ts';
 export { type Script, scriptOf, sqlBytesMax, unknownScript } from './script.ts';

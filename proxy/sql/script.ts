@@ -1,6 +1,6 @@
 /** The SQL of one query: its statements, and what may be recorded of its text. Each distinct one is parsed once. */
 import { createHash } from 'node:crypto';
-import { BoundedMap } from './bounded-map.ts';
+import { RecentMap } from '../messages/recent-map.ts';
 import { type Dialect, maskValues } from './mask.ts';
 import { type Statement, statementOf, unknownStatement } from './statement.ts';
 import { split, type Token } from './tokens.ts';
@@ -28,7 +28,7 @@ const equalRows = /(\([^()]*(?:\([^()]*\)[^()]*)*\))(?:\s*,\s*\1)+/g;
 const mayHoldSecret = /passw|pwd|secret|identified|conninfo|connection|dblink|crypt|:\/\/[^\s/@]{0,200}@/i;
 
 /** By the text without values, since some clients put them into the text. */
-const caches = { postgres: new BoundedMap<string, Parsed>(1024), mysql: new BoundedMap<string, Parsed>(1024) };
+const caches = { postgres: new RecentMap<string, Parsed>(1024), mysql: new RecentMap<string, Parsed>(1024) };
 
 /** `isCut`: this is only the beginning of the query. */
 export function scriptOf(sql: string, dialect: Dialect, isCut = false): Script {

@@ -1,8 +1,8 @@
 /** What the commands of a caller mean, and how the server responds to each. */
 import type { Draft } from '../../../core/util/draft.ts';
 import type { RequestHead } from '../../messages/index.ts';
+import { RecentMap } from '../../messages/recent-map.ts';
 import {
-  BoundedMap,
   type Dialect,
   mysqlDialect,
   type Script,
@@ -67,7 +67,7 @@ const none: readonly Statement[] = [];
 export class Commands {
   readonly #session: Session;
   readonly #handshake: Handshake;
-  readonly prepared = new BoundedMap<number, Script>(preparedMax);
+  readonly prepared = new RecentMap<number, Script>(preparedMax);
   /** Requests without a complete response, in order. */
   readonly awaited: Awaited[] = [];
   dialect: Dialect = mysqlDialect;

@@ -1,8 +1,8 @@
 /** Finds the requests among the messages of a caller, and what each of them does. */
 import type { Draft } from '../../../core/util/draft.ts';
 import type { Part, RequestHead } from '../../messages/index.ts';
+import { RecentMap } from '../../messages/recent-map.ts';
 import {
-  BoundedMap,
   postgresDialect,
   type Script,
   type Session,
@@ -55,8 +55,8 @@ export class Requests {
   readonly #session: Session;
   readonly #scanner = new Scanner();
   /** Prepared statements, and what is bound to be executed, by their names. */
-  readonly #statements = new BoundedMap<string, Script>(preparedMax);
-  readonly #portals = new BoundedMap<string, { readonly script: Script; readonly boundIn: number }>(preparedMax);
+  readonly #statements = new RecentMap<string, Script>(preparedMax);
+  readonly #portals = new RecentMap<string, { readonly script: Script; readonly boundIn: number }>(preparedMax);
   /** Requests without a complete response, in order. */
   readonly awaited: Awaited[] = [];
   #current: Request | undefined;
