@@ -133,6 +133,17 @@ it('a commit promises nothing if the broker returned a message of its transactio
   expect(only('commit', found)).toMatchObject([{ answer: { effect: 'unknown' } }]);
 });
 
+it('a commit of nothing is no read, whose lost response would prove a fault', () => {
+  const found = read([
+    opening,
+    client(frames.selectTransactions, frames.commit),
+    broker(frames.transactionsSelected, frames.committed),
+  ]);
+  expect(only('commit', found)).toMatchObject([
+    { head: { purpose: 'idle', mayWrite: true }, answer: { effect: 'none' } },
+  ]);
+});
+
 describe('a message', () => {
   const messagesOf = (found: readonly Found[]) => only('deliver', found).map(({ head }) => head.messages);
   const delivered = (...deliveries: readonly Buffer[][]) => [opening, client(consume('q')), broker(...deliveries)];

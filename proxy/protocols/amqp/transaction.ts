@@ -33,8 +33,9 @@ export class Transaction {
     if (writes) {
       request.name = `commit(${[...this.#requests].join(', ')})`;
       request.otherKinds = [...this.#kinds];
-      request.mayWrite = true;
     }
+    // A commit of nothing is no read: its lost response must not count as one.
+    if (commits) request.mayWrite = true;
     this.#name = undefined;
     this.#requests.clear();
     this.#kinds.clear();

@@ -95,8 +95,8 @@ export function readCommit({ api, body, isWhole }: Request, { cluster }: Session
   });
   if (isWhole && changes.length === 0 && transaction === undefined)
     return {
-      head: { path: groupId, purpose: 'idle', mayWrite: false },
-      answer: (response) => statusOf(partitionsOf(response.body, cluster)),
+      head: { path: groupId, purpose: 'idle' },
+      answer: (response) => ({ ...statusOf(partitionsOf(response.body, cluster)), effect: 'none' }),
     };
   const messages = changes.slice(0, listedMax).flatMap(({ place, offset, progress: { unacknowledged = offset } }) => {
     // After an aborted transaction or a seek, only the last message is known to be meant.

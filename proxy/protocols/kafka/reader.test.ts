@@ -200,6 +200,8 @@ describe('a consumer', () => {
       'Fetch shipped: idle',
       'Fetch: idle',
     ]);
+    // If it were taken for a read, its lost response would prove a fault.
+    expect(found[1]).toMatchObject({ head: { mayWrite: true }, answer: { effect: 'none' } });
   });
 
   it('is no broker that replicates', () => {
