@@ -7,7 +7,9 @@ import type { RequestHead, ResponseSummary } from '../../messages/index.ts';
 const setOf = (words: string): ReadonlySet<string> => new Set(words.split(/\s+/));
 
 const idle = setOf('PING ECHO INFO TIME ROLE');
-const setup = setOf('AUTH HELLO CLIENT SELECT COMMAND READONLY READWRITE ASKING QUIT RESET CLUSTER SCRIPT REPLCONF');
+const setup = setOf(
+  'AUTH HELLO CLIENT SELECT COMMAND READONLY READWRITE ASKING QUIT RESET CLUSTER SCRIPT REPLCONF SENTINEL',
+);
 const reads = setOf(
   `GET MGET GETRANGE GETBIT BITCOUNT BITPOS STRLEN LCS EXISTS TYPE TTL PTTL EXPIRETIME PEXPIRETIME DUMP TOUCH OBJECT MEMORY
   HGET HMGET HGETALL HKEYS HVALS HLEN HEXISTS HSTRLEN HSCAN HRANDFIELD HTTL LRANGE LLEN LINDEX LPOS SMEMBERS SISMEMBER
@@ -20,11 +22,16 @@ const reads = setOf(
 const writesWithoutKey = setOf('EXEC FLUSHALL FLUSHDB SWAPDB EVAL EVALSHA FCALL XREADGROUP');
 /** They reply with how much they changed. Others, such as INCRBY and HSET, may write and reply 0. */
 const counting = setOf(
-  'SETNX MSETNX HSETNX RENAMENX DEL UNLINK SADD SREM SMOVE HDEL ZREM LREM LPUSHX RPUSHX XACK XDEL EXPIRE PEXPIRE PERSIST',
+  `SETNX MSETNX HSETNX RENAMENX COPY MOVE DEL UNLINK SADD SREM SMOVE HDEL ZREM ZREMRANGEBYSCORE ZREMRANGEBYRANK
+  ZREMRANGEBYLEX LREM LINSERT LPUSHX RPUSHX PFADD XACK XDEL XTRIM EXPIRE PEXPIRE EXPIREAT PEXPIREAT PERSIST`,
 );
 /** These may have written before their error or their nil. */
 const opaque = /^(?:EVAL|FCALL|GETSET)|\./;
-const polls = /^(?:B[LRZ]M?(?:POP|MOVE)|[LR]POP|XREAD)/;
+/** The first line of their reply doesn't tell whether they wrote. A module's commands have a dot. */
+const untold = /^(?:XAUTOCLAIM|SORT|GEORADIUS(?:BYMEMBER)?|GETEX|BITFIELD)$|\./;
+const polls = /^(?:B?[LRZ]M?(?:POP|MOVE)|SPOP|XREAD)/;
+/** Nil, and an empty array or set. */
+const nothing = setOf('_ $-1 *-1 *0 ~0');
 const namedInExecMax = 8;
 
 /** Follows the commands of one connection. */
@@ -59,10 +66,10 @@ export class Meanings {
 
 /** `first` is the first line of the reply. */
 export function answerTo(request: RequestHead, first: string, failure: ResponseSummary | undefined): ResponseSummary {
-  const isNil = first === '_' || first === '$-1' || first === '*-1';
-  const effect = effectOf(request, first, isNil || failure !== undefined);
+  const isEmpty = nothing.has(first);
+  const effect = effectOf(request, first, isEmpty || failure !== undefined);
   if (failure !== undefined) return { ...failure, effect };
-  return isNil && polls.test(request.method) ? { status: 200, effect, purpose: 'idle' } : { status: 200, effect };
+  return isEmpty && polls.test(request.method) ? { status: 200, effect, purpose: 'idle' } : { status: 200, effect };
 }
 
 function effectOf({ method, name, mayWrite, transaction }: RequestHead, first: string, isNothing: boolean): Effect {
@@ -70,6 +77,5 @@ function effectOf({ method, name, mayWrite, transaction }: RequestHead, first: s
   if (transaction !== undefined && method !== 'EXEC') return isNothing ? 'none' : 'pending';
   if (isNothing) return opaque.test(method) && !first.startsWith('-NOSCRIPT') ? 'unknown' : 'none';
   if (first === ':0' && counting.has(method)) return 'none';
-  // A module's commands have a dot, and may as well be reads.
-  return method.includes('.') ? 'unknown' : 'applied';
+  return untold.test(method) ? 'unknown' : 'applied';
 }
