@@ -22,6 +22,11 @@ describe('unique-ids', () => {
     expect(result.evidence[0]?.operations).toEqual([0, 1, 4, 5]);
   });
 
+  it('names last the operation that got the id last, because reports take the time of the violation from it', () => {
+    const result = judge({ ...generate(1, 10), to: 50 }, { ...generate(1, 20), to: 30 });
+    expect(result.evidence[0]?.operations).toEqual([1, 2, 0, 3]);
+  });
+
   it('ignores ids of operations that did not succeed', () => {
     expect(
       judge(generate(1, 10), { ...generate(1, 20), outcome: 'info' }, { ...generate(1, 30), outcome: 'fail' }).verdict,

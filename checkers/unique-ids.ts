@@ -59,7 +59,8 @@ export function checkUniqueIds({ history }: Pick<RunEvidence, 'history'>, others
 
 function checkGenerated(calls: readonly RecordedCall[], findings: Findings<string>): void {
   const firsts = new Map<string, RecordedCall>();
-  for (const call of calls) {
+  // An id is given out when its operation completes, which may be long after that of a later invocation.
+  for (const call of calls.toSorted((a, b) => (a.completion?.index ?? 0) - (b.completion?.index ?? 0))) {
     const id = canonical(call.completion?.value);
     const { key = '' } = call.invocation;
     // Each key has its own generator, so two keys may give out the same id.
