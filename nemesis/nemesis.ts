@@ -130,7 +130,15 @@ export interface Nemesis {
   readonly provenBy: string;
   /** Options with their defaults, for `--nemesis name:key=value`. */
   readonly options: Readonly<
-    Record<string, { readonly default: string | number | boolean; readonly description: string }>
+    Record<
+      string,
+      {
+        readonly default: string | number | boolean;
+        readonly description: string;
+        /** If it has only these, any other is rejected before the run. */
+        readonly values?: readonly string[];
+      }
+    >
   >;
   /** The nemesis breaks clocks or disks inside nodes, so the target's nodes must be able to do that. */
   readonly needsNodeFaults?: true;

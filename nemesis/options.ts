@@ -7,7 +7,10 @@ type OptionValues<Definitions extends Nemesis['options']> = {
   readonly [Name in keyof Definitions]: Widened<Definitions[Name]['default']>;
 };
 
-/** Options that are absent get their default. Throws if a value has another type than its default. */
+/**
+ * Options that are absent get their default. Throws if a value has another type than its default, or is none of the
+ * option's `values`.
+ */
 export function readOptions<const Definitions extends Nemesis['options']>(
   fault: Pick<PlannedFault, 'nemesis' | 'options'>,
   definitions: Definitions,
@@ -17,6 +20,8 @@ export function readOptions<const Definitions extends Nemesis['options']>(
     if (typeof value !== typeof definition.default) {
       throw new Error(`${fault.nemesis}: ${name} is ${JSON.stringify(value)}; expected a ${typeof definition.default}`);
     }
+    if (definition.values?.includes(String(value)) === false)
+      throw new Error(`${fault.nemesis}: ${name}=${value}; expected one of ${definition.values.join(', ')}`);
     return [name, value] as const;
   });
   return Object.fromEntries(values) as OptionValues<Definitions>;

@@ -13,16 +13,15 @@ export interface CatalogueEntry {
 
 export type NemesisOptionValue = string | number | boolean;
 
-type OptionEntries = Readonly<Record<string, { readonly default: NemesisOptionValue; readonly description: string }>>;
-
-type TargetOptionEntries = Readonly<
+type OptionEntries = Readonly<
   Record<
     string,
-    OptionEntries[string] & {
-      readonly under?: Readonly<Record<string, NemesisOptionValue>>;
-      readonly values?: readonly string[];
-    }
+    { readonly default: NemesisOptionValue; readonly description: string; readonly values?: readonly string[] }
   >
+>;
+
+type TargetOptionEntries = Readonly<
+  Record<string, OptionEntries[string] & { readonly under?: Readonly<Record<string, NemesisOptionValue>> }>
 >;
 
 export interface NemesisEntry extends CatalogueEntry {

@@ -77,6 +77,14 @@ describe('--nemesis', () => {
     expect(problemOf(() => nemesesOf(nemesis)).code).toBe('invalid-value');
   });
 
+  it('rejects a value that an option does not have, and lists those that it has', () => {
+    const options = { does: { default: 'kill', description: 'What.', values: ['kill', 'pause'] } };
+    const catalogue = { ...testCatalogue, nemeses: [{ name: 'crash', description: '', provenBy: '', options }] };
+    const resolve = (nemesis: string) => resolveForTest({ flags: { nemesis }, catalogue }).nemeses;
+    expect(resolve('crash:does=pause')).toEqual([{ name: 'crash', options: { does: 'pause' } }]);
+    expect(problemOf(() => resolve('crash:does=stop')).expected).toBe('one of kill, pause');
+  });
+
   it('rejects the same nemesis twice', () => {
     expect(problemOf(() => nemesesOf('none,none')).code).toBe('given-twice');
   });

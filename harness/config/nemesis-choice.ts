@@ -121,11 +121,13 @@ function resolveOption(
   const definition = Object.hasOwn(entry.options, key) ? entry.options[key] : undefined;
   if (definition === undefined) throw unknownOption(entry, option, origin);
   const parsed = asDuration ? durationOf(value) : parseLike(definition.default, value, key.endsWith('Ms'));
-  if (parsed !== undefined) return [key, parsed];
+  const { values } = definition;
+  if (parsed !== undefined && (values?.includes(String(parsed)) ?? true)) return [key, parsed];
+  const ofType = asDuration ? durationSyntax : expectation(definition.default, key.endsWith('Ms'));
   throw new UsageError({
     code: 'invalid-value',
     happened: `${origin}: ${entry.name}:${option} is ${JSON.stringify(value)}`,
-    expected: asDuration ? durationSyntax : expectation(definition.default, key.endsWith('Ms')),
+    expected: values === undefined ? ofType : `one of ${values.join(', ')}`,
   });
 }
 

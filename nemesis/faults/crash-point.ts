@@ -19,18 +19,17 @@ const label = 'crash-point';
 
 const options = {
   ...effectOptions,
-  does: { default: 'kill', description: 'kill or pause' },
-  node: { default: 'caller', description: 'caller or callee' },
+  does: { default: 'kill', values: ['kill', 'pause'], description: 'kill or pause' },
+  node: { default: 'caller', values: ['caller', 'callee'], description: 'caller or callee' },
   when: {
     default: 'after',
+    values: ['before', 'after'],
     description: 'before the request arrives, or after its effect and before its response: before or after',
   },
   nth: { default: 1, description: 'at which of the requests that match, from the beginning of the fault' },
   durationMs: { default: 2000, description: 'how long the node stays down or paused, milliseconds' },
   windowMs: { default: 8000, description: 'how long to wait for the request, milliseconds' },
 } as const;
-
-const values = { does: ['kill', 'pause'], node: ['caller', 'callee'], when: ['before', 'after'] } as const;
 
 export const crashPoint: Nemesis = {
   name: 'crash-point',
@@ -54,10 +53,6 @@ function signalOf<Value = void>(): { readonly promise: Promise<Value>; resolve(v
 
 async function inject(fault: PlannedFault, context: NemesisContext, signal: AbortSignal): Promise<FaultRecord> {
   const chosen = readOptions(fault, options);
-  for (const option of ['does', 'node', 'when'] as const) {
-    if (!values[option].some((value) => value === chosen[option]))
-      throw new Error(`${fault.nemesis}: ${option}=${chosen[option]}; expected ${values[option].join(' or ')}`);
-  }
   const { does, when, nth, durationMs, windowMs } = chosen;
   const isCaller = chosen.node === 'caller';
   const links = selectLinks(fault, context.target, effectOptions);
@@ -108,8 +103,7 @@ async function inject(fault: PlannedFault, context: NemesisContext, signal: Abor
     const request = await reached.promise;
     window.abort();
     removeRule();
-    const moment = when === 'before' ? 'before it arrived' : 'after its effect and before its response';
-    const claim = `the proxy held a request on ${links.description} ${moment}`;
+    const claim = `the proxy held ${when === 'before' ? 'a request' : 'the response to a request'} on ${links.description}`;
     if (request === undefined) {
       recorder.prove(
         claim,

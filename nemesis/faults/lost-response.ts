@@ -28,7 +28,11 @@ const options = {
   count: { default: 3, description: 'how many effects lose their response' },
   times: { default: 1, description: 'how many responses each of these effects loses before one gets through' },
   ...lossOptions,
-  how: { ...lossOptions.how, description: `${lossOptions.how.description}; in HTTP/1 also 502 or 504` },
+  how: {
+    ...lossOptions.how,
+    values: [...lossOptions.how.values, '502', '504'],
+    description: `${lossOptions.how.description}; in HTTP/1 also 502 or 504`,
+  },
   windowMs: { default: 8000, description: 'how long to wait for requests and for their retries, milliseconds' },
 } as const;
 

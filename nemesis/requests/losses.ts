@@ -8,6 +8,7 @@ const inTurn = 'in-turn';
 export const lossOptions = {
   how: {
     default: inTurn,
+    values: ['reset', 'close', 'silence', inTurn],
     description: `what the caller gets instead: reset, close, silence, or ${inTurn} for reset and close in turn`,
   },
   silenceMs: { default: 5000, description: 'silence ends with a reset after this time at the latest, milliseconds' },
@@ -22,7 +23,7 @@ export interface Losses {
   ended(): Promise<void>;
 }
 
-/** `others`: further values of `how` that the fault allows. Throws if `how` is none of them. */
+/** `others`: further values of `how` that the fault allows. */
 export function lossesOf(
   fault: PlannedFault,
   context: NemesisContext,
@@ -31,8 +32,6 @@ export function lossesOf(
 ): Losses {
   // Schedules from before this option were all of resets.
   const how = String(fault.options['how'] ?? 'reset');
-  const known = ['reset', 'close', 'silence', inTurn, ...Object.keys(others)];
-  if (!known.includes(how)) throw new Error(`${fault.nemesis}: how=${how}; expected one of ${known.join(', ')}`);
   // Faults begin with each in turn too, or those that lose one response would only ever reset.
   let turn = Number(/\d+$/.exec(fault.id)?.[0] ?? 1);
   let lastSilence = Promise.resolve();
