@@ -19,14 +19,21 @@ const failures: Readonly<Record<string, readonly FaultAction['does'][]>> = {
 
 it('says in the manual which failure works on which protocol', async () => {
   const row = (cells: readonly string[]): string => `| ${cells.join(' | ')} |`;
-  const rows = registry.protocols.map(({ name, actions }) =>
-    row([
-      `\`${name}\``,
-      ...Object.values(failures).map((needed) =>
-        needed.some((action) => actions.includes(action)) ? 'yes' : needed.includes('lose-response') ? 'by turns' : '',
-      ),
-    ]),
-  );
+  // `tcp` stands for whichever protocol is recognised.
+  const rows = registry.protocols
+    .filter(({ standsForAny }) => standsForAny !== true)
+    .map(({ name, actions }) =>
+      row([
+        `\`${name}\``,
+        ...Object.values(failures).map((needed) =>
+          needed.some((action) => actions.includes(action))
+            ? 'yes'
+            : needed.includes('lose-response')
+              ? 'by turns'
+              : '',
+        ),
+      ]),
+    );
   const head = ['protocol', ...Object.keys(failures)];
   const table = [row(head), `|${'---|'.repeat(head.length)}`, ...rows].join('\n');
   const text = readFileSync(page, 'utf8');
