@@ -114,9 +114,9 @@ class LocalProcesses implements RunDriver {
       : { losePower: (name) => this.#losePower(name, disks), fill: disks.fill, slowDown: disks.slowDown };
   }
 
-  async prepare({ nodes, asOrdinaryUser }: Preparation): Promise<ReadonlyMap<string, NodePlace>> {
+  async prepare({ nodes, asOrdinaryUser, services }: Preparation): Promise<ReadonlyMap<string, NodePlace>> {
     this.#user = asOrdinaryUser === true ? ordinaryUser() : undefined;
-    const bindings = await this.#networking.open(nodes);
+    const bindings = await this.#networking.open(nodes, services, this.#user);
     const places = new Map(
       [...bindings].map(([name, { host, ports }]) => {
         const [port = 0] = Object.values(ports);
@@ -163,9 +163,7 @@ class LocalProcesses implements RunDriver {
   }
 
   async run(spec: NodeSpec): Promise<void> {
-    refuseMissingProgram(spec);
-    const argv = this.#networking.commandIn(spec.name, spec.argv, this.#user);
-    const { group, exited } = await startNodeProcess({ ...spec, argv }, this.#runDirectory, this.#journal, this.#table);
+    const { group, exited } = await this.#spawn(spec, spec.argv);
     const exit = await exited;
     await kill(group);
     // What prepares a node is no part of the test, so a power failure must not undo it.
@@ -300,25 +298,19 @@ class LocalProcesses implements RunDriver {
     return loss ?? { keptSynced: false, lostUnsynced: false };
   }
 
+  #spawn(spec: NodeSpec, command: readonly string[]): Promise<NodeProcess> {
+    refuseMissingProgram(spec);
+    const argv = this.#networking.commandIn(spec.name, command, this.#user);
+    const env = { ...this.#networking.variablesOf?.(spec.name), ...spec.env };
+    return startNodeProcess({ ...spec, argv, env }, this.#runDirectory, this.#journal, this.#table);
+  }
+
   async #launch(node: Node): Promise<void> {
     if (this.#disposed) throw new Error(`Cannot start ${node.spec.name}: the driver has been disposed.`);
     // The search for those processes would also find the new ones.
     await node.remainderEnded;
     const { spec } = node;
-    refuseMissingProgram(spec);
-    const process = await startNodeProcess(
-      {
-        ...spec,
-        argv: this.#networking.commandIn(
-          spec.name,
-          this.clocks?.commandWith(spec.name, spec.argv) ?? spec.argv,
-          this.#user,
-        ),
-      },
-      this.#runDirectory,
-      this.#journal,
-      this.#table,
-    );
+    const process = await this.#spawn(spec, this.clocks?.commandWith(spec.name, spec.argv) ?? spec.argv);
     node.process = process;
     node.ending = false;
     delete node.exit;

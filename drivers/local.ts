@@ -11,13 +11,13 @@ import { namespaceNetworking } from './networks/namespaces.ts';
 export const local: DriverKind = {
   name: 'local',
   description: 'Processes of this machine.',
-  create: ({ basePort }, { runDirectory, journal, breaks }) =>
+  create: ({ basePort }, { runDirectory, journal, breaks, note }) =>
     createLocalDriver(
       isInside(process.env)
         ? {
             runDirectory,
             journal,
-            networking: namespaceNetworking({ runDirectory, holders: processHolders(journal.runId) }),
+            networking: namespaceNetworking({ runDirectory, holders: processHolders(journal.runId), note }),
             ...(breaks.has('disk') || breaks.has('disk-speed') ? { disks: ownDisks(runDirectory) } : {}),
             ...(breaks.has('clock') ? { clocks: ownClocks(runDirectory) } : {}),
           }

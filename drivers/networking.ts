@@ -10,9 +10,15 @@ export interface NodeBinding {
 
 export interface Networking {
   /** Is called once, before any node starts. */
-  open(nodes: Preparation['nodes']): Promise<ReadonlyMap<string, NodeBinding>>;
+  open(
+    nodes: Preparation['nodes'],
+    services?: Preparation['services'],
+    user?: User,
+  ): Promise<ReadonlyMap<string, NodeBinding>>;
   /** The arguments that start a command in the node's network namespace, as this user if there is one. */
   commandIn(node: string, argv: readonly string[], user?: User): readonly string[];
+  /** Variables that the node's commands get, unless they set them themselves. */
+  variablesOf?(node: string): Readonly<Record<string, string>> | undefined;
   /** Where proxies listen for the nodes. */
   readonly listenHost: string;
   readonly network?: NodeNetwork;

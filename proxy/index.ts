@@ -16,6 +16,7 @@ export type {
   InjectedResponse,
   RequestView,
 } from '../core/contracts/links.ts';
+export { takeOver } from './link-socket.ts';
 export { createProxyPlane, type ListenOn, type OpenEdge, type ProxyPlane, type ProxyPlaneOptions } from './plane.ts';
 export type { Link, LinkProtocol } from './protocol.ts';
 export { issueCertificate, type RunCertificate } from './tls/certificates.ts';

@@ -156,6 +156,9 @@ export class LinkSocket extends Socket {
   }
 }
 
+/** Makes a caller that a server has accepted with `pauseOnConnect` ready for a link. */
+export const takeOver = (accepted: Socket): Socket => LinkSocket.takeOver(accepted);
+
 export function copyOf(buffer: Buffer, from: number, to: number): Buffer {
   const copy = Buffer.allocUnsafe(to - from);
   buffer.copy(copy, 0, from, to);

@@ -2,6 +2,8 @@
  * What a driver can do. The verbs (start, stop, pause and so on) are the same for processes, containers and SSH hosts.
  * Repeating a verb does no harm, and each verb gives up after a deadline of its own.
  */
+import type { Socket } from 'node:net';
+import type { ServiceHost } from './project.ts';
 
 export interface NodeSpec {
   readonly name: string;
@@ -141,6 +143,15 @@ export interface Preparation {
   readonly files: readonly string[];
   /** Nodes on this machine never run as root. */
   readonly asOrdinaryUser?: boolean;
+  /** Present if the nodes are the services of a compose file. */
+  readonly services?: ServicesPreparation;
+}
+
+export interface ServicesPreparation {
+  /** By node. */
+  readonly hosts: ReadonlyMap<string, ServiceHost>;
+  /** Where the files of the project are. */
+  readonly directories: readonly string[];
 }
 
 /**
@@ -226,6 +237,9 @@ export interface ProxyRoute {
   readonly proxyPort: number;
 }
 
+/** A connection to a port that no `ProxyRoute` names. */
+export type UnlistedCall = Omit<ProxyRoute, 'proxyPort'>;
+
 /** Each node has one address, under which all others reach it. */
 export interface OwnAddresses {
   /** The host that the other nodes call. */
@@ -237,6 +251,19 @@ export interface OwnAddresses {
    * address of each node itself.
    */
   redirect?(routes: readonly ProxyRoute[]): Promise<void>;
+  /**
+   * Hands over the callers of all other open ports, paused. Is called once, after `redirect`. Resolves with `false` if
+   * the kernel can't do that. Present only for the services of a compose file.
+   */
+  redirectUnlisted?(
+    listed: readonly ProxyRoute[],
+    accept: (call: UnlistedCall, caller: Socket) => void,
+  ): Promise<boolean>;
+  /**
+   * Listens outside the run's networks until the run ends, and hands over the callers, paused. Rejects with the
+   * system's code as its message. Present only for the services of a compose file.
+   */
+  publish?(address: NodeAddress, accept: (caller: Socket) => void): Promise<void>;
   /** The node that has opened this connection, given as the harness sees it; `undefined` if it is gone already. */
   callerAt(connection: AcceptedConnection): Promise<string | undefined>;
 }

@@ -13,4 +13,23 @@ export interface ComposeProject {
   readonly mountAsIs: readonly string[];
   /** The variables that these options of the target set. They win over the environment. */
   variablesOf(options: Readonly<Record<string, string | number | boolean>>): Readonly<Record<string, string>>;
+  /** By service. Only for nodes that are processes: with an engine, compose reads this itself. */
+  hostsOf?(options: Readonly<Record<string, string | number | boolean>>): ReadonlyMap<string, ServiceHost>;
+}
+
+/** How a service is called, beside its name and its ports. */
+export interface ServiceHost {
+  readonly hostname?: string;
+  /** Further names under which all services find it. */
+  readonly aliases: readonly string[];
+  /** Names under which only this service finds others. */
+  readonly links: readonly { readonly alias: string; readonly service: string }[];
+  readonly published: readonly PublishedPort[];
+}
+
+/** A TCP port on the machine's loopback that leads to the port `target` of a service. */
+export interface PublishedPort {
+  readonly host: string;
+  readonly port: number;
+  readonly target: number;
 }

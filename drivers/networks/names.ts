@@ -21,3 +21,7 @@ export function wireOf(index: number): Wire {
   const last = firstNode + index;
   return { device: `node${last}`, address: `${nodesNet}.${last}`, calledFrom: `${callersNet}.${last}` };
 }
+
+export function addressesOf(wires: ReadonlyMap<string, Wire>): ReadonlyMap<string, string> {
+  return new Map([...wires].map(([node, { address }]) => [node, address]));
+}

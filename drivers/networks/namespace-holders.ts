@@ -13,15 +13,21 @@ export interface NamespaceHolders {
    * Makes a network namespace for a node. Resolves with the id of a process in it. `addresses`: those of all nodes, by
    * name.
    */
-  hold(node: string, addresses: ReadonlyMap<string, string>): Promise<number>;
+  hold(node: string, addresses: ReadonlyMap<string, string>, settings: HolderSettings): Promise<number>;
   release(): void;
+}
+
+interface HolderSettings {
+  readonly hostname: string;
+  /** It also holds a mount namespace, which follows that of the harness and passes nothing back. */
+  readonly ownMounts: boolean;
 }
 
 export function processHolders(runId: string): NamespaceHolders {
   const holders: number[] = [];
   return {
-    async hold(node) {
-      const holder = await startHolder(node, runId);
+    async hold(node, _addresses, settings) {
+      const holder = await startHolder(node, runId, settings);
       holders.push(holder);
       return holder;
     },
@@ -37,13 +43,14 @@ export function processHolders(runId: string): NamespaceHolders {
   };
 }
 
-async function startHolder(node: string, runId: string): Promise<number> {
+async function startHolder(node: string, runId: string, { hostname, ownMounts }: HolderSettings): Promise<number> {
   // Nodes have no capabilities, but the usual port of their system may be a low one, such as 80.
   const script =
     'hostname "$1" && echo 0 > /proc/sys/net/ipv4/ip_unprivileged_port_start && echo ready && exec sleep infinity';
+  const mounts = ownMounts ? ['--mount', '--propagation', 'slave'] : [];
   const holder = spawn(
     'setpriv',
-    ['--pdeathsig', 'KILL', '--', 'unshare', '--net', '--uts', 'sh', '-c', script, 'sh', node],
+    ['--pdeathsig', 'KILL', '--', 'unshare', '--net', '--uts', ...mounts, 'sh', '-c', script, 'sh', hostname],
     {
       stdio: ['ignore', 'pipe', 'pipe'],
       env: { ...process.env, [runIdVariable]: runId },

@@ -5,13 +5,17 @@
 import { mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import type { ProxyRoute } from '../../core/contracts/driver.ts';
+import type { ServiceHost } from '../../core/contracts/project.ts';
+import { defined } from '../../core/util/defined.ts';
 import { InfrastructureError } from '../../core/util/infrastructure-error.ts';
 import type { Networking, NodeBinding } from '../networking.ts';
 import { becoming } from '../ordinary-user.ts';
 import { cutter } from './cut.ts';
-import { harnessAddress, nodesMax, type Wire, wireOf } from './names.ts';
+import { type HostNames, hostNames, hostnameOf, hostsFileOf } from './host-names.ts';
+import { addressesOf, harnessAddress, nodesMax, type Wire, wireOf } from './names.ts';
 import type { NamespaceHolders } from './namespace-holders.ts';
 import { redirectRules, table } from './rules.ts';
+import { composeServices, type Services } from './services.ts';
 import { runTool } from './tools.ts';
 
 /** In a namespace of its own, an ordinary user has all capabilities there. Nodes don't get them. */
@@ -25,15 +29,27 @@ const usualPort = 8080;
 export interface NamespaceOptions {
   readonly runDirectory: string;
   readonly holders: NamespaceHolders;
+  readonly note?: ((text: string) => void) | undefined;
 }
 
-export function namespaceNetworking({ runDirectory, holders }: NamespaceOptions): Networking {
+export function namespaceNetworking({ runDirectory, holders, note = () => undefined }: NamespaceOptions): Networking {
   const wires = new Map<string, Wire>();
   /** A process in the network of each node. */
   const insiders = new Map<string, number>();
+  let services: Services | undefined;
 
-  const wire = async (node: string, { device, address, calledFrom }: Wire): Promise<void> => {
-    const insider = await holders.hold(node, addressesOf(wires));
+  const into = (node: string): readonly string[] => [
+    'nsenter',
+    `--target=${insiders.get(node) ?? 0}`,
+    '--net',
+    '--uts',
+    ...(services === undefined ? [] : ['--mount', '--wd']),
+    '--',
+  ];
+
+  const wire = async (node: string, { device, address, calledFrom }: Wire, host?: ServiceHost): Promise<void> => {
+    const settings = { hostname: hostnameOf(node, host), ownMounts: services !== undefined };
+    const insider = await holders.hold(node, addressesOf(wires), settings);
     insiders.set(node, insider);
     await runTool(
       ['ip', '-batch', '-'],
@@ -46,7 +62,7 @@ export function namespaceNetworking({ runDirectory, holders }: NamespaceOptions)
       ].join('\n'),
     );
     await runTool(
-      [...into(insider), 'ip', '-batch', '-'],
+      [...into(node), 'ip', '-batch', '-'],
       [
         'link set lo up',
         `addr add ${address}/32 dev eth0`,
@@ -58,7 +74,7 @@ export function namespaceNetworking({ runDirectory, holders }: NamespaceOptions)
   };
 
   return {
-    async open(nodes) {
+    async open(nodes, project, user) {
       if (nodes.length > nodesMax) {
         throw new InfrastructureError(
           'deploy',
@@ -69,11 +85,16 @@ export function namespaceNetworking({ runDirectory, holders }: NamespaceOptions)
       nodes.forEach(({ name }, index) => void wires.set(name, wireOf(index)));
       await runTool(['ip', 'link', 'set', 'lo', 'up']);
       writeFileSync('/proc/sys/net/ipv4/ip_forward', '1');
-      await nameNodes(runDirectory, wires);
+      await nameNodes(runDirectory, hostNames(addressesOf(wires), project?.hosts));
+      if (project !== undefined) services = composeServices({ ...project, runDirectory, wires, user, into, note });
+      await services?.prepare();
       // Waits for all, so that nothing is made any more once a failure has ended the run.
-      const wired = await Promise.allSettled([...wires].map(([node, place]) => wire(node, place)));
+      const wired = await Promise.allSettled(
+        [...wires].map(([node, place]) => wire(node, place, project?.hosts.get(node))),
+      );
       const failure = wired.find((one) => one.status === 'rejected');
       if (failure !== undefined) throw failure.reason;
+      await services?.open();
       return new Map(
         nodes.map(({ name, ports = {} }): [string, NodeBinding] => [
           name,
@@ -84,22 +105,26 @@ export function namespaceNetworking({ runDirectory, holders }: NamespaceOptions)
         ]),
       );
     },
-    commandIn: (node, argv, user) => [
-      ...into(insiders.get(node) ?? 0),
-      ...(user === undefined ? withoutCapabilities : becoming(user)),
-      ...argv,
-    ],
+    commandIn(node, argv, user) {
+      services?.foldersOf(node)?.refresh();
+      return [...into(node), ...(user === undefined ? withoutCapabilities : becoming(user)), ...argv];
+    },
+    variablesOf: (node) => services?.foldersOf(node)?.variables,
     listenHost: harnessAddress,
     network: cutter(wires),
-    addresses: {
-      nameOf: (node) => node,
-      calledFrom: (node) => wires.get(node)?.calledFrom ?? '',
-      redirect: async (routes: readonly ProxyRoute[]) =>
-        void (await runTool(['nft', '-f', '-'], redirectRules(routes, wires))),
+    get addresses(): Networking['addresses'] {
+      return {
+        nameOf: (node) => node,
+        calledFrom: (node) => wires.get(node)?.calledFrom ?? '',
+        redirect: async (routes: readonly ProxyRoute[]) =>
+          void (await runTool(['nft', '-f', '-'], redirectRules(routes, wires))),
+        ...defined({ redirectUnlisted: services?.redirectUnlisted, publish: services?.publish }),
+      };
     },
     async close() {
       holders.release();
       insiders.clear();
+      await services?.close();
       // A later run of the same command begins with nothing of this one.
       const lines = [...wires.values()].flatMap(({ device, calledFrom }) => [
         `link del ${device}`,
@@ -113,19 +138,10 @@ export function namespaceNetworking({ runDirectory, holders }: NamespaceOptions)
   };
 }
 
-function addressesOf(wires: ReadonlyMap<string, Wire>): ReadonlyMap<string, string> {
-  return new Map([...wires].map(([node, { address }]) => [node, address]));
-}
-
-function into(insider: number): readonly string[] {
-  return ['nsenter', `--target=${insider}`, '--net', '--uts', '--'];
-}
-
 /** Only this run sees these names: the file is laid over the real one in its own namespace. */
-async function nameNodes(runDirectory: string, wires: ReadonlyMap<string, Wire>): Promise<void> {
+async function nameNodes(runDirectory: string, names: HostNames): Promise<void> {
   const file = path.join(runDirectory, hostsFile);
   mkdirSync(runDirectory, { recursive: true });
-  const lines = ['127.0.0.1 localhost', ...[...addressesOf(wires)].map(([node, address]) => `${address} ${node}`)];
-  writeFileSync(file, `${lines.join('\n')}\n`);
+  writeFileSync(file, hostsFileOf(names));
   await runTool(['mount', '--bind', file, '/etc/hosts']);
 }

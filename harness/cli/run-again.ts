@@ -4,6 +4,7 @@
  */
 import { spawn } from 'node:child_process';
 import { constants } from 'node:os';
+import { lendPorts } from '../../drivers/networks/outer-ports.ts';
 import type { CommandAgain } from './command.ts';
 
 const passedOn = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const;
@@ -13,7 +14,11 @@ const signalExit = 128;
 export function runAgain(host: NodeJS.Process, { wrap, environment }: CommandAgain): Promise<number> {
   const [program = '', ...args] = wrap([host.execPath, ...host.execArgv, ...host.argv.slice(1)]);
   return new Promise((resolve, reject) => {
-    const child = spawn(program, args, { stdio: 'inherit', env: { ...host.env, ...environment } });
+    const child = spawn(program, args, {
+      stdio: ['inherit', 'inherit', 'inherit', 'ipc'],
+      env: { ...host.env, ...environment },
+    });
+    lendPorts(child);
     const listeners = passedOn.map((name) => {
       // From a terminal the other process gets the signal as well. It knows that one Ctrl-C can arrive twice.
       const listener = (): void => void child.kill(name);

@@ -3,7 +3,7 @@
 import { defined } from '../../../core/util/defined.ts';
 import { httpUrl } from '../../../core/util/http-url.ts';
 import type { AttachedDriver, NodeAddress, NodePlace, ProxyRoute, RunDriver } from '../../../drivers/index.ts';
-import type { LinkProtocol, ProxyPlane } from '../../../proxy/index.ts';
+import { type LinkProtocol, type ProxyPlane, takeOver } from '../../../proxy/index.ts';
 import { type Port, portsByName, type Target, type TargetNode } from '../../targets/index.ts';
 import type { IdentityOf } from './tls.ts';
 
@@ -21,6 +21,7 @@ export interface PeersOptions {
   readonly nodes: readonly TargetNode[];
   readonly places: ReadonlyMap<string, NodePlace>;
   readonly identityOf: IdentityOf;
+  readonly note: (message: string) => void;
 }
 
 /**
@@ -49,6 +50,9 @@ export async function peersByCaller({ target, driver, plane, nodes, places }: Pe
   };
 }
 
+const unlistedPassBy =
+  "calls to ports that the compose file doesn't list pass no proxy, so faults of links miss them: this kernel's nftables lack `socket` or `dup`. List those ports under `expose`";
+
 /** Each node has one address. The harness leads each caller of it through the proxy between the two. */
 export async function peersByName(options: PeersOptions): Promise<Peers> {
   const { target, driver, plane, nodes, places } = options;
@@ -73,6 +77,11 @@ export async function peersByName(options: PeersOptions): Promise<Peers> {
         await plane.openFront(name, port, { host: addresses.nameOf(name) }, (caller) => addresses.callerAt(caller));
     }
   }
+  const isCaught = await addresses.redirectUnlisted?.(routes, ({ from, to, port }, caller) => {
+    const callee = { host: placeOf(to, places).host, port, ...defined({ localAddress: addresses.calledFrom?.(from) }) };
+    plane.link({ from, to }, callee).admit(takeOver(caller));
+  });
+  if (isCaught === false) options.note(unlistedPassBy);
   const urlOf = (node: string): string => httpUrl({ host: addresses.nameOf(node), port: placeOf(node, places).port });
   return {
     of: (caller, role) =>

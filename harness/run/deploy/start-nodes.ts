@@ -3,10 +3,11 @@ import { statSync } from 'node:fs';
 import path from 'node:path';
 import { defined } from '../../../core/util/defined.ts';
 import { InfrastructureError } from '../../../core/util/infrastructure-error.ts';
-import type { NodePlace, NodeSpec, RunDriver } from '../../../drivers/index.ts';
+import type { NodePlace, NodeSpec, Preparation, RunDriver } from '../../../drivers/index.ts';
 import type { LinkProtocol, ProxyPlane } from '../../../proxy/index.ts';
 import { type DeploymentOptions, portNumbers, type Target, type TargetNode } from '../../targets/index.ts';
 import { type Peers, peersByCaller, peersByName } from './peers.ts';
+import { publishPorts } from './published-ports.ts';
 import type { Site } from './site.ts';
 import { type SpecOf, type Starting, startAll, startInOrder, startNode } from './start-in-order.ts';
 import { certificateFor, commandToInstall, identities, tlsFilesIn } from './tls.ts';
@@ -14,6 +15,7 @@ import { certificateFor, commandToInstall, identities, tlsFilesIn } from './tls.
 export interface StartOptions extends Starting {
   readonly plane: ProxyPlane;
   readonly protocols: readonly LinkProtocol[];
+  readonly note: (message: string) => void;
 }
 
 export interface PreparedNodes extends Site {
@@ -33,6 +35,7 @@ export async function prepareNodes(options: StartOptions, nodes: readonly Target
   const { target, driver } = options;
   refuseMissingFiles(target);
   refuseSharedAddresses(target, driver);
+  const services = servicesOf(options);
   const places = await driver.prepare({
     nodes: nodes.map((node) => {
       const ports = portNumbers(target.ports?.[node.role]);
@@ -40,15 +43,14 @@ export async function prepareNodes(options: StartOptions, nodes: readonly Target
     }),
     files: target.files,
     asOrdinaryUser: target.ports !== undefined,
+    ...defined({ services }),
   });
   const certificate = await certificateFor(target, driver, nodes, places);
   const identityOf = identities(certificate);
-  const peers = await (driver.addresses === undefined ? peersByCaller : peersByName)({
-    ...options,
-    nodes,
-    places,
-    identityOf,
-  });
+  const placed = { ...options, nodes, places, identityOf };
+  // First, so that no proxy takes one of their numbers by chance.
+  if (services !== undefined) await publishPorts(services.hosts, placed);
+  const peers = await (driver.addresses === undefined ? peersByCaller : peersByName)(placed);
   const specOf = commandsIn(places, peers, options, certificate !== undefined);
   const giveCertificate = async (node: TargetNode): Promise<void> => {
     if (certificate === undefined) return;
@@ -88,6 +90,11 @@ export async function prepareNodes(options: StartOptions, nodes: readonly Target
       return JSON.stringify(spec) !== JSON.stringify(commandFor(options.deployment));
     },
   };
+}
+
+function servicesOf({ target: { project }, deployment }: StartOptions): Preparation['services'] {
+  const hosts = project?.hostsOf?.(deployment.targetOptions ?? {});
+  return project && hosts && { hosts, directories: project.files.map((file) => path.dirname(file)) };
 }
 
 function refuseMissingFiles({ name, files }: Target): void {

@@ -12,6 +12,7 @@ import type { OptionValues } from '../option-values.ts';
 import type { Ports } from '../ports.ts';
 import type { NodePlacement, Target, TargetNode } from '../target.ts';
 import { notApplied, portsMax, refuseOtherSystem } from './as-processes.ts';
+import { hostOf } from './hosts.ts';
 import { withMountedFiles } from './images/image.ts';
 import { imageOf, serverOf } from './images/index.ts';
 import { lifeOf } from './life.ts';
@@ -90,6 +91,7 @@ export function compose(location: Location | readonly Location[], options: Compo
       outside,
       mountAsIs: mountAsIs.map((source) => path.resolve(directory, source)),
       variablesOf,
+      hostsOf: (values) => new Map(servicesWith(values).map(({ name, given }) => [name, hostOf(given)])),
     },
     services: (values) => ({
       lives: new Map(servicesWith(values).map((service) => [service.name, lifeOf(service)])),

@@ -18,8 +18,15 @@ const envFile = z.preprocess(
 const port = z.union([
   scalar,
   z
-    .looseObject({ target: scalar, published: scalar.optional(), protocol: z.string().default('tcp') })
-    .transform(({ published, target, protocol }) => `${published ? `${published}:` : ''}${target}/${protocol}`),
+    .looseObject({
+      target: scalar,
+      host_ip: z.string().optional(),
+      published: scalar.optional(),
+      protocol: z.string().default('tcp'),
+    })
+    .transform(({ host_ip: address, published, target, protocol }) =>
+      [published && address, published, `${target}/${protocol}`].filter(Boolean).join(':'),
+    ),
 ]);
 const volume = z.preprocess(
   (given) => {

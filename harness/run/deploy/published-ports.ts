@@ -1,0 +1,48 @@
+/** Lets the published ports of a compose file answer on loopback, where its services are processes. */
+import type { ServiceHost } from '../../../core/contracts/project.ts';
+import { messageOf } from '../../../core/util/message-of.ts';
+import { takeOver } from '../../../proxy/index.ts';
+import { portsByName } from '../../targets/index.ts';
+import { clientCaller, clientLinkTo } from './client-links.ts';
+import type { PeersOptions } from './peers.ts';
+
+const problems: Readonly<Record<string, string>> = {
+  EADDRINUSE: 'another program has that port. If it is the project itself, stop it: docker compose stop',
+  EACCES: 'only root may listen there',
+};
+
+/** Each port is opened twice: for the target's own code, which is in the run's network, and on the machine. */
+export async function publishPorts(
+  hosts: ReadonlyMap<string, ServiceHost>,
+  { target, driver, plane, protocols, nodes, places, identityOf, note }: PeersOptions,
+): Promise<void> {
+  const publish = driver.addresses?.publish;
+  if (publish === undefined) return;
+  const owners = new Map<string, string>();
+  for (const { name, role } of nodes) {
+    const listed = Object.values(portsByName(target.ports?.[role] ?? {}));
+    for (const { host, port, target: inner } of hosts.get(name)?.published ?? []) {
+      const address = `${host}:${port}`;
+      const fail = (why: string): void => note(`${address} of this machine doesn't lead to ${name}: ${why}`);
+      const owner = owners.get(address);
+      if (owner !== undefined) {
+        // A file may publish a port once for IPv4 and once for IPv6.
+        if (owner !== name) fail(`${owner} publishes it too`);
+        continue;
+      }
+      owners.set(address, name);
+      const spoken = listed.find((one) => one.port === inner);
+      const link = plane.link(
+        { from: clientCaller, to: name },
+        { host: places.get(name)?.host ?? '', port: inner },
+        clientLinkTo(spoken, protocols, identityOf),
+      );
+      try {
+        await link.listen({ host, port });
+        await publish({ host, port }, (caller) => link.admit(takeOver(caller)));
+      } catch (error) {
+        fail(problems[messageOf(error)] ?? messageOf(error));
+      }
+    }
+  }
+}
