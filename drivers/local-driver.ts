@@ -5,6 +5,7 @@
 import { chownSync, mkdirSync, readdirSync, rmSync } from 'node:fs';
 import path from 'node:path';
 import type {
+  CommandResult,
   NodeDisks,
   NodeExit,
   NodeNetwork,
@@ -28,6 +29,7 @@ import { type NodeProcess, startNodeProcess } from './node-process.ts';
 import { ordinaryUser, type User } from './ordinary-user.ts';
 import { kill, type ProcessGroup, signalUntil, terminate } from './process-group.ts';
 import { type ProcessTable, systemProcessTable } from './process-table.ts';
+import { runBeside } from './run-beside.ts';
 import { findCaller } from './socket-owner.ts';
 import { killStrays } from './strays.ts';
 
@@ -176,6 +178,10 @@ class LocalProcesses implements RunDriver {
     );
   }
 
+  exec(name: string, command: readonly string[], signal: AbortSignal): Promise<CommandResult> {
+    return runBeside(this.#inNetwork(this.#find(name).spec, command), this.#journal.runId, signal);
+  }
+
   async emptyDisk(name: string): Promise<void> {
     const node = this.#find(name);
     await enqueue(node, async () => {
@@ -300,9 +306,12 @@ class LocalProcesses implements RunDriver {
 
   #spawn(spec: NodeSpec, command: readonly string[]): Promise<NodeProcess> {
     refuseMissingProgram(spec);
+    return startNodeProcess(this.#inNetwork(spec, command), this.#runDirectory, this.#journal, this.#table);
+  }
+
+  #inNetwork(spec: NodeSpec, command: readonly string[]): NodeSpec {
     const argv = this.#networking.commandIn(spec.name, command, this.#user);
-    const env = { ...this.#networking.variablesOf?.(spec.name), ...spec.env };
-    return startNodeProcess({ ...spec, argv, env }, this.#runDirectory, this.#journal, this.#table);
+    return { ...spec, argv, env: { ...this.#networking.variablesOf?.(spec.name), ...spec.env } };
   }
 
   async #launch(node: Node): Promise<void> {

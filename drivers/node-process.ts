@@ -68,7 +68,7 @@ export async function startNodeProcess(
 /**
  * The harness's own environment without NODE_OPTIONS, which may name a debugger's port that two processes can't share.
  */
-function environmentOf(node: NodeSpec, runId: string): Record<string, string> {
+export function environmentOf(node: NodeSpec, runId: string): Record<string, string> {
   const inherited = Object.entries(process.env).filter(
     (pair): pair is [string, string] => pair[0] !== 'NODE_OPTIONS' && pair[1] !== undefined,
   );

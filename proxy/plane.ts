@@ -79,6 +79,8 @@ export interface ProxyPlane extends FaultPlane {
    * are refused.
    */
   connect(url: string): Socket | undefined;
+  /** Has this node connected to another so far? */
+  hasCalled(node: string): boolean;
   /** This node's process ended. Callers are refused until it accepts connections again. */
   nodeEnded(node: string): void;
   /**
@@ -215,6 +217,8 @@ export function createProxyPlane(options: ProxyPlaneOptions): ProxyPlane {
       observers.add(added);
       return () => void observers.delete(added);
     },
+
+    hasCalled: (node) => [...routes.values()].some(({ edge, wasUsed }) => edge.from === node && wasUsed),
 
     watches: ({ from, to }) => [...routes.values()].some(({ name }) => name === `${from}->${to}`),
 

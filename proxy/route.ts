@@ -25,6 +25,7 @@ export class Route {
   readonly #listeners: LinkListener[] = [];
   /** Never listens. It takes the callers that have connected elsewhere. */
   readonly #entrance: LinkListener;
+  #wasUsed = false;
 
   constructor(callee: Presence, options: Omit<ConnectionRecorderOptions, 'switches'>) {
     this.edge = options.link.edge;
@@ -38,6 +39,11 @@ export class Route {
     return this.#switches.request.isShut;
   }
 
+  /** Has a caller connected so far? */
+  get wasUsed(): boolean {
+    return this.#wasUsed;
+  }
+
   admit(caller: Socket): void {
     this.#entrance.admit(caller);
   }
@@ -49,7 +55,10 @@ export class Route {
       port,
       requests: this.#switches.request,
       callee: this.callee,
-      accept: (caller) => this.recorder.accept(caller),
+      accept: (caller) => {
+        this.#wasUsed = true;
+        this.recorder.accept(caller);
+      },
     });
     this.#listeners.push(listener);
     return listener;

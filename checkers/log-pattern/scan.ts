@@ -15,8 +15,8 @@ const traceLines = 12;
 const quotedCharacters = 2_000;
 
 export interface OutputScan {
-  /** `text` is without its line end. */
-  line(text: string): void;
+  /** `text` is without its line end. `mayCrash`: at this place of the log, a crash is no complaint. */
+  line(text: string, mayCrash?: boolean): void;
   end(): NodeOutput;
 }
 
@@ -29,11 +29,11 @@ export function scanOutput(node: string, patterns: readonly LogPattern[] = defau
   let after: string[] | undefined;
   let lines = 0;
   return {
-    line(text) {
+    line(text, mayCrash = false) {
       lines += 1;
       const structured = text.startsWith('{');
       const quoted = text.length > quotedCharacters ? `${text.slice(0, quotedCharacters)}…` : text;
-      const found = patterns.find(({ pattern }) => text.search(pattern) >= 0);
+      const found = patterns.find(({ pattern, isCrash }) => !(mayCrash && isCrash) && text.search(pattern) >= 0);
       if (found !== undefined) {
         const count = (counts[found.meaning] ?? 0) + 1;
         counts[found.meaning] = count;

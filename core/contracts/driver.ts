@@ -297,4 +297,13 @@ export interface RunDriver extends WatchedDriver {
   emptyDisk?(node: string): Promise<void>;
   /** Runs a command to its end where the node will run. Throws when it fails. Absent: not possible there. */
   run?(node: NodeSpec): Promise<void>;
+  /** Runs a command beside a node that was started, with its network and variables. Absent: not possible there. */
+  exec?(node: string, argv: readonly string[], signal: AbortSignal): Promise<CommandResult>;
+}
+
+export interface CommandResult {
+  /** As in `NodeStatus.exit`. */
+  readonly exit: string;
+  /** The end of what it printed. */
+  readonly output: string;
 }

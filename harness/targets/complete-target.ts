@@ -10,7 +10,7 @@ import type { GivenCommand, StartOptions, TargetDefinition } from './definition.
 import { optionValuesOf } from './option-values.ts';
 import { nodeName } from './problem-in.ts';
 import { isReady, usualSign } from './readiness.ts';
-import type { DeploymentOptions, StartCommand, Target, TargetNode } from './target.ts';
+import type { DeploymentOptions, ReadySign, StartCommand, Target, TargetNode } from './target.ts';
 
 const nodesSchema = z.array(z.looseObject({ name: nodeName, role: z.string() }), 'expected a list of nodes').min(1);
 const rolesSchema = z.array(z.string(), 'expected a list of roles');
@@ -29,6 +29,8 @@ export function completeTarget(definition: TargetDefinition, conventions: Target
     ...given,
     targetOptions: optionValuesOf(definition, given.targetOptions),
   });
+  const signOf = (role: string): ReadySign | undefined =>
+    typeof ready === 'object' && !(ready instanceof RegExp) ? ready[role] : ready;
   return {
     files: [],
     parseLog: () => undefined,
@@ -65,11 +67,13 @@ export function completeTarget(definition: TargetDefinition, conventions: Target
               withEnvironment(prepare(node, placement, complete(given))),
             ),
         }),
+    signOf,
     ready: (node, url, signal) => {
-      const sign = typeof ready === 'object' ? ready[node.role] : ready;
-      return typeof sign === 'function'
-        ? sign(node, url, signal)
-        : isReady(url, sign ?? usualSign(definition.ports?.[node.role]), signal);
+      const ports = definition.ports?.[node.role];
+      // Nothing says what the port of a service speaks.
+      const sign = signOf(node.role) ?? (definition.services === undefined ? usualSign(ports) : ports && 'tcp');
+      if (typeof sign === 'function') return sign(node, url, signal);
+      return typeof sign === 'string' && sign !== 'exit' ? isReady(url, sign, signal) : Promise.resolve(true);
     },
   };
 }

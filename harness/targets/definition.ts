@@ -2,7 +2,7 @@
  * A target as a user writes it in a file. Many properties are optional, and some have a shorter form than in `Target`.
  */
 import type { ClientProperties } from '../client/index.ts';
-import type { DeploymentOptions, NodePlacement, StartCommand, Target, TargetNode } from './target.ts';
+import type { DeploymentOptions, NodePlacement, ReadySign, StartCommand, Target, TargetNode } from './target.ts';
 
 type OptionValue = string | number | boolean;
 
@@ -28,6 +28,7 @@ type Described =
   | 'start'
   | 'prepare'
   | 'ready'
+  | 'signOf'
   | keyof ClientProperties;
 
 /**
@@ -60,8 +61,9 @@ export interface TargetDefinition<Session = unknown>
   readonly calls?: Readonly<Record<string, readonly string[]>> | ((role: string) => readonly string[]);
   /**
    * Path that responds with a 2xx status once the node is ready; or `tcp`: the node is ready once it accepts
-   * connections. Absent: once it responds to any HTTP request, or accepts connections if its main port has another
-   * protocol. It can also be given by role.
+   * connections; or a pattern that a line of its log then matches; or `exit` for a job of a compose file. Absent: once
+   * it responds to any HTTP request, or accepts connections if its main port has another protocol. It can also be given
+   * by role.
    */
-  readonly ready?: string | Target['ready'] | Readonly<Record<string, string | Target['ready']>>;
+  readonly ready?: ReadySign | Readonly<Record<string, ReadySign>>;
 }

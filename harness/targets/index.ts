@@ -8,7 +8,7 @@ export type { Known } from './known.ts';
 export { optionValuesOf } from './option-values.ts';
 export { expectsHttp, mainPortOf, type Port, type Ports, portNumbers, portsByName } from './ports.ts';
 export { requestsFor } from './requests-for.ts';
-export type { Condition, HealthCheck, RestartPolicy, ServiceLife } from './services.ts';
+export type { HealthCheck, RestartPolicy, ServiceLife } from './services.ts';
 export type {
   DeploymentOptions,
   Membership,

@@ -10,7 +10,7 @@ import { type Ports, portsByName, portsSchema } from './ports.ts';
 const fn = z.custom<(...args: never) => unknown>((value) => typeof value === 'function', 'expected a function');
 const text = z.string().min(1);
 const path = z.string().regex(/^\//, "expected a path such as '/health'");
-const ready = z.union([path, z.literal('tcp'), fn]);
+const ready = z.union([path, z.enum(['tcp', 'exit']), z.instanceof(RegExp), fn]);
 const optionValue = z.union([z.string(), z.number(), z.boolean()]);
 /** Also used for roles. The name of a node is part of the names of its log file and its container. */
 export const nodeName = z.string().regex(/^[A-Za-z0-9][\w.-]*$/, 'expected letters, digits and . _ -');
@@ -64,7 +64,7 @@ const coreFields = {
   ready: z
     .union(
       [ready, z.record(text, ready)],
-      "expected a path such as '/health', 'tcp', or a function; or one of these for each role",
+      "expected a path such as '/health', 'tcp', a pattern of the log, or a function; or one of these for each role",
     )
     .optional(),
   readyWithinMs: z.int().min(1).max(3_600_000).optional(),
@@ -102,6 +102,7 @@ export function problemIn(
   return data === undefined
     ? undefined
     : (unknownRoleIn(data as Read) ??
+        jobWithoutServicesIn(data as Read) ??
         unknownProtocolIn(data as Read, protocols) ??
         unknownOperationIn(data as Read, workloads));
 }
@@ -132,6 +133,11 @@ function unknownRoleIn({
   return unknown === undefined
     ? undefined
     : `there are no nodes of the role ${unknown}, only of ${Object.keys(nodes).join(', ')}`;
+}
+
+function jobWithoutServicesIn({ ready: signs, services }: Read): string | undefined {
+  const all: readonly unknown[] = typeof signs === 'object' ? Object.values(signs) : [signs];
+  return services === undefined && all.includes('exit') ? "ready: 'exit' is only for services of compose()" : undefined;
 }
 
 function unknownProtocolIn({ ports = {} }: Read, protocols: Known['protocols']): string | undefined {

@@ -106,6 +106,9 @@ export interface Membership {
   join(node: TargetNode, others: OtherNodes, signal: AbortSignal): Promise<void>;
 }
 
+/** See `ready` of `TargetDefinition`. */
+export type ReadySign = string | RegExp | Target['ready'];
+
 export interface TargetOption {
   readonly default: string | number | boolean;
   readonly description: string;
@@ -181,6 +184,8 @@ export interface Target extends ClientProperties {
   start(node: TargetNode, placement: NodePlacement, options: DeploymentOptions): StartCommand;
   /** Resolves `true` once the node is ready for work. */
   ready(node: TargetNode, url: string, signal: AbortSignal): Promise<boolean>;
+  /** What the definition gives as `ready` of this role. For a pattern and for `exit`, `ready` always says yes. */
+  signOf?(role: string): ReadySign | undefined;
   /** How long nodes may take to become ready, in milliseconds. Default: 30 s. */
   readonly readyWithinMs?: number;
   /**

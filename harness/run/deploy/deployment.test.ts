@@ -1,61 +1,13 @@
-import { mkdtempSync, rmSync } from 'node:fs';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
-import { tmpdir } from 'node:os';
 import path from 'node:path';
-import { setTimeout as timer } from 'node:timers/promises';
 import { describe, expect, it, onTestFinished } from 'vitest';
-import { defined } from '../../../core/util/defined.ts';
-import { openJournal } from '../../../drivers/index.ts';
-import { createLocalDriver } from '../../../drivers/local-driver.ts';
-import { createProxyPlane } from '../../../proxy/index.ts';
-import { http1 } from '../../../proxy/protocols/http1/index.ts';
 import type { Target } from '../../targets/index.ts';
-import { scriptTarget, serves, testDeployment } from '../test-support/index.ts';
-import { deploy } from './deployment.ts';
+import { scriptTarget, serves } from '../test-support/index.ts';
+import { type Options, openDeployment } from './test-support/open-deployment.ts';
 
-interface Options {
-  readonly basePort?: number;
-  readonly overrides?: Partial<Target>;
-}
-
-async function open(scripts: Readonly<Record<string, string>>, { basePort, overrides }: Options = {}) {
-  const runDirectory = mkdtempSync(path.join(tmpdir(), 'seamproof-deployment-'));
-  const driver = createLocalDriver({
-    runDirectory,
-    journal: openJournal(runDirectory),
-    ...defined({ basePort }),
-  });
-  const plane = createProxyPlane({ protocol: http1, now: () => 0, onRecord: () => undefined });
-  const ends = new Map<string, string>();
-  driver.onExit((node, { exit, expected }) => {
-    if (!expected) ends.set(node, exit);
-  });
-  onTestFinished(async () => {
-    expect(await driver.dispose()).toEqual([]);
-    await plane.close();
-    rmSync(runDirectory, { recursive: true });
-  });
-  const notes: string[] = [];
-  const deployment = await deploy({
-    note: (note) => notes.push(note),
-    target: scriptTarget(scripts, overrides),
-    driver,
-    plane,
-    protocols: [],
-    atEnd: onTestFinished,
-    actsOnCalls: false,
-    signal: new AbortController().signal,
-    healthyMs: 10_000,
-    runDirectory,
-    deployment: testDeployment,
-    endedByItself: (node) => ends.get(node),
-    mayEnd: () => undefined,
-    sleep: (ms, signal) => timer(ms, undefined, { signal }),
-  });
-  const healthy = (timeoutMs = 10_000) => deployment.healthy(new AbortController().signal, timeoutMs);
-  return { deployment, driver, healthy, notes };
-}
+const open = (scripts: Readonly<Record<string, string>>, options: Options & { overrides?: Partial<Target> } = {}) =>
+  openDeployment(scriptTarget(scripts, options.overrides), options);
 
 describe('a deployment', () => {
   it('is healthy once every node is ready, and clients reach it through a proxy', async () => {

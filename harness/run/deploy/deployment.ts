@@ -12,11 +12,14 @@ import { clientCaller, clientLinkTo, hasTls } from './client-links.ts';
 import { awaitHealth } from './health.ts';
 import { changeMembers } from './membership.ts';
 import type { DeployOptions } from './options.ts';
+import { createReadiness } from './readiness.ts';
 import type { Site } from './site.ts';
 import { prepareNodes } from './start-nodes.ts';
 import { trustNodes } from './trust.ts';
 
-/** Nodes that are away, because a fault let them leave the system, are not among the nodes, replicas and addresses. */
+/**
+ * Jobs that have ended, and nodes that a fault let leave the system, are not among the nodes, replicas and addresses.
+ */
 export interface Deployment {
   readonly nodes: readonly TargetNode[];
   /** Names of the nodes that store the data. */
@@ -30,6 +33,8 @@ export interface Deployment {
   runVersion(node: string, version: string): Promise<boolean>;
   /** See `TargetProbe`. */
   readonly membership?: ChangingMembers;
+  /** If this node is down, its restart policy will start it. */
+  comesBack(node: string): boolean;
   /**
    * Resolves once every node runs and is ready. Rejects with an `InfrastructureError` that names the nodes that are not
    * ready. It waits for a node that a fault took down, but not for a node that ended by itself.
@@ -38,7 +43,7 @@ export interface Deployment {
 }
 
 export async function deploy(options: DeployOptions): Promise<Deployment> {
-  const { target, driver, plane, deployment } = options;
+  const { target, driver, plane, deployment, ends } = options;
   const nodes = target.nodes(deployment);
   const ofRole = (role: string): readonly TargetNode[] => nodes.filter((node) => node.role === role);
   const prepared = 'prepare' in driver ? await prepareNodes({ ...options, driver }, nodes) : undefined;
@@ -52,7 +57,8 @@ export async function deploy(options: DeployOptions): Promise<Deployment> {
     httpUrl(addressOf(node)).replace(/^http/, hasTls(mainPortOf(target.ports?.[node.role])) ? 'https' : 'http');
   const urls = new Map(nodes.map((node) => [node.name, urlOf(node)]));
   options.atEnd(trustNodes(urls.values()));
-  await site.start((first) => awaitHealth(options, first, urls, options.signal, options.healthyMs));
+  const wait = { readiness: createReadiness(options, urls), signal: options.signal, timeoutMs: options.healthyMs };
+  await site.start((first, stage = 'ready') => awaitHealth(options, first, { ...wait, stage }));
   const clientUrls: { node: string; url: string }[] = [];
   for (const node of ofRole(target.clientRole)) {
     const link = plane.link(
@@ -67,10 +73,10 @@ export async function deploy(options: DeployOptions): Promise<Deployment> {
     'prepare' in driver ? driver.addresses?.nameOf(node) : undefined;
   const redirects = new Map([...((await site.redirects?.()) ?? []), ...redirectsOf(urls, clientUrls, hostOf)]);
   const away = new Set<string>();
-  const present = (): readonly TargetNode[] => nodes.filter(({ name }) => !away.has(name));
+  const present = (): readonly TargetNode[] => nodes.filter(({ name }) => !away.has(name) && !ends.isJob(name));
   const { membership } = target;
   const awaitReady = (wanted: readonly TargetNode[], signal: AbortSignal): Promise<void> =>
-    awaitHealth(options, wanted, urls, signal, options.healthyMs);
+    awaitHealth(options, wanted, { ...wait, signal });
   return {
     get nodes() {
       return present();
@@ -79,7 +85,7 @@ export async function deploy(options: DeployOptions): Promise<Deployment> {
       return present().flatMap(({ name, role }) => (role === target.replicaRole ? [name] : []));
     },
     get addresses() {
-      return new Map([...urls].filter(([name]) => !away.has(name)));
+      return new Map(present().map((node) => [node.name, urlOf(node)]));
     },
     clientUrls,
     redirects,
@@ -93,13 +99,16 @@ export async function deploy(options: DeployOptions): Promise<Deployment> {
             nodes,
             urls,
             away,
+            mayEnd: (node) => ends.mayEnd(node),
             awaitReady,
           }),
         }),
     runVersion:
       prepared?.runVersion ??
       (() => Promise.reject(new Error('the harness did not start these nodes, so it cannot start another version'))),
-    healthy: (signal, timeoutMs) => awaitHealth(options, present(), urls, signal, timeoutMs),
+    comesBack: (node) => ends.restartedAfter(node) !== undefined,
+    healthy: (signal, timeoutMs) =>
+      ends.whileRecovering(() => awaitHealth(options, present(), { ...wait, signal, timeoutMs })),
   };
 }
 

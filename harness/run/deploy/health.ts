@@ -4,45 +4,55 @@ import { withDeadline } from '../../../core/util/deadline.ts';
 import { InfrastructureError } from '../../../core/util/infrastructure-error.ts';
 import { messageOf } from '../../../core/util/message-of.ts';
 import type { TargetNode } from '../../targets/index.ts';
-import { lastLogLines } from './node-ends.ts';
+import { collectLog, lastLogLines } from './logs.ts';
 import type { DeployOptions } from './options.ts';
+import type { Readiness, Stage } from './readiness.ts';
 import { noteWaiting } from './waiting-notes.ts';
 
 const readyPollMs = 50;
 
+export interface Wait {
+  readonly readiness: Readiness;
+  readonly signal: AbortSignal;
+  readonly timeoutMs: number;
+  readonly stage?: Stage;
+}
+
+/** A job counts as ready once it has ended. */
 export async function awaitHealth(
   options: DeployOptions,
   nodes: readonly TargetNode[],
-  addresses: ReadonlyMap<string, string>,
-  signal: AbortSignal,
-  timeoutMs: number,
+  { readiness, signal, timeoutMs, stage = 'ready' }: Wait,
 ): Promise<void> {
-  const { target, driver, endedByItself, runDirectory, sleep } = options;
+  const { driver, ends, sleep } = options;
   const waiting = new Map(nodes.map((node) => [node.name, 'no response yet']));
   const dead = new Map<string, string>();
   /** Checks the process too: after a node has exited, another program may respond on its port. */
   const isRunning = async ({ name }: TargetNode): Promise<boolean> => {
-    if ((await driver.status(name)).state !== 'exited') return true;
-    const exit = endedByItself(name);
+    const status = await driver.status(name);
+    if (status.state !== 'exited') return true;
+    if ('attach' in driver) ends.foundEnded(name, status.exit);
+    const exit = ends.of(name);
     if (exit !== undefined) dead.set(name, exit);
-    waiting.set(name, 'it is down');
     return false;
+  };
+  const obstacleTo = async (node: TargetNode, deadline: AbortSignal): Promise<string | undefined> => {
+    if (ends.isJob(node.name)) return undefined;
+    // Each probe gets a signal of its own, because `net.connect` never removes its listener.
+    const reason = await withDeadline(deadline, timeoutMs, (own) => readiness(node, stage, own)).catch(messageOf);
+    // A probe that the deadline has cut off says less than the one before it.
+    if (await isRunning(node)) return reason !== undefined && deadline.aborted ? waiting.get(node.name) : reason;
+    const exit = ends.restartedAfter(node.name);
+    if (ends.isJob(node.name) || (exit !== undefined && stage === 'started')) return undefined;
+    return exit === undefined ? 'it is down' : `it ended with ${exit}, and is started again`;
   };
   const ask = (deadline: AbortSignal): Promise<unknown> =>
     Promise.all(
       nodes.map(async (node) => {
         while (!deadline.aborted && dead.size === 0) {
-          try {
-            const isReady = await target.ready(node, addresses.get(node.name) ?? '', deadline);
-            waiting.set(node.name, 'it responds that it is not ready');
-            if ((await isRunning(node)) && isReady) {
-              waiting.delete(node.name);
-              return;
-            }
-          } catch (error) {
-            waiting.set(node.name, messageOf(error));
-            await isRunning(node);
-          }
+          const reason = await obstacleTo(node, deadline);
+          if (reason === undefined) return void waiting.delete(node.name);
+          waiting.set(node.name, reason);
           await sleep(readyPollMs, deadline).catch(() => undefined);
         }
       }),
@@ -51,21 +61,36 @@ export async function awaitHealth(
   void noteWaiting(waiting, options, waited.signal);
   await withDeadline(signal, timeoutMs, ask).finally(() => waited.abort());
   signal.throwIfAborted();
-  const unready = [...waiting];
   // Nodes that were ready early may have ended by themselves since then. One that the next fault has stopped is not at
   // fault.
   if (dead.size === 0) await Promise.all(nodes.map(isRunning));
-  const logs = `their output is in ${path.join(runDirectory, 'logs')}`;
   if (dead.size > 0) {
-    const ends = [...dead].map(([node, exit]) => `${node} exited with ${exit}`).join('; ');
-    const lastLines = [...dead.keys()].flatMap((node) =>
-      lastLogLines(runDirectory, node).map(({ line }) => `\n  ${node.padEnd(9)} ${line}`),
+    const exits = [...dead].map(([node, exit]) => `${node} exited with ${exit}`).join('; ');
+    throw await failure(`the target is not healthy: ${exits}`, [...dead.keys()], options);
+  }
+  if (waiting.size > 0) {
+    const reasons = [...waiting].map(([node, reason]) => `${node} (${reason})`).join(', ');
+    throw await failure(
+      `the target was not healthy after ${timeoutMs / 1000} s: ${reasons}`,
+      [...waiting.keys()],
+      options,
     );
-    const advice = lastLines.length === 0 ? logs : `${logs}; the last lines:${lastLines.join('')}`;
-    throw new InfrastructureError('deploy', `the target is not healthy: ${ends}`, advice);
   }
-  if (unready.length > 0) {
-    const reasons = unready.map(([node, reason]) => `${node} (${reason})`).join(', ');
-    throw new InfrastructureError('deploy', `the target was not healthy after ${timeoutMs / 1000} s: ${reasons}`, logs);
-  }
+}
+
+async function failure(
+  message: string,
+  nodes: readonly string[],
+  { driver, runDirectory }: DeployOptions,
+): Promise<InfrastructureError> {
+  await Promise.all(nodes.map((node) => collectLog(driver, node)));
+  const logs = `their output is in ${path.join(runDirectory, 'logs')}`;
+  const lines = nodes.flatMap((node) =>
+    lastLogLines(runDirectory, node).map(({ line }) => `\n  ${node.padEnd(9)} ${line}`),
+  );
+  return new InfrastructureError(
+    'deploy',
+    message,
+    lines.length === 0 ? logs : `${logs}; the last lines:${lines.join('')}`,
+  );
 }

@@ -1,6 +1,6 @@
 /** Deploys the target, or finds it when it already runs, and waits until every node is ready. */
 import { startScraping } from '../../signals/index.ts';
-import { optionValuesOf } from '../../targets/index.ts';
+import { optionValuesOf, type ServiceLife } from '../../targets/index.ts';
 import { entryNamed } from '../registry.ts';
 import type { Run } from '../run.ts';
 import { type Deployment, deploy as start } from './deployment.ts';
@@ -17,16 +17,15 @@ const scrapeTimeoutMs = 500;
 export async function deploy(run: Run): Promise<Deployment> {
   const { target, driver, links, directory, deploymentOptions, clock, observer, recorder, activeFaults, seen } = run;
   observer.watch({ operations: recorder.operations, activeFaults });
-  const nodeEnds = watchNodeEnds(run);
-  run.atEnd(nodeEnds.stop);
   run.enter('deploy');
+  const remark = (text: string): void => run.remarks.add({ text, preventsValid: false });
   const services = target.services?.(optionValuesOf(target, deploymentOptions.targetOptions));
   const notApplied = 'prepare' in driver ? (services?.checkAsProcesses() ?? []) : [];
   if (notApplied.length > 0)
-    run.remarks.add({
-      text: `not applied: ${notApplied.join(', ')}; services run as processes, unless you say --driver docker`,
-      preventsValid: false,
-    });
+    remark(`not applied: ${notApplied.join(', ')}; services run as processes, unless you say --driver docker`);
+  const lives = services?.lives ?? new Map<string, ServiceLife>();
+  const ends = watchNodeEnds(run, target.nodes(deploymentOptions), lives);
+  run.atEnd(ends.stop);
   const deployment = await start({
     target,
     driver,
@@ -39,17 +38,25 @@ export async function deploy(run: Run): Promise<Deployment> {
     healthyMs: run.limits.healthyMs,
     runDirectory: directory,
     deployment: deploymentOptions,
-    endedByItself: nodeEnds.of,
-    mayEnd: nodeEnds.mayEnd,
+    ends,
+    lives,
+    now: clock.now,
     sleep: clock.sleep,
     note: observer.note,
+    remark,
     atEnd: run.atEnd,
   });
-  seen.nodes = deployment.nodes.map(({ name, role }) => ({ name, role }));
-  seen.replicas = deployment.replicas;
+  const seeNodes = (): void => {
+    seen.nodes = deployment.nodes.map(({ name, role }) => ({ name, role }));
+    seen.replicas = deployment.replicas;
+  };
+  // Also now, for the report of a run that is interrupted while it waits.
+  seeNodes();
   await deployment.healthy(run.signal, run.limits.healthyMs);
   await preflight(run, deployment);
   if (run.config.attach !== undefined) await refuseEarlierViolations(run, deployment);
+  ends.beginLoad();
+  seeNodes();
   run.atEnd(scrape(run, deployment));
   return deployment;
 }

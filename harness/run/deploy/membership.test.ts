@@ -1,23 +1,14 @@
 /** What the rest of a run sees of nodes that leave and join. The nodes are real processes. */
-import { existsSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { existsSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
-import { setTimeout as timer } from 'node:timers/promises';
-import { expect, onTestFinished, test } from 'vitest';
-import { openJournal } from '../../../drivers/index.ts';
-import { createLocalDriver } from '../../../drivers/local-driver.ts';
-import { createProxyPlane } from '../../../proxy/index.ts';
-import { http1 } from '../../../proxy/protocols/http1/index.ts';
+import { expect, test } from 'vitest';
 import type { Membership, Target } from '../../targets/index.ts';
-import { scriptTarget, serves, testDeployment } from '../test-support/index.ts';
-import { deploy } from './deployment.ts';
+import { scriptTarget, serves } from '../test-support/index.ts';
+import { openDeployment } from './test-support/open-deployment.ts';
 
 const { signal } = new AbortController();
 
 async function open(overrides: Partial<Membership> = {}) {
-  const runDirectory = mkdtempSync(path.join(tmpdir(), 'seamproof-membership-'));
-  const driver = createLocalDriver({ runDirectory, journal: openJournal(runDirectory) });
-  const plane = createProxyPlane({ protocol: http1, now: () => 0, onRecord: () => undefined });
   const members = new Set(['a', 'b', 'c']);
   const joins: (readonly string[] | undefined)[] = [];
   const membership: Membership = {
@@ -34,28 +25,9 @@ async function open(overrides: Partial<Membership> = {}) {
       return scripts.start(node, placement, options);
     },
   };
+  const { deployment, driver, ends, runDirectory } = await openDeployment(target);
   const mayEnd: string[] = [];
-  const deployment = await deploy({
-    target,
-    driver,
-    plane,
-    protocols: [],
-    atEnd: () => undefined,
-    actsOnCalls: false,
-    signal,
-    healthyMs: 10_000,
-    runDirectory,
-    deployment: testDeployment,
-    endedByItself: () => undefined,
-    mayEnd: (node) => mayEnd.push(node),
-    note: () => undefined,
-    sleep: (ms, stop) => timer(ms, undefined, { signal: stop }),
-  });
-  onTestFinished(async () => {
-    expect(await driver.dispose()).toEqual([]);
-    await plane.close();
-    rmSync(runDirectory, { recursive: true });
-  });
+  ends.mayEnd = (node) => void mayEnd.push(node);
   await deployment.healthy(signal, 10_000);
   const { membership: change } = deployment;
   if (change === undefined) throw new Error('the deployment lets no node leave');

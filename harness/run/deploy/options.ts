@@ -1,7 +1,8 @@
 /** What deployment gets from its run. */
 import type { AttachedDriver, RunDriver } from '../../../drivers/index.ts';
 import type { LinkProtocol, ProxyPlane } from '../../../proxy/index.ts';
-import type { DeploymentOptions, Target } from '../../targets/index.ts';
+import type { DeploymentOptions, ServiceLife, Target } from '../../targets/index.ts';
+import type { NodeEnds } from './node-ends.ts';
 
 export interface DeployOptions {
   readonly target: Target;
@@ -16,11 +17,14 @@ export interface DeployOptions {
   readonly signal: AbortSignal;
   /** How long nodes have to become ready when others wait for them. */
   readonly healthyMs: number;
-  /** The exit code or signal of a node that ended by itself; otherwise `undefined`. */
-  readonly endedByItself: (node: string) => string | undefined;
-  /** See `NodeEnds`. */
-  readonly mayEnd: (node: string) => void;
+  readonly ends: NodeEnds;
+  /** By role. Empty unless the nodes are the services of a compose file. */
+  readonly lives: ReadonlyMap<string, ServiceLife>;
+  /** Nanoseconds since the run began. */
+  readonly now: () => number;
   readonly sleep: (ms: number, signal: AbortSignal) => Promise<void>;
   readonly note: (message: string) => void;
+  /** A note that the verdict repeats. */
+  readonly remark: (text: string) => void;
   readonly atEnd: (stop: () => void) => void;
 }

@@ -3,10 +3,11 @@ import type { Callee } from '../../../core/contracts/links.ts';
 import type { NodeAddress } from '../../../drivers/index.ts';
 import type { Redirects } from '../../client/index.ts';
 import type { TargetNode } from '../../targets/index.ts';
+import type { Stage } from './readiness.ts';
 import type { IdentityOf } from './tls.ts';
 
 /** Resolves once these nodes are ready. */
-export type AwaitReady = (nodes: readonly TargetNode[]) => Promise<void>;
+export type AwaitReady = (nodes: readonly TargetNode[], stage?: Stage) => Promise<void>;
 
 export interface Site {
   /** The address at which the harness reaches each node. */

@@ -1,13 +1,15 @@
 /** Prepares and starts nodes, each after those that it needs. */
 import { InfrastructureError } from '../../../core/util/infrastructure-error.ts';
 import type { NodeSpec, RunDriver } from '../../../drivers/index.ts';
-import type { DeploymentOptions, StartCommand, Target, TargetNode } from '../../targets/index.ts';
+import type { DeploymentOptions, ServiceLife, StartCommand, Target, TargetNode } from '../../targets/index.ts';
 import type { AwaitReady } from './site.ts';
 
 export interface Starting {
   readonly target: Target;
   readonly driver: RunDriver;
   readonly deployment: DeploymentOptions;
+  /** See `DeployOptions`. */
+  readonly lives: ReadonlyMap<string, ServiceLife>;
 }
 
 export type SpecOf = (
@@ -40,8 +42,11 @@ export async function startInOrder(
   const roles = [...new Set(nodes.map(({ role }) => role))];
   for (const role of roles) {
     const ofRole = nodes.filter((node) => node.role === role);
+    const conditions = options.lives.get(role)?.dependsOn;
+    const needed = nodes.filter((node) => (conditions?.get(node.role) ?? 'service_started') !== 'service_started');
+    await awaitReady(needed);
     await startAll(ofRole, (node) => startNode(node, options, specOf));
-    if (role !== roles.at(-1)) await awaitReady(ofRole);
+    if (role !== roles.at(-1)) await awaitReady(ofRole, 'started');
   }
 }
 

@@ -9,6 +9,7 @@ import { scanOutput } from '../../../checkers/log-pattern/index.ts';
 import { assertionReader, type LogRecord, type RunEvidence } from '../../../core/evidence/index.ts';
 import type { Target } from '../../targets/index.ts';
 import { runFiles } from '../stored/files.ts';
+import { excusedLines } from './excused-crashes.ts';
 
 /** Longer lines are cut, in characters. Otherwise a node that prints without line breaks would fill the memory. */
 export const longestLine = 1024 * 1024;
@@ -26,8 +27,11 @@ export async function readNodeLogs(
     const node = file.slice(0, -'.log'.length);
     const scan = scanOutput(node);
     const assertionIn = assertionReader(node);
+    const excused = await excusedLines(runDirectory, node, path.join(directory, file));
+    let number = 0;
     for await (const line of linesOf(path.join(directory, file))) {
-      scan.line(line);
+      number += 1;
+      scan.line(line, excused.has(number));
       const record = assertionIn(line) ?? parseLog(node, line);
       if (record !== undefined) logs.push(record);
     }

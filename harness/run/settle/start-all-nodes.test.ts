@@ -22,7 +22,13 @@ function cluster(
   const healthy = async () => {
     if (failing.healthy === true) throw new Error('order-1 was not ready');
   };
-  const allNodesUp = startAllNodes({ nodes: Object.keys(states), driver, healthy, remarks });
+  const allNodesUp = startAllNodes({
+    nodes: Object.keys(states),
+    driver,
+    healthy,
+    remarks,
+    comesBack: (node) => node === 'worker',
+  });
   return { allNodesUp, now, remarks: () => remarks.all };
 }
 
@@ -31,6 +37,11 @@ describe('startAllNodes', () => {
     const { allNodesUp, remarks } = cluster({ 'order-1': 'running', 'order-2': 'running' });
     expect(await allNodesUp).toBe(true);
     expect(remarks()).toEqual([]);
+  });
+
+  it('leaves a node to its restart policy', async () => {
+    const { allNodesUp, now, remarks } = cluster({ worker: 'exited' });
+    expect([await allNodesUp, now, remarks()]).toEqual([true, { worker: 'exited' }, []]);
   });
 
   it('resumes a node that a fault left paused, starts a node that is down, and adds a remark for each', async () => {

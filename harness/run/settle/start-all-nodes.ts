@@ -15,6 +15,8 @@ export interface StartAllNodesOptions {
   /** Resolves once every node is ready. */
   readonly healthy: () => Promise<void>;
   readonly remarks: Remarks;
+  /** See `Deployment`. */
+  readonly comesBack?: (node: string) => boolean;
 }
 
 /** The phase `heal`. Resolves like `startAllNodes`. */
@@ -34,12 +36,14 @@ export function heal(
         isPatient() ? limits.healthyMs : limits.patienceWhenInterrupted.limitMs,
       ),
     remarks,
+    comesBack: deployment.comesBack,
   });
 }
 
 /** Resolves with `true` when all nodes run and are ready. */
-export async function startAllNodes({ nodes, driver, healthy, remarks }: StartAllNodesOptions): Promise<boolean> {
-  const running = await Promise.all(nodes.map((node) => startAgain(node, driver, remarks)));
+export async function startAllNodes(options: StartAllNodesOptions): Promise<boolean> {
+  const { nodes, healthy, remarks } = options;
+  const running = await Promise.all(nodes.map((node) => startAgain(node, options)));
   if (running.includes(false)) return false;
   try {
     await healthy();
@@ -50,13 +54,13 @@ export async function startAllNodes({ nodes, driver, healthy, remarks }: StartAl
   }
 }
 
-async function startAgain(node: string, driver: StartAllNodesOptions['driver'], remarks: Remarks): Promise<boolean> {
+async function startAgain(node: string, { driver, remarks, comesBack }: StartAllNodesOptions): Promise<boolean> {
   try {
     const { state } = await driver.status(node);
     if (state === 'paused') {
       remarks.add({ text: `${node} was still paused after the load; the harness resumed it`, preventsValid: true });
       await driver.resume(node);
-    } else if (state !== 'running') {
+    } else if (state !== 'running' && comesBack?.(node) !== true) {
       remarks.add({ text: `${node} was down after the load; the harness started it again`, preventsValid: true });
       await driver.restart(node);
     }

@@ -9,6 +9,8 @@ export const runFiles = {
   traffic: 'traffic.jsonl',
   connections: 'connections.jsonl',
   signals: 'signals.jsonl',
+  /** Where in the logs a service with a restart policy may crash. */
+  restarts: 'restarts.jsonl',
   /** What a client of the target's own printed. */
   clientLog: 'client.log',
   /**

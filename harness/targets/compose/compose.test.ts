@@ -69,6 +69,15 @@ describe('the services of a compose file', () => {
     expect([profilesOf({}), profilesOf({ profiles: ['c'] })]).toEqual([['a', 'b'], ['c']]);
   });
 
+  it.each([
+    ['restart: "no"', undefined],
+    ['restart: unless-stopped', { afterSuccess: true, attemptsMax: Number.POSITIVE_INFINITY }],
+    ['restart: "on-failure:3"', { afterSuccess: false, attemptsMax: 3 }],
+    ['deploy: { restart_policy: { max_attempts: 2 } }', { afterSuccess: true, attemptsMax: 2 }],
+  ])('have a restart policy: %s', (keys, policy) => {
+    expect(composed(`services: { app: { ${keys} } }`).services({}).lives.get('app')?.restart).toEqual(policy);
+  });
+
   it('have the TCP ports of their containers, however they are written', () => {
     const { ports } = composed(`services:
       api: { ports: [80, '8000:81', '127.0.0.1:8001-8002:82-83/tcp', '53:53/udp', { target: 84, published: 1 }, '[::1]:1:85'], expose: ['80', 86] }

@@ -45,7 +45,7 @@ interface Parts
       'project' | 'services' | 'nodes' | 'ports' | 'options' | 'prepare' | 'start' | 'readyWithinMs'
     >
   > {
-  /** By service. */
+  /** By service, for those that an open port doesn't show to be ready. */
   readonly ready: Readonly<Record<string, string | Target['ready']>>;
 }
 
@@ -125,10 +125,9 @@ export function compose(location: Location | readonly Location[], options: Compo
     // A broker takes seconds to start, and many times as long on a busy machine.
     readyWithinMs: 90_000,
     ready: Object.fromEntries(
-      usual.map((service) => {
+      usual.flatMap((service) => {
         const ask = serverOf(service)?.ready;
-        if (ask !== undefined) return [service.name, (_node, url, signal) => ask(url, signal)];
-        return [service.name, portsOf(service).length === 0 ? () => Promise.resolve(true) : 'tcp'];
+        return ask === undefined ? [] : [[service.name, (_node, url, signal) => ask(url, signal)]];
       }),
     ),
   };

@@ -1,0 +1,113 @@
+/** Tells whether one node is ready: by its port or its log, by its health check, or by its first connection. */
+import { withDeadline } from '../../../core/util/deadline.ts';
+import type { NodeStatus } from '../../../drivers/index.ts';
+import type { HealthCheck, TargetNode } from '../../targets/index.ts';
+import { collectLog, watchLog } from './logs.ts';
+import type { DeployOptions } from './options.ts';
+
+/** `started`: enough for the next service to start, unless its `depends_on` asks for more. */
+export type Stage = 'started' | 'ready';
+
+/** Resolves with the reason why the node is not ready, or rejects with it. `undefined`: it is, if it still runs. */
+export type Readiness = (node: TargetNode, stage: Stage, signal: AbortSignal) => Promise<string | undefined>;
+
+/** A worker subscribes to its queue right after it has connected. */
+const afterConnectionMs = 1000;
+const withoutSignMs = 10_000;
+/** Commands and the logs of containers cost more than a request. */
+const slowPollMs = 200;
+/** What shells, Node.js and Python print if a program or script is only in the image. */
+const notHere =
+  /^\S*sh: .*(?:: (?:command )?not found$|cannot open )|Cannot find module|can't open file|No module named/m;
+
+/** What is known of one process of a node. */
+interface Progress {
+  readonly ends: number;
+  hasMatched?: boolean;
+  runsSinceMs?: number;
+  connectedAtMs?: number;
+}
+
+export function createReadiness(options: DeployOptions, urls: ReadonlyMap<string, string>): Readiness {
+  const { target, driver, plane, ends, lives, runDirectory, sleep, remark } = options;
+  const progresses = new Map<string, Progress>();
+  const logs = new Map<string, () => Promise<boolean>>();
+  const uncheckable = new Set<string>();
+
+  const progressOf = (name: string): Progress => {
+    const known = progresses.get(name);
+    const progress = known?.ends === ends.countOf(name) ? known : { ends: ends.countOf(name) };
+    progresses.set(name, progress);
+    return progress;
+  };
+
+  const byLog = async (name: string, pattern: RegExp, signal: AbortSignal): Promise<string | undefined> => {
+    const progress = progressOf(name);
+    if (progress.hasMatched) return undefined;
+    const hasNewMatch = logs.get(name) ?? watchLog(runDirectory, name, pattern);
+    logs.set(name, hasNewMatch);
+    await collectLog(driver, name);
+    if (await hasNewMatch()) progress.hasMatched = true;
+    else await sleep(slowPollMs, signal).catch(() => undefined);
+    return progress.hasMatched ? undefined : `its log has no line that matches ${pattern}`;
+  };
+
+  const byCommand = async (name: string, check: HealthCheck, signal: AbortSignal): Promise<string | undefined> => {
+    const result = await withDeadline(signal, check.timeoutMs, async (deadline) =>
+      'prepare' in driver ? driver.exec?.(name, check.argv, deadline) : undefined,
+    );
+    if (result?.exit === '0') return undefined;
+    const { exit = '127', output = '' } = result ?? {};
+    const lines = output.trim().split('\n');
+    if (exit === '126' || exit === '127' || notHere.test(output)) {
+      uncheckable.add(name);
+      const cause = lines.find((line) => notHere.test(line)) ?? lines.at(-1);
+      remark(`the health check of ${name} can't run on this machine, so it counts as having none: ${cause}`);
+    }
+    await sleep(slowPollMs, signal).catch(() => undefined);
+    return `its health check ended with ${exit}${output.trim() === '' ? '' : `: ${lines.at(-1)}`}`;
+  };
+
+  const byWaiting = (name: string, { state }: NodeStatus): string | undefined => {
+    // Later the load goes on anyway; and containers that ran before the run have had their time.
+    if (!ends.isBeforeLoad || 'attach' in driver) return undefined;
+    if (state !== 'running') return 'it is down';
+    const [progress, nowMs] = [progressOf(name), options.now() / 1e6];
+    progress.runsSinceMs ??= nowMs;
+    if (plane.hasCalled(name)) {
+      progress.connectedAtMs ??= nowMs;
+      return nowMs - progress.connectedAtMs < afterConnectionMs ? 'it has just connected' : undefined;
+    }
+    const limitMs = Math.min(withoutSignMs, options.healthyMs / 2);
+    if (nowMs - progress.runsSinceMs < limitMs) return 'it has no port, and has not connected to another service';
+    remark(
+      `${name} has no port and connected to no service, so it counted as ready after ${limitMs / 1000} s; \`ready\` can name a pattern of its log`,
+    );
+    return undefined;
+  };
+
+  const isAwaitedToEnd = (role: string): boolean =>
+    [...lives.values()].some(({ dependsOn }) => dependsOn.get(role) === 'service_completed_successfully');
+
+  return async (node, stage, signal) => {
+    const { name, role } = node;
+    const sign = target.signOf?.(role);
+    if (sign === 'exit' || isAwaitedToEnd(role))
+      return stage === 'started' ? undefined : 'it is a job, and has not ended';
+    // It may be failing for lack of a service that starts after it.
+    if (stage === 'started' && ends.restartedAfter(name) !== undefined) return undefined;
+    if (sign instanceof RegExp) {
+      const reason = await byLog(name, sign, signal);
+      if (reason !== undefined) return reason;
+    } else if (!(await target.ready(node, urls.get(name) ?? '', signal))) return 'it responds that it is not ready';
+    const life = lives.get(role);
+    if (stage === 'started' || life === undefined) return undefined;
+    const status = await driver.status(name);
+    if (status.health !== undefined)
+      return status.health === 'healthy' ? undefined : `its health check says: ${status.health}`;
+    if (sign !== undefined) return undefined;
+    if (life.healthCheck !== undefined && 'prepare' in driver && !uncheckable.has(name))
+      return byCommand(name, life.healthCheck, signal);
+    return target.ports?.[role] === undefined ? byWaiting(name, status) : undefined;
+  };
+}
