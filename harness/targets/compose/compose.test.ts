@@ -2,7 +2,7 @@ import { execFileSync } from 'node:child_process';
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
-import { afterAll, describe, expect, it } from 'vitest';
+import { afterAll, describe, expect, it, onTestFinished, vi } from 'vitest';
 import type { StartOptions } from '../definition.ts';
 import type { NodePlacement } from '../target.ts';
 import { type ComposeOptions, compose } from './index.ts';
@@ -150,6 +150,15 @@ describe('a compose file that cannot be used', () => {
   ])('is refused: %j', (text, message) => {
     expect(() => composed(text)).toThrow(message);
   });
+
+  it.each(['include: [other.yaml]', 'services: { a: { extends: b } }'])(
+    'asks for compose if that is missing: %s',
+    (text) => {
+      vi.stubEnv('PATH', root);
+      onTestFinished(() => void vi.unstubAllEnvs());
+      expect(() => composed(text)).toThrow('are read by `docker compose`, which is not installed');
+    },
+  );
 
   it('is refused if an option names no service', () => {
     expect(() => composed('services: { app: {} }', { without: ['ap'] })).toThrow('there is no service ap, only app');
