@@ -1,12 +1,14 @@
 /** Describes a driver: its name, how to create it, and how to clean up after a killed run. */
 
 import type { AttachedDriver, MachinePart, RunDriver } from '../core/contracts/driver.ts';
+import type { ComposeProject, ProjectDriver } from '../core/contracts/project.ts';
 import type { SshConfig } from '../core/contracts/ssh.ts';
 import type { Journal } from './journal.ts';
 import type { Obstacle } from './networks/enter.ts';
 
 /** The part of a run's configuration that drivers read. `harness/config/resolved.ts` explains each setting. */
 export interface DriverSettings {
+  readonly runsDirectory?: string;
   readonly basePort?: number;
   readonly attach?: string;
   readonly dockerBase?: string;
@@ -22,13 +24,17 @@ export interface DriverOptions {
   readonly note: (text: string) => void;
   /** Parts of the nodes' machines that faults of this run break. */
   readonly breaks: ReadonlySet<MachinePart>;
+  /** The nodes are the services of this project. */
+  readonly project?: ComposeProject | undefined;
 }
 
 export interface DriverKind {
   readonly name: string;
   /** One sentence, for `harness list drivers`. */
   readonly description: string;
-  create(settings: DriverSettings, options: DriverOptions): RunDriver | AttachedDriver;
+  create(settings: DriverSettings, options: DriverOptions): RunDriver | AttachedDriver | ProjectDriver;
+  /** It lets compose start a project, which then needs no networks of the harness. */
+  readonly startsProjects?: true;
   /** Absent: nodes never have networks of their own. */
   readonly ownNetworks?: {
     /** Why nodes can't have them here; `undefined` when they can. */

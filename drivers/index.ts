@@ -26,6 +26,7 @@ export type {
   ProxyRoute,
   RunDriver,
 } from '../core/contracts/driver.ts';
+export type { ProjectDriver } from '../core/contracts/project.ts';
 export { freePorts } from '../core/util/ports.ts';
 export type { DriverKind, DriverOptions } from './driver-kind.ts';
 export { type Guardian, startGuardian } from './guardian.ts';

@@ -1,5 +1,5 @@
 /**
- * Bundles the programs that run on other hosts and in containers: the reference pipeline and the harness's agent. Each
+ * Bundles the programs that run on other hosts and in containers: the reference pipeline, the harness's agent and the relay. Each
  * becomes a single file that needs nothing but Node.js.
  *
  * The bundles have no source maps. Node.js would read the whole map at the first error whose stack is used, which can
@@ -29,6 +29,7 @@ const plainRequire = {
 const bundles = [
   { entry: 'target-pipeline/main.ts', file: 'dist/target-pipeline/bundle.cjs' },
   { entry: 'drivers/ssh/agent/main.ts', file: 'dist/drivers/ssh/agent.cjs' },
+  { entry: 'drivers/relay/agent/main.ts', file: 'dist/drivers/relay/agent.cjs' },
 ];
 
 export async function bundleForHosts(root) {

@@ -1,4 +1,7 @@
 /** A compose project, as `compose()` describes it to whatever starts it. */
+import type { Socket } from 'node:net';
+import type { NodeAddress, WatchedDriver } from './driver.ts';
+import type { Callee } from './links.ts';
 
 export interface ComposeProject {
   /** Absolute paths, in the order in which compose merges them. */
@@ -32,4 +35,48 @@ export interface PublishedPort {
   readonly host: string;
   readonly port: number;
   readonly target: number;
+}
+
+/** A connection that has arrived in the network of a node. */
+export interface Arrival {
+  /** Absent: the caller is no node. */
+  readonly from: string | undefined;
+  /** A node, or a host of `ComposeProject.outside`. */
+  readonly to: string;
+  /** Leads on to the node, which then sees the caller's address. */
+  readonly callee: Callee;
+  readonly caller: Socket;
+}
+
+/** A node that the harness reaches through a relay. */
+export interface RelayedNode {
+  /** The host names under which other nodes reach it. */
+  readonly names: readonly string[];
+  readonly addresses: readonly string[];
+  /** The ports that its image exposes. */
+  readonly exposed: readonly number[];
+  /** Its ports, by the ports of this machine that are to lead there. */
+  readonly published: ReadonlyMap<number, number>;
+  /** For calls of the harness's clients. */
+  calleeAt(port: number): Callee;
+  /** A listener of this machine that leads to the port past the proxies. It is open while the port is. */
+  openDoor(port: number): Promise<NodeAddress>;
+  listeningPorts(): Promise<readonly number[]>;
+}
+
+export interface ProjectStart {
+  /** The nodes that the target expects. */
+  readonly nodes: readonly string[];
+  readonly variables: Readonly<Record<string, string>>;
+  readonly signal: AbortSignal;
+  /** Gets every TCP connection to a node. */
+  arrive(arrival: Arrival): void;
+}
+
+/** A driver that lets compose start the nodes. Both functions throw an `InfrastructureError` that says what to do. */
+export interface ProjectDriver extends WatchedDriver {
+  /** Builds the images, and makes the networks and their relays. No node runs yet. Nodes without a network are absent. */
+  createProject(start: ProjectStart): Promise<ReadonlyMap<string, RelayedNode>>;
+  /** Resolves once all nodes were started, which for some means that others are healthy or have ended. */
+  up(signal: AbortSignal, timeoutMs: number): Promise<void>;
 }

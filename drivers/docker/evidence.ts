@@ -17,15 +17,17 @@ export async function collectLog(
   runDirectory: string,
   sinceSeconds = 0,
 ): Promise<void> {
-  const outputs = await Promise.all(
-    containers.map((container) => container.logs({ stdout: true, stderr: true, follow: false, since: sinceSeconds })),
-  );
+  const outputs = await Promise.all(containers.map((container) => readLog(container, sinceSeconds)));
   const directory = path.join(runDirectory, 'logs');
   mkdirSync(directory, { recursive: true });
-  writeFileSync(
-    path.join(directory, `${node}.log`),
-    Buffer.concat(outputs.map((output) => (isFramed(output) ? unframe(output) : output))),
-  );
+  writeFileSync(path.join(directory, `${node}.log`), Buffer.concat(outputs));
+}
+
+export async function readLog(container: Docker.Container, sinceSeconds = 0): Promise<Buffer> {
+  const output: unknown = await container.logs({ stdout: true, stderr: true, follow: false, since: sinceSeconds });
+  // The library parses a log that is valid JSON, as one line from a terminal can be.
+  if (!Buffer.isBuffer(output)) return Buffer.from(JSON.stringify(output));
+  return isFramed(output) ? unframe(output) : output;
 }
 
 /** Writes `data/<node>.tar`. */

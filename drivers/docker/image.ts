@@ -36,19 +36,31 @@ export interface NodeImageOptions {
 }
 
 /** Builds the image unless it exists. Throws an `InfrastructureError` when that fails. */
-export async function ensureNodeImage({ docker, address }: Engine, options: NodeImageOptions): Promise<NodeImage> {
+export function ensureNodeImage(engine: Engine, options: NodeImageOptions): Promise<NodeImage> {
+  return ensureImage(engine, 'node', options);
+}
+
+/** The same for the image of relays. Resolves with its name. */
+export async function ensureRelayImage(engine: Engine, options: Omit<NodeImageOptions, 'files'>): Promise<string> {
+  return (await ensureImage(engine, 'relay', { ...options, files: [] })).name;
+}
+
+const dockerfiles = { node: 'Dockerfile', relay: 'relay.Dockerfile' } as const;
+type Kind = keyof typeof dockerfiles;
+
+async function ensureImage({ docker, address }: Engine, kind: Kind, options: NodeImageOptions): Promise<NodeImage> {
   const { files, note } = options;
   const names = namesOf(files);
   try {
     const base = await ensureBase(docker, options);
-    const name = `seamproof-node:${contentHash(base.id, files)}`;
+    const name = `seamproof-${kind}:${contentHash(kind, base.id, files)}`;
     if ((await imageId(docker, name)) === undefined) {
       note(`building the image ${name} from ${base.name}`);
-      await build(docker, { name, base: base.name, names });
+      await build(docker, { kind, name, base: base.name, names });
     }
     return { name, pathOf: (file) => path.posix.join(filesDirectory, names.get(file) ?? '') };
   } catch (error) {
-    throw explainEngineError(error, 'the image for the nodes could not be built', address);
+    throw explainEngineError(error, `the image for the ${kind}s could not be built`, address);
   }
 }
 
@@ -105,29 +117,32 @@ async function imageId(docker: Docker, name: string): Promise<string | undefined
   }
 }
 
-function contentHash(baseId: string, files: readonly string[]): string {
-  const hash = createHash('sha256').update(baseId).update(readFileSync(dockerfile()));
+function contentHash(kind: Kind, baseId: string, files: readonly string[]): string {
+  const hash = createHash('sha256')
+    .update(baseId)
+    .update(readFileSync(dockerfile(kind)));
   for (const file of files) hash.update(`\0${path.basename(file)}\0`).update(readFileSync(file));
   return hash.digest('hex').slice(0, 16);
 }
 
 interface Build {
+  readonly kind: Kind;
   readonly name: string;
   readonly base: string;
   readonly names: ReadonlyMap<string, string>;
 }
 
-async function build(docker: Docker, { name, base, names }: Build): Promise<void> {
+async function build(docker: Docker, { kind, name, base, names }: Build): Promise<void> {
   const context = mkdtempSync(path.join(tmpdir(), 'seamproof-image-'));
   try {
     mkdirSync(path.join(context, 'files'));
-    copyFileSync(dockerfile(), path.join(context, 'Dockerfile'));
+    copyFileSync(dockerfile(kind), path.join(context, 'Dockerfile'));
     for (const [file, inside] of names) copyFileSync(file, path.join(context, 'files', inside));
     // The Dockerfile copies the directory `files`, so it must exist even when the target has no files.
     const files = names.size === 0 ? ['files'] : [...names.values()].map((inside) => `files/${inside}`);
     const stream = await docker.buildImage(
       { context, src: ['Dockerfile', ...files] },
-      { t: name, buildargs: { BASE: base }, labels: { [imageLabel]: 'node' }, rm: true, forcerm: true },
+      { t: name, buildargs: { BASE: base }, labels: { [imageLabel]: kind }, rm: true, forcerm: true },
     );
     await waitForEnd(docker, stream);
   } finally {
@@ -150,12 +165,11 @@ function waitForEnd(docker: Docker, stream: NodeJS.ReadableStream): Promise<void
   });
 }
 
-/** Finds the package's `docker/Dockerfile`, whether this code runs from `dist/` or from source. */
-function dockerfile(): string {
+/** Finds a file of the package's `docker/`, whether this code runs from `dist/` or from source. */
+function dockerfile(kind: Kind): string {
+  const file = `docker/${dockerfiles[kind]}`;
   const here = path.dirname(fileURLToPath(import.meta.url));
-  const found = ['../../docker/Dockerfile', '../../../docker/Dockerfile']
-    .map((up) => path.resolve(here, up))
-    .find(existsSync);
-  if (found === undefined) throw new Error(`docker/Dockerfile is missing from the package (looked from ${here})`);
+  const found = ['../..', '../../..'].map((up) => path.resolve(here, up, file)).find(existsSync);
+  if (found === undefined) throw new Error(`${file} is missing from the package (looked from ${here})`);
   return found;
 }

@@ -5,12 +5,13 @@ import type { DriverKind, RecoveredElsewhere } from '../driver-kind.ts';
 import { isInside } from '../networks/enter.ts';
 import { createAttachedDriver } from './attach/attached-driver.ts';
 import { applyRemedies, type ContainerRemedies, remediesSchema, stillNeeded } from './attach/pending-remedies.ts';
+import { ComposeDriver } from './compose/driver.ts';
 import { createDockerDriver } from './docker-driver.ts';
 import { connectEngine } from './engine.ts';
 import { obstacleToOwnNetworksOfContainers } from './own-networks.ts';
-import { removeRun } from './removal.ts';
+import { removeProject, removeRun } from './removal.ts';
 
-const createdRunSchema = z.object({ runId: z.uuid(), engine: z.string() });
+const createdRunSchema = z.object({ runId: z.uuid(), engine: z.string(), byCompose: z.boolean().optional() });
 /**
  * What this driver writes into the journal: a run whose containers, network and volumes it made, or remedies for the
  * user's containers.
@@ -21,15 +22,18 @@ export const docker: DriverKind = {
   name: 'docker',
   description:
     'Containers on this machine, one for each node, on their own network; or, with --attach, containers that run already.',
-  create: ({ attach, basePort, dockerBase, nodeMemoryMb, nodeCpus }, options) =>
-    attach === undefined
-      ? createDockerDriver({
-          ...options,
-          ownNetworks: isInside(process.env),
-          limits: { memoryMb: nodeMemoryMb, cpus: nodeCpus },
-          ...defined({ base: dockerBase, basePort }),
-        })
-      : createAttachedDriver({ ...options, attach }),
+  create({ attach, basePort, dockerBase: base, nodeMemoryMb, nodeCpus, runsDirectory }, { project, ...options }) {
+    if (attach !== undefined) return createAttachedDriver({ ...options, attach });
+    if (project !== undefined)
+      return new ComposeDriver({ ...options, project, base, runsDirectory: runsDirectory ?? options.runDirectory });
+    return createDockerDriver({
+      ...options,
+      ownNetworks: isInside(process.env),
+      limits: { memoryMb: nodeMemoryMb, cpus: nodeCpus },
+      ...defined({ base, basePort }),
+    });
+  },
+  startsProjects: true,
   ownNetworks: { obstacle: obstacleToOwnNetworksOfContainers, hasSubstitute: false },
   obstacleTo: (part) =>
     part === 'network' ? undefined : { reason: 'the driver docker has no way to', advice: '--driver local' },
@@ -63,9 +67,13 @@ async function applyPending(pending: ContainerRemedies): Promise<RecoveredElsewh
   }
 }
 
-async function removeCreatedRun({ runId, engine }: z.infer<typeof createdRunSchema>): Promise<RecoveredElsewhere> {
+async function removeCreatedRun({
+  runId,
+  engine,
+  byCompose,
+}: z.infer<typeof createdRunSchema>): Promise<RecoveredElsewhere> {
   try {
-    return await removeRun((await connectEngine(engine)).docker, runId);
+    return await (byCompose === true ? removeProject : removeRun)((await connectEngine(engine)).docker, runId);
   } catch (error) {
     return {
       removed: [],

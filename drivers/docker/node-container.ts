@@ -3,7 +3,7 @@
  * other nodes.
  */
 import type Docker from 'dockerode';
-import type { NodeStatus } from '../../core/contracts/driver.ts';
+import type { NodeExit, NodeStatus } from '../../core/contracts/driver.ts';
 import { defined } from '../../core/util/defined.ts';
 import { statusOf } from './engine-error.ts';
 import { runScript } from './exec.ts';
@@ -24,7 +24,7 @@ export interface NodeContainerEvents {
    * The process has ended. `expected`: the driver was asked to end it. `status` reports the exit only after this has
    * resolved.
    */
-  exited(exit: { readonly pid: number; readonly exit: string; readonly expected: boolean }): Promise<void>;
+  exited(exit: NodeExit): Promise<void>;
   /** The engine can't be reached any more. */
   lost(reason: unknown): void;
 }
@@ -73,7 +73,9 @@ export class NodeContainer {
 
   pause(): Promise<void> {
     return this.#enqueue(async () => {
-      if ((await this.#inspect())?.State.Paused !== true) await freeze(this.container);
+      const state = (await this.#inspect())?.State;
+      // Between two starts by its restart policy, a container has no process to pause.
+      if (state?.Paused !== true && state?.Restarting !== true) await freeze(this.container);
     });
   }
 
@@ -106,7 +108,8 @@ export class NodeContainer {
     const { State } = found;
     const pid = this.#process === undefined ? {} : { pid: this.#process.pid };
     if (State.Paused) return { state: 'paused', ...pid };
-    if (State.Running) return { state: 'running', pid: State.Pid };
+    if (State.Restarting) return { state: 'exited', ...pid, exit: describeExit(State, this.#memoryMb) };
+    if (State.Running) return { state: 'running', pid: State.Pid, ...defined({ health: healthIn(State) }) };
     // Waits until the exit was reported, so that the node's log is in the run directory by then.
     const exit = await this.#process?.exited;
     return { state: 'exited', ...pid, ...defined({ exit }) };
@@ -145,7 +148,10 @@ export class NodeContainer {
     };
     const found = await this.#inspect();
     const exit = describeExit({ ExitCode: StatusCode, OOMKilled: found?.State.OOMKilled ?? false }, this.#memoryMb);
-    await this.#events.exited({ pid, exit, expected: this.#ending });
+    // The engine counts a container as running while it waits to restart it.
+    const restarts = !this.#ending && found?.State.Running === true;
+    if (restarts) this.#watch(found.State.Pid);
+    await this.#events.exited({ pid, exit, expected: this.#ending, ...(restarts ? { restarts } : {}) });
     return exit;
   }
 
@@ -172,6 +178,10 @@ export class NodeContainer {
     this.#queue = turn.catch(() => undefined);
     return turn;
   }
+}
+
+function healthIn({ Health }: Docker.ContainerInspectInfo['State']): NodeStatus['health'] {
+  return (['starting', 'healthy', 'unhealthy'] as const).find((health) => health === Health?.Status);
 }
 
 /**

@@ -1,4 +1,5 @@
 /** Removes the containers, networks and volumes that have a run's label, and nothing else. */
+import { setTimeout as sleep } from 'node:timers/promises';
 import type Docker from 'dockerode';
 import { statusOf } from './engine-error.ts';
 import { nodeLabel, runLabel } from './labels.ts';
@@ -38,4 +39,21 @@ export async function removeRun(docker: Docker, runId: string): Promise<Removal>
   const { Volumes } = await docker.listVolumes({ filters });
   await Promise.all((Volumes ?? []).map(({ Name }) => remove(`volume ${Name}`, () => docker.getVolume(Name).remove())));
   return { removed, left };
+}
+
+const passesMax = 10;
+const betweenPassesMs = 1000;
+
+/**
+ * The same after compose was ended in the middle of its work. The engine still carries out what compose had asked for,
+ * so this goes on until it finds nothing more.
+ */
+export async function removeProject(docker: Docker, runId: string): Promise<Removal> {
+  const removed: string[] = [];
+  for (let pass = 1; ; pass += 1) {
+    await sleep(betweenPassesMs);
+    const found = await removeRun(docker, runId);
+    removed.push(...found.removed);
+    if (found.removed.length + found.left.length === 0 || pass === passesMax) return { removed, left: found.left };
+  }
 }

@@ -43,10 +43,11 @@ async function wantsThem(config: ResolvedConfig, registry: CommandContext['regis
       advice: 'leave out --network own',
     });
   }
-  const namesPorts =
-    attach === undefined &&
-    able.includes(driver) &&
-    (await findTarget(target, await withDefinitions(registry, config))).ports !== undefined;
+  const found =
+    attach === undefined && able.includes(driver)
+      ? await findTarget(target, await withDefinitions(registry, config))
+      : undefined;
+  const namesPorts = found?.ports !== undefined;
   if (basePort !== undefined && (network === 'own' || namesPorts)) {
     throw new UsageError({
       code: 'conflicting-settings',
@@ -55,5 +56,7 @@ async function wantsThem(config: ResolvedConfig, registry: CommandContext['regis
       advice: 'leave out --base-port',
     });
   }
+  if (found?.project !== undefined && entryNamed(registry.drivers, 'driver', driver).startsProjects === true)
+    return false;
   return network === 'own' || (network === undefined && namesPorts);
 }

@@ -24,7 +24,10 @@ export function placesOf(
   });
 }
 
-/** The proxy for each `host:port` under which clients may hear of a node. */
+/**
+ * The proxy for each `host:port` under which clients may hear of a node. A name without a port is one that only nodes
+ * can look up, and gives its address.
+ */
 export type Redirects = ReadonlyMap<string, { readonly host: string; readonly port: number }>;
 
 /** `hostOf`: the host under which its peers know a node, if nodes have addresses of their own. */

@@ -8,7 +8,13 @@ import type { EvidenceNode, FaultRecord, RunControl, RunEvidence, RunWindow } fr
 import { createRecorder, type JsonLinesFile, openJsonLines, type Recorder } from '../../core/history/index.ts';
 import { defined } from '../../core/util/defined.ts';
 import { messageOf } from '../../core/util/message-of.ts';
-import { type AttachedDriver, type Guardian, openJournal, type RunDriver } from '../../drivers/index.ts';
+import {
+  type AttachedDriver,
+  type Guardian,
+  openJournal,
+  type ProjectDriver,
+  type RunDriver,
+} from '../../drivers/index.ts';
 import { createProxyPlane, type ProxyPlane } from '../../proxy/index.ts';
 import type { ClientStats } from '../client/index.ts';
 import type { DeploymentOptions } from '../targets/index.ts';
@@ -75,7 +81,7 @@ export interface Seen {
 export interface Run extends PreparedRun, RunPlace {
   /** Aborted when the run is interrupted, and when evidence is lost. */
   readonly signal: AbortSignal;
-  readonly driver: RunDriver | AttachedDriver;
+  readonly driver: RunDriver | AttachedDriver | ProjectDriver;
   /** Recovers the run if the harness is killed. */
   readonly guardian: Guardian;
   readonly links: ProxyPlane;
@@ -121,6 +127,7 @@ export function openRun(prepared: PreparedRun, place: RunPlace): Run {
     journal: openJournal(directory, guardian.process),
     note: observer.note,
     breaks: prepared.breaks,
+    project: target.project,
   });
   driver.onLost((reason) => evidence.lose(reason));
   const traffic = openJsonLines(file(largeFileName(runFiles.traffic, config)));

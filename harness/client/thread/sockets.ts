@@ -3,6 +3,8 @@
  * libraries and child processes don't pass here.
  */
 import { AsyncLocalStorage } from 'node:async_hooks';
+import dns from 'node:dns';
+import { syncBuiltinESMExports } from 'node:module';
 import { type NetConnectOpts, Socket } from 'node:net';
 import type { Redirects } from '../places.ts';
 
@@ -23,6 +25,14 @@ export function interceptConnections(redirects: Redirects): void {
     if (onEnded !== undefined) this.once('end', onEnded).once('close', (hadError) => hadError && onEnded());
     return connect.apply(this, [...redirected(given, redirects)]);
   };
+  // Some libraries look a name up first, and connect to its address.
+  for (const api of [dns, dns.promises]) {
+    const lookup = api.lookup as (...given: Arguments) => unknown;
+    const wrapped = (name: unknown, ...rest: Arguments): unknown =>
+      lookup(redirects.get(String(name).toLowerCase())?.host ?? name, ...rest);
+    Object.assign(api, { lookup: Object.defineProperties(wrapped, Object.getOwnPropertyDescriptors(lookup)) });
+  }
+  syncBuiltinESMExports();
 }
 
 /** Runs `open`, and calls `onEnded` whenever a connection that it has opened breaks, or is ended by the other side. */

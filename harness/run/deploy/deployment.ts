@@ -15,6 +15,7 @@ import type { DeployOptions } from './options.ts';
 import { createReadiness } from './readiness.ts';
 import type { Site } from './site.ts';
 import { prepareNodes } from './start-nodes.ts';
+import { startProject } from './start-project.ts';
 import { trustNodes } from './trust.ts';
 
 /**
@@ -116,5 +117,6 @@ export async function deploy(options: DeployOptions): Promise<Deployment> {
 function siteElsewhere(options: DeployOptions, nodes: readonly TargetNode[]): Promise<Site> {
   const { driver } = options;
   if ('attach' in driver) return attachNodes({ ...options, driver }, nodes);
+  if ('up' in driver) return startProject({ ...options, driver }, nodes);
   throw new Error(`the driver ${driver.name} neither starts nodes nor finds them`);
 }

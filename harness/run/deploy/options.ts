@@ -1,12 +1,12 @@
 /** What deployment gets from its run. */
-import type { AttachedDriver, RunDriver } from '../../../drivers/index.ts';
+import type { AttachedDriver, ProjectDriver, RunDriver } from '../../../drivers/index.ts';
 import type { LinkProtocol, ProxyPlane } from '../../../proxy/index.ts';
 import type { DeploymentOptions, ServiceLife, Target } from '../../targets/index.ts';
 import type { NodeEnds } from './node-ends.ts';
 
 export interface DeployOptions {
   readonly target: Target;
-  readonly driver: RunDriver | AttachedDriver;
+  readonly driver: RunDriver | AttachedDriver | ProjectDriver;
   readonly plane: ProxyPlane;
   /** What the ports of nodes can speak. */
   readonly protocols: readonly LinkProtocol[];

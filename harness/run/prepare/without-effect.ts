@@ -54,12 +54,14 @@ const onlyWith =
   (wanted: ResolvedConfig['driver']): Reason =>
   ({ config: { driver } }) =>
     driver !== wanted && `it is for --driver ${wanted}`;
+const limitsContainers: Reason = (run) =>
+  onlyWith('docker')(run) || (run.target.project !== undefined && 'the compose file sets the limits of its services');
 const withoutFaults: Reason = ({ plan }) => plan.faults.length === 0 && 'the run has no faults';
 
 const flagReasons: Readonly<Record<string, Reason>> = {
   'docker-base': onlyWith('docker'),
-  'node-memory-mb': onlyWith('docker'),
-  'node-cpus': onlyWith('docker'),
+  'node-memory-mb': limitsContainers,
+  'node-cpus': limitsContainers,
   'ssh-user': onlyWith('ssh'),
   'ssh-port': onlyWith('ssh'),
   'ssh-key': onlyWith('ssh'),

@@ -1,0 +1,140 @@
+/** From the user's files to containers that are created, but don't run yet. */
+import { once } from 'node:events';
+import { connect } from 'node:net';
+import type { ComposeProject } from '../../../core/contracts/project.ts';
+import { withDeadline } from '../../../core/util/deadline.ts';
+import { defined } from '../../../core/util/defined.ts';
+import { InfrastructureError } from '../../../core/util/infrastructure-error.ts';
+import type { Engine } from '../engine.ts';
+import { ensureRelayImage } from '../image.ts';
+import { labelsOf, nameOf } from '../labels.ts';
+import { type ComposeSettings, lastLines, runCompose } from './command.ts';
+import { withCopies } from './copies.ts';
+import { type HeldNode, withHolders } from './holders.ts';
+import { emptiedVolumes, isolate } from './isolate.ts';
+import { type Model, modelSchema } from './model.ts';
+
+export interface Creation {
+  readonly engine: Engine;
+  readonly settings: ComposeSettings;
+  readonly project: ComposeProject;
+  /** The nodes that the target expects. */
+  readonly nodes: readonly string[];
+  readonly base: string | undefined;
+  readonly runsDirectory: string;
+  readonly note: (text: string) => void;
+  readonly signal: AbortSignal;
+}
+
+export interface CreatedProject {
+  readonly model: Model;
+  readonly nodes: ReadonlyMap<string, HeldNode>;
+}
+
+export async function createProject(creation: Creation): Promise<CreatedProject> {
+  const { engine, settings, project, note, signal } = creation;
+  const { runId } = settings;
+  const labels = labelsOf(runId);
+  const given = await readModel(creation);
+  const own = isolate(given, { name: nameOf(runId, 'project'), labels, without: project.without });
+  const hold = (model: Model, image: string): CreatedProject =>
+    withHolders(model, { image, labels, outside: project.outside, usualName: given.name });
+  // What can be refused is, before anything takes time.
+  const { nodes } = hold(own, '');
+  refuseOtherNodes([...nodes.keys()], creation.nodes);
+  await refuseTakenPorts(nodes);
+  const image = await ensureRelayImage(engine, { note, ...defined({ base: creation.base }) });
+  const copied = await withCopies(own, {
+    docker: engine.docker,
+    image,
+    name: nameOf(runId, 'copies'),
+    labels,
+    mountAsIs: project.mountAsIs,
+    leftOut: [creation.runsDirectory],
+    signal,
+  });
+  for (const volume of emptiedVolumes(given)) note(`the external volume ${volume} is replaced by an empty one`);
+  await build(copied, creation);
+  const created = hold(copied, image);
+  const { failed, all } = await runCompose(settings, ['create'], signal, created.model);
+  signal.throwIfAborted();
+  if (!failed) return created;
+  const advice = /overlaps/.test(all) ? 'the fixed addresses are in use: `docker compose down` frees them; ' : '';
+  throw new InfrastructureError(
+    'deploy',
+    'compose could not create the project',
+    `${advice}its last lines:${lastLines(all)}`,
+  );
+}
+
+async function readModel({ settings, project, signal }: Creation): Promise<Model> {
+  const chosen = [
+    ...project.files.flatMap((file) => ['--file', file]),
+    ...project.profiles.flatMap((profile) => ['--profile', profile]),
+  ];
+  const { failed, stdout, all } = await runCompose(settings, [...chosen, 'config', '--format', 'json'], signal);
+  signal.throwIfAborted();
+  if (!failed) return modelSchema.parse(JSON.parse(stdout));
+  throw new InfrastructureError(
+    'deploy',
+    `compose can't read ${project.files.join(', ')}`,
+    `it says:${lastLines(all)}`,
+  );
+}
+
+async function build(model: Model, { engine, settings, note, signal }: Creation): Promise<void> {
+  const built = Object.keys(model.services).filter((name) => model.services[name]?.['build'] !== undefined);
+  if (built.length === 0) return;
+  note(`building ${built.join(', ')}`);
+  const { failed, all } = await runCompose(settings, ['build'], signal, model);
+  if (!failed) return;
+  // The classic builder keeps the container of the step that failed.
+  const steps = [...all.matchAll(/^ ---> Running in ([0-9a-f]{12})$/gm)];
+  await Promise.allSettled(steps.map(([, id = '']) => engine.docker.getContainer(id).remove({ force: true })));
+  signal.throwIfAborted();
+  throw new InfrastructureError(
+    'deploy',
+    `the build of ${built.join(', ')} failed`,
+    `\`docker compose build\` shows all of it; its last lines:${lastLines(all)}`,
+  );
+}
+
+/** Faults were planned for the target's nodes. */
+function refuseOtherNodes(found: readonly string[], expected: readonly string[]): void {
+  const [have, want] = [found, expected].map((names) => names.toSorted().join(', '));
+  if (have === want) return;
+  throw new InfrastructureError(
+    'deploy',
+    `compose would start ${have}, but the nodes of the target are ${want}`,
+    'keep the `nodes` that compose() returns, and leave services out with its option `without`',
+  );
+}
+
+/** A script that calls such a port would reach the user's own project, and its data. */
+async function refuseTakenPorts(nodes: ReadonlyMap<string, HeldNode>): Promise<void> {
+  const published = [...nodes].flatMap(([node, { published }]) =>
+    [...published.keys()].map((port) => ({ node, port })),
+  );
+  const taken: string[] = [];
+  for (const { node, port } of published) if (await answers(port)) taken.push(`${port} of ${node}`);
+  if (taken.length === 0) return;
+  throw new InfrastructureError(
+    'deploy',
+    `these published ports are taken on this machine: ${taken.join(', ')}`,
+    'if the project runs already, `docker compose stop` frees them',
+  );
+}
+
+function answers(port: number): Promise<boolean> {
+  return withDeadline(new AbortController().signal, 1000, async (signal) => {
+    const socket = connect({ host: '127.0.0.1', port });
+    try {
+      await once(socket, 'connect', { signal });
+      return true;
+    } catch {
+      return signal.aborted;
+    } finally {
+      socket.on('error', () => undefined).destroy();
+    }
+  });
+}

@@ -1,0 +1,193 @@
+/**
+ * Runs a compose project through the user's own `docker compose`. It needs the engine's socket and nothing else: all
+ * connections reach the harness through relays.
+ */
+import path from 'node:path';
+import type Docker from 'dockerode';
+import type { NodeExit, NodeNetwork, NodeStatus } from '../../../core/contracts/driver.ts';
+import type { ComposeProject, ProjectDriver, ProjectStart, RelayedNode } from '../../../core/contracts/project.ts';
+import { withDeadline } from '../../../core/util/deadline.ts';
+import type { Journal } from '../../journal.ts';
+import { Relays } from '../../relay/relays.ts';
+import { connectEngine, type Engine } from '../engine.ts';
+import { explainEngineError } from '../engine-error.ts';
+import { collectLog } from '../evidence.ts';
+import { NodeContainers } from '../node-containers.ts';
+import { execRelay, placeOf } from '../relay-stream.ts';
+import { removeProject, removeRun } from '../removal.ts';
+import { type ComposeSettings, requireCompose, runCompose } from './command.ts';
+import { type CreatedProject, createProject } from './create.ts';
+import { explainFailedStart } from './failed-start.ts';
+import { holderOf } from './holders.ts';
+
+export interface ComposeDriverOptions {
+  readonly project: ComposeProject;
+  readonly runDirectory: string;
+  readonly runsDirectory: string;
+  readonly journal: Journal;
+  readonly note: (text: string) => void;
+  /** The image that the one of the relays is built from. */
+  readonly base: string | undefined;
+}
+
+const graceMs = 10_000;
+
+export class ComposeDriver implements ProjectDriver {
+  readonly name = 'docker';
+  readonly #options: ComposeDriverOptions;
+  readonly #watched: NodeContainers;
+  /** Of the nodes, from their creation on. They are watched only once compose has started them. */
+  readonly #containers = new Map<string, Docker.Container>();
+  #engine: Engine | undefined;
+  #relays: Relays | undefined;
+  #created: (CreatedProject & { readonly settings: ComposeSettings }) | undefined;
+
+  constructor(options: ComposeDriverOptions) {
+    this.#options = options;
+    this.#watched = new NodeContainers({
+      graceMs,
+      address: () => this.#engine?.address ?? '',
+      collectLog: (_container, node) => this.collectLog(node),
+    });
+    this.#watched.onExit((node) => this.#relays?.nodeEnded(node));
+  }
+
+  get network(): NodeNetwork | undefined {
+    return this.#relays?.network;
+  }
+
+  async createProject({ nodes, variables, signal, arrive }: ProjectStart): Promise<ReadonlyMap<string, RelayedNode>> {
+    const { project, journal } = this.#options;
+    const { runId } = journal;
+    const [engine] = await Promise.all([connectEngine(), requireCompose()]);
+    const { address } = engine;
+    journal.append({ entry: 'made', driver: this.name, thing: { runId, engine: address, byCompose: true } });
+    this.#engine = engine;
+    const settings = { address, directory: path.dirname(project.files[0] ?? '.'), variables, runId };
+    const relays = new Relays({ arrive, lost: (reason) => this.#watched.lose(reason, '') });
+    this.#relays = relays;
+    try {
+      const created = await createProject({ ...this.#options, engine, settings, nodes, signal });
+      this.#created = { ...created, settings };
+      return await this.#connect(engine.docker, created, relays);
+    } catch (error) {
+      signal.throwIfAborted();
+      throw explainEngineError(error, 'the project could not be created', address);
+    }
+  }
+
+  async up(signal: AbortSignal, timeoutMs: number): Promise<void> {
+    if (this.#created === undefined) throw new Error('the project was not created');
+    const { settings, model } = this.#created;
+    const { failed, all, isLate } = await withDeadline(signal, timeoutMs, async (deadline) => ({
+      ...(await runCompose(settings, ['up', '--detach', '--no-recreate', '--pull', 'never'], deadline, model)),
+      isLate: deadline.aborted,
+    }));
+    signal.throwIfAborted();
+    await this.#watched.verb('the project could not be watched', async () => {
+      if (failed) throw await explainFailedStart(this.#containers, all, isLate ? timeoutMs : undefined);
+      await Promise.all([...this.#containers].map(([node, container]) => this.#watched.add(node, container).adopt()));
+    });
+  }
+
+  stop(node: string): Promise<void> {
+    return this.#watched.stop(node);
+  }
+
+  /** After this, the engine applies no restart policy until the node is started again. */
+  kill(node: string): Promise<void> {
+    return this.#watched.kill(node);
+  }
+
+  restart(node: string): Promise<void> {
+    return this.#watched.restart(node);
+  }
+
+  pause(node: string): Promise<void> {
+    return this.#watched.pause(node);
+  }
+
+  resume(node: string): Promise<void> {
+    return this.#watched.resume(node);
+  }
+
+  status(node: string): Promise<NodeStatus> {
+    return this.#watched.status(node);
+  }
+
+  async collectLog(node: string): Promise<void> {
+    const container = this.#containers.get(node);
+    if (container === undefined) return;
+    await this.#watched.verb(`the log of ${node} could not be read`, () =>
+      collectLog([container], node, this.#options.runDirectory),
+    );
+  }
+
+  onExit(listener: (node: string, exit: NodeExit) => void): () => void {
+    return this.#watched.onExit(listener);
+  }
+
+  onLost(listener: (reason: Error) => void): () => void {
+    return this.#watched.onLost(listener);
+  }
+
+  /** The logs are read first: what services say while their peers are removed is no evidence. */
+  async dispose(): Promise<readonly string[]> {
+    const engine = this.#engine;
+    if (engine === undefined) return [];
+    const { journal } = this.#options;
+    const collected = await Promise.allSettled([...this.#containers.keys()].map((node) => this.collectLog(node)));
+    const missing = collected.find((result) => result.status === 'rejected');
+    if (missing !== undefined) this.#watched.lose(missing.reason, '');
+    await Promise.allSettled(
+      this.#watched.all.map(([name, node]) => this.#watched.verb(name, () => node.stopWatching())),
+    );
+    this.#relays?.close();
+    try {
+      const { left } = await (this.#created === undefined ? removeProject : removeRun)(engine.docker, journal.runId);
+      if (left.length === 0) journal.append({ entry: 'disposed' });
+      return left;
+    } catch (error) {
+      const { message } = explainEngineError(error, 'not removed', engine.address);
+      return [`containers, networks and volumes labelled with run ${journal.runId}: ${message}`];
+    }
+  }
+
+  /** Starts the holders and their relays. */
+  async #connect(docker: Docker, { model, nodes }: CreatedProject, relays: Relays): Promise<Map<string, RelayedNode>> {
+    const { outside } = this.#options.project;
+    const label = [`com.docker.compose.project=${model.name}`];
+    const listed = await docker.listContainers({ all: true, filters: { label } });
+    const infoOf = (service: string): Docker.ContainerInfo => {
+      const found = listed.find(({ Labels }) => Labels['com.docker.compose.service'] === service);
+      if (found === undefined) throw new Error(`compose has made no container for ${service}`);
+      return found;
+    };
+    for (const node of nodes.keys()) this.#containers.set(node, docker.getContainer(infoOf(node).Id));
+    const owners = [...nodes].flatMap(([node, { owner }]) => (owner === node ? [node] : []));
+    const started = await Promise.allSettled(
+      [...owners, ...outside].map(async (owner) => {
+        const holder = docker.getContainer(infoOf(holderOf(owner)).Id);
+        await holder.start();
+        const place = placeOf(await holder.inspect());
+        const settings = { acceptsAll: !nodes.has(owner), confinedWithout: place.hosts };
+        await relays.start(owner, place, await execRelay(holder), settings);
+      }),
+    );
+    for (const result of started) if (result.status === 'rejected') throw result.reason;
+    const relayed = new Map<string, RelayedNode>();
+    for (const [node, { owner, names, published }] of nodes) {
+      if (owner === undefined) continue;
+      relays.share(node, owner);
+      const { Config } = await docker.getImage(infoOf(node).ImageID).inspect();
+      const exposed = Object.keys(Config?.ExposedPorts ?? {}).filter((port) => port.endsWith('/tcp'));
+      relayed.set(node, {
+        ...relays.reach(node),
+        names,
+        published,
+        exposed: exposed.map((port) => Number.parseInt(port, 10)),
+      });
+    }
+    return relayed;
+  }
+}

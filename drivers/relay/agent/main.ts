@@ -1,0 +1,107 @@
+/**
+ * The relay: it runs in the network of one node, takes the connections that arrive there, and carries them to the
+ * harness and back over its standard input and output. When its input ends, it removes its rules.
+ */
+import { execFile, execFileSync } from 'node:child_process';
+import { once } from 'node:events';
+import { existsSync, readFileSync } from 'node:fs';
+import { connect, createServer, type Socket } from 'node:net';
+import { networkInterfaces } from 'node:os';
+import { messageOf } from '../../../core/util/message-of.ts';
+import { splice } from '../splice.ts';
+import { Tunnel } from '../tunnel.ts';
+import type { TunnelSocket } from '../tunnel-socket.ts';
+import type { Call, Question, RelaySettings } from '../wishes.ts';
+import { confinement, decode, encodedNet, noRules, relayPort, relayRules } from './rules.ts';
+
+const interfaces = Object.values(networkInterfaces())
+  .flatMap((addresses) => addresses ?? [])
+  .filter(({ internal, family }) => !internal && family === 'IPv4');
+const own = interfaces.map(({ address }) => address);
+/** Tables that faults have added. */
+const faultTables = new Set<string>();
+
+const tunnel = new Tunnel({
+  side: 'relay',
+  write: (bytes) => void process.stdout.write(bytes),
+  accept: (wish, socket) => serve(wish as Call | Question, socket),
+});
+
+function serve(wish: Call | Question, socket: TunnelSocket): void {
+  if (wish.does === 'call') {
+    const { from, host, port } = wish;
+    const callee = connect({
+      host,
+      port,
+      localAddress: from.replace(/^\d+/, '127'),
+      allowHalfOpen: true,
+      noDelay: true,
+    });
+    splice(callee, socket);
+    callee.on('connect', () => socket.confirm());
+    return;
+  }
+  socket.confirm();
+  answer(wish).then(
+    (text) => socket.resume().end(text),
+    (error: unknown) => socket.fail(messageOf(error).slice(0, 2000)),
+  );
+}
+
+async function answer(question: Question): Promise<string> {
+  if (question.does === 'start') return start(question);
+  if (question.does === 'list-ports') return JSON.stringify(listeningPorts());
+  for (const [, table = ''] of question.script.matchAll(/^table (\w+ \w+)/gm)) faultTables.add(table);
+  return run(['nft', '-f', '-'], question.script);
+}
+
+async function start({ acceptsAll, confinedWithout }: RelaySettings): Promise<string> {
+  const server = createServer({ allowHalfOpen: true, noDelay: true }, arrive);
+  await once(server.listen({ port: relayPort, host: '0.0.0.0', backlog: 4096 }), 'listening');
+  await run(['ip', 'route', 'replace', 'local', encodedNet, 'dev', 'lo']);
+  process.on('exit', removeRules);
+  const networks = interfaces.flatMap(({ cidr }) => cidr ?? []);
+  const confined = confinedWithout === undefined ? '' : confinement(networks, confinedWithout);
+  return run(['nft', '-f', '-'], relayRules(own, acceptsAll) + confined);
+}
+
+function removeRules(): void {
+  const faults = [...faultTables].map((table) => `table ${table}\ndelete table ${table}\n`);
+  execFileSync('nft', ['-f', '-'], { input: noRules + faults.join('') });
+  execFileSync('ip', ['route', 'del', 'local', encodedNet, 'dev', 'lo']);
+}
+
+function arrive(caller: Socket): void {
+  const { remoteAddress: from, localAddress } = caller;
+  // It was reset before it was accepted.
+  if (from === undefined || localAddress === undefined) {
+    caller.destroy();
+    return;
+  }
+  const { index, port } = decode(localAddress);
+  splice(caller, tunnel.socket().open({ does: 'call', from, host: own[index] ?? '', port } satisfies Call));
+}
+
+/** Without those that listen on the loopback interface alone, such as the engine's name server. */
+function listeningPorts(): readonly number[] {
+  const listening = /^ *\d+: ([0-9A-F]+):([0-9A-F]{4}) \S+ 0A /gm;
+  const found = ['/proc/net/tcp', '/proc/net/tcp6']
+    .filter((file) => existsSync(file))
+    .flatMap((file) => [...readFileSync(file, 'utf8').matchAll(listening)])
+    .filter(([, address = '']) => !/7F$|^0{24}01000000$/.test(address))
+    .map(([, , port = '']) => Number.parseInt(port, 16));
+  return [...new Set(found)].filter((port) => port !== relayPort);
+}
+
+function run([program = '', ...words]: readonly string[], input = ''): Promise<string> {
+  return new Promise((resolve, reject) => {
+    const child = execFile(program, words, (error, output, complaint) =>
+      error === null ? resolve(output) : reject(new Error(`${program}: ${complaint.trim() || error.message}`)),
+    );
+    child.stdin?.on('error', () => undefined).end(input);
+  });
+}
+
+process.stdin.on('data', tunnel.feed).on('close', () => process.exit());
+process.stdout.on('error', () => process.exit());
+process.on('SIGTERM', () => process.exit());

@@ -1,0 +1,114 @@
+/** The harness's end of one relay. It needs only a stream to the relay's process, whatever runs that. */
+import { readFileSync } from 'node:fs';
+import type { Socket } from 'node:net';
+import path from 'node:path';
+import { text } from 'node:stream/consumers';
+import { fileURLToPath } from 'node:url';
+import type { NodeAddress } from '../../core/contracts/driver.ts';
+import type { Dialling } from '../../core/contracts/links.ts';
+import { within } from '../../core/util/deadline.ts';
+import { messageOf } from '../../core/util/message-of.ts';
+import { freePorts } from '../../core/util/ports.ts';
+import { Door } from './door.ts';
+import { Tunnel } from './tunnel.ts';
+import type { Call, Question, RelaySettings } from './wishes.ts';
+
+export interface RelayStream {
+  write(bytes: Buffer): void;
+  /** Ends the relay's input. */
+  close(): void;
+  /** `ended` gets what the relay has complained of, or another reason. */
+  read(data: (bytes: Buffer) => void, ended: (reason: string) => void): void;
+}
+
+export type Way = Omit<Call, 'does'>;
+
+export interface RelayEvents {
+  arrived(way: Way, caller: Socket): void;
+  /** The relay has ended, although it wasn't closed. */
+  lost(reason: string): void;
+}
+
+/** Many relays may start at once on a busy machine. */
+const answerWithinMs = 60_000;
+const loopback = '127.0.0.1';
+
+/** The relay comes with its command, so that its image needs only `node`, `nft` and `ip`. */
+export function relayCommand(): readonly string[] {
+  const here = path.dirname(fileURLToPath(import.meta.url));
+  const inDist = here.includes(`${path.sep}dist${path.sep}`) ? here : path.resolve(here, '../../dist/drivers/relay');
+  return ['node', '-e', readFileSync(path.join(inDist, 'agent.cjs'), 'utf8')];
+}
+
+export class Relay {
+  readonly #stream: RelayStream;
+  readonly #tunnel: Tunnel;
+  readonly #doors: Door[] = [];
+  #isClosed = false;
+  #hasStarted = false;
+  #reason: string | undefined;
+
+  constructor(stream: RelayStream, { arrived, lost }: RelayEvents) {
+    this.#stream = stream;
+    this.#tunnel = new Tunnel({
+      side: 'harness',
+      write: (bytes) => stream.write(bytes),
+      accept: (wish, socket) => {
+        socket.confirm();
+        arrived(wish as Call, socket);
+      },
+    });
+    const ended = (reason: string): void => {
+      if (this.#isClosed) return;
+      this.#reason = reason;
+      this.close();
+      if (this.#hasStarted) lost(reason);
+    };
+    stream.read((bytes) => {
+      try {
+        this.#tunnel.feed(bytes);
+      } catch (error) {
+        ended(messageOf(error));
+      }
+    }, ended);
+  }
+
+  /** Resolves once every new connection passes the relay. */
+  async start(settings: RelaySettings): Promise<void> {
+    await this.ask({ does: 'start', ...settings });
+    this.#hasStarted = true;
+  }
+
+  async ask(question: Question): Promise<string> {
+    const socket = this.#tunnel.socket().open(question).end();
+    try {
+      return await within(answerWithinMs, text(socket));
+    } catch (cause) {
+      throw new Error(this.#reason ?? messageOf(cause), { cause });
+    }
+  }
+
+  dial(way: Way): Dialling {
+    const socket = this.#tunnel.socket();
+    return { socket, connect: () => socket.open({ does: 'call', ...way } satisfies Call) };
+  }
+
+  async openDoor(way: Way): Promise<NodeAddress> {
+    const [port = 0] = await freePorts(1);
+    const address = { host: loopback, port };
+    this.#doors.push(new Door(address, () => this.#tunnel.socket().open({ does: 'call', ...way } satisfies Call)));
+    return address;
+  }
+
+  /** A process in this network has ended. */
+  doubtDoors(): void {
+    for (const door of this.#doors) void door.doubt();
+  }
+
+  close(): void {
+    this.#isClosed = true;
+    for (const door of this.#doors) door.close();
+    this.#tunnel.close();
+    this.#stream.close();
+  }
+}

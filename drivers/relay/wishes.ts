@@ -1,0 +1,23 @@
+/** What the harness and a relay open connections of their tunnel for. */
+
+/** From the relay: a connection has arrived at `host`. From the harness: the relay is to open it to its node. */
+export interface Call {
+  readonly does: 'call';
+  readonly from: string;
+  readonly host: string;
+  readonly port: number;
+}
+
+/** The relay sends the answer and ends the connection, or resets it with the reason of a failure. */
+export type Question =
+  /** The first of all. */
+  | ({ readonly does: 'start' } & RelaySettings)
+  | { readonly does: 'nft'; readonly script: string }
+  | { readonly does: 'list-ports' };
+
+export interface RelaySettings {
+  /** Nothing listens in this network, and the harness serves all its ports. */
+  readonly acceptsAll: boolean;
+  /** The node may call only the networks that it is on, and none of these addresses there. Absent: anything. */
+  readonly confinedWithout?: readonly string[];
+}

@@ -1,0 +1,97 @@
+/** Lets compose start the nodes. Links appear when they are used, on whatever port. */
+import type { NodeAddress } from '../../../core/contracts/driver.ts';
+import type { Callee } from '../../../core/contracts/links.ts';
+import type { Arrival, ProjectDriver, RelayedNode } from '../../../core/contracts/project.ts';
+import { defined } from '../../../core/util/defined.ts';
+import { InfrastructureError } from '../../../core/util/infrastructure-error.ts';
+import { messageOf } from '../../../core/util/message-of.ts';
+import type { OpenLink } from '../../../proxy/index.ts';
+import { mainPortOf, optionValuesOf, portsByName, type TargetNode } from '../../targets/index.ts';
+import { clientCaller, clientLinkTo } from './client-links.ts';
+import type { DeployOptions } from './options.ts';
+import type { Site } from './site.ts';
+import { identities } from './tls.ts';
+
+/** For a node that serves no port. No program listens there. */
+const nowhere = { host: '127.0.0.1', port: 1 };
+/** Containers know the engine's machine by this name. */
+const thisMachine = 'host.docker.internal';
+
+type Options = DeployOptions & { readonly driver: ProjectDriver };
+type LinkTo = (from: string, to: string, callee: Callee) => OpenLink;
+
+export async function startProject(options: Options, nodes: readonly TargetNode[]): Promise<Site> {
+  const { target, driver, plane, protocols, signal } = options;
+  const identityOf = identities();
+  const roles = new Map(nodes.map(({ name, role }) => [name, role]));
+  const portsOf = (node: string) => target.ports?.[roles.get(node) ?? ''];
+  const declared = (node: string) => Object.values(portsByName(portsOf(node) ?? {}));
+  // A key that can't be read must end the run now, and not at the first connection.
+  for (const { name } of nodes) declared(name).forEach(identityOf);
+  const linkTo: LinkTo = (from, to, callee) => {
+    const port = declared(to).find((one) => one.port === callee.port);
+    const spoken = clientLinkTo(port, protocols, identityOf);
+    const tls = from === clientCaller ? spoken.tls : defined({ identity: spoken.tls?.identity });
+    return plane.link({ from, to }, callee, { ...spoken, ...defined({ tls }) });
+  };
+  const arrive = ({ from = clientCaller, to, callee, caller }: Arrival): void => {
+    const outside = { host: to === thisMachine ? '127.0.0.1' : to, port: callee.port };
+    linkTo(from, to, roles.has(to) ? callee : outside).admit(caller);
+  };
+  const variables = target.project?.variablesOf(optionValuesOf(target, options.deployment.targetOptions)) ?? {};
+  const relayed = await driver.createProject({ nodes: [...roles.keys()], variables, signal, arrive });
+  const mainPort = (node: string): number | undefined =>
+    mainPortOf(portsOf(node))?.port ?? relayed.get(node)?.exposed[0];
+  const addresses = new Map<string, NodeAddress>();
+  for (const { name } of nodes) {
+    const port = mainPort(name);
+    addresses.set(name, (port === undefined ? undefined : await relayed.get(name)?.openDoor(port)) ?? nowhere);
+  }
+  await publish(relayed, linkTo, options);
+  return {
+    addresses,
+    identityOf,
+    async start() {
+      await driver.up(signal, options.healthyMs);
+    },
+    calleeOf: (node) => relayed.get(node)?.calleeAt(mainPort(node) ?? nowhere.port) ?? nowhere,
+    redirects: () => redirectClients(relayed, linkTo, (node) => declared(node).map(({ port }) => port)),
+  };
+}
+
+/** Only on the loopback interface: a system under test is not for the rest of the network. */
+async function publish(relayed: ReadonlyMap<string, RelayedNode>, linkTo: LinkTo, { note }: Options): Promise<void> {
+  for (const [node, { published, calleeAt }] of relayed) {
+    for (const [port, inside] of published) {
+      try {
+        await linkTo(clientCaller, node, calleeAt(inside)).listen({ port });
+      } catch (cause) {
+        const happened = `the port ${port} of ${node} can't be published: ${messageOf(cause)}`;
+        if ((cause as NodeJS.ErrnoException).code === 'EACCES') note(happened);
+        else
+          throw new InfrastructureError('deploy', happened, 'if the project runs already, `docker compose stop`', {
+            cause,
+          });
+      }
+    }
+  }
+}
+
+/** Every name and address of a node leads to its proxies, for each port that it is known to serve. */
+async function redirectClients(
+  relayed: ReadonlyMap<string, RelayedNode>,
+  linkTo: LinkTo,
+  declared: (node: string) => readonly number[],
+): Promise<ReadonlyMap<string, NodeAddress>> {
+  const redirects = new Map<string, NodeAddress>();
+  // In reverse, so that a name of several replicas leads to the first.
+  for (const [node, { names, addresses, exposed, calleeAt, listeningPorts }] of [...relayed].reverse()) {
+    const hosts = [...names.map((name) => name.toLowerCase()), ...addresses];
+    for (const host of hosts) redirects.set(host, { host: addresses[0] ?? '', port: 0 });
+    for (const port of new Set([...declared(node), ...exposed, ...(await listeningPorts())])) {
+      const listener = await linkTo(clientCaller, node, calleeAt(port)).listen();
+      for (const host of hosts) redirects.set(`${host}:${port}`, { host: listener.host, port: listener.port });
+    }
+  }
+  return redirects;
+}

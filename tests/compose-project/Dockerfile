@@ -1,0 +1,2 @@
+FROM seamproof-base
+COPY service.mjs /service.mjs
