@@ -5,6 +5,8 @@
 import type { Socket } from 'node:net';
 import type { ServiceHost } from './project.ts';
 
+import type { Arrival } from './links.ts';
+
 export interface NodeSpec {
   readonly name: string;
   readonly role: string;
@@ -225,8 +227,10 @@ export interface AttachedDriver extends WatchedDriver {
    * that says what to do.
    */
   attach(nodes: Preparation['nodes']): Promise<ReadonlyMap<string, NodeAddress>>;
-  /** Is called after `attach`. Throws an `InfrastructureError` that says what to do when this is impossible. */
-  openRedirects(): Promise<NatRedirects>;
+  /** Is called after `attach`. `undefined`: the harness lacks the rights for that, and must use `relayCalls`. */
+  openRedirects(): Promise<NatRedirects | undefined>;
+  /** Hands over every new connection between nodes. Those that are open already are reset. */
+  relayCalls(arrive: (arrival: Arrival) => void): Promise<void>;
 }
 
 /** Leads the connections of one node to one port of another through a proxy. */

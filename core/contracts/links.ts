@@ -21,6 +21,17 @@ export interface Callee extends Address {
   readonly dial?: () => Dialling;
 }
 
+/** A connection that has arrived in the network of a node. */
+export interface Arrival {
+  /** Absent: the caller is no node. */
+  readonly from: string | undefined;
+  /** A node, or a host of `ComposeProject.outside`. */
+  readonly to: string;
+  /** Leads on to the node, which then sees the caller's address. */
+  readonly callee: Callee;
+  readonly caller: Socket;
+}
+
 /** Names a link by its caller and its receiver. Callers are nodes, and also `client` and `harness`. */
 export interface EdgeName {
   readonly from: string;

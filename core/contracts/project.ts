@@ -1,7 +1,6 @@
 /** A compose project, as `compose()` describes it to whatever starts it. */
-import type { Socket } from 'node:net';
 import type { NodeAddress, WatchedDriver } from './driver.ts';
-import type { Callee } from './links.ts';
+import type { Arrival, Callee } from './links.ts';
 
 export interface ComposeProject {
   /** Absolute paths, in the order in which compose merges them. */
@@ -35,17 +34,6 @@ export interface PublishedPort {
   readonly host: string;
   readonly port: number;
   readonly target: number;
-}
-
-/** A connection that has arrived in the network of a node. */
-export interface Arrival {
-  /** Absent: the caller is no node. */
-  readonly from: string | undefined;
-  /** A node, or a host of `ComposeProject.outside`. */
-  readonly to: string;
-  /** Leads on to the node, which then sees the caller's address. */
-  readonly callee: Callee;
-  readonly caller: Socket;
 }
 
 /** A node that the harness reaches through a relay. */

@@ -9,9 +9,13 @@ import { ComposeDriver } from './compose/driver.ts';
 import { createDockerDriver } from './docker-driver.ts';
 import { connectEngine } from './engine.ts';
 import { obstacleToOwnNetworksOfContainers } from './own-networks.ts';
-import { removeProject, removeRun } from './removal.ts';
+import { removeProject, removeRelays, removeRun } from './removal.ts';
 
-const createdRunSchema = z.object({ runId: z.uuid(), engine: z.string(), byCompose: z.boolean().optional() });
+const createdRunSchema = z.object({
+  runId: z.uuid(),
+  engine: z.string(),
+  holds: z.enum(['project', 'relays']).optional(),
+});
 /**
  * What this driver writes into the journal: a run whose containers, network and volumes it made, or remedies for the
  * user's containers.
@@ -23,7 +27,8 @@ export const docker: DriverKind = {
   description:
     'Containers on this machine, one for each node, on their own network; or, with --attach, containers that run already.',
   create({ attach, basePort, dockerBase: base, nodeMemoryMb, nodeCpus, runsDirectory }, { project, ...options }) {
-    if (attach !== undefined) return createAttachedDriver({ ...options, attach });
+    if (attach !== undefined)
+      return createAttachedDriver({ ...options, attach, base, without: project?.without ?? [] });
     if (project !== undefined)
       return new ComposeDriver({ ...options, project, base, runsDirectory: runsDirectory ?? options.runDirectory });
     return createDockerDriver({
@@ -70,10 +75,11 @@ async function applyPending(pending: ContainerRemedies): Promise<RecoveredElsewh
 async function removeCreatedRun({
   runId,
   engine,
-  byCompose,
+  holds,
 }: z.infer<typeof createdRunSchema>): Promise<RecoveredElsewhere> {
   try {
-    return await (byCompose === true ? removeProject : removeRun)((await connectEngine(engine)).docker, runId);
+    const remove = holds === undefined ? removeRun : { project: removeProject, relays: removeRelays }[holds];
+    return await remove((await connectEngine(engine)).docker, runId);
   } catch (error) {
     return {
       removed: [],

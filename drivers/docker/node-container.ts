@@ -74,8 +74,8 @@ export class NodeContainer {
   pause(): Promise<void> {
     return this.#enqueue(async () => {
       const state = (await this.#inspect())?.State;
-      // Between two starts by its restart policy, a container has no process to pause.
-      if (state?.Paused !== true && state?.Restarting !== true) await freeze(this.container);
+      // A container that is down, if only between two starts by its restart policy, has no process to pause.
+      if (state?.Running === true && !state.Paused && !state.Restarting) await freeze(this.container);
     });
   }
 

@@ -5,11 +5,46 @@ import { type RelayStream, relayCommand } from '../relay/relay.ts';
 import type { RelayPlace } from '../relay/relays.ts';
 
 const complaintLength = 1000;
+const attached = { AttachStdin: true, AttachStdout: true, AttachStderr: true };
 
 export async function execRelay(container: Docker.Container): Promise<RelayStream> {
-  const attached = { AttachStdin: true, AttachStdout: true, AttachStderr: true };
   const exec = await container.exec({ Cmd: [...relayCommand()], ...attached });
   return relayStream(container, await exec.start({ hijack: true, stdin: true }));
+}
+
+/** Runs a relay in a new container, in the network of another. The container is removed when the relay ends. */
+export async function runRelay(
+  docker: Docker,
+  image: string,
+  beside: string,
+  labels: Readonly<Record<string, string>>,
+): Promise<RelayStream> {
+  const container = await docker.createContainer({
+    Image: image,
+    Cmd: [...relayCommand()],
+    Labels: { ...labels },
+    ...attached,
+    OpenStdin: true,
+    StdinOnce: true,
+    HostConfig: {
+      NetworkMode: `container:${beside}`,
+      CapDrop: ['ALL'],
+      CapAdd: ['NET_ADMIN'],
+      AutoRemove: true,
+      // Its output is the traffic of the node.
+      LogConfig: { Type: 'none', Config: {} },
+    },
+  });
+  // The library would send its options as the first bytes of the input.
+  const query = { stream: true, stdin: true, stdout: true, stderr: true };
+  const stream = await container.attach({
+    hijack: true,
+    stdin: true,
+    _query: query,
+    _body: {},
+  } as Docker.ContainerAttachOptions);
+  await container.start();
+  return relayStream(container, stream as Duplex);
 }
 
 function relayStream({ modem }: Docker.Container, stream: Duplex): RelayStream {

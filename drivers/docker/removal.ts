@@ -57,3 +57,17 @@ export async function removeProject(docker: Docker, runId: string): Promise<Remo
     if (found.removed.length + found.left.length === 0 || pass === passesMax) return { removed, left: found.left };
   }
 }
+
+const relayEndsSeconds = 20;
+
+/** The same for relays in the networks of the user's containers. They must first remove their rules. */
+export async function removeRelays(docker: Docker, runId: string): Promise<Removal> {
+  const filters = { label: [`${runLabel}=${runId}`] };
+  await Promise.allSettled(
+    (await docker.listContainers({ filters })).map(async ({ Id }) => {
+      const container = docker.getContainer(Id);
+      await container.wait({ condition: 'removed', abortSignal: AbortSignal.timeout(relayEndsSeconds * 1000) });
+    }),
+  );
+  return removeRun(docker, runId);
+}

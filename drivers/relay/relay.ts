@@ -1,17 +1,13 @@
 /** The harness's end of one relay. It needs only a stream to the relay's process, whatever runs that. */
 import { readFileSync } from 'node:fs';
-import type { Socket } from 'node:net';
 import path from 'node:path';
 import { text } from 'node:stream/consumers';
 import { fileURLToPath } from 'node:url';
-import type { NodeAddress } from '../../core/contracts/driver.ts';
-import type { Dialling } from '../../core/contracts/links.ts';
 import { within } from '../../core/util/deadline.ts';
 import { messageOf } from '../../core/util/message-of.ts';
-import { freePorts } from '../../core/util/ports.ts';
-import { Door } from './door.ts';
 import { Tunnel } from './tunnel.ts';
-import type { Call, Question, RelaySettings } from './wishes.ts';
+import type { TunnelSocket } from './tunnel-socket.ts';
+import type { Call, Question } from './wishes.ts';
 
 export interface RelayStream {
   write(bytes: Buffer): void;
@@ -24,14 +20,13 @@ export interface RelayStream {
 export type Way = Omit<Call, 'does'>;
 
 export interface RelayEvents {
-  arrived(way: Way, caller: Socket): void;
+  arrived(way: Way, caller: TunnelSocket): void;
   /** The relay has ended, although it wasn't closed. */
   lost(reason: string): void;
 }
 
 /** Many relays may start at once on a busy machine. */
 const answerWithinMs = 60_000;
-const loopback = '127.0.0.1';
 
 /** The relay comes with its command, so that its image needs only `node`, `nft` and `ip`. */
 export function relayCommand(): readonly string[] {
@@ -43,7 +38,6 @@ export function relayCommand(): readonly string[] {
 export class Relay {
   readonly #stream: RelayStream;
   readonly #tunnel: Tunnel;
-  readonly #doors: Door[] = [];
   #isClosed = false;
   #hasStarted = false;
   #reason: string | undefined;
@@ -73,9 +67,9 @@ export class Relay {
     }, ended);
   }
 
-  /** Resolves once every new connection passes the relay. */
-  async start(settings: RelaySettings): Promise<void> {
-    await this.ask({ does: 'start', ...settings });
+  /** Resolves once the relay runs. It has changed nothing by then. */
+  async greet(): Promise<void> {
+    await this.ask({ does: 'greet' });
     this.#hasStarted = true;
   }
 
@@ -88,26 +82,13 @@ export class Relay {
     }
   }
 
-  dial(way: Way): Dialling {
-    const socket = this.#tunnel.socket();
-    return { socket, connect: () => socket.open({ does: 'call', ...way } satisfies Call) };
-  }
-
-  async openDoor(way: Way): Promise<NodeAddress> {
-    const [port = 0] = await freePorts(1);
-    const address = { host: loopback, port };
-    this.#doors.push(new Door(address, () => this.#tunnel.socket().open({ does: 'call', ...way } satisfies Call)));
-    return address;
-  }
-
-  /** A process in this network has ended. */
-  doubtDoors(): void {
-    for (const door of this.#doors) void door.doubt();
+  /** A socket that is still to be opened, for a `Call`. */
+  socket(): TunnelSocket {
+    return this.#tunnel.socket();
   }
 
   close(): void {
     this.#isClosed = true;
-    for (const door of this.#doors) door.close();
     this.#tunnel.close();
     this.#stream.close();
   }

@@ -1,12 +1,16 @@
 /** The relays of all nodes of a run. They tell callers by their addresses. */
 import type { NodeNetwork } from '../../core/contracts/driver.ts';
-import type { Callee } from '../../core/contracts/links.ts';
-import type { Arrival, RelayedNode } from '../../core/contracts/project.ts';
+import type { Arrival, Callee } from '../../core/contracts/links.ts';
+import type { RelayedNode } from '../../core/contracts/project.ts';
 import { InfrastructureError } from '../../core/util/infrastructure-error.ts';
 import { messageOf } from '../../core/util/message-of.ts';
+import { freePorts } from '../../core/util/ports.ts';
+import { Door } from './door.ts';
 import { packetFaults } from './packet-faults.ts';
 import { Relay, type RelayStream, type Way } from './relay.ts';
-import type { RelaySettings } from './wishes.ts';
+import { splice } from './splice.ts';
+import type { TunnelSocket } from './tunnel-socket.ts';
+import type { Call, RelaySettings } from './wishes.ts';
 
 /** Where a node is on its networks. */
 export interface RelayPlace {
@@ -17,6 +21,8 @@ export interface RelayPlace {
 
 export interface RelaysOptions {
   arrive(arrival: Arrival): void;
+  /** Callers that are no nodes reach them at once, and don't arrive. */
+  readonly passesStrangers?: true;
   lost(reason: Error): void;
 }
 
@@ -25,25 +31,28 @@ export class Relays {
   readonly #options: RelaysOptions;
   readonly #nodes = new Map<string, RelayPlace & { readonly relay: Relay }>();
   readonly #byAddress = new Map<string, string>();
+  readonly #doors: (readonly [node: string, door: Door])[] = [];
 
   constructor(options: RelaysOptions) {
     this.#options = options;
   }
 
-  async start(node: string, place: RelayPlace, stream: RelayStream, settings: RelaySettings): Promise<void> {
-    const { arrive, lost } = this.#options;
+  /** Replaces the relay that the node has. */
+  async add(node: string, place: RelayPlace, stream: RelayStream): Promise<void> {
     const relay = new Relay(stream, {
-      arrived: (way, caller) =>
-        arrive({ from: this.#byAddress.get(way.from), to: node, callee: this.#calleeOn(node, way), caller }),
-      lost: (reason) =>
-        lost(new InfrastructureError('deploy', `the relay in the network of ${node} ended: ${reason}`, doctorAdvice)),
+      arrived: (way, caller) => this.#arrived(node, way, caller),
+      lost: (reason) => this.#options.lost(failure(node, 'ended', reason)),
     });
+    this.#nodes.get(node)?.relay.close();
     this.#nodes.set(node, { ...place, relay });
     for (const address of place.addresses) this.#byAddress.set(address, node);
-    await relay.start(settings).catch((cause: unknown) => {
-      const happened = `the relay in the network of ${node} can't start: ${messageOf(cause)}`;
-      throw new InfrastructureError('deploy', happened, doctorAdvice, { cause });
-    });
+    await relay.greet().catch((cause: unknown) => Promise.reject(failure(node, "can't start", cause)));
+  }
+
+  /** Resolves once every new connection to the node passes its relay. */
+  async intercept(node: string, settings: RelaySettings): Promise<void> {
+    const asked = this.#named(node).relay.ask({ does: 'intercept', ...settings });
+    await asked.catch((cause: unknown) => Promise.reject(failure(node, "can't set its rules", cause)));
   }
 
   /** `node` lives in the network of `owner`, and so shares its relay. */
@@ -52,26 +61,46 @@ export class Relays {
   }
 
   reach(node: string): Pick<RelayedNode, 'addresses' | 'calleeAt' | 'openDoor' | 'listeningPorts'> {
-    const { relay, addresses, harnessAddress } = this.#named(node);
-    const wayTo = (port: number): Way => ({ from: harnessAddress, host: addresses[0] ?? '', port });
+    const { addresses, harnessAddress: from } = this.#named(node);
+    const wayTo = (port: number): Way => ({ from, host: addresses[0] ?? '', port });
     return {
       addresses,
       calleeAt: (port) => this.#calleeOn(node, wayTo(port)),
-      openDoor: (port) => relay.openDoor(wayTo(port)),
-      listeningPorts: async () => JSON.parse(await relay.ask({ does: 'list-ports' })) as readonly number[],
+      openDoor: async (port) => {
+        const [free = 0] = await freePorts(1);
+        const address = { host: '127.0.0.1', port: free };
+        this.#doors.push([node, new Door(address, () => this.#dial(node, wayTo(port)).connect())]);
+        return address;
+      },
+      listeningPorts: async () => JSON.parse(await this.#named(node).relay.ask({ does: 'list-ports' })) as number[],
     };
   }
 
   nodeEnded(node: string): void {
-    this.#nodes.get(node)?.relay.doubtDoors();
+    for (const [owner, door] of this.#doors) if (owner === node) void door.doubt();
   }
 
   close(): void {
+    for (const [, door] of this.#doors) door.close();
     for (const { relay } of this.#nodes.values()) relay.close();
   }
 
+  #arrived(node: string, way: Way, caller: TunnelSocket): void {
+    const from = this.#byAddress.get(way.from);
+    if (from === undefined && this.#options.passesStrangers === true) splice(caller, this.#dial(node, way).connect());
+    else this.#options.arrive({ from, to: node, callee: this.#calleeOn(node, way), caller });
+  }
+
   #calleeOn(node: string, way: Way): Callee {
-    return { host: node, port: way.port, dial: () => this.#named(node).relay.dial(way) };
+    return { host: node, port: way.port, dial: () => this.#dial(node, way) };
+  }
+
+  #dial(node: string, { from, host, port }: Way): { socket: TunnelSocket; connect(): TunnelSocket } {
+    const { relay, addresses } = this.#named(node);
+    // A container that has no holder may come back with another address.
+    const call: Call = { does: 'call', from, host: addresses.includes(host) ? host : (addresses[0] ?? ''), port };
+    const socket = relay.socket();
+    return { socket, connect: () => socket.open(call) };
   }
 
   #named(node: string): RelayPlace & { readonly relay: Relay } {
@@ -79,6 +108,11 @@ export class Relays {
     if (found === undefined) throw new Error(`${node} is on no network`);
     return found;
   }
+}
+
+function failure(node: string, happened: string, cause: unknown): InfrastructureError {
+  const message = `the relay in the network of ${node} ${happened}: ${messageOf(cause)}`;
+  return new InfrastructureError('deploy', message, doctorAdvice, { cause });
 }
 
 const doctorAdvice = '`harness doctor` tries the relay on this engine, and says what is missing';

@@ -10,8 +10,8 @@ export interface Call {
 
 /** The relay sends the answer and ends the connection, or resets it with the reason of a failure. */
 export type Question =
-  /** The first of all. */
-  | ({ readonly does: 'start' } & RelaySettings)
+  | { readonly does: 'greet' }
+  | ({ readonly does: 'intercept' } & RelaySettings)
   | { readonly does: 'nft'; readonly script: string }
   | { readonly does: 'list-ports' };
 

@@ -3,8 +3,10 @@ import type { Client } from 'ssh2';
 import { defined } from '../../core/util/defined.ts';
 import { InfrastructureError } from '../../core/util/infrastructure-error.ts';
 import { messageOf } from '../../core/util/message-of.ts';
-import { connectEngine } from '../../drivers/docker/engine.ts';
+import { requireCompose } from '../../drivers/docker/compose/command.ts';
+import { connectEngine, type Engine } from '../../drivers/docker/engine.ts';
 import { obstacleToOwnNetworksOfContainers } from '../../drivers/docker/own-networks.ts';
+import { tryRelay } from '../../drivers/docker/try-relay.ts';
 import type { Obstacle } from '../../drivers/index.ts';
 import { nodeScript, runProgram } from '../../drivers/ssh/command.ts';
 import { type Access, connect, readAccess } from '../../drivers/ssh/connection.ts';
@@ -42,15 +44,35 @@ function examineLocal(): DriverDiagnosis {
 
 async function examineDocker(): Promise<DriverDiagnosis> {
   try {
-    const { version, address } = await connectEngine();
+    const engine = await connectEngine();
+    const { version, address } = engine;
     return diagnosisOf('docker', [
       { subject: 'docker', state: 'good', detail: `engine ${version} at ${address}` },
       containerNetworks(await obstacleToOwnNetworksOfContainers()),
+      await examineProjects(engine),
     ]);
   } catch (error) {
     return diagnosisOf('docker', [failure('docker', error)]);
   }
 }
+
+/** Without them, the driver still runs targets that have no compose file. */
+async function examineProjects(engine: Engine): Promise<Finding> {
+  const subject = 'compose projects';
+  try {
+    const version = await requireCompose();
+    const { withoutLoss } = await tryRelay(engine);
+    const detail = `compose ${version}; a connection between two containers passed a relay`;
+    if (withoutLoss === undefined) return { subject, state: 'good', detail };
+    return { subject, state: 'limited', detail: `${detail}, but packet-loss can't work: ${withoutLoss}` };
+  } catch (error) {
+    const { detail, advice = relayAdvice } = failure(subject, error);
+    return { subject, state: 'limited', detail, advice: advice.includes('harness doctor') ? relayAdvice : advice };
+  }
+}
+
+const relayAdvice =
+  "the engine's kernel needs nftables with NAT and connection tracking; --driver local needs no engine";
 
 /** Without them, containers still run targets that take their ports from the harness. */
 export function containerNetworks(obstacle: Obstacle | undefined): Finding {

@@ -3,6 +3,7 @@
  * after the run. It undoes what its faults did to a container. If anyone else stops or pauses a container during the
  * run, it leaves that container as it is.
  */
+import { setTimeout as sleep } from 'node:timers/promises';
 import type Docker from 'dockerode';
 import type {
   AttachedDriver,
@@ -15,7 +16,9 @@ import type {
   NodeStatus,
   Preparation,
 } from '../../../core/contracts/driver.ts';
+import type { Arrival } from '../../../core/contracts/links.ts';
 import { InfrastructureError } from '../../../core/util/infrastructure-error.ts';
+import { messageOf } from '../../../core/util/message-of.ts';
 import type { Journal } from '../../journal.ts';
 import { connectEngine, type Engine } from '../engine.ts';
 import { explainEngineError } from '../engine-error.ts';
@@ -23,6 +26,7 @@ import { collectLog } from '../evidence.ts';
 import { NodeContainers } from '../node-containers.ts';
 import { NodeNetworks } from '../node-networks.ts';
 import { obstacleToReaching } from '../reach.ts';
+import { AttachedRelays } from './attached-relays.ts';
 import { type ChosenContainer, chooseNodes, labelFor } from './choose-nodes.ts';
 import { restartProblem } from './examine.ts';
 import { type Addresses, addressesOf, rulesFor } from './filter-rules.ts';
@@ -32,12 +36,17 @@ import { hostSeenBy, Redirector } from './redirector.ts';
 export interface AttachedDriverOptions {
   /** A compose project, or a label as `key=value`. */
   readonly attach: string;
+  /** Services that are no nodes, whatever their names. */
+  readonly without?: readonly string[];
+  /** The image that the one of the relays is built from. */
+  readonly base?: string | undefined;
   readonly runDirectory: string;
   readonly journal: Journal;
   readonly note: (text: string) => void;
 }
 
 const graceMs = 5_000;
+const askAgainMs = 100;
 const loopback = '127.0.0.1';
 /**
  * Stands for a node that is down, because another container may have got its address. No program listens there, so
@@ -58,6 +67,9 @@ class AttachedContainers implements AttachedDriver {
   readonly #networks: NodeNetworks;
   readonly #addresses = new Map<string, Addresses>();
   #redirector: Redirector | undefined;
+  #relays: AttachedRelays | undefined;
+  /** The nodes that run, without jobs that have ended. */
+  #running: readonly string[] = [];
   #engine: Engine | undefined;
   /** When the run attached, as Unix time. What the nodes printed earlier is not collected. */
   #sinceSeconds = 0;
@@ -70,6 +82,11 @@ class AttachedContainers implements AttachedDriver {
       graceMs,
       address: () => this.#engine?.address ?? '',
       collectLog: (container, node) => this.#collectLog(container, node),
+    });
+    this.#containers.onExit((node, { restarts }) => {
+      this.#relays?.nodeEnded(node);
+      if (restarts)
+        this.#followRestart(node).catch((error: unknown) => this.#containers.lose(error, `${node} was lost`));
     });
     this.#networks = new NodeNetworks({
       rulesOf: (node, edges) =>
@@ -91,24 +108,32 @@ class AttachedContainers implements AttachedDriver {
         this.#containers.add(node, engine.docker.getContainer(id)).adopt(),
       );
     }
-    return new Map(
-      chosen.map(({ node, port }) => [node, port === undefined ? nowhere : { host: loopback, port: port.published }]),
-    );
+    const running = chosen.filter(({ hasEnded }) => !hasEnded);
+    this.#running = running.map(({ node }) => node);
+    const relays = new AttachedRelays({
+      ...this.#options,
+      engine,
+      base: this.#options.base,
+      containers: new Map(running.map(({ node, id }) => [node, id])),
+      lost: (reason) => this.#containers.lose(reason, ''),
+    });
+    this.#relays = relays;
+    const addresses = new Map<string, NodeAddress>();
+    for (const { node, port, unpublished } of chosen) {
+      const published = port === undefined ? nowhere : { host: loopback, port: port.published };
+      addresses.set(node, unpublished === undefined ? published : await relays.openDoor(node, unpublished));
+    }
+    return addresses;
   }
 
-  async openRedirects(): Promise<NatRedirects> {
-    const engine = this.#engine;
-    const obstacle = engine === undefined ? undefined : obstacleToReaching(engine);
-    if (obstacle !== undefined) {
-      const advice = `${obstacle.advice}; or choose faults of the nodes themselves: pause, kill, restart, partition`;
-      throw new InfrastructureError(
-        'deploy',
-        `faults can't reach what these containers send each other: ${obstacle.reason}`,
-        advice,
-      );
-    }
+  async relayCalls(arrive: (arrival: Arrival) => void): Promise<void> {
+    await this.#relays?.intercept(arrive);
+  }
+
+  async openRedirects(): Promise<NatRedirects | undefined> {
+    if (this.#engine === undefined || obstacleToReaching(this.#engine) !== undefined) return undefined;
     const hosts = new Map<string, string>();
-    for (const [name, { container }] of this.#containers.all) {
+    for (const [name, { container }] of this.#containers.all.filter(([node]) => this.#running.includes(node))) {
       await this.#readAddresses(name);
       hosts.set(name, await hostSeenBy(container, name));
     }
@@ -126,7 +151,7 @@ class AttachedContainers implements AttachedDriver {
           : [...(this.#addresses.get(node)?.values() ?? [])].flat()[0];
         return host === undefined ? nowhere : { host, port };
       },
-      listenHost: (node) => hosts.get(node) ?? '',
+      listenHost: (node) => hosts.get(node) ?? loopback,
       redirect: (routes) => redirector.redirect(routes),
     };
   }
@@ -141,11 +166,8 @@ class AttachedContainers implements AttachedDriver {
 
   async restart(name: string): Promise<void> {
     await this.#runWithRemedy(name, 'start', () => this.#containers.restart(name));
-    // Others may have to look for it elsewhere, and it has lost its NAT redirects.
-    await this.#readAddresses(name);
-    this.#remedies.remove(name, 'start', 'resume', 'stop-steering');
-    await this.#redirector?.refresh();
-    await this.#networks.refresh(name);
+    this.#remedies.remove(name, 'start', 'resume');
+    await this.#reconnect(name);
   }
 
   pause(name: string): Promise<void> {
@@ -180,6 +202,8 @@ class AttachedContainers implements AttachedDriver {
     await Promise.allSettled(
       this.#containers.all.map(([name, node]) => this.#containers.verb(`${name} is busy`, () => node.stopWatching())),
     );
+    const relaysLeft =
+      (await this.#relays?.close().catch((error: unknown) => [`its relays: ${messageOf(error)}`])) ?? [];
     const left = await Promise.all(
       this.#remedies.all.map(async (pending) => {
         try {
@@ -193,15 +217,17 @@ class AttachedContainers implements AttachedDriver {
         }
       }),
     );
-    return left.flat();
+    return [...relaysLeft, ...left.flat()];
   }
 
   async #choose(docker: Docker, nodes: Preparation['nodes']): Promise<readonly ChosenContainer[]> {
-    const { attach } = this.#options;
+    const { attach, without } = this.#options;
     const listed = await docker.listContainers({ all: true, filters: { label: [labelFor(attach)] } });
-    const chosen = chooseNodes(listed, nodes, attach);
+    const chosen = chooseNodes(listed, nodes, attach, without);
     const problems = await Promise.all(
-      chosen.map(async (one) => restartProblem(await docker.getContainer(one.id).inspect(), one) ?? []),
+      chosen
+        .filter(({ hasEnded }) => !hasEnded)
+        .map(async (one) => restartProblem(await docker.getContainer(one.id).inspect(), one) ?? []),
     );
     if (problems.flat().length === 0) return chosen;
     throw new InfrastructureError(
@@ -209,6 +235,28 @@ class AttachedContainers implements AttachedDriver {
       `the containers of ${attach} could not be restored after a fault: ${problems.flat().join('; ')}`,
       'start them differently (docs/containers.md), or let the harness deploy the target: --driver docker without --attach',
     );
+  }
+
+  /** After a restart, others may have to look for a node elsewhere, and it has lost its rules. */
+  async #reconnect(name: string): Promise<void> {
+    await this.#readAddresses(name);
+    this.#remedies.remove(name, 'stop-steering');
+    await this.#redirector?.refresh();
+    await this.#relays?.refresh(name);
+    await this.#networks.refresh(name);
+  }
+
+  /** The engine restarts this node by its policy. */
+  async #followRestart(name: string): Promise<void> {
+    const isWaiting = async (): Promise<boolean> =>
+      (await this.#containers.get(name)?.container.inspect())?.State.Restarting === true;
+    while (!this.#disposed && (await isWaiting())) await sleep(askAgainMs);
+    try {
+      if (!this.#disposed) await this.#reconnect(name);
+    } catch (error) {
+      // If it has ended again, the next start is followed.
+      if ((await this.status(name)).state !== 'exited') throw error;
+    }
   }
 
   /** Writes the remedy into the journal, then carries out the verb that makes it necessary. */

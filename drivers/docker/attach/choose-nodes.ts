@@ -9,11 +9,13 @@ import { InfrastructureError } from '../../../core/util/infrastructure-error.ts'
 
 const projectLabel = 'com.docker.compose.project';
 const serviceLabel = 'com.docker.compose.service';
+const numberLabel = 'com.docker.compose.container-number';
 /** `True` on a container that `docker compose run` started in addition to the services. */
 const oneOffLabel = 'com.docker.compose.oneoff';
 
 /** The fields needed here of a container in the engine's list. */
 export type ListedContainer = Pick<Docker.ContainerInfo, 'Id' | 'Names' | 'Labels' | 'State'> & {
+  readonly Status?: string;
   readonly Ports: readonly Partial<Docker.Port>[];
 };
 
@@ -25,6 +27,10 @@ export interface ChosenContainer {
    * machine. Absent: it serves none.
    */
   readonly port?: { readonly inside: number; readonly published: number };
+  /** The port that it listens on, if that isn't published. */
+  readonly unpublished?: number;
+  /** It was a job, and has ended with 0. */
+  readonly hasEnded?: true;
 }
 
 /** `ports`: absent if the target names none at all, and empty if it names none for this node. */
@@ -43,6 +49,7 @@ export function chooseNodes(
   listed: readonly ListedContainer[],
   wanted: readonly WantedNode[],
   attach: string,
+  without: readonly string[] = [],
 ): readonly ChosenContainer[] {
   if (listed.length === 0) {
     throw new InfrastructureError(
@@ -51,7 +58,7 @@ export function chooseNodes(
       'start the target first (`docker compose up --detach --wait`); `docker compose ls` shows the projects that run, and --attach key=value finds containers by any label',
     );
   }
-  const candidates = listed.filter(({ Labels }) => Labels[oneOffLabel] !== 'True');
+  const candidates = listed.filter((one) => one.Labels[oneOffLabel] !== 'True' && !without.includes(nameOf(one)));
   const choices = wanted.map((node) => choose(node, candidates));
   const unexpected = unexpectedNodes(candidates, wanted);
   const problems = [
@@ -72,11 +79,14 @@ function choose(
   { name: node, ports }: WantedNode,
   candidates: readonly ListedContainer[],
 ): ChosenContainer | { readonly problem: string } {
-  const named = candidates.filter((candidate) => nameOf(candidate) === node);
+  const named = candidates.filter((one) => [nameOf(one), `${nameOf(one)}-${one.Labels[numberLabel]}`].includes(node));
   // A stopped container of the same name is left from an earlier start. It is not a second node.
   const running = named.filter(({ State }) => State === 'running');
   const [first, second] = running.length === 0 ? named : running;
   if (first === undefined) return { problem: `there is no ${node}` };
+  const [main] = Object.values(ports ?? {});
+  if (ports !== undefined && main === undefined && first.Status?.startsWith('Exited (0)') === true)
+    return { node, id: first.Id, hasEnded: true };
   if (first.State !== 'running') return { problem: `${node} is ${first.State}, not running` };
   if (second !== undefined) return { problem: `${node} runs ${running.length} times` };
   const published = first.Ports.flatMap(({ IP = '', PrivatePort, PublicPort, Type }) =>
@@ -86,9 +96,11 @@ function choose(
   );
   const [port, another] = published;
   // Of several ports, such as a broker's own and that of its console, the target says which one is called.
-  const called = published.find(({ inside }) => inside === Object.values(ports ?? {})[0]);
+  const called = published.find(({ inside }) => inside === main);
   if (called !== undefined) return { node, id: first.Id, port: called };
-  if (port === undefined && ports !== undefined && Object.keys(ports).length === 0) return { node, id: first.Id };
+  if (port === undefined && ports !== undefined && main === undefined) return { node, id: first.Id };
+  if (main !== undefined && (port === undefined || first.Ports.some(({ PrivatePort }) => PrivatePort === main)))
+    return { node, id: first.Id, unpublished: main };
   if (port === undefined)
     return { problem: `${node} has no port published on 127.0.0.1 (ports: ["127.0.0.1:7201:8080"])` };
   if (another !== undefined)

@@ -61,7 +61,7 @@ export class ComposeDriver implements ProjectDriver {
     const { runId } = journal;
     const [engine] = await Promise.all([connectEngine(), requireCompose()]);
     const { address } = engine;
-    journal.append({ entry: 'made', driver: this.name, thing: { runId, engine: address, byCompose: true } });
+    journal.append({ entry: 'made', driver: this.name, thing: { runId, engine: address, holds: 'project' } });
     this.#engine = engine;
     const settings = { address, directory: path.dirname(project.files[0] ?? '.'), variables, runId };
     const relays = new Relays({ arrive, lost: (reason) => this.#watched.lose(reason, '') });
@@ -171,7 +171,8 @@ export class ComposeDriver implements ProjectDriver {
         await holder.start();
         const place = placeOf(await holder.inspect());
         const settings = { acceptsAll: !nodes.has(owner), confinedWithout: place.hosts };
-        await relays.start(owner, place, await execRelay(holder), settings);
+        await relays.add(owner, place, await execRelay(holder));
+        await relays.intercept(owner, settings);
       }),
     );
     for (const result of started) if (result.status === 'rejected') throw result.reason;

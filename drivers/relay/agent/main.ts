@@ -2,7 +2,7 @@
  * The relay: it runs in the network of one node, takes the connections that arrive there, and carries them to the
  * harness and back over its standard input and output. When its input ends, it removes its rules.
  */
-import { execFile, execFileSync } from 'node:child_process';
+import { execFile, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
 import { existsSync, readFileSync } from 'node:fs';
 import { connect, createServer, type Socket } from 'node:net';
@@ -20,6 +20,7 @@ const interfaces = Object.values(networkInterfaces())
 const own = interfaces.map(({ address }) => address);
 /** Tables that faults have added. */
 const faultTables = new Set<string>();
+let intercepts = false;
 
 const tunnel = new Tunnel({
   side: 'relay',
@@ -30,10 +31,11 @@ const tunnel = new Tunnel({
 function serve(wish: Call | Question, socket: TunnelSocket): void {
   if (wish.does === 'call') {
     const { from, host, port } = wish;
+    const posing = intercepts ? { localAddress: from.replace(/^\d+/, '127') } : {};
     const callee = connect({
       host,
       port,
-      localAddress: from.replace(/^\d+/, '127'),
+      ...posing,
       allowHalfOpen: true,
       noDelay: true,
     });
@@ -49,26 +51,28 @@ function serve(wish: Call | Question, socket: TunnelSocket): void {
 }
 
 async function answer(question: Question): Promise<string> {
-  if (question.does === 'start') return start(question);
+  if (question.does === 'greet') return '';
+  if (question.does === 'intercept') return intercept(question);
   if (question.does === 'list-ports') return JSON.stringify(listeningPorts());
   for (const [, table = ''] of question.script.matchAll(/^table (\w+ \w+)/gm)) faultTables.add(table);
   return run(['nft', '-f', '-'], question.script);
 }
 
-async function start({ acceptsAll, confinedWithout }: RelaySettings): Promise<string> {
+async function intercept({ acceptsAll, confinedWithout }: RelaySettings): Promise<string> {
   const server = createServer({ allowHalfOpen: true, noDelay: true }, arrive);
   await once(server.listen({ port: relayPort, host: '0.0.0.0', backlog: 4096 }), 'listening');
   await run(['ip', 'route', 'replace', 'local', encodedNet, 'dev', 'lo']);
-  process.on('exit', removeRules);
+  intercepts = true;
   const networks = interfaces.flatMap(({ cidr }) => cidr ?? []);
   const confined = confinedWithout === undefined ? '' : confinement(networks, confinedWithout);
   return run(['nft', '-f', '-'], relayRules(own, acceptsAll) + confined);
 }
 
+/** Also those of a relay that was killed in this network. */
 function removeRules(): void {
   const faults = [...faultTables].map((table) => `table ${table}\ndelete table ${table}\n`);
-  execFileSync('nft', ['-f', '-'], { input: noRules + faults.join('') });
-  execFileSync('ip', ['route', 'del', 'local', encodedNet, 'dev', 'lo']);
+  spawnSync('nft', ['-f', '-'], { input: noRules + faults.join('') });
+  spawnSync('ip', ['route', 'del', 'local', encodedNet, 'dev', 'lo']);
 }
 
 function arrive(caller: Socket): void {
@@ -104,4 +108,4 @@ function run([program = '', ...words]: readonly string[], input = ''): Promise<s
 
 process.stdin.on('data', tunnel.feed).on('close', () => process.exit());
 process.stdout.on('error', () => process.exit());
-process.on('SIGTERM', () => process.exit());
+process.on('SIGTERM', () => process.exit()).on('exit', removeRules);

@@ -3,6 +3,7 @@ import type { AttachedDriver, Preparation } from '../../../drivers/index.ts';
 import { portNumbers, type Target, type TargetNode } from '../../targets/index.ts';
 import type { DeployOptions } from './options.ts';
 import { leadThroughProxies } from './peers.ts';
+import { relayedLinks } from './relayed-links.ts';
 import type { Site } from './site.ts';
 import { identities } from './tls.ts';
 
@@ -13,7 +14,12 @@ export async function attachNodes(
   const { driver, target, actsOnCalls } = options;
   const addresses = await driver.attach(nodes.map((node) => withPorts(node, target)));
   const identityOf = identities();
-  if (actsOnCalls) await leadThroughProxies(driver, { ...options, nodes, identityOf });
+  const redirects = actsOnCalls ? await driver.openRedirects() : undefined;
+  if (redirects !== undefined) await leadThroughProxies(redirects, { ...options, nodes, identityOf });
+  else if (actsOnCalls) {
+    const linkTo = relayedLinks(options, nodes, identityOf);
+    await driver.relayCalls(({ from = '', to, callee, caller }) => linkTo(from, to, callee).admit(caller));
+  }
   return { addresses, identityOf, start: () => Promise.resolve() };
 }
 

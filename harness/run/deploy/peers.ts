@@ -2,8 +2,8 @@
 
 import { defined } from '../../../core/util/defined.ts';
 import { httpUrl } from '../../../core/util/http-url.ts';
-import type { AttachedDriver, NodeAddress, NodePlace, ProxyRoute, RunDriver } from '../../../drivers/index.ts';
 import { type LinkProtocol, type ProxyPlane, takeOver } from '../../../proxy/index.ts';
+import type { NatRedirects, NodeAddress, NodePlace, ProxyRoute, RunDriver } from '../../../drivers/index.ts';
 import { type Port, portsByName, type Target, type TargetNode } from '../../targets/index.ts';
 import type { IdentityOf } from './tls.ts';
 
@@ -134,11 +134,10 @@ async function openRoutes(
 
 /** Leads what nodes send each other through proxies, although they run already. */
 export async function leadThroughProxies(
-  driver: AttachedDriver,
+  redirects: NatRedirects,
   options: Pick<PeersOptions, 'target' | 'plane' | 'protocols' | 'nodes' | 'identityOf'>,
 ): Promise<void> {
   const { ports = {} } = options.target;
-  const redirects = await driver.openRedirects();
   const portsOf = ({ role }: TargetNode): readonly Port[] => {
     const ofRole = ports[role];
     return ofRole === undefined ? [] : Object.values(portsByName(ofRole));

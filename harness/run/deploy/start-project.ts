@@ -1,14 +1,13 @@
 /** Lets compose start the nodes. Links appear when they are used, on whatever port. */
 import type { NodeAddress } from '../../../core/contracts/driver.ts';
-import type { Callee } from '../../../core/contracts/links.ts';
-import type { Arrival, ProjectDriver, RelayedNode } from '../../../core/contracts/project.ts';
-import { defined } from '../../../core/util/defined.ts';
+import type { Arrival } from '../../../core/contracts/links.ts';
+import type { ProjectDriver, RelayedNode } from '../../../core/contracts/project.ts';
 import { InfrastructureError } from '../../../core/util/infrastructure-error.ts';
 import { messageOf } from '../../../core/util/message-of.ts';
-import type { OpenLink } from '../../../proxy/index.ts';
-import { mainPortOf, optionValuesOf, portsByName, type TargetNode } from '../../targets/index.ts';
-import { clientCaller, clientLinkTo } from './client-links.ts';
+import { optionValuesOf, type Port, portsByName, type TargetNode } from '../../targets/index.ts';
+import { clientCaller } from './client-links.ts';
 import type { DeployOptions } from './options.ts';
+import { type LinkTo, relayedLinks } from './relayed-links.ts';
 import type { Site } from './site.ts';
 import { identities } from './tls.ts';
 
@@ -18,30 +17,21 @@ const nowhere = { host: '127.0.0.1', port: 1 };
 const thisMachine = 'host.docker.internal';
 
 type Options = DeployOptions & { readonly driver: ProjectDriver };
-type LinkTo = (from: string, to: string, callee: Callee) => OpenLink;
 
 export async function startProject(options: Options, nodes: readonly TargetNode[]): Promise<Site> {
-  const { target, driver, plane, protocols, signal } = options;
+  const { target, driver, signal } = options;
   const identityOf = identities();
   const roles = new Map(nodes.map(({ name, role }) => [name, role]));
-  const portsOf = (node: string) => target.ports?.[roles.get(node) ?? ''];
-  const declared = (node: string) => Object.values(portsByName(portsOf(node) ?? {}));
-  // A key that can't be read must end the run now, and not at the first connection.
-  for (const { name } of nodes) declared(name).forEach(identityOf);
-  const linkTo: LinkTo = (from, to, callee) => {
-    const port = declared(to).find((one) => one.port === callee.port);
-    const spoken = clientLinkTo(port, protocols, identityOf);
-    const tls = from === clientCaller ? spoken.tls : defined({ identity: spoken.tls?.identity });
-    return plane.link({ from, to }, callee, { ...spoken, ...defined({ tls }) });
-  };
+  const declared = (node: string): readonly Port[] =>
+    Object.values(portsByName(target.ports?.[roles.get(node) ?? ''] ?? {}));
+  const linkTo = relayedLinks(options, nodes, identityOf);
   const arrive = ({ from = clientCaller, to, callee, caller }: Arrival): void => {
     const outside = { host: to === thisMachine ? '127.0.0.1' : to, port: callee.port };
     linkTo(from, to, roles.has(to) ? callee : outside).admit(caller);
   };
   const variables = target.project?.variablesOf(optionValuesOf(target, options.deployment.targetOptions)) ?? {};
   const relayed = await driver.createProject({ nodes: [...roles.keys()], variables, signal, arrive });
-  const mainPort = (node: string): number | undefined =>
-    mainPortOf(portsOf(node))?.port ?? relayed.get(node)?.exposed[0];
+  const mainPort = (node: string): number | undefined => declared(node)[0]?.port ?? relayed.get(node)?.exposed[0];
   const addresses = new Map<string, NodeAddress>();
   for (const { name } of nodes) {
     const port = mainPort(name);
