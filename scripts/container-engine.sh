@@ -3,7 +3,8 @@
 # registry.
 # Try it: scripts/container-engine.sh up && npx harness test --driver docker --nemesis pause-leader; scripts/container-engine.sh down
 #
-#   up     installs (from Debian's packages) and starts an engine unless one is running, and makes the base image
+#   up     installs (from Debian's packages) and starts an engine unless one is running, adds the compose plugin
+#          (from conda-forge, if micromamba is there), and makes the base image
 #   base   makes only the base image: a minimal Debian with this machine's own Node.js
 #   down   stops the engine if `up` started it; images stay, so that the next `up` is fast
 set -euo pipefail
@@ -16,6 +17,9 @@ readonly state=/run/seamproof-engine
 readonly bridge_address=198.18.0.1/24
 readonly network_pool=base=198.19.0.0/16,size=24
 readonly start_within_seconds=30
+readonly compose_version=5.5.1
+readonly compose_prefix=/opt/seamproof-compose
+readonly plugins=/usr/local/lib/docker/cli-plugins
 
 fail() {
   printf 'container-engine: %s\n' "$1" >&2
@@ -60,6 +64,18 @@ start_engine() {
   done
 }
 
+# Debian 12 has only the old docker-compose in Python.
+install_compose() {
+  docker compose version >/dev/null 2>&1 && return 0
+  if [ "$(id -u)" -ne 0 ] || ! command -v micromamba >/dev/null; then
+    echo 'container-engine: `docker compose` is missing, which compose projects need; install the plugin' >&2
+    return 0
+  fi
+  micromamba create --quiet --yes --prefix "$compose_prefix" --channel conda-forge "docker-compose=$compose_version"
+  mkdir -p "$plugins"
+  ln -sf "$compose_prefix/bin/docker-compose" "$plugins/"
+}
+
 has_base_image() {
   curl --silent --fail --unix-socket "$socket" "http://engine/images/$base_image/json" >/dev/null 2>&1
 }
@@ -99,8 +115,8 @@ stop_engine() {
 }
 
 case "${1:-}" in
-  up) start_engine && make_base_image ;;
+  up) start_engine && install_compose && make_base_image ;;
   base) answers || fail "no engine answers at $socket; \`$0 up\` starts one"; make_base_image ;;
   down) stop_engine ;;
-  *) sed -n '2,8s/^# \{0,1\}//p' "$0"; exit 64 ;;
+  *) sed -n '2,9s/^# \{0,1\}//p' "$0"; exit 64 ;;
 esac

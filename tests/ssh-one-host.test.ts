@@ -60,7 +60,10 @@ describe.runIf(possible).each([
   });
 
   it('can start with a look at the host', async () => {
-    const { stdout } = await runHarness(directory.path, `doctor ${lab?.flags.replace('--driver ssh', '')}`);
+    const { stdout } = await runHarness(directory.path, `doctor ${lab?.flags.replace('--driver ssh', '')}`, {
+      // Tests of containers look for what any command has left on the engine.
+      DOCKER_HOST: `unix://${directory.path}/none.sock`,
+    });
     expect(stdout).toMatch(new RegExp(`✓ root@${host().address}: version`));
   });
 });

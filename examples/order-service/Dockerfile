@@ -1,4 +1,4 @@
 FROM debian:bookworm-slim
 RUN apt-get update && apt-get install -y --no-install-recommends python3-pika python3-psycopg2
 WORKDIR /app
-COPY *.py .
+COPY *.py ./

@@ -1,4 +1,5 @@
 // The services of compose.yaml. The store prints each connection that it gets, so that a test can count them.
+import assert from 'node:assert';
 import { appendFileSync, existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { createServer, request } from 'node:http';
 import { text } from 'node:stream/consumers';
@@ -49,7 +50,7 @@ const roles = {
         ? [200, '{}']
         : call(process.env.STORE, method, url, body).catch((error) => {
             // It relies on its restart policy.
-            if (error.code === 'ECONNREFUSED') setImmediate(() => process.exit(1));
+            if (error.code === 'ECONNREFUSED') setImmediate(() => assert.fail(error));
             throw error;
           }),
     );

@@ -20,6 +20,16 @@ export function hasEngine(): boolean {
   }
 }
 
+export function hasCompose(): boolean {
+  if (!hasEngine()) return false;
+  try {
+    docker('compose', 'version');
+    return true;
+  } catch {
+    return lacking('tests of compose projects in containers', "install Docker's compose plugin");
+  }
+}
+
 /** Containers, networks and volumes with the label of any run. */
 export function labelledThings(): readonly string[] {
   const label = 'label=seamproof.run';
