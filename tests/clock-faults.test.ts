@@ -19,10 +19,11 @@ describe.runIf(hasOwnNetworksAnd('faketime', 'etcd') && findPostgresql() !== und
     it('is shown by the header `Date`', () =>
       expectVerdicts(directory.path, skew('postgresql-pair/target', 'targets=service:offsetMs=-20000'), allValid));
 
-  it('proves nothing for a program in Go, which does not see it', () =>
-    expectVerdicts(directory.path, skew('etcd/target', 'targets=one'), {
-      verdict: 'unknown',
-      linearizable: 'valid',
-      efficacy: 'unknown',
-    }));
+  if (deep)
+    it('proves nothing for a program in Go, which does not see it', () =>
+      expectVerdicts(directory.path, skew('etcd/target', 'targets=one'), {
+        verdict: 'unknown',
+        linearizable: 'valid',
+        efficacy: 'unknown',
+      }));
 });

@@ -38,8 +38,9 @@ describe.runIf(hasOwnNetworksAnd('mkfs.ext4', 'perl') && canMountFiles() && find
 
     const full = `${pair} --workload registers --nemesis disk-full:targets=primary`;
 
-    it('is valid while its disk is full, and works again afterwards', () =>
-      expectVerdicts(directory.path, `${full} --target-option history=true`, allValid));
+    if (deep)
+      it('is valid while its disk is full, and works again afterwards', () =>
+        expectVerdicts(directory.path, `${full} --target-option history=true`, allValid));
 
     if (deep)
       it('proves nothing by a full disk if it needs no more room', () =>
@@ -49,9 +50,10 @@ describe.runIf(hasOwnNetworksAnd('mkfs.ext4', 'perl') && canMountFiles() && find
       obstacleToSlowDisks() === undefined ||
       impossible('tests of slow disks', 'this machine cannot limit the speed of a disk');
 
-    it.runIf(canSlowDisks)('is valid while its disk is slow', () =>
-      expectVerdicts(directory.path, `${pair} --workload registers --nemesis disk-slow:targets=primary`, allValid),
-    );
+    if (deep)
+      it.runIf(canSlowDisks)('is valid while its disk is slow', () =>
+        expectVerdicts(directory.path, `${pair} --workload registers --nemesis disk-slow:targets=primary`, allValid),
+      );
 
     it.runIf(canSlowDisks)('leaves no disk and no limit behind when the harness is killed', async () => {
       const limits = () => readFileSync(controlFor(readFileSync('/proc/self/cgroup', 'utf8')).file, 'utf8');

@@ -22,169 +22,171 @@ import {
   temporaryDirectory,
 } from './test-support/whole-run.ts';
 
-describe.runIf(hasEngine())('a pipeline that runs in containers without the harness', () => {
-  const directory = temporaryDirectory();
-  let pipeline: RunningPipeline;
-  let before: readonly string[];
-  /** Containers that are not nodes: `metrics` belongs to the same compose project, `stranger` to none. */
-  const strangers = ['metrics', 'stranger'];
-  const inspectStrangers = () =>
-    strangers.map((name) =>
-      docker('inspect', '--format', '{{.Id}} {{.State.Status}} {{.State.StartedAt}}', pipeline.containerOf(name)),
-    );
-  let strangersBefore: readonly string[];
+if (deep)
+  describe.runIf(hasEngine())('a pipeline that runs in containers without the harness', () => {
+    const directory = temporaryDirectory();
+    let pipeline: RunningPipeline;
+    let before: readonly string[];
+    /** Containers that are not nodes: `metrics` belongs to the same compose project, `stranger` to none. */
+    const strangers = ['metrics', 'stranger'];
+    const inspectStrangers = () =>
+      strangers.map((name) =>
+        docker('inspect', '--format', '{{.Id}} {{.State.Status}} {{.State.StartedAt}}', pipeline.containerOf(name)),
+      );
+    let strangersBefore: readonly string[];
 
-  beforeAll(async () => {
-    pipeline = await startPipeline();
-    const inProject = [
-      '--label',
-      `com.docker.compose.project=${pipeline.project}`,
-      '--label',
-      'com.docker.compose.service=metrics',
-    ];
-    for (const name of strangers) {
-      const labels = name === 'metrics' ? inProject : ['--label', 'com.docker.compose.service=order-1'];
-      docker('run', '--detach', '--name', pipeline.containerOf(name), ...labels, pipeline.image, 'sleep', '3600');
-    }
-    before = pipeline.look();
-    strangersBefore = inspectStrangers();
-  }, 200_000);
-  afterAll(() => {
-    directory.remove();
-    docker('rm', '--force', pipeline.containerOf('stranger'));
-    pipeline.remove();
-  });
-
-  const attached = (line: string): string => `test --driver docker --attach ${pipeline.project} --rate 10 ${line}`;
-  const expectUnchanged = (): void => {
-    expect(pipeline.look()).toEqual(before);
-    expect(inspectStrangers()).toEqual(strangersBefore);
-    expect(labelledThings()).toEqual([]);
-  };
-
-  it('is valid under pause and kill, and keeps running afterwards in the same containers', async () => {
-    const run = await runExpecting(
-      'valid',
-      directory.path,
-      attached('--nemesis pause:targets=order-2,kill:targets=payment-1 --time 20 --seed 61 --json'),
-    );
-    const { verdict, summary, checkers } = run.report();
-    expect([run.code, verdict, summary]).toEqual([0, 'valid', expect.stringContaining('saga')]);
-    expect(checkers['efficacy']?.verdict).toBe('valid');
-    expect(checkers).not.toHaveProperty('exactly-once');
-    // The log of the run has only what a node printed during the run. Only payment-1 was started then, after the kill.
-    const starts = ['payment-1', 'payment-2'].map((node) => {
-      const log = readFileSync(path.join(run.report().runDirectory, `logs/${node}.log`), 'utf8');
-      return log.includes('"node.started"');
+    beforeAll(async () => {
+      pipeline = await startPipeline();
+      const inProject = [
+        '--label',
+        `com.docker.compose.project=${pipeline.project}`,
+        '--label',
+        'com.docker.compose.service=metrics',
+      ];
+      for (const name of strangers) {
+        const labels = name === 'metrics' ? inProject : ['--label', 'com.docker.compose.service=order-1'];
+        docker('run', '--detach', '--name', pipeline.containerOf(name), ...labels, pipeline.image, 'sleep', '3600');
+      }
+      before = pipeline.look();
+      strangersBefore = inspectStrangers();
+    }, 200_000);
+    afterAll(() => {
+      directory.remove();
+      docker('rm', '--force', pipeline.containerOf('stranger'));
+      pipeline.remove();
     });
-    expect(starts).toEqual([true, false]);
-    expectUnchanged();
-  });
 
-  it('is cut by packet filters inside its containers, and the harness removes all of them', async () => {
-    const run = await runHarness(
-      directory.path,
-      attached('--workload registers --nemesis partition:kind=halves --time 20 --seed 62 --json'),
-    );
-    expect(run.report().checkers['efficacy']).toMatchObject({ verdict: 'valid' });
-    expect(JSON.stringify(run.report().checkers['efficacy'])).not.toContain('no call got across');
-    expectUnchanged();
-  });
+    const attached = (line: string): string => `test --driver docker --attach ${pipeline.project} --rate 10 ${line}`;
+    const expectUnchanged = (): void => {
+      expect(pipeline.look()).toEqual(before);
+      expect(inspectStrangers()).toEqual(strangersBefore);
+      expect(labelledThings()).toEqual([]);
+    };
 
-  it('is judged only by what this run wrote, although an earlier run with the same seed left data in it', async () => {
-    const run = await runHarness(
-      directory.path,
-      attached('--workload registers --nemesis none --time 5 --seed 62 --json'),
-    );
-    expect(run.report()).toMatchObject({ verdict: 'valid' });
-  });
-
-  if (deep)
-    it('has no paused node left after a run is interrupted during a pause', async () => {
-      const harness = startHarness(
+    it('is valid under pause and kill, and keeps running afterwards in the same containers', async () => {
+      const run = await runExpecting(
+        'valid',
         directory.path,
-        attached('--nemesis pause:durationMs=30000 --time 60 --seed 64 --json'),
+        attached('--nemesis pause:targets=order-2,kill:targets=payment-1 --time 20 --seed 61 --json'),
       );
-      await harness.seen(/pause-1: .* paused/);
-      harness.child.kill('SIGINT');
-      expect((await harness.finished).code).toBe(130);
+      const { verdict, summary, checkers } = run.report();
+      expect([run.code, verdict, summary]).toEqual([0, 'valid', expect.stringContaining('saga')]);
+      expect(checkers['efficacy']?.verdict).toBe('valid');
+      expect(checkers).not.toHaveProperty('exactly-once');
+      // The log of the run has only what a node printed during the run. Only payment-1 was started then, after the
+      // kill.
+      const starts = ['payment-1', 'payment-2'].map((node) => {
+        const log = readFileSync(path.join(run.report().runDirectory, `logs/${node}.log`), 'utf8');
+        return log.includes('"node.started"');
+      });
+      expect(starts).toEqual([true, false]);
       expectUnchanged();
     });
 
-  /** Resolves while a node is paused, one is down and one is cut off. */
-  const startWithThreeFaults = async (): Promise<RunningHarness> => {
-    const faults = [
-      'pause:targets=order-2:durationMs=60000',
-      'kill:targets=payment-1:downMs=60000',
-      'partition:targets=inventory-1:durationMs=60000',
-    ];
-    const harness = startHarness(directory.path, attached(`--nemesis ${faults.join(',')} --time 120 --seed 65`));
-    for (const struck of [/pause-1: .* paused/, /kill-1: .* killed/, /partition-1: .* by packet filters/])
-      await harness.seen(struck);
-    return harness;
-  };
+    it('is cut by packet filters inside its containers, and the harness removes all of them', async () => {
+      const run = await runHarness(
+        directory.path,
+        attached('--workload registers --nemesis partition:kind=halves --time 20 --seed 62 --json'),
+      );
+      expect(run.report().checkers['efficacy']).toMatchObject({ verdict: 'valid' });
+      expect(JSON.stringify(run.report().checkers['efficacy'])).not.toContain('no call got across');
+      expectUnchanged();
+    });
 
-  it('is repaired when the harness is killed while nodes are paused, down and cut off', async () => {
-    const harness = await startWithThreeFaults();
-    harness.child.kill('SIGKILL');
-    await harness.finished;
-    await untilTrue(
-      'every container is as it was',
-      async () => JSON.stringify(pipeline.look()) === JSON.stringify(before),
-    );
-    expectUnchanged();
-  });
+    it('is judged only by what this run wrote, although an earlier run with the same seed left data in it', async () => {
+      const run = await runHarness(
+        directory.path,
+        attached('--workload registers --nemesis none --time 5 --seed 62 --json'),
+      );
+      expect(run.report()).toMatchObject({ verdict: 'valid' });
+    });
 
-  if (deep)
-    it('is repaired by `harness recover` if the guardian was killed too', async () => {
-      await killWithGuardian(directory.path, await startWithThreeFaults());
-      expect(pipeline.look()).not.toEqual(before);
-      const recovered = await runHarness(directory.path, 'recover');
-      expect(recovered.code).toBe(0);
-      expect(recovered.stdout.split('\n').map((line) => line.replace(/^.*: /, ''))).toEqual(
-        expect.arrayContaining([
-          'resumed order-2',
-          'started payment-1 again',
-          'removed the packet filters in inventory-1',
-        ]),
+    if (deep)
+      it('has no paused node left after a run is interrupted during a pause', async () => {
+        const harness = startHarness(
+          directory.path,
+          attached('--nemesis pause:durationMs=30000 --time 60 --seed 64 --json'),
+        );
+        await harness.seen(/pause-1: .* paused/);
+        harness.child.kill('SIGINT');
+        expect((await harness.finished).code).toBe(130);
+        expectUnchanged();
+      });
+
+    /** Resolves while a node is paused, one is down and one is cut off. */
+    const startWithThreeFaults = async (): Promise<RunningHarness> => {
+      const faults = [
+        'pause:targets=order-2:durationMs=60000',
+        'kill:targets=payment-1:downMs=60000',
+        'partition:targets=inventory-1:durationMs=60000',
+      ];
+      const harness = startHarness(directory.path, attached(`--nemesis ${faults.join(',')} --time 120 --seed 65`));
+      for (const struck of [/pause-1: .* paused/, /kill-1: .* killed/, /partition-1: .* by packet filters/])
+        await harness.seen(struck);
+      return harness;
+    };
+
+    it('is repaired when the harness is killed while nodes are paused, down and cut off', async () => {
+      const harness = await startWithThreeFaults();
+      harness.child.kill('SIGKILL');
+      await harness.finished;
+      await untilTrue(
+        'every container is as it was',
+        async () => JSON.stringify(pipeline.look()) === JSON.stringify(before),
       );
       expectUnchanged();
-      expect((await runHarness(directory.path, 'recover')).stdout).toBe('nothing to recover\n');
     });
 
-  it('stays untouched if its containers are not the expected nodes: the exit code is 4, and the message names the difference', async () => {
-    const larger = await runHarness(directory.path, attached('--nemesis kill --time 20 --replicas 5'));
-    expect(larger.code).toBe(4);
-    expect(larger.stderr).toContain('there is no replica-4; there is no replica-5');
-    const smaller = await runHarness(directory.path, attached('--nemesis kill --time 20 --replicas 2'));
-    expect(smaller.code).toBe(4);
-    expect(smaller.stderr).toContain('replica-3 runs too');
-    const elsewhere = await runHarness(directory.path, 'test --driver docker --attach nowhere --time 5');
-    expect(elsewhere.code).toBe(4);
-    expect(elsewhere.stderr).toContain('no container has the label com.docker.compose.project=nowhere');
-    expectUnchanged();
-  });
+    if (deep)
+      it('is repaired by `harness recover` if the guardian was killed too', async () => {
+        await killWithGuardian(directory.path, await startWithThreeFaults());
+        expect(pipeline.look()).not.toEqual(before);
+        const recovered = await runHarness(directory.path, 'recover');
+        expect(recovered.code).toBe(0);
+        expect(recovered.stdout.split('\n').map((line) => line.replace(/^.*: /, ''))).toEqual(
+          expect.arrayContaining([
+            'resumed order-2',
+            'started payment-1 again',
+            'removed the packet filters in inventory-1',
+          ]),
+        );
+        expectUnchanged();
+        expect((await runHarness(directory.path, 'recover')).stdout).toBe('nothing to recover\n');
+      });
 
-  it('gets no faults that need a proxy between nodes: the harness rejects them before the run starts', async () => {
-    const run = await runHarness(directory.path, attached('--nemesis lost-response --time 20'));
-    expect(run.code).toBe(64);
-    expect(run.stderr).toContain('pause, kill, restart, partition');
-    expectUnchanged();
-  });
-
-  if (deep)
-    it('gets the verdict unknown if a user stops a node during the run, and the harness does not start that node again', async () => {
-      const harness = startHarness(directory.path, attached('--nemesis none --time 20 --seed 66 --json'));
-      await harness.seen(/clean-before/);
-      docker('stop', '--time', '1', pipeline.containerOf('payment-2'));
-      const run = await harness.finished;
-      expect(run.report().verdict).toBe('unknown');
-      expect(run.stderr).toContain('payment-2 is exited, which was not the harness');
-      expect(docker('inspect', '--format', '{{.State.Status}}', pipeline.containerOf('payment-2'))).toBe('exited');
-      docker('start', pipeline.containerOf('payment-2'));
+    it('stays untouched if its containers are not the expected nodes: the exit code is 4, and the message names the difference', async () => {
+      const larger = await runHarness(directory.path, attached('--nemesis kill --time 20 --replicas 5'));
+      expect(larger.code).toBe(4);
+      expect(larger.stderr).toContain('there is no replica-4; there is no replica-5');
+      const smaller = await runHarness(directory.path, attached('--nemesis kill --time 20 --replicas 2'));
+      expect(smaller.code).toBe(4);
+      expect(smaller.stderr).toContain('replica-3 runs too');
+      const elsewhere = await runHarness(directory.path, 'test --driver docker --attach nowhere --time 5');
+      expect(elsewhere.code).toBe(4);
+      expect(elsewhere.stderr).toContain('no container has the label com.docker.compose.project=nowhere');
       expectUnchanged();
     });
-});
+
+    it('gets no faults that need a proxy between nodes: the harness rejects them before the run starts', async () => {
+      const run = await runHarness(directory.path, attached('--nemesis lost-response --time 20'));
+      expect(run.code).toBe(64);
+      expect(run.stderr).toContain('pause, kill, restart, partition');
+      expectUnchanged();
+    });
+
+    if (deep)
+      it('gets the verdict unknown if a user stops a node during the run, and the harness does not start that node again', async () => {
+        const harness = startHarness(directory.path, attached('--nemesis none --time 20 --seed 66 --json'));
+        await harness.seen(/clean-before/);
+        docker('stop', '--time', '1', pipeline.containerOf('payment-2'));
+        const run = await harness.finished;
+        expect(run.report().verdict).toBe('unknown');
+        expect(run.stderr).toContain('payment-2 is exited, which was not the harness');
+        expect(docker('inspect', '--format', '{{.State.Status}}', pipeline.containerOf('payment-2'))).toBe('exited');
+        docker('start', pipeline.containerOf('payment-2'));
+        expectUnchanged();
+      });
+  });
 
 /**
  * Two nodes that also listen on a port which isn't published, and reach each other on two networks, one of them with
