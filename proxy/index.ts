@@ -17,7 +17,14 @@ export type {
   RequestView,
 } from '../core/contracts/links.ts';
 export { takeOver } from './link-socket.ts';
-export { createProxyPlane, type ListenOn, type OpenEdge, type OpenLink, type ProxyPlane, type ProxyPlaneOptions } from './plane.ts';
+export {
+  createProxyPlane,
+  type ListenOn,
+  type OpenEdge,
+  type OpenLink,
+  type ProxyPlane,
+  type ProxyPlaneOptions,
+} from './plane.ts';
 export type { Link, LinkProtocol } from './protocol.ts';
 export { issueCertificate, type RunCertificate } from './tls/certificates.ts';
 export type { TlsIdentity } from './tls/sockets.ts';

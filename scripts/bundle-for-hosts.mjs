@@ -1,6 +1,6 @@
 /**
- * Bundles the programs that run on other hosts and in containers: the reference pipeline, the harness's agent and the relay. Each
- * becomes a single file that needs nothing but Node.js.
+ * Bundles the programs that run on other hosts and in containers: the reference pipeline, the harness's agent and the
+ * relay. Each becomes a single file that needs nothing but Node.js.
  *
  * The bundles have no source maps. Node.js would read the whole map at the first error whose stack is used, which can
  * take a second. A leader that hangs for so long when a fault begins would lose its lease. Names are not shortened, so

@@ -51,11 +51,17 @@ describe.runIf(hasCompose())('a compose project in containers', () => {
     const script = `const own = require('os').networkInterfaces().eth0[0].address;
       for (const [name, host] of [['listed', 'host.docker.internal'], ['gateway', own.replace(/\\d+$/, '1')], ['unknown', 'mail.example']])
         fetch('http://' + host + ':${port}/' + name).then(() => 'reached', () => 'failed').then((how) => console.log(name, how));`;
-    const caller = { image: 'seamproof-base', command: ['node', '-e', script.replaceAll('$', '$$$$')], networks: ['back'] };
+    const caller = {
+      image: 'seamproof-base',
+      command: ['node', '-e', script.replaceAll('$', '$$$$')],
+      networks: ['back'],
+    };
     const waiting = { ...api, depends_on: { caller: { condition: 'service_completed_successfully' } } };
     const project = composeProject({ services: { api: waiting, caller } });
     withOptions(project.path, { outside: ['host.docker.internal'] });
-    const { runDirectory } = (await runHarness(project.path, `${inContainers} --nemesis none --time 2 --json`)).report();
+    const { runDirectory } = (
+      await runHarness(project.path, `${inContainers} --nemesis none --time 2 --json`)
+    ).report();
     const said = readFileSync(path.join(runDirectory, 'logs/caller.log'), 'utf8').trim().split('\n');
     expect([said.sort(), calls]).toEqual([['gateway failed', 'listed reached', 'unknown failed'], ['/listed']]);
     expect(readTrafficOf(runDirectory).map(({ edge }) => edge)).toContain('caller->host.docker.internal');
@@ -63,10 +69,22 @@ describe.runIf(hasCompose())('a compose project in containers', () => {
 
   const sick = { test: ['CMD-SHELL', 'echo no tables yet; exit 1'], retries: 2 };
   it.each([
-    ['host network', { services: { agent: { image: 'seamproof-base', network_mode: 'host' } } }, /agent has `network_mode: host`.*without/s],
+    [
+      'host network',
+      { services: { agent: { image: 'seamproof-base', network_mode: 'host' } } },
+      /agent has `network_mode: host`.*without/s,
+    ],
     ['health check that fails', { services: { store: { healthcheck: sick } } }, /store is unhealthy.*no tables yet/s],
-    ['job that fails', { services: { migrate: { command: ['sh', '-c', 'echo bad column; exit 3'] } } }, /migrate exited with 3.*bad column/s],
-    ['program that is missing', { services: { api: { command: ['nothing-here'] } } }, /api could not be started.*nothing-here/s],
+    [
+      'job that fails',
+      { services: { migrate: { command: ['sh', '-c', 'echo bad column; exit 3'] } } },
+      /migrate exited with 3.*bad column/s,
+    ],
+    [
+      'program that is missing',
+      { services: { api: { command: ['nothing-here'] } } },
+      /api could not be started.*nothing-here/s,
+    ],
   ])('names a %s, and leaves nothing', async (_, override, message) => {
     const project = composeProject(override);
     const { code, stderr } = await runHarness(project.path, inContainers);
@@ -105,50 +123,77 @@ describe.runIf(hasCompose())('a compose project in containers', () => {
     'a running api': /^running .*-api-1$/m,
     'a paused store': /^paused .*-store-1$/m,
   };
-  it.each(Object.entries(moments))('leaves nothing and loses nothing if the harness is killed at %s', async (_, moment) => {
-    const project = composeProject();
-    const harness = startHarness(project.path, `${inContainers} --nemesis pause:targets=store:durationMs=5000 --time 20`);
-    let printed = '';
-    harness.child.stderr?.on('data', (text) => {
-      printed += text;
-    });
-    const list = (format: string, ...words: string[]) => docker(...words, '--filter', 'label=seamproof.run', '--format', format);
-    const seen = () =>
-      [printed, list('{{.State}} {{.Names}}', 'ps', '--all'), list('network {{.Name}}', 'network', 'ls'), list('volume {{.Name}}', 'volume', 'ls')].join('\n');
-    await expect.poll(seen, { interval: 1, timeout: 120_000 }).toMatch(moment);
-    harness.child.kill('SIGKILL');
-    await harness.finished;
-    await expect.poll(() => processesOf(path.join(project.path, 'runs/latest'))).toEqual([]);
-    project.expectUntouched();
-  });
+  it.each(Object.entries(moments))(
+    'leaves nothing and loses nothing if the harness is killed at %s',
+    async (_, moment) => {
+      const project = composeProject();
+      const harness = startHarness(
+        project.path,
+        `${inContainers} --nemesis pause:targets=store:durationMs=5000 --time 20`,
+      );
+      let printed = '';
+      harness.child.stderr?.on('data', (text) => {
+        printed += text;
+      });
+      const list = (format: string, ...words: string[]) =>
+        docker(...words, '--filter', 'label=seamproof.run', '--format', format);
+      const seen = () =>
+        [
+          printed,
+          list('{{.State}} {{.Names}}', 'ps', '--all'),
+          list('network {{.Name}}', 'network', 'ls'),
+          list('volume {{.Name}}', 'volume', 'ls'),
+        ].join('\n');
+      await expect.poll(seen, { interval: 1, timeout: 120_000 }).toMatch(moment);
+      harness.child.kill('SIGKILL');
+      await harness.finished;
+      await expect.poll(() => processesOf(path.join(project.path, 'runs/latest'))).toEqual([]);
+      project.expectUntouched();
+    },
+  );
 
-  it.runIf(isRoot())('can be attached to by an ordinary user, with faults of links, and runs on afterwards', async () => {
-    const extra = { image: 'seamproof-base', command: ['sleep', '600'], stop_signal: 'SIGKILL' };
-    const services = { api, store: { expose: [7345] }, 'api-docs': extra };
-    const project = composeProject({ services, volumes: { kept: { name: 'seamproof-test-attached' } } });
-    withOptions(project.path, { without: ['api-docs'] });
-    const yaml = path.join(project.path, 'compose.yaml');
-    writeFileSync(yaml, readFileSync(yaml, 'utf8').replace(/ports: .*/, 'expose: [8080]'));
-    const own = (...words: string[]) => docker('compose', '--project-directory', project.path, '-p', 'seamproof-test', ...words);
-    onTestFinished(() => void own('down', '--volumes', '--timeout', '0'));
-    own('build');
-    own('up', '--detach');
-    const faults = 'lost-response:from=api,restart:targets=api,kill:targets=store';
-    const { verdict, summary, checkers, runDirectory } = await runWithOnlyTheSocket(
-      project.path,
-      `${inContainers} --attach seamproof-test --nemesis ${faults} --nemesis-interval 12s --time 30`,
-    );
-    expect([verdict, checkers['efficacy']?.verdict], summary).toEqual(['valid', 'valid']);
-    expect(readTrafficOf(runDirectory).map(({ edge }) => edge)).toContain('api->store');
-    expect(labelledThings()).toEqual([]);
-    const script = "fetch('http://registers:7345/set').then(({ status }) => console.log(status))";
-    expect(own('exec', '-T', 'api', 'node', '-e', script)).toBe('200');
-    for (const service of ['api', 'store']) {
-      const beside = `container:${own('ps', '--quiet', service)}`;
-      const tables = docker('run', '--rm', '--cap-add', 'NET_ADMIN', '--network', beside, 'seamproof-base', 'nft', 'list', 'tables');
-      expect(tables).not.toContain('seamproof');
-    }
-  });
+  it.runIf(isRoot())(
+    'can be attached to by an ordinary user, with faults of links, and runs on afterwards',
+    async () => {
+      const extra = { image: 'seamproof-base', command: ['sleep', '600'], stop_signal: 'SIGKILL' };
+      const services = { api, store: { expose: [7345] }, 'api-docs': extra };
+      const project = composeProject({ services, volumes: { kept: { name: 'seamproof-test-attached' } } });
+      withOptions(project.path, { without: ['api-docs'] });
+      const yaml = path.join(project.path, 'compose.yaml');
+      writeFileSync(yaml, readFileSync(yaml, 'utf8').replace(/ports: .*/, 'expose: [8080]'));
+      const own = (...words: string[]) =>
+        docker('compose', '--project-directory', project.path, '-p', 'seamproof-test', ...words);
+      onTestFinished(() => void own('down', '--volumes', '--timeout', '0'));
+      own('build');
+      own('up', '--detach');
+      const faults = 'lost-response:from=api,restart:targets=api,kill:targets=store';
+      const { verdict, summary, checkers, runDirectory } = await runWithOnlyTheSocket(
+        project.path,
+        `${inContainers} --attach seamproof-test --nemesis ${faults} --nemesis-interval 12s --time 30`,
+      );
+      expect([verdict, checkers['efficacy']?.verdict], summary).toEqual(['valid', 'valid']);
+      expect(readTrafficOf(runDirectory).map(({ edge }) => edge)).toContain('api->store');
+      expect(labelledThings()).toEqual([]);
+      const script = "fetch('http://registers:7345/set').then(({ status }) => console.log(status))";
+      expect(own('exec', '-T', 'api', 'node', '-e', script)).toBe('200');
+      for (const service of ['api', 'store']) {
+        const beside = `container:${own('ps', '--quiet', service)}`;
+        const tables = docker(
+          'run',
+          '--rm',
+          '--cap-add',
+          'NET_ADMIN',
+          '--network',
+          beside,
+          'seamproof-base',
+          'nft',
+          'list',
+          'tables',
+        );
+        expect(tables).not.toContain('seamproof');
+      }
+    },
+  );
 
   it('passes the trial of `harness doctor`', async () => {
     const { stdout } = await runHarness(composeProject().path, 'doctor');
@@ -172,10 +217,16 @@ describe.runIf(hasCompose() && isRoot() && mayTakeOfficialNames())(
     }, 600_000);
     afterAll(() => directory.remove());
 
-    it.each(setups.filter(({ quick }) => quick))('has the verdict that it has as processes: $name', async ({ flags, finds }) => {
-      const report = await runWithOnlyTheSocket(directory.path, `test --target ./target.ts --driver docker --seed 3 ${flags}`);
-      expect(isExpected(report, { finds }), report.summary).toBe(true);
-      expect(labelledThings()).toEqual([]);
-    });
+    it.each(setups.filter(({ quick }) => quick))(
+      'has the verdict that it has as processes: $name',
+      async ({ flags, finds }) => {
+        const report = await runWithOnlyTheSocket(
+          directory.path,
+          `test --target ./target.ts --driver docker --seed 3 ${flags}`,
+        );
+        expect(isExpected(report, { finds }), report.summary).toBe(true);
+        expect(labelledThings()).toEqual([]);
+      },
+    );
   },
 );

@@ -9,7 +9,10 @@ import { composeProject, inContainers } from './test-support/compose-project.ts'
 import { hasCompose } from './test-support/engine.ts';
 import { runHarness, startHarness } from './test-support/whole-run.ts';
 
-const linesOf = (...file: string[]) => readFileSync(path.join(...file), 'utf8').split('\n').filter(Boolean);
+const linesOf = (...file: string[]) =>
+  readFileSync(path.join(...file), 'utf8')
+    .split('\n')
+    .filter(Boolean);
 
 describe.runIf(hasCompose())('a compose project in containers', () => {
   it("has every connection counted at the proxies, also on a port that no file names, and leaves the user's data alone", async () => {

@@ -3,9 +3,8 @@
  * Repeating a verb does no harm, and each verb gives up after a deadline of its own.
  */
 import type { Socket } from 'node:net';
-import type { ServiceHost } from './project.ts';
-
 import type { Arrival } from './links.ts';
+import type { ServiceHost } from './project.ts';
 
 export interface NodeSpec {
   readonly name: string;

@@ -63,7 +63,9 @@ export interface ProjectStart {
 
 /** A driver that lets compose start the nodes. Both functions throw an `InfrastructureError` that says what to do. */
 export interface ProjectDriver extends WatchedDriver {
-  /** Builds the images, and makes the networks and their relays. No node runs yet. Nodes without a network are absent. */
+  /**
+   * Builds the images, and makes the networks and their relays. No node runs yet. Nodes without a network are absent.
+   */
   createProject(start: ProjectStart): Promise<ReadonlyMap<string, RelayedNode>>;
   /** Resolves once all nodes were started, which for some means that others are healthy or have ended. */
   up(signal: AbortSignal, timeoutMs: number): Promise<void>;

@@ -21,7 +21,8 @@ export function composeProject(override?: object): { readonly path: string; expe
     docker('volume', 'rm', '--force', volume);
   });
   cpSync(path.join(import.meta.dirname, '../compose-project'), directory.path, { recursive: true });
-  if (override !== undefined) writeFileSync(path.join(directory.path, 'compose.override.yaml'), JSON.stringify(override));
+  if (override !== undefined)
+    writeFileSync(path.join(directory.path, 'compose.override.yaml'), JSON.stringify(override));
   const bound = path.join(directory.path, 'bound');
   mkdirSync(bound);
   writeFileSync(path.join(bound, 'data'), 'of the user');
@@ -41,11 +42,15 @@ export async function runWithOnlyTheSocket(directory: string, line: string): Pro
   const main = path.resolve(import.meta.dirname, '../../dist/harness/cli/main.js');
   const { gid } = statSync('/var/run/docker.sock');
   const script = `chown -R 65534 .; ip link set lo up; exec setpriv --reuid=65534 --regid=65534 --groups=${gid} "$@"`;
-  const child = spawn('unshare', ['--net', 'sh', '-euc', script, 'sh', process.execPath, main, ...line.split(' '), '--json'], {
-    cwd: directory,
-    env: { PATH: process.env['PATH'], HOME: directory },
-    stdio: ['ignore', 'pipe', 'pipe'],
-  });
+  const child = spawn(
+    'unshare',
+    ['--net', 'sh', '-euc', script, 'sh', process.execPath, main, ...line.split(' '), '--json'],
+    {
+      cwd: directory,
+      env: { PATH: process.env['PATH'], HOME: directory },
+      stdio: ['ignore', 'pipe', 'pipe'],
+    },
+  );
   const [stdout, stderr] = await Promise.all([text(child.stdout), text(child.stderr), once(child, 'close')]);
   if (stdout === '') throw new Error(stderr);
   return JSON.parse(stdout) as JsonReport;

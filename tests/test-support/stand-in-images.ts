@@ -41,7 +41,10 @@ const images = [
 /** On an engine that others use, these names must keep their meaning. */
 export function mayTakeOfficialNames(): boolean {
   const isOurs = process.env['DOCKER_HOST'] === undefined && existsSync('/run/seamproof-engine/dockerd.pid');
-  return isOurs || impossible('tests with stand-ins for official images', 'scripts/container-engine.sh did not start this engine');
+  return (
+    isOurs ||
+    impossible('tests with stand-ins for official images', 'scripts/container-engine.sh did not start this engine')
+  );
 }
 
 /** Returns a function that removes them. */

@@ -2,8 +2,8 @@
 
 import { defined } from '../../../core/util/defined.ts';
 import { httpUrl } from '../../../core/util/http-url.ts';
-import { type LinkProtocol, type ProxyPlane, takeOver } from '../../../proxy/index.ts';
 import type { NatRedirects, NodeAddress, NodePlace, ProxyRoute, RunDriver } from '../../../drivers/index.ts';
+import { type LinkProtocol, type ProxyPlane, takeOver } from '../../../proxy/index.ts';
 import { type Port, portsByName, type Target, type TargetNode } from '../../targets/index.ts';
 import type { IdentityOf } from './tls.ts';
 
