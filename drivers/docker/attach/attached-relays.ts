@@ -5,8 +5,9 @@
 import type { NodeAddress } from '../../../core/contracts/driver.ts';
 import type { Arrival } from '../../../core/contracts/links.ts';
 import { defined } from '../../../core/util/defined.ts';
+import { InfrastructureError } from '../../../core/util/infrastructure-error.ts';
 import type { Journal } from '../../journal.ts';
-import { Relays } from '../../relay/relays.ts';
+import { type RelayPlace, Relays } from '../../relay/relays.ts';
 import type { Engine } from '../engine.ts';
 import { ensureRelayImage } from '../image.ts';
 import { labelsOf } from '../labels.ts';
@@ -51,7 +52,9 @@ export class AttachedRelays {
 
   /** Connections that are open already are reset, so that nodes open new ones. */
   async intercept(arrive: (arrival: Arrival) => void): Promise<void> {
-    const nodes = [...this.#options.containers.keys()];
+    const nodes: string[] = [];
+    for (const node of this.#options.containers.keys())
+      if ((await this.#placeOf(node)).addresses.length > 0) nodes.push(node);
     await allOf(nodes.filter((node) => !this.#nodes.has(node)).map((node) => this.#add(node)));
     this.#arrive = arrive;
     await allOf(nodes.map((node) => this.#relays.intercept(node, { acceptsAll: false })));
@@ -78,16 +81,27 @@ export class AttachedRelays {
     return (await removeRelays(engine.docker, journal.runId)).left;
   }
 
+  async #placeOf(node: string): Promise<RelayPlace> {
+    const { engine, containers } = this.#options;
+    return placeOf(await engine.docker.getContainer(containers.get(node) ?? '').inspect());
+  }
+
   async #add(node: string): Promise<void> {
     const { engine, journal, base, note, containers } = this.#options;
     const { runId } = journal;
+    const place = await this.#placeOf(node);
+    // With `network_mode: host`, a relay would take the connections of the whole machine.
+    if (place.addresses.length === 0)
+      throw new InfrastructureError(
+        'deploy',
+        `${node} has no network of its own, so no relay can reach its port`,
+        'connect it to a network of the engine, or leave it out of the target',
+      );
     if (this.#image === undefined) {
       journal.append({ entry: 'made', driver: 'docker', thing: { runId, engine: engine.address, holds: 'relays' } });
       this.#image = ensureRelayImage(engine, { note, ...defined({ base }) });
     }
-    const id = containers.get(node) ?? '';
-    const place = placeOf(await engine.docker.getContainer(id).inspect());
-    const stream = await runRelay(engine.docker, await this.#image, id, labelsOf(runId));
+    const stream = await runRelay(engine.docker, await this.#image, containers.get(node) ?? '', labelsOf(runId));
     this.#nodes.add(node);
     await this.#relays.add(node, place, stream);
   }

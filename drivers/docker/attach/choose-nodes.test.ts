@@ -54,7 +54,26 @@ describe('containers that run already', () => {
     const broker = { name: 'broker', role: 'broker', ports: { main: 8080 } };
     const chosen = chooseNodes(listed, [broker, { name: 'worker', role: 'worker', ports: {} }], 'shop');
     expect(chosen.map((one) => one.port)).toEqual([{ inside: 8080, published: 7101 }, undefined]);
-    expect(() => chooseNodes(listed, [{ ...broker, name: 'worker' }], 'shop')).toThrow('worker has no port published');
+    expect(chooseNodes(listed, [{ ...broker, name: 'worker' }], 'shop')).toMatchObject([{ unpublished: 8080 }]);
+  });
+
+  it('may have ended with 0 if they serve no port: they were jobs', () => {
+    const ended = (code: number) => [container('job', { State: 'exited', Status: `Exited (${code}) 1 minute ago` })];
+    const job = { name: 'job', role: 'job', ports: {} };
+    expect(chooseNodes(ended(0), [job], 'shop')).toMatchObject([{ hasEnded: true }]);
+    expect(() => chooseNodes(ended(1), [job], 'shop')).toThrow('job is exited');
+    expect(() => chooseNodes(ended(0), [{ ...job, ports: { main: 80 } }], 'shop')).toThrow('job is exited');
+  });
+
+  it('may be replicas of a service, or be named like a node if the target leaves them out', () => {
+    const replica = (number: string) =>
+      container(number, {
+        Labels: { 'com.docker.compose.service': 'api', 'com.docker.compose.container-number': number },
+      });
+    const listed = [replica('2'), replica('1'), container('api-docs')];
+    const nodes = ['api-1', 'api-2'].map((name) => ({ name, role: 'api' }));
+    expect(chooseNodes(listed, nodes, 'shop', ['api-docs']).map(({ id }) => id)).toEqual(['id of 1', 'id of 2']);
+    expect(() => chooseNodes(listed, nodes, 'shop')).toThrow('api-docs runs too');
   });
 
   it('are chosen among others: other services, containers of an earlier start, containers of `docker compose run`', () => {

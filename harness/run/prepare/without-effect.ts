@@ -37,6 +37,11 @@ export function partsWithoutEffect({ config, registry, target }: PreparedRun): r
       'nemesis',
       registry.nemeses.map((nemesis) => nemesis.name),
     );
+  const startsProject =
+    config.attach === undefined &&
+    registry.drivers.some(({ name, startsProjects }) => name === config.driver && startsProjects);
+  if ((target.project?.outside.length ?? 0) > 0 && !startsProject)
+    add('outside', 'it is for containers that --driver docker starts');
   if (target.clock !== undefined && target.nodeFaults !== undefined) add('clock', '`nodeFaults` reads the clocks');
   if (client !== undefined && (operations ?? client.workloads ?? setup ?? teardown) === undefined)
     add('client', 'there are no `operations` that could use it');
