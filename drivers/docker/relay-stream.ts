@@ -1,15 +1,17 @@
 /** Starts a relay in a container, and finds out where that container is. */
 import type { Duplex } from 'node:stream';
 import type Docker from 'dockerode';
+import { within } from '../../core/util/deadline.ts';
 import { type RelayStream, relayCommand } from '../relay/relay.ts';
 import type { RelayPlace } from '../relay/relays.ts';
 
 const complaintLength = 1000;
+const engineAnswersMs = 60_000;
 const attached = { AttachStdin: true, AttachStdout: true, AttachStderr: true };
 
 export async function execRelay(container: Docker.Container): Promise<RelayStream> {
   const exec = await container.exec({ Cmd: [...relayCommand()], ...attached });
-  return relayStream(container, await exec.start({ hijack: true, stdin: true }));
+  return relayStream(container, await within(engineAnswersMs, exec.start({ hijack: true, stdin: true })));
 }
 
 /** Runs a relay in a new container, in the network of another. The container is removed when the relay ends. */
@@ -35,16 +37,26 @@ export async function runRelay(
       LogConfig: { Type: 'none', Config: {} },
     },
   });
-  // The library would send its options as the first bytes of the input.
-  const query = { stream: true, stdin: true, stdout: true, stderr: true };
-  const stream = await container.attach({
-    hijack: true,
-    stdin: true,
-    _query: query,
-    _body: {},
-  } as Docker.ContainerAttachOptions);
+  const stream = await within(engineAnswersMs, attach(container));
   await container.start();
-  return relayStream(container, stream as Duplex);
+  return relayStream(container, stream);
+}
+
+/** `container.attach` would send its options as the first bytes of the input, and without a body it sends nothing. */
+function attach({ modem, id }: Docker.Container): Promise<Duplex> {
+  const request = {
+    path: `/containers/${id}/attach?`,
+    method: 'POST',
+    options: { stream: true, stdin: true, stdout: true, stderr: true },
+    file: Buffer.alloc(0),
+    hijack: true,
+    openStdin: true,
+    isStream: true,
+    statusCodes: { 200: true },
+  };
+  return new Promise((resolve, reject) =>
+    modem.dial(request, (error, stream) => (error === null ? resolve(stream as Duplex) : reject(error))),
+  );
 }
 
 function relayStream({ modem }: Docker.Container, stream: Duplex): RelayStream {
