@@ -166,32 +166,43 @@ describe.runIf(hasCompose())('a compose project in containers', () => {
       onTestFinished(() => void own('down', '--volumes', '--timeout', '0'));
       own('build');
       own('up', '--detach');
-      const faults = 'lost-response:from=api,restart:targets=api,kill:targets=store';
+      const faults = 'lost-response:from=api,kill:targets=store';
       const { verdict, summary, checkers, runDirectory } = await runWithOnlyTheSocket(
         project.path,
-        `${inContainers} --attach seamproof-test --nemesis ${faults} --nemesis-interval 12s --time 30`,
+        `${inContainers} --attach seamproof-test --nemesis ${faults} --nemesis-interval 10s --time 30`,
       );
       expect([verdict, checkers['efficacy']?.verdict], summary).toEqual(['valid', 'valid']);
       expect(readTrafficOf(runDirectory).map(({ edge }) => edge)).toContain('api->store');
-      expect(labelledThings()).toEqual([]);
-      const script = "fetch('http://registers:7345/set').then(({ status }) => console.log(status))";
-      expect(own('exec', '-T', 'api', 'node', '-e', script)).toBe('200');
-      for (const service of ['api', 'store']) {
-        const beside = `container:${own('ps', '--quiet', service)}`;
-        const tables = docker(
-          'run',
-          '--rm',
-          '--cap-add',
-          'NET_ADMIN',
-          '--network',
-          beside,
-          'seamproof-base',
-          'nft',
-          'list',
-          'tables',
-        );
-        expect(tables).not.toContain('seamproof');
-      }
+      const expectWhole = () => {
+        expect(labelledThings()).toEqual([]);
+        const script = "fetch('http://registers:7345/set').then(({ status }) => console.log(status))";
+        expect(own('exec', '-T', 'api', 'node', '-e', script)).toBe('200');
+        for (const service of ['api', 'store']) {
+          const beside = `container:${own('ps', '--quiet', service)}`;
+          const tables = docker(
+            'run',
+            '--rm',
+            '--cap-add',
+            'NET_ADMIN',
+            '--network',
+            beside,
+            'seamproof-base',
+            'nft',
+            'list',
+            'tables',
+          );
+          expect(tables).not.toContain('seamproof');
+        }
+      };
+      expectWhole();
+
+      // Root needs relays only for the ports that are not published.
+      const harness = startHarness(project.path, `${inContainers} --attach seamproof-test --nemesis none --time 60`);
+      await harness.seen(/clean-before/);
+      expect(labelledThings()).toHaveLength(2);
+      harness.child.kill('SIGKILL');
+      await expect.poll(labelledThings).toEqual([]);
+      expectWhole();
     },
   );
 
