@@ -1,4 +1,4 @@
-// Load for `bench/links.ts`: an echo server, and clients that measure what stands between. Every message is a valid command of Redis, and so is its echo.
+// Load for `echo.ts`: an echo server, and clients that measure what stands between. Every message is a valid command of Redis, and so is its echo.
 //   load serve PORT
 //   load stream|ask|connect PORT CONNECTIONS SECONDS BYTES
 #include <arpa/inet.h>
