@@ -5,6 +5,7 @@ import { httpUrl } from '../../../core/util/http-url.ts';
 import type { NatRedirects, NodeAddress, NodePlace, ProxyRoute, RunDriver } from '../../../drivers/index.ts';
 import { type LinkProtocol, type ProxyPlane, takeOver } from '../../../proxy/index.ts';
 import { type Port, portsByName, type Target, type TargetNode } from '../../targets/index.ts';
+import type { DeployOptions } from './options.ts';
 import type { IdentityOf } from './tls.ts';
 
 export interface Peers {
@@ -13,7 +14,7 @@ export interface Peers {
   hostOf(node: string): string;
 }
 
-export interface PeersOptions {
+export interface PeersOptions extends Pick<DeployOptions, 'note' | 'remark'> {
   readonly target: Target;
   readonly driver: RunDriver;
   readonly plane: ProxyPlane;
@@ -21,7 +22,6 @@ export interface PeersOptions {
   readonly nodes: readonly TargetNode[];
   readonly places: ReadonlyMap<string, NodePlace>;
   readonly identityOf: IdentityOf;
-  readonly note: (message: string) => void;
 }
 
 /**
@@ -81,7 +81,7 @@ export async function peersByName(options: PeersOptions): Promise<Peers> {
     const callee = { host: placeOf(to, places).host, port, ...defined({ localAddress: addresses.calledFrom?.(from) }) };
     plane.link({ from, to }, callee).admit(takeOver(caller));
   });
-  if (isCaught === false) options.note(unlistedPassBy);
+  if (isCaught === false) options.remark(unlistedPassBy);
   const urlOf = (node: string): string => httpUrl({ host: addresses.nameOf(node), port: placeOf(node, places).port });
   return {
     of: (caller, role) =>

@@ -16,6 +16,7 @@ export interface StartOptions extends Starting {
   readonly plane: ProxyPlane;
   readonly protocols: readonly LinkProtocol[];
   readonly note: (message: string) => void;
+  readonly remark: (text: string) => void;
 }
 
 export interface PreparedNodes extends Site {

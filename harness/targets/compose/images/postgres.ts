@@ -10,7 +10,7 @@ const program = { program: 'initdb', folders: '/usr/lib/postgresql/*/bin', debia
 /** In shared memory, a server that is killed would leave it behind. */
 const server = 'postgres -D "$data" -k \'\' -c dynamic_shared_memory_type=mmap';
 
-/** Every login is trusted: only the nodes of the run can reach the server. */
+/** Every login is trusted: the server can be reached only from the run, and at a published port on loopback. */
 const prepare = `
   data=$1/pg; export PGHOST=127.0.0.1 PGUSER="$2" PGDATABASE="$3" PGPORT=5432; shift 3
   initdb -D "$data" -U "$PGUSER" -A trust -E UTF8 --no-sync
