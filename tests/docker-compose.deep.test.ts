@@ -67,6 +67,24 @@ describe.runIf(hasCompose())('a compose project in containers', () => {
     expect(readTrafficOf(runDirectory).map(({ edge }) => edge)).toContain('caller->host.docker.internal');
   });
 
+  it('waits for a port that only an image exposes, and excuses crashes while compose still starts others', async () => {
+    const node = (script: string) => ['node', '-e', script];
+    const crashing =
+      "const fs = require('fs'); if (!fs.existsSync('/tmp/x')) { fs.writeFileSync('/tmp/x', ''); throw Error('early'); }";
+    const slow = node(
+      `${crashing} setTimeout(() => require('net').createServer((s) => s.resume()).listen(3306, () => console.log('open')), 14000)`,
+    );
+    const build = { context: '.', dockerfile: 'Slow' };
+    const project = composeProject({
+      services: { api, slow: { build, command: slow, restart: 'on-failure', networks: ['back'] } },
+    });
+    writeFileSync(path.join(project.path, 'Slow'), 'FROM seamproof-base\nEXPOSE 3306\n');
+    const run = await runHarness(project.path, `${inContainers} --nemesis none --time 1 --json`);
+    const { verdict, runDirectory } = run.report();
+    expect([verdict, run.stderr]).toEqual(['valid', expect.stringContaining('slow ended before the load')]);
+    expect(readFileSync(path.join(runDirectory, 'logs/slow.log'), 'utf8')).toMatch(/early.*open/s);
+  });
+
   const sick = { test: ['CMD-SHELL', 'echo no tables yet; exit 1'], retries: 2 };
   it.each([
     [
@@ -156,7 +174,7 @@ describe.runIf(hasCompose())('a compose project in containers', () => {
     'can be attached to by an ordinary user, with faults of links, and runs on afterwards',
     async () => {
       const extra = { image: 'seamproof-base', command: ['sleep', '600'], stop_signal: 'SIGKILL' };
-      const services = { api, store: { expose: [7345] }, 'api-docs': extra };
+      const services = { api, store: { expose: [7345] }, 'api-docs': extra, idle: { ...extra, networks: ['back'] } };
       const project = composeProject({ services, volumes: { kept: { name: 'seamproof-test-attached' } } });
       withOptions(project.path, { without: ['api-docs'] });
       const yaml = path.join(project.path, 'compose.yaml');
@@ -166,6 +184,15 @@ describe.runIf(hasCompose())('a compose project in containers', () => {
       onTestFinished(() => void own('down', '--volumes', '--timeout', '0'));
       own('build');
       own('up', '--detach');
+      // Like a pool, it keeps a connection open, and opens another when that one is broken.
+      const pool = `const open = () => require('net').connect(7345, 'registers').on('error', String)
+        .on('connect', function () { require('fs').writeFileSync('/tmp/port', String(this.localPort)); })
+        .on('close', () => setTimeout(open, 100)).resume(); open()`;
+      own('exec', '--detach', 'idle', 'node', '-e', pool);
+      const poolPort = () =>
+        Number(own('exec', '-T', 'idle', 'cat', '/tmp/port'))
+          .toString(16)
+          .toUpperCase();
       const faults = 'lost-response:from=api,kill:targets=store';
       const { verdict, summary, checkers, runDirectory } = await runWithOnlyTheSocket(
         project.path,
@@ -195,6 +222,11 @@ describe.runIf(hasCompose())('a compose project in containers', () => {
         }
       };
       expectWhole();
+      await expect
+        .poll(() => own('exec', '-T', 'store', 'cat', '/proc/net/tcp6').includes(`:${poolPort()} 01 `), {
+          timeout: 10_000,
+        })
+        .toBe(true);
 
       // Root needs relays only for the ports that are not published.
       const harness = startHarness(project.path, `${inContainers} --attach seamproof-test --nemesis none --time 60`);

@@ -161,7 +161,7 @@ describe.runIf(hasEngine())('a container without a shell', () => {
     );
     onTestFinished(() => void docker('rm', '--force', id));
     const { docker: client, address } = await connectEngine();
-    const nodes = new NodeContainers({ graceMs: 0, address: () => address, collectLog: async () => undefined });
+    const nodes = new NodeContainers({ graceMs: () => 0, address: () => address, collectLog: async () => undefined });
     await nodes.add('store-1', client.getContainer(id)).adopt();
     const change = async (): Promise<unknown> => nodes.run('store-1', 'iptables -S').catch((error: unknown) => error);
     await until('an error', async () => (await change()) instanceof Error);

@@ -26,8 +26,14 @@ static double now(void) {
   return time.tv_sec + time.tv_nsec / 1e9;
 }
 
+// In containers, LOAD_HOST names the address.
+static in_addr_t host(void) {
+  const char *given = getenv("LOAD_HOST");
+  return given == NULL ? htonl(INADDR_LOOPBACK) : inet_addr(given);
+}
+
 static int dial(void) {
-  struct sockaddr_in address = { .sin_family = AF_INET, .sin_port = htons(port), .sin_addr.s_addr = htonl(INADDR_LOOPBACK) };
+  struct sockaddr_in address = { .sin_family = AF_INET, .sin_port = htons(port), .sin_addr.s_addr = host() };
   int yes = 1, connection = socket(AF_INET, SOCK_STREAM, 0);
   if (connect(connection, (struct sockaddr *)&address, sizeof address) != 0) { perror("connect"); exit(1); }
   setsockopt(connection, IPPROTO_TCP, TCP_NODELAY, &yes, sizeof yes);
@@ -55,7 +61,7 @@ static void *echo(void *given) {
 }
 
 static void serve(void) {
-  struct sockaddr_in address = { .sin_family = AF_INET, .sin_port = htons(port), .sin_addr.s_addr = htonl(INADDR_LOOPBACK) };
+  struct sockaddr_in address = { .sin_family = AF_INET, .sin_port = htons(port), .sin_addr.s_addr = host() };
   int yes = 1, listener = socket(AF_INET, SOCK_STREAM, 0);
   setsockopt(listener, SOL_SOCKET, SO_REUSEADDR, &yes, sizeof yes);
   if (bind(listener, (struct sockaddr *)&address, sizeof address) != 0 || listen(listener, 1024) != 0) { perror("listen"); exit(1); }

@@ -4,7 +4,7 @@
  */
 import type { Socket } from 'node:net';
 import type { Arrival } from './links.ts';
-import type { ServiceHost } from './project.ts';
+import type { ServiceHost } from './service-host.ts';
 
 export interface NodeSpec {
   readonly name: string;

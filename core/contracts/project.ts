@@ -1,6 +1,7 @@
 /** A compose project, as `compose()` describes it to whatever starts it. */
 import type { NodeAddress, WatchedDriver } from './driver.ts';
 import type { Arrival, Callee } from './links.ts';
+import type { ServiceHost } from './service-host.ts';
 
 export interface ComposeProject {
   /** Absolute paths, in the order in which compose merges them. */
@@ -17,23 +18,6 @@ export interface ComposeProject {
   variablesOf(options: Readonly<Record<string, string | number | boolean>>): Readonly<Record<string, string>>;
   /** By service. Only for nodes that are processes: with an engine, compose reads this itself. */
   hostsOf?(options: Readonly<Record<string, string | number | boolean>>): ReadonlyMap<string, ServiceHost>;
-}
-
-/** How a service is called, beside its name and its ports. */
-export interface ServiceHost {
-  readonly hostname?: string;
-  /** Further names under which all services find it. */
-  readonly aliases: readonly string[];
-  /** Names under which only this service finds others. */
-  readonly links: readonly { readonly alias: string; readonly service: string }[];
-  readonly published: readonly PublishedPort[];
-}
-
-/** A TCP port on the machine's loopback that leads to the port `target` of a service. */
-export interface PublishedPort {
-  readonly host: string;
-  readonly port: number;
-  readonly target: number;
 }
 
 /** A node that the harness reaches through a relay. */

@@ -82,7 +82,7 @@ class DockerContainers implements RunDriver {
     const { runId } = journal;
     this.#options = options;
     this.#containers = new NodeContainers({
-      graceMs: options.graceMs ?? defaultGraceMs,
+      graceMs: () => options.graceMs ?? defaultGraceMs,
       address: () => this.#engine?.address ?? '',
       collectLog: (_container, node) => collectLog(this.#lifeOf(node).containers, node, runDirectory),
     });

@@ -8,7 +8,7 @@ import { NodeContainer } from './node-container.ts';
 
 export interface NodeContainersOptions {
   /** Time between SIGTERM and SIGKILL. */
-  readonly graceMs: number;
+  readonly graceMs: (node: string) => number;
   /** The engine's address, for messages. */
   readonly address: () => string;
   /**
@@ -18,7 +18,7 @@ export interface NodeContainersOptions {
 }
 
 /** How long a verb may take in addition to the grace period. If the engine takes longer, it has failed. */
-const verbTimeoutMs = 30_000;
+const verbTimeoutMs = 40_000;
 
 export class NodeContainers {
   readonly #options: NodeContainersOptions;
@@ -33,14 +33,16 @@ export class NodeContainers {
   /** `memoryMb` is the container's memory limit. It is named in the message when the node runs out of memory. */
   add(name: string, container: Docker.Container, memoryMb?: number): NodeContainer {
     const node = new NodeContainer(container, memoryMb, {
-      exited: async (exit) => {
-        if (!exit.expected) await this.#options.collectLog(container, name);
-        for (const listener of this.#exitListeners) listener(name, exit);
-      },
+      exited: (exit) => this.reportExit(name, container, exit),
       lost: (reason) => this.lose(reason, 'the container engine was lost'),
     });
     this.#nodes.set(name, node);
     return node;
+  }
+
+  async reportExit(name: string, container: Docker.Container, exit: NodeExit): Promise<void> {
+    if (!exit.expected) await this.#options.collectLog(container, name);
+    for (const listener of this.#exitListeners) listener(name, exit);
   }
 
   get(name: string): NodeContainer | undefined {
@@ -52,7 +54,8 @@ export class NodeContainers {
   }
 
   stop(name: string): Promise<void> {
-    return this.verb(`${name} could not be stopped`, () => this.#find(name).stop(this.#options.graceMs));
+    const graceMs = this.#options.graceMs(name);
+    return this.verb(`${name} could not be stopped`, () => this.#find(name).stop(graceMs), graceMs);
   }
 
   kill(name: string): Promise<void> {
@@ -60,7 +63,8 @@ export class NodeContainers {
   }
 
   restart(name: string): Promise<void> {
-    return this.verb(`${name} could not be restarted`, () => this.#find(name).restart(this.#options.graceMs));
+    const graceMs = this.#options.graceMs(name);
+    return this.verb(`${name} could not be restarted`, () => this.#find(name).restart(graceMs), graceMs);
   }
 
   pause(name: string): Promise<void> {
@@ -82,9 +86,9 @@ export class NodeContainers {
   }
 
   /** Runs a verb with a deadline. If it fails, the error's message begins with `happened` and says what to do. */
-  async verb<T>(happened: string, verb: () => Promise<T>): Promise<T> {
+  async verb<T>(happened: string, verb: () => Promise<T>, graceMs = 0): Promise<T> {
     try {
-      return await within(verbTimeoutMs + this.#options.graceMs, verb());
+      return await within(verbTimeoutMs + graceMs, verb());
     } catch (error) {
       throw explainEngineError(error, happened, this.#options.address());
     }

@@ -38,7 +38,7 @@ export async function runRelay(
     },
   });
   const stream = await within(engineAnswersMs, attach(container));
-  await container.start();
+  await within(engineAnswersMs, container.start());
   return relayStream(container, stream);
 }
 
@@ -55,7 +55,9 @@ function attach({ modem, id }: Docker.Container): Promise<Duplex> {
     statusCodes: { 200: true },
   };
   return new Promise((resolve, reject) =>
-    modem.dial(request, (error, stream) => (error === null ? resolve(stream as Duplex) : reject(error))),
+    modem.dial(request, (error: unknown, stream: unknown) =>
+      error === null ? resolve(stream as Duplex) : reject(error),
+    ),
   );
 }
 

@@ -1,5 +1,5 @@
 /** The names under which nodes find each other. */
-import type { ServiceHost } from '../../core/contracts/project.ts';
+import type { ServiceHost } from '../../core/contracts/service-host.ts';
 
 /** Addresses by name, in lower case. Several services can have the same alias. */
 export type HostNames = ReadonlyMap<string, readonly string[]>;

@@ -5,7 +5,7 @@
 import { mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import type { ProxyRoute } from '../../core/contracts/driver.ts';
-import type { ServiceHost } from '../../core/contracts/project.ts';
+import type { ServiceHost } from '../../core/contracts/service-host.ts';
 import { defined } from '../../core/util/defined.ts';
 import { InfrastructureError } from '../../core/util/infrastructure-error.ts';
 import type { Networking, NodeBinding } from '../networking.ts';

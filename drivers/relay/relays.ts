@@ -31,6 +31,7 @@ export class Relays {
   readonly #options: RelaysOptions;
   readonly #nodes = new Map<string, RelayPlace & { readonly relay: Relay }>();
   readonly #byAddress = new Map<string, string>();
+  readonly #strangers = new Map<TunnelSocket, string>();
   readonly #doors: (readonly [node: string, door: Door])[] = [];
 
   constructor(options: RelaysOptions) {
@@ -46,6 +47,9 @@ export class Relays {
     this.#nodes.get(node)?.relay.close();
     this.#nodes.set(node, { ...place, relay });
     for (const address of place.addresses) this.#byAddress.set(address, node);
+    // A node that came back with another address may have called before this. It must not stay past the proxies.
+    for (const [caller, from] of this.#strangers)
+      if (place.addresses.includes(from)) caller.fail('ECONNRESET', new Error('its caller is a node'));
     await relay.greet().catch((cause: unknown) => Promise.reject(failure(node, "can't start", cause)));
   }
 
@@ -76,6 +80,11 @@ export class Relays {
     };
   }
 
+  /** For a node that has lost its addresses, which another may get. */
+  forget(node: string): void {
+    for (const [address, owner] of this.#byAddress) if (owner === node) this.#byAddress.delete(address);
+  }
+
   nodeEnded(node: string): void {
     for (const [owner, door] of this.#doors) if (owner === node) void door.doubt();
   }
@@ -87,8 +96,13 @@ export class Relays {
 
   #arrived(node: string, way: Way, caller: TunnelSocket): void {
     const from = this.#byAddress.get(way.from);
-    if (from === undefined && this.#options.passesStrangers === true) splice(caller, this.#dial(node, way).connect());
-    else this.#options.arrive({ from, to: node, callee: this.#calleeOn(node, way), caller });
+    if (from === undefined && this.#options.passesStrangers === true) {
+      this.#strangers.set(
+        caller.on('close', () => this.#strangers.delete(caller)),
+        way.from,
+      );
+      splice(caller, this.#dial(node, way).connect());
+    } else this.#options.arrive({ from, to: node, callee: this.#calleeOn(node, way), caller });
   }
 
   #calleeOn(node: string, way: Way): Callee {

@@ -46,10 +46,10 @@ export class TunnelSocket extends Socket {
     if (this.#state === 'open') this.#send('opened');
   }
 
-  /** The other side gets an error with this code. */
-  fail(reason: string): this {
+  /** The other side gets an error with this code, and this side gets `error`. */
+  fail(reason: string, error?: Error): this {
     this.#resetReason ??= reason;
-    return this.destroy();
+    return this.destroy(error);
   }
 
   override resetAndDestroy(): this {

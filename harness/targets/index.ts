@@ -7,6 +7,7 @@ export { findTarget } from './find-target.ts';
 export type { Known } from './known.ts';
 export { optionValuesOf } from './option-values.ts';
 export { expectsHttp, mainPortOf, type Port, type Ports, portNumbers, portsByName } from './ports.ts';
+export { isReady } from './readiness.ts';
 export { requestsFor } from './requests-for.ts';
 export type { HealthCheck, RestartPolicy, ServiceLife } from './services.ts';
 export type {

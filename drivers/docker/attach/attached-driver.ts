@@ -79,7 +79,7 @@ class AttachedContainers implements AttachedDriver {
     this.#options = options;
     this.#remedies = new PendingRemedies(options.journal);
     this.#containers = new NodeContainers({
-      graceMs,
+      graceMs: () => graceMs,
       address: () => this.#engine?.address ?? '',
       collectLog: (container, node) => this.#collectLog(container, node),
     });

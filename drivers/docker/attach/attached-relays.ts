@@ -61,6 +61,7 @@ export class AttachedRelays {
   }
 
   nodeEnded(node: string): void {
+    this.#relays.forget(node);
     this.#relays.nodeEnded(node);
   }
 

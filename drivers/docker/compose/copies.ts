@@ -67,9 +67,9 @@ export function rootsToCopy(model: Model, { mountAsIs, leftOut }: Pick<CopyOptio
       return [{ service, source, covered, isWritable: mount.read_only !== true }];
     }),
   );
-  const socket = binds.find(({ source }) => statOf(source)?.isSocket() === true);
+  const socket = binds.find(({ source, isWritable }) => isSocket(source) || (!isWritable && holdsSockets(source)));
   if (socket !== undefined)
-    throw refusal(`${socket.service} mounts the socket ${socket.source}, which leads out of the run`, socket.source);
+    throw refusal(`${socket.service} mounts ${socket.source}, and a socket there leads out of the run`, socket.source);
   const writable = [...new Set(binds.filter(({ isWritable }) => isWritable).map(({ source }) => source))];
   const isSeen = (folder: string): boolean =>
     binds.some(
@@ -88,6 +88,21 @@ export function rootsToCopy(model: Model, { mountAsIs, leftOut }: Pick<CopyOptio
       hidden: [...hidden].filter((folder) => isWithin(folder, root) && statOf(folder)?.isDirectory() === true),
     }));
 }
+
+/** Docker Desktop has the engine's socket for containers even where this machine has none. */
+const isSocket = (source: string): boolean => source.endsWith('.sock') || statOf(source)?.isSocket() === true;
+
+/** Where the servers of a machine listen. A socket works through a mount that is read-only, but not in a copy. */
+function holdsSockets(source: string): boolean {
+  const run = real('/var/run');
+  return isWithin(run, source) || (path.dirname(source) === run && statOf(source)?.isDirectory() === true);
+}
+
+/**
+ * Docker Desktop lets every user of a container write to a shared folder, and so must a copy. But servers ignore or
+ * refuse settings and keys that everyone can change.
+ */
+const openToAll = "find /to ! -type l ! -name '*.cnf' ! -name '*.key' ! -name '*.pem' -exec chmod a+rwX {} +";
 
 /** Prints the number of the first root that is too large, and copies nothing then. */
 const script = `for n in "$@"; do
@@ -108,7 +123,13 @@ async function copy(roots: readonly Root[], { docker, image, name, labels, signa
   const container = await docker.createContainer({
     name,
     Image: image,
-    Cmd: ['sh', '-euc', script, 'sh', ...roots.map((_root, index) => String(index))],
+    Cmd: [
+      'sh',
+      '-euc',
+      process.platform === 'linux' ? script : `${script}\n${openToAll}`,
+      'sh',
+      ...roots.map((_root, index) => String(index)),
+    ],
     Labels: { ...labels },
     HostConfig: {
       NetworkMode: 'none',

@@ -2,7 +2,7 @@
 import { once } from 'node:events';
 import { connect } from 'node:net';
 import type { ComposeProject } from '../../../core/contracts/project.ts';
-import { withDeadline } from '../../../core/util/deadline.ts';
+import { withDeadline, within } from '../../../core/util/deadline.ts';
 import { defined } from '../../../core/util/defined.ts';
 import { InfrastructureError } from '../../../core/util/infrastructure-error.ts';
 import type { Engine } from '../engine.ts';
@@ -31,6 +31,8 @@ export interface CreatedProject {
   readonly nodes: ReadonlyMap<string, HeldNode>;
 }
 
+const copyWithinMs = 600_000;
+
 export async function createProject(creation: Creation): Promise<CreatedProject> {
   const { engine, settings, project, note, signal } = creation;
   const { runId } = settings;
@@ -44,7 +46,7 @@ export async function createProject(creation: Creation): Promise<CreatedProject>
   refuseOtherNodes([...nodes.keys()], creation.nodes);
   await refuseTakenPorts(nodes);
   const image = await ensureRelayImage(engine, { note, ...defined({ base: creation.base }) });
-  const copied = await withCopies(own, {
+  const copying = withCopies(own, {
     docker: engine.docker,
     image,
     name: nameOf(runId, 'copies'),
@@ -53,6 +55,7 @@ export async function createProject(creation: Creation): Promise<CreatedProject>
     leftOut: [creation.runsDirectory],
     signal,
   });
+  const copied = await within(copyWithinMs, copying);
   for (const volume of emptiedVolumes(given)) note(`the external volume ${volume} is replaced by an empty one`);
   await build(copied, creation);
   const created = hold(copied, image);

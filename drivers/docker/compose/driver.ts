@@ -6,7 +6,8 @@ import path from 'node:path';
 import type Docker from 'dockerode';
 import type { NodeExit, NodeNetwork, NodeStatus } from '../../../core/contracts/driver.ts';
 import type { ComposeProject, ProjectDriver, ProjectStart, RelayedNode } from '../../../core/contracts/project.ts';
-import { withDeadline } from '../../../core/util/deadline.ts';
+import { counted } from '../../../core/util/counted.ts';
+import { withDeadline, within } from '../../../core/util/deadline.ts';
 import type { Journal } from '../../journal.ts';
 import { Relays } from '../../relay/relays.ts';
 import { connectEngine, type Engine } from '../engine.ts';
@@ -30,7 +31,10 @@ export interface ComposeDriverOptions {
   readonly base: string | undefined;
 }
 
-const graceMs = 10_000;
+/** What compose gives a service to stop, unless its file says otherwise. */
+const usualGraceSeconds = 10;
+/** For work on all containers at once. */
+const engineWorksMs = 180_000;
 
 export class ComposeDriver implements ProjectDriver {
   readonly name = 'docker';
@@ -38,6 +42,7 @@ export class ComposeDriver implements ProjectDriver {
   readonly #watched: NodeContainers;
   /** Of the nodes, from their creation on. They are watched only once compose has started them. */
   readonly #containers = new Map<string, Docker.Container>();
+  readonly #graceSeconds = new Map<string, number | undefined>();
   #engine: Engine | undefined;
   #relays: Relays | undefined;
   #created: (CreatedProject & { readonly settings: ComposeSettings }) | undefined;
@@ -45,7 +50,7 @@ export class ComposeDriver implements ProjectDriver {
   constructor(options: ComposeDriverOptions) {
     this.#options = options;
     this.#watched = new NodeContainers({
-      graceMs,
+      graceMs: (node) => (this.#graceSeconds.get(node) ?? usualGraceSeconds) * 1000,
       address: () => this.#engine?.address ?? '',
       collectLog: (_container, node) => this.collectLog(node),
     });
@@ -69,7 +74,7 @@ export class ComposeDriver implements ProjectDriver {
     try {
       const created = await createProject({ ...this.#options, engine, settings, nodes, signal });
       this.#created = { ...created, settings };
-      return await this.#connect(engine.docker, created, relays);
+      return await within(engineWorksMs, this.#connect(engine.docker, created, relays));
     } catch (error) {
       signal.throwIfAborted();
       throw explainEngineError(error, 'the project could not be created', address);
@@ -86,7 +91,7 @@ export class ComposeDriver implements ProjectDriver {
     signal.throwIfAborted();
     await this.#watched.verb('the project could not be watched', async () => {
       if (failed) throw await explainFailedStart(this.#containers, all, isLate ? timeoutMs : undefined);
-      await Promise.all([...this.#containers].map(([node, container]) => this.#watched.add(node, container).adopt()));
+      await Promise.all([...this.#containers].map(([node, container]) => this.#watch(node, container)));
     });
   }
 
@@ -144,13 +149,30 @@ export class ComposeDriver implements ProjectDriver {
     );
     this.#relays?.close();
     try {
-      const { left } = await (this.#created === undefined ? removeProject : removeRun)(engine.docker, journal.runId);
+      const { left } = await within(
+        engineWorksMs,
+        (this.#created === undefined ? removeProject : removeRun)(engine.docker, journal.runId),
+      );
       if (left.length === 0) journal.append({ entry: 'disposed' });
       return left;
     } catch (error) {
       const { message } = explainEngineError(error, 'not removed', engine.address);
       return [`containers, networks and volumes labelled with run ${journal.runId}: ${message}`];
     }
+  }
+
+  /** A service may have ended and been restarted while compose waited for another. */
+  async #watch(node: string, container: Docker.Container): Promise<void> {
+    const { RestartCount, Config } = await container.inspect();
+    this.#graceSeconds.set(node, (Config as { readonly StopTimeout?: number }).StopTimeout);
+    if (RestartCount > 0)
+      await this.#watched.reportExit(node, container, {
+        pid: 0,
+        exit: counted`${RestartCount} time[s]`,
+        expected: false,
+        restarts: true,
+      });
+    await this.#watched.add(node, container).adopt();
   }
 
   /** Starts the holders and their relays. */

@@ -20,8 +20,7 @@ export function isolate(model: Model, { name, labels, without }: Isolation): Mod
     name,
     services: mapValues(services, (service, key) => ({
       ...omit(service, ['profiles', 'external_links', 'develop', 'label_file']),
-      // The same name in each run keeps the cache of the build.
-      image: service.image ?? `seamproof-${model.name}-${key}`.toLowerCase().replace(/[^a-z0-9]+/g, '-'),
+      ...imageOf(service, key, model),
       labels: { ...service.labels, ...labels },
       // Logs are evidence, and other log drivers send them elsewhere.
       logging: { driver: 'json-file' },
@@ -41,6 +40,18 @@ export function isolate(model: Model, { name, labels, without }: Isolation): Mod
         ? { config: ipam?.config?.filter(({ subnet }) => subnet?.includes(':') !== true) ?? [] }
         : {},
     })),
+  };
+}
+
+/** An image that the file builds without naming it gets the same name in each run, which keeps its cache. */
+function imageOf({ image, build }: Service, key: string, { name, services }: Model): Service {
+  const isNamed = (other: string): boolean =>
+    services[other]?.image === undefined &&
+    [`${name}-${other}`, `${name}_${other}`].includes(image?.replace(/:latest$/, '') ?? '');
+  const builder = image === undefined ? key : Object.keys(services).find(isNamed);
+  return {
+    image: builder === undefined ? image : `seamproof-${name}-${builder}`.toLowerCase().replace(/[^a-z0-9]+/g, '-'),
+    ...(build === undefined ? {} : { build: omit(build as object, ['tags', 'cache_to']) }),
   };
 }
 

@@ -40,6 +40,17 @@ describe("a run's own project", () => {
     ]);
   });
 
+  it('runs the image that it builds wherever the file names it, and tags or pushes no other', () => {
+    const { services } = isolated({
+      services: {
+        web: { build: { context: '.', tags: ['web:prod'], cache_to: ['x'] } },
+        worker: { image: 'shop-web:latest' },
+      },
+    });
+    expect([services['web']?.image, services['worker']?.image]).toEqual(['seamproof-shop-web', 'seamproof-shop-web']);
+    expect(services['web']?.['build']).toEqual({ context: '.' });
+  });
+
   it('refuses what leads out of it, unless that service is left out', () => {
     const services = {
       api: { depends_on: { agent: {} }, volumes_from: ['agent2'] },
@@ -163,6 +174,8 @@ describe('bind mounts', () => {
       const volumes = [[bind('engine.sock', '/engine.sock', true)]];
       expect(() => roots(volumes)).toThrow(expect.objectContaining({ advice: expect.stringContaining('mountAsIs') }));
       expect(roots(volumes, ['engine.sock'])).toEqual([]);
+      expect(() => roots([[bind('only-in-the-machine-of-the-engine.sock', '/s', true)]])).toThrow('a socket');
+      expect(() => roots([[{ type: 'bind', source: '/', target: '/host', read_only: true }]])).toThrow('a socket');
     } finally {
       server.close();
     }

@@ -21,6 +21,8 @@ const own = interfaces.map(({ address }) => address);
 /** Tables that faults have added. */
 const faultTables = new Set<string>();
 let intercepts = false;
+const sockets = new Set<Socket>();
+let isEnding = false;
 
 const tunnel = new Tunnel({
   side: 'relay',
@@ -39,7 +41,7 @@ function serve(wish: Call | Question, socket: TunnelSocket): void {
       allowHalfOpen: true,
       noDelay: true,
     });
-    splice(callee, socket);
+    splice(tracked(callee), socket);
     callee.on('connect', () => socket.confirm());
     return;
   }
@@ -75,15 +77,30 @@ function removeRules(): void {
   spawnSync('ip', ['route', 'del', 'local', encodedNet, 'dev', 'lo']);
 }
 
+function tracked(socket: Socket): Socket {
+  sockets.add(socket);
+  return socket.on('close', () => sockets.delete(socket));
+}
+
+/** Once the rules are gone, no reset could reach the callers, and their idle connections would hang. */
+function end(): void {
+  isEnding = true;
+  for (const socket of sockets) {
+    if (socket.connecting || socket.writableEnded) socket.destroy();
+    else socket.resetAndDestroy();
+  }
+  setImmediate(() => process.exit());
+}
+
 function arrive(caller: Socket): void {
   const { remoteAddress: from, localAddress } = caller;
   // It was reset before it was accepted.
-  if (from === undefined || localAddress === undefined) {
-    caller.destroy();
+  if (from === undefined || localAddress === undefined || isEnding) {
+    caller.on('error', () => undefined).resetAndDestroy();
     return;
   }
   const { index, port } = decode(localAddress);
-  splice(caller, tunnel.socket().open({ does: 'call', from, host: own[index] ?? '', port } satisfies Call));
+  splice(tracked(caller), tunnel.socket().open({ does: 'call', from, host: own[index] ?? '', port } satisfies Call));
 }
 
 /** Without those that listen on the loopback interface alone, such as the engine's name server. */
@@ -106,6 +123,6 @@ function run([program = '', ...words]: readonly string[], input = ''): Promise<s
   });
 }
 
-process.stdin.on('data', tunnel.feed).on('close', () => process.exit());
-process.stdout.on('error', () => process.exit());
-process.on('SIGTERM', () => process.exit()).on('exit', removeRules);
+process.stdin.on('data', tunnel.feed).on('close', end);
+process.stdout.on('error', end);
+process.on('SIGTERM', end).on('exit', removeRules);

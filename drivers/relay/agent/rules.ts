@@ -35,7 +35,7 @@ export function relayRules(own: readonly string[], acceptsAll: boolean): string 
     ${each((address, index) => `ip daddr ${address} tcp dport != ${relayPort} dnat ip to @th,0,32 & 0xffff | ${encodedBase + index * 0x1_00_00} : ${relayPort}`)}
   }
   chain refuse { type filter hook input priority 0
-    iif != lo ct direction original ct status & dnat == 0 tcp flags & rst == 0 reject with tcp reset
+    meta nfproto ipv4 iif != lo ct direction original ct status & dnat == 0 tcp flags & rst == 0 reject with tcp reset
   }
   chain pose { type nat hook postrouting priority 99
     ${each((address) => `ip saddr 127.0.0.0/8 ip daddr ${address} meta l4proto tcp snat ip to ip saddr & 0.255.255.255 | ${Number.parseInt(address, 10)}.0.0.0 : 1024-32767`)}

@@ -29,7 +29,8 @@ export interface Deployment {
   readonly addresses: ReadonlyMap<string, string>;
   /** The nodes that clients send requests to, with URLs that lead through proxies. */
   readonly clientUrls: readonly { readonly node: string; readonly url: string }[];
-  readonly redirects: Redirects;
+  /** Must not be called before the nodes are healthy: only then are their ports open. */
+  redirects(): Promise<Redirects>;
   /** See `TargetProbe`. */
   runVersion(node: string, version: string): Promise<boolean>;
   /** See `TargetProbe`. */
@@ -72,7 +73,7 @@ export async function deploy(options: DeployOptions): Promise<Deployment> {
   }
   const hostOf = (node: string): string | undefined =>
     'prepare' in driver ? driver.addresses?.nameOf(node) : undefined;
-  const redirects = new Map([...((await site.redirects?.()) ?? []), ...redirectsOf(urls, clientUrls, hostOf)]);
+  let ofSite: Promise<Redirects> | undefined;
   const away = new Set<string>();
   const present = (): readonly TargetNode[] => nodes.filter(({ name }) => !away.has(name) && !ends.isJob(name));
   const { membership } = target;
@@ -89,7 +90,10 @@ export async function deploy(options: DeployOptions): Promise<Deployment> {
       return new Map(present().map((node) => [node.name, urlOf(node)]));
     },
     clientUrls,
-    redirects,
+    async redirects() {
+      ofSite ??= site.redirects?.();
+      return new Map([...((await ofSite) ?? []), ...redirectsOf(urls, clientUrls, hostOf)]);
+    },
     ...(membership === undefined || prepared === undefined
       ? {}
       : {

@@ -73,7 +73,9 @@ export function watchNodeEnds(
     exit === '0' && lives.has(roleOf(node)) && roleOf(node) !== target.clientRole && !policyOf(node)?.afterSuccess;
   const endLog = (node: string, isExcused: boolean): void => {
     const to = logBytes(directory, node);
-    if (isExcused) excuseCrash(directory, { node, from: Math.max(logEnds.get(node) ?? 0, to - traceBytes), to });
+    // While compose starts a project, several ends are reported as one.
+    const from = Math.max(logEnds.get(node) ?? 0, isBeforeLoad && 'up' in driver ? 0 : to - traceBytes);
+    if (isExcused) excuseCrash(directory, { node, from, to });
     logEnds.set(node, to);
   };
 

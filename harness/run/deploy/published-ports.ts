@@ -1,5 +1,5 @@
 /** Lets the published ports of a compose file answer on loopback, where its services are processes. */
-import type { ServiceHost } from '../../../core/contracts/project.ts';
+import type { ServiceHost } from '../../../core/contracts/service-host.ts';
 import { messageOf } from '../../../core/util/message-of.ts';
 import { takeOver } from '../../../proxy/index.ts';
 import { portsByName } from '../../targets/index.ts';

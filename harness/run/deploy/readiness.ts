@@ -1,9 +1,11 @@
 /** Tells whether one node is ready: by its port or its log, by its health check, or by its first connection. */
 import { withDeadline } from '../../../core/util/deadline.ts';
+import { httpUrl } from '../../../core/util/http-url.ts';
 import type { NodeStatus } from '../../../drivers/index.ts';
-import type { HealthCheck, TargetNode } from '../../targets/index.ts';
+import { type HealthCheck, isReady, type TargetNode } from '../../targets/index.ts';
 import { collectLog, watchLog } from './logs.ts';
 import type { DeployOptions } from './options.ts';
+import { nowhere } from './site.ts';
 
 /** `started`: enough for the next service to start, unless its `depends_on` asks for more. */
 export type Stage = 'started' | 'ready';
@@ -33,6 +35,7 @@ export function createReadiness(options: DeployOptions, urls: ReadonlyMap<string
   const progresses = new Map<string, Progress>();
   const logs = new Map<string, () => Promise<boolean>>();
   const uncheckable = new Set<string>();
+  const servers = new Set<string>();
 
   const progressOf = (name: string): Progress => {
     const known = progresses.get(name);
@@ -68,7 +71,7 @@ export function createReadiness(options: DeployOptions, urls: ReadonlyMap<string
     return `its health check ended with ${exit}${output.trim() === '' ? '' : `: ${lines.at(-1)}`}`;
   };
 
-  const byWaiting = (name: string, { state }: NodeStatus): string | undefined => {
+  const byWaiting = (name: string, { state }: NodeStatus, patienceMs = withoutSignMs): string | undefined => {
     // Later the load goes on anyway; and containers that ran before the run have had their time.
     if (!ends.isBeforeLoad || 'attach' in driver) return undefined;
     if (state !== 'running') return 'it is down';
@@ -78,11 +81,19 @@ export function createReadiness(options: DeployOptions, urls: ReadonlyMap<string
       progress.connectedAtMs ??= nowMs;
       return nowMs - progress.connectedAtMs < afterConnectionMs ? 'it has just connected' : undefined;
     }
-    const limitMs = Math.min(withoutSignMs, options.healthyMs / 2);
+    const limitMs = Math.min(patienceMs, options.healthyMs / 2);
     if (nowMs - progress.runsSinceMs < limitMs) return 'it has no port, and has not connected to another service';
     remark(
       `${name} has no port and connected to no service, so it counted as ready after ${limitMs / 1000} s; \`ready\` can name a pattern of its log`,
     );
+    return undefined;
+  };
+
+  /** The image of a database exposes its port. But so does that of a worker, if a server has the same. */
+  const byExposedPort = async (name: string, status: NodeStatus, signal: AbortSignal): Promise<string | undefined> => {
+    if (!(await isReady(urls.get(name) ?? '', 'tcp', signal).catch(() => false)))
+      return servers.has(name) ? 'its port is closed' : byWaiting(name, status, Number.POSITIVE_INFINITY);
+    servers.add(name);
     return undefined;
   };
 
@@ -108,6 +119,8 @@ export function createReadiness(options: DeployOptions, urls: ReadonlyMap<string
     if (sign !== undefined) return undefined;
     if (life.healthCheck !== undefined && 'prepare' in driver && !uncheckable.has(name))
       return byCommand(name, life.healthCheck, signal);
-    return target.ports?.[role] === undefined ? byWaiting(name, status) : undefined;
+    if (target.ports?.[role] !== undefined) return undefined;
+    const exposesPort = 'up' in driver && urls.get(name) !== httpUrl(nowhere);
+    return exposesPort ? byExposedPort(name, status, signal) : byWaiting(name, status);
   };
 }

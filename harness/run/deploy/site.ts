@@ -6,6 +6,9 @@ import type { TargetNode } from '../../targets/index.ts';
 import type { Stage } from './readiness.ts';
 import type { IdentityOf } from './tls.ts';
 
+/** The address of a node that serves no port. No program listens there. */
+export const nowhere: NodeAddress = { host: '127.0.0.1', port: 1 };
+
 /** Resolves once these nodes are ready. */
 export type AwaitReady = (nodes: readonly TargetNode[], stage?: Stage) => Promise<void>;
 
@@ -16,6 +19,6 @@ export interface Site {
   start(awaitReady: AwaitReady): Promise<void>;
   /** How proxies reach the main port of a node. Absent: at its address. */
   calleeOf?(node: string): Callee;
-  /** Further names and ports under which clients may call nodes. Is called once, after `start`. */
+  /** Further names and ports under which clients may call nodes. Is called once, when all are ready. */
   redirects?(): Promise<Redirects>;
 }

@@ -8,11 +8,9 @@ import { optionValuesOf, type Port, portsByName, type TargetNode } from '../../t
 import { clientCaller } from './client-links.ts';
 import type { DeployOptions } from './options.ts';
 import { type LinkTo, relayedLinks } from './relayed-links.ts';
-import type { Site } from './site.ts';
+import { nowhere, type Site } from './site.ts';
 import { identities } from './tls.ts';
 
-/** For a node that serves no port. No program listens there. */
-const nowhere = { host: '127.0.0.1', port: 1 };
 /** Containers know the engine's machine by this name. */
 const thisMachine = 'host.docker.internal';
 

@@ -41,7 +41,7 @@ export async function openClient(
   });
 }
 
-function startThread(
+async function startThread(
   { config, target, observer, directory }: Run,
   { nodes, addresses, clientUrls: endpoints, redirects }: Deployment,
   options: Pick<ThreadClientOptions, 'file' | 'workload' | 'random'>,
@@ -50,7 +50,7 @@ function startThread(
     ...options,
     endpoints,
     nodes: placesOf(nodes, addresses, endpoints),
-    redirects,
+    redirects: await redirects(),
     options: optionValuesOf(target, config.targetOptions),
     logFile: path.join(directory, runFiles.clientLog),
     note: observer.note,

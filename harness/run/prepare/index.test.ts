@@ -87,3 +87,9 @@ describe('retry-storm', () => {
     await expect(prepare('orders', shop('bank'), { ...storm, checkers: ['saga'] })).resolves.toHaveProperty('plan');
   });
 });
+
+it("refuses a service named client, whose links would be those of the harness's clients", async () => {
+  const project = 'project: { files: [], outside: [], variablesOf: () => ({}) }';
+  const nodes = "nodes: () => ['api', 'client'].map((name) => ({ name, role: name }))";
+  await expect(prepare('registers', `${project}, ${nodes}`)).rejects.toThrow('is named client');
+});

@@ -21,6 +21,7 @@ export async function prepare(config: ResolvedConfig, packaged: Registry, given?
   const registry = await withDefinitions(packaged, config);
   const target = await findTarget(config.target, registry);
   refuseUnknownClientRole(target, config);
+  refuseServiceNamedClient(target, config);
   const workload = workloadFor(target, config.workload, registry);
   await refuseWithoutLibraries(target);
   const plan = scheduled(config, target, registry, given);
@@ -45,6 +46,18 @@ function refuseUnknownClientRole(target: Target, config: ResolvedConfig): void {
     code: 'target-file-unreadable',
     happened: `\`clientRole\` of the target ${target.name} is ${target.clientRole}, but no node has that role`,
     expected: `one of ${roles.join(', ')}`,
+  });
+}
+
+/** Its links would be those of the harness's clients, so their traffic would prove faults that were meant for it. */
+function refuseServiceNamedClient(target: Target, config: ResolvedConfig): void {
+  if (target.project === undefined || config.attach !== undefined) return;
+  if (!target.nodes(config).some(({ name }) => name === 'client')) return;
+  throw new UsageError({
+    code: 'target-file-unreadable',
+    happened: `a service of ${target.name} is named client, as the harness's own clients are on links`,
+    expected: 'another name for that service',
+    advice: "leave it out: compose(file, { without: ['client'] })",
   });
 }
 

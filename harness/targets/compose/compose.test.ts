@@ -106,6 +106,18 @@ describe('the services of a compose file', () => {
     ).toBe(printed);
   });
 
+  it.each([
+    ['{ image: redis, command: redis-server --port 6380 }', 6380],
+    ['{ image: redis, command: redis-server /etc/node.conf, expose: [7000] }', 7000],
+    ['{ image: redis, command: redis-server /etc/sentinel.conf --sentinel }', 26_379],
+    ['{ image: redis, expose: [7000] }', 6379],
+    ['{ image: postgres, command: -p 5433 }', 5433],
+    ['{ image: postgres, command: postgres -c port=5434 }', 5434],
+    ['{ image: postgres, environment: { PGPORT: 5435 } }', 5435],
+  ])('have the port that a known server is given: %s', (service, port) => {
+    expect(composed(`services: { app: ${service} }`).ports).toMatchObject({ app: { port } });
+  });
+
   it('start with the command that the target names instead', () => {
     expect(printedBy(composed('services: { app: { image: postgres } }', { commands: { app: 'echo own' } }))).toBe(
       'own',

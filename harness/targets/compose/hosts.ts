@@ -1,5 +1,5 @@
 /** The names and the published ports of a service, for nodes that are processes. */
-import type { PublishedPort, ServiceHost } from '../../../core/contracts/project.ts';
+import type { PublishedPort, ServiceHost } from '../../../core/contracts/service-host.ts';
 import type { GivenService } from './schema.ts';
 
 export function hostOf({ container_name: container, hostname, networks, links, ports }: GivenService): ServiceHost {

@@ -144,7 +144,7 @@ function nodesOf({ name, replicas }: Service): readonly TargetNode[] {
 function portsOf(service: Service): readonly Ports[] {
   const main = serverOf(service)?.port;
   // The program of this machine has no plug-ins, so it serves no other port of the image.
-  if (main !== undefined) return [main];
+  if (main !== undefined) return [{ ...main, port: serverOf(service)?.portOf?.(service) ?? main.port }];
   // Only containers can have more, and their ports need not be declared.
   const ports = service.ports.slice(0, portsMax);
   return ports.length === 0 ? [] : [Object.fromEntries(ports.map((port) => [`port-${port}`, { port }]))];

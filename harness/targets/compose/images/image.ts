@@ -11,6 +11,8 @@ import { type Service, sourceOf } from '../services.ts';
 export interface Image {
   /** The port that others call, whether the compose file names it or not. */
   readonly port: Required<Pick<Port, 'port' | 'protocol'>>;
+  /** Another port that the service chooses instead. */
+  portOf?(service: Service): number | undefined;
   /** What a command passes to the server. `undefined`: it starts another program. */
   optionsIn(command: readonly string[]): readonly string[] | undefined;
   /** Finds the start of the server in a script. */
@@ -50,6 +52,14 @@ export function optionsAfter(server: string, command: readonly string[], option 
   const [first] = words;
   if (first === undefined || option.test(first)) return words;
   return first.split('/').at(-1) === server ? words.slice(1) : undefined;
+}
+
+/** The first group of `option` in the command; else the first port of the file, if a file of settings may choose it. */
+export function chosenPort({ command, ports }: Service, option: RegExp, usual: number): number | undefined {
+  const line = command.join(' ');
+  const given = Number(option.exec(line)?.[1]);
+  if (given > 0 && given < 65_536) return given;
+  return /\.conf\b/.test(line) && !ports.includes(usual) ? ports[0] : undefined;
 }
 
 /** Replaces the paths of mounted files, alone or as in `config_file=/etc/my.conf`, by those on this machine. */

@@ -4,7 +4,7 @@ import { connect } from 'node:net';
 import path from 'node:path';
 import { hostAndPortOf } from '../../../client/places.ts';
 import type { Mount, Service } from '../services.ts';
-import { type Image, optionsAfter, scriptWith, withMountedFiles } from './image.ts';
+import { chosenPort, type Image, optionsAfter, scriptWith, withMountedFiles } from './image.ts';
 
 const program = { program: 'initdb', folders: '/usr/lib/postgresql/*/bin', debian: 'postgresql' };
 /** In shared memory, a server that is killed would leave it behind. */
@@ -61,11 +61,15 @@ function skippedScriptOf(service: Service): string | undefined {
 
 const optionsIn: Image['optionsIn'] = (command) => optionsAfter('postgres', command);
 
+const portOf = (service: Service): number =>
+  chosenPort(service, /(?:(?:^| )-p ?|[ -]port=)(\d+)/, 5432) ?? (Number(service.environment['PGPORT']) || 5432);
+
 /** The first message of a client: its length, version 3.0 of the protocol, and a user. */
 const hello = Buffer.from('\0\0\0\x17\0\x03\0\0user\0postgres\0\0', 'latin1');
 
 export const postgres: Image = {
   port: { port: 5432, protocol: 'postgres' },
+  portOf,
   optionsIn,
   inScript: /docker-entrypoint\.sh|(?:-c|[;&\n]|\bexec|\bgosu \S+)\s*postgres(?:\s|$)/,
   applies: (target, source) => isForFirstStart(target) || (source === undefined && target.startsWith('/var/')),
@@ -84,6 +88,7 @@ export const postgres: Image = {
       host,
       ...withMountedFiles(service, optionsIn(service.command) ?? []),
     ),
+    env: { PGPORT: String(portOf(service)) },
   }),
   // A server accepts connections while it still recovers, and refuses them with this code.
   ready: async (url, signal) => {

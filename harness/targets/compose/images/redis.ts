@@ -1,4 +1,4 @@
-import { type Image, optionsAfter, scriptWith, withMountedFiles } from './image.ts';
+import { chosenPort, type Image, optionsAfter, scriptWith, withMountedFiles } from './image.ts';
 
 const program = { program: 'redis-server', debian: 'redis-server' };
 
@@ -23,6 +23,9 @@ function withoutFolders(options: readonly string[]): readonly string[] {
 
 export const redis: Image = {
   port: { port: 6379, protocol: 'redis' },
+  portOf: (service) =>
+    chosenPort(service, /--port (\d+)/, 6379) ??
+    (service.command.join(' ').includes('--sentinel') ? 26_379 : undefined),
   optionsIn,
   inScript: /docker-entrypoint\.sh|\bredis-server\b/,
   applies: (target, source) => source === undefined && target === '/data',
