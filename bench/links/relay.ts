@@ -23,7 +23,6 @@ const rows = [
   ['relay: one request after the other, median', 'ask', 1, 100, 'p50Us', 'µs'],
   ['relay: fifty connections, small requests', 'ask', 50, 100, 'perSecond', '/s'],
   ['relay: one connection, 64 kB messages', 'stream', 1, 65_536, 'megabytesPerSecond', 'MB/s'],
-  ['relay: new connections', 'connect', 4, 100, 'perSecond', '/s'],
 ] as const;
 
 export async function measureRelay(stage: Stage, isWanted: (row: string) => boolean): Promise<Table> {
