@@ -10,7 +10,7 @@ import { natsProgram, startNats } from '../../../tests/protocols/nats/server.ts'
 import { hasProgram } from '../../../tests/test-support/needs.ts';
 import { host, payload, type Server } from './server.ts';
 
-/** Nobody consumes, so brokers drop the oldest messages. */
+/** Nothing consumes, so brokers drop the oldest messages. */
 const keptMax = 1000;
 
 export const rabbitmq: Server = {

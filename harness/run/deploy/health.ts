@@ -6,7 +6,8 @@ import { messageOf } from '../../../core/util/message-of.ts';
 import type { TargetNode } from '../../targets/index.ts';
 import { collectLog, lastLogLines } from './logs.ts';
 import type { DeployOptions } from './options.ts';
-import type { Readiness, Stage } from './readiness.ts';
+import type { Readiness } from './readiness.ts';
+import type { Stage } from './site.ts';
 import { noteWaiting } from './waiting-notes.ts';
 
 const readyPollMs = 50;

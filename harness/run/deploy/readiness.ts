@@ -5,10 +5,7 @@ import type { NodeStatus } from '../../../drivers/index.ts';
 import { type HealthCheck, isReady, type TargetNode } from '../../targets/index.ts';
 import { collectLog, watchLog } from './logs.ts';
 import type { DeployOptions } from './options.ts';
-import { nowhere } from './site.ts';
-
-/** `started`: enough for the next service to start, unless its `depends_on` asks for more. */
-export type Stage = 'started' | 'ready';
+import { nowhere, type Stage } from './site.ts';
 
 /** Resolves with the reason why the node is not ready, or rejects with it. `undefined`: it is, if it still runs. */
 export type Readiness = (node: TargetNode, stage: Stage, signal: AbortSignal) => Promise<string | undefined>;

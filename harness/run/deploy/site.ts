@@ -3,11 +3,13 @@ import type { Callee } from '../../../core/contracts/links.ts';
 import type { NodeAddress } from '../../../drivers/index.ts';
 import type { Redirects } from '../../client/index.ts';
 import type { TargetNode } from '../../targets/index.ts';
-import type { Stage } from './readiness.ts';
 import type { IdentityOf } from './tls.ts';
 
 /** The address of a node that serves no port. No program listens there. */
 export const nowhere: NodeAddress = { host: '127.0.0.1', port: 1 };
+
+/** `started`: enough for the next service to start, unless its `depends_on` asks for more. */
+export type Stage = 'started' | 'ready';
 
 /** Resolves once these nodes are ready. */
 export type AwaitReady = (nodes: readonly TargetNode[], stage?: Stage) => Promise<void>;
