@@ -32,7 +32,9 @@ export async function explainFailedStart(
   const happened =
     timeoutMs === undefined ? 'the project did not start' : `the project had not started after ${timeoutMs / 1000} s`;
   const advice =
-    timeoutMs === undefined ? 'try `docker compose up`' : 'if it needs longer, set `readyWithinMs` of the target';
+    timeoutMs === undefined
+      ? '`docker compose up` should show the same'
+      : 'if it needs longer, set `readyWithinMs` of the target';
   return new InfrastructureError(
     'deploy',
     reasons === '' ? happened : `${happened}: ${reasons}`,

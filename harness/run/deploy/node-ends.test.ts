@@ -90,11 +90,11 @@ describe('the end of a service that its policy restarts', () => {
   });
 });
 
-it('takes a service that ends with 0 for a job only before the load', () => {
+it('takes a service that ends with 0 for a job, and doubts the run if that is after the load began', () => {
   const [early, late] = [watch(false), watch(false)];
   early.end('0');
   late.ends.beginLoad();
   late.end('0');
-  expect([early.ends.isJob('worker'), early.run.remarks.all, late.ends.isJob('worker')]).toEqual([true, [], false]);
+  expect([early.ends.isJob('worker'), early.run.remarks.all, late.ends.isJob('worker')]).toEqual([true, [], true]);
   expect(late.doubts()).toEqual([expect.stringContaining("ready: { worker: 'exit' }")]);
 });
