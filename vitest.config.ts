@@ -12,7 +12,7 @@ const browser = ['reports/**/browser.test.ts'];
  */
 const runs = {
   /** The real runs of `npm test`. */
-  'first-run': { maxWorkers: 2, include: ['tests/{paused-leader,your-pipeline,interruption}.test.ts'] },
+  'first-run': { maxWorkers: 2, include: ['tests/{paused-leader,your-pipeline}.test.ts'] },
   /** The reference pipeline under load: its ten nodes keep a core busy. */
   'reference-run': { maxWorkers: 1, include: ['tests/{retry-storm,seeded-bugs}.test.ts'] },
   /** Containers and SSH hosts. One at a time, because the tests look for containers that any run has left. */

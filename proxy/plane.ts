@@ -232,7 +232,8 @@ export function createProxyPlane(options: ProxyPlaneOptions): ProxyPlane {
 
     async openEdge(edge, target, listenOn = {}) {
       const id = idOf(edge, target.port);
-      if (routes.has(id)) throw new Error(`Link ${edge.from}->${edge.to} is already open; each link has one proxy.`);
+      if (!closed && routes.has(id))
+        throw new Error(`Link ${edge.from}->${edge.to} is already open; each link has one proxy.`);
       try {
         return await listen(routeTo(edge, target, listenOn), listenOn);
       } catch (error) {

@@ -278,8 +278,10 @@ describe('a run', () => {
     };
     const doubtsWith = async (given: Requests): Promise<readonly string[]> =>
       doubts(
-        await start(scriptTarget({ a: losesData }, { requests: given }), { workload: limitedTo(given, registers) })
-          .result,
+        await start(scriptTarget({ a: losesData }, { requests: given }), {
+          workload: limitedTo(given, registers),
+          settings: { recoverWithinMs: 300 },
+        }).result,
       );
     const doubt = (code: string) =>
       expect.stringMatching(

@@ -33,10 +33,10 @@ describe("a run's own project", () => {
   it('treats a volume that is a folder of the user as a bind mount', () => {
     const { services } = isolated({
       services: { db: { volumes: [{ type: 'volume', source: 'v', target: '/data' }] } },
-      volumes: { v: { driver_opts: { type: 'none', o: 'bind', device: '/home/ada/db' } } },
+      volumes: { v: { driver_opts: { type: 'none', o: 'bind', device: '/srv/db' } } },
     });
     expect(services['db']?.volumes).toEqual([
-      { type: 'bind', source: '/home/ada/db', target: '/data', read_only: false },
+      { type: 'bind', source: '/srv/db', target: '/data', read_only: false },
     ]);
   });
 
