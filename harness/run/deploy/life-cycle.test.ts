@@ -74,7 +74,7 @@ describe('a service', () => {
 
   it('is ready once its log matches, and must match again after a restart', async () => {
     const { healthy, driver } = await open({
-      api: { script: `[ -e once ] || printf '\\033[1mup\\033[0m\\n'; touch once; echo other; ${stays}`, sign: /^up$/ },
+      api: { script: `mkdir once && printf '\\033[1mup\\033[0m\\n'; echo other; ${stays}`, sign: /^up$/ },
     });
     await healthy();
     await healthy();
