@@ -35,9 +35,7 @@ describe("a run's own project", () => {
       services: { db: { volumes: [{ type: 'volume', source: 'v', target: '/data' }] } },
       volumes: { v: { driver_opts: { type: 'none', o: 'bind', device: '/srv/db' } } },
     });
-    expect(services['db']?.volumes).toEqual([
-      { type: 'bind', source: '/srv/db', target: '/data', read_only: false },
-    ]);
+    expect(services['db']?.volumes).toEqual([{ type: 'bind', source: '/srv/db', target: '/data', read_only: false }]);
   });
 
   it('runs the image that it builds wherever the file names it, and tags or pushes no other', () => {
