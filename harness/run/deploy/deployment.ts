@@ -2,6 +2,7 @@
  * Connects the harness's clients to the nodes of a target. The driver starts the nodes, or finds them when they already
  * run.
  */
+import type { StandIns } from '../../../core/contracts/stand-ins.ts';
 import { httpUrl } from '../../../core/util/http-url.ts';
 import type { NodeAddress } from '../../../drivers/index.ts';
 import type { ChangingMembers } from '../../../nemesis/index.ts';
@@ -29,6 +30,8 @@ export interface Deployment {
   readonly addresses: ReadonlyMap<string, string>;
   /** The nodes that clients send requests to, with URLs that lead through proxies. */
   readonly clientUrls: readonly { readonly node: string; readonly url: string }[];
+  /** Empty if the target has none. */
+  readonly standIns: StandIns;
   /** Must not be called before the nodes are healthy: only then are their ports open. */
   redirects(): Promise<Redirects>;
   /** See `TargetProbe`. */
@@ -90,6 +93,7 @@ export async function deploy(options: DeployOptions): Promise<Deployment> {
       return new Map(present().map((node) => [node.name, urlOf(node)]));
     },
     clientUrls,
+    standIns: { names: [], calls: [], mistakes: [], pendingWork: () => undefined },
     async redirects() {
       ofSite ??= site.redirects?.();
       return new Map([...((await ofSite) ?? []), ...redirectsOf(urls, clientUrls, hostOf)]);
