@@ -39,7 +39,8 @@ interface Seen {
 
 export class ConnectionRecorder {
   readonly #options: ConnectionRecorderOptions;
-  readonly #open = new Set<Breakable>();
+  /** By the numbers of the connections. */
+  readonly #open = new Map<number, Breakable>();
   #hasCarriedBytes = false;
 
   constructor(options: ConnectionRecorderOptions) {
@@ -48,12 +49,16 @@ export class ConnectionRecorder {
 
   /** The connections that are open. */
   get open(): Iterable<Breakable> {
-    return this.#open;
+    return this.#open.values();
+  }
+
+  isOpen(connection: number): boolean {
+    return this.#open.has(connection);
   }
 
   /** Has any connection of the link carried a byte so far? */
   get hasCarriedBytes(): boolean {
-    this.#hasCarriedBytes ||= [...this.#open].some((connection) => connection.hasCarriedBytes());
+    this.#hasCarriedBytes ||= [...this.open].some((connection) => connection.hasCarriedBytes());
     return this.#hasCarriedBytes;
   }
 
@@ -113,12 +118,12 @@ export class ConnectionRecorder {
     const { link, onClosed } = this.#options;
     const openedAt = link.now();
     let failed = false;
-    this.#open.add(breakable);
+    this.#open.set(seen.connection, breakable);
     caller.on('error', () => {
       failed = true;
     });
     caller.on('close', () => {
-      this.#open.delete(breakable);
+      this.#open.delete(seen.connection);
       this.#hasCarriedBytes ||= breakable.hasCarriedBytes();
       onClosed({
         edge: `${link.edge.from}->${link.edge.to}`,
@@ -148,6 +153,7 @@ export class ConnectionRecorder {
       dial,
       headerNames,
       classify,
+      idPrefix: link.idPrefix,
       now,
       record,
       refused,
@@ -184,6 +190,6 @@ export class ConnectionRecorder {
 
   /** A fault cuts the link. */
   cut(): void {
-    for (const { faults } of this.#open) faults.add('cut');
+    for (const { faults } of this.open) faults.add('cut');
   }
 }

@@ -5,7 +5,7 @@
 import type { Socket } from 'node:net';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { defaultHeaderNames, type HeaderNames } from '../core/contracts/headers.ts';
-import type { Callee, Classify, Direction, EdgeName, FaultPlane } from '../core/contracts/links.ts';
+import type { Callee, Classify, Direction, EdgeName, FaultPlane, RequestView } from '../core/contracts/links.ts';
 import type { ConnectionRecord, TrafficRecord } from '../core/evidence/index.ts';
 import { httpUrl } from '../core/util/http-url.ts';
 import { Breaks } from './breaks.ts';
@@ -31,6 +31,8 @@ export interface ProxyPlaneOptions {
   /** Header names that differ from the defaults. */
   readonly headerNames?: Partial<HeaderNames>;
   readonly classify?: Classify;
+  /** What the ids of journeys begin with. Requests are searched for it, and records get `journeys` and `published`. */
+  readonly idPrefix?: string;
   /** Called with every record, in the order of their ids. */
   readonly onRecord: (record: TrafficRecord) => void;
   /** Called when a connection has ended. */
@@ -79,6 +81,10 @@ export interface ProxyPlane extends FaultPlane {
    * are refused.
    */
   connect(url: string): Socket | undefined;
+  /** The requests that have begun and have no record yet. */
+  inFlight(): readonly RequestView[];
+  /** Is the caller of the connection with this number still connected? */
+  isConnected(connection: number): boolean;
   /** Has this node connected to another so far? */
   hasCalled(node: string): boolean;
   /** This node's process ended. Callers are refused until it accepts connections again. */
@@ -135,6 +141,7 @@ export function createProxyPlane(options: ProxyPlaneOptions): ProxyPlane {
     dial: dialTo(target),
     headerNames,
     classify: options.classify,
+    idPrefix: options.idPrefix,
     now: options.now,
     nextConnection: () => {
       connectionCount += 1;
@@ -217,6 +224,10 @@ export function createProxyPlane(options: ProxyPlaneOptions): ProxyPlane {
       observers.add(added);
       return () => void observers.delete(added);
     },
+
+    inFlight: () => [...connections].flatMap((connection) => connection.inFlight?.() ?? []),
+
+    isConnected: (connection) => [...routes.values()].some(({ recorder }) => recorder.isOpen(connection)),
 
     hasCalled: (node) => [...routes.values()].some(({ edge, wasUsed }) => edge.from === node && wasUsed),
 

@@ -23,6 +23,8 @@ export type UnnumberedRecord = Omit<TrafficRecord, 'id'>;
 export interface LinkConnection {
   /** Closes the connection at once. A request in progress is recorded with what is known of it. */
   abort(): void;
+  /** Its requests that have no record yet. Absent where no requests are read. */
+  inFlight?(): readonly RequestView[];
 }
 
 /**
@@ -59,6 +61,8 @@ export interface Link {
   readonly directions: Directions;
   readonly headerNames: HeaderNames;
   readonly classify: Classify | undefined;
+  /** What the ids of journeys begin with. Absent in a run without journeys. */
+  readonly idPrefix?: string | undefined;
   /** Nanoseconds since the run began. */
   now(): number;
   decide(request: RequestView): FaultAction | undefined;

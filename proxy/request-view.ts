@@ -97,9 +97,14 @@ export function effectOf(request: RequestView, told: RequestFacts | undefined, m
 
 /** What became of a request. `undefined`: the record doesn't have this property. */
 type Result = Pick<UnnumberedRecord, 'requestBytes' | 'responseBytes' | 'endedAt' | 'outcome' | 'faults'> & {
-  readonly [Name in 'requestDigest' | 'responseDigest' | 'status' | 'problem' | 'forwardedAt' | 'respondedAt']?:
-    | UnnumberedRecord[Name]
-    | undefined;
+  readonly [Name in
+    | 'requestDigest'
+    | 'responseDigest'
+    | 'status'
+    | 'problem'
+    | 'forwardedAt'
+    | 'respondedAt'
+    | 'journeys']?: UnnumberedRecord[Name] | undefined;
 } & {
   readonly effect: Effect;
   /** What the response tells of the request. */
@@ -144,6 +149,7 @@ export function trafficRecord(request: RequestView, result: Result): UnnumberedR
   record.endedAt = result.endedAt;
   record.outcome = result.outcome;
   record.faults = result.faults;
+  if (result.journeys !== undefined) record.journeys = result.journeys;
   return record as UnnumberedRecord;
 }
 

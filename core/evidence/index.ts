@@ -22,6 +22,7 @@ export type { SignalSample } from './signals.ts';
 export {
   copyLabel,
   type Effect,
+  type PublishedMessage,
   type Purpose,
   type RequestFacts,
   requestKinds,

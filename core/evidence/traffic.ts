@@ -28,6 +28,17 @@ export interface RequestFacts {
   readonly messages?: readonly string[];
 }
 
+export interface PublishedMessage {
+  /** Kafka's topic, the subject of NATS, the channel or stream of Redis, or `exchange/routing key` of AMQP. */
+  readonly topic: string;
+  readonly journeys?: readonly string[];
+  /**
+   * It stands for any number of messages, of any journeys, that the proxy could not read: a batch of Kafka that is
+   * compressed with anything but gzip, or is longer than 1 MiB.
+   */
+  readonly isUnread?: true;
+}
+
 /**
  * One request that passed through a proxy, and its response. Each is a line of `traffic.jsonl`.
  * All times are nanoseconds since the run began, on the same clock as the history.
@@ -98,6 +109,10 @@ export interface TrafficRecord extends RequestFacts {
   readonly outcome: 'completed' | 'caller-closed' | 'callee-closed' | 'callee-refused' | 'dropped';
   /** What faults did to the request, for example `held` or `response-dropped`. Empty if no fault changed it. */
   readonly faults: readonly string[];
+  /** The keys of all journeys whose ids are in the request, or in the messages that it fetched. Absent if none are. */
+  readonly journeys?: readonly string[];
+  /** The messages that it asks a broker to publish. Only in runs with journeys. */
+  readonly published?: readonly PublishedMessage[];
 }
 
 /**

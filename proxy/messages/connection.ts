@@ -7,7 +7,7 @@
  * before it tells the callee.
  */
 import type { Socket } from 'node:net';
-import type { Direction, Loss } from '../../core/contracts/links.ts';
+import type { Direction, Loss, RequestView } from '../../core/contracts/links.ts';
 import type { TrafficRecord } from '../../core/evidence/index.ts';
 import { settled } from '../bytes/healing.ts';
 import { readThrough } from '../bytes/read-through.ts';
@@ -18,6 +18,7 @@ import { type Viewpoint, viewpointOf, viewRequest } from '../request-view.ts';
 import { Timers } from '../timers.ts';
 import { delayOf, type Exchange, isKeptBack, outlivesCaller, recordOf, startExchange } from './exchange.ts';
 import { intercept } from './intercept.ts';
+import { ExchangeJourneys } from './journeys.ts';
 import type { MessageReader, Part, RequestHead } from './reader.ts';
 import { rewriteRequest, rewriteResponse } from './rewrite.ts';
 
@@ -82,6 +83,10 @@ export class MessageConnection implements CallerConnection {
     this.#close('dropped', (socket) => socket.destroy());
   }
 
+  inFlight(): readonly RequestView[] {
+    return Array.from(this.#exchanges.values(), ({ request }) => request);
+  }
+
   reset(): void {
     if (!this.#isOpaque) for (const direction of ['request', 'response'] as const) this.#passRest(direction);
     this.#close('callee-closed', (socket) => socket.resetAndDestroy());
@@ -135,6 +140,7 @@ export class MessageConnection implements CallerConnection {
     if (id !== undefined && request !== undefined) this.#begin(id, request, 'request');
     const exchange = id === undefined ? undefined : this.#exchanges.get(id);
     if (exchange !== undefined) exchange.requestBytes += bytes.length;
+    exchange?.journeys?.request.addChunk(bytes);
     if (this.#isWithheld) {
       if (id !== undefined && cancels !== undefined) this.#cancel(id);
       return;
@@ -196,7 +202,12 @@ export class MessageConnection implements CallerConnection {
     // What has no response can't lose it. A delivery is what the caller hears, so it is lost like one.
     const isImpossible = wanted?.does === 'lose-response' && request.isOneWay === true && direction === 'request';
     const action = isImpossible ? undefined : wanted;
-    this.#exchanges.set(id, startExchange(request, action));
+    const { idPrefix } = this.#link;
+    const journeys =
+      idPrefix === undefined
+        ? undefined
+        : new ExchangeJourneys(idPrefix, head, this.#reader.publishes?.includes(head.method) === true);
+    this.#exchanges.set(id, startExchange(request, action, journeys));
     if (this.#isRefused) this.#breakOff('callee-refused');
     else if (action?.does === 'refuse')
       this.#withhold(
@@ -296,10 +307,12 @@ export class MessageConnection implements CallerConnection {
     }
     if (exchange.request.isOneWay === true) {
       exchange.requestBytes += part.bytes.length;
+      exchange.journeys?.request.addChunk(part.bytes);
       this.#forward('response', id, exchange, part);
       return;
     }
     exchange.responseBytes += part.bytes.length;
+    exchange.journeys?.response.addChunk(part.bytes);
     const rewritten = rewriteResponse(exchange, part);
     if (rewritten === undefined) return;
     const { bytes, answer } = rewritten;

@@ -5,10 +5,12 @@ import type { TrafficRecord } from '../../core/evidence/index.ts';
 import { orHealed, settled } from '../bytes/healing.ts';
 import type { UnnumberedRecord } from '../protocol.ts';
 import { effectOf, trafficRecord } from '../request-view.ts';
+import type { ExchangeJourneys } from './journeys.ts';
 import type { ResponseSummary, Rewriting } from './reader.ts';
 
 export interface Exchange {
   readonly request: RequestView;
+  readonly journeys: ExchangeJourneys | undefined;
   /** What a fault does to it. */
   action: FaultAction | undefined;
   requestBytes: number;
@@ -30,9 +32,14 @@ export interface Exchange {
   rewriting: Rewriting | undefined;
 }
 
-export function startExchange(request: RequestView, action: FaultAction | undefined): Exchange {
+export function startExchange(
+  request: RequestView,
+  action: FaultAction | undefined,
+  journeys: ExchangeJourneys | undefined,
+): Exchange {
   return {
     request,
+    journeys,
     action,
     requestBytes: 0,
     responseBytes: 0,
@@ -63,7 +70,7 @@ export function recordOf(exchange: Exchange, outcome: TrafficRecord['outcome'], 
   const { request, action, requestBytes, responseBytes, respondedAt, answer } = exchange;
   // A complete response shows that the request has arrived, even before the operating system says that it was sent.
   const forwardedAt = exchange.forwardedAt ?? (respondedAt === undefined ? undefined : exchange.writtenAt);
-  return trafficRecord(request, {
+  const record = trafficRecord(request, {
     status: answer?.status,
     problem: answer?.problem,
     effect: effectOf(request, answer, exchange.isBegun),
@@ -80,6 +87,7 @@ export function recordOf(exchange: Exchange, outcome: TrafficRecord['outcome'], 
         : outcome,
     faults: action === undefined ? [] : [action.label],
   });
+  return exchange.journeys === undefined ? record : Object.assign(record, exchange.journeys.found(answer));
 }
 
 /**

@@ -3,17 +3,19 @@
  * `messageProtocol` makes the rest of it.
  */
 import type { RequestMeaning, Rewrite } from '../../core/contracts/links.ts';
-import type { Darkness, RequestFacts } from '../../core/evidence/index.ts';
+import type { Darkness, PublishedMessage, RequestFacts } from '../../core/evidence/index.ts';
 import type { Link } from '../protocol.ts';
 
 /** `connection` makes names unique in the run, such as that of a transaction. */
-export type ReaderContext = Pick<Link, 'connection' | 'edge' | 'shared'>;
+export type ReaderContext = Pick<Link, 'connection' | 'edge' | 'shared' | 'idPrefix'>;
 
 /**
  * Finds the requests and responses among the bytes of one connection. Each connection has its own. It never changes or
  * drops bytes: all parts together, with what it keeps back, are the bytes that it was given.
  */
 export interface MessageReader {
+  /** The methods that publish one message, whose topic is the path. */
+  readonly publishes?: readonly string[];
   /**
    * Returns the bytes in parts, in order. May keep back the beginning of a message until it knows what it is.
    * `undefined`: it doesn't understand these bytes, and has kept none of them. It is asked no more then, for neither
@@ -91,6 +93,8 @@ export interface RequestHead extends RequestMeaning {
   readonly key?: string;
   /** The protocol's own, by which the server recognises a repeated request. */
   readonly idempotencyKey?: string;
+  /** For a request that publishes a batch of messages. Only with an `idPrefix`. */
+  readonly published?: readonly PublishedMessage[];
 }
 
 /**
@@ -102,4 +106,6 @@ export interface ResponseSummary extends RequestFacts {
   readonly status: number;
   /** The protocol's own code of the error. */
   readonly problem?: string;
+  /** The journeys of a delivery, where a search of its bytes would find too few or too many. */
+  readonly journeys?: readonly string[];
 }

@@ -42,6 +42,8 @@ const columns: Readonly<Record<keyof TrafficRecord, 'number' | 'value'>> = {
   endedAt: 'number',
   outcome: 'value',
   faults: 'value',
+  journeys: 'value',
+  published: 'value',
 };
 const names = Object.keys(columns) as (keyof TrafficRecord)[];
 const numberNames = names.filter((name) => columns[name] === 'number');

@@ -17,6 +17,7 @@ const commandsBetweenCounts = 4096;
 const closedByClient: ResponseSummary = { status: 499, problem: 'closed' };
 
 export class AmqpReader implements MessageReader {
+  readonly publishes = ['publish'];
   readonly #caller = new Frames((command) => this.#fromCaller(command));
   readonly #callee = new Frames((command) => this.#fromCallee(command));
   readonly #channels = new Map<number, Channel>();

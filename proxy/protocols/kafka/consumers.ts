@@ -6,7 +6,7 @@
 import { defined } from '../../../core/util/defined.ts';
 import type { ResponseSummary } from '../../messages/index.ts';
 import { RecentMap } from '../../messages/recent-map.ts';
-import type { Cluster } from './cluster.ts';
+import { messagesIn } from './journeys.ts';
 import {
   type Decoded,
   effectOfWrite,
@@ -42,13 +42,13 @@ export function readFetch({ api, body, isWhole, client }: Request, session: Sess
   const isReplica = (body.replicaId ?? -1) >= 0 || body.tags?.includes(replicaStateTag) === true;
   return {
     head: { path },
-    answer: answerOfFetch.bind(undefined, cluster, offsets, api, isReplica ? undefined : client),
+    answer: answerOfFetch.bind(undefined, session, offsets, api, isReplica ? undefined : client),
   };
 }
 
 /** Without a `client`, a broker replicates the records. That delivers nothing. */
 function answerOfFetch(
-  cluster: Cluster,
+  { cluster, idPrefix }: Session,
   fetchOffsets: RecentMap<string, number>,
   api: string,
   client: string | undefined,
@@ -79,7 +79,14 @@ function answerOfFetch(
     if (group !== undefined) cluster.progressAt(`${group} ${place}`).unacknowledged ??= from;
     for (const offset of offsets) messages.push(`${group ?? '?'} ${place}@${offset}`);
   }
-  return { ...status, name, purpose: 'delivery', ids: [...firsts, ...keys.all], messages };
+  const answer: ResponseSummary = { ...status, name, purpose: 'delivery', ids: [...firsts, ...keys.all], messages };
+  if (idPrefix === undefined || !isWhole) return answer;
+  const delivered = partitions.flatMap(({ place, records }) =>
+    messagesIn(records, place, idPrefix, fetchOffsets.get(place)),
+  );
+  return delivered.some(({ isUnread }) => isUnread)
+    ? answer
+    : { ...answer, journeys: delivered.flatMap(({ journeys = [] }) => journeys) };
 }
 
 const range = (from: number, end: number, countMax: number): readonly number[] =>

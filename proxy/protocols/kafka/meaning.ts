@@ -7,6 +7,7 @@ import type { Body, Partition } from './layouts.ts';
 
 export interface Session {
   readonly cluster: Cluster;
+  readonly idPrefix: string | undefined;
   /** The topics that this connection fetches, and the offsets by partition. */
   fetching?: { readonly path: string; readonly offsets: RecentMap<string, number> };
 }

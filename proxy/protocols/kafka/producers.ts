@@ -2,6 +2,7 @@
 import type { Draft } from '../../../core/util/draft.ts';
 import type { RequestHead, ResponseSummary } from '../../messages/index.ts';
 import type { Cluster, Transaction } from './cluster.ts';
+import { messagesIn } from './journeys.ts';
 import {
   type Decoded,
   effectOfWrite,
@@ -22,7 +23,7 @@ import { batchesIn, Keys, listedMax } from './records.ts';
  */
 const refusals: ReadonlySet<number | undefined> = new Set([2, 10, 17, 18, 19, 21, 29, 45, 47, 48, 87]);
 
-export function readProduce({ api, body, isWhole }: Request, { cluster }: Session): Meaning {
+export function readProduce({ api, body, isWhole }: Request, { cluster, idPrefix }: Session): Meaning {
   const partitions = partitionsOf(body, cluster);
   const path = listOf(partitions.map(({ topic }) => topic));
   const { acks, transactionalId } = body;
@@ -36,6 +37,10 @@ export function readProduce({ api, body, isWhole }: Request, { cluster }: Sessio
   const { all, common } = keys;
   if (all.length > 0) head.ids = all;
   if (isWhole && common !== undefined) head.key = common;
+  if (idPrefix !== undefined) {
+    const published = partitions.flatMap(({ topic = '', records }) => messagesIn(records, topic, idPrefix));
+    head.published = isWhole ? published : [...published, { topic: path, isUnread: true }];
+  }
   // A producer numbers the records of each partition. The first batch stands for the request.
   const first = batches[0]?.[0];
   if (first !== undefined && first.producerId >= 0)

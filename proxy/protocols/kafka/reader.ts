@@ -54,9 +54,9 @@ export class KafkaReader implements MessageReader {
   #unansweredBytes = 0;
   #count = 0;
 
-  constructor({ edge, shared }: ReaderContext) {
+  constructor({ edge, shared, idPrefix }: ReaderContext) {
     this.#node = edge.from;
-    this.#session = { cluster: shared(createCluster) };
+    this.#session = { cluster: shared(createCluster), idPrefix };
   }
 
   fromCaller(bytes: Buffer): readonly Part[] {

@@ -29,11 +29,11 @@ export interface Batch {
 /**
  * Without the markers that end transactions, and without a last batch that the broker has cut off. Clients skip both.
  */
-export function batchesIn(records: Records | undefined): readonly Batch[] {
+export function batchesIn(records: Records | undefined, countMax = listedMax + 1): readonly Batch[] {
   const batches: Batch[] = [];
   if (records === undefined) return batches;
   const { bytes, length } = records;
-  for (let from = 0; from + places.records <= bytes.length && batches.length <= listedMax; ) {
+  for (let from = 0; from + places.records <= bytes.length && batches.length < countMax; ) {
     const end = from + places.length + 4 + bytes.readInt32BE(from + places.length);
     if (end < from + places.records || end > length || bytes[from + places.magic] !== 2) break;
     const cursor = new Cursor(bytes, from);
@@ -98,15 +98,19 @@ export class Keys {
     if (left > 0) this.#isComplete = false;
   }
 
-  /** Node.js 20 has neither Snappy, LZ4 nor Zstandard. */
-  #unpack({ compression, bytes }: Batch): Buffer | undefined {
-    if (compression === 0) return bytes;
-    if (compression !== attributes.gzip || ++this.#unpacked > unpackedBatchesMax) return undefined;
-    try {
-      return gunzipSync(bytes, { maxOutputLength: unpackedBytesMax });
-    } catch {
-      return undefined;
-    }
+  #unpack(batch: Batch): Buffer | undefined {
+    return batch.compression === attributes.gzip && ++this.#unpacked > unpackedBatchesMax ? undefined : unpack(batch);
+  }
+}
+
+/** Node.js 20 has neither Snappy, LZ4 nor Zstandard. */
+export function unpack({ compression, bytes }: Batch): Buffer | undefined {
+  if (compression === 0) return bytes;
+  if (compression !== attributes.gzip) return undefined;
+  try {
+    return gunzipSync(bytes, { maxOutputLength: unpackedBytesMax });
+  } catch {
+    return undefined;
   }
 }
 

@@ -38,6 +38,7 @@ const failOffered = ['fail'] as const;
 const done: ResponseSummary = { status: 200 };
 
 export class NatsReader implements MessageReader {
+  readonly publishes = ['publish'];
   readonly #caller = new Operations(ofClient, (operation) => this.#fromCaller(operation));
   readonly #callee = new Operations(ofServer, (operation) => this.#fromCallee(operation));
   readonly #subscriptions = new Subscriptions();

@@ -9,6 +9,7 @@ export function createReader({ connection }: Pick<ReaderContext, 'connection'>):
   const commands = new Commands(new Meanings(connection));
   const replies = new Replies(commands);
   return {
+    publishes: ['PUBLISH', 'SPUBLISH', 'XADD'],
     fromCaller: (bytes) => commands.read(bytes),
     fromCallee: (bytes) => replies.read(bytes),
     rest: () => ({ fromCaller: commands.kept, fromCallee: replies.kept }),

@@ -6,6 +6,7 @@
 import type { FaultAction, InjectedResponse, RequestView } from '../../../../core/contracts/links.ts';
 import type { TrafficRecord } from '../../../../core/evidence/index.ts';
 import { effectOfHttp } from '../../../http-meaning.ts';
+import type { JourneySearch } from '../../../journey-search.ts';
 import type { UnnumberedRecord } from '../../../protocol.ts';
 import { effectOf, trafficRecord } from '../../../request-view.ts';
 import { withholdsResponse } from './actions/index.ts';
@@ -23,6 +24,8 @@ export interface ProxiedCall {
   action: FaultAction | undefined;
   readonly requestBody: BodyReader;
   readonly requestDigest: BodyDigest;
+  /** Only in runs with journeys. */
+  readonly journeys: JourneySearch | undefined;
   readonly response: ResponseReader;
   readonly requestArrival: Arrival;
   /** Request bytes that wait until the fault releases them, or until the callee's connection is open. */
@@ -47,9 +50,15 @@ export interface ProxiedCall {
   respondedAt: number | undefined;
 }
 
-export function startCall(request: RequestView, framing: BodyFraming, action: FaultAction | undefined): ProxiedCall {
+export function startCall(
+  request: RequestView,
+  framing: BodyFraming,
+  action: FaultAction | undefined,
+  journeys: JourneySearch | undefined,
+): ProxiedCall {
   return {
     request,
+    journeys,
     action,
     requestBody: createBodyReader(framing),
     requestDigest: new BodyDigest(),
@@ -96,5 +105,6 @@ export function recordOf(call: ProxiedCall, outcome: TrafficRecord['outcome'], e
     endedAt,
     outcome,
     faults: call.action === undefined ? [] : [call.action.label],
+    journeys: call.journeys?.keys,
   });
 }

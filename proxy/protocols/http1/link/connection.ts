@@ -16,6 +16,7 @@ import { settled } from '../../../bytes/healing.ts';
 import { joinBytes } from '../../../bytes/join.ts';
 import { lossOf } from '../../../choice.ts';
 import type { Dial } from '../../../dial.ts';
+import { JourneySearch } from '../../../journey-search.ts';
 import type { CallerConnection, Directions, UnnumberedRecord } from '../../../protocol.ts';
 import { Timers } from '../../../timers.ts';
 import {
@@ -42,6 +43,7 @@ import { ReturnPath } from './return-path.ts';
 export interface ConnectionContext {
   readonly dial: Dial;
   readonly directions: Directions;
+  readonly idPrefix: string | undefined;
   /** Nanoseconds since the run began. */
   now(): number;
   view(head: RequestHead, receivedAt: number): RequestView;
@@ -111,6 +113,10 @@ export class Connection implements CallerConnection {
     this.#dispose();
   }
 
+  inFlight(): readonly RequestView[] {
+    return this.#call === undefined ? [] : [this.#call.request];
+  }
+
   reset(): void {
     const call = this.#call;
     if (this.#mode === 'disposed') return;
@@ -146,7 +152,9 @@ export class Connection implements CallerConnection {
     if (next.state !== 'complete') return;
     const { head, bytes, end, receivedAt } = next;
     const request = this.#context.view(head, receivedAt);
-    const call = startCall(request, head.body, this.#context.decide(request));
+    const { idPrefix } = this.#context;
+    const journeys = idPrefix === undefined ? undefined : new JourneySearch(idPrefix).addHead(request);
+    const call = startCall(request, head.body, this.#context.decide(request), journeys);
     this.#call = call;
     const delayed = requestBarrier(
       call.action,
@@ -169,6 +177,7 @@ export class Connection implements CallerConnection {
   #readRequest(call: ProxiedCall, bytes: Buffer, from: number): void {
     const end = call.requestBody.read(bytes, from, (part) => {
       call.requestDigest.add(part);
+      call.journeys?.addChunk(part);
       call.copy?.add(part);
     });
     call.requestBytes += end;

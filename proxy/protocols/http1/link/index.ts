@@ -12,6 +12,7 @@ export function accept(caller: Socket, link: Link): CallerConnection {
   const connection: Connection = new Connection(caller, {
     dial,
     directions,
+    idPrefix: link.idPrefix,
     now,
     view: (head, receivedAt) => viewRequest(viewpoint, head, meaningOfHttp(head), receivedAt),
     decide,

@@ -3,6 +3,7 @@
  * doesn't get it. The delivery goes on even if the caller has gone, or if the first delivery got no response.
  */
 
+import type { RequestView } from '../../../../core/contracts/links.ts';
 import type { TrafficRecord } from '../../../../core/evidence/index.ts';
 import { copyLabel } from '../../../../core/evidence/index.ts';
 import type { Dial } from '../../../dial.ts';
@@ -41,7 +42,7 @@ export function deliverAgain(
   const body = firstBody === undefined ? undefined : repeatedBody(firstBody, action, original.response.status);
   if (body === undefined) return undefined;
   const bytes = copyRequest(copy.head, body);
-  const call = startCall({ ...request, receivedAt: context.now() }, { kind: 'none' }, action);
+  const call = startCall({ ...request, receivedAt: context.now() }, { kind: 'none' }, action, original.journeys);
   call.requestDigest.add(body);
   call.requestBytes = bytes.length;
   return new SecondDelivery(call, bytes, context);
@@ -73,6 +74,10 @@ export class SecondDelivery {
   /** Ends the delivery at once, and records what has happened so far. */
   abort(): void {
     this.#end('dropped');
+  }
+
+  inFlight(): readonly RequestView[] {
+    return [this.#call.request];
   }
 
   #send(): void {

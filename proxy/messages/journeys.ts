@@ -1,0 +1,30 @@
+/** The journeys of one request while it passes, and the messages that it publishes. Only in runs with journeys. */
+import type { PublishedMessage, TrafficRecord } from '../../core/evidence/index.ts';
+import { defined } from '../../core/util/defined.ts';
+import { JourneySearch } from '../journey-search.ts';
+import type { RequestHead, ResponseSummary } from './reader.ts';
+
+export class ExchangeJourneys {
+  readonly request: JourneySearch;
+  readonly response: JourneySearch;
+  readonly #head: RequestHead;
+  readonly #isPublish: boolean;
+
+  constructor(idPrefix: string, head: RequestHead, isPublish: boolean) {
+    this.request = new JourneySearch(idPrefix).addHead(head);
+    this.response = new JourneySearch(idPrefix);
+    this.#head = head;
+    this.#isPublish = isPublish;
+  }
+
+  found(answer: ResponseSummary | undefined): Pick<TrafficRecord, 'journeys' | 'published'> {
+    const { path, isPoll, published: batch } = this.#head;
+    // A response counts only if it hands over work. Otherwise a list of all orders would belong to every journey.
+    const delivered = isPoll === true || answer?.purpose === 'delivery' ? (answer?.journeys ?? this.response.keys) : [];
+    for (const key of [...(delivered ?? []), ...(batch ?? []).flatMap(({ journeys = [] }) => journeys)])
+      this.request.addText(key);
+    const journeys = this.request.keys;
+    const single: PublishedMessage = { topic: path, ...defined({ journeys }) };
+    return defined({ journeys, published: this.#isPublish ? [single] : batch });
+  }
+}
