@@ -76,6 +76,7 @@ export function createLocalDriver(options: LocalDriverOptions): RunDriver {
 class LocalProcesses implements RunDriver {
   readonly name = 'local';
   readonly givesAddresses = true;
+  readonly sharesFiles = true;
   readonly #runDirectory: string;
   readonly #journal: Journal;
   readonly #networking: Networking;
@@ -116,9 +117,9 @@ class LocalProcesses implements RunDriver {
       : { losePower: (name) => this.#losePower(name, disks), fill: disks.fill, slowDown: disks.slowDown };
   }
 
-  async prepare({ nodes, asOrdinaryUser, services }: Preparation): Promise<ReadonlyMap<string, NodePlace>> {
+  async prepare({ nodes, asOrdinaryUser, ...around }: Preparation): Promise<ReadonlyMap<string, NodePlace>> {
     this.#user = asOrdinaryUser === true ? ordinaryUser() : undefined;
-    const bindings = await this.#networking.open(nodes, services, this.#user);
+    const bindings = await this.#networking.open(nodes, around, this.#user);
     const places = new Map(
       [...bindings].map(([name, { host, ports }]) => {
         const [port = 0] = Object.values(ports);

@@ -11,13 +11,13 @@ import { namespaceNetworking } from './networks/namespaces.ts';
 export const local: DriverKind = {
   name: 'local',
   description: 'Processes of this machine.',
-  create: ({ basePort }, { runDirectory, journal, breaks, note }) =>
+  create: ({ basePort }, { runDirectory, journal, breaks }) =>
     createLocalDriver(
       isInside(process.env)
         ? {
             runDirectory,
             journal,
-            networking: namespaceNetworking({ runDirectory, holders: processHolders(journal.runId), note }),
+            networking: namespaceNetworking({ runDirectory, holders: processHolders(journal.runId) }),
             ...(breaks.has('disk') || breaks.has('disk-speed') ? { disks: ownDisks(runDirectory) } : {}),
             ...(breaks.has('clock') ? { clocks: ownClocks(runDirectory) } : {}),
           }

@@ -12,7 +12,7 @@ export interface Networking {
   /** Is called once, before any node starts. */
   open(
     nodes: Preparation['nodes'],
-    services?: Preparation['services'],
+    around?: Pick<Preparation, 'services' | 'outside'>,
     user?: User,
   ): Promise<ReadonlyMap<string, NodeBinding>>;
   /** The arguments that start a command in the node's network namespace, as this user if there is one. */

@@ -18,6 +18,8 @@ export interface TargetProbe {
   /** All nodes, by name. */
   readonly nodes: readonly string[];
   nodesOfRole(role: string): readonly string[];
+  /** Outside names. Links begin and end there, but they are no nodes. */
+  readonly standIns?: readonly string[];
   /**
    * The target definition. Nemeses for one domain read the properties of that domain, see `core/contracts/fencing.ts`.
    */

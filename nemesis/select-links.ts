@@ -1,9 +1,10 @@
 /**
- * Selects the requests that a fault hits. `from` and `to` each name a node or a role; empty means any node. `kind` is
- * the kind of request, as the target classifies it, or the command of a protocol that has commands. `key` is a prefix
- * of the key of the object that the request is about. `name` is how the request's name begins. For a target without
- * `classify`, an effect is an HTTP request whose method isn't safe (RFC 9110), or a write in another protocol. A target
- * with `classify` has said what its effects are, so other writes count only on the way to a node that `to` names.
+ * Selects the requests that a fault hits. `from` and `to` each name a node, a role or a stand-in; empty means any node.
+ * `kind` is the kind of request, as the target classifies it, or the command of a protocol that has commands. `key` is
+ * a prefix of the key of the object that the request is about. `name` is how the request's name begins. For a target
+ * without `classify`, an effect is an HTTP request whose method isn't safe (RFC 9110), or a write in another protocol.
+ * A target with `classify` has said what its effects are, so other writes count only on the way to a node that `to`
+ * names.
  */
 
 import type { EdgeName, RequestView } from '../core/contracts/links.ts';
@@ -88,7 +89,7 @@ function namesCommand({ kind = '' }: PlannedFault['options'], hasCommands = fals
 /** Throws if `from` or `to` is neither a node nor a role of the target. */
 export function selectLinks(
   fault: PlannedFault,
-  target: Pick<TargetProbe, 'nodes' | 'nodesOfRole' | 'unclassified'>,
+  target: Pick<TargetProbe, 'nodes' | 'nodesOfRole' | 'standIns' | 'unclassified'>,
   definitions: typeof linkOptions | typeof effectOptions = linkOptions,
 ): LinkSelector {
   const wanted = (option: keyof typeof linkOptions): string =>
@@ -102,12 +103,15 @@ export function selectLinks(
   const byMethod = kind === requestKinds.effect && target.unclassified === true;
   const meansAnyWrite = kind === requestKinds.effect && (byMethod || to !== undefined);
   const named = byMethod ? 'writes' : `${kind} ${name}`.trim();
+  // A `classify` that was written for the target's own requests must not hide those of stand-ins.
+  const isOutside = ({ edge, kind: given }: SelectableRequest): boolean =>
+    given === undefined && (target.standIns ?? []).some((one) => one === edge.from || one === edge.to);
   const isOfKind = (request: SelectableRequest): boolean =>
     kind === '' ||
     kind === request.kind ||
     request.otherKinds?.includes(kind) === true ||
     (httpMethods.has(kind) && kind === request.method) ||
-    (byMethod && isUnsafeHttp(request)) ||
+    ((byMethod || (kind === requestKinds.effect && isOutside(request))) && isUnsafeHttp(request)) ||
     (meansAnyWrite && isOtherWrite(request));
   const about = [named, prefix === '' ? '' : `${prefix}…`].filter((part) => part !== '').join(' ');
   const covers = (edge: EdgeName): boolean => (from?.has(edge.from) ?? true) && (to?.has(edge.to) ?? true);
@@ -143,7 +147,7 @@ function namesOf(
   fault: PlannedFault,
   option: string,
   wanted: string,
-  target: Pick<TargetProbe, 'nodes' | 'nodesOfRole'>,
+  target: Pick<TargetProbe, 'nodes' | 'nodesOfRole' | 'standIns'>,
 ): ReadonlySet<string> | undefined {
   return wanted === '' ? undefined : new Set(callersNamed(`${fault.nemesis}: ${option}`, wanted, target));
 }
@@ -151,16 +155,18 @@ function namesOf(
 /** The clients of the harness, as links name them. */
 export const clients = 'client';
 
-/** Like `nodesNamed`, but links also begin at clients. A role of the target that has their name comes first. */
+/** Like `nodesNamed`, but links also have clients and stand-ins at their ends. */
 export function callersNamed(
   origin: string,
   name: string,
-  target: Pick<TargetProbe, 'nodes' | 'nodesOfRole'>,
+  target: Pick<TargetProbe, 'nodes' | 'nodesOfRole' | 'standIns'>,
 ): readonly string[] {
-  return areClients(name, target) ? [clients] : nodesNamed(origin, name, target);
+  return isInHarness(name, target) ? [name] : nodesNamed(origin, name, target);
 }
 
-export function areClients(name: string, target: Pick<TargetProbe, 'nodes' | 'nodesOfRole'>): boolean {
+/** Does this name the clients or a stand-in? A role of the target that has the name of the clients comes first. */
+export function isInHarness(name: string, target: Pick<TargetProbe, 'nodes' | 'nodesOfRole' | 'standIns'>): boolean {
+  if (target.standIns?.includes(name) === true) return true;
   return name === clients && target.nodesOfRole(name).length === 0 && !target.nodes.includes(name);
 }
 

@@ -2,8 +2,10 @@
  * What a driver can do. The verbs (start, stop, pause and so on) are the same for processes, containers and SSH hosts.
  * Repeating a verb does no harm, and each verb gives up after a deadline of its own.
  */
+
 import type { Socket } from 'node:net';
 import type { Arrival } from './links.ts';
+import type { Outside } from './outside.ts';
 import type { ServiceHost } from './service-host.ts';
 
 export interface NodeSpec {
@@ -146,6 +148,8 @@ export interface Preparation {
   readonly asOrdinaryUser?: boolean;
   /** Present if the nodes are the services of a compose file. */
   readonly services?: ServicesPreparation;
+  /** Has an effect only where nodes have networks of their own. */
+  readonly outside?: Outside;
 }
 
 export interface ServicesPreparation {
@@ -240,6 +244,9 @@ export interface ProxyRoute {
   readonly proxyPort: number;
 }
 
+/** Leads the connections of one node to all ports of a stand-in through a proxy. */
+export type StandInRoute = Omit<ProxyRoute, 'port'>;
+
 /** A connection to a port that no `ProxyRoute` names. */
 export type UnlistedCall = Omit<ProxyRoute, 'proxyPort'>;
 
@@ -253,7 +260,7 @@ export interface OwnAddresses {
    * Redirects callers to their proxies. Is called once, before any node starts. Absent: the harness must listen at the
    * address of each node itself.
    */
-  redirect?(routes: readonly ProxyRoute[]): Promise<void>;
+  redirect?(routes: readonly ProxyRoute[], toStandIns?: readonly StandInRoute[]): Promise<void>;
   /**
    * Hands over the callers of all other open ports, paused. Is called once, after `redirect`. Resolves with `false` if
    * the kernel can't do that. Present only for the services of a compose file.
@@ -288,6 +295,8 @@ export interface RunDriver extends WatchedDriver {
   listenHost(node: string): string;
   /** The URL under which a node reaches a listener of the harness, such as the proxy to another node. */
   urlFrom(node: string, listener: { readonly host: string; readonly port: number }, callee: string): Promise<string>;
+  /** Nodes can read the files of this machine. */
+  readonly sharesFiles?: true;
   /** Nodes can have addresses of their own. */
   readonly givesAddresses?: true | undefined;
   /** Known once the nodes have their places. Absent: each node is told other addresses, those of its own proxies. */

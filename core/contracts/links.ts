@@ -25,7 +25,7 @@ export interface Callee extends Address {
 export interface Arrival {
   /** Absent: the caller is no node. */
   readonly from: string | undefined;
-  /** A node, or a host of `ComposeProject.outside`. */
+  /** A node, a stand-in, or a host of `ComposeProject.outside`. */
   readonly to: string;
   /** Leads on to the node, which then sees the caller's address. */
   readonly callee: Callee;

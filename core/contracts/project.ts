@@ -1,6 +1,8 @@
 /** A compose project, as `compose()` describes it to whatever starts it. */
+
 import type { NodeAddress, WatchedDriver } from './driver.ts';
 import type { Arrival, Callee } from './links.ts';
+import type { Outside } from './outside.ts';
 import type { ServiceHost } from './service-host.ts';
 
 export interface ComposeProject {
@@ -41,7 +43,10 @@ export interface ProjectStart {
   readonly nodes: readonly string[];
   readonly variables: Readonly<Record<string, string>>;
   readonly signal: AbortSignal;
-  /** Gets every TCP connection to a node. */
+  readonly outside?: Outside;
+  /** The certificate of the authority behind the stand-ins, as PEM. */
+  readonly ca?: string | undefined;
+  /** Gets every TCP connection to a node or a stand-in. */
   arrive(arrival: Arrival): void;
 }
 

@@ -93,14 +93,14 @@ class DockerContainers implements RunDriver {
         : bridgeNetwork({ runId, basePort, run: (node, script) => this.#containers.run(node, script) });
   }
 
-  async prepare({ nodes, files }: Preparation): Promise<ReadonlyMap<string, NodePlace>> {
+  async prepare({ nodes, files, outside }: Preparation): Promise<ReadonlyMap<string, NodePlace>> {
     const { base, journal, note } = this.#options;
     const address = engineAddress();
     const engine = await connectEngine(address);
     const image = await ensureNodeImage(engine, { files, note, ...defined({ base }) });
     journal.append({ entry: 'made', driver: this.name, thing: { runId: journal.runId, engine: address } });
     this.#engine = engine;
-    const sites = await this.#network.open(engine, image.name, nodes);
+    const sites = await this.#network.open(engine, image.name, nodes, outside);
     this.#prepared = { engine, image };
     const inside = { dataDirectory, nodeExecutable: 'node', pathOf: (file: string) => image.pathOf(file) };
     return new Map([...sites].map(([name, site]) => [name, { ...site, ...inside }]));

@@ -5,9 +5,12 @@
  * The network of a container ends with its process. So it belongs to another container, the holder, which does nothing,
  * and the node's container shares it. The wire and the rules end with the containers and the harness.
  */
+
 import type Docker from 'dockerode';
+import { defined } from '../../core/util/defined.ts';
 import type { Networking } from '../networking.ts';
 import { type Obstacle, obstacleToOwnNetworks } from '../networks/enter.ts';
+import { harnessAddress } from '../networks/names.ts';
 import { namespaceNetworking } from '../networks/namespaces.ts';
 import { connectEngine, type Engine } from './engine.ts';
 import { explainEngineError } from './engine-error.ts';
@@ -28,7 +31,7 @@ export function ownNetworks({ runId, runDirectory }: OwnNetworksOptions): RunNet
     return networking;
   };
   return {
-    async open(engine, image, nodes) {
+    async open(engine, image, nodes, outside) {
       const hold = async (node: string, addresses: ReadonlyMap<string, string>): Promise<number> => {
         const holder = await startHolder(engine, holderFor({ node, addresses, image, runId }));
         holders.set(node, holder.id);
@@ -37,7 +40,7 @@ export function ownNetworks({ runId, runDirectory }: OwnNetworksOptions): RunNet
       // The holders end with the other containers of the run.
       networking = namespaceNetworking({ runDirectory, holders: { hold, release: () => undefined } });
       return new Map(
-        [...(await networking.open(nodes))].map(([name, { host, ports }]): [string, Site] => {
+        [...(await networking.open(nodes, defined({ outside })))].map(([name, { host, ports }]): [string, Site] => {
           const [port = 0] = Object.values(ports);
           return [name, { host, port, ports, reachedAt: { host, port } }];
         }),
@@ -86,6 +89,8 @@ function holderFor({ node, addresses, image, runId }: HolderSettings): Docker.Co
     HostConfig: {
       NetworkMode: 'none',
       ExtraHosts: [...addresses].map(([name, address]) => `${name}:${address}`),
+      Dns: [harnessAddress],
+      DnsSearch: ['.'],
       CapDrop: ['ALL'],
       ReadonlyRootfs: true,
     },

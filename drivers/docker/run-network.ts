@@ -5,7 +5,12 @@ import type { Engine } from './engine.ts';
 
 export interface RunNetwork {
   /** Is called once, before any node starts. `image`: what the nodes are started from. */
-  open(engine: Engine, image: string, nodes: Preparation['nodes']): Promise<ReadonlyMap<string, Site>>;
+  open(
+    engine: Engine,
+    image: string,
+    nodes: Preparation['nodes'],
+    outside?: Preparation['outside'],
+  ): Promise<ReadonlyMap<string, Site>>;
   connectionOf(node: string): Connection;
   /** The address of this machine on which proxies listen. */
   readonly listenHost: string;

@@ -5,9 +5,9 @@
  */
 import { createSocket } from 'node:dgram';
 import { once } from 'node:events';
-import type { Address } from '../../core/contracts/links.ts';
 import type { HostNames } from './host-names.ts';
 
+const dnsPort = 53;
 const headerBytes = 12;
 const labelBytesMax = 63;
 const typeA = 1;
@@ -17,7 +17,9 @@ const noSuchName = 3;
 /** A pointer to the name in the question, type A, class IN, 600 s to live, and the length of an address. */
 const recordHead = [0xc0, headerBytes, 0, typeA, 0, 1, 0, 0, 0x02, 0x58, 0, 4];
 
-export interface NameServerOptions extends Address {
+export interface NameServerOptions {
+  readonly host: string;
+  readonly port?: number;
   namesFor(callerAddress: string): HostNames | undefined;
   /** A caller wanted the address of a name that it doesn't have. */
   onUnknown(callerAddress: string, name: string): void;
@@ -28,7 +30,12 @@ export interface NameServer {
   close(): void;
 }
 
-export async function serveNames({ host, port, namesFor, onUnknown }: NameServerOptions): Promise<NameServer> {
+export async function serveNames({
+  host,
+  port = dnsPort,
+  namesFor,
+  onUnknown,
+}: NameServerOptions): Promise<NameServer> {
   const socket = createSocket('udp4', (query, caller) => {
     const question = questionIn(query);
     if (question === undefined) return;

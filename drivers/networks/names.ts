@@ -25,3 +25,10 @@ export function wireOf(index: number): Wire {
 export function addressesOf(wires: ReadonlyMap<string, Wire>): ReadonlyMap<string, string> {
   return new Map([...wires].map(([node, { address }]) => [node, address]));
 }
+
+/** No device has these addresses: rules redirect what is sent there. */
+export function standInAddresses(names: readonly string[]): ReadonlyMap<string, string> {
+  return new Map(
+    names.map((name, index) => [name, `198.18.${9 + Math.floor(index / nodesMax)}.${1 + (index % nodesMax)}`]),
+  );
+}

@@ -2,18 +2,18 @@
  * Gives each node a network namespace of its own, with an address, a host name and all ports. Each has one wire, to the
  * harness, which routes. This works only inside a namespace where the harness may do so, see `enter.ts`.
  */
-import { mkdirSync, rmSync, writeFileSync } from 'node:fs';
-import path from 'node:path';
-import type { ProxyRoute } from '../../core/contracts/driver.ts';
+
+import { writeFileSync } from 'node:fs';
 import type { ServiceHost } from '../../core/contracts/service-host.ts';
 import { defined } from '../../core/util/defined.ts';
 import { InfrastructureError } from '../../core/util/infrastructure-error.ts';
 import type { Networking, NodeBinding } from '../networking.ts';
 import { becoming } from '../ordinary-user.ts';
 import { cutter } from './cut.ts';
-import { type HostNames, hostNames, hostnameOf, hostsFileOf } from './host-names.ts';
+import { hostnameOf } from './host-names.ts';
 import { addressesOf, harnessAddress, nodesMax, type Wire, wireOf } from './names.ts';
 import type { NamespaceHolders } from './namespace-holders.ts';
+import { createResolver, type Resolver } from './resolver.ts';
 import { redirectRules, table } from './rules.ts';
 import { composeServices, type Services } from './services.ts';
 import { runTool } from './tools.ts';
@@ -21,21 +21,20 @@ import { runTool } from './tools.ts';
 /** In a namespace of its own, an ordinary user has all capabilities there. Nodes don't get them. */
 const withoutCapabilities = ['setpriv', '--inh-caps=-all', '--ambient-caps=-all', '--'];
 
-const hostsFile = 'hosts';
-
 /** What a node listens on when its target names no port. */
 const usualPort = 8080;
 
 export interface NamespaceOptions {
   readonly runDirectory: string;
   readonly holders: NamespaceHolders;
-  readonly note?: ((text: string) => void) | undefined;
 }
 
-export function namespaceNetworking({ runDirectory, holders, note = () => undefined }: NamespaceOptions): Networking {
+export function namespaceNetworking({ runDirectory, holders }: NamespaceOptions): Networking {
   const wires = new Map<string, Wire>();
   /** A process in the network of each node. */
   const insiders = new Map<string, number>();
+  let standIns: readonly string[] = [];
+  let resolver: Resolver | undefined;
   let services: Services | undefined;
 
   const into = (node: string): readonly string[] => [
@@ -74,7 +73,9 @@ export function namespaceNetworking({ runDirectory, holders, note = () => undefi
   };
 
   return {
-    async open(nodes, project, user) {
+    async open(nodes, around, user) {
+      const project = around?.services;
+      standIns = around?.outside?.standIns ?? [];
       if (nodes.length > nodesMax) {
         throw new InfrastructureError(
           'deploy',
@@ -85,8 +86,10 @@ export function namespaceNetworking({ runDirectory, holders, note = () => undefi
       nodes.forEach(({ name }, index) => void wires.set(name, wireOf(index)));
       await runTool(['ip', 'link', 'set', 'lo', 'up']);
       writeFileSync('/proc/sys/net/ipv4/ip_forward', '1');
-      await nameNodes(runDirectory, hostNames(addressesOf(wires), project?.hosts));
-      if (project !== undefined) services = composeServices({ ...project, runDirectory, wires, user, into, note });
+      resolver = createResolver(runDirectory, wires, around ?? {});
+      await resolver.mount();
+      const { namesOf } = resolver;
+      if (project !== undefined) services = composeServices({ ...project, runDirectory, wires, user, into, namesOf });
       await services?.prepare();
       // Waits for all, so that nothing is made any more once a failure has ended the run.
       const wired = await Promise.allSettled(
@@ -94,6 +97,7 @@ export function namespaceNetworking({ runDirectory, holders, note = () => undefi
       );
       const failure = wired.find((one) => one.status === 'rejected');
       if (failure !== undefined) throw failure.reason;
+      await resolver.serve();
       await services?.open();
       return new Map(
         nodes.map(({ name, ports = {} }): [string, NodeBinding] => [
@@ -116,8 +120,8 @@ export function namespaceNetworking({ runDirectory, holders, note = () => undefi
       return {
         nameOf: (node) => node,
         calledFrom: (node) => wires.get(node)?.calledFrom ?? '',
-        redirect: async (routes: readonly ProxyRoute[]) =>
-          void (await runTool(['nft', '-f', '-'], redirectRules(routes, wires))),
+        redirect: async (routes, toStandIns = []) =>
+          void (await runTool(['nft', '-f', '-'], redirectRules(routes, toStandIns, wires, standIns))),
         ...defined({ redirectUnlisted: services?.redirectUnlisted, publish: services?.publish }),
       };
     },
@@ -132,16 +136,7 @@ export function namespaceNetworking({ runDirectory, holders, note = () => undefi
       ]);
       await runTool(['ip', '-force', '-batch', '-'], lines.join('\n')).catch(() => undefined);
       await runTool(['nft', 'delete', 'table', 'ip', table]).catch(() => undefined);
-      await runTool(['umount', '/etc/hosts']).catch(() => undefined);
-      rmSync(path.join(runDirectory, hostsFile), { force: true });
+      await resolver?.close();
     },
   };
-}
-
-/** Only this run sees these names: the file is laid over the real one in its own namespace. */
-async function nameNodes(runDirectory: string, names: HostNames): Promise<void> {
-  const file = path.join(runDirectory, hostsFile);
-  mkdirSync(runDirectory, { recursive: true });
-  writeFileSync(file, hostsFileOf(names));
-  await runTool(['mount', '--bind', file, '/etc/hosts']);
 }

@@ -1,5 +1,5 @@
 /**
- * Gives a node what a container has to itself: a home, a `/tmp`, and the files with which names are looked up.
+ * Gives a node what a container has to itself: a home, a `/tmp`, and a hosts file.
  *
  * Projects, programs and runs can be in the machine's `/tmp`, so the node's has a symbolic link to each thing there. An
  * overlay would be neater, but its upper layer, in the run's directory, must not be inside its lower one.
@@ -43,7 +43,6 @@ const partsOfHome = {
 const mountAll = `
   own=$1; shift
   mount --bind "$own/hosts" /etc/hosts
-  [ ! -e /etc/resolv.conf ] || mount --bind "$own/resolv.conf" /etc/resolv.conf
   mount --bind "$own/tmp" "$own/tmp"
   mount --rbind ${tmp} "$own/tmp/${machine}"
   mount --no-mtab --move "$own/tmp" ${tmp}
@@ -54,7 +53,6 @@ export interface OwnFoldersOptions {
   readonly directory: string;
   readonly user: User | undefined;
   readonly hostsFile: string;
-  readonly nameServer: string;
   /** Real paths that must stay so: programs compare them. Those in `/tmp` are mounted instead of linked. */
   readonly kept: readonly string[];
 }
@@ -67,7 +65,7 @@ export interface OwnFolders {
   refresh(): void;
 }
 
-export function ownFolders({ directory, user, hostsFile, nameServer, kept }: OwnFoldersOptions): OwnFolders {
+export function ownFolders({ directory, user, hostsFile, kept }: OwnFoldersOptions): OwnFolders {
   const [home, ownTmp] = [path.join(directory, 'home'), path.join(directory, 'tmp')];
   const mounted = readdirSync(tmp, { withFileTypes: true })
     .filter((entry) => entry.isDirectory() && kept.some((one) => `${one}/`.startsWith(`${tmp}/${entry.name}/`)))
@@ -76,7 +74,6 @@ export function ownFolders({ directory, user, hostsFile, nameServer, kept }: Own
     mkdirSync(folder, { recursive: true });
   if (user !== undefined) for (const folder of [home, ownTmp]) chownSync(folder, user.uid, user.gid);
   writeFileSync(path.join(directory, 'hosts'), hostsFile);
-  writeFileSync(path.join(directory, 'resolv.conf'), `nameserver ${nameServer}\n`);
   const seen = new Set([machine, ...mounted]);
   return {
     commandToMount: ['sh', '-euc', mountAll, 'sh', directory, ...mounted],

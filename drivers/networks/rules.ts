@@ -3,13 +3,22 @@
  * visible to the callee, and drop what a partition cuts. Connections remember how they were redirected, so that part is
  * set once, before any node starts. Faults change the set `cut` alone.
  */
-import type { ProxyRoute } from '../../core/contracts/driver.ts';
-import { harnessAddress, type Wire } from './names.ts';
+import type { ProxyRoute, StandInRoute } from '../../core/contracts/driver.ts';
+import { addressesOf, harnessAddress, standInAddresses, type Wire } from './names.ts';
 
 export const table = 'seamproof';
 
-export function redirectRules(routes: readonly ProxyRoute[], wires: ReadonlyMap<string, Wire>): string {
-  const addressOf = (node: string): string => wires.get(node)?.address ?? '';
+export function redirectRules(
+  routes: readonly ProxyRoute[],
+  toStandIns: readonly StandInRoute[],
+  wires: ReadonlyMap<string, Wire>,
+  standIns: readonly string[],
+): string {
+  const addresses = new Map([...addressesOf(wires), ...standInAddresses(standIns)]);
+  const addressOf = (name: string): string => addresses.get(name) ?? '';
+  const outside = toStandIns.map(
+    ({ from, to, proxyPort }) => `${addressOf(from)} . ${addressOf(to)} : ${harnessAddress} . ${proxyPort}`,
+  );
   const links = routes.map(
     ({ from, to, port, proxyPort }) =>
       `${addressOf(from)} . ${addressOf(to)} . ${port} : ${harnessAddress} . ${proxyPort}`,
@@ -20,10 +29,15 @@ table ip ${table} {
   counter dropped { }
   set cut { type ipv4_addr . ipv4_addr; }
   map links { type ipv4_addr . ipv4_addr . inet_service : ipv4_addr . inet_service; ${elements(links)} }
+  map outside { type ipv4_addr . ipv4_addr : ipv4_addr . inet_service; ${elements(outside)} }
   map callers { type ipv4_addr : ipv4_addr; ${elements(callers)} }
   chain early { type filter hook prerouting priority -150; ip saddr . ip daddr @cut counter name dropped drop; }
   chain late { type filter hook postrouting priority 150; ip saddr . ip daddr @cut counter name dropped drop; }
-  chain to { type nat hook prerouting priority -100; dnat ip to ip saddr . ip daddr . tcp dport map @links; }
+  chain to {
+    type nat hook prerouting priority -100
+    dnat ip to ip saddr . ip daddr . tcp dport map @links
+    meta l4proto tcp dnat ip to ip saddr . ip daddr map @outside
+  }
   chain from { type nat hook postrouting priority 100; snat ip to ip saddr map @callers; }
 }
 `;

@@ -7,7 +7,7 @@ import { within } from '../../core/util/deadline.ts';
 import { messageOf } from '../../core/util/message-of.ts';
 import { Tunnel } from './tunnel.ts';
 import type { TunnelSocket } from './tunnel-socket.ts';
-import type { Call, Question } from './wishes.ts';
+import type { Call, Question, UnknownName } from './wishes.ts';
 
 export interface RelayStream {
   write(bytes: Buffer): void;
@@ -21,6 +21,7 @@ export type Way = Omit<Call, 'does'>;
 
 export interface RelayEvents {
   arrived(way: Way, caller: TunnelSocket): void;
+  refusedName(name: string): void;
   /** The relay has ended, although it wasn't closed. */
   lost(reason: string): void;
 }
@@ -42,14 +43,22 @@ export class Relay {
   #hasStarted = false;
   #reason: string | undefined;
 
-  constructor(stream: RelayStream, { arrived, lost }: RelayEvents) {
+  constructor(stream: RelayStream, { arrived, refusedName, lost }: RelayEvents) {
     this.#stream = stream;
     this.#tunnel = new Tunnel({
       side: 'harness',
       write: (bytes) => stream.write(bytes),
       accept: (wish, socket) => {
         socket.confirm();
-        arrived(wish as Call, socket);
+        const told = wish as Call | UnknownName;
+        if (told.does === 'call') arrived(told, socket);
+        else {
+          socket
+            .on('error', () => undefined)
+            .resume()
+            .end();
+          refusedName(told.name);
+        }
       },
     });
     const ended = (reason: string): void => {

@@ -23,6 +23,7 @@ export interface RelaysOptions {
   arrive(arrival: Arrival): void;
   /** Callers that are no nodes reach them at once, and don't arrive. */
   readonly passesStrangers?: true;
+  readonly onUnknownName?: ((node: string, name: string) => void) | undefined;
   lost(reason: Error): void;
 }
 
@@ -42,6 +43,7 @@ export class Relays {
   async add(node: string, place: RelayPlace, stream: RelayStream): Promise<void> {
     const relay = new Relay(stream, {
       arrived: (way, caller) => this.#arrived(node, way, caller),
+      refusedName: (name) => this.#options.onUnknownName?.(node, name),
       lost: (reason) => this.#options.lost(failure(node, 'ended', reason)),
     });
     this.#nodes.get(node)?.relay.close();

@@ -8,6 +8,12 @@ export interface Call {
   readonly port: number;
 }
 
+/** From the relay: its name server has refused this name. */
+export interface UnknownName {
+  readonly does: 'report-name';
+  readonly name: string;
+}
+
 /** The relay sends the answer and ends the connection, or resets it with the reason of a failure. */
 export type Question =
   | { readonly does: 'greet' }
@@ -20,4 +26,6 @@ export interface RelaySettings {
   readonly acceptsAll: boolean;
   /** The node may call only the networks that it is on, and none of these addresses there. Absent: anything. */
   readonly confinedWithout?: readonly string[];
+  /** The address of a DNS server that the relay is to run. It knows no name, and reports those that are looked up. */
+  readonly nameServer?: string;
 }

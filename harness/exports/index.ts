@@ -38,6 +38,13 @@ export { postgresRows } from '../client/postgres/rows.ts';
 export { type Redis, type RedisOptions, redis } from '../client/redis/index.ts';
 export { refused } from '../client/refusal.ts';
 export { defineConfig } from '../config/define-config.ts';
+export {
+  type StandIn,
+  type StandInContext,
+  type StandInHandler,
+  standIn,
+  type WebhookInit,
+} from '../stand-ins/definition.ts';
 export { type ComposeOptions, compose } from '../targets/compose/index.ts';
 export type { Rows } from '../targets/orders/records.ts';
 export type { LastOutcome, NextContext, OperationRules, WorkloadDefinition } from '../workloads/define.ts';

@@ -1,7 +1,9 @@
 /** Validates a user's target definition without calling its functions. */
+
 import { z } from 'zod';
 import { levels } from '../../checkers/isolation/levels.ts';
 import { pipelineSettings } from '../config/index.ts';
+import { standInsSchema } from '../stand-ins/definition.ts';
 import type { Workload } from '../workloads/index.ts';
 import type { TargetDefinition } from './definition.ts';
 import type { Known } from './known.ts';
@@ -21,6 +23,7 @@ const coreFields = {
   files: z.array(text).optional(),
   project: z.looseObject({ files: z.array(text), variablesOf: fn }, 'expected what compose() returns').optional(),
   services: fn.optional(),
+  standIns: standInsSchema.optional(),
   options: z
     .record(
       z.string(),
@@ -114,6 +117,7 @@ function unknownRoleIn({
   nodes,
   calls = {},
   ports = {},
+  standIns = {},
   ready: readiness,
   clientRole,
   replicaRole,
@@ -122,7 +126,12 @@ function unknownRoleIn({
   if (several && clientRole === undefined) return 'clientRole is missing: which role do clients call?';
   if (typeof nodes === 'function') return undefined;
   const called =
-    typeof calls === 'function' ? [] : Object.entries(calls).flatMap(([caller, callees]) => [caller, ...callees]);
+    typeof calls === 'function'
+      ? []
+      : Object.entries(calls).flatMap(([caller, callees]) => [
+          caller,
+          ...callees.filter((callee) => !Object.hasOwn(standIns, callee)),
+        ]);
   const unknown = [
     ...(clientRole === undefined ? [] : [clientRole]),
     ...(replicaRole === undefined ? [] : [replicaRole]),

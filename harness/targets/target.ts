@@ -11,6 +11,7 @@ import type { NodeFaultSwitch } from '../../nemesis/index.ts';
 import type { Classify, HeaderNames } from '../../proxy/index.ts';
 import type { ClientProperties } from '../client/index.ts';
 import type { PipelineSetting } from '../config/index.ts';
+import type { StandIn } from '../stand-ins/definition.ts';
 import type { Ports } from './ports.ts';
 import type { Services } from './services.ts';
 
@@ -31,7 +32,10 @@ export interface Placement {
   readonly nodeExecutable: string;
   /** Path of one of the target's `files` on the machine where the node runs. */
   pathOf(file: string): string;
-  /** Names and URLs of the nodes of `role`, without this node itself. The URLs are valid only for this node. */
+  /**
+   * Names and URLs of the nodes of `role`, without this node itself. The URLs are valid only for this node. A stand-in
+   * counts as a role with one node.
+   */
   peers(role: string): ReadonlyMap<string, string>;
 }
 
@@ -137,6 +141,8 @@ export interface Target extends ClientProperties {
   readonly project?: ComposeProject;
   /** What the compose file says of the life of its services, under all options of the target. `compose()` sets it. */
   services?(options: NonNullable<DeploymentOptions['targetOptions']>): Services;
+  /** Small servers in place of outside services, by host name: `{ 'pay.example': standIn({ routes }) }`. */
+  readonly standIns?: Readonly<Record<string, StandIn>>;
   /** Options that only this target has. */
   readonly options?: Readonly<Record<string, TargetOption>>;
   /**

@@ -13,7 +13,7 @@ import { cutLinks } from '../link-cut.ts';
 import type { Nemesis, NemesisContext, PlannedFault } from '../nemesis.ts';
 import { millisecondsOf, readOptions } from '../options.ts';
 import { cutPackets } from '../packet-cut.ts';
-import { areClients, callersNamed, linkNameOf } from '../select-links.ts';
+import { callersNamed, isInHarness, linkNameOf } from '../select-links.ts';
 import { chooseNodes, targetOptions } from '../targets.ts';
 
 const label = 'partitioned';
@@ -137,8 +137,8 @@ function networkFor(
   { by, mode, kind, from, to }: Options,
   { driver, target }: NemesisContext,
 ): NodeNetwork | undefined {
-  // Clients are no nodes, so no packet filter can tell them from the probes of the harness.
-  if (by === 'auto' && kind === 'edge' && (areClients(from, target) || areClients(to, target))) return undefined;
+  // Clients and stand-ins are no nodes, so no packet filter can tell them from the probes of the harness.
+  if (by === 'auto' && kind === 'edge' && (isInHarness(from, target) || isInHarness(to, target))) return undefined;
   switch (by) {
     case 'proxies':
       return undefined;

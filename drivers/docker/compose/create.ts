@@ -1,6 +1,8 @@
 /** From the user's files to containers that are created, but don't run yet. */
+
 import { once } from 'node:events';
 import { connect } from 'node:net';
+import type { Outside } from '../../../core/contracts/outside.ts';
 import type { ComposeProject } from '../../../core/contracts/project.ts';
 import { withDeadline, within } from '../../../core/util/deadline.ts';
 import { defined } from '../../../core/util/defined.ts';
@@ -8,6 +10,7 @@ import { InfrastructureError } from '../../../core/util/infrastructure-error.ts'
 import type { Engine } from '../engine.ts';
 import { ensureRelayImage } from '../image.ts';
 import { labelsOf, nameOf } from '../labels.ts';
+import { withAuthority } from './authority.ts';
 import { type ComposeSettings, lastLines, runCompose } from './command.ts';
 import { withCopies } from './copies.ts';
 import { type HeldNode, withHolders } from './holders.ts';
@@ -20,6 +23,7 @@ export interface Creation {
   readonly project: ComposeProject;
   /** The nodes that the target expects. */
   readonly nodes: readonly string[];
+  readonly outside: Outside | undefined;
   readonly base: string | undefined;
   readonly runsDirectory: string;
   readonly note: (text: string) => void;
@@ -34,13 +38,18 @@ export interface CreatedProject {
 const copyWithinMs = 600_000;
 
 export async function createProject(creation: Creation): Promise<CreatedProject> {
-  const { engine, settings, project, note, signal } = creation;
+  const { engine, settings, project, outside, note, signal } = creation;
   const { runId } = settings;
   const labels = labelsOf(runId);
   const given = await readModel(creation);
   const own = isolate(given, { name: nameOf(runId, 'project'), labels, without: project.without });
   const hold = (model: Model, image: string): CreatedProject =>
-    withHolders(model, { image, labels, outside: project.outside, usualName: given.name });
+    withHolders(model, {
+      image,
+      labels,
+      outside: [...project.outside, ...(outside?.standIns ?? [])],
+      usualName: given.name,
+    });
   // What can be refused is, before anything takes time.
   const { nodes } = hold(own, '');
   refuseOtherNodes([...nodes.keys()], creation.nodes);
@@ -58,7 +67,9 @@ export async function createProject(creation: Creation): Promise<CreatedProject>
   const copied = await within(copyWithinMs, copying);
   for (const volume of emptiedVolumes(given)) note(`the external volume ${volume} is replaced by an empty one`);
   await build(copied, creation);
-  const created = hold(copied, image);
+  const held = hold(copied, image);
+  const created =
+    outside === undefined ? held : { ...held, model: withAuthority(held.model, held.nodes, outside, labels) };
   const { failed, all } = await runCompose(settings, ['create'], signal, created.model);
   signal.throwIfAborted();
   if (!failed) return created;

@@ -2,6 +2,7 @@
  * Runs a compose project through the user's own `docker compose`. It needs the engine's socket and nothing else: all
  * connections reach the harness through relays.
  */
+
 import path from 'node:path';
 import type Docker from 'dockerode';
 import type { NodeExit, NodeNetwork, NodeStatus } from '../../../core/contracts/driver.ts';
@@ -16,10 +17,11 @@ import { collectLog } from '../evidence.ts';
 import { NodeContainers } from '../node-containers.ts';
 import { execRelay, placeOf } from '../relay-stream.ts';
 import { removeProject, removeRun } from '../removal.ts';
+import { writeAuthority } from './authority.ts';
 import { type ComposeSettings, requireCompose, runCompose } from './command.ts';
 import { type CreatedProject, createProject } from './create.ts';
 import { explainFailedStart } from './failed-start.ts';
-import { holderOf } from './holders.ts';
+import { holderOf, nameServer } from './holders.ts';
 
 export interface ComposeDriverOptions {
   readonly project: ComposeProject;
@@ -61,7 +63,8 @@ export class ComposeDriver implements ProjectDriver {
     return this.#relays?.network;
   }
 
-  async createProject({ nodes, variables, signal, arrive }: ProjectStart): Promise<ReadonlyMap<string, RelayedNode>> {
+  async createProject(start: ProjectStart): Promise<ReadonlyMap<string, RelayedNode>> {
+    const { nodes, variables, signal, arrive, outside } = start;
     const { project, journal } = this.#options;
     const { runId } = journal;
     const [engine] = await Promise.all([connectEngine(), requireCompose()]);
@@ -69,12 +72,16 @@ export class ComposeDriver implements ProjectDriver {
     journal.append({ entry: 'made', driver: this.name, thing: { runId, engine: address, holds: 'project' } });
     this.#engine = engine;
     const settings = { address, directory: path.dirname(project.files[0] ?? '.'), variables, runId };
-    const relays = new Relays({ arrive, lost: (reason) => this.#watched.lose(reason, '') });
+    const relays = new Relays({
+      arrive,
+      onUnknownName: outside?.onUnknownName,
+      lost: (reason) => this.#watched.lose(reason, ''),
+    });
     this.#relays = relays;
     try {
-      const created = await createProject({ ...this.#options, engine, settings, nodes, signal });
+      const created = await createProject({ ...this.#options, engine, settings, nodes, outside, signal });
       this.#created = { ...created, settings };
-      return await within(engineWorksMs, this.#connect(engine.docker, created, relays));
+      return await within(engineWorksMs, this.#connect(engine.docker, created, relays, start));
     } catch (error) {
       signal.throwIfAborted();
       throw explainEngineError(error, 'the project could not be created', address);
@@ -176,8 +183,14 @@ export class ComposeDriver implements ProjectDriver {
   }
 
   /** Starts the holders and their relays. */
-  async #connect(docker: Docker, { model, nodes }: CreatedProject, relays: Relays): Promise<Map<string, RelayedNode>> {
+  async #connect(
+    docker: Docker,
+    { model, nodes }: CreatedProject,
+    relays: Relays,
+    start: ProjectStart,
+  ): Promise<Map<string, RelayedNode>> {
     const { outside } = this.#options.project;
+    const standIns = start.outside?.standIns ?? [];
     const label = [`com.docker.compose.project=${model.name}`];
     const listed = await docker.listContainers({ all: true, filters: { label } });
     const infoOf = (service: string): Docker.ContainerInfo => {
@@ -188,11 +201,12 @@ export class ComposeDriver implements ProjectDriver {
     for (const node of nodes.keys()) this.#containers.set(node, docker.getContainer(infoOf(node).Id));
     const owners = [...nodes].flatMap(([node, { owner }]) => (owner === node ? [node] : []));
     const started = await Promise.allSettled(
-      [...owners, ...outside].map(async (owner) => {
+      [...owners, ...outside, ...standIns].map(async (owner) => {
         const holder = docker.getContainer(infoOf(holderOf(owner)).Id);
         await holder.start();
+        if (owner === standIns[0]) await writeAuthority(holder, start.ca ?? '');
         const place = placeOf(await holder.inspect());
-        const settings = { acceptsAll: !nodes.has(owner), confinedWithout: place.hosts };
+        const settings = { acceptsAll: !nodes.has(owner), confinedWithout: place.hosts, nameServer };
         await relays.add(owner, place, await execRelay(holder));
         await relays.intercept(owner, settings);
       }),

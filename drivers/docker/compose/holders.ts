@@ -8,6 +8,7 @@ import { type Model, mapValues, omit, type Service } from './model.ts';
 export interface HolderOptions {
   readonly image: string;
   readonly labels: Readonly<Record<string, string>>;
+  /** Hosts that the harness serves: stand-ins, and those that it passes calls on to. */
   readonly outside: readonly string[];
   /** The name of the user's own project, which is part of the names of its containers. */
   readonly usualName: string;
@@ -21,6 +22,9 @@ export interface HeldNode {
 }
 
 export const holderOf = (node: string): string => `${node}.holder`;
+
+/** The engine passes on the names that it doesn't know to this address, where the relay refuses them. */
+export const nameServer = '127.0.0.254';
 
 const ofNetwork = ['hostname', 'domainname', 'dns_search', 'dns_opt', 'mac_address'];
 const replaced = ['networks', 'dns', 'extra_hosts', 'ports', 'expose', 'links', 'container_name', 'build', 'scale'];
@@ -85,6 +89,8 @@ function heldPart(service: Service, nodesOf: (name: string) => readonly string[]
 function holderFor(service: Service, aliases: readonly string[], { image, labels, outside }: HolderOptions): Service {
   const { networks = {}, sysctls = {}, extra_hosts: hosts = [] } = service;
   return {
+    // With the search domains of the machine, each unknown name would be reported in several forms.
+    dns_search: ['.'],
     ...Object.fromEntries(ofNetwork.flatMap((key) => (key in service ? [[key, service[key]]] : []))),
     image,
     labels,
@@ -93,8 +99,7 @@ function holderFor(service: Service, aliases: readonly string[], { image, labels
     cap_add: ['NET_ADMIN'],
     stop_signal: 'SIGKILL',
     sysctls: sysctlsOf(sysctls, true),
-    // Nothing answers there, so the engine's name server fails at once for other names, and tells no one of them.
-    dns: ['127.0.0.254'],
+    dns: [nameServer],
     // An entry would hide the holder of a host outside.
     extra_hosts: Array.isArray(hosts)
       ? hosts.filter((entry) => !outside.includes(entry.split(/[=:]/)[0] ?? ''))

@@ -18,6 +18,7 @@ const serviceSchema = z.looseObject({
   extra_hosts: z.union([z.array(z.string()), z.record(z.string(), z.unknown())]).optional(),
   sysctls: z.record(z.string(), z.unknown()).optional(),
   labels: z.record(z.string(), z.string()).optional(),
+  environment: z.record(z.string(), z.string().nullable()).optional(),
   ports: z
     .array(z.looseObject({ target: z.int(), published: z.coerce.string().optional(), protocol: z.string().optional() }))
     .optional(),

@@ -2,16 +2,18 @@
  * The relay: it runs in the network of one node, takes the connections that arrive there, and carries them to the
  * harness and back over its standard input and output. When its input ends, it removes its rules.
  */
+
 import { execFile, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
 import { existsSync, readFileSync } from 'node:fs';
 import { connect, createServer, type Socket } from 'node:net';
 import { networkInterfaces } from 'node:os';
 import { messageOf } from '../../../core/util/message-of.ts';
+import { serveNames } from '../../networks/name-server.ts';
 import { splice } from '../splice.ts';
 import { Tunnel } from '../tunnel.ts';
 import type { TunnelSocket } from '../tunnel-socket.ts';
-import type { Call, Question, RelaySettings } from '../wishes.ts';
+import type { Call, Question, RelaySettings, UnknownName } from '../wishes.ts';
 import { confinement, decode, encodedNet, noRules, relayPort, relayRules } from './rules.ts';
 
 const interfaces = Object.values(networkInterfaces())
@@ -60,7 +62,10 @@ async function answer(question: Question): Promise<string> {
   return run(['nft', '-f', '-'], question.script);
 }
 
-async function intercept({ acceptsAll, confinedWithout }: RelaySettings): Promise<string> {
+async function intercept({ acceptsAll, confinedWithout, nameServer }: RelaySettings): Promise<string> {
+  // If the port can't be bound, look-ups fail just as fast. Only their names are not reported.
+  if (nameServer !== undefined)
+    await serveNames({ host: nameServer, namesFor: () => undefined, onUnknown }).catch(() => undefined);
   const server = createServer({ allowHalfOpen: true, noDelay: true }, arrive);
   await once(server.listen({ port: relayPort, host: '0.0.0.0', backlog: 4096 }), 'listening');
   await run(['ip', 'route', 'replace', 'local', encodedNet, 'dev', 'lo']);
@@ -68,6 +73,16 @@ async function intercept({ acceptsAll, confinedWithout }: RelaySettings): Promis
   const networks = interfaces.flatMap(({ cidr }) => cidr ?? []);
   const confined = confinedWithout === undefined ? '' : confinement(networks, confinedWithout);
   return run(['nft', '-f', '-'], relayRules(own, acceptsAll) + confined);
+}
+
+function onUnknown(_caller: string, name: string): void {
+  const report: UnknownName = { does: 'report-name', name };
+  tunnel
+    .socket()
+    .open(report)
+    .on('error', () => undefined)
+    .resume()
+    .end();
 }
 
 /** Also those of a relay that was killed in this network. */

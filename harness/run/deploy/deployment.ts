@@ -93,7 +93,7 @@ export async function deploy(options: DeployOptions): Promise<Deployment> {
       return new Map(present().map((node) => [node.name, urlOf(node)]));
     },
     clientUrls,
-    standIns: { names: [], calls: [], mistakes: [], pendingWork: () => undefined },
+    standIns: site.standIns ?? { names: [], calls: [], mistakes: [], pendingWork: () => undefined },
     async redirects() {
       ofSite ??= site.redirects?.();
       return new Map([...((await ofSite) ?? []), ...redirectsOf(urls, clientUrls, hostOf)]);

@@ -44,6 +44,8 @@ export async function deploy(run: Run): Promise<Deployment> {
     sleep: clock.sleep,
     note: observer.note,
     remark,
+    doubt: run.doubt,
+    keepEvidence: (write) => run.evidence.keep(write),
     atEnd: run.atEnd,
   });
   const seeNodes = (): void => {

@@ -26,5 +26,9 @@ export interface DeployOptions {
   readonly note: (message: string) => void;
   /** A note that the verdict repeats. */
   readonly remark: (text: string) => void;
-  readonly atEnd: (stop: () => void) => void;
+  /** A remark that keeps the run from being valid. */
+  readonly doubt: (text: string) => void;
+  /** Ends the run if `write` throws. */
+  readonly keepEvidence: (write: () => void) => void;
+  readonly atEnd: (stop: () => void | Promise<void>) => void;
 }

@@ -1,11 +1,13 @@
 /** Leads what nodes send each other through proxies, and tells each node how it reaches the others. */
 
+import type { StandInRoute } from '../../../core/contracts/driver.ts';
 import { defined } from '../../../core/util/defined.ts';
 import { httpUrl } from '../../../core/util/http-url.ts';
 import type { NatRedirects, NodeAddress, NodePlace, ProxyRoute, RunDriver } from '../../../drivers/index.ts';
 import { type LinkProtocol, type ProxyPlane, takeOver } from '../../../proxy/index.ts';
 import { type Port, portsByName, type Target, type TargetNode } from '../../targets/index.ts';
 import type { DeployOptions } from './options.ts';
+import type { LinkedStandIns } from './stand-ins.ts';
 import type { IdentityOf } from './tls.ts';
 
 export interface Peers {
@@ -24,11 +26,31 @@ export interface PeersOptions extends Pick<DeployOptions, 'note' | 'remark'> {
   readonly identityOf: IdentityOf;
 }
 
+/** Do nodes find the stand-ins under their outside names? That needs networks of their own. */
+export const resolvesOutsideNames = ({ addresses }: RunDriver): boolean => addresses?.redirect !== undefined;
+
+/** Every node may call every stand-in. Among its peers, a stand-in is a role with one node. */
+export async function openPeers(options: PeersOptions, standIns: LinkedStandIns): Promise<Peers> {
+  const { driver, nodes } = options;
+  const urls = new Map<string, ReadonlyMap<string, string>>();
+  const routes: StandInRoute[] = [];
+  for (const { name: from } of nodes) {
+    for (const to of standIns.names) {
+      const listener = await standIns.linkTo(to, from).listen({ host: driver.listenHost(from) });
+      const url = resolvesOutsideNames(driver) ? `http://${to}` : await driver.urlFrom(from, listener, to);
+      urls.set(`${from} ${to}`, new Map([[to, url]]));
+      routes.push({ from, to, proxyPort: listener.port });
+    }
+  }
+  const peers = await (driver.addresses === undefined ? peersByCaller(options) : peersByName(options, routes));
+  return { ...peers, of: (caller, role) => urls.get(`${caller} ${role}`) ?? peers.of(caller, role) };
+}
+
 /**
  * Each caller is told the addresses of proxies of its own. There are proxies only between the roles that call each
  * other.
  */
-export async function peersByCaller({ target, driver, plane, nodes, places }: PeersOptions): Promise<Peers> {
+async function peersByCaller({ target, driver, plane, nodes, places }: PeersOptions): Promise<Peers> {
   const urls = new Map<string, Map<string, string>>();
   for (const node of nodes) {
     for (const role of target.calls(node.role)) {
@@ -54,7 +76,7 @@ const unlistedPassBy =
   "calls to ports that the compose file doesn't list pass no proxy, so faults of links miss them: this kernel's nftables lack `socket` or `dup`. List those ports under `expose`";
 
 /** Each node has one address. The harness leads each caller of it through the proxy between the two. */
-export async function peersByName(options: PeersOptions): Promise<Peers> {
+async function peersByName(options: PeersOptions, toStandIns: readonly StandInRoute[]): Promise<Peers> {
   const { target, driver, plane, nodes, places } = options;
   const { addresses } = driver;
   if (addresses === undefined) throw new Error(`nodes of the driver ${driver.name} have no addresses of their own`);
@@ -70,7 +92,7 @@ export async function peersByName(options: PeersOptions): Promise<Peers> {
     // Packet rules leave alone what a node sends to itself.
     callsItself: addresses.redirect === undefined,
   });
-  if (addresses.redirect !== undefined) await addresses.redirect(routes);
+  if (addresses.redirect !== undefined) await addresses.redirect(routes, toStandIns);
   else {
     for (const { name } of nodes) {
       for (const port of Object.values(placeOf(name, places).ports ?? {}))

@@ -1,8 +1,10 @@
 /** The nodes of a run where a driver has placed or found them. */
+
 import type { Callee } from '../../../core/contracts/links.ts';
 import type { NodeAddress } from '../../../drivers/index.ts';
 import type { Redirects } from '../../client/index.ts';
 import type { TargetNode } from '../../targets/index.ts';
+import type { LinkedStandIns } from './stand-ins.ts';
 import type { IdentityOf } from './tls.ts';
 
 /** The address of a node that serves no port. No program listens there. */
@@ -18,6 +20,8 @@ export interface Site {
   /** The address at which the harness reaches each node. */
   readonly addresses: ReadonlyMap<string, NodeAddress>;
   readonly identityOf: IdentityOf;
+  /** Absent: the nodes ran already. */
+  readonly standIns?: LinkedStandIns;
   start(awaitReady: AwaitReady): Promise<void>;
   /** How proxies reach the main port of a node. Absent: at its address. */
   calleeOf?(node: string): Callee;

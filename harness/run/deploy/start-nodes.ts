@@ -1,23 +1,22 @@
 /** Starts the nodes of a target. What they send each other passes through proxies. */
-import { statSync } from 'node:fs';
+
+import { statSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
+import { type Outside, trusting } from '../../../core/contracts/outside.ts';
 import { defined } from '../../../core/util/defined.ts';
 import { InfrastructureError } from '../../../core/util/infrastructure-error.ts';
 import type { NodePlace, NodeSpec, Preparation, RunDriver } from '../../../drivers/index.ts';
-import type { LinkProtocol, ProxyPlane } from '../../../proxy/index.ts';
 import { type DeploymentOptions, portNumbers, type Target, type TargetNode } from '../../targets/index.ts';
-import { type Peers, peersByCaller, peersByName } from './peers.ts';
+import { runFiles } from '../stored/files.ts';
+import type { DeployOptions } from './options.ts';
+import { openPeers, type Peers, resolvesOutsideNames } from './peers.ts';
 import { publishPorts } from './published-ports.ts';
 import type { Site } from './site.ts';
-import { type SpecOf, type Starting, startAll, startInOrder, startNode } from './start-in-order.ts';
-import { certificateFor, commandToInstall, identities, tlsFilesIn } from './tls.ts';
+import { deployStandIns, outsideOf } from './stand-ins.ts';
+import { type SpecOf, startAll, startInOrder, startNode } from './start-in-order.ts';
+import { asksForCertificate, certificateFor, commandToInstall, identities, tlsFilesIn } from './tls.ts';
 
-export interface StartOptions extends Starting {
-  readonly plane: ProxyPlane;
-  readonly protocols: readonly LinkProtocol[];
-  readonly note: (message: string) => void;
-  readonly remark: (text: string) => void;
-}
+type StartOptions = DeployOptions & { readonly driver: RunDriver };
 
 export interface PreparedNodes extends Site {
   /** See `NodePlacement`. */
@@ -37,6 +36,7 @@ export async function prepareNodes(options: StartOptions, nodes: readonly Target
   refuseMissingFiles(target);
   refuseSharedAddresses(target, driver);
   const services = servicesOf(options);
+  const outside = outsideOf(options);
   const places = await driver.prepare({
     nodes: nodes.map((node) => {
       const ports = portNumbers(target.ports?.[node.role]);
@@ -44,19 +44,29 @@ export async function prepareNodes(options: StartOptions, nodes: readonly Target
     }),
     files: target.files,
     asOrdinaryUser: target.ports !== undefined,
+    outside,
     ...defined({ services }),
   });
-  const certificate = await certificateFor(target, driver, nodes, places);
+  const servesHttps = outside.standIns.length > 0 && resolvesOutsideNames(driver);
+  const installs = asksForCertificate(target) || (servesHttps && driver.sharesFiles !== true);
+  const certificate = installs || servesHttps ? await certificateFor(target, driver, nodes, places) : undefined;
+  const sharedCa = path.resolve(options.runDirectory, runFiles.ca);
+  if (certificate !== undefined && !installs) writeFileSync(sharedCa, certificate.ca);
   const identityOf = identities(certificate);
   const placed = { ...options, nodes, places, identityOf };
   // First, so that no proxy takes one of their numbers by chance.
   if (services !== undefined) await publishPorts(services.hosts, placed);
-  const peers = await (driver.addresses === undefined ? peersByCaller : peersByName)(placed);
-  const specOf = commandsIn(places, peers, options, certificate !== undefined);
+  const calleeOf = ({ name, role }: TargetNode) =>
+    services !== undefined && target.ports?.[role] === undefined ? undefined : places.get(name)?.reachedAt;
+  const standIns = await deployStandIns(options, { nodes, certificate, identityOf, calleeOf });
+  const peers = await openPeers(placed, standIns);
+  const asGiven = commandsIn(places, peers, options, installs);
+  const specOf = servesHttps ? trustingStandIns(asGiven, sharedCa, outside) : asGiven;
+  if (!servesHttps) refuseUncalledStandIns(options, nodes, specOf);
   const giveCertificate = async (node: TargetNode): Promise<void> => {
-    if (certificate === undefined) return;
+    if (certificate === undefined || !installs) return;
     if (driver.run === undefined) throw new Error(`the driver ${driver.name} can't give nodes a certificate`);
-    await driver.run(specOf(node, (placement) => commandToInstall(certificate, placement)) as NodeSpec);
+    await driver.run(asGiven(node, (placement) => commandToInstall(certificate, placement)) as NodeSpec);
   };
   /** The versions of nodes that were upgraded. */
   const versions = new Map<string, string>();
@@ -68,6 +78,7 @@ export async function prepareNodes(options: StartOptions, nodes: readonly Target
   return {
     addresses: new Map([...places].map(([node, { reachedAt }]) => [node, reachedAt])),
     identityOf,
+    standIns,
     async start(awaitReady) {
       await startAll(nodes, giveCertificate);
       await startInOrder(options, nodes, specOf, awaitReady);
@@ -116,6 +127,42 @@ function refuseSharedAddresses({ name, ports }: Target, { name: driver, givesAdd
     `the target ${name} names its \`ports\`, so each node needs an address of its own, which the driver ${driver} can't give here`,
     driver === 'docker' ? 'leave out --network shared' : '--driver local or docker',
   );
+}
+
+/** In the machine's own network, a node that isn't told the URL of a stand-in would call the real service. */
+function refuseUncalledStandIns(
+  { target, deployment }: StartOptions,
+  nodes: readonly TargetNode[],
+  specOf: SpecOf,
+): void {
+  const uncalled = new Set(Object.keys(target.standIns ?? {}));
+  if (uncalled.size === 0) return;
+  for (const node of nodes) {
+    specOf(node, (placement) => {
+      const peers = (role: string): ReadonlyMap<string, string> => {
+        uncalled.delete(role);
+        return placement.peers(role);
+      };
+      target.prepare?.(node, { ...placement, peers }, deployment);
+      return target.start(node, { ...placement, peers }, deployment);
+    });
+  }
+  const [name] = uncalled;
+  if (name === undefined) return;
+  throw new InfrastructureError(
+    'deploy',
+    `no node would reach the stand-in ${name}: without networks of their own, that name leads nodes to the real host`,
+    `--network own; or give a node its URL in \`start\`: placement.peers('${name}').get('${name}')`,
+  );
+}
+
+function trustingStandIns(specOf: SpecOf, sharedCa: string, { onOwnTrust }: Outside): SpecOf {
+  return (node, command) =>
+    specOf(node, (placement) => {
+      const given = command(placement);
+      const onOwn = (variable: string): void => onOwnTrust(node.name, variable);
+      return given && { ...given, env: trusting(placement.tls?.ca ?? sharedCa, given.env, onOwn) };
+    });
 }
 
 /** Tells commands of nodes where they run. */

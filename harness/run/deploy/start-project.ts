@@ -1,14 +1,17 @@
 /** Lets compose start the nodes. Links appear when they are used, on whatever port. */
+
 import type { NodeAddress } from '../../../core/contracts/driver.ts';
-import type { Arrival } from '../../../core/contracts/links.ts';
+import type { Arrival, Callee } from '../../../core/contracts/links.ts';
 import type { ProjectDriver, RelayedNode } from '../../../core/contracts/project.ts';
 import { InfrastructureError } from '../../../core/util/infrastructure-error.ts';
 import { messageOf } from '../../../core/util/message-of.ts';
+import { issueCertificate } from '../../../proxy/index.ts';
 import { optionValuesOf, type Port, portsByName, type TargetNode } from '../../targets/index.ts';
 import { clientCaller } from './client-links.ts';
 import type { DeployOptions } from './options.ts';
 import { type LinkTo, relayedLinks } from './relayed-links.ts';
 import { nowhere, type Site } from './site.ts';
+import { deployStandIns, outsideOf } from './stand-ins.ts';
 import { identities } from './tls.ts';
 
 /** Containers know the engine's machine by this name. */
@@ -23,12 +26,27 @@ export async function startProject(options: Options, nodes: readonly TargetNode[
   const declared = (node: string): readonly Port[] =>
     Object.values(portsByName(target.ports?.[roles.get(node) ?? ''] ?? {}));
   const linkTo = relayedLinks(options, nodes, identityOf);
+  const outside = outsideOf(options);
+  const certificate = outside.standIns.length === 0 ? undefined : await issueCertificate(outside.standIns);
+  const calleeOf = ({ name }: TargetNode): Callee | undefined => {
+    const port = mainPort(name);
+    return port === undefined ? undefined : relayed.get(name)?.calleeAt(port);
+  };
+  const standIns = await deployStandIns(options, { nodes, certificate, identityOf, calleeOf });
   const arrive = ({ from = clientCaller, to, callee, caller }: Arrival): void => {
-    const outside = { host: to === thisMachine ? '127.0.0.1' : to, port: callee.port };
-    linkTo(from, to, roles.has(to) ? callee : outside).admit(caller);
+    const real = { host: to === thisMachine ? '127.0.0.1' : to, port: callee.port };
+    if (standIns.names.includes(to)) standIns.linkTo(to, from).admit(caller);
+    else linkTo(from, to, roles.has(to) ? callee : real).admit(caller);
   };
   const variables = target.project?.variablesOf(optionValuesOf(target, options.deployment.targetOptions)) ?? {};
-  const relayed = await driver.createProject({ nodes: [...roles.keys()], variables, signal, arrive });
+  const relayed = await driver.createProject({
+    nodes: [...roles.keys()],
+    variables,
+    signal,
+    outside,
+    ca: certificate?.ca,
+    arrive,
+  });
   const mainPort = (node: string): number | undefined => declared(node)[0]?.port ?? relayed.get(node)?.exposed[0];
   const addresses = new Map<string, NodeAddress>();
   for (const { name } of nodes) {
@@ -39,6 +57,7 @@ export async function startProject(options: Options, nodes: readonly TargetNode[
   return {
     addresses,
     identityOf,
+    standIns,
     async start() {
       await driver.up(signal, options.healthyMs);
     },

@@ -44,16 +44,19 @@ function load({ key, cert }: { readonly key: string; readonly cert: string }): T
   }
 }
 
-/** `undefined` if no port asks for it. It is valid for every name and address of every node. */
-export async function certificateFor(
-  { ports = {} }: Target,
+export function asksForCertificate({ ports = {} }: Target): boolean {
+  return Object.values(ports).some((ofRole) => Object.values(portsByName(ofRole)).some(({ tls }) => tls === 'run'));
+}
+
+/** It is valid for every name and address of every node, and for the stand-ins. */
+export function certificateFor(
+  { standIns = {} }: Target,
   { addresses }: RunDriver,
   nodes: readonly TargetNode[],
   places: ReadonlyMap<string, NodePlace>,
-): Promise<RunCertificate | undefined> {
-  const all = Object.values(ports).flatMap((ofRole) => Object.values(portsByName(ofRole)));
-  if (!all.some(({ tls }) => tls === 'run')) return undefined;
+): Promise<RunCertificate> {
   return issueCertificate([
+    ...Object.keys(standIns),
     'localhost',
     '127.0.0.1',
     ...nodes.flatMap(({ name, role }) => [name, role, addresses?.nameOf(name) ?? name]),

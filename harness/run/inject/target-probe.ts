@@ -26,6 +26,7 @@ export function probeOf({ target, deployment, leaseMs, healthyMs, faultKey, cali
     replicas: deployment.replicas,
     nodes: deployment.nodes.map((node) => node.name),
     nodesOfRole: (role) => deployment.nodes.filter((node) => node.role === role).map((node) => node.name),
+    standIns: Object.keys(target.standIns ?? {}),
     definition: target,
     addresses: deployment.addresses,
     ports: portsOf(target),

@@ -1,4 +1,5 @@
 /** Looks up everything that a configuration names, and checks that it works together, before anything is deployed. */
+
 import type { SchedulePlan } from '../../../nemesis/index.ts';
 import { callsFor, missingLibraries } from '../../client/index.ts';
 import { type ResolvedConfig, UsageError } from '../../config/index.ts';
@@ -10,6 +11,7 @@ import { controlBugOf } from './control-bug.ts';
 import { partsToBreak } from './parts-to-break.ts';
 import type { PreparedRun } from './prepared-run.ts';
 import { scheduled } from './schedule.ts';
+import { refuseUnreachableStandIns } from './stand-ins.ts';
 
 export type { PreparedRun } from './prepared-run.ts';
 
@@ -22,6 +24,7 @@ export async function prepare(config: ResolvedConfig, packaged: Registry, given?
   const target = await findTarget(config.target, registry);
   refuseUnknownClientRole(target, config);
   refuseServiceNamedClient(target, config);
+  refuseUnreachableStandIns(target, config);
   const workload = workloadFor(target, config.workload, registry);
   await refuseWithoutLibraries(target);
   const plan = scheduled(config, target, registry, given);

@@ -42,18 +42,23 @@ const choiceOption = 'targets';
 
 function refuseUnknownNodes(faults: readonly PlannedFault[], target: Target, config: ResolvedConfig): void {
   const nodes = target.nodes(config);
+  const standIns = Object.keys(target.standIns ?? {});
   const known = new Set(nodes.flatMap(({ name, role }) => [name, role]));
   for (const { nemesis, options } of faults) {
     for (const option of [...nodeOptions, choiceOption]) {
       const name = options[option];
       if (typeof name !== 'string' || name === '' || known.has(name)) continue;
-      if ((option === 'from' || option === 'to') && name === clients) continue;
+      const isLinkEnd = option === 'from' || option === 'to';
+      if (isLinkEnd && (name === clients || standIns.includes(name))) continue;
       if (option === choiceOption && nodeChoices.some((choice) => choice === name)) continue;
       const roles = [...new Set(nodes.map(({ role }) => role))];
       throw new UsageError({
         code: 'unknown-name',
         happened: `${nemesis}:${option} is ${name}, and ${target.name} has no such node or role`,
         expected: `${option === choiceOption ? `${nodeChoices.join(', ')}, ` : ''}a role (${roles.join(', ')}) or a node (${nodes[0]?.name ?? 'none'}, …)`,
+        ...(standIns.length === 0
+          ? {}
+          : { advice: `only faults of links can aim at a stand-in: ${standIns.map((one) => `to=${one}`).join(', ')}` }),
       });
     }
   }

@@ -72,8 +72,15 @@ function waitUntilQuiet(run: Run, deployment: Deployment, allNodesUp: boolean): 
   const timeoutMs = pendingWorkTimeoutMs + readingShare * config.timeMs;
   if (allNodesUp) run.enter('quiesce');
   return awaitQuiet({
-    pendingWork: () =>
-      withDeadline(uninterrupted, timeoutMs, (deadline) => target.unrest(deployment.addresses, deadline)),
+    async pendingWork() {
+      // Before and after: a webhook that arrives meanwhile begins work, and work that ends may leave a webhook.
+      const before = deployment.standIns.pendingWork();
+      const ofTarget = await withDeadline(uninterrupted, timeoutMs, (deadline) =>
+        target.unrest(deployment.addresses, deadline),
+      );
+      const ofStandIns = deployment.standIns.pendingWork() ?? before;
+      return ofTarget && ofStandIns ? `${ofTarget}; ${ofStandIns}` : (ofStandIns ?? ofTarget);
+    },
     now: clock.now,
     sleep: clock.sleep,
     patience: () => (signal.aborted || !allNodesUp ? limits.patienceWhenInterrupted : limits.patience),

@@ -9,6 +9,9 @@ export const runFiles = {
   traffic: 'traffic.jsonl',
   connections: 'connections.jsonl',
   signals: 'signals.jsonl',
+  standIns: 'stand-ins.jsonl',
+  /** The authority that nodes trust for the stand-ins. */
+  ca: 'ca.pem',
   /** Where in the logs a service with a restart policy may crash. */
   restarts: 'restarts.jsonl',
   /** What a client of the target's own printed. */

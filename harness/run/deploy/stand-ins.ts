@@ -1,0 +1,98 @@
+/** Starts the stand-ins of a target, and joins them to its nodes by links. */
+import path from 'node:path';
+import type { Callee } from '../../../core/contracts/links.ts';
+import type { Outside } from '../../../core/contracts/outside.ts';
+import type { StandIns } from '../../../core/contracts/stand-ins.ts';
+import { openJsonLines } from '../../../core/history/index.ts';
+import { defined } from '../../../core/util/defined.ts';
+import type { OpenLink, RunCertificate } from '../../../proxy/index.ts';
+import { isOutsideName, startStandIns, withoutCredentials } from '../../stand-ins/index.ts';
+import { mainPortOf, type TargetNode } from '../../targets/index.ts';
+import { runFiles } from '../stored/files.ts';
+import { clientLinkTo } from './client-links.ts';
+import type { DeployOptions } from './options.ts';
+import type { IdentityOf } from './tls.ts';
+
+/** Of mistakes, and of unknown names. Both may contain ids, so there can be thousands. */
+const remarksMax = 5;
+
+export interface LinkedStandIns extends StandIns {
+  /** One link carries all calls of a caller to a stand-in, on whatever port, with and without TLS. */
+  linkTo(standIn: string, caller: string): OpenLink;
+}
+
+interface Surroundings {
+  readonly nodes: readonly TargetNode[];
+  /** Absent: only HTTP. */
+  readonly certificate: RunCertificate | undefined;
+  readonly identityOf: IdentityOf;
+  /** The main port of a node. `undefined`: it has none. */
+  calleeOf(node: TargetNode): Callee | undefined;
+}
+
+export async function deployStandIns(options: DeployOptions, around: Surroundings): Promise<LinkedStandIns> {
+  const { target, plane, runDirectory, keepEvidence, now, atEnd } = options;
+  const identity = around.certificate && { key: around.certificate.key, cert: around.certificate.cert };
+  const file = target.standIns && openJsonLines(path.join(runDirectory, runFiles.standIns));
+  atEnd(() => file?.close());
+  const { addresses, ...standIns } = await startStandIns(target.standIns ?? {}, {
+    identity,
+    urlsOf: webhookLinks(options, around),
+    now,
+    onCall: (call) => keepEvidence(() => file?.append(withoutCredentials(call))),
+    onMistake: firstFew(options.doubt),
+    atEnd,
+  });
+  return {
+    ...standIns,
+    linkTo(to, from) {
+      const address = addresses.get(to);
+      if (address === undefined) throw new Error(`there is no stand-in ${to}`);
+      return plane.link({ from, to }, address, { tls: defined({ identity }) });
+    },
+  };
+}
+
+function webhookLinks({ target, plane, protocols }: DeployOptions, { nodes, identityOf, calleeOf }: Surroundings) {
+  const open = async (from: string, role: string): Promise<readonly string[]> => {
+    const urls: string[] = [];
+    for (const node of nodes.filter((one) => one.role === role)) {
+      const callee = calleeOf(node);
+      if (callee === undefined) throw new Error(`${role} has no known port; list it under \`expose\` of the service`);
+      const spoken = clientLinkTo(mainPortOf(target.ports?.[role]), protocols, identityOf);
+      urls.push((await plane.link({ from, to: node.name }, callee, spoken).listen()).url);
+    }
+    if (urls.length > 0) return urls;
+    throw new Error(`there is no role ${role}, only ${[...new Set(nodes.map((node) => node.role))].join(', ')}`);
+  };
+  const opened = new Map<string, Promise<readonly string[]>>();
+  return (from: string, role: string): Promise<readonly string[]> => {
+    const urls = opened.get(`${from} ${role}`) ?? open(from, role);
+    opened.set(`${from} ${role}`, urls);
+    return urls;
+  };
+}
+
+/** An unknown name doesn't keep a run from being valid: many programs look for updates, or send telemetry. */
+export function outsideOf({ target, remark }: Pick<DeployOptions, 'target' | 'remark'>): Outside {
+  const remarkOnName = firstFew(remark);
+  return {
+    standIns: Object.keys(target.standIns ?? {}),
+    onUnknownName(node, name) {
+      const line = `standIns: { '${name}': standIn({ routes: { 'POST /*': (_request, { id }) => Response.json({ id }) } }) }`;
+      const advice = isOutsideName(name) ? `; if it is an outside service, add to the target: ${line}` : '';
+      remarkOnName(`${node} can't find the host ${name}: no node or stand-in has that name${advice}`);
+    },
+    onOwnTrust: (node, variable) =>
+      remark(`${node} sets ${variable} itself, so it may not trust the stand-ins; unset it, or call them by http://`),
+  };
+}
+
+function firstFew(say: (text: string) => void): (text: string) => void {
+  const said = new Set<string>();
+  return (text) => {
+    if (said.has(text) || said.size === remarksMax) return;
+    said.add(text);
+    say(text);
+  };
+}

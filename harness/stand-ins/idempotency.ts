@@ -1,0 +1,46 @@
+/** Idempotency keys, as payment providers treat them. */
+import { isDeepStrictEqual } from 'node:util';
+import type { WholeRequest } from './server.ts';
+
+/** Resolves with the response that belongs to the key; with `undefined` if the key was used for another body. */
+type OncePerKey<Result> = (
+  key: string,
+  request: WholeRequest,
+  handle: () => Promise<Result>,
+) => Promise<Result | undefined>;
+
+export function oncePerKey<Result extends { readonly status: number }>(): OncePerKey<Result> {
+  const firsts = new Map<string, { readonly request: WholeRequest; readonly result: Promise<Result> }>();
+  return async (key, request, handle) => {
+    // Many systems use the id of an order both for its charge and for its refund.
+    const scoped = `${request.method} ${request.path.split('?')[0]} ${key}`;
+    // After a 5xx, one of the waiting requests becomes the first, and the others wait for that one.
+    for (let first = firsts.get(scoped); first !== undefined; first = firsts.get(scoped)) {
+      const result = await first.result;
+      if (result.status < 500)
+        return isDeepStrictEqual(contentOf(first.request), contentOf(request)) ? result : undefined;
+      if (firsts.get(scoped) === first) firsts.delete(scoped);
+    }
+    const result = handle();
+    firsts.set(scoped, { request, result });
+    return result;
+  };
+}
+
+/** A retry that encodes its body again may order the fields differently, or draw a new multipart boundary. */
+function contentOf({ headers, body }: WholeRequest): unknown {
+  const type = headers['content-type'] ?? '';
+  const text = body.toString('latin1');
+  const boundary = /boundary="?([^";]+)/.exec(type)?.[1];
+  if (boundary !== undefined) return text.replaceAll(`--${boundary}`, '');
+  if (type.includes('x-www-form-urlencoded')) return text.split('&').sort();
+  try {
+    return JSON.parse(text);
+  } catch {
+    return text;
+  }
+}
+
+export function keyHeaderIn({ headers }: WholeRequest): string | undefined {
+  return Object.keys(headers).find((name) => /idempoten|^(?:paypal|repeatability)-request-id$/.test(name));
+}

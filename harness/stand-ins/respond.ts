@@ -1,0 +1,115 @@
+/** Runs the user's code for each request to one stand-in, and records what came of it. */
+import { randomBytes } from 'node:crypto';
+import { validateHeaderValue } from 'node:http';
+import type { StandInCall } from '../../core/contracts/stand-ins.ts';
+import { defined } from '../../core/util/defined.ts';
+import { messageOf } from '../../core/util/message-of.ts';
+import type { StandIn, StandInContext } from './definition.ts';
+import { keyHeaderIn, oncePerKey } from './idempotency.ts';
+import { type RouteMatch, routerOf } from './routes.ts';
+import type { ServerOptions, WholeRequest, WholeResponse } from './server.ts';
+
+export interface RespondOptions extends Pick<ServerOptions, 'mistake'> {
+  readonly name: string;
+  /** Calls the user's code in a later microtask, and rejects if it takes too long. */
+  limited<Result>(run: () => Result | Promise<Result>): Promise<Result>;
+  /** Webhooks wait for `handled`. */
+  webhookAfter(handled: Promise<unknown>): StandInContext['webhook'];
+  now(): number;
+  record(call: StandInCall): void;
+}
+
+/** `id`: what the handler got that made this response. Absent: no handler made it. */
+type Handled = WholeResponse & { readonly id?: string };
+
+const isRead = ({ method }: WholeRequest): boolean => method === 'GET' || method === 'HEAD';
+
+export function responderOf({ idempotency, routes }: StandIn, options: RespondOptions): ServerOptions['respond'] {
+  const { name, limited, webhookAfter, now, record } = options;
+  const router = routerOf(routes);
+  const once = oncePerKey<Handled>();
+
+  const mistake = (status: number, text: string): Handled => {
+    options.mistake(text);
+    return errorResponse(status, `the stand-in ${name} ${text}`);
+  };
+
+  const handle = (request: WholeRequest, { route, handler, params }: RouteMatch, id: string): Promise<Handled> => {
+    const run = async (): Promise<Handled> => {
+      const response = await handler(standardRequest(name, request), { id, params, webhook: webhookAfter(handled) });
+      return { ...(await readWhole(response)), id };
+    };
+    const handled: Promise<Handled> = limited(run).catch((error: unknown) =>
+      mistake(500, `failed in its handler of ${route}: ${messageOf(error)}`),
+    );
+    return handled;
+  };
+
+  const keyOf = async (request: WholeRequest): Promise<string> => {
+    if (idempotency === undefined || isRead(request)) return '';
+    if (typeof idempotency === 'string') return request.headers[idempotency.toLowerCase()] ?? '';
+    const key: unknown = (await limited(() => idempotency(standardRequest(name, request)))) ?? '';
+    if (typeof key === 'string' || typeof key === 'number') return String(key);
+    throw new TypeError('it must return a string, or undefined for a request without a key');
+  };
+
+  const respond = async (request: WholeRequest, id: string): Promise<Handled> => {
+    const [pathname = ''] = request.path.split('?');
+    const match = router(request.method, pathname);
+    if (match === undefined)
+      return mistake(404, `has no route for ${request.method} ${pathname}; add it to \`routes\``);
+    const key = await keyOf(request).catch((error: unknown) =>
+      mistake(500, `failed in \`idempotency\` for ${match.route}: ${messageOf(error)}`),
+    );
+    if (typeof key !== 'string') return key;
+    if (key === '') return handle(request, match, id);
+    const response = await once(key, request, () => handle(request, match, id));
+    return response ?? errorResponse(422, 'this idempotency key was used with another body');
+  };
+
+  return async (request) => {
+    const at = now();
+    // The letter keeps it from being read as a number. The digit lets the names of requests mask it as an id.
+    const id = `s0${randomBytes(7).toString('hex')}`;
+    const response = await respond(request, id);
+    const { method, path, headers } = request;
+    record({
+      standIn: name,
+      method,
+      path,
+      headers,
+      body: request.body.toString(),
+      id: response.id ?? id,
+      status: response.status,
+      responseBody: response.body.toString(),
+      isEffect: !isRead(request) && response.id === id && response.status < 300,
+      ...defined({ ignoredKeyHeader: idempotency === undefined ? keyHeaderIn(request) : undefined }),
+      at,
+    });
+    return response;
+  };
+}
+
+function standardRequest(name: string, request: WholeRequest): Request {
+  const { scheme, method, path, headers, body } = request;
+  return new Request(`${scheme}://${name}${path}`, {
+    method,
+    headers,
+    body: isRead(request) ? null : new Uint8Array(body),
+  });
+}
+
+/** Not by `instanceof`: a library may bring a `Response` of its own. */
+async function readWhole(response: Response | undefined): Promise<WholeResponse> {
+  if (typeof response?.arrayBuffer !== 'function' || !(response.status >= 200))
+    throw new TypeError('it must return a Response, such as Response.json({ id })');
+  const { status, headers } = response;
+  // `Headers` accepts control characters at which the server would throw.
+  for (const [name, value] of headers) validateHeaderValue(name, value);
+  return { status, headers, body: Buffer.from(await response.arrayBuffer()) };
+}
+
+function errorResponse(status: number, error: string): WholeResponse {
+  const headers = new Headers({ 'content-type': 'application/json' });
+  return { status, headers, body: Buffer.from(JSON.stringify({ error })) };
+}

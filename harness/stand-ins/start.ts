@@ -1,0 +1,85 @@
+/** Starts the stand-ins of a run, in the harness's own process. */
+import { setMaxListeners } from 'node:events';
+import type { StandInCall, StandIns } from '../../core/contracts/stand-ins.ts';
+import { counted } from '../../core/util/counted.ts';
+import { withDeadline } from '../../core/util/deadline.ts';
+import type { Address, TlsIdentity } from '../../proxy/index.ts';
+import type { StandIn } from './definition.ts';
+import { responderOf } from './respond.ts';
+import { serve } from './server.ts';
+import { openWebhooks } from './webhooks.ts';
+
+export interface StandInsOptions {
+  /** Absent: only HTTP. */
+  readonly identity: TlsIdentity | undefined;
+  /** See `WebhookOptions`. */
+  urlsOf(standIn: string, role: string): Promise<readonly string[]>;
+  now(): number;
+  onCall(call: StandInCall): void;
+  onMistake(text: string): void;
+  atEnd(stop: () => void): void;
+  /** After this time, a handler counts as hung. */
+  readonly handlerMs?: number;
+}
+
+export interface StartedStandIns extends StandIns {
+  /** Where proxies reach each stand-in. */
+  readonly addresses: ReadonlyMap<string, Address>;
+}
+
+export async function startStandIns(
+  definitions: Readonly<Record<string, StandIn>>,
+  { identity, urlsOf, now, onCall, onMistake, atEnd, handlerMs = 10_000 }: StandInsOptions,
+): Promise<StartedStandIns> {
+  const calls: StandInCall[] = [];
+  const mistakes: string[] = [];
+  const addresses = new Map<string, Address>();
+  const work: StandIns['pendingWork'][] = [];
+  const end = new AbortController();
+  const { signal } = end;
+  setMaxListeners(0, signal);
+  const record = (call: StandInCall): void => {
+    if (signal.aborted) return;
+    calls.push(call);
+    onCall(call);
+  };
+  for (const [name, definition] of Object.entries(definitions)) {
+    const mistake = (what: string): void => {
+      if (signal.aborted) return;
+      const text = `the stand-in ${name} ${what}`;
+      mistakes.push(text);
+      onMistake(text);
+    };
+    let running = 0;
+    const limited = <Result>(run: () => Result | Promise<Result>): Promise<Result> => {
+      running += 1;
+      return withDeadline(
+        signal,
+        handlerMs,
+        (deadline) =>
+          new Promise<Result>((resolve, reject) => {
+            deadline.addEventListener('abort', () => reject(deadline.reason));
+            Promise.resolve().then(run).then(resolve, reject);
+          }),
+      ).finally(() => {
+        running -= 1;
+      });
+    };
+    const webhooks = openWebhooks({ name, urlsOf: (role) => urlsOf(name, role), mistake, signal });
+    const respond = responderOf(definition, { name, limited, webhookAfter: webhooks.after, now, record, mistake });
+    const { address, close } = await serve({ identity, respond, mistake });
+    atEnd(() => {
+      end.abort();
+      close();
+    });
+    addresses.set(name, address);
+    work.push(() => (running === 0 ? webhooks.pendingWork() : `${counted`${running} running handler[s]`} of ${name}`));
+  }
+  return {
+    names: [...addresses.keys()],
+    addresses,
+    calls,
+    mistakes,
+    pendingWork: () => work.flatMap((pending) => pending() ?? []).join('; ') || undefined,
+  };
+}
