@@ -80,7 +80,7 @@ const reporters: readonly ReporterEntry[] = [
   {
     name: 'json',
     description: 'one JSON object on standard output',
-    load: async () => (await import('../reports/json.ts')).jsonReporter,
+    load: async () => (await import('../reports/json.ts')).createJsonReporter(await loadRules()),
   },
   {
     name: 'junit',

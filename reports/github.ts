@@ -6,6 +6,7 @@
 import { appendFile } from 'node:fs/promises';
 import { checkersByVerdict } from './evidence.ts';
 import { markdownReport } from './markdown.ts';
+import { featuredIn } from './sequence/index.ts';
 import type { Rules } from './story/index.ts';
 import { letThrough } from './text/escape.ts';
 import { describeThreshold } from './text/threshold.ts';
@@ -23,7 +24,7 @@ export function createGithubReporter(
     async report(input, out) {
       for (const line of annotations(input)) out.stderr(`${line}\n`);
       const file = environment[summaryVariable] ?? '';
-      if (file !== '') await appendFile(file, `${markdownReport(input, rules)}\n`);
+      if (file !== '') await appendFile(file, `${markdownReport(input, rules, await featuredIn(input, rules))}\n`);
     },
     async reportAborted({ error, replayCommand }, out) {
       out.stderr(`${workflowCommand('error', 'no verdict', `${error}\n${replayCommand}`)}\n`);

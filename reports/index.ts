@@ -19,6 +19,7 @@ export {
   tellStory,
 } from './linearizability/index.ts';
 export { type ReporterFailure, reportAborted, runReporters } from './run-reporters.ts';
+export { readStory, storyText } from './sequence/index.ts';
 export type { Rules } from './story/index.ts';
 export { painter, verdictMark, verdictTone, wantsColour } from './text/colour.ts';
 export { escapeLine, escapeOutput } from './text/escape.ts';

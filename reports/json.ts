@@ -1,14 +1,19 @@
 /** `json`: prints one JSON object for programs. `schemaVersion` changes when the meaning of a field changes. */
 
 import { defined } from '../core/util/defined.ts';
+import { featuredIn } from './sequence/index.ts';
+import type { Rules } from './story/index.ts';
 import type { Reporter, ReportInput } from './types.ts';
 
-export const jsonReporter: Reporter = {
-  name: 'json',
-  async report(input, out) {
-    out.stdout(`${JSON.stringify(jsonReport(input))}\n`);
-  },
-};
+export function createJsonReporter(rules: Rules): Reporter {
+  return {
+    name: 'json',
+    async report(input, out) {
+      const story = (await featuredIn(input, rules))?.story;
+      out.stdout(`${JSON.stringify({ ...jsonReport(input), story })}\n`);
+    },
+  };
+}
 
 export function jsonReport({ verdict, run }: ReportInput) {
   return {

@@ -5,6 +5,7 @@
 import path from 'node:path';
 import { groupBy } from '../core/util/group-by.ts';
 import { detailedReport } from './details.ts';
+import { type Featured, featuredIn, featuredLines } from './sequence/index.ts';
 import {
   type Blame,
   blameFor,
@@ -46,28 +47,39 @@ export function createListReporter(rules: Rules): Reporter {
     name: 'list',
     async report(input, out) {
       if (out.verbose === true) out.stdout(detailedReport(input, out.colour));
-      out.stdout(listReport(input, rules, out));
+      out.stdout(listReport(input, rules, out, await featuredIn(input, rules)));
     },
   };
 }
 
-export function listReport(input: ReportInput, rules: Rules, out: Pick<ReportOutput, 'colour' | 'reporters'>): string {
+export function listReport(
+  input: ReportInput,
+  rules: Rules,
+  out: Pick<ReportOutput, 'colour' | 'reporters' | 'verbose'>,
+  featured?: Featured,
+): string {
   const paint = painter(out.colour);
   const story = tellRun(input, rules);
+  const told = featured === undefined ? [] : featuredLines(featured, paint, out.verbose).map((line) => `  ${line}`);
+  const isOfWorst = featured?.evidence === story.groups[0]?.example;
   let text = '';
   for (const limits of layouts) {
     const parts: readonly (readonly string[])[] = [
       faultLines(input, story.groups, limits).map((line) => paint('quiet', line)),
       worstViolation(story, limits, paint),
+      isOfWorst ? told : [],
       otherViolations(story, limits, paint),
       [...heldLines(input, story, paint), ...doubtLines(input, story, limits, paint)],
+      isOfWorst ? [] : told,
       verdictLines(input, story, paint),
       wayForward(input, out.reporters ?? [], paint),
     ];
-    const lines = parts.filter((part) => part.length > 0).flatMap((part) => ['', ...part.map((line) => `  ${line}`)]);
+    const lines = parts
+      .filter((part) => part.length > 0)
+      .flatMap((part) => ['', ...part.map((line) => `  ${line}`.trimEnd())]);
     text = `${lines.join('\n')}\n\n`;
-    // The shell prints its prompt below.
-    if (lines.length + 2 <= height) break;
+    // The shell prints its prompt below. A story needs a screen of its own.
+    if (lines.length - told.length + 2 <= height) break;
   }
   return text;
 }

@@ -6,8 +6,9 @@ import { writeFile } from 'node:fs/promises';
 import path from 'node:path';
 import type { CheckResult } from '../core/history/index.ts';
 import { checkersByVerdict, evidenceByKind } from './evidence.ts';
+import { type Featured, featuredIn, featuredLines } from './sequence/index.ts';
 import { type Rules, tellRun } from './story/index.ts';
-import { verdictMark } from './text/colour.ts';
+import { painter, verdictMark } from './text/colour.ts';
 import { escapeUnseen } from './text/escape.ts';
 import { clip, formatCount, formatCounts, formatDuration, formatRate } from './text/format.ts';
 import { escapeMarkdown } from './text/markdown.ts';
@@ -21,12 +22,15 @@ export function createMarkdownReporter(rules: Rules): Reporter {
   return {
     name: 'markdown',
     async report(input, out) {
-      await writeFile(path.join(out.runDirectory, 'report.md'), markdownReport(input, rules));
+      await writeFile(
+        path.join(out.runDirectory, 'report.md'),
+        markdownReport(input, rules, await featuredIn(input, rules)),
+      );
     },
   };
 }
 
-export function markdownReport(input: ReportInput, rules: Rules): string {
+export function markdownReport(input: ReportInput, rules: Rules, featured?: Featured): string {
   const { verdict, run } = input;
   const { headline, when, explanation, figures } = tellRun(input, rules);
   const checkers = checkersByVerdict(verdict);
@@ -38,6 +42,8 @@ export function markdownReport(input: ReportInput, rules: Rules): string {
     `**${markdownText(headline)}**${when === undefined ? '' : `, ${markdownText(when)}.`}`,
     '',
     ...(explanation === undefined ? [] : [markdownText(explanation), '']),
+    // An indented code block, because no text can end it.
+    ...(featured === undefined ? [] : [...featuredLines(featured, painter(false)).map((line) => `    ${line}`), '']),
     markdownText(figures),
     '',
     '| checker | verdict | result | examined |',

@@ -4,6 +4,8 @@
  */
 import { isolationFigure, isolationStoryIn } from '../isolation/index.ts';
 import { shortContradiction } from '../linearizability/figure.ts';
+import { featuredFigure } from '../sequence/figure.ts';
+import { type Featured, featuredIn } from '../sequence/index.ts';
 import type { Rules } from '../story/index.ts';
 import { formatDate, plural } from '../text/format.ts';
 import { describeThreshold } from '../text/threshold.ts';
@@ -32,7 +34,8 @@ export async function reportPage(
   const { run, verdict } = input;
   const model = reportModel(input, rules);
   const figure = await timeFigure(model);
-  const timeFirst = model.story.groups.length === 0;
+  const featured = await featuredIn(input, rules);
+  const timeFirst = model.story.groups.length === 0 && featured === undefined;
   const sections = await Promise.all(
     sectionsWith(proofs, timeFirst ? undefined : figure).map(async (section) => ({
       section,
@@ -44,7 +47,7 @@ export async function reportPage(
   const body = html`<a class="skip" href="#main">Skip to the report</a>
 <header class="bar"><b>Seamproof</b><span>${run.workload}${target}</span><span>${formatDate(run.startedAtIso)}</span>${run.bug === undefined ? undefined : html`<span>seeded bug: ${run.bug}</span>`}<nav aria-label="Sections">${shown.map(({ section }) => html`<a href="#${section.id}">${section.link}</a>`)}</nav></header>
 <main id="main">
-${firstScreen(model, proofs, timeFirst ? figure : undefined)}
+${firstScreen(model, proofs, timeFirst ? figure : undefined, featured)}
 ${shown.map(({ section, body: content }) => {
   const lead = section.lead?.(model);
   return html`<section id="${section.id}" aria-labelledby="${section.id}-title"><h2 id="${section.id}-title">${section.title(model)}</h2>${lead === undefined ? undefined : html`<p class="quiet">${lead}</p>`}
@@ -63,7 +66,12 @@ ${content}</section>
   });
 }
 
-function firstScreen(model: ReportModel, proofs: readonly Proof[], figure: Markup | undefined): Markup {
+function firstScreen(
+  model: ReportModel,
+  proofs: readonly Proof[],
+  figure: Markup | undefined,
+  featured: Featured | undefined,
+): Markup {
   const { input, story } = model;
   const { verdict } = input.verdict;
   const { headline, when, explanation, doubts, figures, violationCount } = story;
@@ -72,7 +80,7 @@ function firstScreen(model: ReportModel, proofs: readonly Proof[], figure: Marku
   return html`<p class="verdict is-${verdict}">${mark(verdict)}<b>${verdictWords[verdict]}</b> <span>${prose(reason)}</span></p>
 <h1>${prose(headline)}</h1>
 ${explanation === undefined ? undefined : html`<p class="lead">${prose(explanation)}</p>`}
-${pictureOf(model, proofs)}${figure}
+${featured?.evidence === story.groups[0]?.example ? undefined : pictureOf(model, proofs)}${featured && featuredFigure(featured)}${figure}
 ${verdict === 'valid' ? undefined : html`<h2 class="next">See it again</h2>${command(input.run.replayCommand)}`}
 <p class="small quiet under">${violationCount === 0 ? undefined : `${plural(violationCount, 'violation')}. `}${figures}</p>
 ${crossed(input)}${doubts.length === 0 ? undefined : html`<ul class="doubts small">${doubts.slice(0, 3).map(doubt)}</ul>`}

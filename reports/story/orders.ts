@@ -1,9 +1,13 @@
-/** Headlines for orders, payments and stock. */
-import type { Rules } from './rules.ts';
+/** Headlines for orders, payments and stock, and the order that a violation is about. */
+import { partOf, type RunEvidence } from '../../core/evidence/index.ts';
+import type { Subject } from '../../core/evidence/journeys.ts';
+import { ordersPart } from '../../core/evidence/orders.ts';
+import type { Evidence } from '../../core/history/index.ts';
+import { anyClause, type Rules } from './rules.ts';
 
 const lasting = true;
 
-export const orderRules: Rules = {
+const headlines: Rules = {
   answers: {
     'other-object': { headline: 'A customer asked about {asked} and was told about {found}' },
     'answered-too-early': { headline: 'Order {orderId} was answered as {status} before it had ended' },
@@ -68,3 +72,23 @@ export const orderRules: Rules = {
     'event-without-its-cause': { headline: 'An event of order {orderId} announces what never happened' },
   },
 };
+
+export const orderRules: Rules = Object.fromEntries(
+  Object.entries(headlines).map(([checker, rules]) => [checker, { ...rules, [anyClause]: { subject: orderOf } }]),
+);
+
+/** An order is known by its id, and by the idempotency key under which it was placed. */
+function orderOf({ data = {} }: Evidence, run: RunEvidence): Subject | undefined {
+  const isWord = (value: unknown): value is string => typeof value === 'string' && value !== '';
+  const named = [data['orderId'], data['orderIds'], data['asked']].flat().filter(isWord);
+  const ids = named.length > 0 ? named : [data['suspects']].flat().filter(isWord).slice(0, 1);
+  const isOwn = (value: unknown): boolean =>
+    ids.includes((value as { readonly orderId?: string } | null)?.orderId ?? '');
+  const words = [
+    ...ids,
+    data['idempotencyKey'],
+    ...(partOf(run, ordersPart).ledger?.orders ?? []).filter(isOwn).map(({ idempotencyKey }) => idempotencyKey),
+    ...run.history.filter(({ f, value }) => f === 'place-order' && isOwn(value)).map(({ key }) => key),
+  ].filter(isWord);
+  return words.length === 0 ? undefined : { title: `order ${words[0]}`, words: [...new Set(words)] };
+}

@@ -3,6 +3,7 @@
  * sentence. A headline is shorter, and names who did what. Each domain has its own rules, in the file of its name.
  */
 import type { RunEvidence } from '../../core/evidence/index.ts';
+import type { Subject } from '../../core/evidence/journeys.ts';
 import type { Evidence } from '../../core/history/index.ts';
 import { shortenIds } from '../text/format.ts';
 
@@ -23,7 +24,12 @@ export interface Rule {
   readonly atEnd?: string;
   /** What else a reader needs to understand the headline, in a sentence or two. */
   readonly explain?: (violation: Evidence, run: RunEvidence) => string | undefined;
+  /** Whose story explains a violation that has no `data.subject`. Only under `anyClause`. */
+  readonly subject?: (violation: Evidence, run: RunEvidence) => Subject | undefined;
 }
+
+/** In place of the name of a rule: all rules of the checker. */
+export const anyClause = '*';
 
 /** Checker → name of the rule, as in `verdict.json` → what to say. */
 export type Rules = Readonly<Record<string, Readonly<Record<string, Rule>>>>;

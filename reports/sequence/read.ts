@@ -1,0 +1,55 @@
+/** Reads the story of a subject from the files of a run. */
+import type { StandInCall } from '../../core/contracts/stand-ins.ts';
+import type { TrafficRecord } from '../../core/evidence/index.ts';
+import type { Subject } from '../../core/evidence/journeys.ts';
+import { defined } from '../../core/util/defined.ts';
+import { fold } from './fold.ts';
+import { findLogLines, withoutTimestamp } from './logs.ts';
+import { findRepeats, gistOf } from './repeats.ts';
+import { findRequests, isRecordOf } from './requests.ts';
+import { callRow, faultRows, requestRows, stepRows } from './rows.ts';
+import { type LogLine, type StoryRow, type StorySources, type SubjectStory, weights } from './story.ts';
+
+/** A crash just after the last request is often why there is no next one. */
+const aftermathNs = 1e9;
+
+export async function readStory(sources: StorySources, subject: Subject): Promise<SubjectStory> {
+  const { history, faults, nodes = [], cited = [] } = sources;
+  const roles = new Map(nodes.map(({ name, role }) => [name, role]));
+  const roleOf = (node: string): string => roles.get(node) ?? node;
+  const { records, calls, omitted } = await findRequests(sources, subject);
+  const logs = await findLogLines(sources, subject);
+
+  const rows: StoryRow[] = [];
+  const callOf = new Map<TrafficRecord, StandInCall>();
+  for (const call of calls) {
+    const record = records.find((one) => !callOf.has(one) && isRecordOf(call, one));
+    if (record === undefined) rows.push(callRow(call));
+    else callOf.set(record, call);
+  }
+  const matters = (record: TrafficRecord): boolean =>
+    cited.includes(record.id) || callOf.get(record)?.isEffect === true;
+  const repeated = findRepeats(records, roleOf);
+  for (const record of records) {
+    const attempts = repeated.find((one) => one.includes(record));
+    rows.push(...requestRows(record, { attempts, call: callOf.get(record), matters: matters(record) }, roleOf));
+  }
+  rows.push(...stepRows(history, subject, records));
+
+  const times = [...rows.map(({ at }) => at), ...records.map(({ endedAt }) => endedAt)];
+  const span = { from: Math.min(...times), to: Math.max(...times) + aftermathNs };
+  rows.push(...faultRows(faults, records, span));
+  const logLines: LogLine[] = [];
+  for (const { node, line, at } of logs.lines) {
+    // A time outside of the story may come from a skewed clock.
+    if (at === undefined || at < span.from - aftermathNs || at > span.to) logLines.push({ node, line });
+    else rows.push({ kind: 'log', at, from: roleOf(node), text: withoutTimestamp(line), weight: weights.write });
+  }
+  return {
+    title: subject.title,
+    ...defined({ gist: gistOf(records, repeated, matters, roleOf) }),
+    rows: fold(rows.sort((a, b) => a.at - b.at)),
+    logLines,
+    omitted: omitted + logs.omitted,
+  };
+}

@@ -1,0 +1,105 @@
+/** Finds the requests of a story that were sent more than once, and says in a sentence what led to that. */
+import { copyLabel, type TrafficRecord } from '../../core/evidence/index.ts';
+import { faultOf, hasFailed, isHit, lostResponse, nameOf } from './fate.ts';
+
+/** So many earlier requests of the same name are compared with each one. */
+const candidatesMax = 20;
+
+export type RoleOf = (node: string) => string;
+
+/** All attempts at one request, in order. */
+export type Attempts = readonly [TrafficRecord, ...TrafficRecord[]];
+
+export const isToReplica = ({ kind }: TrafficRecord): boolean => kind?.startsWith('replica-') === true;
+const isCopy = ({ faults }: TrafficRecord): boolean => faults.includes(copyLabel);
+const writes = ({ effect }: TrafficRecord): boolean => effect === 'applied' || effect === 'unknown';
+
+export function findRepeats(records: readonly TrafficRecord[], roleOf: RoleOf): readonly Attempts[] {
+  const failures = records.filter((record) => hasFailed(record) && !isToReplica(record));
+  const all: [TrafficRecord, ...TrafficRecord[]][] = [];
+  const alike = new Map<string, typeof all>();
+  // A write to a quorum goes to several nodes by design, and a second ack only follows from a second delivery.
+  for (const record of records.filter((one) => isCopy(one) || !(isToReplica(one) || one.purpose === 'ack'))) {
+    const { from, to, path, shape, step } = record;
+    const key = JSON.stringify([roleOf(from), roleOf(to), nameOf(record), path, shape, step]);
+    const candidates = alike.get(key) ?? [];
+    const attempts = candidates.findLast((earlier) => repeats(record, earlier.at(-1) ?? earlier[0], failures));
+    if (attempts !== undefined) attempts.push(record);
+    else {
+      all.push([record]);
+      alike.set(key, [...candidates.slice(-candidatesMax), ...all.slice(-1)]);
+    }
+  }
+  return all.filter((attempts) => attempts.length > 1);
+}
+
+/**
+ * Records have no values. Two INSERTs into one table may well be two items of a cart, so requests that are only alike
+ * count as one if something failed between them.
+ */
+function repeats(record: TrafficRecord, earlier: TrafficRecord, failures: readonly TrafficRecord[]): boolean {
+  if (record.purpose === 'delivery') return record.messages?.some((one) => earlier.messages?.includes(one)) === true;
+  const same = (name: 'step' | 'idempotencyKey' | 'requestDigest' | 'to'): boolean =>
+    record[name] !== undefined && record[name] === earlier[name];
+  if (isCopy(record) || same('step') || same('idempotencyKey')) return true;
+  if (hasFailed(earlier) && earlier.endedAt <= record.receivedAt) return true;
+  if (!writes(earlier) || !writes(record)) return false;
+  if (same('requestDigest') && same('to')) return true;
+  return failures.some(({ endedAt }) => endedAt >= earlier.endedAt && endedAt <= record.receivedAt);
+}
+
+const times = (count: number): string => (count === 2 ? 'twice' : `${count} times`);
+
+/** `sent twice, with another idempotency key`, for the last of these attempts. */
+export function repeatText(first: TrafficRecord, last: TrafficRecord, count: number): string {
+  if (isCopy(last)) return `delivered ${times(count)}, by a fault`;
+  if (last.purpose === 'delivery') return `delivered ${times(count)}`;
+  return `sent ${times(count)}${differenceOf(first, last)}`;
+}
+
+function differenceOf(first: TrafficRecord, { idempotencyKey, requestDigest }: TrafficRecord): string {
+  if (idempotencyKey !== first.idempotencyKey) return ', with another idempotency key';
+  if (requestDigest !== undefined && requestDigest !== (first.requestDigest ?? requestDigest))
+    return ', with another body';
+  return idempotencyKey === undefined ? '' : ', with the same idempotency key';
+}
+
+/** `matters`: a checker names the request, or a stand-in has carried it out. */
+export function gistOf(
+  records: readonly TrafficRecord[],
+  repeated: readonly Attempts[],
+  matters: (record: TrafficRecord) => boolean,
+  roleOf: RoleOf,
+): string | undefined {
+  const hits = records.filter((record) => isHit(record) && !isCopy(record));
+  const firstHitAt = hits[0]?.receivedAt ?? Number.POSITIVE_INFINITY;
+  const afterHit = repeated.filter((attempts) => attempts.some(({ receivedAt }) => receivedAt > firstHitAt));
+  const main =
+    repeated.find((attempts) => attempts.filter(matters).length > 1) ??
+    afterHit.find((attempts) => attempts.some(isHit)) ??
+    afterHit[0];
+  const last = main?.at(-1);
+  const before = hits.filter(({ receivedAt }) => receivedAt < (last?.receivedAt ?? Number.POSITIVE_INFINITY));
+  const failed = before.filter(hasFailed);
+  const own = failed.filter(
+    (hit) => main?.includes(hit) === true || hit.messages?.some((one) => last?.messages?.includes(one)),
+  );
+  const cause = own.find(lostResponse) ?? own[0] ?? failed[0] ?? before[0];
+  const route = (record: TrafficRecord): string =>
+    `${nameOf(record)} from ${roleOf(record.from)} to ${roleOf(record.to)}`;
+  const fault = cause && faultOf(cause);
+  const causeText =
+    cause &&
+    (fault === undefined
+      ? `The response of ${roleOf(cause.to)} to ${nameOf(cause)} was lost`
+      : `The request ${route(cause)} was ${fault}`);
+  if (main === undefined || last === undefined) return causeText && `${causeText}.`;
+  const isSame = cause !== undefined && main.includes(cause);
+  const what =
+    last.purpose === 'delivery' ? `message to ${roleOf(last.from)}` : isSame ? 'request' : `request ${route(last)}`;
+  const sequel = `${what} was ${repeatText(main[0], last, main.length)}.`;
+  // "So" only where the fault hit this very request or message. Otherwise the order in time is all that is known.
+  return causeText === undefined
+    ? `The ${sequel}`
+    : `${causeText}${own.length > 0 ? ', so the' : '. Then the'} ${sequel}`;
+}

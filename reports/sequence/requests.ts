@@ -1,0 +1,132 @@
+/** Finds the requests that belong to a subject, and its calls of stand-ins. */
+import { createHash } from 'node:crypto';
+import path from 'node:path';
+import type { StandInCall } from '../../core/contracts/stand-ins.ts';
+import type { TrafficRecord } from '../../core/evidence/index.ts';
+import type { Subject } from '../../core/evidence/journeys.ts';
+import { groupBy } from '../../core/util/group-by.ts';
+import { hasFailed, isHit } from './fate.ts';
+import { eachLine, inJson, isAloneAt, isSmallNumber, mentionOf, parseLine } from './search.ts';
+import type { StorySources } from './story.ts';
+
+/** Of requests that no fault hit. As many again of those that one did. */
+const keptMax = 1000;
+const pollsMin = 4;
+
+export interface FoundRequests {
+  /** In the order in which they began. */
+  readonly records: readonly TrafficRecord[];
+  readonly calls: readonly StandInCall[];
+  readonly omitted: number;
+}
+
+export async function findRequests(
+  { runDirectory, cited = [] }: StorySources,
+  subject: Subject,
+): Promise<FoundRequests> {
+  const calls = await findCalls(runDirectory, subject);
+  const records: TrafficRecord[] = [];
+  const seen = new Set<number>();
+  const search = (mayBelong: (line: string) => boolean, belongs: (record: TrafficRecord) => boolean): Promise<void> =>
+    eachLine(path.join(runDirectory, 'traffic.jsonl'), (line) => {
+      const record = mayBelong(line) ? (parseLine(line) as TrafficRecord | undefined) : undefined;
+      if (record === undefined || seen.has(record.id) || isBackground(record) || !belongs(record)) return;
+      seen.add(record.id);
+      if (records.length < keptMax * (record.faults.length > 0 ? 2 : 1)) records.push(record);
+    });
+
+  const hints = inJson([subject.journey ?? [], subject.words, ...new Set(calls.map(({ standIn }) => standIn))].flat());
+  const citedIds = new Set(cited);
+  const isNamed = (line: string): boolean =>
+    citedIds.has(numberIn(line, '"id":')) || isAloneAt(subject, numberIn(line, '"receivedAt":'));
+  const carries = carrierOf(subject);
+  await search(
+    (line) => hints.test(line) || isNamed(line),
+    (record) =>
+      carries(record) ||
+      citedIds.has(record.id) ||
+      isAloneAt(subject, record.receivedAt) ||
+      calls.some((call) => isRecordOf(call, record)),
+  );
+
+  // A transaction begins before its first id shows, so this needs a second pass.
+  const transactions = new Set(records.flatMap(({ transaction }) => transaction ?? []));
+  const delivered = new Set(records.flatMap(({ messages = [] }) => messages));
+  const related = inJson([...transactions, ...delivered]);
+  if (transactions.size + delivered.size > 0)
+    await search(
+      (line) => related.test(line),
+      ({ transaction = '', purpose, messages = [] }) =>
+        transactions.has(transaction) || (purpose !== 'delivery' && messages.some((one) => delivered.has(one))),
+    );
+  const polls = emptyPolls(records.filter((record) => !carries(record) && !citedIds.has(record.id)));
+  return {
+    records: withoutEmptyTransactions(records.filter((record) => !polls.has(record))).sort(
+      (a, b) => a.receivedAt - b.receivedAt,
+    ),
+    calls,
+    omitted: seen.size - records.length,
+  };
+}
+
+function numberIn(line: string, label: string): number {
+  const from = line.indexOf(label) + label.length;
+  return Number.parseInt(line.slice(from, from + 20), 10);
+}
+
+/** The harness itself only reads, for checks and for the final state. */
+function isBackground({ from, purpose, faults }: TrafficRecord): boolean {
+  return from === 'harness' || ((purpose === 'idle' || purpose === 'setup') && faults.length === 0);
+}
+
+function carrierOf(subject: Subject): (record: TrafficRecord) => boolean {
+  const mention = mentionOf(subject);
+  // Among `ids`, a small number is as likely the sequence number of another's message.
+  const amongIds = mentionOf({ words: subject.words.filter((word) => !isSmallNumber(word)) });
+  return ({ journeys = [], path: asked, key, step, idempotencyKey, ids = [] }) =>
+    mention.test([...journeys, asked, key, step, idempotencyKey].join(' ')) || amongIds.test(ids.join(' '));
+}
+
+/** The proxy knows only some polls, such as SKIP LOCKED. Others show as a read that keeps getting the same response. */
+function emptyPolls(records: readonly TrafficRecord[]): ReadonlySet<TrafficRecord> {
+  const reads = records.filter(
+    (one) => one.effect === 'none' && one.purpose === 'work' && one.from !== 'client' && !isHit(one) && !hasFailed(one),
+  );
+  const alike = groupBy(reads, ({ edge, path: asked, name, shape, responseBytes }) =>
+    [edge, asked, name, shape, responseBytes].join(' '),
+  );
+  return new Set([...alike.values()].filter(({ length }) => length >= pollsMin).flat());
+}
+
+/** Of a poll that found nothing, only BEGIN and COMMIT are left. */
+function withoutEmptyTransactions(records: readonly TrafficRecord[]): TrafficRecord[] {
+  const hasContent = ({ name = '', faults }: TrafficRecord): boolean =>
+    faults.length > 0 || !/^(?:BEGIN|START|COMMIT|ROLLBACK)(?: TRANSACTION)?$/.test(name);
+  const filled = new Set(records.filter(hasContent).map(({ transaction }) => transaction));
+  return records.filter(({ transaction }) => transaction === undefined || filled.has(transaction));
+}
+
+async function findCalls(runDirectory: string, subject: Subject): Promise<readonly StandInCall[]> {
+  const mention = mentionOf(subject);
+  const calls: StandInCall[] = [];
+  await eachLine(path.join(runDirectory, 'stand-ins.jsonl'), (line) => {
+    const call = parseLine(line) as StandInCall | undefined;
+    if (call === undefined || calls.length >= keptMax) return;
+    const headers = Object.values({ ...call.headers, 'content-length': '' });
+    if (isAloneAt(subject, call.at) || mention.test([call.id, call.path, call.body, ...headers].join(' ')))
+      calls.push(call);
+  });
+  return calls;
+}
+
+/** The two files share no id. Under load many calls overlap in time, so the bodies must be the same too. */
+export function isRecordOf(call: StandInCall, record: TrafficRecord): boolean {
+  const { to, method, receivedAt, endedAt, requestDigest } = record;
+  if (to !== call.standIn || method !== call.method || call.at < receivedAt || call.at > endedAt) return false;
+  if (record.path.split('?')[0] !== call.path.split('?')[0]) return false;
+  if (record.idempotencyKey !== undefined && !Object.values(call.headers).includes(record.idempotencyKey)) return false;
+  return createHash('sha256')
+    .update(call.body)
+    .digest('hex')
+    .startsWith(requestDigest ?? '');
+}

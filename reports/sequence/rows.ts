@@ -1,0 +1,140 @@
+/** Turns requests, steps and faults into the rows of a story. */
+import type { StandInCall } from '../../core/contracts/stand-ins.ts';
+import type { FaultRecord, TrafficRecord } from '../../core/evidence/index.ts';
+import type { Subject } from '../../core/evidence/journeys.ts';
+import { NEMESIS, type Operation, type Process } from '../../core/history/index.ts';
+import { defined } from '../../core/util/defined.ts';
+import { faultName } from '../story/index.ts';
+import { clip } from '../text/format.ts';
+import { faultOf, hasFailed, isHit, lostResponse, nameOf, neverArrived, outcomeOf } from './fate.ts';
+import { type Attempts, isToReplica, type RoleOf, repeatText } from './repeats.ts';
+import { isAloneAt } from './search.ts';
+import { type StoryRow, weights } from './story.ts';
+
+const client = 'client';
+const stepsMax = 1000;
+
+export interface RequestContext {
+  readonly attempts: Attempts | undefined;
+  readonly call: StandInCall | undefined;
+  readonly matters: boolean;
+}
+
+export function requestRows(
+  record: TrafficRecord,
+  { attempts, call, matters }: RequestContext,
+  roleOf: RoleOf,
+): readonly StoryRow[] {
+  const [caller, callee] = [roleOf(record.from), roleOf(record.to)];
+  const back = { from: callee, to: caller };
+  const isDelivery = record.purpose === 'delivery';
+  const count = (attempts?.indexOf(record) ?? 0) + 1;
+  const request: StoryRow = {
+    kind: 'request',
+    // A long poll begins before the message that it fetches is published.
+    at: isDelivery ? (record.respondedAt ?? record.receivedAt) : record.receivedAt,
+    ...(isDelivery ? back : { from: caller, to: callee }),
+    text: nameOf(record),
+    isLost: neverArrived(record),
+    weight: isHit(record) || matters ? weights.pinned : attempts === undefined ? weightOf(record) : weights.step,
+    ...defined({
+      outcome: call === undefined ? outcomeOf(record) : outcomeOfCall(call),
+      fault: faultOf(record),
+      repeat: attempts === undefined || count === 1 ? undefined : repeatText(attempts[0], record, count),
+    }),
+  };
+  if (!lostResponse(record)) return [request];
+  const fate = isHit(record) ? { fault: 'lost' } : { outcome: 'never arrived' };
+  const text = `response to ${nameOf(record)}`;
+  return [
+    request,
+    { kind: 'response', at: record.endedAt, ...back, text, ...fate, isLost: true, weight: request.weight },
+  ];
+}
+
+function weightOf(record: TrafficRecord): number {
+  if (isToReplica(record)) return weights.read;
+  if (record.from === client || hasFailed(record)) return weights.step;
+  return (record.effect === 'none' || record.effect === 'pending') && record.purpose !== 'delivery'
+    ? weights.read
+    : weights.write;
+}
+
+function outcomeOfCall({ status, isEffect, method }: StandInCall): string {
+  return isEffect ? `${status}, took effect` : method === 'GET' ? String(status) : `${status}, no effect`;
+}
+
+/** For a call that has no record in the traffic. */
+export function callRow(call: StandInCall): StoryRow {
+  const { at, standIn, method, path } = call;
+  return {
+    kind: 'request',
+    at,
+    to: standIn,
+    text: `${method} ${path.split('?')[0]}`,
+    outcome: outcomeOfCall(call),
+    weight: weights.step,
+  };
+}
+
+/** A step stands where it ended, because that is when the customer learns something. */
+export function stepRows(
+  history: readonly Operation[],
+  subject: Subject,
+  records: readonly TrafficRecord[],
+): readonly StoryRow[] {
+  const keys = new Set(subject.journey === undefined ? subject.words : [subject.journey]);
+  const ofClient = records.filter(({ from }) => from === client);
+  const open = new Map<Process, Operation>();
+  const rows: StoryRow[] = [];
+  const add = ({ time, f }: Operation, outcome: string): void =>
+    void rows.push({ kind: 'step', at: time, from: client, text: f, outcome, weight: weights.step });
+  for (const operation of history) {
+    const { process, type, key, time, error } = operation;
+    if (process === NEMESIS || rows.length >= stepsMax) continue;
+    if (type === 'invoke') {
+      if ((key !== undefined && keys.has(key)) || isAloneAt(subject, time)) open.set(process, operation);
+      continue;
+    }
+    const begun = open.get(process);
+    if (begun === undefined) continue;
+    open.delete(process);
+    const { status, attempts } = (operation.value ?? {}) as { readonly status?: unknown; readonly attempts?: unknown };
+    const own = ofClient.filter(({ receivedAt }) => receivedAt >= begun.time && receivedAt <= time);
+    // The arrow of its only request says the same.
+    if (type === 'ok' && own.length === 1 && status !== undefined && own[0]?.status === status) continue;
+    const detail = typeof status === 'string' || typeof status === 'number' ? String(status) : error?.message;
+    const tries = typeof attempts === 'number' && attempts > 1 ? ` after ${attempts} attempts` : '';
+    add(operation, `${stepOutcomes[type]}${detail === undefined ? '' : ` (${clip(detail, 200)})`}${tries}`);
+  }
+  for (const begun of open.values()) add(begun, 'never ended');
+  return rows;
+}
+
+const stepOutcomes = { ok: 'ok', fail: 'refused', info: 'no answer' } as const;
+
+export interface Span {
+  readonly from: number;
+  readonly to: number;
+}
+
+/** The faults that were active in this time, on a node or link of the story. */
+export function faultRows(
+  faults: readonly FaultRecord[],
+  records: readonly TrafficRecord[],
+  span: Span,
+): readonly StoryRow[] {
+  const nodes = new Set(records.flatMap(({ from, to }) => [from, to]));
+  // A fault on any link of a caller counts, since it may be why a request is missing.
+  const touches = (target: string): boolean => nodes.size === 0 || nodes.has(target.split('->')[0] ?? '');
+  return faults.flatMap((fault) => {
+    const { startedAt, healedAt = Number.POSITIVE_INFINITY, targets } = fault;
+    if (startedAt > span.to || healedAt < span.from || !targets.some(touches)) return [];
+    const row = (at: number, text: string): StoryRow => ({ kind: 'fault', at, text, weight: weights.pinned });
+    const isHealedMeanwhile = records.some(({ receivedAt }) => receivedAt > healedAt);
+    return [
+      row(startedAt, `fault: ${faultName(fault)}`),
+      ...(isHealedMeanwhile ? [row(healedAt, `healed: ${fault.nemesis}`)] : []),
+    ];
+  });
+}
