@@ -207,6 +207,20 @@ function withRecords(world: World, change: (record: TrafficRecord) => TrafficRec
   Object.assign(world.context, { plane: { ...plane, onTraffic } });
 }
 
+describe('at a stand-in', () => {
+  test.each([
+    ['lost-response', {}, true, lostResponse],
+    ['lost-response', { to: 'pay.example' }, true, lostResponse],
+    ['lost-response', { from: 'pay.example' }, false, lostResponse],
+    ['duplicate', {}, false, duplicate],
+    ['duplicate', { to: 'pay.example' }, true, duplicate],
+  ])('%s with %j hits a call that the target does not classify: %s', async (_name, options, hits, nemesis) => {
+    const world = createWorld({ target: { standIns: ['pay.example'] } });
+    world.every(100, () => void world.call({ from: 'order-1', to: 'pay.example', idempotencyKey: `${world.nowMs()}` }));
+    expect((await world.inject(nemesis, options)).targets).toEqual(hits ? ['order-1->pay.example'] : []);
+  });
+});
+
 describe('duplicate', () => {
   test('is proven although the callee responds to no delivery', async () => {
     const world = createWorld();

@@ -9,8 +9,8 @@ export interface Outside {
   onOwnTrust(node: string, variable: string): void;
 }
 
-/** They name a file with trusted authorities: for OpenSSL and Go, for Node.js, and for Python's requests. */
-const trustVariables = ['SSL_CERT_FILE', 'NODE_EXTRA_CA_CERTS', 'REQUESTS_CA_BUNDLE'] as const;
+/** They name a file with trusted authorities: for OpenSSL and Go, for Node.js, for Python's requests, and for curl. */
+const trustVariables = ['SSL_CERT_FILE', 'NODE_EXTRA_CA_CERTS', 'REQUESTS_CA_BUNDLE', 'CURL_CA_BUNDLE'] as const;
 
 /** The variables of a node, with those that make it trust the authority in `caFile`. */
 export function trusting<Value extends string | null>(

@@ -1,4 +1,5 @@
 /** Runs small targets as real processes. */
+
 import { mkdtempSync, readdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
@@ -12,6 +13,7 @@ import { type ClientOperation, type ClientStats, noStats } from '../client/index
 import { resolveForTest } from '../config/test-support/index.ts';
 import { once } from '../generator/test-support/generators.ts';
 import { registry } from '../registry.ts';
+import { standIn } from '../stand-ins/definition.ts';
 import type { Target } from '../targets/index.ts';
 import { limitedTo, type Workload } from '../workloads/index.ts';
 import { registers, uniqueRegisters } from '../workloads/registers.ts';
@@ -417,4 +419,44 @@ describe('a run', () => {
       expect(readFileSync(path.join(run.runDirectory, 'journal.jsonl'), 'utf8')).toContain('"disposed"');
     },
   );
+});
+
+describe('a run with a stand-in', () => {
+  const standIns = {
+    'pay.example': standIn({
+      routes: {
+        'POST /charges': (_request, { webhook }) => {
+          webhook('service', '/paid');
+          webhook('servise', '/paid');
+          return new Response();
+        },
+      },
+    }),
+  };
+
+  it('records its calls, and is not valid after a mistake, or while a webhook has no 2xx', async () => {
+    const script = `const headers = { authorization: 'live-credential', 'idempotency-key': 'k' };
+      fetch(process.env.PAY + '/charges', { method: 'POST', headers }).then(() => {
+        ${serves.replace('let text', "if (request.url === '/paid') answer.statusCode = 404; let text")}
+      });`;
+    const command: Target['start'] = (_node, { port, peers }) => ({
+      argv: [process.execPath, '-e', script],
+      env: { PORT: String(port), PAY: peers('pay.example').get('pay.example') ?? '' },
+    });
+    const { result, runDirectory } = start(scriptTarget({ a: '' }, { standIns, start: command }));
+    expect(doubts(await result)).toEqual([
+      "the stand-in pay.example can't send a webhook: there is no role servise, only service",
+      expect.stringMatching(/not quiet.*: 1 webhook of pay.example without a 2xx \(\/paid at service/),
+    ]);
+    expect((await result).remarks.map(({ text }) => text).join()).toContain("add idempotency: 'idempotency-key'");
+    const read = (file: string): string => readFileSync(path.join(runDirectory, file), 'utf8');
+    expect(JSON.parse(read('stand-ins.jsonl'))).toMatchObject({ isEffect: true, headers: { authorization: '***' } });
+    expect(read('traffic.jsonl')).toMatch(/"a->pay.example".*"pay.example->a"/s);
+  });
+
+  it('starts no node if the name would lead to the real host', async () => {
+    const { result, runDirectory } = start(scriptTarget({ a: serves }, { standIns }));
+    await expect(result).rejects.toThrow('no node would reach the stand-in pay.example');
+    expect(readdirSync(runDirectory)).not.toContain('logs');
+  });
 });

@@ -23,8 +23,9 @@ export interface StandInsOptions {
 }
 
 export interface StartedStandIns extends StandIns {
-  /** Where proxies reach each stand-in. */
+  /** Where each stand-in answers, past the proxies. */
   readonly addresses: ReadonlyMap<string, Address>;
+  addMistake(text: string): void;
 }
 
 export async function startStandIns(
@@ -43,13 +44,13 @@ export async function startStandIns(
     calls.push(call);
     onCall(call);
   };
+  const addMistake = (text: string): void => {
+    if (signal.aborted) return;
+    mistakes.push(text);
+    onMistake(text);
+  };
   for (const [name, definition] of Object.entries(definitions)) {
-    const mistake = (what: string): void => {
-      if (signal.aborted) return;
-      const text = `the stand-in ${name} ${what}`;
-      mistakes.push(text);
-      onMistake(text);
-    };
+    const mistake = (what: string): void => addMistake(`the stand-in ${name} ${what}`);
     let running = 0;
     const limited = <Result>(run: () => Result | Promise<Result>): Promise<Result> => {
       running += 1;
@@ -80,6 +81,7 @@ export async function startStandIns(
     addresses,
     calls,
     mistakes,
+    addMistake,
     pendingWork: () => work.flatMap((pending) => pending() ?? []).join('; ') || undefined,
   };
 }

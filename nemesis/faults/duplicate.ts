@@ -44,7 +44,7 @@ export const duplicate: Nemesis = {
 };
 
 async function inject(fault: PlannedFault, context: NemesisContext, signal: AbortSignal): Promise<FaultRecord> {
-  const { count, mutate, meanwhile, windowMs } = readOptions(fault, options);
+  const { count, mutate, meanwhile, windowMs, to } = readOptions(fault, options);
   const links = selectLinks(fault, context.target, effectOptions);
   const aim = takeAim(links);
   const recorder = startRecording(fault, context);
@@ -75,6 +75,8 @@ async function inject(fault: PlannedFault, context: NemesisContext, signal: Abor
       if (
         idempotencyKey === undefined ||
         !links.matches(request) ||
+        // A copy tests its receiver. If a stand-in took it for new, the system would be blamed for what it never sent.
+        (to === '' && context.target.standIns?.includes(request.edge.to) === true) ||
         deliveries.has(idempotencyKey) ||
         provenCopies().length >= count
       )

@@ -19,6 +19,8 @@ export interface LinkTls {
   readonly identity?: TlsIdentity;
   /** The callee expects TLS, and the proxy adds it for callers that speak without. */
   readonly encrypts?: boolean;
+  /** A caller has refused the certificate of `identity` with an alert. */
+  readonly onDistrust?: () => void;
 }
 
 export interface OpeningOptions {
@@ -212,7 +214,8 @@ export class Opening implements CallerConnection {
       this.#transcript = new Transcript(fromCallee.subarray(upgrade?.fromCallee));
       this.#listen();
     };
-    const failed = (error: Error): void => {
+    const failed = (error: NodeJS.ErrnoException): void => {
+      if (/ALERT_.*(?:UNKNOWN_CA|CERTIFICATE)/.test(error.code ?? '')) this.#tls.onDistrust?.();
       this.#noteTls('caller', error);
       this.#link.directions.request.pass(() => this.reset());
     };

@@ -1,10 +1,12 @@
 /** Finds the nodes of a target that run already. */
+
 import type { AttachedDriver, Preparation } from '../../../drivers/index.ts';
 import { portNumbers, type Target, type TargetNode } from '../../targets/index.ts';
 import type { DeployOptions } from './options.ts';
 import { leadThroughProxies } from './peers.ts';
 import { relayedLinks } from './relayed-links.ts';
 import type { Site } from './site.ts';
+import { deployStandIns } from './stand-ins.ts';
 import { identities } from './tls.ts';
 
 export async function attachNodes(
@@ -20,7 +22,14 @@ export async function attachNodes(
     const linkTo = relayedLinks(options, nodes, identityOf);
     await driver.relayCalls(({ from = '', to, callee, caller }) => linkTo(from, to, callee).admit(caller));
   }
-  return { addresses, identityOf, start: () => Promise.resolve() };
+  // There are none: a target that has some was refused.
+  const standIns = await deployStandIns(options, {
+    nodes,
+    certificate: undefined,
+    identityOf,
+    calleeOf: () => undefined,
+  });
+  return { addresses, identityOf, standIns, start: () => Promise.resolve() };
 }
 
 function withPorts(node: TargetNode, { ports }: Target): Preparation['nodes'][number] {

@@ -2,7 +2,6 @@
  * Connects the harness's clients to the nodes of a target. The driver starts the nodes, or finds them when they already
  * run.
  */
-import type { StandIns } from '../../../core/contracts/stand-ins.ts';
 import { httpUrl } from '../../../core/util/http-url.ts';
 import type { NodeAddress } from '../../../drivers/index.ts';
 import type { ChangingMembers } from '../../../nemesis/index.ts';
@@ -15,6 +14,7 @@ import { changeMembers } from './membership.ts';
 import type { DeployOptions } from './options.ts';
 import { createReadiness } from './readiness.ts';
 import type { Site } from './site.ts';
+import type { LinkedStandIns } from './stand-ins.ts';
 import { prepareNodes } from './start-nodes.ts';
 import { startProject } from './start-project.ts';
 import { trustNodes } from './trust.ts';
@@ -31,7 +31,7 @@ export interface Deployment {
   /** The nodes that clients send requests to, with URLs that lead through proxies. */
   readonly clientUrls: readonly { readonly node: string; readonly url: string }[];
   /** Empty if the target has none. */
-  readonly standIns: StandIns;
+  readonly standIns: LinkedStandIns;
   /** Must not be called before the nodes are healthy: only then are their ports open. */
   redirects(): Promise<Redirects>;
   /** See `TargetProbe`. */
@@ -93,7 +93,7 @@ export async function deploy(options: DeployOptions): Promise<Deployment> {
       return new Map(present().map((node) => [node.name, urlOf(node)]));
     },
     clientUrls,
-    standIns: site.standIns ?? { names: [], calls: [], mistakes: [], pendingWork: () => undefined },
+    standIns: site.standIns,
     async redirects() {
       ofSite ??= site.redirects?.();
       return new Map([...((await ofSite) ?? []), ...redirectsOf(urls, clientUrls, hostOf)]);

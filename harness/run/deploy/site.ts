@@ -20,8 +20,7 @@ export interface Site {
   /** The address at which the harness reaches each node. */
   readonly addresses: ReadonlyMap<string, NodeAddress>;
   readonly identityOf: IdentityOf;
-  /** Absent: the nodes ran already. */
-  readonly standIns?: LinkedStandIns;
+  readonly standIns: LinkedStandIns;
   start(awaitReady: AwaitReady): Promise<void>;
   /** How proxies reach the main port of a node. Absent: at its address. */
   calleeOf?(node: string): Callee;

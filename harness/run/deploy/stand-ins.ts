@@ -2,11 +2,10 @@
 import path from 'node:path';
 import type { Callee } from '../../../core/contracts/links.ts';
 import type { Outside } from '../../../core/contracts/outside.ts';
-import type { StandIns } from '../../../core/contracts/stand-ins.ts';
 import { openJsonLines } from '../../../core/history/index.ts';
 import { defined } from '../../../core/util/defined.ts';
 import type { OpenLink, RunCertificate } from '../../../proxy/index.ts';
-import { isOutsideName, startStandIns, withoutCredentials } from '../../stand-ins/index.ts';
+import { isOutsideName, type StartedStandIns, startStandIns, withoutCredentials } from '../../stand-ins/index.ts';
 import { mainPortOf, type TargetNode } from '../../targets/index.ts';
 import { runFiles } from '../stored/files.ts';
 import { clientLinkTo } from './client-links.ts';
@@ -16,7 +15,7 @@ import type { IdentityOf } from './tls.ts';
 /** Of mistakes, and of unknown names. Both may contain ids, so there can be thousands. */
 const remarksMax = 5;
 
-export interface LinkedStandIns extends StandIns {
+export interface LinkedStandIns extends StartedStandIns {
   /** One link carries all calls of a caller to a stand-in, on whatever port, with and without TLS. */
   linkTo(standIn: string, caller: string): OpenLink;
 }
@@ -35,20 +34,32 @@ export async function deployStandIns(options: DeployOptions, around: Surrounding
   const identity = around.certificate && { key: around.certificate.key, cert: around.certificate.cert };
   const file = target.standIns && openJsonLines(path.join(runDirectory, runFiles.standIns));
   atEnd(() => file?.close());
-  const { addresses, ...standIns } = await startStandIns(target.standIns ?? {}, {
+  const remark = firstFew(options.remark);
+  const standIns = await startStandIns(target.standIns ?? {}, {
     identity,
     urlsOf: webhookLinks(options, around),
     now,
-    onCall: (call) => keepEvidence(() => file?.append(withoutCredentials(call))),
+    onCall(call) {
+      keepEvidence(() => file?.append(withoutCredentials(call)));
+      const { standIn, isEffect, ignoredKeyHeader: header } = call;
+      if (isEffect && header !== undefined)
+        remark(
+          `the stand-in ${standIn} ignores the keys that calls carry; if the real service honours them, add idempotency: '${header}'`,
+        );
+    },
     onMistake: firstFew(options.doubt),
     atEnd,
   });
   return {
     ...standIns,
     linkTo(to, from) {
-      const address = addresses.get(to);
+      const address = standIns.addresses.get(to);
       if (address === undefined) throw new Error(`there is no stand-in ${to}`);
-      return plane.link({ from, to }, address, { tls: defined({ identity }) });
+      const onDistrust = (): void =>
+        standIns.addMistake(
+          `the certificate of the stand-in ${to} was refused by ${from}; make its client trust the file in $SSL_CERT_FILE, or call http://${to}`,
+        );
+      return plane.link({ from, to }, address, { tls: defined({ identity, onDistrust }) });
     },
   };
 }
@@ -81,7 +92,7 @@ export function outsideOf({ target, remark }: Pick<DeployOptions, 'target' | 're
     onUnknownName(node, name) {
       const line = `standIns: { '${name}': standIn({ routes: { 'POST /*': (_request, { id }) => Response.json({ id }) } }) }`;
       const advice = isOutsideName(name) ? `; if it is an outside service, add to the target: ${line}` : '';
-      remarkOnName(`${node} can't find the host ${name}: no node or stand-in has that name${advice}`);
+      remarkOnName(`${node} can't find the host ${name}${advice}`);
     },
     onOwnTrust: (node, variable) =>
       remark(`${node} sets ${variable} itself, so it may not trust the stand-ins; unset it, or call them by http://`),

@@ -93,3 +93,16 @@ it("refuses a service named client, whose links would be those of the harness's 
   const nodes = "nodes: () => ['api', 'client'].map((name) => ({ name, role: name }))";
   await expect(prepare('registers', `${project}, ${nodes}`)).rejects.toThrow('is named client');
 });
+
+const pay = "{ routes: { 'POST /charges': () => new Response() } }";
+
+it.each([
+  [`'https://pay.example': ${pay}`, {}, /without scheme or port: \{ 'pay.example': standIn\(/],
+  [`localhost: ${pay}`, {}, /expected stand-ins by host name/],
+  ["'pay.example': () => 1", {}, /expected a stand-in with `routes`/],
+  [`api: ${pay}`, {}, /api is the name of a stand-in, and also of a node or role/],
+  [`'pay.example': ${pay}`, { attach: 'shop' }, /would still call the real pay.example/],
+  [`'pay.example': ${pay}`, { nemeses: [{ name: 'kill', options: { targets: 'pay.example' } }] }, /no such node/],
+])('refuses the stand-ins { %s } with %j', async (standIns, settings, message) => {
+  await expect(prepare('registers', `standIns: { ${standIns} }`, settings)).rejects.toThrow(message);
+});
