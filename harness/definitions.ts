@@ -1,6 +1,6 @@
 /** Marks what people define in files of their own, so that a run recognises it among the exports of a file. */
 
-export type DefinitionKind = 'workload' | 'checker' | 'nemesis';
+export type DefinitionKind = 'journey' | 'workload' | 'checker' | 'nemesis';
 
 /** Registered, because a file may load another copy of this package. */
 const kind = Symbol.for('seamproof.kind');

@@ -14,5 +14,5 @@ export type {
 export type { NodeFaultChange, NodeFaultState, NodeFaultSwitch } from './node-fault-switch.ts';
 export { defaultsOf } from './options.ts';
 export { planSchedule, type SchedulePlan } from './schedule.ts';
-export { clients } from './select-links.ts';
+export { beginsLike, clients } from './select-links.ts';
 export { nodeChoices } from './targets.ts';

@@ -133,7 +133,7 @@ export function selectLinks(
 }
 
 /** A `*` in the pattern stands for any text. */
-function beginsLike(text: string, pattern: string): boolean {
+export function beginsLike(text: string, pattern: string): boolean {
   const [first = '', ...others] = pattern.split('*');
   let at = text.startsWith(first) ? first.length : -1;
   for (const part of others) {

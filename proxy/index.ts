@@ -17,6 +17,7 @@ export type {
   RequestView,
 } from '../core/contracts/links.ts';
 export { takeOver } from './link-socket.ts';
+export { masked } from './masked.ts';
 export {
   createProxyPlane,
   type ListenOn,

@@ -19,3 +19,36 @@ export interface Subject {
   /** Nothing else ran in this time, so all work in it belongs to the subject. Nanoseconds since the run began. */
   readonly alone?: { readonly from: number; readonly to: number };
 }
+
+/** An error of the user's code. */
+export interface Thrown {
+  readonly message: string;
+  readonly stack?: string;
+}
+
+/** `failed`: an assertion did not hold. `error`: anything else that left the question open. */
+export type CheckOutcome = { readonly is: 'held' } | ({ readonly is: 'failed' | 'error' } & Thrown);
+
+/** One performance of a journey. */
+export interface JourneyRecord extends Pick<Subject, 'words' | 'alone'> {
+  readonly name: string;
+  readonly key: string;
+  /** It ran before any fault, to try the journey itself. */
+  readonly isDryRun?: true;
+  /** Every step was ok, and `run` returned. */
+  readonly ok: boolean;
+  /** Why `run` ended early. A step without an answer is no such reason. */
+  readonly thrown?: Exclude<CheckOutcome, { is: 'held' }>;
+  /** The last answer of `check`. Absent: the journey has none. */
+  readonly check?: CheckOutcome;
+}
+
+/** The content of `journeys.json`. */
+export interface JourneysEvidence {
+  readonly horizonMs: number;
+  readonly performed: readonly JourneyRecord[];
+  /** The last answer of each `checkAll`. */
+  readonly totals: readonly { readonly name: string; readonly check: CheckOutcome }[];
+  /** Why the system may not be to blame for an assertion that failed. */
+  readonly doubts: readonly string[];
+}

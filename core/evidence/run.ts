@@ -2,8 +2,10 @@
  * What a run leaves for its checkers and reports: plain data, the same whether it is read from memory or from the files
  * of a run.
  */
+
 import type { Operation } from '../history/index.ts';
 import type { FaultRecord } from './faults.ts';
+import type { JourneysEvidence } from './journeys.ts';
 import type { LogRecord, NodeOutput } from './logs.ts';
 import type { RecoveryEvidence } from './recovery.ts';
 import type { SignalSample } from './signals.ts';
@@ -61,6 +63,8 @@ export interface RunEvidence {
   readonly control?: RunControl;
   /** Absent when the run did not look for a recovery. */
   readonly recovery?: RecoveryEvidence;
+  /** Absent unless journeys were performed. */
+  readonly journeys?: JourneysEvidence;
   /** See `rulesRevision`. Absent: 1. */
   readonly revision?: number;
 }

@@ -2,6 +2,7 @@
  * Resolves the configuration of a run from arguments, environment and configuration file. Also lists the flags of all
  * settings.
  */
+
 import { randomInt } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import path from 'node:path';
@@ -21,6 +22,7 @@ import {
 } from '../config/index.ts';
 import type { Registry } from '../run/index.ts';
 import { withDefinitions } from '../run/own-definitions.ts';
+import { defaultWorkloadOf } from '../run/prepare/index.ts';
 import { readSchedule, scheduleSettings } from '../run/stored/schedule-file.ts';
 import { findTarget } from '../targets/index.ts';
 import { describeTarget, loadCatalogue } from './catalogue.ts';
@@ -85,7 +87,8 @@ async function targetEntryOf(
   const given = targetFileIn(sources);
   if (given === undefined) return undefined;
   const name = path.resolve(workingDirectory, given);
-  return { ...describeTarget(await findTarget(name, registry, given)), name };
+  const target = await findTarget(name, registry, given);
+  return { ...describeTarget(target), name, workload: defaultWorkloadOf(target, registry) };
 }
 
 async function configFileOf(flag: unknown, context: RegistryContext): Promise<Pick<ConfigSources, 'file'>> {

@@ -27,7 +27,7 @@ export interface RunClientsOptions {
   readonly afterwards?: () => Promise<Generator | undefined>;
   /** Closed when the run ends. */
   readonly client: WorkloadClient;
-  readonly recorder: Recorder;
+  readonly recorder: Pick<Recorder, 'append'>;
   /** Logical processes: operations that can be open at once. */
   readonly concurrency: number;
   /** See `InterpreterOptions`. For clients that go on after others of the same run. */

@@ -45,6 +45,8 @@ interface WorkloadEntry extends CatalogueEntry {
 export interface TargetEntry extends CatalogueEntry {
   /** `under`: nemesis → the default of the option in a run with that nemesis. It replaces `default`. */
   readonly options?: TargetOptionEntries;
+  /** The default of the setting `workload`. */
+  readonly workload?: string;
   /** Run settings that affect this target. Absent: none. */
   readonly settings?: readonly PipelineSetting[];
 }

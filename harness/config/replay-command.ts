@@ -30,6 +30,7 @@ export function replayCommand(config: ResolvedConfig, known: readonly NemesisEnt
     ['arrivals', config.arrivals],
     ['concurrency', config.concurrency],
     ['opDeadline', config.opDeadlineMs === undefined ? undefined : formatDuration(config.opDeadlineMs)],
+    ['horizon', config.horizonMs === undefined ? undefined : formatDuration(config.horizonMs)],
     ['recoverWithin', config.recoverWithinMs === undefined ? undefined : formatDuration(config.recoverWithinMs)],
     ['checkers', config.checkers?.join(',')],
     ['thresholds', config.thresholds.length === 0 ? undefined : config.thresholds.join(',')],

@@ -73,7 +73,7 @@ export function resolveConfig({
   requireName('driver', driver, catalogue.drivers, originOf('driver'));
   const ssh = resolveHosts(values, driver, originOf, readText);
   const attach = resolveAttach(values, driver, originOf);
-  const workload = values.workload ?? defaults.workload;
+  const workload = values.workload ?? targetEntry?.workload ?? defaults.workload;
   requireName('workload', workload, catalogue.workloads, originOf('workload'));
   if (values.bug !== undefined) requireName('bug', values.bug, catalogue.bugs, originOf('bug'));
   if (targetFile !== undefined) refuseBugs(values, originOf);
@@ -104,6 +104,7 @@ export function resolveConfig({
       concurrency: values.concurrency,
       opDeadlineMs: values.opDeadline,
       recoverWithinMs: values.recoverWithin,
+      horizonMs: values.horizon,
     }),
     ...defined({ arrivals: values.arrivals ?? defaultArrivals(workload, nemeses, catalogue) }),
     seed: values.seed ?? schedule?.seed ?? drawSeed(),

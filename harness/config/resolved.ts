@@ -36,6 +36,7 @@ export const resolvedConfigSchema = z
     /** How long a client waits for an operation. Absent: the default of the workload. */
     opDeadlineMs: durationMs.exactOptional(),
     /** How long the target may take after the load to serve its clients again. Absent: the default. */
+    horizonMs: durationMs.exactOptional(),
     recoverWithinMs: durationMs.exactOptional(),
     seed: z.int().min(0),
     /** Schedule file with the faults to inject. Absent: the run plans its faults from the seed. */

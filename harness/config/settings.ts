@@ -72,7 +72,7 @@ export const settings = {
     group: 'What is tested',
     kind: 'value',
     placeholder: 'name',
-    description: 'Kind of operations that the clients perform; see `harness list workloads`',
+    description: 'Kind of operations that the clients perform, or a journey; see `harness list workloads`',
     defaultText: 'orders',
     schema: text,
     expected: 'a name from `harness list workloads`',
@@ -189,6 +189,13 @@ export const settings = {
     ...duration,
     description: 'If a kind of operation was not served again when the load ends: how long clients go on at a low rate',
     defaultText: '30',
+  },
+  horizon: {
+    group: 'Load',
+    ...duration,
+    description:
+      "The system's longest timer: a check of a journey must fail for so long without work to be a violation",
+    defaultText: "the target's, or 25",
   },
   failFast: {
     group: 'Load',

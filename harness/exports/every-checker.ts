@@ -1,4 +1,5 @@
 /** All checkers, one line each, in the order that lists and reports show. Programs of users get them as `checkers`. */
+
 import { assertions } from '../../checkers/assertions.ts';
 import { availability } from '../../checkers/availability.ts';
 import { bank } from '../../checkers/bank.ts';
@@ -8,6 +9,7 @@ import { efficacy } from '../../checkers/efficacy.ts';
 import { fencing } from '../../checkers/fencing/index.ts';
 import { leadership } from '../../checkers/fencing/leadership.ts';
 import { isolation } from '../../checkers/isolation/index.ts';
+import { journeys } from '../../checkers/journeys/index.ts';
 import { latency } from '../../checkers/latency.ts';
 import { linearizableChecker } from '../../checkers/linearizable/index.ts';
 import { lock } from '../../checkers/lock.ts';
@@ -46,6 +48,7 @@ export const everyChecker: readonly Checker[] = [
   bank,
   log,
   lock,
+  journeys,
   assertions,
   recovery,
   logPattern,

@@ -2,6 +2,7 @@
  * `seamproof`: everything that people define themselves. A file given as `--target` or `--use` exports what these
  * functions return; its default export is the target. Released names must not change.
  */
+
 import { z } from 'zod';
 import { type CheckerDefinition, checkerFrom } from '../../checkers/define.ts';
 import type { Checker } from '../../checkers/index.ts';
@@ -13,6 +14,8 @@ import type { Request, Requests } from '../client/http1/index.ts';
 import type { ClientPlace, OwnClient } from '../client/index.ts';
 import { functionSchema, nameSchema, requireShape, sentenceSchema } from '../definition-problem.ts';
 import { marked } from '../definitions.ts';
+import type { Journey } from '../journeys/definition.ts';
+import { refuseWrongJourney } from '../journeys/problem-in.ts';
 import type { TargetDefinition as CoreDefinition } from '../targets/definition.ts';
 import type { OrdersTarget } from '../targets/orders/index.ts';
 import { type ShopDescription as ShopWith, shop as shopWith } from '../targets/orders/shop.ts';
@@ -45,6 +48,17 @@ export {
   standIn,
   type WebhookInit,
 } from '../stand-ins/definition.ts';
+export type {
+  CheckAllContext,
+  CheckContext,
+  FetchOptions,
+  Journey,
+  JourneyOutcome,
+  PublishedMessage,
+  RunContext,
+  StandInEffect,
+  StepOutcome,
+} from '../journeys/definition.ts';
 export { type ComposeOptions, compose } from '../targets/compose/index.ts';
 export type { Rows } from '../targets/orders/records.ts';
 export type { LastOutcome, NextContext, OperationRules, WorkloadDefinition } from '../workloads/define.ts';
@@ -118,6 +132,12 @@ export function shop(
 /** A client for any protocol, which several targets can use. */
 export function defineClient<Session>(client: OwnClient<Session>): OwnClient<Session> {
   return client;
+}
+
+/** What one customer does, and what must be true afterwards. Export it beside the target. See docs/journeys.md. */
+export function defineJourney<Result = void>(definition: Journey<Result>): Journey<Result> {
+  refuseWrongJourney(definition);
+  return marked('journey', { ...definition });
 }
 
 /** Which operations clients perform, and how often. */

@@ -1,22 +1,28 @@
 /**
- * Adds the workloads, checkers and faults that people define in files of their own. From then on they are equal to
- * those of the package.
+ * Adds the journeys, workloads, checkers and faults that people define in files of their own. From then on they are
+ * equal to those of the package.
  */
+
 import { existsSync } from 'node:fs';
 import type { Checker } from '../../checkers/index.ts';
 import type { Nemesis } from '../../nemesis/index.ts';
 import { isTargetFile, type ResolvedConfig, UsageError } from '../config/index.ts';
 import { type DefinitionKind, kindOf } from '../definitions.ts';
+import type { Journey } from '../journeys/definition.ts';
+import { outlineOf } from '../journeys/messages.ts';
+import { allJourneys, workloadOf } from '../journeys/workload.ts';
 import { loadExports } from '../load-module.ts';
 import { missingPackage } from '../missing-package.ts';
 import { whyUnloaded } from '../why-unloaded.ts';
 import type { Workload } from '../workloads/index.ts';
 import type { Registry } from './registry.ts';
 
-const properties = { workload: 'workloads', checker: 'checkers', nemesis: 'nemeses' } as const satisfies Record<
-  DefinitionKind,
-  keyof Registry
->;
+const properties = {
+  journey: 'workloads',
+  workload: 'workloads',
+  checker: 'checkers',
+  nemesis: 'nemeses',
+} as const satisfies Record<DefinitionKind, keyof Registry>;
 
 /**
  * What is exported beside the target counts too. A target's file that can't be loaded is left to `findTarget`, which
@@ -36,7 +42,16 @@ export async function withDefinitions(
     if (found.length === 0) throw unusable(`${file} exports nothing that a run can use`);
     known = add(known, file, found);
   }
-  return known;
+  const journeys = known.workloads.flatMap((workload) => workload.journeys ?? []);
+  if (journeys.length === 0) return known;
+  if (known.workloads.some(({ name }) => name === allJourneys))
+    throw unusable(`the name ${allJourneys} is taken by the workload that mixes all journeys`);
+  const mixed = workloadOf(
+    allJourneys,
+    `All journeys, mixed: ${journeys.map(({ name }) => name).join(', ')}.`,
+    journeys,
+  );
+  return { ...known, workloads: [...known.workloads, mixed] };
 }
 
 async function read(file: string): Promise<Readonly<Record<string, unknown>>> {
@@ -48,7 +63,7 @@ async function read(file: string): Promise<Readonly<Record<string, unknown>>> {
   }
 }
 
-type Definition = Workload | Checker | Nemesis;
+type Definition = Journey | Workload | Checker | Nemesis;
 
 function definitionsIn(exported: Readonly<Record<string, unknown>>): readonly Definition[] {
   return [...new Set(Object.values(exported))].filter((value): value is Definition => kindOf(value) !== undefined);
@@ -61,10 +76,16 @@ function add(registry: Registry, file: string, definitions: readonly Definition[
     const property = properties[kind];
     const present: readonly Definition[] = known[property];
     if (present.some(({ name }) => name === definition.name))
-      throw unusable(`${file} defines a ${kind} ${definition.name}, but there is one of that name already`);
-    known = { ...known, [property]: [...present, definition] };
+      throw unusable(
+        `${file} defines a ${kind} ${definition.name}, but there is ${kind === 'journey' ? 'a workload' : 'one'} of that name already`,
+      );
+    known = { ...known, [property]: [...present, kind === 'journey' ? asWorkload(definition as Journey) : definition] };
   }
   return known;
+}
+
+function asWorkload(journey: Journey): Workload {
+  return workloadOf(journey.name, journey.description ?? `The journey ${journey.name}.`, [outlineOf(journey)]);
 }
 
 function unusable(happened: string, cause?: unknown): UsageError {
@@ -73,7 +94,7 @@ function unusable(happened: string, cause?: unknown): UsageError {
       code: 'definitions-unreadable',
       happened,
       expected:
-        'a file that exports what defineWorkload, defineChecker or defineNemesis returned, each under a name of its own',
+        'a file that exports what defineJourney, defineWorkload, defineChecker or defineNemesis returned, each under a name of its own',
       advice: missingPackage(cause) ?? 'docs/your-own.md, which shows one of each',
     },
     { cause },

@@ -3,7 +3,7 @@ import path from 'node:path';
 import type { SchedulePlan } from '../../nemesis/index.ts';
 import type { ResolvedConfig } from '../config/index.ts';
 import { exerciseControl } from './control.ts';
-import { exercise } from './exercise.ts';
+import { exercise, type Use } from './exercise.ts';
 import { gather } from './gather/index.ts';
 import type { RunIo } from './io.ts';
 import { writeBeginning } from './judge/cut-off.ts';
@@ -28,11 +28,16 @@ export async function runTest(
   io: RunIo,
   given?: SchedulePlan,
 ): Promise<RunResult> {
-  const prepared = await prepare(config, registry, given);
+  return carryOut(await prepare(config, registry, given), io);
+}
+
+/** The same for a run that is prepared. `use` replaces its load. */
+export async function carryOut(prepared: PreparedRun, io: RunIo, use?: Use): Promise<RunResult> {
+  const { config } = prepared;
   const run = begin(prepared, io);
   try {
     for (const text of partsWithoutEffect(prepared)) run.remarks.add({ text, preventsValid: false });
-    await exercise(run);
+    await exercise(run, use);
     if (config.control && !io.signal.aborted) await exerciseControl(run);
     run.observer.phase('check');
     const evidence = await gather(run);

@@ -2,9 +2,11 @@
  * The object that all phases of a run share: its configuration, its files and connections, and the results of each
  * phase.
  */
-import { randomUUID } from 'node:crypto';
+
+import { randomInt, randomUUID } from 'node:crypto';
 import path from 'node:path';
 import type { EvidenceNode, FaultRecord, RunControl, RunEvidence, RunWindow } from '../../core/evidence/index.ts';
+import { idLengths } from '../../core/evidence/journeys.ts';
 import { createRecorder, type JsonLinesFile, openJsonLines, type Recorder } from '../../core/history/index.ts';
 import { defined } from '../../core/util/defined.ts';
 import { messageOf } from '../../core/util/message-of.ts';
@@ -74,6 +76,7 @@ export interface Seen {
   ledger: object | undefined;
   control: RunControl | undefined;
   recovery: RunEvidence['recovery'];
+  journeys?: RunEvidence['journeys'];
   /** What the driver could not clean up, one text for each process, container or change. */
   leftovers: readonly string[];
 }
@@ -84,6 +87,8 @@ export interface Run extends PreparedRun, RunPlace {
   readonly driver: RunDriver | AttachedDriver | ProjectDriver;
   /** Recovers the run if the harness is killed. */
   readonly guardian: Guardian;
+  /** What the ids of its journeys begin with. Not from the seed, since the target may have data of earlier runs. */
+  readonly idPrefix: string;
   readonly links: ProxyPlane;
   readonly recorder: Recorder;
   readonly traffic: JsonLinesFile;
@@ -134,12 +139,13 @@ export function openRun(prepared: PreparedRun, place: RunPlace): Run {
   const connections = openJsonLines(file(largeFileName(runFiles.connections, config)));
   let clientBytes = 0;
   const unreadLinks = collectUnreadLinks();
+  const idPrefix = `q${Array.from({ length: idLengths.prefix - 1 }, () => randomInt(36).toString(36)).join('')}`;
   const links = createProxyPlane({
     protocol: registry.protocol,
     known: registry.protocols,
     now: clock.now,
     classify: target.classify ?? (() => ({})),
-    ...defined({ headerNames: target.headerNames }),
+    ...defined({ headerNames: target.headerNames, idPrefix: prepared.workload.journeys && idPrefix }),
     onRecord: (record) => evidence.keep(() => traffic.append(record)),
     onConnection: (record) => {
       clientBytes += clientBytesOf(record);
@@ -160,6 +166,7 @@ export function openRun(prepared: PreparedRun, place: RunPlace): Run {
     signal: evidence.signal,
     driver,
     guardian,
+    idPrefix,
     links,
     recorder: createRecorder({ path: file(runFiles.history), now: clock.now }),
     traffic,

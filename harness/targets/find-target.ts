@@ -48,9 +48,14 @@ function unreadable(happened: string, options?: ErrorOptions): UsageError {
       expected:
         "import { defineTarget } from 'seamproof/target'; export default defineTarget({ name, nodes, clientRole, start })",
       advice:
-        missingPackage(options?.cause) ??
-        `${/^define(Workload|Checker|Nemesis)/.test(messageOf(options?.cause)) ? 'docs/your-own.md' : 'docs/your-pipeline.md'}, which explains each part`,
+        missingPackage(options?.cause) ?? `docs/${pageFor(messageOf(options?.cause))}.md, which explains each part`,
     },
     options,
   );
+}
+
+function pageFor(message: string): string {
+  if (message.startsWith('defineJourney')) return 'journeys';
+  if (message.startsWith('standIn')) return 'stand-ins';
+  return /^define(Workload|Checker|Nemesis)/.test(message) ? 'your-own' : 'your-pipeline';
 }

@@ -4,6 +4,7 @@ import { z } from 'zod';
 import { levels } from '../../checkers/isolation/levels.ts';
 import { pipelineSettings } from '../config/index.ts';
 import { standInsSchema } from '../stand-ins/definition.ts';
+import { durationSchema } from '../journeys/problem-in.ts';
 import type { Workload } from '../workloads/index.ts';
 import type { TargetDefinition } from './definition.ts';
 import type { Known } from './known.ts';
@@ -83,6 +84,8 @@ const coreFields = {
   isolation: z.enum(levels).optional(),
   delivers: z.enum(['exactly-once', 'at-least-once']).optional(),
   readsMayLag: z.boolean().optional(),
+  horizon: durationSchema.optional(),
+  background: z.array(text).optional(),
   leader: fn.optional(),
   preflight: fn.optional(),
   unrest: fn.optional(),

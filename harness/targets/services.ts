@@ -26,6 +26,11 @@ export interface ServiceLife {
 export interface Services {
   /** By role. */
   readonly lives: ReadonlyMap<string, ServiceLife>;
+  /** By role. The logins of databases are found here. */
+  readonly settings?: ReadonlyMap<
+    string,
+    { readonly environment: Readonly<Record<string, string>>; readonly command: readonly string[] }
+  >;
   /**
    * Is called before the services start as processes. Returns what is not applied then, such as `volumes of api`.
    * Throws an `InfrastructureError` if the processes would be another system.

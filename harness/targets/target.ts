@@ -12,6 +12,7 @@ import type { Classify, HeaderNames } from '../../proxy/index.ts';
 import type { ClientProperties } from '../client/index.ts';
 import type { PipelineSetting } from '../config/index.ts';
 import type { StandIn } from '../stand-ins/definition.ts';
+import type { Duration } from '../journeys/definition.ts';
 import type { Ports } from './ports.ts';
 import type { Services } from './services.ts';
 
@@ -231,6 +232,13 @@ export interface Target extends ClientProperties {
    * counts.
    */
   readonly sometimes?: readonly string[];
+  /**
+   * The system's longest timer, for journeys: what has not happened after so long without work never will. Default: 25
+   * s.
+   */
+  readonly horizon?: Duration;
+  /** How the names of requests begin that are no work of a customer, and too rare to be seen in the idle system. */
+  readonly background?: readonly string[];
   /** Role of the nodes that store the data. */
   readonly replicaRole: string;
   /** The current leader and its fencing token. Absent: the target has no leader, or can't be asked for it. */

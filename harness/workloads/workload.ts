@@ -16,6 +16,7 @@ import {
   stagger,
   timeLimit,
 } from '../generator/index.ts';
+import type { JourneyOutline } from '../journeys/messages.ts';
 
 /** All but `closed` are open loops: operations begin on schedule, even when earlier ones have not completed. */
 export type ArrivalKind = Arrivals | 'paced' | 'closed';
@@ -74,6 +75,8 @@ export interface Workload {
   readonly callsPerOperation?: Readonly<Record<string, number>>;
   /** What has to be there before the first operation, such as accounts with money. The `setup` of a target gets it. */
   readonly initial?: unknown;
+  /** Its operations are these journeys, which need nothing of the target. */
+  readonly journeys?: readonly JourneyOutline[];
   /** The meaning of each operation, by its name `f`. */
   readonly functions: WorkloadFunctions;
   /** An endless sequence of its operations, without a schedule. Every key that they write to ends in `keySuffix`. */

@@ -27,6 +27,8 @@ export function watchEffects(aim: Aim): Effects {
   const isDone = (request: RequestView, seen: SeenResponse | undefined): boolean => {
     const { command, mayWrite } = request;
     if (seen === undefined) return aim.namesKind && mayWrite !== true;
+    // Post/Redirect/Get: the redirect is how a form says that it is done.
+    if (command === undefined && mayWrite === true && (seen.status === 302 || seen.status === 303)) return true;
     if (!saysDone(seen.status) || (mayWrite === true && seen.effect === 'none')) return false;
     // In HTTP, `classify` may call anything an effect, even a GET.
     if (seen.effect === 'applied' || command === undefined || request.kind !== command) return true;

@@ -1,4 +1,5 @@
 /** Golden evidence by checker. */
+
 import { acknowledgedLossGolden } from './acknowledged-loss.ts';
 import { answersGolden } from './answers.ts';
 import { assertionsGolden } from './assertions.ts';
@@ -8,6 +9,7 @@ import { exactlyOnceGolden } from './exactly-once.ts';
 import { fencingGolden } from './fencing.ts';
 import { followUpsGolden } from './follow-ups.ts';
 import type { Golden } from './golden.ts';
+import { journeysGolden } from './journeys.ts';
 import { lockGolden } from './lock.ts';
 import { logGolden } from './log.ts';
 import { logPatternGolden } from './log-pattern.ts';
@@ -32,6 +34,7 @@ export const goldenByChecker: Readonly<Record<string, Golden>> = {
   log: logGolden,
   lock: lockGolden,
   recovery: recoveryGolden,
+  journeys: journeysGolden,
   assertions: assertionsGolden,
   'log-pattern': logPatternGolden,
 };

@@ -16,7 +16,9 @@ import { heartbeatMs, type Order, type Reply, type ThreadData } from './messages
 
 export interface ThreadClientOptions {
   /** The target's file, which the thread loads again. */
-  readonly file: string;
+  readonly file: ThreadData['file'];
+  /** Is called for each thread that starts. */
+  readonly journeys?: (() => ThreadData['journeys']) | undefined;
   readonly workload: {
     readonly name: string;
     readonly functions: Readonly<Record<string, OperationMeaning>>;
@@ -147,7 +149,14 @@ class Client implements ThreadClient {
     const { file, workload, nodes = [], redirects = new Map(), options = {}, logFile } = this.#options;
     const { name, functions, initial } = workload;
     return startThread(
-      { file, workload: { name, functions: Object.keys(functions), initial }, nodes, redirects, options },
+      {
+        file,
+        journeys: this.#options.journeys?.(),
+        workload: { name, functions: Object.keys(functions), initial },
+        nodes,
+        redirects,
+        options,
+      },
       logFile,
       {
         onReply: (reply) => this.#open.get(reply.id)?.(reply),
@@ -215,6 +224,7 @@ function startThread(data: Omit<ThreadData, 'heartbeat'>, logFile: string, liste
   const extension = import.meta.url.endsWith('.ts') ? 'ts' : 'js';
   const worker = new Worker(new URL(`./worker.${extension}`, import.meta.url), {
     workerData: { ...data, heartbeat } satisfies ThreadData,
+    transferList: data.journeys === undefined ? [] : [data.journeys.port],
     resourceLimits: { maxOldGenerationSizeMb: memoryMb },
     stdout: true,
     stderr: true,

@@ -5,7 +5,7 @@
  */
 import { parentPort, workerData } from 'node:worker_threads';
 import { messageOf } from '../../../core/util/message-of.ts';
-import { loadDefaultExport } from '../../load-module.ts';
+import { loadExports } from '../../load-module.ts';
 import {
   type CallContext,
   type ClientProperties,
@@ -20,7 +20,7 @@ import { perform } from './perform.ts';
 import { NoSession, Sessions } from './sessions.ts';
 import { interceptConnections } from './sockets.ts';
 
-const { file, workload, nodes, redirects, options, heartbeat } = workerData as ThreadData;
+const { file, journeys, workload, nodes, redirects, options, heartbeat } = workerData as ThreadData;
 interceptConnections(redirects);
 const beats = new Int32Array(heartbeat);
 setInterval(() => Atomics.add(beats, 0, 1), heartbeatMs).unref();
@@ -39,7 +39,12 @@ interface Properties extends ClientProperties {
 }
 
 async function load(): Promise<Properties> {
-  const properties = (await loadDefaultExport(file)) as ClientProperties;
+  const exported = file === undefined ? {} : await loadExports(file);
+  const properties = (exported['default'] ?? {}) as ClientProperties;
+  if (journeys !== undefined) {
+    const { serveJourneys } = await import('../../journeys/performer/serve.ts');
+    serveJourneys(journeys.port, [exported, ...(await Promise.all(journeys.files.map(loadExports)))]);
+  }
   const functions = Object.fromEntries(workload.functions.map((name) => [name, {}]));
   const calls = callsFor(properties, { name: workload.name, functions });
   if (calls === undefined) throw new Error(`${file} has no operations for the workload ${workload.name}`);
@@ -51,7 +56,7 @@ function serve({ client = addressOnly, calls, teardown }: Properties): void {
   const open = new Map<number, AbortController>();
   const performer = { client, operations: calls.operations, sessions };
   const state: InitialState = { workload: workload.name, initial: workload.initial };
-  const library = (name: string): Promise<unknown> => importLibrary(name, file);
+  const library = (name: string): Promise<unknown> => importLibrary(name, file ?? '');
   const contextOf = (signal: AbortSignal): CallContext => ({ workload: workload.name, options, signal, library });
 
   const once = async (

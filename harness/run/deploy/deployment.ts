@@ -2,9 +2,11 @@
  * Connects the harness's clients to the nodes of a target. The driver starts the nodes, or finds them when they already
  * run.
  */
+
 import { httpUrl } from '../../../core/util/http-url.ts';
 import type { NodeAddress } from '../../../drivers/index.ts';
 import type { ChangingMembers } from '../../../nemesis/index.ts';
+import type { OpenLink } from '../../../proxy/index.ts';
 import { type Redirects, redirectsOf } from '../../client/index.ts';
 import { mainPortOf, type TargetNode } from '../../targets/index.ts';
 import { attachNodes } from './attach-nodes.ts';
@@ -32,6 +34,8 @@ export interface Deployment {
   readonly clientUrls: readonly { readonly node: string; readonly url: string }[];
   /** Empty if the target has none. */
   readonly standIns: LinkedStandIns;
+  /** The link from clients to the main port of any node. */
+  clientLink(node: TargetNode): OpenLink;
   /** Must not be called before the nodes are healthy: only then are their ports open. */
   redirects(): Promise<Redirects>;
   /** See `TargetProbe`. */
@@ -65,13 +69,14 @@ export async function deploy(options: DeployOptions): Promise<Deployment> {
   const wait = { readiness: createReadiness(options, urls), signal: options.signal, timeoutMs: options.healthyMs };
   await site.start((first, stage = 'ready') => awaitHealth(options, first, { ...wait, stage }));
   const clientUrls: { node: string; url: string }[] = [];
-  for (const node of ofRole(target.clientRole)) {
-    const link = plane.link(
+  const clientLink = (node: TargetNode): OpenLink =>
+    plane.link(
       { from: clientCaller, to: node.name },
       site.calleeOf?.(node.name) ?? addressOf(node),
       clientLinkTo(mainPortOf(target.ports?.[node.role]), options.protocols, site.identityOf),
     );
-    const { url } = await link.listen();
+  for (const node of ofRole(target.clientRole)) {
+    const { url } = await clientLink(node).listen();
     clientUrls.push({ node: node.name, url });
   }
   const hostOf = (node: string): string | undefined =>
@@ -93,6 +98,7 @@ export async function deploy(options: DeployOptions): Promise<Deployment> {
       return new Map(present().map((node) => [node.name, urlOf(node)]));
     },
     clientUrls,
+    clientLink,
     standIns: site.standIns,
     async redirects() {
       ofSite ??= site.redirects?.();

@@ -31,9 +31,12 @@ export async function deploy(run: Run): Promise<Deployment> {
     driver,
     plane: links,
     protocols: run.registry.protocols,
-    actsOnCalls: run.plan.faults.some(
-      ({ nemesis, options }) => entryNamed(run.registry.nemeses, 'nemesis', nemesis).actsOnCalls?.(options) === true,
-    ),
+    // Only the traffic tells when the work of a journey is over.
+    actsOnCalls:
+      (run.workload.journeys !== undefined && target.ports !== undefined) ||
+      run.plan.faults.some(
+        ({ nemesis, options }) => entryNamed(run.registry.nemeses, 'nemesis', nemesis).actsOnCalls?.(options) === true,
+      ),
     signal: run.signal,
     healthyMs: run.limits.healthyMs,
     runDirectory: directory,

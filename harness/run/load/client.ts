@@ -41,10 +41,10 @@ export async function openClient(
   });
 }
 
-async function startThread(
+export async function startThread(
   { config, target, observer, directory }: Run,
   { nodes, addresses, clientUrls: endpoints, redirects }: Deployment,
-  options: Pick<ThreadClientOptions, 'file' | 'workload' | 'random'>,
+  options: Pick<ThreadClientOptions, 'file' | 'workload' | 'random' | 'journeys'>,
 ): Promise<ThreadClient> {
   return startThreadClient({
     ...options,

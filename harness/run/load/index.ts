@@ -5,7 +5,7 @@
 import { randomUUID } from 'node:crypto';
 import path from 'node:path';
 import { promisedBy } from '../../../checkers/isolation/index.ts';
-import { runClients, type WorkloadClient } from '../../client/index.ts';
+import { type RunClientsOptions, runClients, type WorkloadClient } from '../../client/index.ts';
 import { isTargetFile, type ResolvedConfig } from '../../config/index.ts';
 import type { Deployment } from '../deploy/index.ts';
 import { inject } from '../inject/index.ts';
@@ -16,12 +16,15 @@ import { openClient, runOnce } from './client.ts';
 import { watchForViolation } from './fail-fast.ts';
 import { overtime } from './overtime.ts';
 
+/** For operations that keep their own deadlines and records. */
+export type OwnClients = Pick<RunClientsOptions, 'client' | 'recorder' | 'opDeadlineMs'>;
+
 /** Writes the results of clients and faults to `run.seen`. When the load ends, active faults end too. */
-export async function load(run: Run, deployment: Deployment): Promise<void> {
+export async function load(run: Run, deployment: Deployment, own?: OwnClients): Promise<void> {
   const { config, target, workload, signal, clock, recorder, seen } = run;
   if (mayContainEarlierData(config)) seen.keySuffix = `-${randomUUID().slice(0, 8)}`;
   const calibrated = await calibrateLoad(run, deployment);
-  const client = await readyClient(run, deployment);
+  const client = own?.client ?? (await readyClient(run, deployment));
   seen.ratePerSecond = calibrated?.ratePerSecond;
   const loading = new AbortController();
   const endLoad = (): void => loading.abort(new Error('the load has ended'));
@@ -51,6 +54,7 @@ export async function load(run: Run, deployment: Deployment): Promise<void> {
     },
     client,
     recorder,
+    ...own,
     now: clock.now,
     signal: loading.signal,
   });

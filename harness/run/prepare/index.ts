@@ -2,7 +2,8 @@
 
 import type { SchedulePlan } from '../../../nemesis/index.ts';
 import { callsFor, missingLibraries } from '../../client/index.ts';
-import { type ResolvedConfig, UsageError } from '../../config/index.ts';
+import { defaults, type ResolvedConfig, UsageError } from '../../config/index.ts';
+import { allJourneys } from '../../journeys/workload.ts';
 import { findTarget, requestsFor, type Target } from '../../targets/index.ts';
 import { limitedTo, missingIn, type Workload } from '../../workloads/index.ts';
 import { withDefinitions } from '../own-definitions.ts';
@@ -87,6 +88,7 @@ function refuseWhatCannotBeJudged(
 
 function workloadFor(target: Target, name: string, { workloads }: Registry): Workload {
   const workload = entryNamed(workloads, 'workload', name);
+  if (workload.journeys !== undefined) return workload;
   const obstacle = obstacleTo(workload, target);
   if (obstacle === undefined) return limitedTo(performedBy(target, workload), workload);
   const others = workloads.filter((other) => obstacleTo(other, target) === undefined).map((other) => other.name);
@@ -120,8 +122,16 @@ function performedBy(target: Target, workload: Workload): object {
   return callsFor(target, workload)?.operations ?? requestsFor(target, workload.name);
 }
 
+/** A target that has journeys, and can't run the usual workload, runs those. */
+export function defaultWorkloadOf(target: Target, { workloads }: Registry): string {
+  const canRun = (wanted: string): boolean =>
+    workloads.some((workload) => workload.name === wanted && obstacleTo(workload, target) === undefined);
+  return [defaults.workload, allJourneys].find(canRun) ?? defaults.workload;
+}
+
 /** The reason why this target can't run this workload; `undefined` when it can. */
 function obstacleTo(workload: Workload, target: Target): string | undefined {
+  if (workload.journeys !== undefined) return undefined;
   const missing = missingIn(performedBy(target, workload), workload);
   if (missing.length > 0)
     return `its \`${target.operations === undefined ? 'requests' : 'operations'}\` have no ${missing.join(', ')}`;

@@ -25,6 +25,7 @@ export const runFiles = {
   run: 'run.json',
   faults: 'faults.json',
   ledger: 'ledger.json',
+  journeys: 'journeys.json',
   verdict: 'verdict.json',
   /** The structured log lines of the nodes, as the target parsed them. */
   events: 'events.jsonl',

@@ -17,6 +17,7 @@ import type {
   TrafficRecord,
 } from '../../../core/evidence/index.ts';
 import { requestKinds } from '../../../core/evidence/index.ts';
+import type { JourneysEvidence } from '../../../core/evidence/journeys.ts';
 import { nodesByName } from '../../../core/evidence/nodes-by-name.ts';
 import { type RunVerdict, readHistory, readJsonLines } from '../../../core/history/index.ts';
 import { defined } from '../../../core/util/defined.ts';
@@ -89,6 +90,7 @@ export async function saveRun({ config, report }: FinishedRun): Promise<void> {
   // Indentation would double the size of a large final state.
   if (evidence.ledger !== undefined)
     await writeFile(file(runFiles.ledger), asJson(evidence.ledger, isLongRun(config) ? 0 : 2));
+  if (evidence.journeys !== undefined) await writeFile(file(runFiles.journeys), asJson(evidence.journeys, 0));
   await writeFile(file(runFiles.events), evidence.logs.map((record) => `${JSON.stringify(record)}\n`).join(''));
   // Must be written last: this file marks the run as finished.
   await writeFile(
@@ -136,6 +138,9 @@ export async function readRun(
           logs: await lines<LogRecord>(runFiles.events),
           faults: (await readJson(file(runFiles.faults))) as readonly FaultRecord[],
           ...ledger,
+          ...(existsSync(file(runFiles.journeys))
+            ? { journeys: (await readJson(file(runFiles.journeys))) as JourneysEvidence }
+            : {}),
           ...(controlBug === undefined
             ? {}
             : { control: await readControl(file(runFiles.control), controlBug, registry) }),

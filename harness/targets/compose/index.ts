@@ -95,6 +95,7 @@ export function compose(location: Location | readonly Location[], options: Compo
     },
     services: (values) => ({
       lives: new Map(servicesWith(values).map((service) => [service.name, lifeOf(service)])),
+      settings: new Map(servicesWith(values).map(({ name, environment, command }) => [name, { environment, command }])),
       checkAsProcesses() {
         refuseOtherSystem(servicesWith(values), commands);
         return notApplied(servicesWith(values), commands);

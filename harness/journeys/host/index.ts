@@ -1,0 +1,203 @@
+/** Performs journeys on the side of the harness. See `../messages.ts`. */
+import { setTimeout as sleep } from 'node:timers/promises';
+import { idLengths, type JourneyRecord } from '../../../core/evidence/journeys.ts';
+import type { Recorder } from '../../../core/history/index.ts';
+import type { Remote } from '../../../core/util/channel.ts';
+import { messageOf } from '../../../core/util/message-of.ts';
+import { masked } from '../../../proxy/index.ts';
+import type { Attempted, Host, HttpRequest, JourneyOutline, Performer, StepOrder, StoreQuery } from '../messages.ts';
+import type { Activity } from '../quiet/index.ts';
+import type { Stores } from '../stores/index.ts';
+import { keepTrying } from './attempts.ts';
+import { HttpClient } from './http.ts';
+import { type Performance, type RecordStep, stepRecorder } from './performance.ts';
+import type { Routes } from './routes.ts';
+
+export interface HostOptions {
+  readonly performer: Remote<Performer>;
+  readonly idPrefix: string;
+  readonly routes: Routes;
+  readonly stores: Stores;
+  readonly activity: Activity;
+  readonly recorder: Pick<Recorder, 'append'>;
+  readonly now: () => number;
+  /** For one attempt of a step. */
+  readonly deadlineMs: number;
+}
+
+export interface Manner {
+  /** Under load, faults can't wait for one journey. `withoutFaults` then only goes past the clients' proxies. */
+  readonly isUnderLoad?: boolean;
+  /** Is awaited at the end of `withoutFaults`, for the work that follows a response. */
+  readonly afterSpared?: () => Promise<unknown>;
+}
+
+/** The proxies find the journey of a request by its ids, and not every step has one. */
+const journeyHeader = 'x-seamproof-journey';
+const stillAlone = Number.MAX_SAFE_INTEGER;
+
+export class JourneyHost implements Host {
+  /** By key, in the order in which they began. */
+  readonly performed = new Map<string, Performance>();
+  readonly #running = new Map<Performance, Manner & { end(reason: string): void }>();
+  readonly #options: HostOptions;
+  readonly #http = new HttpClient();
+  readonly #recordStep: RecordStep;
+  readonly #ofCheckAll = { position: 0 };
+  #latest: Performance | undefined;
+
+  constructor(options: HostOptions) {
+    this.#options = options;
+    this.#recordStep = stepRecorder(options.recorder);
+  }
+
+  get isRunning(): boolean {
+    return this.#running.size > 0;
+  }
+
+  /** Is any journey in `withoutFaults`? */
+  get isSparing(): boolean {
+    return [...this.#running.keys()].some(({ spared }) => spared > 0);
+  }
+
+  /** Resolves once `run` and all its steps have ended, however they did. */
+  async perform(outline: JourneyOutline, manner: Manner = {}): Promise<Performance> {
+    const { performer, idPrefix, now, activity } = this.#options;
+    const position = this.performed.size;
+    const key = idPrefix + position.toString(36).padStart(idLengths.key - idLengths.prefix, '0');
+    const record: Performance['record'] = { name: outline.name, key, ok: false, words: [] };
+    const journey: Performance = {
+      outline,
+      record,
+      beganAt: now(),
+      steps: [],
+      open: new Map(),
+      position,
+      spared: 0,
+      retryMs: 0,
+    };
+    this.otherCustomerAt(now());
+    for (const other of manner.isUnderLoad ? [] : this.#running.keys()) delete other.record.alone;
+    if (!manner.isUnderLoad && !this.isRunning) record.alone = { from: now(), to: stillAlone };
+    this.#latest = journey;
+    this.performed.set(key, journey);
+    let timer: NodeJS.Timeout | undefined;
+    const ended = await new Promise<Partial<JourneyRecord>>((resolve) => {
+      const end = (message: string): void => {
+        resolve({ thrown: { is: 'error', message } });
+        for (const step of journey.open.values()) step.giveUp(message);
+      };
+      const tooLong = `it did not end within ${outline.timeoutMs / 1000} s; if it needs longer, set its \`timeout\``;
+      timer = setTimeout(() => {
+        timer = setTimeout(end, journey.retryMs, tooLong);
+      }, outline.timeoutMs);
+      this.#running.set(journey, { ...manner, end });
+      performer('run', outline.handle, key).then(resolve, (error: unknown) => end(messageOf(error)));
+    });
+    clearTimeout(timer);
+    this.#running.delete(journey);
+    await Promise.allSettled([...journey.open.values()].map(({ result }) => result));
+    activity.stir();
+    const ok = ended.thrown === undefined && journey.steps.every(({ outcome }) => outcome === 'ok');
+    Object.assign(record, ended, { ok });
+    return journey;
+  }
+
+  /** From then on, what carries no id may be somebody else's than the latest journey's. */
+  otherCustomerAt(at: number): void {
+    const record = this.#latest?.record;
+    if (record?.alone?.to === stillAlone) record.alone = { from: record.alone.from, to: at };
+  }
+
+  /** Ends the journeys that still run. Their code may go on, but gets no more steps. */
+  async interrupt(reason: string): Promise<void> {
+    const steps = [...this.performed.values()].flatMap(({ open }) => [...open.values()]);
+    for (const { end } of this.#running.values()) end(reason);
+    for (const { giveUp } of steps) giveUp(reason);
+    await Promise.allSettled(steps.map(({ result }) => result));
+  }
+
+  async close(): Promise<void> {
+    await this.interrupt('the run has ended');
+    await Promise.all([this.#http.close(), this.#options.stores.close()]);
+  }
+
+  fetch(order: StepOrder, request: HttpRequest): Promise<Attempted> {
+    const journey = this.#current(order.key);
+    const { pathname } = this.#options.routes.resolve(request.url, journey.position);
+    const name = `${request.method} ${masked(pathname, '/').text}`;
+    const way = journey.spared > 0 && this.#running.get(journey)?.isUnderLoad ? 'direct' : 'proxied';
+    const headers = { ...request.headers, [journeyHeader]: order.key.padEnd(idLengths.id, '0') };
+    return this.#take(journey, order, { name, f: name }, this.#sender(journey, { ...request, headers }, way));
+  }
+
+  step(order: StepOrder, name: string): Promise<Attempted> {
+    const { performer } = this.#options;
+    // With a prefix, or checkers would take a step named `read` or `transfer` for one of their operations.
+    return this.#take(this.#current(order.key), order, { name, f: `step ${masked(name, ' ').text}` }, (signal) => {
+      signal.addEventListener('abort', () => void performer('abortAttempt', order.step).catch(() => undefined));
+      return performer('attempt', order.step);
+    });
+  }
+
+  giveUp({ key, step }: StepOrder): void {
+    this.performed.get(key)?.open.get(step)?.giveUp('the journey has aborted it');
+  }
+
+  read(key: string, request: HttpRequest, retryMs: number): Promise<Attempted> {
+    const { activity, deadlineMs } = this.#options;
+    const send = this.#sender(this.performed.get(key) ?? this.#ofCheckAll, request, 'direct');
+    return activity.whileReading(() => keepTrying(send, { retryMs, deadlineMs }).result);
+  }
+
+  query(query: StoreQuery): Promise<unknown> {
+    return this.#options.stores.query(query);
+  }
+
+  async spare(key: string, isSpared: boolean): Promise<void> {
+    const journey = this.#current(key);
+    if (!isSpared) await this.#running.get(journey)?.afterSpared?.();
+    journey.spared += isSpared ? 1 : -1;
+  }
+
+  sleep(ms: number): Promise<void> {
+    return sleep(ms, undefined, { ref: false });
+  }
+
+  #current(key: string): Performance {
+    const journey = this.performed.get(key);
+    if (journey !== undefined && this.#running.has(journey)) return journey;
+    throw new Error(`a step of ${journey?.record.name} began after its \`run\` had ended; is an await missing?`);
+  }
+
+  #sender(session: Pick<Performance, 'jar' | 'position'>, request: HttpRequest, way: 'direct' | 'proxied'): Attempt {
+    const { routes } = this.#options;
+    const originOf = (url: URL): string | undefined => routes.originOf(url, session.position, way);
+    return async (signal) => {
+      const url = routes.resolve(request.url, session.position);
+      const attempted = await this.#http.attempt({ url, request, session, originOf }, signal);
+      if (attempted.error?.code === 'connection-refused') session.position += 1;
+      return attempted;
+    };
+  }
+
+  #take(
+    journey: Performance,
+    order: StepOrder,
+    names: Parameters<RecordStep>[1],
+    attempt: Attempt,
+  ): Promise<Attempted> {
+    const { step, retryMs } = order;
+    let giveUp = (_reason: string): void => undefined;
+    const result = this.#recordStep(journey, names, () => {
+      const trying = keepTrying(attempt, { retryMs, deadlineMs: this.#options.deadlineMs });
+      giveUp = trying.giveUp;
+      return trying.result;
+    }).finally(() => journey.open.delete(step));
+    journey.retryMs = Math.max(journey.retryMs, retryMs);
+    journey.open.set(step, { result, giveUp });
+    return result;
+  }
+}
+
+type Attempt = Parameters<typeof keepTrying>[0];

@@ -1,0 +1,55 @@
+/** One journey while it runs: its steps, each an operation of the history. */
+import type { JourneyRecord } from '../../../core/evidence/journeys.ts';
+import { isDefinite, type Recorder } from '../../../core/history/index.ts';
+import { defined } from '../../../core/util/defined.ts';
+import type { Draft } from '../../../core/util/draft.ts';
+import { messageOf } from '../../../core/util/message-of.ts';
+import type { StepOutcome } from '../definition.ts';
+import type { JourneyOutline } from '../messages.ts';
+import type { Attempts, Trying } from './attempts.ts';
+import type { Session } from './http.ts';
+
+export interface Performance extends Session {
+  readonly outline: JourneyOutline;
+  readonly record: Draft<JourneyRecord>;
+  readonly beganAt: number;
+  /** In the order in which they began. */
+  readonly steps: StepOutcome[];
+  /** By their numbers. */
+  readonly open: Map<number, Trying>;
+  /** Which of the nodes that clients call it talks to. It moves on when that one refuses connections. */
+  position: number;
+  /** How deep it is in `withoutFaults`. */
+  spared: number;
+  /** The longest time that one of its steps was allowed for retries. */
+  retryMs: number;
+}
+
+export type RecordStep = (
+  journey: Performance,
+  step: { name: string; f: string },
+  begin: () => Promise<Attempts>,
+) => Promise<Attempts>;
+
+/** Steps of one journey may overlap, so each takes any process that is free. */
+export function stepRecorder(recorder: Pick<Recorder, 'append'>): RecordStep {
+  const free: number[] = [];
+  let processes = 0;
+  return async ({ record: { key }, steps }, { name, f }, begin) => {
+    const process = free.pop() ?? processes++;
+    const at = steps.push({ name, outcome: 'no answer', attempts: 1 }) - 1;
+    recorder.append({ process, type: 'invoke', f, key, value: null });
+    const ended = await begin().catch((thrown: unknown) => {
+      const error = { code: 'client-failed', message: messageOf(thrown) };
+      recorder.append({ process, type: 'info', f, key, value: { attempts: 1 }, error });
+      throw thrown;
+    });
+    const { outcome, error, attempts, response } = ended;
+    const value = { ...defined({ status: response?.status }), attempts };
+    const type = error === undefined ? 'ok' : isDefinite(error.code) ? 'fail' : 'info';
+    recorder.append({ process, type, f, key, value, ...defined({ error }) });
+    if (type !== 'info') free.push(process);
+    steps[at] = { name, outcome, ...value };
+    return ended;
+  };
+}

@@ -1,0 +1,45 @@
+/** What checks and tests read of the system. */
+import type { StandInCall } from '../../../core/contracts/stand-ins.ts';
+import type { ServiceAddress, StandInEffect, StoreReads } from '../definition.ts';
+import type { StoreQuery, Surroundings } from '../messages.ts';
+
+export function storeReads(send: (query: StoreQuery) => Promise<unknown>): StoreReads {
+  const query = async <Result>(asked: StoreQuery): Promise<Result> => {
+    try {
+      return (await send(asked)) as Result;
+    } catch (error) {
+      // A new error, so that its stack leads to the caller.
+      throw new Error(`${asked.kind}: ${(error as Error).message}`);
+    }
+  };
+  return {
+    sql: (store, text, values = []) => query({ kind: 'sql', store, text, values }),
+    redis: (store, text, ...values) => query({ kind: 'redis', store, text, values }),
+    mongo: (store, text, filter = {}) => query({ kind: 'mongo', store, text, values: [filter] }),
+  };
+}
+
+export function addressIn({ addresses }: Surroundings, role: string): ServiceAddress {
+  const address = addresses.get(role);
+  if (address === undefined)
+    throw new Error(`there is no role or node ${role}, only ${[...addresses.keys()].join(', ')}`);
+  return address;
+}
+
+/** Throws for a misspelt name, which would look like a stand-in that nobody has called. */
+export function effectFilter({ standIns }: Surroundings, name: string, request = ''): (call: StandInCall) => boolean {
+  if (!standIns.includes(name))
+    throw new Error(`there is no stand-in ${name}; \`standIns\` of the target has ${standIns.join(', ') || 'none'}`);
+  if (!/^(?:[A-Z]+(?: \/|$)|$)/.test(request))
+    throw new Error(`effects: got ${request}; expected a method and a path, such as 'POST /charges'`);
+  return ({ standIn, isEffect, method, path }) =>
+    isEffect && standIn === name && `${method} ${path}`.startsWith(request);
+}
+
+export function effectOf(call: StandInCall): StandInEffect {
+  try {
+    return { ...call, json: JSON.parse(call.body) };
+  } catch {
+    return { ...call, json: undefined };
+  }
+}

@@ -1,0 +1,84 @@
+/** The steps of journeys, on the side of the user's code. The host records them, and decides when to try again. */
+import { isDefinite } from '../../../core/history/errors.ts';
+import type { Remote } from '../../../core/util/channel.ts';
+import { messageOf } from '../../../core/util/message-of.ts';
+import { Refusal } from '../../client/refusal.ts';
+import type { RunContext } from '../definition.ts';
+import type { Attempted, Host, Performer } from '../messages.ts';
+import { requestOf, responseOf, retryMsOf } from './fetch.ts';
+
+/** Ends a journey in the usual way: the customer doesn't know what has happened. */
+export class NoAnswer extends Error {
+  override readonly name = 'NoAnswer';
+}
+
+export function answerOf(what: string, { outcome, error, response }: Attempted): Response {
+  if (outcome === 'no answer' || response === undefined) throw new NoAnswer(`${what} got no answer: ${error?.message}`);
+  return responseOf(response);
+}
+
+interface OpenStep {
+  readonly work: (signal: AbortSignal) => unknown;
+  /** The latest one. An earlier one may still end after its deadline. */
+  attempt?: { readonly controller: AbortController; value?: unknown };
+}
+
+export interface Steps extends Pick<Performer, 'attempt' | 'abortAttempt'> {
+  of(key: string): Pick<RunContext, 'fetch' | 'step' | 'withoutFaults'>;
+}
+
+export function createSteps(host: Remote<Host>): Steps {
+  const open = new Map<number, OpenStep>();
+  let lastStep = 0;
+  return {
+    async attempt(step) {
+      const opened = open.get(step) as OpenStep;
+      const attempt: OpenStep['attempt'] = { controller: new AbortController() };
+      opened.attempt = attempt;
+      try {
+        attempt.value = await opened.work(attempt.controller.signal);
+        return { outcome: 'ok' };
+      } catch (error) {
+        attempt.value = error;
+        const code = error instanceof Refusal ? error.code : 'unexpected-response';
+        return { outcome: isDefinite(code) ? 'refused' : 'no answer', error: { code, message: messageOf(error) } };
+      }
+    },
+    abortAttempt: (step) => open.get(step)?.attempt?.controller.abort(new DOMException('no answer', 'TimeoutError')),
+    of: (key) => ({
+      async fetch(input, options = {}) {
+        const order = { key, step: ++lastStep, retryMs: retryMsOf(options) };
+        const request = await requestOf(input, options);
+        const giveUp = (): void => void host('giveUp', order).catch(() => undefined);
+        options.signal?.throwIfAborted();
+        options.signal?.addEventListener('abort', giveUp);
+        try {
+          return answerOf(`${request.method} ${request.url}`, await host('fetch', order, request));
+        } finally {
+          options.signal?.removeEventListener('abort', giveUp);
+        }
+      },
+      async step(name, work, options = {}): Promise<Awaited<ReturnType<typeof work>>> {
+        if (typeof name !== 'string' || typeof work !== 'function')
+          throw new TypeError("t.step: expected a name and a function, for example t.step('pay', () => client.pay())");
+        const order = { key, step: ++lastStep, retryMs: retryMsOf(options) };
+        const opened: OpenStep = { work };
+        open.set(order.step, opened);
+        const { outcome, error } = await host('step', order, name).finally(() => open.delete(order.step));
+        const value = opened.attempt?.value;
+        if (outcome === 'ok') return value as Awaited<ReturnType<typeof work>>;
+        throw outcome === 'refused'
+          ? value
+          : new NoAnswer(`${name} got no answer: ${error?.message}`, { cause: value });
+      },
+      async withoutFaults(steps): Promise<Awaited<ReturnType<typeof steps>>> {
+        await host('spare', key, true);
+        try {
+          return await steps();
+        } finally {
+          await host('spare', key, false);
+        }
+      },
+    }),
+  };
+}

@@ -1,0 +1,31 @@
+/** Tells an assertion that failed from any other error of the user's code. */
+import { stripVTControlCharacters } from 'node:util';
+import type { CheckOutcome } from '../../../core/evidence/journeys.ts';
+import { messageOf } from '../../../core/util/message-of.ts';
+
+const messageLengthMax = 1000;
+const framesMax = 8;
+const foreignFrame = /node:internal|node_modules|[/\\]dist[/\\](?:chunks|harness)[/\\]|<anonymous>\)|\(index \d/;
+
+/** By name, since node:assert, Chai and Vitest each have a class of their own. */
+export function outcomeOf(error: unknown): Exclude<CheckOutcome, { is: 'held' }> {
+  const { name, stack } = Object(error) as Partial<Error>;
+  const is = name === 'AssertionError' ? 'failed' : 'error';
+  const text = stripVTControlCharacters(messageOf(error))
+    .trim()
+    .replace(/\s*\n\s*/g, ' ');
+  const frames = String(stack)
+    .split('\n')
+    .filter((line) => /^\s+at /.test(line) && !foreignFrame.test(line));
+  const message = is === 'failed' || name === undefined || name === 'Error' ? text : `${name}: ${text}`;
+  return { is, message: message.slice(0, messageLengthMax), stack: frames.slice(0, framesMax).join('\n') };
+}
+
+export async function ask(check: () => unknown): Promise<CheckOutcome> {
+  try {
+    if ((await check()) !== false) return { is: 'held' };
+    return { is: 'error', message: 'it returned false, but only assertions count: use assert.ok(…)' };
+  } catch (error) {
+    return outcomeOf(error);
+  }
+}

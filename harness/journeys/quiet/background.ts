@@ -1,0 +1,116 @@
+/**
+ * Tells work from background traffic. What the idle system sends is background, with the effect that it had then: a
+ * `DELETE outbox` is a poll until it deletes a row. Reads that recur are its pollers.
+ */
+import type { RequestView } from '../../../core/contracts/links.ts';
+import type { TrafficRecord } from '../../../core/evidence/index.ts';
+import { beginsLike, clients } from '../../../nemesis/index.ts';
+import { masked } from '../../../proxy/index.ts';
+
+export type SeenRequest = TrafficRecord | RequestView;
+
+interface Recurring {
+  count: number;
+  /** Nanoseconds. */
+  lastAt: number;
+  longestGap: number;
+  readonly isPoller: boolean;
+}
+
+/** Requests that follow each other more closely are one round, such as a write to each replica. */
+const roundNs = 20e6;
+/** A long poll is answered as soon as there is work, so nobody needs to wait for the next. */
+const longPollNs = 200e6;
+
+export const edgeOf = (request: SeenRequest): RequestView['edge'] => ('from' in request ? request : request.edge);
+
+/** A path such as `/registers/:id` says little. The target's `classify` knows better. */
+export function requestName({ protocol, kind, key, name, method }: SeenRequest): string {
+  if (protocol !== 'http1' || kind === undefined || key === undefined) return name ?? method;
+  return `${kind} ${masked(key, '/', '*').text}`;
+}
+
+/** May it have changed anything? */
+export const isChange = ({ effect = 'none', purpose }: TrafficRecord): boolean =>
+  effect !== 'none' || purpose === 'delivery';
+
+export class Background {
+  readonly #roleOf: (node: string) => string;
+  readonly #declared: readonly string[];
+  /** By signature and effect. */
+  readonly #seen = new Map<string, Recurring>();
+  readonly #signatures = new Set<string>();
+  #isLearning = true;
+
+  /** `declared`: how the names of further background requests begin. */
+  constructor(roleOf: (node: string) => string, declared: readonly string[]) {
+    this.#roleOf = roleOf;
+    this.#declared = declared;
+  }
+
+  /** Something has come only once so far, so its period is unknown. */
+  get isUnsure(): boolean {
+    return [...this.#seen.values()].some(({ count }) => count === 1);
+  }
+
+  /** `waiting`: what is in flight in the idle system. */
+  stopLearning(waiting: readonly RequestView[]): void {
+    this.#isLearning = false;
+    for (const request of waiting) this.#signatures.add(this.#signatureOf(request));
+    // A change that came once was the tail of the start.
+    for (const [key, { count }] of this.#seen) if (count === 1 && !key.endsWith(' none')) this.#seen.delete(key);
+  }
+
+  add(record: TrafficRecord): void {
+    const { purpose, receivedAt, endedAt, name = '' } = record;
+    // Of idle requests, those that name a table or a queue are polls. The others are heartbeats.
+    const isPoll = purpose !== 'idle' || /^(?!GET |HEAD |POST |Heartbeat )\S+ \S/.test(name);
+    if (purpose === 'setup' || !isPoll || record.outcome !== 'completed') return;
+    const key = this.#keyOf(record);
+    const known = this.#seen.get(key);
+    if (known !== undefined) {
+      if (this.#isLearning && receivedAt - known.lastAt > roundNs) {
+        known.count += 1;
+        known.longestGap = Math.max(known.longestGap, receivedAt - known.lastAt);
+      }
+      if (!this.#isLearning || known.count > 1) known.lastAt = receivedAt;
+    } else if (this.#isLearning) {
+      const isPoller = !isChange(record) && endedAt - receivedAt < longPollNs;
+      this.#seen.set(key, { count: 1, lastAt: receivedAt, longestGap: 0, isPoller });
+      this.#signatures.add(this.#signatureOf(record));
+    }
+  }
+
+  /** Before its response: does the idle system send such a request too? */
+  mayInclude(request: SeenRequest): boolean {
+    if (request.purpose === 'idle' || request.purpose === 'setup' || this.#isDeclared(request)) return true;
+    return edgeOf(request).from !== clients && this.#signatures.has(this.#signatureOf(request));
+  }
+
+  includes(record: TrafficRecord): boolean {
+    if (this.#isLearning || record.purpose === 'idle' || record.purpose === 'setup') return true;
+    if (this.#isDeclared(record)) return true;
+    if (record.journeys !== undefined || !this.mayInclude(record)) return false;
+    return !isChange(record) || this.#seen.has(this.#keyOf(record));
+  }
+
+  /** Has a poller not come round empty since then? One that is long overdue has stopped. */
+  awaitsPoller(since: number, now: number): boolean {
+    for (const { isPoller, count, lastAt, longestGap } of this.#seen.values())
+      if (isPoller && count > 1 && lastAt < since && now - since < 3 * longestGap + 1e9) return true;
+    return false;
+  }
+
+  #isDeclared(request: SeenRequest): boolean {
+    return this.#declared.some((pattern) => beginsLike(requestName(request), pattern));
+  }
+
+  #signatureOf(request: SeenRequest): string {
+    const { from, to } = edgeOf(request);
+    return `${this.#roleOf(from)} → ${this.#roleOf(to)} ${requestName(request)}\n${request.shape ?? ''}`;
+  }
+
+  #keyOf(record: TrafficRecord): string {
+    return `${this.#signatureOf(record)} ${record.purpose === 'delivery' ? 'delivery' : (record.effect ?? 'none')}`;
+  }
+}

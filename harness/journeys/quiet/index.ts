@@ -1,0 +1,120 @@
+/**
+ * Decides from the traffic whether a system is *quiet*: no work in flight or in the last 150 ms, no open transaction
+ * or unacknowledged delivery, and every poller has come round empty since. Quiet is not done: a timer may still fire.
+ * So only the *horizon*, a time without any change, shows that something will never happen.
+ */
+import type { TrafficRecord } from '../../../core/evidence/index.ts';
+import type { ProxyPlane } from '../../../proxy/index.ts';
+import { Background, edgeOf, isChange, requestName, type SeenRequest } from './background.ts';
+import { Unfinished } from './unfinished.ts';
+
+export interface ActivityOptions {
+  readonly plane: Pick<ProxyPlane, 'onTraffic' | 'inFlight' | 'isConnected'>;
+  /** Nanoseconds. */
+  readonly now: () => number;
+  readonly sleep: (ms: number) => Promise<void>;
+  readonly roleOf: (node: string) => string;
+  /** `background` of the target. */
+  readonly declared: readonly string[];
+  readonly horizonMs: number;
+  /** Work that the traffic doesn't show. */
+  readonly pendingWork: () => Promise<string | undefined>;
+}
+
+const calmNs = 150e6;
+/** Reads that go on for longer after the last change are a poller that has begun late. */
+const readsAloneNs = 2e9;
+const idleWatchMs = { least: 1200, most: 4000, step: 100 };
+const pollMs = 10;
+const pendingPollMs = 100;
+
+const describe = (request: SeenRequest): string =>
+  `${edgeOf(request).from} → ${edgeOf(request).to} ${requestName(request)}`;
+
+export class Activity {
+  readonly background: Background;
+  readonly #options: ActivityOptions;
+  readonly #unfinished: Unfinished;
+  #workAt = 0;
+  #changedAt = 0;
+  #lastChange: TrafficRecord | undefined;
+  #ownReads = 0;
+  /** When all pollers were first found to have come round after the last work. */
+  #polledAt = -1;
+
+  constructor(options: ActivityOptions) {
+    this.#options = options;
+    this.background = new Background(options.roleOf, options.declared);
+    this.#unfinished = new Unfinished(options.plane.isConnected);
+    options.plane.onTraffic((record) => this.#add(record));
+  }
+
+  /** When work last changed anything. */
+  get changedAt(): number {
+    return this.#changedAt;
+  }
+
+  /** Completes "the system was still at work: …". */
+  get ongoing(): string {
+    const last = this.#lastChange;
+    return last === undefined
+      ? 'requests kept coming'
+      : `${describe(last)} kept coming; if that is no work of a customer, add background: ['${requestName(last)}'] to the target`;
+  }
+
+  /** Must come before anything else. */
+  async watchIdle(): Promise<void> {
+    const { sleep, plane } = this.#options;
+    const { least, most, step } = idleWatchMs;
+    for (let ms = 0; ms < least || (ms < most && this.background.isUnsure); ms += step) await sleep(step);
+    this.background.stopLearning(plane.inFlight());
+  }
+
+  /** Something has happened that no proxy saw, such as a restart. */
+  stir(): void {
+    this.#workAt = this.#changedAt = this.#options.now();
+  }
+
+  /** A read of a check can itself make a service write, to a session for example. That is no progress. */
+  async whileReading<Result>(read: () => Promise<Result>): Promise<Result> {
+    this.#ownReads += 1;
+    return read().finally(() => {
+      this.#ownReads -= 1;
+    });
+  }
+
+  /** Resolves with `undefined` once the system is quiet, or with what keeps it busy after `limitMs`. */
+  async untilQuiet(limitMs: number, signal: AbortSignal): Promise<string | undefined> {
+    const { now, sleep, pendingWork } = this.#options;
+    const until = now() + limitMs * 1e6;
+    for (;;) {
+      const seen = this.#busyWith();
+      const busy = seen ?? (await pendingWork()) ?? this.#busyWith();
+      if (busy === undefined || signal.aborted || now() >= until) return busy;
+      await sleep(seen === undefined ? pendingPollMs : pollMs);
+    }
+  }
+
+  #busyWith(): string | undefined {
+    const { plane, horizonMs } = this.#options;
+    const [now, patienceNs] = [this.#options.now(), horizonMs * 1e6];
+    const awaitsPoller = this.background.awaitsPoller(this.#workAt, now);
+    // The size of a response doesn't tell whether a poll has found work. What follows it does.
+    if (!awaitsPoller && this.#polledAt < this.#workAt) this.#polledAt = now;
+    if (awaitsPoller || now - this.#polledAt < calmNs) return this.ongoing;
+    const open = plane.inFlight().find((one) => now - one.receivedAt < patienceNs && !this.background.mayInclude(one));
+    return open === undefined ? this.#unfinished.first(now, patienceNs) : `${describe(open)} has no response yet`;
+  }
+
+  #add(record: TrafficRecord): void {
+    this.background.add(record);
+    const isWork = !this.background.includes(record);
+    this.#unfinished.add(record, isWork);
+    if (!isWork || this.#ownReads > 0) return;
+    if (isChange(record) || record.outcome === 'dropped') {
+      this.#changedAt = record.endedAt;
+      this.#lastChange = record;
+    }
+    if (record.endedAt - this.#changedAt < readsAloneNs) this.#workAt = record.endedAt;
+  }
+}

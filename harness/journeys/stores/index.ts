@@ -1,0 +1,52 @@
+/** Reads the databases of a running system directly, past the proxies. */
+import { within } from '../../../core/util/deadline.ts';
+import { importLibrary } from '../../client/libraries.ts';
+import { hostAndPortOf } from '../../client/places.ts';
+import type { StoreQuery } from '../messages.ts';
+import { engines, type Pool } from './engines.ts';
+import { loginIn, loginOf, type StoreService } from './login.ts';
+
+export interface Stores {
+  query(query: StoreQuery): Promise<unknown>;
+  close(): Promise<void>;
+}
+
+/** Throws if there is no such role or node. `url` leads directly to its main port. */
+export type FindStore = (name: string) => StoreService & { readonly url: string };
+
+const closingMs = 1000;
+
+/** Libraries are looked for beside `file`. */
+export function openStores(find: FindStore, file: string): Stores {
+  const pools = new Map<string, Promise<Pool>>();
+  const open = async ({ kind, store }: StoreQuery): Promise<Pool> => {
+    const url = store.includes('://') ? new URL(store) : undefined;
+    const service = find(url?.hostname ?? store);
+    if (url?.port && service.port !== undefined && Number(url.port) !== service.port)
+      throw new Error(`only the main port of ${url.hostname} can be read, which is ${service.port}`);
+    const login = url === undefined ? loginOf(kind, store, service) : loginIn(kind, url);
+    const engine = engines[login.engine];
+    const loaded = (await importLibrary(engine.library, file)) as { readonly default: never };
+    return engine.open(loaded.default, { ...login, ...hostAndPortOf(service.url) });
+  };
+  return {
+    async query(query) {
+      if (typeof query.store !== 'string' || typeof query.text !== 'string' || !Array.isArray(query.values))
+        throw new TypeError("expected a service first, as in t.sql('db', 'select … where id = $1', [id])");
+      const name = `${query.kind} ${query.store}`;
+      const pool = pools.get(name) ?? open(query);
+      pools.set(name, pool);
+      return (await pool).query(query.text, query.values);
+    },
+    async close() {
+      await Promise.allSettled(
+        [...pools.values()].map((pool) =>
+          within(
+            closingMs,
+            pool.then(({ close }) => close()),
+          ),
+        ),
+      );
+    },
+  };
+}

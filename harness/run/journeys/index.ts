@@ -1,0 +1,147 @@
+/** A run whose workload is journeys: each once without faults, then many under faults, then all checks. */
+import type { Recorder } from '../../../core/history/index.ts';
+import { maxOf } from '../../../core/util/extremes.ts';
+import { longestDurationMs } from '../../config/duration.ts';
+import type { Performance } from '../../journeys/host/performance.ts';
+import type { JourneyOutline } from '../../journeys/messages.ts';
+import type { Deployment } from '../deploy/index.ts';
+import { load, type OwnClients } from '../load/index.ts';
+import type { Run } from '../run.ts';
+import { heal } from '../settle/start-all-nodes.ts';
+import { type Check, checksOf, evidenceOf, leaveOpen, patienceMsOf, settleChecks, totalsOf } from './checks.ts';
+import { stageInThread } from './in-thread.ts';
+import type { Stage } from './stage.ts';
+
+/** Writes `run.seen.journeys`. */
+export async function exerciseJourneys(
+  run: Run,
+  deployment: Deployment,
+  outlines: readonly JourneyOutline[],
+): Promise<void> {
+  const stage = await stageInThread(run, deployment);
+  const { host } = stage;
+  run.signal.throwIfAborted();
+  run.signal.addEventListener('abort', () => void host.interrupt('the run was stopped'));
+  let checks: Check[] = [];
+  try {
+    run.observer.phase('dry run');
+    const problem = await dryRun(run, stage, outlines, checks);
+    if (problem !== undefined) {
+      stage.doubts.push('there had been no fault yet');
+      return run.doubt(`the load did not begin: ${problem}`);
+    }
+    await load(run, deployment, clientsOf(run, stage, outlines));
+    checks = [...checksOf(host.performed.values()), ...totalsOf(outlines)];
+    if (!(await heal(run, deployment))) stage.doubts.push('not all nodes were running');
+    run.enter('quiesce');
+    await lastRound(run, stage, checks, stage.horizonMs);
+  } finally {
+    run.seen.journeys = evidenceOf(stage, host.performed.values(), checks);
+  }
+}
+
+/** Adds to `checks`. Returns why a load would show nothing. */
+async function dryRun(
+  run: Run,
+  stage: Stage,
+  outlines: readonly JourneyOutline[],
+  checks: Check[],
+): Promise<string | undefined> {
+  const { host, activity, performer } = stage;
+  const hold = async (more: readonly Check[]): Promise<boolean> => {
+    checks.push(...more);
+    await settleChecks(run, stage, more);
+    return more.every(({ outcome }) => outcome.is === 'held');
+  };
+  for (const outline of outlines) {
+    const { name } = outline;
+    const journey = await host.perform(outline);
+    journey.record.isDryRun = true;
+    const problem = problemWithoutFaults(run, journey);
+    if (problem !== undefined) return problem;
+    await activity.untilQuiet(patienceMsOf(stage), run.signal);
+    if (!(await hold(checksOf([journey])))) return `\`check\` of ${name} doesn't hold without faults`;
+    const unclaimed = await performer('unclaimed', journey.record.alone?.from ?? 0);
+    if (unclaimed !== undefined)
+      return `${unclaimed} carries no id of ${name}, so among many journeys its \`check\` could not find it; let the system pass on a t.id(), name the system's own id with t.follow(id), or count in \`checkAll\``;
+    const remark = (text: string): void => run.remarks.add({ text, preventsValid: false });
+    for (const step of journey.steps)
+      if (step.outcome === 'refused')
+        remark(`without any fault, ${step.name} of ${name} was refused${step.status ? ` with ${step.status}` : ''}`);
+    if (!outline.hasCheck && !outline.hasCheckAll) remark(`${name} has no \`check\`, so its effects are not judged`);
+  }
+  return (await hold(totalsOf(outlines))) ? stage.standIns.mistakes[0] : "`checkAll` doesn't hold without faults";
+}
+
+export function problemWithoutFaults({ recorder }: Run, { record, steps }: Performance): string | undefined {
+  if (record.thrown !== undefined) return `${record.name} fails without faults`;
+  if (steps.length === 0) return `${record.name} has no steps; use t.fetch, or put other calls in t.step`;
+  // A journey may expect a refusal, but not that a route for writes is missing. Its check would hold for that reason.
+  const wrong = steps.find(
+    ({ name, outcome, status }) =>
+      outcome === 'no answer' || status === 405 || (status === 404 && /^POST (?!.*:id)/.test(name)),
+  );
+  if (wrong === undefined) return undefined;
+  const error = recorder.operations.findLast(
+    (one) => one.key === record.key && one.error && one.f.endsWith(wrong.name),
+  )?.error;
+  return `${wrong.name} of ${record.name} fails without faults${error === undefined ? '' : `: ${error.message}`}`;
+}
+
+/** The generator schedules whole journeys, but only their steps are operations of the history. */
+function clientsOf({ clock }: Run, { host }: Stage, outlines: readonly JourneyOutline[]): OwnClients {
+  const byName = new Map(outlines.map((outline) => [outline.name, outline]));
+  const recorder: Pick<Recorder, 'append'> = { append: (entry) => ({ ...entry, index: 0, time: clock.now() }) };
+  return {
+    recorder,
+    opDeadlineMs: longestDurationMs,
+    client: {
+      pureFunctions: [],
+      async invoke({ f }) {
+        const { steps } = await host.perform(byName.get(f) as JourneyOutline, { isUnderLoad: true });
+        if (steps.every(({ outcome }) => outcome !== 'no answer')) return { type: 'ok', value: null };
+        return { type: 'info', error: { code: 'indeterminate', message: 'a step got no answer' } };
+      },
+      close: () => host.interrupt('the load has ended'),
+    },
+  };
+}
+
+/** A timer that the last fault has set may still do harm. It gets `afterFaultsMs`. */
+export async function lastRound(
+  run: Run,
+  stage: Stage,
+  checks: readonly Check[],
+  afterFaultsMs: number,
+): Promise<void> {
+  const { clock, signal, seen, observer } = run;
+  const { activity, performer, host } = stage;
+  const untilQuiet = (): Promise<string | undefined> => activity.untilQuiet(patienceMsOf(stage), signal);
+  let busy = await untilQuiet();
+  await settleChecks(run, stage, checks);
+  const leftMs = (maxOf(seen.faults.map(({ healedAt = 0 }) => healedAt)) - clock.now()) / 1e6 + afterFaultsMs;
+  const held = checks.filter(({ outcome }) => outcome.is === 'held');
+  const waits = leftMs > 0 && held.length > 0;
+  if (waits) {
+    observer.note(`waiting ${(leftMs / 1000).toFixed(1)} s for late effects of the last fault (--horizon)`);
+    await clock.sleep(leftMs, signal).catch(() => undefined);
+  }
+  if (held.length === checks.length) busy = await untilQuiet();
+  await settleChecks(
+    run,
+    stage,
+    held.filter(({ askedAt }) => waits || askedAt < activity.changedAt),
+  );
+  if (busy !== undefined && !signal.aborted) run.doubt(`the system never became quiet: ${busy}`);
+
+  const crowded = [...host.performed.values()].find(({ record }) => record.alone === undefined);
+  const unclaimed = crowded && (await performer('unclaimed', crowded.beganAt).catch(() => undefined));
+  if (unclaimed === undefined) return;
+  const reason = `${unclaimed} carries no id that any journey has made or follows`;
+  leaveOpen(
+    checks.filter(({ hasFoundNothing, of }) => hasFoundNothing && of?.record.alone === undefined),
+    reason,
+  );
+  const advice = 'if a lost response hid the id, look it up and follow it in `check`, or count in `checkAll`';
+  run.remarks.add({ text: `${reason}; ${advice}`, preventsValid: checks.every(({ of }) => of !== undefined) });
+}
