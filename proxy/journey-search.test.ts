@@ -5,6 +5,8 @@ import { expect, it, onTestFinished } from 'vitest';
 import type { TrafficRecord } from '../core/evidence/index.ts';
 import { JourneySearch } from './journey-search.ts';
 import type { LinkProtocol } from './protocol.ts';
+import { amqp } from './protocols/amqp/index.ts';
+import { broker, client, deliver, opening, publish } from './protocols/amqp/test-support/frames.ts';
 import {
   callTcp,
   capture,
@@ -41,7 +43,7 @@ it('searches the path, the headers and the chunks of HTTP/1, also for a second d
   for (const { journeys } of await links.recorded(2)) expect(journeys).toEqual([1, 2, 3].map(key));
 });
 
-it('searches the compressed headers of HTTP/2, and not the response', async () => {
+it('searches the compressed headers of HTTP/2, and across its frames, and not the response', async () => {
   const server = createServer((request, response) => request.resume().on('end', () => response.end(id(3))));
   await once(server.listen(0, '127.0.0.1'), 'listening');
   const links = openPlane({ idPrefix, protocol: http2 });
@@ -52,15 +54,15 @@ it('searches the compressed headers of HTTP/2, and not the response', async () =
   });
   session
     .request({ ':method': 'POST', customer: id(1) })
-    .end(id(2))
+    .end(id(2).padStart(16_384 + 8))
     .resume();
   expect((await links.recorded(1))[0]?.journeys).toEqual([key(1), key(2)]);
 });
 
 async function twoRecords(
   protocol: LinkProtocol,
-  sent: string,
-  answered: string,
+  sent: string | Buffer,
+  answered: string | Buffer,
   greeting = '',
 ): Promise<readonly TrafficRecord[]> {
   const links = openPlane({ idPrefix, protocol });
@@ -71,7 +73,19 @@ async function twoRecords(
   return links.recorded(2);
 }
 
+/** The end of the first body frame cuts the id. */
+const split = (journey: number) => ({ body: id(journey).padStart(1008) });
+
 it.each([
+  [
+    'AMQP',
+    () =>
+      twoRecords(
+        amqp,
+        client(opening.bytes, publish('paid', split(1))).bytes,
+        broker(deliver('jobs', 1, split(2))).bytes,
+      ),
+  ],
   [
     'NATS',
     () => twoRecords(nats, `CONNECT {}\r\nPUB paid 16\r\n${id(1)}\r\n`, `MSG jobs 1 16\r\n${id(2)}\r\n`, 'INFO {}\r\n'),

@@ -140,7 +140,7 @@ export class MessageConnection implements CallerConnection {
     if (id !== undefined && request !== undefined) this.#begin(id, request, 'request');
     const exchange = id === undefined ? undefined : this.#exchanges.get(id);
     if (exchange !== undefined) exchange.requestBytes += bytes.length;
-    exchange?.journeys?.request.addChunk(bytes);
+    exchange?.journeys?.addRequest(bytes);
     if (this.#isWithheld) {
       if (id !== undefined && cancels !== undefined) this.#cancel(id);
       return;
@@ -203,10 +203,7 @@ export class MessageConnection implements CallerConnection {
     const isImpossible = wanted?.does === 'lose-response' && request.isOneWay === true && direction === 'request';
     const action = isImpossible ? undefined : wanted;
     const { idPrefix } = this.#link;
-    const journeys =
-      idPrefix === undefined
-        ? undefined
-        : new ExchangeJourneys(idPrefix, head, this.#reader.publishes?.includes(head.method) === true);
+    const journeys = idPrefix === undefined ? undefined : new ExchangeJourneys(idPrefix, head, this.#reader);
     this.#exchanges.set(id, startExchange(request, action, journeys));
     if (this.#isRefused) this.#breakOff('callee-refused');
     else if (action?.does === 'refuse')
@@ -307,12 +304,12 @@ export class MessageConnection implements CallerConnection {
     }
     if (exchange.request.isOneWay === true) {
       exchange.requestBytes += part.bytes.length;
-      exchange.journeys?.request.addChunk(part.bytes);
+      exchange.journeys?.addRequest(part.bytes);
       this.#forward('response', id, exchange, part);
       return;
     }
     exchange.responseBytes += part.bytes.length;
-    exchange.journeys?.response.addChunk(part.bytes);
+    exchange.journeys?.addResponse(part.bytes);
     const rewritten = rewriteResponse(exchange, part);
     if (rewritten === undefined) return;
     const { bytes, answer } = rewritten;

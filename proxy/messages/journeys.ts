@@ -2,28 +2,38 @@
 import type { PublishedMessage, TrafficRecord } from '../../core/evidence/index.ts';
 import { defined } from '../../core/util/defined.ts';
 import { JourneySearch } from '../journey-search.ts';
-import type { RequestHead, ResponseSummary } from './reader.ts';
+import { readPayloads } from './payloads.ts';
+import type { MessageReader, RequestHead, ResponseSummary } from './reader.ts';
 
 export class ExchangeJourneys {
-  readonly request: JourneySearch;
-  readonly response: JourneySearch;
+  readonly addRequest: (chunk: Buffer) => void;
+  readonly addResponse: (chunk: Buffer) => void;
+  readonly #request: JourneySearch;
+  readonly #response: JourneySearch;
   readonly #head: RequestHead;
   readonly #isPublish: boolean;
 
-  constructor(idPrefix: string, head: RequestHead, isPublish: boolean) {
-    this.request = new JourneySearch(idPrefix).addHead(head);
-    this.response = new JourneySearch(idPrefix);
+  constructor(idPrefix: string, head: RequestHead, { publishes = [], frames }: MessageReader) {
+    const into = (search: JourneySearch): ((chunk: Buffer) => void) => {
+      const add = (bytes: Buffer): void => void search.addChunk(bytes);
+      return frames === undefined ? add : readPayloads(frames, add);
+    };
+    this.#request = new JourneySearch(idPrefix).addHead(head);
+    this.#response = new JourneySearch(idPrefix);
+    this.addRequest = into(this.#request);
+    this.addResponse = into(this.#response);
     this.#head = head;
-    this.#isPublish = isPublish;
+    this.#isPublish = publishes.includes(head.method);
   }
 
   found(answer: ResponseSummary | undefined): Pick<TrafficRecord, 'journeys' | 'published'> {
     const { path, isPoll, published: batch } = this.#head;
     // A response counts only if it hands over work. Otherwise a list of all orders would belong to every journey.
-    const delivered = isPoll === true || answer?.purpose === 'delivery' ? (answer?.journeys ?? this.response.keys) : [];
+    const delivered =
+      isPoll === true || answer?.purpose === 'delivery' ? (answer?.journeys ?? this.#response.keys) : [];
     for (const key of [...(delivered ?? []), ...(batch ?? []).flatMap(({ journeys = [] }) => journeys)])
-      this.request.addText(key);
-    const journeys = this.request.keys;
+      this.#request.addText(key);
+    const journeys = this.#request.keys;
     const single: PublishedMessage = { topic: path, ...defined({ journeys }) };
     return defined({ journeys, published: this.#isPublish ? [single] : batch });
   }

@@ -5,6 +5,7 @@
 import type { RequestMeaning, Rewrite } from '../../core/contracts/links.ts';
 import type { Darkness, PublishedMessage, RequestFacts } from '../../core/evidence/index.ts';
 import type { Link } from '../protocol.ts';
+import type { FrameFormat } from './payloads.ts';
 
 /** `connection` makes names unique in the run, such as that of a transaction. */
 export type ReaderContext = Pick<Link, 'connection' | 'edge' | 'shared' | 'idPrefix'>;
@@ -16,6 +17,8 @@ export type ReaderContext = Pick<Link, 'connection' | 'edge' | 'shared' | 'idPre
 export interface MessageReader {
   /** The methods that publish one message, whose topic is the path. */
   readonly publishes?: readonly string[];
+  /** For a protocol that splits the body of a message into frames. */
+  readonly frames?: FrameFormat;
   /**
    * Returns the bytes in parts, in order. May keep back the beginning of a message until it knows what it is.
    * `undefined`: it doesn't understand these bytes, and has kept none of them. It is asked no more then, for neither

@@ -7,6 +7,7 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { loadProofs, loadRules } from '../../harness/registry.ts';
 import { barriersIn } from '../test-support/accessible.ts';
 import { findBrowser, launchBrowser } from '../test-support/browser.ts';
+import { chargedTwice } from '../test-support/checkout.ts';
 import { fixtureInput } from '../test-support/fixture.ts';
 import { collectingOutput, hostile } from '../test-support/small.ts';
 import type { ReportInput } from '../types.ts';
@@ -58,6 +59,18 @@ describe.skipIf(executable === undefined)('the HTML report in a browser', () => 
 
   const rowsOfMoment = (page: Page) => page.locator('#ops tr');
   const isShown = (page: Page) => page.locator('#moment').isVisible();
+
+  it('fits a story on a phone, and opens its folded rows', async () => {
+    const input = chargedTwice('invalid', 'a-long-name'.repeat(8));
+    const { runDirectory } = input.run;
+    await createHtmlReporter([], await loadRules()).report(input, collectingOutput(runDirectory));
+    const page = await browser.newPage({ viewport: { width: 390, height: 844 }, bypassCSP: true });
+    await page.goto(pathToFileURL(path.join(runDirectory, 'report.html')).href);
+    await page.getByText('INSERT orders and 1 more').click();
+    expect(await page.getByText('SELECT carts').isVisible()).toBe(true);
+    expect(await page.evaluate('document.documentElement.scrollWidth')).toBe(390);
+    expect(await barriersIn(page)).toEqual([]);
+  });
 
   it('fits a long run with many faults on a phone, and keeps its times apart', async () => {
     const input = fixtureInput({ ...fixture, seconds: 420, ratePerSecond: 2 });

@@ -23,7 +23,7 @@ export function hasFailed(record: TrafficRecord): boolean {
 
 const withoutResponse: Readonly<Record<TrafficRecord['outcome'], string | undefined>> = {
   completed: undefined,
-  dropped: 'no response',
+  dropped: undefined,
   'caller-closed': 'the caller hung up',
   'callee-closed': 'connection closed',
   'callee-refused': 'connection refused',

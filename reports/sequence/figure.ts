@@ -7,7 +7,7 @@ import { html, type Markup } from '../html/markup.ts';
 import { prose } from '../html/prose.ts';
 import { clip, formatCount, formatInstant, plural, shortenIds } from '../text/format.ts';
 import type { Featured } from './of-run.ts';
-import { lifelinesOf, type StoryRow, type SubjectStory, unfolded } from './story.ts';
+import { lifelinesOf, type StoryRow, type SubjectStory, unfolded, weights } from './story.ts';
 
 const openLogLinesMax = 6;
 
@@ -34,7 +34,7 @@ function rowOf(row: StoryRow, lifelines: readonly string[]): Markup {
   const xOf = (name: string): number => Number(((100 * (lifelines.indexOf(name) + 0.5)) / lifelines.length).toFixed(2));
   const ends = [from ?? [], to ?? []].flat();
   const marks = [repeat ?? [], fault ?? []].flat();
-  return html`<span class="seq-row seq-${kind}${marks.length === 0 ? '' : ' seq-marked'}"><time>${kind === 'gap' ? '' : formatInstant(at)}</time><svg ${
+  return html`<span class="seq-row seq-${kind}${marks.length === 0 ? '' : ' seq-marked'}${row.weight === weights.pinned && kind !== 'fault' ? ' seq-pinned' : ''}"><time>${kind === 'gap' ? '' : formatInstant(at)}</time><svg ${
     ends.length === 0 ? html`aria-hidden="true"` : html`role="img" aria-label="${ends.join(' to ')}"`
   }>${lifelines.map((name) => html`<line class="lifeline" x1="${xOf(name)}%" x2="${xOf(name)}%" y2="100%"/>`)}${signOf(row, ends.map(xOf))}</svg><span class="seq-label">${text}${
     outcome === undefined ? undefined : html` <span class="quiet">→ ${outcome}</span>`

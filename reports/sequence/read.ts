@@ -17,7 +17,7 @@ export async function readStory(sources: StorySources, subject: Subject): Promis
   const { history, faults, nodes = [], cited = [] } = sources;
   const roles = new Map(nodes.map(({ name, role }) => [name, role]));
   const roleOf = (node: string): string => roles.get(node) ?? node;
-  const { records, calls, omitted } = await findRequests(sources, subject);
+  const { records, byTime, calls, omitted } = await findRequests(sources, subject);
   const logs = await findLogLines(sources, subject);
 
   const rows: StoryRow[] = [];
@@ -32,7 +32,8 @@ export async function readStory(sources: StorySources, subject: Subject): Promis
   const repeated = findRepeats(records, roleOf);
   for (const record of records) {
     const attempts = repeated.find((one) => one.includes(record));
-    rows.push(...requestRows(record, { attempts, call: callOf.get(record), matters: matters(record) }, roleOf));
+    const context = { attempts, call: callOf.get(record), matters: matters(record), isByTime: byTime.has(record) };
+    rows.push(...requestRows(record, context, roleOf));
   }
   rows.push(...stepRows(history, subject, records));
 

@@ -1,11 +1,15 @@
 /** Finds the requests of a story that were sent more than once, and says in a sentence what led to that. */
 import { copyLabel, type TrafficRecord } from '../../core/evidence/index.ts';
+import { groupBy } from '../../core/util/group-by.ts';
 import { faultOf, hasFailed, isHit, lostResponse, nameOf } from './fate.ts';
 
 /** So many earlier requests of the same name are compared with each one. */
 const candidatesMax = 20;
 
 export type RoleOf = (node: string) => string;
+
+/** Something failed at the caller between the two, and as far as is known they write the same. */
+type IsRedone = (record: TrafficRecord, earlier: TrafficRecord) => boolean;
 
 /** All attempts at one request, in order. */
 export type Attempts = readonly [TrafficRecord, ...TrafficRecord[]];
@@ -16,6 +20,21 @@ const writes = ({ effect }: TrafficRecord): boolean => effect === 'applied' || e
 
 export function findRepeats(records: readonly TrafficRecord[], roleOf: RoleOf): readonly Attempts[] {
   const failures = records.filter((record) => hasFailed(record) && !isToReplica(record));
+  const pending = groupBy(
+    records.filter(({ effect }) => effect === 'pending'),
+    ({ transaction }) => transaction,
+  );
+  const statementsOf = ({ transaction }: TrafficRecord): string | undefined =>
+    pending
+      .get(transaction)
+      ?.map(({ path }) => path)
+      .join(';');
+  const isRedone: IsRedone = (record, earlier) =>
+    statementsOf(record) === statementsOf(earlier) &&
+    failures.some(
+      ({ from, to, endedAt }) =>
+        [from, to].includes(earlier.from) && endedAt >= earlier.receivedAt && endedAt <= record.receivedAt,
+    );
   const all: [TrafficRecord, ...TrafficRecord[]][] = [];
   const alike = new Map<string, typeof all>();
   // A write to a quorum goes to several nodes by design, and a second ack only follows from a second delivery.
@@ -23,7 +42,7 @@ export function findRepeats(records: readonly TrafficRecord[], roleOf: RoleOf): 
     const { from, to, path, shape, step } = record;
     const key = JSON.stringify([roleOf(from), roleOf(to), nameOf(record), path, shape, step]);
     const candidates = alike.get(key) ?? [];
-    const attempts = candidates.findLast((earlier) => repeats(record, earlier.at(-1) ?? earlier[0], failures));
+    const attempts = candidates.findLast((earlier) => repeats(record, earlier.at(-1) ?? earlier[0], isRedone));
     if (attempts !== undefined) attempts.push(record);
     else {
       all.push([record]);
@@ -34,18 +53,17 @@ export function findRepeats(records: readonly TrafficRecord[], roleOf: RoleOf): 
 }
 
 /**
- * Records have no values. Two INSERTs into one table may well be two items of a cart, so requests that are only alike
- * count as one if something failed between them.
+ * Most records have no values. Two INSERTs into one table may well be two items of a cart, so requests that are only
+ * alike count as one if something failed between them.
  */
-function repeats(record: TrafficRecord, earlier: TrafficRecord, failures: readonly TrafficRecord[]): boolean {
+function repeats(record: TrafficRecord, earlier: TrafficRecord, isRedone: IsRedone): boolean {
   if (record.purpose === 'delivery') return record.messages?.some((one) => earlier.messages?.includes(one)) === true;
   const same = (name: 'step' | 'idempotencyKey' | 'requestDigest' | 'to'): boolean =>
     record[name] !== undefined && record[name] === earlier[name];
   if (isCopy(record) || same('step') || same('idempotencyKey')) return true;
   if (hasFailed(earlier) && earlier.endedAt <= record.receivedAt) return true;
   if (!writes(earlier) || !writes(record)) return false;
-  if (same('requestDigest') && same('to')) return true;
-  return failures.some(({ endedAt }) => endedAt >= earlier.endedAt && endedAt <= record.receivedAt);
+  return (same('requestDigest') && same('to')) || isRedone(record, earlier);
 }
 
 const times = (count: number): string => (count === 2 ? 'twice' : `${count} times`);
@@ -77,7 +95,9 @@ export function gistOf(
   const main =
     repeated.find((attempts) => attempts.filter(matters).length > 1) ??
     afterHit.find((attempts) => attempts.some(isHit)) ??
-    afterHit[0];
+    afterHit.find(([first]) => first.purpose === 'delivery') ??
+    // Customers also repeat requests without any fault.
+    afterHit.find(([first]) => first.from !== 'client' || hasFailed(first));
   const last = main?.at(-1);
   const before = hits.filter(({ receivedAt }) => receivedAt < (last?.receivedAt ?? Number.POSITIVE_INFINITY));
   const failed = before.filter(hasFailed);
@@ -86,17 +106,18 @@ export function gistOf(
   );
   const cause = own.find(lostResponse) ?? own[0] ?? failed[0] ?? before[0];
   const route = (record: TrafficRecord): string =>
-    `${nameOf(record)} from ${roleOf(record.from)} to ${roleOf(record.to)}`;
+    record.purpose === 'delivery'
+      ? `message to ${roleOf(record.from)}`
+      : `${record.purpose === 'ack' ? 'ack' : `request ${nameOf(record)}`} from ${roleOf(record.from)} to ${roleOf(record.to)}`;
   const fault = cause && faultOf(cause);
   const causeText =
     cause &&
     (fault === undefined
       ? `The response of ${roleOf(cause.to)} to ${nameOf(cause)} was lost`
-      : `The request ${route(cause)} was ${fault}`);
+      : `The ${route(cause)} was ${fault}`);
   if (main === undefined || last === undefined) return causeText && `${causeText}.`;
   const isSame = cause !== undefined && main.includes(cause);
-  const what =
-    last.purpose === 'delivery' ? `message to ${roleOf(last.from)}` : isSame ? 'request' : `request ${route(last)}`;
+  const what = isSame && last.purpose !== 'delivery' ? 'request' : route(last);
   const sequel = `${what} was ${repeatText(main[0], last, main.length)}.`;
   // "So" only where the fault hit this very request or message. Otherwise the order in time is all that is known.
   return causeText === undefined

@@ -5,17 +5,21 @@ import type { StandInCall } from '../../core/contracts/stand-ins.ts';
 import type { TrafficRecord } from '../../core/evidence/index.ts';
 import type { Subject } from '../../core/evidence/journeys.ts';
 import { groupBy } from '../../core/util/group-by.ts';
+import { matchByTime } from './by-time.ts';
 import { hasFailed, isHit } from './fate.ts';
 import { eachLine, inJson, isAloneAt, isSmallNumber, mentionOf, parseLine } from './search.ts';
 import type { StorySources } from './story.ts';
 
 /** Of requests that no fault hit. As many again of those that one did. */
 const keptMax = 1000;
+const nearbyMax = 50_000;
 const pollsMin = 4;
 
 export interface FoundRequests {
   /** In the order in which they began. */
   readonly records: readonly TrafficRecord[];
+  /** Those of the records that only their time connects with the subject. */
+  readonly byTime: ReadonlySet<TrafficRecord>;
   readonly calls: readonly StandInCall[];
   readonly omitted: number;
 }
@@ -53,21 +57,30 @@ export async function findRequests(
   const transactions = new Set(records.flatMap(({ transaction }) => transaction ?? []));
   const delivered = new Set(records.flatMap(({ messages = [] }) => messages));
   const related = inJson([...transactions, ...delivered]);
-  if (transactions.size + delivered.size > 0)
-    await search(
-      (line) => related.test(line),
-      ({ transaction = '', purpose, messages = [] }) =>
-        transactions.has(transaction) || (purpose !== 'delivery' && messages.some((one) => delivered.has(one))),
-    );
+  const seconds = new Set(records.flatMap(({ receivedAt }) => [-1, 0, 1].map((step) => secondOf(receivedAt) + step)));
+  const nearby: TrafficRecord[] = [];
+  await search(
+    (line) => related.test(line) || seconds.has(secondOf(numberIn(line, '"receivedAt":'))),
+    (record) => {
+      const { transaction = '', purpose, messages = [] } = record;
+      if (transactions.has(transaction) || (purpose !== 'delivery' && messages.some((one) => delivered.has(one))))
+        return true;
+      if (nearby.length < nearbyMax) nearby.push(record);
+      return false;
+    },
+  );
+  const byTime = matchByTime(records, subject.alone === undefined && nearby.length < nearbyMax ? nearby : []);
   const polls = emptyPolls(records.filter((record) => !carries(record) && !citedIds.has(record.id)));
+  const kept = withoutEmptyTransactions([...records.filter((record) => !polls.has(record)), ...byTime]);
   return {
-    records: withoutEmptyTransactions(records.filter((record) => !polls.has(record))).sort(
-      (a, b) => a.receivedAt - b.receivedAt,
-    ),
+    records: kept.sort((a, b) => a.receivedAt - b.receivedAt),
+    byTime,
     calls,
     omitted: seen.size - records.length,
   };
 }
+
+const secondOf = (at: number): number => Math.floor(at / 1e9);
 
 function numberIn(line: string, label: string): number {
   const from = line.indexOf(label) + label.length;
@@ -81,10 +94,22 @@ function isBackground({ from, purpose, faults }: TrafficRecord): boolean {
 
 function carrierOf(subject: Subject): (record: TrafficRecord) => boolean {
   const mention = mentionOf(subject);
-  // Among `ids`, a small number is as likely the sequence number of another's message.
-  const amongIds = mentionOf({ words: subject.words.filter((word) => !isSmallNumber(word)) });
-  return ({ journeys = [], path: asked, key, step, idempotencyKey, ids = [] }) =>
-    mention.test([...journeys, asked, key, step, idempotencyKey].join(' ')) || amongIds.test(ids.join(' '));
+  // A small number among `ids` may be the sequence of another's message, and in SQL a quantity or a limit.
+  const distinct = mentionOf({ words: subject.words.filter((word) => !isSmallNumber(word)) });
+  return ({ protocol, journeys = [], path: asked, key, step, idempotencyKey, ids = [] }) => {
+    const named = protocol === 'postgres' || protocol === 'mysql' ? idsInSql(asked) : [asked];
+    return (
+      mention.test([...journeys, ...named, key, step, idempotencyKey].join(' ')) ||
+      distinct.test([asked, ...ids].join(' '))
+    );
+  };
+}
+
+/** The values of columns whose names end in `id`. */
+function idsInSql(sql: string): readonly string[] {
+  const [, columns = '', values = ''] = /\(([^()]*)\)\s*values\s*\(([^)]*)/i.exec(sql) ?? [];
+  const inserted = columns.split(',').map((column, at) => `${column}=${values.split(',')[at]}`);
+  return [sql, ...inserted].join(' ').match(/id["`]?\s*=\s*'?\d+/gi) ?? [];
 }
 
 /** The proxy knows only some polls, such as SKIP LOCKED. Others show as a read that keeps getting the same response. */

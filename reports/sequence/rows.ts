@@ -18,11 +18,12 @@ export interface RequestContext {
   readonly attempts: Attempts | undefined;
   readonly call: StandInCall | undefined;
   readonly matters: boolean;
+  readonly isByTime: boolean;
 }
 
 export function requestRows(
   record: TrafficRecord,
-  { attempts, call, matters }: RequestContext,
+  { attempts, call, matters, isByTime }: RequestContext,
   roleOf: RoleOf,
 ): readonly StoryRow[] {
   const [caller, callee] = [roleOf(record.from), roleOf(record.to)];
@@ -34,7 +35,7 @@ export function requestRows(
     // A long poll begins before the message that it fetches is published.
     at: isDelivery ? (record.respondedAt ?? record.receivedAt) : record.receivedAt,
     ...(isDelivery ? back : { from: caller, to: callee }),
-    text: nameOf(record),
+    text: `${nameOf(record)}${isByTime ? ' (matched by time)' : ''}`,
     isLost: neverArrived(record),
     weight: isHit(record) || matters ? weights.pinned : attempts === undefined ? weightOf(record) : weights.step,
     ...defined({

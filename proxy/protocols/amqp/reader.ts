@@ -18,6 +18,7 @@ const closedByClient: ResponseSummary = { status: 499, problem: 'closed' };
 
 export class AmqpReader implements MessageReader {
   readonly publishes = ['publish'];
+  readonly frames = { headerBytes: 7, trailerBytes: 1, payloadBytes: (header: Buffer) => header.readUInt32BE(3) };
   readonly #caller = new Frames((command) => this.#fromCaller(command));
   readonly #callee = new Frames((command) => this.#fromCallee(command));
   readonly #channels = new Map<number, Channel>();

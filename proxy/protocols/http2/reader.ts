@@ -14,6 +14,7 @@ export function readHttp2(): MessageReader {
   const caller = new FrameReader(streams.caller, preface);
   const callee = new FrameReader(streams.callee, Buffer.alloc(0));
   return {
+    frames: { headerBytes: 9, trailerBytes: 0, payloadBytes: (header) => header.readUIntBE(0, 3) },
     fromCaller: (bytes) => caller.read(bytes),
     fromCallee: (bytes) => callee.read(bytes),
     rest: () => ({ fromCaller: caller.kept, fromCallee: callee.kept }),
