@@ -28,6 +28,7 @@ export type {
 } from '../core/contracts/driver.ts';
 export type { ProjectDriver } from '../core/contracts/project.ts';
 export { freePorts } from '../core/util/ports.ts';
+export { startCpuMeter } from './cpu-meter.ts';
 export type { DriverKind, DriverOptions } from './driver-kind.ts';
 export { type Guardian, startGuardian } from './guardian.ts';
 export { type Journal, type JournalEntry, openJournal } from './journal.ts';

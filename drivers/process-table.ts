@@ -60,18 +60,26 @@ function hasProc(): boolean {
 export const procTable: ProcessTable = {
   view: async (pid) => procView(pid),
   all: async () =>
-    readdirSync('/proc')
-      .filter((name) => /^[0-9]+$/.test(name))
-      .map((name) => procView(Number(name)))
+    procIds()
+      .map(procView)
       .filter((view) => view !== undefined),
 };
 
-function procView(pid: number): ProcessView | undefined {
+export function procIds(): readonly number[] {
+  return (hasProc() ? readdirSync('/proc') : []).filter((name) => /^[0-9]+$/.test(name)).map(Number);
+}
+
+/** The fields of `/proc/<pid>/stat`, from the third on. */
+export function statFieldsOf(pid: number): readonly string[] | undefined {
   const stat = readIfThere(`/proc/${pid}/stat`);
-  if (stat === undefined) return undefined;
   // proc(5): the second field is the command's name in parentheses. The name may itself contain spaces and parentheses,
   // so the other fields are counted from the last closing one.
-  const fields = stat.slice(stat.lastIndexOf(')') + 2).split(' ');
+  return stat?.slice(stat.lastIndexOf(')') + 2).split(' ');
+}
+
+export function procView(pid: number): ProcessView | undefined {
+  const fields = statFieldsOf(pid);
+  if (fields === undefined) return undefined;
   const [state = '', parent = '', group = ''] = fields;
   const startTicks = fields[19] ?? '';
   return {
@@ -103,7 +111,7 @@ function bootId(): string {
  * Returns `undefined` for a process that has just exited, and for files of other users' processes, which we may not
  * read.
  */
-function readIfThere(file: string): string | undefined {
+export function readIfThere(file: string): string | undefined {
   try {
     return readFileSync(file, 'latin1');
   } catch {

@@ -16,6 +16,7 @@ import {
   type RecordedCall,
   resultMaker,
 } from '../evidence/index.ts';
+import { starvationIn } from '../starvation.ts';
 import { endOf, leastTries, type UnservedKind, unservedKinds } from './unserved.ts';
 
 const question = 'Was each kind of operation that was served before the faults served again after them?';
@@ -36,7 +37,7 @@ export function kindsAwaited(history: readonly Operation[], faults: readonly Fau
   return unservedKinds(pairCalls(history), faults).map(({ f }) => f);
 }
 
-function checkRecovery({ history, faults, windows, recovery: seen }: RunEvidence): CheckResult {
+function checkRecovery({ history, faults, windows, cpu, recovery: seen }: RunEvidence): CheckResult {
   if (seen === undefined) return resultMaker(question, {})('unknown', 'The run did not wait for a recovery.');
   const { withinMs, overtime } = seen;
   const finalReadsAt = windows.find(({ name }) => name === 'final-reads')?.from ?? Number.POSITIVE_INFINITY;
@@ -53,6 +54,7 @@ function checkRecovery({ history, faults, windows, recovery: seen }: RunEvidence
   const doubts: string[] = [];
   const notAsked: string[] = [];
   const unhealed = faults.find(({ healedAt }) => healedAt === undefined);
+  const starved = starvedOvertime(seen, cpu);
   for (const kind of unservedKinds(ofLoad, faults)) {
     const { f } = kind;
     const tries = ofOvertime.filter(({ invocation }) => invocation.f === f);
@@ -60,6 +62,7 @@ function checkRecovery({ history, faults, windows, recovery: seen }: RunEvidence
     if (overtime?.isUsedUp !== true) doubts.push(`${f} was not served again before the run was stopped`);
     else if (tries.length === 0) notAsked.push(f);
     else if (unhealed !== undefined) doubts.push(`${f} was not served again, but ${unhealed.id} may not have healed`);
+    else if (starved !== undefined) doubts.push(`${f} was not served again, but ${starved}`);
     else if (tries.length < leastTries)
       doubts.push(
         `${f} was not served again, but had only ${tries.length} of the ${leastTries} tries that a verdict needs; a longer --recover-within or a shorter --op-deadline gives more`,
@@ -75,6 +78,17 @@ function checkRecovery({ history, faults, windows, recovery: seen }: RunEvidence
   const except =
     notAsked.length === 0 ? '' : ` Not judged, since the workload no longer asked for it: ${notAsked.join(', ')}.`;
   return result('valid', `Every kind of operation was served again${late}.${except}`);
+}
+
+/** One answer at a low rate needs little CPU time, so only starvation for nearly all of the time is an excuse. */
+function starvedOvertime(
+  { overtime, withinMs }: NonNullable<RunEvidence['recovery']>,
+  cpu: RunEvidence['cpu'],
+): string | undefined {
+  if (overtime === undefined) return undefined;
+  const [fromMs, toMs] = [overtime.from / 1e6, overtime.to / 1e6];
+  const found = starvationIn(cpu, fromMs, toMs);
+  return found !== undefined && toMs - fromMs - found.forMs < withinMs / 5 ? found.reason : undefined;
 }
 
 function violationOf(

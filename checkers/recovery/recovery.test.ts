@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { composeVerdict } from '../compose.ts';
+import { onBusyMachine } from '../test-support/cpu.ts';
 import { historyOf, noLimits } from '../test-support/evidence.ts';
 import { failing, pause, run, served } from '../test-support/golden/recovery.ts';
 import { kindsAwaited, recovery } from './index.ts';
@@ -21,6 +22,11 @@ it('names the fault after which a kind was never served, not a later one', async
   const faults = [pause, { ...pause, id: 'pause-2', startedAt: 6e9, healedAt: 7e9 }];
   const evidence = run([...failing('read', 3, 9), served('write', 8), ...failing('read', 10, 5)], { faults });
   expect((await recovery.check(evidence, noLimits)).summary).toMatch(/^The system did not recover after pause-1: read/);
+});
+
+it('blames a target that was starved for only half of the overtime', async () => {
+  const evidence = onBusyMachine(run(failing('read', 10, 9)), [10, 25]);
+  expect((await recovery.check(evidence, noLimits)).verdict).toBe('invalid');
 });
 
 it('finds a target that stops serving without a fault', async () => {

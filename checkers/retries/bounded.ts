@@ -10,9 +10,10 @@
  * - D4: after the stall, after any fault that outlasted it, and after the grace, the requests in every window stay
  *   below the capacity.
  */
-import type { TrafficRecord } from '../../core/evidence/index.ts';
+import type { RunEvidence, TrafficRecord } from '../../core/evidence/index.ts';
 import { type Findings, groupBy } from '../evidence/index.ts';
 import type { Attempt } from './attempts.ts';
+import { starvedCalibration, starvedWindow } from './busy-machine.ts';
 import type { Clause } from './clauses.ts';
 import { beyondChance, countIn, countUpTo } from './counting.ts';
 import type { Storm } from './facts.ts';
@@ -26,6 +27,8 @@ export interface BoundedFigures {
   readonly mostAttempts: number;
   /** How many windows D4 checked. */
   readonly capacityWindows: number;
+  /** Why the machine may be the cause of a window above the capacity. */
+  readonly highButStarved?: string;
 }
 
 /**
@@ -34,16 +37,15 @@ export interface BoundedFigures {
  */
 const witnessSkewMs = 100;
 
-/** `traffic` is the traffic of all links. It shows when a caller or the proxy stood still. */
 export function checkBounded(
   storm: Storm,
   attempts: readonly Attempt[],
-  traffic: readonly TrafficRecord[],
+  evidence: RunEvidence,
   horizon: Horizon | undefined,
   findings: Findings<Clause>,
 ): BoundedFigures {
   const mostAttempts = checkAttempts(storm, attempts, findings);
-  const sent = sentWhen(storm, attempts, traffic);
+  const sent = sentWhen(storm, attempts, evidence.traffic);
   checkBudget(storm, sent, findings);
   const retries = attempts.filter(({ isRetry }) => isRetry).length;
   return {
@@ -51,7 +53,7 @@ export function checkBounded(
     retries,
     amplification: checkEndToEnd(storm, attempts, findings),
     mostAttempts,
-    capacityWindows: horizon === undefined ? 0 : checkCapacity(storm, attempts, horizon, findings),
+    ...(horizon === undefined ? { capacityWindows: 0 } : checkCapacity(storm, attempts, evidence, horizon, findings)),
   };
 }
 
@@ -214,20 +216,25 @@ function checkEndToEnd({ faultId, facts }: Storm, attempts: readonly Attempt[], 
 function checkCapacity(
   { faultId, facts }: Storm,
   attempts: readonly Attempt[],
+  evidence: RunEvidence,
   horizon: Horizon,
   findings: Findings<Clause>,
-): number {
+): Pick<BoundedFigures, 'capacityWindows' | 'highButStarved'> {
   const callsMs = attempts.map(({ atMs }) => atMs);
   const capacity = (facts.capacityPerSecond * horizon.windowMs) / 1000;
   const fromMs = horizon.healedMs + facts.graceMs;
   let windows = 0;
+  let doubt = {};
   let worst = { startMs: 0, calls: 0 };
   for (let startMs = fromMs; startMs + horizon.windowMs <= horizon.endMs; startMs += horizon.stepMs) {
     const calls = countIn(callsMs, startMs, startMs + horizon.windowMs);
     windows += 1;
-    if (calls > worst.calls) worst = { startMs, calls };
+    if (calls <= capacity + beyondChance * Math.sqrt(capacity)) continue;
+    const highButStarved = starvedCalibration(evidence) ?? starvedWindow(evidence, horizon, startMs);
+    if (highButStarved !== undefined) doubt = { highButStarved };
+    else if (calls > worst.calls) worst = { startMs, calls };
   }
-  if (worst.calls > capacity + beyondChance * Math.sqrt(capacity)) {
+  if (worst.calls > 0) {
     findings.violation('D4-capacity', {
       summary:
         `In the ${(horizon.windowMs / 1000).toFixed(1)} s from ${(worst.startMs / 1000).toFixed(1)} s, after the grace, there were ${worst.calls} requests, ` +
@@ -235,5 +242,5 @@ function checkCapacity(
       data: { storm: faultId, bounded: false, ...worst, windowMs: horizon.windowMs, capacity },
     });
   }
-  return windows;
+  return { capacityWindows: windows, ...doubt };
 }

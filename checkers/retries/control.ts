@@ -19,8 +19,10 @@ export function controlFigures(evidence: RunEvidence): RetryStormFacts['control'
     const amplification = numberField(data, 'amplification');
     const [bounded, recovered] = [field(data, 'bounded'), field(data, 'recovered')];
     if (amplification === undefined || typeof bounded !== 'string' || typeof recovered !== 'string') continue;
-    // If goodput returned only after a new leader took over, the delay says nothing about retries.
-    const recoveryMs = numberField(data, 'windowsWithoutLeader') === 0 ? numberField(data, 'recoveryMs') : undefined;
+    // If goodput returned only after a new leader took over, or on a busy machine, the delay says nothing about
+    // retries.
+    const isOwnDelay = numberField(data, 'windowsWithoutLeader') === 0 && field(data, 'lowButStarved') === undefined;
+    const recoveryMs = isOwnDelay ? numberField(data, 'recoveryMs') : undefined;
     return {
       amplification,
       bounded: bounded !== 'invalid',

@@ -21,6 +21,7 @@ import { collectFindings, type Findings, invalidResult, mayHaveChangedClockRate 
 import { type CountedAttempts, countAttempts, onLimitedLink, reportNumbers, reportTooLong } from './attempt-limit.ts';
 import { attemptsOn } from './attempts.ts';
 import { checkBounded } from './bounded.ts';
+import { starvedBaseline } from './busy-machine.ts';
 import { type Clause, clauses } from './clauses.ts';
 import { type Storm, stormOf } from './facts.ts';
 import { checkJitter } from './jitter.ts';
@@ -155,12 +156,14 @@ function judge(storm: Storm, evidence: RunEvidence, isOverLimit: boolean, findin
   const after = typeof horizon === 'string' ? undefined : horizon;
 
   const beforeBounded = findings.total;
-  const bounded = checkBounded(storm, attempts, evidence.traffic, after, findings);
+  const bounded = checkBounded(storm, attempts, evidence, after, findings);
   const jitter = checkJitter(storm, attempts, evidence.traffic, findings);
   const boundBroken = isOverLimit || findings.total > beforeBounded;
   const beforeRecovered = findings.total;
   const recovery =
-    after === undefined || baseline === undefined ? undefined : checkRecovered(storm, load, baseline, after, findings);
+    after === undefined || baseline === undefined
+      ? undefined
+      : checkRecovered(storm, evidence, load, baseline, after, findings);
   const recoveryBroken = findings.total > beforeRecovered;
 
   const { stallStartedAt, stallEndedAt, graceMs } = storm.facts;
@@ -172,9 +175,12 @@ function judge(storm: Storm, evidence: RunEvidence, isOverLimit: boolean, findin
     ...(after !== undefined && bounded.capacityWindows === 0
       ? ['no window is left after the grace to compare with the capacity']
       : []),
-    ...((recovery?.windowsWithoutLeader ?? 0) > 0
+    ...((recovery?.windowsWithoutLeader ?? 0) > 0 && recovery?.lowButStarved === undefined
       ? ['goodput was low after it while nobody was seen to lead, so nothing tells whether it was back']
       : []),
+    ...excused('goodput was low before it', baseline && starvedBaseline(evidence, storm, baseline)),
+    ...excused('goodput was low after it', recovery?.lowButStarved),
+    ...excused('the load was above the measured capacity', bounded.highButStarved),
     ...weak,
   ];
   const verdictOf = (broken: boolean): Verdict => (broken ? 'invalid' : missing.length > 0 ? 'unknown' : 'valid');
@@ -186,6 +192,10 @@ function judge(storm: Storm, evidence: RunEvidence, isOverLimit: boolean, findin
     figures: { ...bounded, ...jitter, ...recovery, stormRetries },
     counts: { firstAttempts: bounded.firstAttempts, retries: bounded.retries },
   };
+}
+
+function excused(seen: string, starvation: string | undefined): readonly string[] {
+  return starvation === undefined ? [] : [`${seen}, but ${starvation}, so run it again on a quieter one`];
 }
 
 function asEvidence({ storm, bounded, recovered, missing, figures }: JudgedStorm): Evidence {

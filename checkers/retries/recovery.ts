@@ -13,9 +13,11 @@
 import type { FaultRecord, RunEvidence, RunWindow } from '../../core/evidence/index.ts';
 import { nodesOfRole } from '../../core/evidence/index.ts';
 import { NEMESIS } from '../../core/history/index.ts';
+import { defined } from '../../core/util/defined.ts';
 import { maxOf, minOf } from '../../core/util/extremes.ts';
 import type { Findings } from '../evidence/index.ts';
 import { type Attempt, onTimeSuccesses } from './attempts.ts';
+import { starvedWindow } from './busy-machine.ts';
 import type { Clause } from './clauses.ts';
 import { beyondChance, countIn, shortfall } from './counting.ts';
 import { longestRecoveryMs, type Storm } from './facts.ts';
@@ -153,6 +155,8 @@ export interface RecoveryFigures {
   readonly windows: number;
   /** How many of them were too low while no node led. */
   readonly windowsWithoutLeader: number;
+  /** Why the machine may be the cause of a window that was too low. */
+  readonly lowButStarved?: string;
   /** The shortest time after healing from which no window was too low; absent when there is none. */
   readonly recoveryMs?: number;
   readonly longestRecoveryMs: number;
@@ -163,6 +167,7 @@ export interface RecoveryFigures {
 
 export function checkRecovered(
   storm: Storm,
+  evidence: RunEvidence,
   load: Load,
   baseline: Baseline,
   horizon: Horizon,
@@ -186,13 +191,16 @@ export function checkRecovered(
   const recovered = windows[lastBelow + 1];
   const due = windows.filter(({ startMs }) => startMs >= healedMs + limitMs - 1e-6);
   const below = due.filter((window) => window.below);
-  const missed = below.filter(
+  const led = below.filter(
     ({ startMs }) => !load.leaderless.some(({ fromMs, toMs }) => fromMs < startMs + windowMs && toMs > startMs),
   );
+  const starved = ({ startMs }: { startMs: number }): string | undefined => starvedWindow(evidence, horizon, startMs);
+  const missed = led.filter((window) => starved(window) === undefined);
   const perSecond = (count: number): number => (count / windowMs) * 1000;
   const figures = {
     windows: due.length,
-    windowsWithoutLeader: below.length - missed.length,
+    windowsWithoutLeader: below.length - led.length,
+    ...defined({ lowButStarved: below.map(starved).find(Boolean) }),
     ...(recovered === undefined ? {} : { recoveryMs: recovered.startMs - healedMs }),
     longestRecoveryMs: limitMs,
     baselinePerSecond: (baseline.successes / (baseline.toMs - baseline.fromMs)) * 1000,
@@ -207,7 +215,10 @@ export function checkRecovered(
       `${figures.baselinePerSecond.toFixed(1)}/s before; it should have been back after ${(limitMs / 1000).toFixed(1)} s.`,
     data: { ...data, startMs: first.startMs },
   });
-  const run = longestRun(windows, windowMs);
+  const run = longestRun(
+    windows.map((window) => ({ ...window, below: window.below && starved(window) === undefined })),
+    windowMs,
+  );
   const metastable = run === undefined ? undefined : longestLow(load, baseline, run);
   if (metastable !== undefined && metastable.toMs - metastable.fromMs >= 3 * limitMs) {
     findings.violation('D6-metastable', {

@@ -6,6 +6,7 @@
 export { type AssertionFields, assertionEvents, assertionReader } from './assertions.ts';
 export type { ConnectionRecord, Darkness } from './connections.ts';
 export { countedAtUnder } from './counted-at.ts';
+export type { CpuSample } from './cpu.ts';
 export { type FactsOf, type FaultKind, type FaultOf, type FaultRecord, factsOf, isFault } from './faults.ts';
 export type { Complaint, LogRecord, NodeOutput } from './logs.ts';
 export { type EvidencePart, type EvidenceSources, partOf } from './part.ts';

@@ -4,6 +4,7 @@
  */
 
 import type { Operation } from '../history/index.ts';
+import type { CpuSample } from './cpu.ts';
 import type { FaultRecord } from './faults.ts';
 import type { JourneysEvidence } from './journeys.ts';
 import type { LogRecord, NodeOutput } from './logs.ts';
@@ -65,6 +66,8 @@ export interface RunEvidence {
   readonly recovery?: RecoveryEvidence;
   /** Absent unless journeys were performed. */
   readonly journeys?: JourneysEvidence;
+  /** From the calibration or the overtime on. Absent when the run had neither. */
+  readonly cpu?: readonly CpuSample[];
   /** See `rulesRevision`. Absent: 1. */
   readonly revision?: number;
 }

@@ -77,6 +77,7 @@ export interface Seen {
   control: RunControl | undefined;
   recovery: RunEvidence['recovery'];
   journeys?: RunEvidence['journeys'];
+  cpu?: RunEvidence['cpu'];
   /** What the driver could not clean up, one text for each process, container or change. */
   leftovers: readonly string[];
 }
@@ -85,6 +86,8 @@ export interface Run extends PreparedRun, RunPlace {
   /** Aborted when the run is interrupted, and when evidence is lost. */
   readonly signal: AbortSignal;
   readonly driver: RunDriver | AttachedDriver | ProjectDriver;
+  /** Marks the processes of the run. */
+  readonly runId: string;
   /** Recovers the run if the harness is killed. */
   readonly guardian: Guardian;
   /** What the ids of its journeys begin with. Not from the seed, since the target may have data of earlier runs. */
@@ -127,9 +130,10 @@ export function openRun(prepared: PreparedRun, place: RunPlace): Run {
   const file = (name: string): string => path.join(directory, name);
   const evidence = watchEvidence(place.signal);
   const guardian = guard(directory, observer);
+  const journal = openJournal(directory, guardian.process);
   const driver = entryNamed(registry.drivers, 'driver', config.driver).create(config, {
     runDirectory: directory,
-    journal: openJournal(directory, guardian.process),
+    journal,
     note: observer.note,
     breaks: prepared.breaks,
     project: target.project,
@@ -165,6 +169,7 @@ export function openRun(prepared: PreparedRun, place: RunPlace): Run {
     limits: { ...place.limits, ...defined({ healthyMs: target.readyWithinMs }) },
     signal: evidence.signal,
     driver,
+    runId: journal.runId,
     guardian,
     idPrefix,
     links,

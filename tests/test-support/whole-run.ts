@@ -132,14 +132,15 @@ export function runHarness(
 
 /**
  * Runs a line that should end with `expected`. On a starved machine, a run that should be valid is rightly unknown, and
- * says that the harness stalled. Such a run is repeated once, and the summary counts it. Nothing else is ever repeated.
+ * says that the harness stalled or was starved. Such a run is repeated once, and the summary counts it. Nothing else is
+ * ever repeated.
  */
 export async function runExpecting(expected: string, directory: string, line: string): Promise<FinishedRun> {
   const run = await runHarness(directory, line);
   if (
     expected !== 'valid' ||
     run.code !== 2 ||
-    !`${run.stdout}${run.stderr}`.includes('the harness itself was stalled')
+    !/the harness itself was stalled|the machine starved the run/.test(`${run.stdout}${run.stderr}`)
   )
     return run;
   note('Repeated', `because the harness stalled: harness ${line}`);

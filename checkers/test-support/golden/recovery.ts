@@ -1,5 +1,6 @@
 /** A load of ten seconds, a fault from the second to the fourth, and what was served afterwards. */
 import type { FaultRecord, RunEvidence } from '../../../core/evidence/index.ts';
+import { onBusyMachine } from '../cpu.ts';
 import { type CallRecord, evidenceOf, type GoldenEvidence, historyOf } from '../evidence.ts';
 import type { Golden } from './golden.ts';
 
@@ -47,6 +48,7 @@ export const recoveryGolden: Golden = {
     'did not wait': evidenceOf({ history: historyOf([served('read', 1), ...failing('read', 5, 9)]), faults: [pause] }),
     'no fault': run([], { faults: [], recovery: { withinMs: 30_000 } }),
     '4 of the 5 tries': run([...failing('read', 5, 9), ...failing('read', 10, 4)]),
+    'the machine starved the run for 30 s': onBusyMachine(run(failing('read', 10, 9)), [10, 40]),
     'the run was stopped': run(failing('read', 10, 9), {}, false),
     'pause-1 may not have healed': run(failing('read', 10, 9), { faults: [unhealed] }),
   },

@@ -23,6 +23,6 @@ export async function gather(run: Run): Promise<RunEvidence> {
     ...(config.attach === undefined ? {} : { attached: true }),
     workload: config.workload,
     nemeses: config.nemeses.map(({ name }) => name),
-    ...defined({ ledger, control, recovery, journeys, initial: run.workload.initial }),
+    ...defined({ ledger, control, recovery, journeys, cpu: seen.cpu, initial: run.workload.initial }),
   };
 }

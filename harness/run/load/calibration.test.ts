@@ -81,6 +81,7 @@ async function calibrate({
     workload: { callsPerOperation, defaults: { ratePerSecond: 30 } },
     observer: { phase: () => undefined, note: (text: string) => notes.push(text) },
     clock: time,
+    seen: { cpu: [] },
     signal: new AbortController().signal,
   } as unknown as Run;
   return { calibrated: await time.until(calibrateLoad(run, deployment)), notes };

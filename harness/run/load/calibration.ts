@@ -11,6 +11,7 @@ import type { Calibration } from '../../../nemesis/index.ts';
 import type { Deployment } from '../deploy/index.ts';
 import { entryNamed } from '../registry.ts';
 import type { Run } from '../run.ts';
+import { watchCpu } from './cpu-watch.ts';
 
 export interface CalibratedLoad {
   readonly calibration: Calibration;
@@ -37,6 +38,7 @@ export async function calibrateLoad(run: Run, deployment: Deployment): Promise<C
   const work = needed === undefined ? undefined : target.work?.[needed.role];
   if (needed === undefined || work === undefined) return undefined;
   observer.phase('calibrate');
+  watchCpu(run);
   const urls = deployment.nodes
     .filter(({ role }) => role === needed.role)
     .map(({ name }) => deployment.addresses.get(name) ?? '');

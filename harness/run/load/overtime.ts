@@ -10,6 +10,7 @@ import { delay, type Generator, nsPerMs, until } from '../../generator/index.ts'
 import type { Deployment } from '../deploy/index.ts';
 import type { Run } from '../run.ts';
 import { heal } from '../settle/start-all-nodes.ts';
+import { watchCpu } from './cpu-watch.ts';
 
 /** Little enough for a target to work off a backlog, and enough to try a rare kind of operation several times. */
 const ratePerSecondMax = 10;
@@ -29,6 +30,7 @@ export async function overtime(
   if (awaited.size === 0 || signal.aborted) return undefined;
   await heal(run, deployment);
   observer.phase('recovery');
+  watchCpu(run);
   observer.note(
     `not served again so far: ${[...awaited].join(', ')}; the load goes on for at most ${withinMs / 1000} s`,
   );

@@ -48,6 +48,7 @@ type EvidenceHeader = Pick<
   | 'initial'
   | 'nemeses'
   | 'recovery'
+  | 'cpu'
   | 'revision'
 > & {
   readonly controlBug?: string;
@@ -79,7 +80,7 @@ export async function saveRun({ config, report }: FinishedRun): Promise<void> {
     windows,
     nodes,
     replicas,
-    ...defined({ attached, target, initial, recovery, revision }),
+    ...defined({ attached, target, initial, recovery, cpu: evidence.cpu, revision }),
     workload,
     nemeses,
     ...(control === undefined ? {} : { controlBug: control.bug }),

@@ -1,0 +1,31 @@
+import { execFileSync, spawn } from 'node:child_process';
+import { randomUUID } from 'node:crypto';
+import { availableParallelism } from 'node:os';
+import { describe, expect, it, onTestFinished } from 'vitest';
+import { startCpuMeter } from './cpu-meter.ts';
+import { runIdVariable, statFieldsOf } from './process-table.ts';
+
+const spin = 'while [ $SECONDS -lt 60 ]; do :; done';
+
+describe.runIf(process.platform === 'linux')('the CPU meter', () => {
+  const untilUsed = (pid: number) => expect.poll(() => Number(statFieldsOf(pid)?.[11])).toBeGreaterThan(20);
+
+  it("counts a node's daemon for its own run, and against any other", async () => {
+    const runId = randomUUID();
+    const [own, other] = [runId, randomUUID()].map((id) => startCpuMeter({ runId: id, inContainers: false }));
+    const env = { ...process.env, [runIdVariable]: runId };
+    const pid = Number(execFileSync('bash', ['-c', `(${spin}) >/dev/null 2>&1 & echo $!`], { env }));
+    onTestFinished(() => void process.kill(pid));
+    await untilUsed(pid);
+    expect(own?.().others).toBeLessThan(other?.().others ?? 0);
+  });
+
+  it('sees children wait that have too few CPUs', async () => {
+    const children = Array.from({ length: 2 * availableParallelism() }, () => spawn('bash', ['-c', spin]));
+    onTestFinished(() => {
+      for (const child of children) child.kill();
+    });
+    const measure = startCpuMeter({ runId: randomUUID(), inContainers: false });
+    await expect.poll(() => measure().waited, { interval: 200 }).toBeGreaterThan(0.4);
+  });
+});
