@@ -5,6 +5,7 @@ import { readFileSync } from 'node:fs';
 import { createServer } from 'node:net';
 import path from 'node:path';
 import { describe, expect, it, onTestFinished } from 'vitest';
+import { deep } from './test-support/cases.ts';
 import { composeProject, inContainers } from './test-support/compose-project.ts';
 import { hasCompose } from './test-support/engine.ts';
 import { runHarness, startHarness } from './test-support/whole-run.ts';
@@ -36,14 +37,15 @@ describe.runIf(hasCompose())('a compose project in containers', () => {
     project.expectUntouched();
   });
 
-  it('is valid if a service ends because a killed one refuses it, and its policy restarts it', async () => {
-    const project = composeProject();
-    const run = await runHarness(project.path, `${inContainers} --nemesis kill:targets=store --time 8 --json`);
-    const { verdict, runDirectory } = run.report();
-    expect(verdict, run.stderr).toBe('valid');
-    expect(linesOf(runDirectory, 'logs/api.log').join()).toContain('ECONNREFUSED');
-    project.expectUntouched();
-  });
+  if (deep)
+    it('is valid if a service ends because a killed one refuses it, and its policy restarts it', async () => {
+      const project = composeProject();
+      const run = await runHarness(project.path, `${inContainers} --nemesis kill:targets=store --time 8 --json`);
+      const { verdict, runDirectory } = run.report();
+      expect(verdict, run.stderr).toBe('valid');
+      expect(linesOf(runDirectory, 'logs/api.log').join()).toContain('ECONNREFUSED');
+      project.expectUntouched();
+    });
 
   it('is refused while one of its published ports is taken', async () => {
     const project = composeProject();

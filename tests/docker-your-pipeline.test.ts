@@ -2,6 +2,7 @@
 import { execFileSync } from 'node:child_process';
 import path from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { deep } from './test-support/cases.ts';
 import { docker, hasEngine, labelledThings } from './test-support/engine.ts';
 import { imageWith, type RunningPipeline, startContainers } from './test-support/running-pipeline.ts';
 import { readTrafficOf, runHarness, temporaryDirectory } from './test-support/whole-run.ts';
@@ -22,17 +23,18 @@ describe.runIf(hasEngine())("somebody's own store", () => {
     directory.remove();
   });
 
-  it('is deployed in containers from an image that has what it needs, with a proxy on every edge', async () => {
-    const target = file('test-support/store-target.ts');
-    const run = await runHarness(
-      directory.path,
-      `test --driver docker --docker-base ${image} --target ${target} --time 3 ${load}`,
-    );
-    const { verdict, summary, runDirectory } = run.report();
-    expect([run.code, verdict, summary], run.stderr).toEqual([0, 'valid', expect.stringContaining('linearizable')]);
-    expect(new Set(readTrafficOf(runDirectory).map(({ edge }) => edge))).toContain('store-2->store-1');
-    expect(labelledThings()).toEqual([]);
-  });
+  if (deep)
+    it('is deployed in containers from an image that has what it needs, with a proxy on every edge', async () => {
+      const target = file('test-support/store-target.ts');
+      const run = await runHarness(
+        directory.path,
+        `test --driver docker --docker-base ${image} --target ${target} --time 3 ${load}`,
+      );
+      const { verdict, summary, runDirectory } = run.report();
+      expect([run.code, verdict, summary], run.stderr).toEqual([0, 'valid', expect.stringContaining('linearizable')]);
+      expect(new Set(readTrafficOf(runDirectory).map(({ edge }) => edge))).toContain('store-2->store-1');
+      expect(labelledThings()).toEqual([]);
+    });
 
   it('is tested in the containers where it runs, by a target that only has to know its API', async () => {
     const follower = { PRIMARY_URL: 'http://store-1:8080' };

@@ -138,16 +138,17 @@ describe.runIf(hasEngine())('with an engine', () => {
     });
   });
 
-  describe('a node that needs more memory than it may use', () => {
-    it('ends the run before the load, with exit code 4 and a message that names the limit', async () => {
-      const run = await runHarness(
-        directory.path,
-        'test --driver docker --nemesis none --time 5 --node-memory-mb 12 --name small',
-      );
-      expect(run.code).toBe(4);
-      expect(run.stderr).toContain('out of memory: its limit is 12 MB');
-      expect(existsSync(path.join(directory.path, 'runs/latest/logs'))).toBe(true);
-      expect(labelledThings()).toEqual([]);
+  if (deep)
+    describe('a node that needs more memory than it may use', () => {
+      it('ends the run before the load, with exit code 4 and a message that names the limit', async () => {
+        const run = await runHarness(
+          directory.path,
+          'test --driver docker --nemesis none --time 5 --node-memory-mb 12 --name small',
+        );
+        expect(run.code).toBe(4);
+        expect(run.stderr).toContain('out of memory: its limit is 12 MB');
+        expect(existsSync(path.join(directory.path, 'runs/latest/logs'))).toBe(true);
+        expect(labelledThings()).toEqual([]);
+      });
     });
-  });
 });

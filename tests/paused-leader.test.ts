@@ -13,7 +13,6 @@ import {
   nodesLeft,
   readTrafficOf,
   runExpecting,
-  runHarness,
   temporaryDirectory,
 } from './test-support/whole-run.ts';
 
@@ -58,6 +57,12 @@ describe('pause-leader against the reference pipeline, with a restart of every r
     expect(html).toMatch(/Holds the successor(&#39;|’|')s state/);
   });
 
+  it('leaves a report that says which signal told first', () => {
+    expect(readFileSync(path.join(run.report().runDirectory, 'report.html'), 'utf8')).toContain(
+      'Which signal tells first?',
+    );
+  });
+
   it.runIf(hasPromtool())(
     'fires the alerts NodeSilent and StaleWritesRefused, and fires DuplicateEffects only after a duplicate effect',
     async () => {
@@ -84,26 +89,5 @@ describe('pause-leader against the reference pipeline, with a restart of every r
 
   it('leaves no process behind', () => {
     expect(nodesLeft(directory.path)).toEqual([]);
-  });
-});
-
-describe('pause-leader against a replica that skips the fence', () => {
-  it('is invalid, and names the replica, the key and both tokens', async () => {
-    const run = await runHarness(
-      directory.path,
-      'test --nemesis pause-leader --time 20 --seed 12 --bug fence-one-replica-skips --json',
-    );
-    expect(run.code).toBe(1);
-    const { fencing } = run.report().checkers;
-    expect(fencing?.verdict).toBe('invalid');
-    const violation = fencing?.evidence.find(({ kind }) => kind === 'violation');
-    expect(violation?.data).toMatchObject({
-      replica: 'replica-2',
-      key: expect.stringMatching(/^(order|log|payment|stock|lease)\//),
-      token: expect.any(Number),
-      higherToken: expect.any(Number),
-    });
-    const { token, higherToken } = { token: 0, higherToken: 0, ...violation?.data };
-    expect(higherToken).toBeGreaterThan(token);
   });
 });

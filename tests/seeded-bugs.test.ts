@@ -18,17 +18,20 @@ const slowReplicas = 'latency:to=replica:kind=replica-write:jitterMs=400:duratio
 
 /** What these notice is shown with what else is told of their runs. */
 const shownIn: Readonly<Record<string, string>> = {
-  fencing: 'paused-leader.test.ts',
+  fencing: 'a test below',
   'bounded-retries': 'retry-storm.test.ts',
   linearizable: 'the last test below',
 };
+
+/** The others have golden evidence, and most of their bugs have a scenario on virtual time. */
+const inEveryCommit: readonly string[] = ['exactly-once', 'saga'];
 
 /**
  * One for each other checker that a bug names: enough to see that every one of them notices in a whole run.
  * `harness bugs` runs them all.
  */
 const oneForEachChecker = [...new Set(bugs.map(({ caughtBy }) => caughtBy))]
-  .filter((checker) => !(checker in shownIn))
+  .filter((checker) => !(checker in shownIn) && (deep || inEveryCommit.includes(checker)))
   .flatMap((checker) => bugs.find((bug) => bug.caughtBy === checker) ?? []);
 
 describe.each(oneForEachChecker)('$name under $nemesis', ({ name, workload, nemesis, caughtBy }) => {
@@ -62,6 +65,27 @@ if (deep)
       expect(nodesLeft(directory.path)).toEqual([]);
     });
   });
+
+describe('pause-leader against a replica that skips the fence', () => {
+  it('is invalid, and names the replica, the key and both tokens', async () => {
+    const run = await runHarness(
+      directory.path,
+      'test --nemesis pause-leader --time 20 --seed 12 --bug fence-one-replica-skips --json',
+    );
+    expect(run.code).toBe(1);
+    const { fencing } = run.report().checkers;
+    expect(fencing?.verdict).toBe('invalid');
+    const violation = fencing?.evidence.find(({ kind }) => kind === 'violation');
+    expect(violation?.data).toMatchObject({
+      replica: 'replica-2',
+      key: expect.stringMatching(/^(order|log|payment|stock|lease)\//),
+      token: expect.any(Number),
+      higherToken: expect.any(Number),
+    });
+    const { token, higherToken } = { token: 0, higherToken: 0, ...violation?.data };
+    expect(higherToken).toBeGreaterThan(token);
+  });
+});
 
 describe('read-no-write-back with --fail-fast', () => {
   it('is caught by linearizable, which ends a run of ten minutes there, with the operations that contradict each other', async () => {

@@ -3,6 +3,7 @@ import { spawn } from 'node:child_process';
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { deep } from './test-support/cases.ts';
 import { hasProgram } from './test-support/needs.ts';
 import { untilTrue } from './test-support/pipeline-nodes.ts';
 import { hasSshHosts, oursOn, processesOn, runsOn, type SshHosts, startSshHosts } from './test-support/ssh-hosts.ts';
@@ -83,25 +84,27 @@ describe.runIf(possible)('pause-leader on three hosts', () => {
   });
 });
 
-describe.runIf(possible && hasProgram('python3'))("somebody's own store, in Python", () => {
-  it('is taken to the hosts and tested there', async () => {
-    const target = path.resolve(import.meta.dirname, '../examples/lagging-store/target.ts');
-    const load = '--workload registers --target-option readFrom=primary --rate 20 --time 3 --seed 12 --json';
-    const run = await runHarness(directory.path, `test ${hosts().flags} --target ${target} ${load}`);
-    const { verdict, summary } = run.report();
-    expect([run.code, verdict, summary], run.stderr).toEqual([0, 'valid', expect.stringContaining('linearizable')]);
-    expect(nothingOfOurs()).toEqual([]);
+if (deep)
+  describe.runIf(possible && hasProgram('python3'))("somebody's own store, in Python", () => {
+    it('is taken to the hosts and tested there', async () => {
+      const target = path.resolve(import.meta.dirname, '../examples/lagging-store/target.ts');
+      const load = '--workload registers --target-option readFrom=primary --rate 20 --time 3 --seed 12 --json';
+      const run = await runHarness(directory.path, `test ${hosts().flags} --target ${target} ${load}`);
+      const { verdict, summary } = run.report();
+      expect([run.code, verdict, summary], run.stderr).toEqual([0, 'valid', expect.stringContaining('linearizable')]);
+      expect(nothingOfOurs()).toEqual([]);
+    });
   });
-});
 
 describe.runIf(possible)('a run on hosts that does not end as planned', () => {
-  it('leaves nothing of ours after an interruption', async () => {
-    const run = startHarness(directory.path, `test ${hosts().flags} ${threeNodes.idle} --time 10m`);
-    await run.seen(/warm-up/);
-    run.child.kill('SIGINT');
-    expect((await run.finished).code).toBe(130);
-    expect(nothingOfOurs()).toEqual([]);
-  });
+  if (deep)
+    it('leaves nothing of ours after an interruption', async () => {
+      const run = startHarness(directory.path, `test ${hosts().flags} ${threeNodes.idle} --time 10m`);
+      await run.seen(/warm-up/);
+      run.child.kill('SIGINT');
+      expect((await run.finished).code).toBe(130);
+      expect(nothingOfOurs()).toEqual([]);
+    });
 
   it('leaves nothing of ours when the harness was killed, and its guardian has asked every host', async () => {
     const run = startHarness(directory.path, `test ${hosts().flags} ${threeNodes.idle} --time 10m`);
@@ -113,18 +116,19 @@ describe.runIf(possible)('a run on hosts that does not end as planned', () => {
     expect(nothingOfOurs()).toEqual([]);
   });
 
-  it('leaves nothing of ours when the harness and its guardian were killed and `harness recover` has run', async () => {
-    const run = startHarness(directory.path, `test ${hosts().flags} ${threeNodes.idle} --time 10m`);
-    await run.seen(/warm-up/);
-    expect(nothingOfOurs()).not.toEqual([]);
-    await killWithGuardian(directory.path, run);
-    const recovery = await runHarness(directory.path, 'recover');
-    expect({ code: recovery.code, stdout: recovery.stdout }).toEqual({
-      code: 0,
-      stdout: expect.stringMatching(/removed what the run had on/),
+  if (deep)
+    it('leaves nothing of ours when the harness and its guardian were killed and `harness recover` has run', async () => {
+      const run = startHarness(directory.path, `test ${hosts().flags} ${threeNodes.idle} --time 10m`);
+      await run.seen(/warm-up/);
+      expect(nothingOfOurs()).not.toEqual([]);
+      await killWithGuardian(directory.path, run);
+      const recovery = await runHarness(directory.path, 'recover');
+      expect({ code: recovery.code, stdout: recovery.stdout }).toEqual({
+        code: 0,
+        stdout: expect.stringMatching(/removed what the run had on/),
+      });
+      expect(nothingOfOurs()).toEqual([]);
     });
-    expect(nothingOfOurs()).toEqual([]);
-  });
 
   it('is no verdict when a connection is lost, but exit code 4, and nothing of ours stays', async () => {
     const run = startHarness(directory.path, `test ${hosts().flags} ${threeNodes.idle} --time 10m --json`);
