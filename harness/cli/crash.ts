@@ -3,6 +3,8 @@
  * Further exceptions are printed but don't stop the healing, because paused or disconnected nodes would then stay that
  * way.
  */
+import { claimStrayError } from '../stand-ins/stray-errors.ts';
+
 interface CrashSource {
   on(event: 'uncaughtException', listener: (error: Error) => void): unknown;
   off(event: 'uncaughtException', listener: (error: Error) => void): unknown;
@@ -28,6 +30,7 @@ export interface CrashWatch {
 export function watchForCrashes(options: CrashOptions): CrashWatch {
   let deadline: NodeJS.Timeout | undefined;
   const handle = (error: Error): void => {
+    if (claimStrayError(error)) return;
     const exitCode = options.reportError(error);
     if (!options.ownsNodes()) {
       options.exit(exitCode);

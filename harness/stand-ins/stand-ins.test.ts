@@ -8,6 +8,7 @@ import { issueCertificate } from '../../proxy/index.ts';
 import { withoutCredentials } from './credentials.ts';
 import { type StandIn, type StandInHandler, standIn } from './definition.ts';
 import { type StandInsOptions, startStandIns } from './start.ts';
+import { claimStrayError } from './stray-errors.ts';
 
 const ignore = (): undefined => undefined;
 const withId: StandInHandler = (_request, { id }) => Response.json({ id });
@@ -139,6 +140,18 @@ describe('a mistake of the user', () => {
     const { call, mistakes, effects, pendingWork } = await open(definition, { handlerMs: 20 });
     expect(await call('POST /')).toMatch(new RegExp(`^${status}`));
     expect([mistakes, effects(), pendingWork()]).toEqual([[expect.stringContaining(message)], 0, undefined]);
+  });
+
+  it('is an uncaught error in what a handler has started, and in nothing else', async () => {
+    const { call, mistakes } = await open(
+      only(() => {
+        setImmediate(() => claimStrayError(new Error('late')));
+        return new Response();
+      }),
+    );
+    await call('POST /');
+    await expect.poll(() => mistakes).toEqual([expect.stringMatching(/in a timer .*: late$/)]);
+    expect(claimStrayError(new Error('of the harness'))).toBe(false);
   });
 
   it.each(['EHLO shop\r\n', 'PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n'])('is a call that begins with %j', async (bytes) => {

@@ -1,12 +1,15 @@
 /** Starts the stand-ins of a run, in the harness's own process. */
+
 import { setMaxListeners } from 'node:events';
 import type { StandInCall, StandIns } from '../../core/contracts/stand-ins.ts';
 import { counted } from '../../core/util/counted.ts';
 import { withDeadline } from '../../core/util/deadline.ts';
+import { messageOf } from '../../core/util/message-of.ts';
 import type { Address, TlsIdentity } from '../../proxy/index.ts';
 import type { StandIn } from './definition.ts';
 import { responderOf } from './respond.ts';
 import { serve } from './server.ts';
+import { strayErrors } from './stray-errors.ts';
 import { openWebhooks } from './webhooks.ts';
 
 export interface StandInsOptions {
@@ -51,6 +54,7 @@ export async function startStandIns(
   };
   for (const [name, definition] of Object.entries(definitions)) {
     const mistake = (what: string): void => addMistake(`the stand-in ${name} ${what}`);
+    const onStray = (error: unknown): void => mistake(`threw in a timer or an unawaited promise: ${messageOf(error)}`);
     let running = 0;
     const limited = <Result>(run: () => Result | Promise<Result>): Promise<Result> => {
       running += 1;
@@ -60,7 +64,9 @@ export async function startStandIns(
         (deadline) =>
           new Promise<Result>((resolve, reject) => {
             deadline.addEventListener('abort', () => reject(deadline.reason));
-            Promise.resolve().then(run).then(resolve, reject);
+            Promise.resolve()
+              .then(() => strayErrors.run(onStray, run))
+              .then(resolve, reject);
           }),
       ).finally(() => {
         running -= 1;

@@ -1,4 +1,5 @@
 /** Delivers the webhooks of a stand-in at least once, as providers do. */
+
 import { setTimeout as sleep } from 'node:timers/promises';
 import { Agent, type Dispatcher, errors } from 'undici';
 import { z } from 'zod';
@@ -6,6 +7,7 @@ import { counted } from '../../core/util/counted.ts';
 import { messageOf } from '../../core/util/message-of.ts';
 import { requireShape } from '../definition-problem.ts';
 import type { StandInContext, WebhookInit } from './definition.ts';
+import { strayErrors } from './stray-errors.ts';
 
 export interface WebhookOptions {
   readonly name: string;
@@ -75,7 +77,9 @@ export function openWebhooks({ name, urlsOf, mistake, signal }: WebhookOptions):
       (role, path, init = {}) => {
         const delivery: Delivery = { role, path };
         pending.add(delivery);
-        void deliver(delivery, init, handled)
+        // A delivery opens proxies, whose errors are not the user's.
+        void strayErrors
+          .run(undefined, deliver, delivery, init, handled)
           .catch((error: unknown) => mistake(`can't send a webhook: ${messageOf(error)}`))
           .finally(() => pending.delete(delivery));
       },

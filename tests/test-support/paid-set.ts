@@ -10,7 +10,7 @@ const target = path.join(import.meta.dirname, '../stand-ins/target.ts');
 export async function runPaidSet(driver: string, environment: Readonly<Record<string, string>> = {}) {
   const directory = temporaryDirectory();
   onTestFinished(directory.remove);
-  const line = `test --target ${target} --workload set --nemesis lost-response:to=pay.example --rate 20 --time 5`;
+  const line = `test --target ${target} --workload set --nemesis lost-response:to=pay.example --rate 20 --time 6`;
   const { stderr, report } = await runHarness(
     directory.path,
     `${line} --seed 1 --driver ${driver} --json`,
