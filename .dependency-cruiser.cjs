@@ -138,7 +138,8 @@ module.exports = {
       severity: 'error',
       from: {
         path: '^(core|checkers|drivers|harness|nemesis|proxy|reports|target-pipeline)/',
-        pathNot: [aTest, '^reports/client/'],
+        // Vitest is a peer of the file that extends it.
+        pathNot: [aTest, '^reports/client/', '^harness/exports/vitest\\.ts$'],
       },
       to: { dependencyTypes: ['npm-dev', 'npm-no-pkg', 'npm-unknown'], dependencyTypesNot: ['type-only'] },
     },

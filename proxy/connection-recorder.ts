@@ -41,6 +41,8 @@ export class ConnectionRecorder {
   readonly #options: ConnectionRecorderOptions;
   /** By the numbers of the connections. */
   readonly #open = new Map<number, Breakable>();
+  /** Their callers have hung up. The socket stays open while a fault holds their request. */
+  readonly #halfClosed = new Set<number>();
   #hasCarriedBytes = false;
 
   constructor(options: ConnectionRecorderOptions) {
@@ -53,7 +55,7 @@ export class ConnectionRecorder {
   }
 
   isOpen(connection: number): boolean {
-    return this.#open.has(connection);
+    return this.#open.has(connection) && !this.#halfClosed.has(connection);
   }
 
   /** Has any connection of the link carried a byte so far? */
@@ -122,7 +124,9 @@ export class ConnectionRecorder {
     caller.on('error', () => {
       failed = true;
     });
+    caller.on('end', () => this.#halfClosed.add(seen.connection));
     caller.on('close', () => {
+      this.#halfClosed.delete(seen.connection);
       this.#open.delete(seen.connection);
       this.#hasCarriedBytes ||= breakable.hasCarriedBytes();
       onClosed({

@@ -34,7 +34,7 @@ interface Answer {
   readonly excuse: string | undefined;
 }
 
-function checkJourneys({ journeys: seen, history }: RunEvidence): CheckResult {
+export function checkJourneys({ journeys: seen, history }: Pick<RunEvidence, 'journeys' | 'history'>): CheckResult {
   const answers = seen === undefined ? [] : answersIn(seen);
   const performed = seen?.performed ?? [];
   const examined = {

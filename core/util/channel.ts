@@ -17,14 +17,16 @@ type Message =
   | { readonly call: number; readonly name: string; readonly args: readonly unknown[] }
   | { readonly reply: number; readonly value?: unknown; readonly error?: string };
 
-/** `local` returns the object whose methods the other side may call. Other messages on the wire are left alone. */
-export function openChannel<Api>(wire: Wire, local: () => object): Remote<Api> {
+/**
+ * `local` returns the object that has the method which the other side calls. Other messages on the wire are left alone.
+ */
+export function openChannel<Api>(wire: Wire, local: (name: string) => object): Remote<Api> {
   const open = new Map<number, { resolve(value: never): void; reject(error: Error): void }>();
   let lastCall = 0;
   let closedBy: string | undefined;
   const serve = async ({ call, name, args }: Extract<Message, { call: number }>): Promise<void> => {
     try {
-      const methods = local();
+      const methods = local(name);
       wire.send({ reply: call, value: await Reflect.apply(Reflect.get(methods, name), methods, args) });
     } catch (error) {
       wire.send({ reply: call, error: messageOf(error) });

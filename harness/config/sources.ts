@@ -89,7 +89,7 @@ function refuseUnknownEnvironment(environment: ConfigSources['environment']): vo
   });
 }
 
-function refuseUnknownKeys(path: string, config: Readonly<Record<string, unknown>>): void {
+export function refuseUnknownKeys(path: string, config: Readonly<Record<string, unknown>>): void {
   const unknown = Object.keys(config).find((key) => !Object.hasOwn(settings, key));
   if (unknown === undefined) return;
   const suggestion = suggest(unknown, settingKeys);

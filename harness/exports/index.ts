@@ -16,6 +16,7 @@ import { functionSchema, nameSchema, requireShape, sentenceSchema } from '../def
 import { marked } from '../definitions.ts';
 import type { Journey } from '../journeys/definition.ts';
 import { refuseWrongJourney } from '../journeys/problem-in.ts';
+import type { Naming } from '../system/types.ts';
 import type { TargetDefinition as CoreDefinition } from '../targets/definition.ts';
 import type { OrdersTarget } from '../targets/orders/index.ts';
 import { type ShopDescription as ShopWith, shop as shopWith } from '../targets/orders/shop.ts';
@@ -41,13 +42,6 @@ export { postgresRows } from '../client/postgres/rows.ts';
 export { type Redis, type RedisOptions, redis } from '../client/redis/index.ts';
 export { refused } from '../client/refusal.ts';
 export { defineConfig } from '../config/define-config.ts';
-export {
-  type StandIn,
-  type StandInContext,
-  type StandInHandler,
-  standIn,
-  type WebhookInit,
-} from '../stand-ins/definition.ts';
 export type {
   CheckAllContext,
   CheckContext,
@@ -59,6 +53,16 @@ export type {
   StandInEffect,
   StepOutcome,
 } from '../journeys/definition.ts';
+export {
+  type StandIn,
+  type StandInContext,
+  type StandInHandler,
+  standIn,
+  type WebhookInit,
+} from '../stand-ins/definition.ts';
+export { run, start } from '../system/index.ts';
+export type { RunReport } from '../system/messages.ts';
+export type { Fault, HeldRequest, Link, RunOptions, StartOptions, System, SystemUnderTest } from '../system/types.ts';
 export { type ComposeOptions, compose } from '../targets/compose/index.ts';
 export type { Rows } from '../targets/orders/records.ts';
 export type { LastOutcome, NextContext, OperationRules, WorkloadDefinition } from '../workloads/define.ts';
@@ -113,7 +117,13 @@ export interface TargetDefinition<Session = ClientPlace>
  * Describes the system under test. `Session` is what its `client` opens; without one, operations get the address of a
  * node.
  */
-export function defineTarget<Session = ClientPlace>(definition: TargetDefinition<Session>): TargetDefinition<Session> {
+export function defineTarget<Session = ClientPlace, Nodes = unknown, StandIns = unknown>(
+  definition: TargetDefinition<Session> & { readonly nodes: Nodes; readonly standIns?: StandIns },
+): TargetDefinition<Session> &
+  Naming<
+    [keyof Nodes] extends [never] ? string : keyof Nodes & string,
+    unknown extends Nodes ? string : keyof StandIns & string
+  > {
   return definition;
 }
 

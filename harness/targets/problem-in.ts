@@ -3,8 +3,8 @@
 import { z } from 'zod';
 import { levels } from '../../checkers/isolation/levels.ts';
 import { pipelineSettings } from '../config/index.ts';
-import { standInsSchema } from '../stand-ins/definition.ts';
 import { durationSchema } from '../journeys/problem-in.ts';
+import { standInsSchema } from '../stand-ins/definition.ts';
 import type { Workload } from '../workloads/index.ts';
 import type { TargetDefinition } from './definition.ts';
 import type { Known } from './known.ts';

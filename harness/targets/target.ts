@@ -11,8 +11,8 @@ import type { NodeFaultSwitch } from '../../nemesis/index.ts';
 import type { Classify, HeaderNames } from '../../proxy/index.ts';
 import type { ClientProperties } from '../client/index.ts';
 import type { PipelineSetting } from '../config/index.ts';
-import type { StandIn } from '../stand-ins/definition.ts';
 import type { Duration } from '../journeys/definition.ts';
+import type { StandIn } from '../stand-ins/definition.ts';
 import type { Ports } from './ports.ts';
 import type { Services } from './services.ts';
 

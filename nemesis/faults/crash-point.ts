@@ -3,19 +3,17 @@
  * its response. The program needs no change for that, since the proxy holds the message until the node stands still. A
  * fault at a random time hardly ever meets such a moment.
  */
-import type { Choice, FaultAction, RequestView, SeenResponse } from '../../core/contracts/links.ts';
+import type { Choice, RequestView, SeenResponse } from '../../core/contracts/links.ts';
 import * as facts from '../../core/evidence/facts.ts';
 import type { FaultRecord } from '../../core/evidence/index.ts';
+import { deferred } from '../../core/util/deferred.ts';
 import { takeAim } from '../aim.ts';
 import { startRecording } from '../fault-recorder.ts';
 import type { Nemesis, NemesisContext, PlannedFault } from '../nemesis.ts';
 import { millisecondsOf, readOptions } from '../options.ts';
-import { takeNodesDown } from '../outage.ts';
-import { pauseNodes } from '../pausing.ts';
+import { crashLabel as label, prepareCrash } from '../requests/crash.ts';
 import { watchEffects } from '../requests/effects.ts';
 import { effectOptions, linkNameOf, membersToSelect, selectLinks } from '../select-links.ts';
-
-const label = 'crash-point';
 
 const options = {
   ...effectOptions,
@@ -43,24 +41,16 @@ export const crashPoint: Nemesis = {
   inject,
 };
 
-function signalOf<Value = void>(): { readonly promise: Promise<Value>; resolve(value: Value): void } {
-  let resolve: (value: Value) => void = () => undefined;
-  const promise = new Promise<Value>((given) => {
-    resolve = given;
-  });
-  return { promise, resolve };
-}
-
 async function inject(fault: PlannedFault, context: NemesisContext, signal: AbortSignal): Promise<FaultRecord> {
   const chosen = readOptions(fault, options);
   const { does, when, nth, durationMs, windowMs } = chosen;
-  const isCaller = chosen.node === 'caller';
   const links = selectLinks(fault, context.target, effectOptions);
   const aim = takeAim(links);
   const effects = watchEffects(aim);
   const recorder = startRecording(fault, context);
-  const nodeOf = ({ edge }: RequestView): string => (isCaller ? edge.from : edge.to);
-  const [reached, stopped, over] = [signalOf<RequestView | undefined>(), signalOf(), signalOf()];
+  const crash = prepareCrash(chosen);
+  const { nodeOf, request: before } = crash;
+  const reached = deferred<RequestView | undefined>();
   let left = nth;
   let isWaiting = true;
   const isTheOne = (request: RequestView): boolean => {
@@ -70,15 +60,8 @@ async function inject(fault: PlannedFault, context: NemesisContext, signal: Abor
     reached.resolve(request);
     return true;
   };
-  // What a paused node has not sent yet waits for it. What a killed one has not sent is lost.
-  const isUnsent = isCaller === (when === 'before');
-  const until = does === 'pause' && isUnsent ? over.promise : stopped.promise;
-  const isLost = does === 'kill' && (isUnsent || when === 'after');
-  const before: FaultAction = { label, does: isLost ? 'silence' : 'hold', until };
   const after = (request: RequestView, seen: SeenResponse | undefined): Choice | Promise<Choice> =>
-    effects.counts(request, seen) && isTheOne(request)
-      ? until.then(() => (isLost ? { how: 'reset' } : 'pass'))
-      : undefined;
+    effects.counts(request, seen) && isTheOne(request) ? crash.response() : undefined;
   const removeRule = context.plane.addRule({
     id: fault.id,
     does: when === 'before' ? 'hold' : 'lose-response',
@@ -114,13 +97,9 @@ async function inject(fault: PlannedFault, context: NemesisContext, signal: Abor
     }
     const [node, at] = [nodeOf(request), `${request.name ?? request.method} on ${linkNameOf(request)}`];
     recorder.prove(claim, true, at);
-    const outage = { recorder, context, signal };
-    const kill = (): Promise<void> => context.driver.kill(node).then(stopped.resolve);
-    if (does === 'pause') await pauseNodes([node], durationMs, outage, stopped.resolve);
-    else await takeNodesDown({ verb: kill, pastTense: 'killed' }, [node], durationMs, outage);
+    await crash.strike([node], durationMs, { recorder, context, signal });
     return recorder.close(facts.crashPoint, { nodes: [node], does, when, request: at, durationMs });
   } finally {
-    stopped.resolve();
-    over.resolve();
+    crash.end();
   }
 }

@@ -18,7 +18,7 @@ export interface Effects {
   remark(): string;
 }
 
-export function watchEffects(aim: Aim): Effects {
+export function watchEffects(aim: Pick<Aim, 'matches' | 'namesKind' | 'isChatter'>): Effects {
   const followed = new Set<string>();
   let ineffective = 0;
   const follow = (transaction: string | undefined): void => {

@@ -11,7 +11,7 @@ async function charge(customer, { mistake }) {
     const isAnonymous = mistake === 'anonymous';
     const response = await fetch(`${PAY_URL}/charges`, {
       method: 'POST',
-      headers: { 'idempotency-key': mistake === 'fresh-key' || isAnonymous ? randomUUID() : customer },
+      headers: { 'idempotency-key': mistake ? randomUUID() : customer },
       body: JSON.stringify(isAnonymous ? {} : { customer }),
       signal: AbortSignal.timeout(mistake === 'impatient' ? 200 : 60_000),
     }).catch(() => undefined);
@@ -26,7 +26,6 @@ const routes = {
   async 'POST /checkout'(customer, order) {
     if (customer === undefined) return [401];
     if (!(await charge(customer, order))) return [503];
-    if (order.mistake === 'late-charge') setTimeout(() => charge(customer, { mistake: 'fresh-key' }), 700);
     return [303, { location: '/order' }];
   },
   'POST /paid'(_, { customer }) {

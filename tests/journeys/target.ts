@@ -25,12 +25,12 @@ export default defineTarget({
   },
 });
 
-export const checkoutWith = (mistake: string) =>
+export const checkoutWith = (mistake: string, retry: true | '300ms' = true) =>
   defineJourney({
     name: mistake || 'checkout',
     async run(t) {
       await t.withoutFaults(() => t.fetch('/login', { method: 'POST', json: { user: t.id('customer') } }));
-      const response = await t.fetch('/checkout', { method: 'POST', json: { mistake }, retry: '2s' });
+      const response = await t.fetch('/checkout', { method: 'POST', json: { mistake }, retry });
       return (await response.json()).customer as string;
     },
     async check(t, { ok, result }) {

@@ -74,7 +74,7 @@ async function runInTurn(
       break;
     }
     if (!options.hasTimeFor(fault)) break;
-    records.push(await runOne(fault, options));
+    records.push(await runOne(fault, entryNamed(options.nemeses, 'nemesis', fault.nemesis), options));
     try {
       await options.healthy(signal);
     } catch (error) {
@@ -85,8 +85,11 @@ async function runInTurn(
   return records;
 }
 
-async function runOne(fault: PlannedFault, options: FaultRunnerOptions): Promise<FaultRecord> {
-  const nemesis = entryNamed(options.nemeses, 'nemesis', fault.nemesis);
+export async function runOne(
+  fault: PlannedFault,
+  nemesis: Pick<Nemesis, 'inject'>,
+  options: Pick<FaultRunnerOptions, 'contextFor' | 'recorder' | 'limitsOf' | 'active' | 'signal'>,
+): Promise<FaultRecord> {
   const context = options.contextFor(fault);
   const startedAt = context.now();
   options.active.add(fault.id);

@@ -18,7 +18,7 @@ import { probeOf } from './target-probe.ts';
 const unusualFactor = 3;
 const unusualMs = 60_000;
 /** More time than any driver or node needs to heal a fault. */
-const giveUpMs = 45_000;
+export const giveUpMs = 45_000;
 
 /**
  * Resolves with the injected faults. `signal` ends the load; if it aborts before the window of faults, this rejects.
@@ -79,11 +79,11 @@ function usualMs({ registry, config }: Run, { nemesis, options }: PlannedFault):
   return entryNamed(registry.nemeses, 'nemesis', nemesis).typicalDurationMs({ leaseMs: config.leaseMs }, options);
 }
 
-function contextFor(
+export function contextFor(
   run: Run,
-  fault: PlannedFault,
+  fault: Pick<PlannedFault, 'id'>,
   deployment: Deployment,
-  calibration: Calibration | undefined,
+  calibration?: Calibration,
 ): NemesisContext {
   const { driver, links, clock, observer, config, target, limits, deploymentOptions } = run;
   const random = createRandom(config.seed, `nemesis/${fault.id}`);

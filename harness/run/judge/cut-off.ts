@@ -17,7 +17,7 @@ import { exitCodeForVerdict, replayCommand, resolvedConfigSchema, targetName } f
 import { packageVersion } from '../../package-version.ts';
 import { readNodeLogs } from '../gather/node-logs.ts';
 import type { PreparedRun } from '../prepare/index.ts';
-import { entryNamed, type Registry } from '../registry.ts';
+import type { Registry } from '../registry.ts';
 import { courseChecker } from '../remarks.ts';
 import { runFiles } from '../stored/files.ts';
 import { locatedConfig, storedConfig } from '../stored/project-paths.ts';
@@ -57,12 +57,14 @@ export async function judgeCutOff(directory: string, registry: Registry): Promis
     JSON.parse(await readFile(file(runFiles.begun), 'utf8')),
   );
   const config = locatedConfig(stored, realpathSync(directory));
-  const workload = entryNamed(registry.workloads, 'workload', config.workload);
+  const workload = registry.workloads.find(({ name }) => name === config.workload);
   const { operations } = await readHistory(file(runFiles.history));
   const signals = await readStoredSignals(directory);
   const nemeses = config.nemeses.map(({ name }) => name);
   const evidence: RunEvidence = {
-    history: operations.map((operation) => withoutCertainty(operation, workload.functions[operation.f]?.pure === true)),
+    history: operations.map((operation) =>
+      withoutCertainty(operation, workload?.functions[operation.f]?.pure === true),
+    ),
     traffic: [],
     signals,
     ...(await readNodeLogs(directory, { parseLog: () => undefined })),

@@ -28,6 +28,7 @@ export function identify({
   registry,
   clock,
   directory,
+  again,
 }: Run): Omit<RunSummary, 'stats' | 'thresholds' | 'remarks' | 'exitCode'> {
   return {
     name: config.name,
@@ -35,7 +36,7 @@ export function identify({
     durationMs: clock.now() / 1e6,
     seed: config.seed,
     argv: process.argv.slice(2),
-    replayCommand: replayCommand(withRelativePaths(config), registry.nemeses),
+    replayCommand: again ?? replayCommand(withRelativePaths(config), registry.nemeses),
     versions: { seamproof: packageVersion(), node: process.version, platform: `${process.platform} ${process.arch}` },
     runDirectory: directory,
     nemeses: config.nemeses.map(({ name }) => name),

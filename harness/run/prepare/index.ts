@@ -87,7 +87,14 @@ function refuseWhatCannotBeJudged(
 }
 
 function workloadFor(target: Target, name: string, { workloads }: Registry): Workload {
-  const workload = entryNamed(workloads, 'workload', name);
+  const workload = workloads.find((one) => one.name === name);
+  if (workload === undefined) {
+    throw new UsageError({
+      code: 'unsupported-workload',
+      happened: `the stored run had the workload ${name}, which no file defines now, or was not made by \`harness test\``,
+      advice: 'the command that its report shows',
+    });
+  }
   if (workload.journeys !== undefined) return workload;
   const obstacle = obstacleTo(workload, target);
   if (obstacle === undefined) return limitedTo(performedBy(target, workload), workload);

@@ -12,6 +12,8 @@ export interface PreparedRun {
   readonly target: Target;
   readonly workload: Workload;
   readonly plan: SchedulePlan;
+  /** The command that repeats the run, if that is not `harness test`. */
+  readonly again?: string;
   /** Parts of the nodes' machines that the driver must let faults break, because the target can't. */
   readonly breaks: ReadonlySet<MachinePart>;
 }

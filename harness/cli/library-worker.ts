@@ -1,0 +1,117 @@
+/** The process behind `start` and `run`. It does what the command does, with settings in place of flags. */
+import { openChannel, type Remote } from '../../core/util/channel.ts';
+import { flagOf, settingKeys, type UserConfig } from '../config/index.ts';
+import { refuseUnknownKeys } from '../config/sources.ts';
+import type { Performer } from '../journeys/messages.ts';
+import { registry } from '../registry.ts';
+import { type StartedSystem, startSystem, testsWorkload } from '../run/system/index.ts';
+import type { Elsewhere, Launcher, RunReport } from '../system/messages.ts';
+import type { Arguments, Command, CommandContext } from './command.ts';
+import { testCommand } from './commands/test.ts';
+import { configOf } from './config-of.ts';
+import { describeFailure } from './failure.ts';
+import { loadKnown } from './known.ts';
+import { createObserver } from './observer.ts';
+import { runInOwnNetworks } from './own-networks.ts';
+import { openTerminal } from './terminal.ts';
+
+/** After that, the run's guardian stops what is left. */
+const endWithinMs = 30_000;
+
+const terminal = { ...openTerminal(process.stdout, process.stderr, process.env), isTty: false };
+const known = await loadKnown();
+const ending = new AbortController();
+let printed = '';
+let runDirectory: string | undefined;
+let elsewhere: Elsewhere | undefined;
+let system: StartedSystem | undefined;
+let underWay: Promise<unknown> = Promise.resolve();
+
+const context: CommandContext = {
+  io: {
+    ...terminal,
+    stdout(text) {
+      printed += text;
+    },
+    signal: ending.signal,
+    announceRunDirectory(directory) {
+      runDirectory = directory;
+    },
+    observe: (settings, nowNs) => createObserver(terminal, settings, nowNs),
+  },
+  environment: process.env,
+  workingDirectory: process.cwd(),
+  known,
+  registry,
+  loadRegistry: () => Promise.resolve(registry),
+  loadCatalogue: () => Promise.resolve(known.catalogue),
+  runAgain({ wrap, environment }) {
+    elsewhere = { entrance: wrap([]), environment };
+    return Promise.resolve(0);
+  },
+};
+
+function flagsOf(settings: UserConfig): Arguments {
+  refuseUnknownKeys('the options', settings);
+  const all: UserConfig = { quiet: settings.verbose !== true, ...settings };
+  return Object.fromEntries(settingKeys.map((key) => [flagOf(key), all[key]]));
+}
+
+/** Errors get the words that the command has for them. */
+function explained<Result>(work: () => Promise<Result>): Promise<Result> {
+  const done = work().catch((error: unknown) => {
+    throw new Error(describeFailure(error, { verbose: true, runDirectory }).text.trim());
+  });
+  underWay = done.catch(() => undefined);
+  return done;
+}
+
+async function reportOf(
+  command: Command,
+  { reporter = ['html'], ...settings }: UserConfig,
+): Promise<RunReport | Elsewhere> {
+  await command.run(flagsOf({ ...settings, reporter, json: true, repeat: 1 }), context);
+  return elsewhere ?? (JSON.parse(printed) as RunReport);
+}
+
+const launcher: Launcher = {
+  run: (settings) => explained(() => reportOf(testCommand, settings)),
+  start: (settings, again) =>
+    explained(async () => {
+      const own = { ...context, registry: { ...registry, workloads: [...registry.workloads, testsWorkload] } };
+      const { name } = testsWorkload;
+      const config = await configOf(
+        flagsOf({ name, reporter: ['html'], ...settings, workload: name, nemesis: 'none', control: false }),
+        own,
+      );
+      await runInOwnNetworks([config], own);
+      if (elsewhere !== undefined) return elsewhere;
+      system = await startSystem(config, own.registry, context.io, { performer, again });
+      return system.started;
+    }),
+  stop: () => explained(async () => (await system?.stop()) ?? { problem: undefined }),
+};
+
+const performer: Remote<Performer> = openChannel(
+  {
+    send: (message) => process.send?.(message, undefined, {}, () => undefined),
+    onMessage: (listener) => process.on('message', listener),
+    onClose: (listener) => process.on('disconnect', () => listener('the process of the tests has ended')),
+  },
+  (name) => [launcher, ...(system?.served ?? [])].find((methods) => name in methods) ?? {},
+);
+
+function end(reason: Error, exitCode: number): void {
+  ending.abort(reason);
+  const exit = (): never => process.exit(exitCode);
+  setTimeout(exit, endWithinMs);
+  void underWay.then(() => system?.stop()).then(exit, exit);
+}
+
+process.on('disconnect', () => end(new Error('the process of the tests has ended'), 0));
+for (const name of ['SIGINT', 'SIGTERM', 'SIGHUP']) process.on(name, () => end(new Error(`interrupted by ${name}`), 1));
+process.on('uncaughtException', (error) => {
+  const { text, exitCode } = describeFailure(error, { verbose: true, runDirectory });
+  terminal.stderr(text);
+  end(error, exitCode);
+});

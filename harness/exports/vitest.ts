@@ -1,0 +1,80 @@
+/** `seamproof/vitest`: Vitest's own `test`, with a started system. Released names must not change. */
+import path from 'node:path';
+import { test as base, type TestAPI, type TestContext, vi } from 'vitest';
+import { deferred } from '../../core/util/deferred.ts';
+import { type Connection, connect } from '../system/connection.ts';
+import { throwIfWrong } from '../system/problem.ts';
+import { settingsToStart } from '../system/settings.ts';
+import type { StartOptions, SystemUnderTest } from '../system/types.ts';
+
+export interface VitestOptions extends StartOptions {
+  /** For the tests and hooks of this file that have none of their own, in milliseconds. Default: three minutes. */
+  readonly timeout?: number;
+}
+
+export type SeamproofTest<Target> = TestAPI<{ system: SystemUnderTest<Target> }>;
+
+interface Fixtures<Target> {
+  /** Starts the system when it is first called. */
+  seamproofSystem: (file: string) => Promise<Connection>;
+  system: SystemUnderTest<Target>;
+}
+
+/** The system starts once for a file, when a test first uses it. See docs/vitest.md. */
+export function seamproof<Target = unknown>(
+  target: string | URL,
+  { timeout = 180_000, ...options }: VitestOptions = {},
+): SeamproofTest<Target> {
+  const settings = settingsToStart('seamproof', target, options);
+  // Vitest's 5 s would be over before a database has started, or a failed check has had its horizon.
+  vi.setConfig({ testTimeout: timeout, hookTimeout: timeout });
+  let lastTurn = Promise.resolve();
+  return base.extend<Fixtures<Target>>({
+    seamproofSystem: [
+      // Vitest demands a pattern here, and reads the names in it.
+      async ({ task: _task }, use) => {
+        let started: Promise<Connection> | undefined;
+        await use((file) => {
+          started ??= connect(settings, `npx vitest run ${path.relative('.', file)}`);
+          return started;
+        });
+        await (await started?.catch(() => undefined))?.stop();
+      },
+      { scope: 'file' },
+    ],
+    system: async ({ seamproofSystem, task, signal, annotate }, use) => {
+      // Faults of two tests would hit each other's requests.
+      const [earlier, turn] = [lastTurn, deferred()];
+      lastTurn = turn.promise;
+      try {
+        await earlier;
+        const { harness, systemFor } = await seamproofSystem(task.file.filepath);
+        // After a time-out, nobody would end this fixture.
+        signal.throwIfAborted();
+        let isOver = false;
+        await use(systemFor(() => isOver));
+        isOver = true;
+        const [error] = task.result?.state === 'fail' ? (task.result.errors?.slice(-1) ?? []) : [];
+        const { report, problem } = await harness('endTest', error?.message);
+        if (report !== undefined) await attach(report, { task, annotate });
+        throwIfWrong({ problem });
+      } finally {
+        turn.resolve();
+      }
+    },
+  }) as unknown as SeamproofTest<Target>;
+}
+
+/** Vitest takes annotations only from a test that runs, but only a test that has ended knows that it has failed. */
+function attach(
+  report: string,
+  { task: { result }, annotate }: Pick<TestContext, 'task' | 'annotate'>,
+): Promise<unknown> {
+  const state = result?.state;
+  Object.assign(result ?? {}, { state: 'run' });
+  try {
+    return annotate(`Report: ${path.relative('.', report)}`, { path: report, contentType: 'text/html' });
+  } finally {
+    Object.assign(result ?? {}, { state });
+  }
+}

@@ -1,0 +1,80 @@
+import { describe, expect, it } from 'vitest';
+import type { TrafficRecord } from '../../../core/evidence/index.ts';
+import { Activity } from './index.ts';
+
+type Sent = Partial<TrafficRecord> & { name: string };
+
+/** On virtual time. `idle` is sent every so many milliseconds; `script` counts from 10 s, when the wait begins. */
+async function quietAfter(script: Record<number, Sent>, idle: Record<number, Sent> = {}, declared: string[] = []) {
+  let ms = 0;
+  let listener = (_record: TrafficRecord): void => undefined;
+  const send = (sent: Sent) => {
+    const times = { receivedAt: ms * 1e6, forwardedAt: ms * 1e6, endedAt: ms * 1e6 };
+    const usual = { from: 'api', to: 'db', edge: 'api->db', outcome: 'completed', purpose: 'work', effect: 'none' };
+    listener({ ...usual, ...times, method: sent.name.split(' ')[0], connection: 1, ...sent } as TrafficRecord);
+  };
+  const sleep = async (forMs: number) => {
+    for (const until = ms + forMs; ms < until; ) {
+      ms += 1;
+      for (const [everyMs, sent] of Object.entries(idle)) if (ms % Number(everyMs) === 0) send(sent);
+      const sent = script[ms - 10_000];
+      if (sent !== undefined) send(sent);
+    }
+  };
+  const onTraffic = (given: typeof listener) => {
+    listener = given;
+    return () => undefined;
+  };
+  const plane = { onTraffic, inFlight: () => [], isConnected: () => true };
+  const activity = new Activity({
+    plane,
+    now: () => ms * 1e6,
+    sleep,
+    roleOf: String,
+    declared,
+    horizonMs: 5000,
+    pendingWork: async () => undefined,
+  });
+  await activity.watchIdle();
+  await sleep(10_010 - ms);
+  return (await activity.untilQuiet(8000, new AbortController().signal)) ?? ms - 10_000;
+}
+
+const write: Sent = { name: 'INSERT orders', effect: 'applied' };
+const poll: Sent = { name: 'DELETE outbox' };
+const lease: Sent = { name: 'UPDATE leases', effect: 'applied' };
+const delivery: Sent = { name: 'deliver paid', purpose: 'delivery', messages: ['m1'] };
+const ack: Sent = { name: 'ack paid', purpose: 'ack', messages: ['m1'], effect: 'unknown' };
+const endless = (sent: Sent) => Object.fromEntries(Array.from({ length: 100 }, (_, at) => [100 * (at + 1), sent]));
+
+describe('a system is quiet', () => {
+  it('150 ms after its last work', async () => expect(await quietAfter({ 10: write, 100: write })).toBe(250));
+
+  it('although it renews a lease all the time', async () =>
+    expect(await quietAfter({ 10: write }, { 50: lease })).toBe(160));
+
+  it('only after each poller has come round empty', async () => {
+    expect(await quietAfter({ 10: write }, { 1000: poll })).toBe(1150);
+    expect(await quietAfter({ 10: write, 1010: { ...poll, effect: 'applied' } }, { 1000: poll })).toBe(2150);
+  });
+
+  it('only after a transaction has ended', async () => {
+    const script = {
+      10: { ...write, effect: 'pending', transaction: 't' },
+      900: { name: 'ROLLBACK', transaction: 't' },
+    } as const;
+    expect(await quietAfter(script)).toBe(1050);
+  });
+
+  it('only after a delivery was acknowledged, unless its consumer never does that', async () => {
+    expect(await quietAfter({ 5: ack, 10: delivery, 3000: ack })).toBe(3150);
+    expect(await quietAfter({ 10: delivery })).toBe(2020);
+  });
+
+  it('never while it writes, unless the target calls that background', async () => {
+    expect(await quietAfter(endless(lease))).toContain("add background: ['UPDATE leases']");
+    expect(await quietAfter(endless(lease), {}, ['UPDATE lease'])).toBe(160);
+  });
+
+  it('although it has begun to poll', async () => expect(await quietAfter({ 10: write, ...endless(poll) })).toBe(2150));
+});

@@ -1,0 +1,254 @@
+/** Serves the tests of a started system, one after the other. Each problem is told once, to the first who asks. */
+import type { StandInCall } from '../../../core/contracts/stand-ins.ts';
+import type { JourneysEvidence } from '../../../core/evidence/journeys.ts';
+import { type NamedRequest, occurrencesOf } from '../../../nemesis/aimed/by-name.ts';
+import type { Failure } from '../../../nemesis/aimed/index.ts';
+import { clients } from '../../../nemesis/index.ts';
+import { isInHarness } from '../../../nemesis/select-links.ts';
+import type { Performance } from '../../journeys/host/performance.ts';
+import type { JourneyOutline } from '../../journeys/messages.ts';
+import type { Judged, Problem, Tests } from '../../system/messages.ts';
+import type { Deployment } from '../deploy/index.ts';
+import { type AimedFaults, type ArmedFault, openAimedFaults } from '../inject/aimed-faults.ts';
+import { contextFor } from '../inject/index.ts';
+import { type Check, checksOf, evidenceOf, patienceMsOf, settleChecks, totalsOf } from '../journeys/checks.ts';
+import { lastRound } from '../journeys/index.ts';
+import { type Stage, statedHorizonMs } from '../journeys/stage.ts';
+import { createRemarks } from '../remarks.ts';
+import type { Run } from '../run.ts';
+import { heal } from '../settle/start-all-nodes.ts';
+import { problemOfFault, problemOfJourneys, reportTest, worstOf } from './verdicts.ts';
+
+/** Without a stated horizon, a fault waits so long for its request in a system in which nothing changes. */
+const usualWaitMs = 3000;
+const pollMs = 10;
+
+interface Test {
+  readonly number: number;
+  readonly beganAt: number;
+  readonly ending: AbortController;
+  readonly journeys: Performance[];
+  readonly told: Problem[];
+  /** How many the stand-ins had made before it. */
+  readonly earlierMistakes: number;
+}
+
+export class TestSession implements Tests {
+  readonly #run: Run;
+  readonly #deployment: Deployment;
+  readonly #stage: Stage;
+  readonly #faults: AimedFaults;
+  readonly #byId = new Map<string, ArmedFault>();
+  readonly #checks: Check[] = [];
+  /** Calls of the test that have not returned. */
+  readonly #underWay = new Set<Promise<unknown>>();
+  readonly #doubts: string[] = [];
+  #told = { faults: 0, remarks: 0 };
+  #test: Test;
+  #isSettled = true;
+  #settledAt = 0;
+  #hasFailed = false;
+
+  constructor(run: Run, deployment: Deployment, stage: Stage) {
+    this.#run = run;
+    this.#deployment = deployment;
+    this.#stage = stage;
+    this.#faults = openAimedFaults(run, deployment, () => stage.host.isSparing);
+    this.#test = this.#beginTest(1);
+    run.links.onTraffic(({ from, effect, journeys, receivedAt }) => {
+      if (from !== clients || effect === 'none' || journeys !== undefined || stage.host.isRunning) return;
+      this.#isSettled = false;
+      stage.host.otherCustomerAt(receivedAt);
+    });
+  }
+
+  aim(request: NamedRequest, failure: Failure): string {
+    const { target } = contextFor(this.#run, { id: failure.name }, this.#deployment);
+    if (failure.name === 'error' && request.from === clients)
+      throw new Error("an error on the client's link would test only the client; use loseRequest or loseResponse");
+    if (failure.name === 'crash-point') {
+      const node = failure.node === 'caller' ? request.from : request.to;
+      if (isInHarness(node, target)) throw new Error(`the ${failure.node}, ${node}, is no node; choose the other end`);
+      if ((request.times ?? 1) !== 1) throw new Error('a node is killed or paused once; leave out `times`');
+    }
+    const armed = this.#faults.arm(failure, occurrencesOf(request, target));
+    this.#byId.set(armed.id, armed);
+    this.#isSettled = false;
+    return armed.id;
+  }
+
+  reached(id: string): Promise<Judged> {
+    const armed = this.#byId.get(id) as ArmedFault;
+    const isWaiting = (): boolean => armed.fault.hits === 0 && this.#faults.armed.has(armed);
+    return this.#judged(async () => {
+      await this.#waitWhile(isWaiting, Math.max(usualWaitMs, this.#stage.horizonMs));
+      if (armed.fault.hits === 0) await armed.heal();
+    });
+  }
+
+  heal(id: string): Promise<Judged> {
+    return this.#judged(async () => void (await this.#byId.get(id)?.heal()));
+  }
+
+  settled(): Promise<Judged> {
+    return this.#judged(async () => void (await this.#settle()));
+  }
+
+  async performAlone(outline: JourneyOutline): ReturnType<Tests['performAlone']> {
+    const { host } = this.#stage;
+    const { journeys, ending } = this.#test;
+    const afterSpared = async (): Promise<unknown> =>
+      this.#faults.armed.size > 0 && this.#stage.activity.untilQuiet(usualWaitMs, ending.signal);
+    // What the test has prepared with a client of its own is no effect of this journey.
+    const performed = (
+      this.#hasOwnWork() ? this.#stage.activity.untilQuiet(usualWaitMs, ending.signal) : Promise.resolve()
+    ).then(() => host.perform(outline, { afterSpared }));
+    this.#isSettled = false;
+    const judged = await this.#judged(async () => {
+      const journey = await performed;
+      journeys.push(journey);
+      const isWhole = await this.#settle();
+      if (ending.signal.aborted) return undefined;
+      const checks = journey.record.thrown === undefined && isWhole ? checksOf([journey]) : [];
+      this.#checks.push(...checks);
+      await settleChecks({ ...this.#run, signal: ending.signal }, this.#stage, checks);
+      return problemOfJourneys(this.#run, this.#evidenceOf([journey]));
+    });
+    const { record, steps } = await performed;
+    return { ...judged, key: record.key, ok: record.ok, steps };
+  }
+
+  calls(): readonly StandInCall[] {
+    return this.#stage.standIns.calls.filter(({ at }) => at >= this.#test.beganAt);
+  }
+
+  async endTest(failure: string | undefined): ReturnType<Tests['endTest']> {
+    const test = this.#test;
+    if (this.#underWay.size > 0 && failure === undefined)
+      this.#doubts.push('the test ended before a call of its system; is an await missing?');
+    test.ending.abort();
+    await this.#stage.host.interrupt('the test has ended');
+    await this.#faults.healAll();
+    await Promise.allSettled(this.#underWay);
+    if (!this.#isSettled) await this.#recover(this.#run.signal);
+    const problem = this.#news();
+    const isUnknown = failure?.startsWith('Test timed out') === true;
+    const ofRunner: Problem | undefined =
+      failure === undefined
+        ? undefined
+        : (worstOf(test.told) ?? { verdict: isUnknown ? 'unknown' : 'invalid', text: failure });
+    const shown = problem ?? ofRunner;
+    this.#hasFailed ||= shown !== undefined || test.told.length > 0;
+    const report =
+      shown && (await reportTest(this.#run, { ...test, problem: shown, journeys: this.#evidenceOf(test.journeys) }));
+    this.#test = this.#beginTest(test.number + 1);
+    return { problem, report };
+  }
+
+  /** Writes `run.seen.journeys`. */
+  async finish(): Promise<Problem | undefined> {
+    const [run, stage] = [this.#run, this.#stage];
+    const { problem } = await this.endTest(undefined);
+    const all = [...stage.host.performed.values()];
+    const held = this.#checks.filter(({ outcome }) => outcome.is === 'held');
+    // What a failed test has left would only be found again.
+    const totals = totalsOf(
+      this.#hasFailed ? [] : new Map(all.map(({ outline }) => [outline.handle, outline])).values(),
+    );
+    const again = [...held, ...totals];
+    if (again.length > 0 && !run.signal.aborted) await lastRound(run, stage, again, statedHorizonMs(run) ?? 0);
+    run.seen.journeys = evidenceOf(stage, all, [...this.#checks, ...totals]);
+    const late = await problemOfJourneys(
+      run,
+      evidenceOf(
+        stage,
+        held.flatMap(({ of }) => of ?? []),
+        again,
+      ),
+    );
+    return worstOf([problem, late && { ...late, text: `after the last test, ${late.text}` }, this.#news()]);
+  }
+
+  #hasOwnWork(): boolean {
+    return !this.#stage.host.isRunning && this.#stage.activity.changedAt > this.#settledAt;
+  }
+
+  #beginTest(number: number): Test {
+    const earlierMistakes = this.#stage.standIns.mistakes.length;
+    return {
+      number,
+      beganAt: this.#run.clock.now(),
+      ending: new AbortController(),
+      journeys: [],
+      told: [],
+      earlierMistakes,
+    };
+  }
+
+  #evidenceOf(journeys: readonly Performance[]): JourneysEvidence {
+    const doubts = this.#stage.standIns.mistakes.slice(this.#test.earlierMistakes);
+    return { ...evidenceOf(this.#stage, journeys, this.#checks), doubts };
+  }
+
+  /**
+   * Adds what else has gone wrong in the meantime. A test that has ended listens no more, so that is kept for later.
+   */
+  async #judged(work: () => Promise<Problem | undefined> | Promise<void>): Promise<Judged> {
+    const { ending, told } = this.#test;
+    const working = work();
+    this.#underWay.add(working);
+    const found = await working.finally(() => this.#underWay.delete(working));
+    const problem = ending.signal.aborted ? undefined : worstOf([found ?? undefined, this.#news()]);
+    if (problem !== undefined) told.push(problem);
+    return { problem };
+  }
+
+  #news(): Problem | undefined {
+    const { seen, remarks } = this.#run;
+    const faults = seen.faults.slice(this.#told.faults);
+    const remarked = remarks.all
+      .slice(this.#told.remarks)
+      .flatMap(({ text, preventsValid }) => (preventsValid ? text : []));
+    this.#told = { faults: seen.faults.length, remarks: remarks.all.length };
+    const doubts = [...remarked, ...this.#doubts.splice(0)];
+    return worstOf([...faults.map(problemOfFault), ...doubts.map((text) => ({ verdict: 'unknown', text }) as const)]);
+  }
+
+  /** A fault may be aimed at work that follows the response, so it is healed only once it has had its chance. */
+  async #settle(): Promise<boolean> {
+    const { signal } = this.#test.ending;
+    const anyIs = (state: string) => (): boolean => [...this.#faults.armed].some(({ fault }) => fault.state === state);
+    await this.#waitWhile(() => this.#stage.host.isRunning, Number.POSITIVE_INFINITY);
+    await this.#waitWhile(anyIs('waiting'), statedHorizonMs(this.#run) ?? usualWaitMs);
+    await this.#waitWhile(anyIs('at work'), Math.max(60_000, this.#stage.horizonMs));
+    await this.#faults.healAll();
+    return this.#recover(signal);
+  }
+
+  /** Resolves with whether all nodes run. */
+  async #recover(signal: AbortSignal): Promise<boolean> {
+    const { activity } = this.#stage;
+    // The run keeps each remark once, but each test that meets it must fail.
+    const remarks = createRemarks(({ text }) => this.#doubts.push(text.replace(/after the load/, 'after the faults')));
+    const isWhole = await heal({ ...this.#run, remarks }, this.#deployment);
+    activity.stir();
+    const busy = await activity.untilQuiet(patienceMsOf(this.#stage), signal);
+    if (signal.aborted) return isWhole;
+    if (busy !== undefined) this.#doubts.push(`the system never became quiet: ${busy}`);
+    this.#isSettled = true;
+    this.#settledAt = this.#run.clock.now();
+    return isWhole;
+  }
+
+  /** Gives up once nothing has changed for `calmMs`. */
+  async #waitWhile(condition: () => boolean, calmMs: number): Promise<void> {
+    const { clock } = this.#run;
+    const { signal } = this.#test.ending;
+    const beganAt = clock.now();
+    const msSince = (at: number): number => (clock.now() - at) / 1e6;
+    const hasPatience = (): boolean =>
+      msSince(Math.max(beganAt, this.#stage.activity.changedAt)) < calmMs &&
+      msSince(beganAt) < calmMs + patienceMsOf(this.#stage);
+    while (condition() && !signal.aborted && hasPatience()) await clock.sleep(pollMs);
+  }
+}

@@ -1,0 +1,64 @@
+/** The side of a started system that lives with the tests. Journeys run here, so they may use the tests' variables. */
+import type { Remote } from '../../core/util/channel.ts';
+import type { UserConfig } from '../config/index.ts';
+import type { Journey, JourneyOutcome } from '../journeys/definition.ts';
+import { type Host, outlineOf } from '../journeys/messages.ts';
+import { createPerformer, type LocalPerformer } from '../journeys/performer/index.ts';
+import { addressIn, effectFilter, effectOf, storeReads } from '../journeys/performer/reads.ts';
+import { refuseWrongJourney } from '../journeys/problem-in.ts';
+import { type Harness, launch } from './launch.ts';
+import { linkOf } from './link.ts';
+import type { Started } from './messages.ts';
+import { throwIfWrong } from './problem.ts';
+import type { SystemUnderTest } from './types.ts';
+
+export interface Connection {
+  readonly harness: Harness;
+  /** After a time-out, the code of a test goes on. `isOver` keeps it from disturbing the next one. */
+  systemFor(isOver: () => boolean): SystemUnderTest;
+  stop(): Promise<void>;
+}
+
+export async function connect(settings: UserConfig, again: string): Promise<Connection> {
+  const { harness, result, close } = await launch<Started>(
+    (first) => first('start', settings, again),
+    () => performer,
+  );
+  const { surroundings, clientRole, runDirectory } = result;
+  const journeys = new Map<string, Journey>();
+  const performer: LocalPerformer = createPerformer(harness as Remote<Host>, journeys);
+  performer.enter(surroundings);
+  let stopping: Promise<void> | undefined;
+  return {
+    harness,
+    stop() {
+      if (stopping !== undefined) return stopping.catch(() => undefined);
+      stopping = harness('stop').then(throwIfWrong).finally(close);
+      return stopping;
+    },
+    systemFor(isOver) {
+      const ask: Harness = (name, ...args) =>
+        isOver() || stopping
+          ? Promise.reject(new Error('the test has ended, or its system; is an await missing?'))
+          : harness(name, ...args);
+      return {
+        runDirectory,
+        ...storeReads((query) => ask('query', query)),
+        url: (role = clientRole) => addressIn(surroundings, role).url,
+        address: (role) => addressIn(surroundings, role),
+        link: (from, to) => linkOf(ask, from, to),
+        settled: async () => throwIfWrong(await ask('settled')),
+        effects: async (name, request) =>
+          (await ask('calls')).filter(effectFilter(surroundings, name, request)).map(effectOf),
+        async perform<Result>(journey: Journey<Result>) {
+          refuseWrongJourney(journey, 'perform');
+          const handle = [...journeys].find(([, known]) => known === journey)?.[0] ?? String(journeys.size);
+          journeys.set(handle, journey);
+          const { key, ok, steps, ...judged } = await ask('performAlone', outlineOf(journey, handle));
+          throwIfWrong(judged);
+          return { ok, steps, result: performer.resultOf(key) } as JourneyOutcome<Result>;
+        },
+      };
+    },
+  };
+}

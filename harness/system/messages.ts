@@ -1,0 +1,65 @@
+/**
+ * What a test's process asks of the harness, which runs in a process of its own. There, fake timers and breakpoints
+ * can't stall the proxies, and nodes can get networks of their own.
+ */
+import type { StandInCall } from '../../core/contracts/stand-ins.ts';
+import type { CheckResult, Verdict } from '../../core/history/index.ts';
+import type { NamedRequest } from '../../nemesis/aimed/by-name.ts';
+import type { Failure } from '../../nemesis/aimed/index.ts';
+import type { UserConfig } from '../config/index.ts';
+import type { StepOutcome } from '../journeys/definition.ts';
+import type { JourneyOutline, Surroundings } from '../journeys/messages.ts';
+
+/** What `harness test --json` prints. */
+export interface RunReport {
+  readonly verdict: Verdict;
+  readonly summary: string;
+  readonly exitCode: number;
+  readonly checkers: Readonly<Record<string, CheckResult>>;
+  readonly seed: number;
+  readonly runDirectory: string;
+  readonly replayCommand: string;
+  readonly remarks: readonly string[];
+}
+
+export interface Started {
+  readonly surroundings: Surroundings;
+  readonly clientRole: string;
+  readonly runDirectory: string;
+}
+
+/** The process must be started again behind this command, to have networks of its own. */
+export interface Elsewhere {
+  readonly entrance: readonly string[];
+  readonly environment: Readonly<Record<string, string>>;
+}
+
+/** Why a test fails. */
+export interface Problem {
+  readonly verdict: Exclude<Verdict, 'valid'>;
+  readonly text: string;
+}
+
+export interface Judged {
+  readonly problem: Problem | undefined;
+}
+
+export interface Launcher {
+  run(settings: UserConfig): Promise<RunReport | Elsewhere>;
+  /** `again`: the command that repeats the tests. */
+  start(settings: UserConfig, again: string): Promise<Started | Elsewhere>;
+  stop(): Promise<Judged>;
+}
+
+export interface Tests {
+  /** Returns the id of the fault. */
+  aim(request: NamedRequest, failure: Failure): string;
+  reached(id: string): Promise<Judged>;
+  heal(id: string): Promise<Judged>;
+  performAlone(outline: JourneyOutline): Promise<Judged & { key: string; ok: boolean; steps: readonly StepOutcome[] }>;
+  settled(): Promise<Judged>;
+  /** Since the test began. */
+  calls(): readonly StandInCall[];
+  /** `failure`: why the runner has failed the test. A test that fails gets a report. */
+  endTest(failure: string | undefined): Promise<Judged & { readonly report: string | undefined }>;
+}

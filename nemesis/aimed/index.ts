@@ -1,0 +1,166 @@
+/**
+ * A failure at certain occurrences of one request. Unlike the faults of a schedule it has no duration: it waits for its
+ * request until it is healed.
+ */
+import type { EdgeName, FaultRule, RequestView, SeenResponse } from '../../core/contracts/links.ts';
+import type { FaultRecord } from '../../core/evidence/index.ts';
+import { deferred } from '../../core/util/deferred.ts';
+import { type FaultRecorder, startRecording } from '../fault-recorder.ts';
+import type { NemesisContext, PlannedFault } from '../nemesis.ts';
+import { linkNameOf } from '../select-links.ts';
+import { waitFor } from '../wait.ts';
+import { type Failure, type Mechanism, mechanismOf } from './failures.ts';
+
+export { type Failure, failureSchema } from './failures.ts';
+
+/** Which requests a failure hits. */
+export interface Occurrences {
+  /** Such as `api->db INSERT orders`. */
+  readonly description: string;
+  covers(edge: EdgeName): boolean;
+  /** `isAfter`: the failure comes after the response. */
+  matches(request: RequestView, isAfter: boolean): boolean;
+  /** For a failure after the response: was that an occurrence? */
+  counts(request: RequestView, seen: SeenResponse | undefined): boolean;
+  /** The first occurrence that is hit, from 1, and how many are. */
+  readonly nth: number;
+  readonly times: number;
+}
+
+export interface AimedOptions {
+  readonly failure: Failure;
+  readonly occurrences: Occurrences;
+  /** Requests pass untouched and uncounted for now. */
+  isSuspended(): boolean;
+  isConnected(connection: number): boolean;
+  /** The nodes of this one's role. */
+  replicasOf(node: string): readonly string[];
+}
+
+const listedMax = 30;
+/** A request that is released may wait for a lock whose owner is still held. */
+const releasedMs = 2000;
+
+export class AimedFault {
+  readonly #options: AimedOptions;
+  readonly #first = deferred<RequestView | undefined>();
+  /** What passed the link instead, for a fault that hits nothing. */
+  readonly #passed = new Set<string>();
+  /** Requests that were hit and have not ended, by the time of their arrival. */
+  readonly #open = new Set<number>();
+  #occurred = 0;
+  #hits = 0;
+  #isProven = false;
+
+  constructor(options: AimedOptions) {
+    this.#options = options;
+  }
+
+  get hits(): number {
+    return this.#hits;
+  }
+
+  /** Would healing it now take something from it? */
+  get state(): 'waiting' | 'at work' | 'spent' {
+    const { failure, occurrences } = this.#options;
+    if (this.#hits < (Number.isFinite(occurrences.times) ? occurrences.times : 1)) return 'waiting';
+    if (!this.#isProven) return 'at work';
+    return failure.name === 'hold' && this.#open.size > 0 ? 'waiting' : 'spent';
+  }
+
+  /** The rule is in place before this returns its promise. Heals when `signal` aborts. */
+  async inject(fault: PlannedFault, context: NemesisContext, signal: AbortSignal): Promise<FaultRecord> {
+    const { failure, occurrences, isConnected, replicasOf } = this.#options;
+    const healed = deferred();
+    if (signal.aborted) healed.resolve();
+    signal.addEventListener('abort', () => healed.resolve(), { once: true });
+    const callerHasLeft = async ({ connection = 0 }: RequestView): Promise<void> =>
+      void (await waitFor(context, () => !isConnected(connection) || undefined, Number.POSITIVE_INFINITY, signal));
+    const mechanism = mechanismOf(failure, { healed: healed.promise, callerHasLeft });
+    const { crash, proof } = mechanism;
+    const recorder = startRecording(fault, context);
+    this.#isProven = (crash ?? proof) === undefined;
+    const stopListening = context.plane.onTraffic((record) => {
+      this.#open.delete(record.receivedAt);
+      if (this.#hits > 0 && proof?.isIn(record) === true) this.#isProven = true;
+    });
+    const removeRule = context.plane.addRule(this.#ruleOf(fault.id, mechanism, recorder, signal));
+    try {
+      const request = await Promise.race([this.#first.promise, healed.promise]);
+      if (request && crash && failure.name === 'crash-point') {
+        const node = crash.nodeOf(request);
+        await crash.strike(failure.wholeRole ? replicasOf(node) : [node], failure.durationMs, {
+          recorder,
+          context,
+          signal,
+        });
+        crash.end();
+        this.#isProven = true;
+      }
+      await healed.promise;
+      const hasEnded = (): true | undefined => this.#open.size === 0 || undefined;
+      await waitFor(context, hasEnded, releasedMs, new AbortController().signal);
+    } finally {
+      removeRule();
+      stopListening();
+      healed.resolve();
+      crash?.end();
+    }
+    const isHit = recorder.prove(`${failure.name} hit ${occurrences.description}`, this.#hits > 0, this.#detail());
+    if (isHit && proof !== undefined) recorder.prove(proof.claim, this.#isProven);
+    return recorder.close();
+  }
+
+  #ruleOf(
+    id: string,
+    { label, obstacle, before, after }: Mechanism,
+    recorder: FaultRecorder,
+    signal: AbortSignal,
+  ): FaultRule {
+    const { failure, occurrences, isSuspended } = this.#options;
+    const isArmed = (edge: EdgeName): boolean =>
+      !signal.aborted && this.#hits < occurrences.times && occurrences.covers(edge);
+    const takes = (edge: EdgeName, request?: RequestView): boolean => {
+      this.#occurred += 1;
+      if (!isArmed(edge) || this.#occurred < occurrences.nth) return false;
+      this.#hits += 1;
+      recorder.hit(linkNameOf({ edge }));
+      if (request !== undefined) this.#open.add(request.receivedAt);
+      this.#first.resolve(request);
+      return true;
+    };
+    const pass = ({ name, method, purpose }: RequestView, why = ''): undefined => {
+      if (this.#passed.size < listedMax && purpose !== 'setup')
+        this.#passed.add(`${name ?? method}${why && ` (${why})`}`);
+    };
+    const decideBytes: FaultRule['decideBytes'] = (edge) =>
+      isArmed(edge) && !isSuspended() && takes(edge) ? { does: 'reset' } : undefined;
+    return {
+      id,
+      ...(failure.name === 'link-down' ? { decideBytes } : {}),
+      passedOver: (edge, spoken) => void (occurrences.covers(edge) && this.#passed.add(`bytes in ${spoken}`)),
+      decide: (request) => {
+        const { edge } = request;
+        if (!isArmed(edge)) return undefined;
+        if (isSuspended()) return pass(request, 'in withoutFaults');
+        if (!occurrences.matches(request, after !== undefined)) return pass(request);
+        const why = after && request.isOneWay ? 'has no response' : obstacle?.(request);
+        if (why !== undefined) return pass(request, why);
+        if (after === undefined) return takes(edge, request) ? before?.(request) : undefined;
+        const choose = (seen: SeenResponse | undefined): ReturnType<typeof after> => {
+          if (!occurrences.counts(request, seen)) return pass(request, 'without an effect');
+          return takes(edge, request) ? after(request) : undefined;
+        };
+        return { label, does: 'lose-response', choose };
+      },
+    };
+  }
+
+  #detail(): string {
+    if (this.#hits > 0) return this.#hits === 1 ? 'once' : `${this.#hits} times`;
+    if (this.#occurred > 0) return `only ${this.#occurred} came, and nth is ${this.#options.occurrences.nth}`;
+    return this.#passed.size === 0
+      ? 'nothing passed that link'
+      : `what passed that link: ${[...this.#passed].join('; ')}`;
+  }
+}
