@@ -11,7 +11,7 @@ describe.each(['invalid', 'unknown'] as const)('the story of a run that is %s', 
   it.each([
     ['list', undefined, /^\s*::|(?!\n)[\p{Cc}\p{Cf}]/mu],
     ['json', undefined, /\n./],
-    ['markdown', 'report.md', /^(?! {4}).*<img/m],
+    ['markdown', 'report.md', /^(?! {4}).*<img|\u202e/m],
     ['html', 'report.html', /<img|\u202e/],
   ])('is told by the %s reporter, with users’ text as text', async (name, file, harm) => {
     const input = chargedTwice(verdict, '\u202e<img src=x>\r\n::error::<img src=x>\u001b[2J');

@@ -1,7 +1,8 @@
 /** Reads the story of a subject from the files of a run. */
-import type { StandInCall } from '../../core/contracts/stand-ins.ts';
+
 import type { TrafficRecord } from '../../core/evidence/index.ts';
 import type { Subject } from '../../core/evidence/journeys.ts';
+import type { StandInCall } from '../../core/evidence/stand-ins.ts';
 import { defined } from '../../core/util/defined.ts';
 import { fold } from './fold.ts';
 import { findLogLines, withoutTimestamp } from './logs.ts';

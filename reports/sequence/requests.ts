@@ -1,9 +1,9 @@
 /** Finds the requests that belong to a subject, and its calls of stand-ins. */
 import { createHash } from 'node:crypto';
 import path from 'node:path';
-import type { StandInCall } from '../../core/contracts/stand-ins.ts';
 import type { TrafficRecord } from '../../core/evidence/index.ts';
 import type { Subject } from '../../core/evidence/journeys.ts';
+import type { StandInCall } from '../../core/evidence/stand-ins.ts';
 import { groupBy } from '../../core/util/group-by.ts';
 import { matchByTime } from './by-time.ts';
 import { hasFailed, isHit } from './fate.ts';

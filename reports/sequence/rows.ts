@@ -1,7 +1,8 @@
 /** Turns requests, steps and faults into the rows of a story. */
-import type { StandInCall } from '../../core/contracts/stand-ins.ts';
+
 import type { FaultRecord, TrafficRecord } from '../../core/evidence/index.ts';
 import type { Subject } from '../../core/evidence/journeys.ts';
+import type { StandInCall } from '../../core/evidence/stand-ins.ts';
 import { NEMESIS, type Operation, type Process } from '../../core/history/index.ts';
 import { defined } from '../../core/util/defined.ts';
 import { faultName } from '../story/index.ts';
@@ -45,7 +46,8 @@ export function requestRows(
     }),
   };
   if (!lostResponse(record)) return [request];
-  const fate = isHit(record) ? { fault: 'lost' } : { outcome: 'never arrived' };
+  const how = record.outcome === 'caller-closed' ? 'too late' : 'lost';
+  const fate = isHit(record) ? { fault: how } : { outcome: how };
   const text = `response to ${nameOf(record)}`;
   return [
     request,

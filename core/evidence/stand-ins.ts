@@ -1,0 +1,21 @@
+/** One request to a stand-in, whole. Each is a line of `stand-ins.jsonl`. */
+export interface StandInCall {
+  /** The outside name, such as `pay.example`. Links and traffic records call the stand-in so too. */
+  readonly standIn: string;
+  readonly method: string;
+  /** With the query. */
+  readonly path: string;
+  /** Lower-case names. */
+  readonly headers: Readonly<Record<string, string>>;
+  readonly body: string;
+  /** The `id` that the handler got. */
+  readonly id: string;
+  readonly status: number;
+  readonly responseBody: string;
+  /** It is no GET or HEAD, and its handler ran and answered 2xx. */
+  readonly isEffect: boolean;
+  /** It carried what looks like an idempotency key in this header, but the stand-in has no `idempotency`. */
+  readonly ignoredKeyHeader?: string;
+  /** When it arrived, in nanoseconds since the run began. */
+  readonly at: number;
+}
