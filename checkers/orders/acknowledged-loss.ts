@@ -22,11 +22,11 @@ import {
   resultMaker,
 } from '../evidence/index.ts';
 import {
+  callsAsAsked,
   concernsOrders,
   itemsOf,
   mayHaveCancelled,
   type OrderCall,
-  orderCalls,
   quantitiesBySku,
   reachable,
   showsItems,
@@ -48,7 +48,7 @@ export const acknowledgedLoss: Checker = {
 
 export function checkAcknowledgedLoss(evidence: RunEvidence): CheckResult {
   const findings = collectFindings<Clause>();
-  const calls = orderCalls(evidence.history).filter(({ orderId }) => orderId !== undefined);
+  const calls = callsAsAsked(evidence).filter(({ orderId }) => orderId !== undefined);
   const callsByOrder = groupBy(calls, ({ orderId }) => orderId ?? '');
   const isAcknowledged = ({ f, completion }: OrderCall): boolean => completion?.type === 'ok' && f === 'place-order';
   const withdrawn = withdrawnOrders(evidence);

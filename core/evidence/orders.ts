@@ -99,6 +99,14 @@ export interface OrderLedger {
 
 /** What a target says about its orders, as `orders`. */
 export interface OrderPromises {
+  /** Who sets the price of an order. With `catalogue`, the amount that a customer names means nothing. */
+  readonly prices?: 'customer' | 'catalogue';
+  /** `false`: each placement makes a new order, so customers never repeat one. */
+  readonly idempotencyKeys?: boolean;
+  /** `false`: the final state doesn't show payments, so money is not judged. */
+  readonly paymentRecords?: boolean;
+  /** `false`: the target doesn't name the requests that move money, so no run has to show one delivered twice. */
+  readonly paymentRequests?: boolean;
   /** The shop accepts payments up to this amount, and declines all above. */
   readonly declinesAboveCents?: number;
   /** SKUs of which there are a few hundred units. Customers buy them until none is left. */
@@ -195,6 +203,10 @@ const ledger = z.object({
 }) satisfies z.ZodType<OrderLedger>;
 
 const promises = z.object({
+  prices: z.enum(['customer', 'catalogue']).exactOptional(),
+  idempotencyKeys: z.boolean().exactOptional(),
+  paymentRecords: z.boolean().exactOptional(),
+  paymentRequests: z.boolean().exactOptional(),
   declinesAboveCents: z.number().exactOptional(),
   scarceSkus: z.array(z.string()).exactOptional(),
   waitsForEndMs: z.number().exactOptional(),

@@ -6,13 +6,7 @@
 
 import type { Process } from '../../core/history/index.ts';
 import type { Random } from '../generator/index.ts';
-import type { Endpoint, Outcome } from './types.ts';
-
-export interface Affinity {
-  of(process: Process): Endpoint;
-  /** Must be called with every outcome of the process. */
-  after(process: Process, outcome: Outcome): void;
-}
+import type { Affinity, Endpoint } from './types.ts';
 
 export function createAffinity(endpoints: readonly Endpoint[], random: Random): Affinity {
   if (endpoints.length === 0) throw new RangeError('expected at least one endpoint to talk to, got none');

@@ -62,7 +62,16 @@ export interface OperationMeaning {
   readonly result: (answer: unknown, operation: ClientOperation) => unknown;
 }
 
+/** Chooses the node for each process. */
+export interface Affinity {
+  of(process: Process): Endpoint;
+  /** Must be called with every outcome of the process. */
+  after(process: Process, outcome: Outcome): void;
+}
+
 export interface ClientOptions {
+  /** For clients that serve the same processes. Absent: the client has its own. */
+  readonly affinity?: Affinity;
   readonly endpoints: readonly Endpoint[];
   /** By `f`. */
   readonly operations: Readonly<Record<string, OperationMeaning>>;

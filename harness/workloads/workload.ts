@@ -71,6 +71,8 @@ export interface Workload {
   readonly checkers: readonly string[];
   /** The results can only be judged with the final state of the target. */
   readonly needsBooks?: true;
+  /** What its checkers leave out because the target doesn't describe it. The verdict names each. */
+  notJudged?(target: object): readonly string[];
   /** For each role, how many requests with an effect one operation causes on average. */
   readonly callsPerOperation?: Readonly<Record<string, number>>;
   /** What has to be there before the first operation, such as accounts with money. The `setup` of a target gets it. */

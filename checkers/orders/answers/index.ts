@@ -5,7 +5,7 @@
  * wrong for the customer: another amount, another order, a refusal without a reason.
  */
 import { partOf, type RunEvidence } from '../../../core/evidence/index.ts';
-import { type OrderPromises, ordersPart } from '../../../core/evidence/orders.ts';
+import { type LedgerOrder, type OrderPromises, ordersPart } from '../../../core/evidence/orders.ts';
 import type { CheckResult } from '../../../core/history/index.ts';
 import type { Checker } from '../../checker.ts';
 import {
@@ -20,7 +20,14 @@ import {
   resultMaker,
   stringField,
 } from '../../evidence/index.ts';
-import { concernsOrders, type OrderCall, orderCalls, showsItems, terminalStatuses } from '../evidence/index.ts';
+import {
+  callsAsAsked,
+  concernsOrders,
+  type OrderCall,
+  orderCalls,
+  showsItems,
+  terminalStatuses,
+} from '../evidence/index.ts';
 import { contentsOf, differenceBetween, differenceFromAll, Placements } from './bodies.ts';
 import { type Clause, clauses } from './clauses.ts';
 import { checkReasons } from './reasons.ts';
@@ -40,7 +47,7 @@ export const answers: Checker = {
 export function checkAnswers(evidence: RunEvidence): CheckResult {
   const { ledger, target } = partOf(evidence, ordersPart);
   const findings = collectFindings<Clause>();
-  const calls = orderCalls(evidence.history);
+  const calls = callsAsAsked(evidence);
   const answered = calls.filter(({ completion }) => completion?.type === 'ok');
   const copied = copiedKeys(evidence.traffic);
   const placements = new Placements(calls, ledger?.orders ?? [], copied);
@@ -51,6 +58,7 @@ export function checkAnswers(evidence: RunEvidence): CheckResult {
     : target.orders;
   for (const call of answered) compared += Number(checkAnswer(call, placements, promises, findings));
   const callsByOrder = groupBy(answered, ({ orderId = '' }) => orderId);
+  if (promises.prices === 'catalogue') checkPrices(ledger?.orders ?? [], callsByOrder, findings);
   const hasItems = showsItems(ledger);
   let recorded = 0;
   for (const order of ledger?.orders ?? []) {
@@ -65,7 +73,8 @@ export function checkAnswers(evidence: RunEvidence): CheckResult {
       data: { orderId: order.orderId, amountCents: order.amountCents, items: order.items },
     });
   }
-  const repeatedKeys = checkRepeats(calls, ledger?.orders ?? [], findings);
+  // With their amounts: a shop that sets the prices may still be sent them, and then sees another body.
+  const repeatedKeys = checkRepeats(orderCalls(evidence.history), ledger?.orders ?? [], findings);
   const endedAt = evidence.windows.reduce((latest, { to }) => Math.max(latest, to), 0);
   const reasons =
     ledger === undefined || evidence.attached === true
@@ -82,6 +91,17 @@ export function checkAnswers(evidence: RunEvidence): CheckResult {
   const result = resultMaker(question, examined);
   if (compared === 0) return result('unknown', 'No answer could be compared with what a customer had asked for.');
   return result('valid', `All ${compared} answers that could be compared say what customers had asked for.`);
+}
+
+/** Whatever price the shop has set, every answer must show the one that it has recorded. */
+function checkPrices(
+  orders: readonly LedgerOrder[],
+  callsByOrder: ReadonlyMap<string, readonly OrderCall[]>,
+  findings: Findings<Clause>,
+): void {
+  for (const { orderId, amountCents } of orders)
+    for (const call of callsByOrder.get(orderId) ?? [])
+      checkContents(call, differenceBetween({ amountCents }, contentsOf(call.completion?.value)), findings);
 }
 
 /** Returns whether there was something to compare. */

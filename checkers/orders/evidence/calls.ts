@@ -94,6 +94,16 @@ export function orderCalls(history: readonly Operation[]): readonly OrderCall[] 
     });
 }
 
+/** For comparing orders with what was asked for. If the shop sets the prices, customers asked for no amount. */
+export function callsAsAsked(evidence: RunEvidence): readonly OrderCall[] {
+  const calls = orderCalls(evidence.history);
+  if (partOf(evidence, ordersPart).target.orders.prices !== 'catalogue') return calls;
+  return calls.map((call) => ({
+    ...call,
+    invocation: { ...call.invocation, value: { ...(call.invocation.value as object), amountCents: null } },
+  }));
+}
+
 /**
  * A failed cancellation did nothing, unless a fault delivered a copy of it that took effect. `copied` has the keys of
  * such copies.

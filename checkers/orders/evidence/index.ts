@@ -1,5 +1,6 @@
 /** How the order checkers read evidence: operations of customers, steps of sagas, and states of orders. */
 export {
+  callsAsAsked,
   concernsOrders,
   firstCallsByOrder,
   itemsOf,

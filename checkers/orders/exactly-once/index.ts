@@ -17,7 +17,7 @@ import { checkAnswers } from './answers.ts';
 import { type Clause, clauses } from './clauses.ts';
 import { findDuplicates } from './proofs.ts';
 import { indexRecords, type RecordIndex } from './record-index.ts';
-import { checkAcknowledged, checkCauses, checkRecords } from './records.ts';
+import { checkCauses, checkPaid, checkPlacements, checkRecords } from './records.ts';
 
 const question = 'Did each logical effect happen exactly once, however often it was asked for?';
 
@@ -34,11 +34,18 @@ export const exactlyOnce: Checker = {
   reads: (record) => record.kind === requestKinds.effect || isCopy(record),
   applies: (evidence) =>
     concernsOrders(evidence) &&
+    describesPayments(evidence) &&
     evidence.nemeses.some((name) => duplicatingNemeses.has(name.split(':', 1)[0] ?? name)) &&
     !isAimedElsewhere(evidence.faults) &&
     (evidence.ledger !== undefined || evidence.traffic.some(({ kind }) => kind === requestKinds.effect)),
   check: checkExactlyOnce,
 };
+
+/** The proof needs both a request that was delivered twice and the record that it left. */
+function describesPayments(evidence: RunEvidence): boolean {
+  const { paymentRecords, paymentRequests } = partOf(evidence, ordersPart).target.orders;
+  return paymentRecords !== false && paymentRequests !== false;
+}
 
 /**
  * Were all these faults aimed at something other than effects, such as a COMMIT? Then the run did not ask for this
@@ -56,7 +63,7 @@ export function checkExactlyOnce(evidence: RunEvidence): CheckResult {
   // Its rules are promises of a shop. Another system may well answer a repeated request differently.
   if (!concernsOrders(evidence))
     return { verdict: 'unknown', question, summary: 'The run has no orders.', examined: {}, evidence: [] };
-  const { ledger } = partOf(evidence, ordersPart);
+  const { ledger, target } = partOf(evidence, ordersPart);
   const findings = collectFindings<Clause>();
   const effects = effectCalls(evidence.traffic).toSorted((a, b) => a.record.receivedAt - b.record.receivedAt);
   const callsByKey = groupByName(effects, ({ record }) => record.idempotencyKey);
@@ -72,7 +79,8 @@ export function checkExactlyOnce(evidence: RunEvidence): CheckResult {
     const calls = orderCalls(evidence.history);
     checkRecords(ledger, recordIndex, callsByStep, calls, findings);
     if (evidence.attached !== true) checkCauses(ledger, recordIndex, callsByStep, findings);
-    checkAcknowledged(ledger, recordIndex, calls, copiedKeys(evidence.traffic), findings);
+    if (target.orders.paymentRecords !== false) checkPaid(ledger, recordIndex, calls, findings);
+    checkPlacements(ledger, recordIndex, calls, copiedKeys(evidence.traffic), findings);
   }
   const duplicates = findDuplicates(deliveries, recordIndex);
   const examined = {

@@ -138,11 +138,10 @@ export function checkCauses(
   }
 }
 
-export function checkAcknowledged(
+export function checkPaid(
   ledger: OrderLedger,
   recordIndex: RecordIndex,
   calls: readonly OrderCall[],
-  copied: ReadonlySet<string>,
   findings: Findings<Clause>,
 ): void {
   const reportedConfirmed = new Set(
@@ -161,6 +160,15 @@ export function checkAcknowledged(
       reportMissing(order, 'refund', 'was captured and then cancelled', findings);
     }
   }
+}
+
+export function checkPlacements(
+  ledger: OrderLedger,
+  recordIndex: RecordIndex,
+  calls: readonly OrderCall[],
+  copied: ReadonlySet<string>,
+  findings: Findings<Clause>,
+): void {
   const placements = groupBy(
     calls.filter(({ f, idempotencyKey }) => f === 'place-order' && idempotencyKey !== undefined),
     ({ idempotencyKey }) => idempotencyKey ?? '',

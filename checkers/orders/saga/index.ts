@@ -38,16 +38,17 @@ export const saga: Checker = {
 };
 
 export function checkSaga(evidence: RunEvidence): CheckResult {
-  const { ledger } = partOf(evidence, ordersPart);
+  const { ledger, target } = partOf(evidence, ordersPart);
+  const showsMoney = target.orders.paymentRecords !== false;
   const findings = collectFindings<Clause>();
   const calls = orderCalls(evidence.history);
   const answers = checkAnswers(calls, evidence.traffic, ledger, findings);
   const stockReads = checkStockReads(calls, evidence, ledger, findings);
   const progress = ledger === undefined ? undefined : progressOf(evidence, ledger);
-  const unfinished = ledger === undefined ? [] : unfinishedOrders(calls, ledger);
+  const unfinished = ledger === undefined ? [] : unfinishedOrders(calls, ledger, evidence.windows);
   if (ledger !== undefined && progress !== undefined) {
     if (progress.settled) checkFinished(unfinished, findings);
-    checkMoney(ledger, progress, findings);
+    if (showsMoney) checkMoney(ledger, progress, findings);
     checkStock(ledger, progress, findings);
     checkStates(ledger.orders, findings);
     checkCauses(ledger, findings);
@@ -87,8 +88,13 @@ export function checkSaga(evidence: RunEvidence): CheckResult {
   return result(
     'valid',
     `All ${answers.acknowledgedOrders} acknowledged orders have ended (${examined.confirmed} confirmed, ${examined.cancelled} cancelled, ` +
-      `${examined.rejected} rejected in the ledger), and ${ledger.stock === undefined ? 'money agrees' : 'money and stock agree'} with them.`,
+      `${examined.rejected} rejected in the ledger)${agreementOf(ledger, showsMoney)}.`,
   );
+}
+
+function agreementOf({ stock }: OrderLedger, showsMoney: boolean): string {
+  if (!showsMoney) return `${stock === undefined ? '' : ', and stock agrees with them'}; money was not judged`;
+  return `, and ${stock === undefined ? 'money agrees' : 'money and stock agree'} with them`;
 }
 
 /** Reported only for eventual stock. Otherwise, overselling is a violation. */

@@ -1,5 +1,6 @@
 /** Rule: every acknowledged order ends. Stuck orders that were not acknowledged are reported as context. */
 
+import type { RunEvidence } from '../../../core/evidence/index.ts';
 import type { LedgerOrder, OrderLedger } from '../../../core/evidence/orders.ts';
 import type { Evidence } from '../../../core/history/index.ts';
 import { type Findings, operationIndexes } from '../../evidence/index.ts';
@@ -10,6 +11,8 @@ export interface Unfinished {
   readonly order: LedgerOrder;
   /** The operation that acknowledged the order, if there was one. */
   readonly placement?: OrderCall;
+  /** From that acknowledgement until the harness stopped waiting. */
+  readonly waitedMs?: number;
 }
 
 function acknowledgedOrders(calls: readonly OrderCall[]): ReadonlyMap<string, OrderCall> {
@@ -30,12 +33,18 @@ export function unrecordedOrders(calls: readonly OrderCall[], ledger: OrderLedge
   return [...acknowledgedOrders(calls).keys()].filter((orderId) => !recorded.has(orderId));
 }
 
-export function unfinishedOrders(calls: readonly OrderCall[], ledger: OrderLedger): readonly Unfinished[] {
+export function unfinishedOrders(
+  calls: readonly OrderCall[],
+  ledger: OrderLedger,
+  windows: RunEvidence['windows'],
+): readonly Unfinished[] {
+  const endedAt = windows.findLast(({ name }) => name === 'quiesce')?.to ?? 0;
   const acknowledged = acknowledgedOrders(calls);
   return ledger.orders.flatMap((order) => {
     if (terminalStatuses.has(order.status)) return [];
     const placement = acknowledged.get(order.orderId);
-    return [placement === undefined ? { order } : { order, placement }];
+    if (placement?.completion === undefined) return [{ order }];
+    return [{ order, placement, waitedMs: (endedAt - placement.completion.time) / 1e6 }];
   });
 }
 
@@ -45,11 +54,12 @@ export function checkFinished(unfinished: readonly Unfinished[], findings: Findi
   }
 }
 
-export function describeUnfinished({ order, placement }: Unfinished): Evidence {
+export function describeUnfinished({ order, placement, waitedMs = 0 }: Unfinished): Evidence {
   const { orderId, status, ageMs, transitions } = order;
   const last = transitions.at(-1);
+  const waited = waitedMs > 0 ? `, ${(waitedMs / 1000).toFixed(1)} s after it was acknowledged` : '';
   // A target that records no times gives 0.
-  const age = ageMs > 0 ? `, and had been for ${(ageMs / 1000).toFixed(1)} s` : '';
+  const age = ageMs > 0 ? `, and had been for ${(ageMs / 1000).toFixed(1)} s` : waited;
   return {
     kind: 'context',
     summary:

@@ -28,8 +28,12 @@ import { messageOf } from '../../../core/util/message-of.ts';
 import { Refusal } from '../refusal.ts';
 import type { Endpoint, Outcome } from '../types.ts';
 
+/** By their names in lower case. */
+export type ResponseHeaders = Readonly<Record<string, string | undefined>>;
+
 export interface HttpResponse {
   readonly status: number;
+  readonly headers: ResponseHeaders;
   readonly text: string;
 }
 
@@ -41,7 +45,7 @@ export interface Expectation {
   readonly endpoint: Endpoint;
   readonly pure: boolean;
   readonly statuses?: Readonly<Record<number, 'ok' | ErrorCode>>;
-  readonly accept: (body: unknown, status: number) => unknown;
+  readonly accept: (body: unknown, status: number, headers: ResponseHeaders) => unknown;
 }
 
 export function outcomeOf(call: Expectation, response: HttpResponse | Failure): Outcome {
@@ -51,13 +55,13 @@ export function outcomeOf(call: Expectation, response: HttpResponse | Failure): 
   return { type: call.pure || isDefinite(result.error.code) ? 'fail' : 'info', error: result.error, node };
 }
 
-function resultOf(call: Expectation, { status, text }: HttpResponse): { readonly value: unknown } | Failure {
+function resultOf(call: Expectation, { status, headers, text }: HttpResponse): { readonly value: unknown } | Failure {
   const body = parseJson(text);
   const meant = call.statuses?.[status] ?? (status >= 200 && status < 300 ? 'ok' : undefined);
   if (meant !== undefined && meant !== 'ok') return failure(meant, `${status}: ${excerpt(text)}`);
   if (meant === 'ok') {
     try {
-      return { value: call.accept(body, status) };
+      return { value: call.accept(body, status, headers) };
     } catch (error) {
       return failure(
         error instanceof Refusal ? error.code : 'unexpected-response',

@@ -9,7 +9,7 @@
 import type { ErrorCode } from '../../../core/history/index.ts';
 import type { Attempt, ClientOptions, Endpoint, Outcome } from '../types.ts';
 import { withSignal } from '../with-signal.ts';
-import { failure, outcomeOf } from './answers.ts';
+import { failure, outcomeOf, type ResponseHeaders } from './answers.ts';
 import { Connections } from './connections.ts';
 import { type HttpRequest, requestBytes } from './request-bytes.ts';
 
@@ -24,7 +24,7 @@ export interface HttpCall extends HttpRequest {
    */
   readonly statuses?: Readonly<Record<number, 'ok' | ErrorCode>>;
   /** Returns the result from the JSON of a successful response. Throws if the JSON isn't what the API promises. */
-  readonly accept: (body: unknown, status: number) => unknown;
+  readonly accept: (body: unknown, status: number, headers: ResponseHeaders) => unknown;
 }
 
 export interface HttpClient {

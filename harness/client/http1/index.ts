@@ -13,9 +13,15 @@ import { callOf, type Requests } from './requests.ts';
 
 export type { Request, Requests } from './requests.ts';
 
-export function createClient({ endpoints, operations, requests, random, connect }: ClientOptions): WorkloadClient {
+export function createClient({
+  endpoints,
+  operations,
+  requests,
+  random,
+  connect,
+  affinity = createAffinity(endpoints, random),
+}: ClientOptions): WorkloadClient {
   const http = createHttpClient(endpoints, connect);
-  const affinity = createAffinity(endpoints, random);
   const begin = (operation: ClientOperation, onOutcome: (outcome: Outcome) => void): Attempt => {
     const { f, process } = operation;
     const meaning = Object.hasOwn(operations, f) ? operations[f] : undefined;

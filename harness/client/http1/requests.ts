@@ -2,6 +2,7 @@
 
 import type { Draft } from '../../../core/util/draft.ts';
 import type { ClientOperation, OperationMeaning } from '../index.ts';
+import type { ResponseHeaders } from './answers.ts';
 import type { HttpCall } from './http.ts';
 
 export interface Request extends Omit<HttpCall, 'endpoint' | 'pure' | 'accept'> {
@@ -9,7 +10,7 @@ export interface Request extends Omit<HttpCall, 'endpoint' | 'pure' | 'accept'> 
    * Returns the result from the JSON of a response, which is usually an object. Throws if the JSON isn't what your API
    * promises. Returns `false` if a `cas` was refused. Without this function, the JSON itself is the result.
    */
-  accept?(body: Readonly<Record<string, unknown>>, status: number): unknown;
+  accept?(body: Readonly<Record<string, unknown>>, status: number, headers: ResponseHeaders): unknown;
 }
 
 /** Makes the request for each function of a workload, such as `read`, `write` and `cas`. */
@@ -30,8 +31,9 @@ export function callOf(
     path,
     body: request.body,
     pure: pure === true,
-    accept: (body: unknown, status: number) => {
-      const accepted = accept === undefined ? body : accept(body as Readonly<Record<string, unknown>>, status);
+    accept: (body: unknown, status: number, received: ResponseHeaders) => {
+      const accepted =
+        accept === undefined ? body : accept(body as Readonly<Record<string, unknown>>, status, received);
       if (!(accepted instanceof Promise)) return result(accepted, operation);
       // An unhandled rejection would end the harness.
       accepted.catch(() => undefined);

@@ -53,7 +53,11 @@ export class ResponseReader {
     const [first] = this.#payload;
     const text =
       this.#payload.length <= 1 ? (first?.toString('utf8') ?? '') : Buffer.concat(this.#payload).toString('utf8');
-    return { status: this.#head?.status ?? 0, text: text.charCodeAt(0) === byteOrderMark ? text.slice(1) : text };
+    return {
+      status: this.#head?.status ?? 0,
+      headers: this.#head?.headers ?? {},
+      text: text.charCodeAt(0) === byteOrderMark ? text.slice(1) : text,
+    };
   }
 
   /** For how long the connection can wait for another request, in milliseconds. 0: it can't carry another one. */

@@ -11,10 +11,10 @@ import type { Random } from '../../generator/index.ts';
 import { createAffinity } from '../affinity.ts';
 import type { NodePlace } from '../definition.ts';
 import { Refusal } from '../refusal.ts';
-import type { ClientOperation, Endpoint, OperationMeaning, Outcome, WorkloadClient } from '../types.ts';
+import type { ClientOperation, ClientOptions, Endpoint, OperationMeaning, Outcome, WorkloadClient } from '../types.ts';
 import { heartbeatMs, type Order, type Reply, type ThreadData } from './messages.ts';
 
-export interface ThreadClientOptions {
+export interface ThreadClientOptions extends Pick<ClientOptions, 'affinity'> {
   /** The target's file, which the thread loads again. */
   readonly file: ThreadData['file'];
   /** Is called for each thread that starts. */
@@ -73,7 +73,7 @@ class Client implements ThreadClient {
 
   constructor(options: ThreadClientOptions) {
     this.#options = options;
-    this.#affinity = createAffinity(options.endpoints, options.random);
+    this.#affinity = options.affinity ?? createAffinity(options.endpoints, options.random);
     this.pureFunctions = Object.entries(options.workload.functions).flatMap(([name, { pure }]) =>
       pure === true ? [name] : [],
     );

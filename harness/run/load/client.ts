@@ -1,6 +1,6 @@
 /**
- * Opens the client that performs the operations of the run: the target's own, in a thread, or else the one of the
- * harness.
+ * Opens the client that performs the operations of the run: the target's functions run in a thread, and the harness
+ * sends the requests for the rest.
  */
 import path from 'node:path';
 import { withDeadline } from '../../../core/util/deadline.ts';
@@ -8,6 +8,7 @@ import { InfrastructureError } from '../../../core/util/infrastructure-error.ts'
 import { messageOf } from '../../../core/util/message-of.ts';
 import {
   callsFor,
+  createAffinity,
   placesOf,
   startThreadClient,
   type ThreadClient,
@@ -30,21 +31,41 @@ export async function openClient(
 ): Promise<WorkloadClient | ThreadClient> {
   const { config, registry, target, workload, links } = run;
   const random = createRandom(config.seed, `workload/${workload.name}/${purpose}`);
-  if (target.file !== undefined && callsFor(target, workload) !== undefined)
-    return startThread(run, deployment, { file: target.file, workload, random });
-  return registry.createClient({
-    endpoints: deployment.clientUrls,
-    operations: workload.functions,
-    requests: requestsFor(target, workload.name),
+  // A process stays with one node, whether its next operation is a function or a request.
+  const affinity = createAffinity(deployment.clientUrls, random);
+  const openHttp = (): WorkloadClient =>
+    registry.createClient({
+      endpoints: deployment.clientUrls,
+      operations: workload.functions,
+      requests: requestsFor(target, workload.name),
+      random,
+      connect: links.connect,
+      affinity,
+    });
+  const calls = callsFor(target, workload);
+  if (target.file === undefined || calls === undefined) return openHttp();
+  const isFunction = (f: string): boolean => Object.hasOwn(calls.operations, f);
+  const functions = Object.fromEntries(Object.entries(workload.functions).filter(([f]) => isFunction(f)));
+  const thread = await startThread(run, deployment, {
+    file: target.file,
+    workload: { ...workload, functions },
     random,
-    connect: links.connect,
+    affinity,
   });
+  if (Object.keys(workload.functions).every(isFunction)) return thread;
+  const http = openHttp();
+  return {
+    pureFunctions: http.pureFunctions,
+    invoke: (operation, signal) => (isFunction(operation.f) ? thread : http).invoke(operation, signal),
+    once: (does, signal) => thread.once(does, signal),
+    close: () => thread.close().finally(() => http.close()),
+  };
 }
 
 export async function startThread(
   { config, target, observer, directory }: Run,
   { nodes, addresses, clientUrls: endpoints, redirects }: Deployment,
-  options: Pick<ThreadClientOptions, 'file' | 'workload' | 'random' | 'journeys'>,
+  options: Pick<ThreadClientOptions, 'file' | 'workload' | 'random' | 'affinity' | 'journeys'>,
 ): Promise<ThreadClient> {
   return startThreadClient({
     ...options,

@@ -27,6 +27,8 @@ export function remarkOnLoad(run: Run): void {
       preventsValid: false,
     });
   }
+  for (const text of run.workload.notJudged?.(run.target) ?? [])
+    remarks.add({ text: `not judged: ${text}`, preventsValid: false });
   remarkOnStandstill(run);
   doubtIfNoneSucceeded(run, stats);
   const reads = { history: run.recorder.operations, faults: run.seen.faults, workload: run.workload };

@@ -126,7 +126,7 @@ async function refuseWithoutLibraries({ name, file, client }: Target): Promise<v
  * HTTP requests.
  */
 function performedBy(target: Target, workload: Workload): object {
-  return callsFor(target, workload)?.operations ?? requestsFor(target, workload.name);
+  return { ...requestsFor(target, workload.name), ...callsFor(target, workload)?.operations };
 }
 
 /** A target that has journeys, and can't run the usual workload, runs those. */

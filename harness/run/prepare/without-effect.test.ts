@@ -40,7 +40,7 @@ it.each([
   ['options: { a: { default: 1, description: "", under: { kil: 2 } } }', /^`options.a.under.kil` .* did you mean kill/],
   ['clock: f, nodeFaults: f', /^`clock`/],
   ['client: { connect: f }, requests: { read: f, write: f }', /^`client`/],
-  ['operations: { read: f, write: f }, requests: { cas: f }', /^`requests.cas`/],
+  ['operations: { read: f, write: f, cas: f }, requests: { cas: f }', /^`requests.cas`/],
 ])('notes that %s has no effect', async (parts, note) => {
   expect(await notesOn(parts)).toEqual([expect.stringMatching(note)]);
 });

@@ -47,8 +47,8 @@ export function partsWithoutEffect({ config, registry, target }: PreparedRun): r
     add('client', 'there are no `operations` that could use it');
   for (const f of Object.keys(target.requests)) {
     const workloads = registry.workloads.filter(({ functions }) => Object.hasOwn(functions, f));
-    if (workloads.every((workload) => callsFor(target, workload) !== undefined))
-      add(`requests.${f}`, 'its workloads are performed by `operations` or by the client, and never by both');
+    if (workloads.every((workload) => callsFor(target, workload)?.operations[f] !== undefined))
+      add(`requests.${f}`, 'a function of `operations` or of the client performs it instead');
   }
   return found;
 }

@@ -17,13 +17,13 @@ import { messageOf } from '../../../core/util/message-of.ts';
 export type Rows = (addresses: Addresses, signal: AbortSignal) => Promise<readonly object[]>;
 
 export interface ShopRecords {
-  /** All orders: `id`, `state`, `cents`, and the `key` under which the customer placed it. */
+  /** All orders: `id`, `state`, `cents`, and the `key` under which the customer placed it, if the shop takes keys. */
   readonly orders: Rows;
   /**
    * All money that moved: `order_id`, `kind` (`capture` or `refund`), `cents`, and the idempotency `key` if there was
-   * one.
+   * one. Absent: money is not judged.
    */
-  readonly payments: Rows;
+  readonly payments?: Rows;
   /**
    * By name, what other services do once for each order that has reached a status: `order_id`. `after` is `CONFIRMED`
    * by default.
@@ -56,7 +56,11 @@ const key = z
 const orderRow = z.object({ id, state: z.string(), cents, key });
 /** Without the key, no checker could tell that one placement made two orders. */
 const keyedRow = z.looseObject({
-  key: z.string('expected the key under which the order was placed, or null').nullable(),
+  key: z
+    .string(
+      'expected the key under which the order was placed, or null (if your API takes none, say `idempotencyKeys: false`)',
+    )
+    .nullable(),
 });
 const paymentRow = z.object({ order_id: id, kind: z.enum(['capture', 'refund']), cents, key });
 const followUpRow = z.object({ order_id: id });
@@ -96,8 +100,7 @@ const readingsMax = 5;
 
 /** The records are read one after the other. They show one moment if the orders are the same before and after. */
 export async function readLedger(
-  records: ShopRecords,
-  states: States,
+  { records, states, hasKeys }: { readonly records: ShopRecords; readonly states: States; readonly hasKeys: boolean },
   addresses: Addresses,
   signal: AbortSignal,
 ): Promise<OrderLedger> {
@@ -110,12 +113,14 @@ export async function readLedger(
   };
   const readOrders = async (): Promise<readonly LedgerOrder[]> =>
     (await rowsOf('orders', records.orders))
-      .map((row) => orderIn(parse('records.orders', keyedRow, row), states, 'records.orders'))
+      // A shop that only stores the key may rightly have two orders under it, if a fault copied the request.
+      .map((row) => (hasKeys ? parse('records.orders', keyedRow, row) : { ...row, key: null }))
+      .map((row) => orderIn(row, states, 'records.orders'))
       .sort((a, b) => (a.orderId < b.orderId ? -1 : 1));
   let orders = await readOrders();
   for (let reading = 1; reading <= readingsMax; reading++) {
     const waiting = records.waiting === undefined ? 0 : (await rowsOf('waiting', records.waiting)).length;
-    const payments = (await rowsOf('payments', records.payments)).map(paymentIn);
+    const payments = records.payments === undefined ? [] : (await rowsOf('payments', records.payments)).map(paymentIn);
     const followUps = await readFollowUps(records, rowsOf);
     const [before, after] = [orders, await readOrders()];
     orders = after;

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import type { ClientOperation } from '../../client/index.ts';
 import type { ShopRecords } from './records.ts';
-import { shop } from './shop.ts';
+import { type ShopDescription, shop } from './shop.ts';
 
 const rows =
   (...all: readonly object[]) =>
@@ -62,6 +62,42 @@ describe('a shop', () => {
     expect(() => shop<object>({ ...description, states: { paid: 'PAID' as never } })).toThrow(
       /^shop: states\.paid: .*CONFIRMED/,
     );
+  });
+});
+
+describe('a shop is held only to what it is told', () => {
+  it.each<[Partial<ShopDescription<object>>, object]>([
+    [{}, { prices: 'customer', idempotencyKeys: true, paymentRecords: true, paymentRequests: true }],
+    [{ place: ({ key }) => ({ key }) }, { prices: 'catalogue', idempotencyKeys: true }],
+    [{ place: ({ cents }) => ({ euros: Math.ceil(cents / 100) }) }, { prices: 'customer', idempotencyKeys: false }],
+    [
+      { prices: 'catalogue', idempotencyKeys: false },
+      { prices: 'catalogue', idempotencyKeys: false },
+    ],
+    [{ place: () => JSON.parse('') }, { prices: 'customer', idempotencyKeys: true }],
+    [{ records: { orders: rows() } }, { paymentRecords: false }],
+  ])('%#', (change, promises) => {
+    expect(shop<object>({ ...description, ...change }).orders).toMatchObject(promises);
+  });
+});
+
+describe('a response without a body', () => {
+  const resultOf = (f: string, order: ShopDescription<object>['order']): unknown => {
+    const request = shop<object>({ ...description, order }).requests[f]?.({ key: '7', value: {} } as ClientOperation);
+    return (request as { accept(...response: unknown[]): unknown }).accept(undefined, 201, { location: '7' });
+  };
+
+  it('is read from its request, status and headers', () => {
+    expect(
+      resultOf('read-order', (_, exchange) => ({ id: JSON.stringify(exchange), state: 'new', cents: 1 })),
+    ).toMatchObject({ orderId: '{"request":{"id":"7"},"status":201,"headers":{"location":"7"}}' });
+    expect(() => resultOf('place-order', description.order)).toThrow('the response has no JSON, so use');
+  });
+
+  it('may leave the price open for a placement, but not for a read', () => {
+    const order = () => ({ id: 7, state: 'new', cents: null });
+    expect(resultOf('place-order', order)).toEqual({ orderId: '7', status: 'PENDING', amountCents: null });
+    expect(() => resultOf('read-order', order)).toThrow('expected a whole number of cents');
   });
 });
 

@@ -7,39 +7,21 @@ import type { Addresses } from '../../../core/contracts/addresses.ts';
 import type { Classify } from '../../../core/contracts/links.ts';
 import { requestKinds } from '../../../core/evidence/index.ts';
 import { type OrderLedger, type OrderPromises, orderStatuses } from '../../../core/evidence/orders.ts';
-import type { ClientOperation } from '../../client/index.ts';
+import { defined } from '../../../core/util/defined.ts';
 import { functionSchema, requireShape } from '../../definition-problem.ts';
-import { orderIn, readLedger, type ShopRecords, type States } from './records.ts';
+import { readLedger, type ShopRecords } from './records.ts';
+import { ignores, requestsOf, type ShopApi, type ShopRequests } from './requests.ts';
 
-export interface NewOrder {
-  /** The same for each attempt to place this order. Send it as the idempotency key. */
-  readonly key: string;
-  readonly customer: string;
-  readonly cents: number;
-  readonly items: readonly { readonly sku: string; readonly quantity: number }[];
-}
-
-export interface ShopDescription<Request> extends Pick<OrderPromises, 'declinesAboveCents'> {
-  /** The request that places an order. */
-  place(order: NewOrder): Request;
-  /** The request that reads one. */
-  read(id: string): Request;
-  /** The request that cancels one. `key` is the same for each attempt. Absent: customers don't cancel. */
-  cancel?(id: string, key: string): Request;
-  /** Finds the order in the JSON of the response to each of these. */
-  order(body: ReturnType<typeof JSON.parse>): {
-    readonly id: string | number;
-    readonly state: string;
-    readonly cents: number;
-  };
-  readonly states: States;
+export interface ShopDescription<Request>
+  extends ShopApi<Request>,
+    Pick<OrderPromises, 'prices' | 'idempotencyKeys' | 'declinesAboveCents'> {
   /** The requests between services that move money, such as `POST /charges`. `*` stands for one part of the path. */
-  readonly payments: readonly string[];
+  readonly payments?: readonly string[];
   readonly records: ShopRecords;
 }
 
 interface ShopParts<Request> {
-  readonly requests: Readonly<Record<string, (operation: ClientOperation) => Request>>;
+  readonly requests: ShopRequests<Request>;
   readonly classify: Classify;
   readonly orders: OrderPromises;
   preflight(addresses: Addresses, signal: AbortSignal): Promise<unknown>;
@@ -54,16 +36,20 @@ interface ShopParts<Request> {
 
 const status = z.enum(orderStatuses);
 const schema = z.strictObject({
-  place: functionSchema,
-  read: functionSchema,
+  place: functionSchema.optional(),
+  read: functionSchema.optional(),
   cancel: functionSchema.optional(),
   order: functionSchema,
   states: z.record(z.string(), status),
-  payments: z.array(z.string().regex(/^[A-Z]+ \/\S*$/, "expected a method and a path, such as 'POST /charges'")),
+  payments: z
+    .array(z.string().regex(/^[A-Z]+ \/\S*$/, "expected a method and a path, such as 'POST /charges'"))
+    .optional(),
+  prices: z.enum(['customer', 'catalogue']).optional(),
+  idempotencyKeys: z.boolean().optional(),
   declinesAboveCents: z.int().positive().optional(),
   records: z.strictObject({
     orders: functionSchema,
-    payments: functionSchema,
+    payments: functionSchema.optional(),
     followUps: z
       .record(z.string(), z.union([functionSchema, z.strictObject({ after: status, rows: functionSchema })]))
       .optional(),
@@ -75,7 +61,9 @@ const example =
 
 export function shop<Request extends object>(description: ShopDescription<Request>): ShopParts<Request> {
   requireShape('shop', schema, description, example);
-  const { states, records, payments, declinesAboveCents } = description;
+  const { states, records, payments = [] } = description;
+  const orders = promisesOf(description);
+  const source = { records, states, hasKeys: orders.idempotencyKeys !== false };
   const routes = payments.map(partsOf);
   return {
     requests: requestsOf(description),
@@ -85,51 +73,29 @@ export function shop<Request extends object>(description: ShopDescription<Reques
         route.length === parts.length && route.every((part, at) => part === '*' || part === parts[at]);
       return routes.some(matches) ? { kind: requestKinds.effect } : {};
     },
-    orders: declinesAboveCents === undefined ? {} : { declinesAboveCents },
-    preflight: (addresses, signal) => readLedger(records, states, addresses, signal),
-    unrest: async (addresses, signal) => (await readLedger(records, states, addresses, signal)).unrest,
+    orders,
+    preflight: (addresses, signal) => readLedger(source, addresses, signal),
+    unrest: async (addresses, signal) => (await readLedger(source, addresses, signal)).unrest,
     finalReads: async (addresses, _keys, _options, signal) => ({
-      ...(await readLedger(records, states, addresses, signal)),
+      ...(await readLedger(source, addresses, signal)),
       cells: [],
       readQuorum: 1,
     }),
   };
 }
 
+function promisesOf<Request extends object>(description: ShopDescription<Request>): OrderPromises {
+  const { prices, idempotencyKeys, declinesAboveCents, payments, records } = description;
+  return {
+    prices: prices ?? (ignores(description, { cents: 98_765 }) ? 'catalogue' : 'customer'),
+    idempotencyKeys: idempotencyKeys ?? !ignores(description, { key: 'another-order-2' }),
+    paymentRecords: records.payments !== undefined,
+    paymentRequests: payments !== undefined,
+    ...defined({ declinesAboveCents }),
+  };
+}
+
 /** The method and the parts of the path, without a query and without a `/` at the end. */
 function partsOf(route: string): readonly string[] {
   return (route.split('?', 1)[0] ?? '').split(/[ /]+/).filter((part) => part !== '');
-}
-
-function requestsOf<Request extends object>({
-  place,
-  read,
-  cancel,
-  order,
-  states,
-}: ShopDescription<Request>): ShopParts<Request>['requests'] {
-  const accept = (body: unknown): object => {
-    const { orderId, status: state, amountCents } = orderIn(order(body), states, 'order');
-    return { orderId, status: state, amountCents };
-  };
-  return {
-    'place-order': ({ value }) => {
-      const {
-        orderKey: key,
-        amountCents: cents,
-        customer,
-        items,
-      } = value as Pick<NewOrder, 'customer' | 'items'> & { orderKey: string; amountCents: number };
-      return { ...place({ key, customer, cents, items }), accept };
-    },
-    'read-order': ({ key = '' }) => ({ ...read(key), accept }),
-    ...(cancel === undefined
-      ? {}
-      : {
-          'cancel-order': ({ key = '', value }) => ({
-            ...cancel(key, (value as { readonly cancelKey: string }).cancelKey),
-            accept,
-          }),
-        }),
-  };
 }

@@ -203,8 +203,11 @@ function read(state: Customers): Drawn {
 function place(state: Customers): Drawn {
   const { choices, unanswered, sent } = state;
   const [again, ...others] = unanswered;
-  if (again !== undefined && choices.chance(againShare)) return repeat({ ...state, unanswered: others }, again);
-  if (sent.length > 0 && choices.chance(anywayShare)) return repeat(state, { ...choices.pick(sent), wait: 'terminal' });
+  const mayRepeat = state.promises.idempotencyKeys !== false;
+  if (mayRepeat && again !== undefined && choices.chance(againShare))
+    return repeat({ ...state, unanswered: others }, again);
+  if (mayRepeat && sent.length > 0 && choices.chance(anywayShare))
+    return repeat(state, { ...choices.pick(sent), wait: 'terminal' });
   const value = nextOrder(state);
   const next = { ...state, placed: state.placed + 1, last: value, sent: [...sent, value].slice(-rememberedCount) };
   return { template: { f: 'place-order', key: value.orderKey, value }, next };

@@ -30,6 +30,8 @@ const details = {
   rejection: z.unknown().exactOptional(),
 };
 const orderAnswer = z.object({ orderId: z.string().min(1), status: orderStatus, amountCents: z.number(), ...details });
+/** The response to a placement may have only a `Location`, and no price. */
+const placeAnswer = orderAnswer.extend({ amountCents: z.number().nullable() });
 const cancelAnswer = z.object({
   orderId: z.string().min(1),
   status: orderStatus,
@@ -44,7 +46,7 @@ const stockAnswer = z.object({
   sold: z.int(),
 });
 
-export const placeOrder: WorkloadFunction = { result: (answer) => orderAnswer.parse(answer) };
+export const placeOrder: WorkloadFunction = { result: (answer) => placeAnswer.parse(answer) };
 
 export const readOrder: WorkloadFunction = { pure: true, result: (answer) => orderAnswer.parse(answer) };
 
@@ -61,6 +63,6 @@ export const readStock: WorkloadFunction = {
  * order.
  */
 export function placedOrder(value: unknown): { readonly orderId: string; readonly status: OrderStatus } | undefined {
-  const answer = orderAnswer.safeParse(value);
+  const answer = placeAnswer.safeParse(value);
   return answer.success ? answer.data : undefined;
 }

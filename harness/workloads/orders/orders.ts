@@ -7,7 +7,7 @@
  * none, a new one is placed.
  */
 import { type Seed, unfold } from '../../generator/index.ts';
-import { orderPromisesOf } from '../../targets/orders/index.ts';
+import { notJudgedOfOrders, orderPromisesOf } from '../../targets/orders/index.ts';
 import { withLoad } from '../workload.ts';
 import { type Customers, draw, firstCustomers, learn, placeShare, readShare } from './customers.ts';
 import { cancelOrder, placeOrder, readOrder, readStock } from './order-calls.ts';
@@ -18,6 +18,7 @@ export const orders = withLoad({
   defaults: { ratePerSecond: 30, concurrency: 100, opDeadlineMs: 10_000 },
   checkers: ['saga', 'answers', 'exactly-once', 'acknowledged-loss', 'causal', 'availability', 'latency', 'stats'],
   needsBooks: true,
+  notJudged: notJudgedOfOrders,
   // Each placement causes a charge, and each cancellation a refund.
   callsPerOperation: { payment: placeShare + (1 - placeShare - readShare) },
   functions: {

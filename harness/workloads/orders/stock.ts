@@ -12,6 +12,7 @@ import {
   type Seed,
   unfold,
 } from '../../generator/index.ts';
+import { notJudgedOfOrders } from '../../targets/orders/index.ts';
 import { withLoad } from '../workload.ts';
 import { type PlaceOrderValue, placeOrder, readStock } from './order-calls.ts';
 
@@ -53,6 +54,7 @@ export const stock = withLoad({
   defaults: { ratePerSecond: 20, concurrency: 60, opDeadlineMs: 10_000, arrivals: 'bursts' },
   checkers: ['saga', 'answers', 'exactly-once', 'acknowledged-loss', 'availability', 'latency', 'stats'],
   needsBooks: true,
+  notJudged: notJudgedOfOrders,
   functions: { 'place-order': placeOrder, 'read-stock': readStock },
   operations: (seed: Seed, keySuffix = '') =>
     mix(createRandom(seed, 'workload/stock/kinds'), [
