@@ -5,6 +5,7 @@
 
 import type { Operation } from '../history/index.ts';
 import type { CpuSample } from './cpu.ts';
+import type { Exploration } from './exploration.ts';
 import type { FaultRecord } from './faults.ts';
 import type { JourneysEvidence } from './journeys.ts';
 import type { LogRecord, NodeOutput } from './logs.ts';
@@ -68,6 +69,8 @@ export interface RunEvidence {
   readonly journeys?: JourneysEvidence;
   /** From the calibration or the overtime on. Absent when the run had neither. */
   readonly cpu?: readonly CpuSample[];
+  /** Only of `harness explore`, which has no other evidence here: each copy of its system has a folder of its own. */
+  readonly exploration?: Exploration;
   /** See `rulesRevision`. Absent: 1. */
   readonly revision?: number;
 }

@@ -1,0 +1,111 @@
+/** What `harness explore` has tried and found: the content of `exploration.json`. See docs/explore.md. */
+import type { Verdict } from '../history/index.ts';
+
+/** One request of a journey on one link. Its ends are roles, stand-ins, or `client`. */
+export interface Seam {
+  readonly from: string;
+  readonly to: string;
+  /** With its occurrence, from the second on: `POST /charges #2`. */
+  readonly request: string;
+}
+
+export interface PlacedFailure {
+  /** Such as `lost-response`. */
+  readonly failure: string;
+  readonly seam: Seam;
+  /** Completes "When …": `the response to POST /charges (api → payments) is lost`. */
+  readonly inWords: string;
+}
+
+export interface Trial {
+  /** The same in every run: `place: lost-response api>payments POST /charges`. */
+  readonly name: string;
+  readonly journey: string;
+  /** One, or a second at a seam that only the first opens. */
+  readonly failures: readonly PlacedFailure[];
+  /** It belongs to the reduced single failures, and the user has not left it out. `valid` needs it made. */
+  readonly isRequired: boolean;
+  readonly status: 'made' | 'not reached' | 'skipped';
+  /** Why it was not made. */
+  readonly why?: string;
+  /** Ids of its endings that were not expected. A customer who gives up and one who retries may have different ones. */
+  readonly endings: readonly string[];
+  /** How often the journey ran for it, and how often that reached its seam. */
+  readonly tries: number;
+  readonly reached: number;
+}
+
+/** The first four break the promise. A person must judge the others. `check` includes the built-in checkers. */
+export type EndingKind = 'doubled' | 'lost' | 'stuck' | 'check' | 'half done' | 'died' | 'review';
+
+/** An ending that differs from the fault-free one. Effects are lines such as `payments kind=capture amount=1250`. */
+export interface Ending {
+  readonly id: string;
+  readonly journey: string;
+  readonly kind: EndingKind;
+  /** What is wrong, as a clause: `payments kind=capture is there 2 times, and once without faults`. */
+  readonly summary: string;
+  readonly told: 'success' | 'no answer' | 'another answer';
+  /** Such as `POST /orders → 201`. */
+  readonly steps: readonly string[];
+  /** Effects that the nearest fault-free state has too, that only that one has, and that only this ending has. */
+  readonly same: readonly string[];
+  readonly without: readonly string[];
+  readonly with: readonly string[];
+  /** Tables that may be mere bookkeeping: only failures write them, or they have a doubled row. */
+  readonly ignorable: readonly string[];
+  /** Name of the simplest trial that ends so, and whether its customer retried. */
+  readonly trial: string;
+  readonly retries: boolean;
+  /** Of that trial: a `SubjectStory` of the reports. */
+  readonly story?: object;
+  /** A command that repeats just that trial, and the same as a test. */
+  readonly command: string;
+  readonly test: string;
+  /** The lines of the accept file that would accept it. Absent: it can't be accepted. */
+  readonly acceptance?: string;
+  /** Since the first trial began. */
+  readonly foundAfterMs: number;
+  /** It came again without ageing, and stayed for the whole horizon. Absent: that was not tried. */
+  readonly isConfirmed?: boolean;
+  /** What the accept file says. */
+  readonly ruling?: { readonly is: 'accepted' | 'rejected'; readonly because: string };
+}
+
+export interface ExploredJourney {
+  readonly name: string;
+  /** In the order in which they happen. */
+  readonly seams: readonly Seam[];
+  /** Its effects without faults. */
+  readonly effects: readonly string[];
+}
+
+export interface Exploration {
+  readonly horizonMs: number;
+  /** All kinds of failures, in the order in which they are tried. */
+  readonly failures: readonly { readonly name: string; readonly description: string }[];
+  readonly journeys: readonly ExploredJourney[];
+  /** All single failures that are possible, also those that were skipped, and the pairs that were tried. */
+  readonly trials: readonly Trial[];
+  /** In the order in which they were found. */
+  readonly endings: readonly Ending[];
+  /** Columns whose values are not compared: `orders.id`. */
+  readonly masks: readonly string[];
+  /** Sentences without a full stop. A doubt keeps the verdict from being valid. */
+  readonly doubts: readonly string[];
+  readonly notices: readonly string[];
+  /** Which of so many shards it has made, from 1. Trials of the others are skipped, and not required. */
+  readonly shards?: { readonly made: readonly number[]; readonly of: number };
+  /** The time of the trials, without the start and the confirmations. */
+  readonly trialsMs: number;
+  readonly acceptFile: string;
+}
+
+export const breaksPromise = ({ kind }: Pick<Ending, 'kind'>): boolean =>
+  kind === 'doubled' || kind === 'lost' || kind === 'stuck' || kind === 'check';
+
+/** Nothing is invalid on first sight. */
+export function verdictOfEnding(ending: Ending): Verdict {
+  if (ending.ruling?.is === 'accepted') return 'valid';
+  return ending.isConfirmed === true && (breaksPromise(ending) || ending.ruling !== undefined) ? 'invalid' : 'unknown';
+}

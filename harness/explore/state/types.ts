@@ -1,0 +1,33 @@
+/** The durable state of a system, in one form for every kind of store. */
+
+/** Plain JSON, nested where the store nests. Numbers are numbers, also those that a driver gives as strings. */
+export type Row = Readonly<Record<string, unknown>>;
+
+/** Stands for every value of a type of dates or times. So neither the clock nor ageing makes a difference. */
+export const anyTime = '*';
+
+export interface Table {
+  /** Without spaces, and the same in every run: `orders`, `billing.invoices`, `cache/order:*`, `broker/paid-orders`. */
+  readonly name: string;
+  /**
+   * Only `rows` can be doubled or lost. A `cache` has keys that expire, and a `queue` a row for each waiting message.
+   */
+  readonly kind: 'rows' | 'cache' | 'queue';
+  /** By primary key. Without one, by content and a number among equals. */
+  readonly rows: ReadonlyMap<string, Row>;
+}
+
+export interface Snapshot {
+  readonly tables: readonly Table[];
+  /** Stores and tables that exist but could not be read, by the name that `ignore` of the accept file takes. */
+  readonly unread: readonly { readonly name: string; readonly reason: string }[];
+}
+
+export interface StateReader {
+  /** The roles that were found to be stores or brokers. */
+  readonly stores: readonly string[];
+  /** Past the proxies, and without changing anything. Never rejects. */
+  read(): Promise<Snapshot>;
+  /** Takes an hour from the recent and future timestamps of these rows. Resolves with how many rows it changed. */
+  age(rows: readonly { readonly table: string; readonly key: string }[]): Promise<number>;
+}

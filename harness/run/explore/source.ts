@@ -1,0 +1,50 @@
+/** What can be explored: journeys in code, a command, or the customers that a workload brings. */
+import type { CheckOutcome, Subject } from '../../../core/evidence/journeys.ts';
+import type { StepOutcome } from '../../journeys/definition.ts';
+import type { Workload } from '../../workloads/index.ts';
+import type { Deployment } from '../deploy/index.ts';
+import type { Stage } from '../journeys/stage.ts';
+import type { Run } from '../run.ts';
+
+/** How the customer of one trial behaves. */
+export interface Customer {
+  /** Otherwise it gives up at the first step without an answer. */
+  readonly retries: boolean;
+  /** Is awaited before each step is sent. */
+  beforeStep?(name: string): Promise<void>;
+  /** Is called after each attempt without an answer. */
+  onNoAnswer?(): void;
+  /** Is awaited when the steps that only prepare are over, while `isSparing` still holds. */
+  afterSpared(): Promise<unknown>;
+}
+
+export interface Visit {
+  /** `said`: what the body of the answer says of its outcome, such as `state=paid`. */
+  readonly steps: readonly (StepOutcome & { readonly said?: string })[];
+  /** The step that got no answer was one that may be repeated. */
+  readonly mayRetry: boolean;
+  readonly subject: Omit<Subject, 'alone'>;
+  /** Values that are new in each visit, by the names that endings show for them. */
+  readonly ids: ReadonlyMap<string, string>;
+  /** The journey's own code went wrong, so nothing can be concluded. */
+  readonly mistake?: string;
+  /** Asks once. Absent: nothing but the state judges it. */
+  check?(): Promise<CheckOutcome>;
+}
+
+export interface OpenSource {
+  readonly stage: Stage;
+  /** Failures wait, and requests are no seams. */
+  isSparing(): boolean;
+  visit(journey: string, customer: Customer): Promise<Visit>;
+}
+
+export interface JourneySource {
+  readonly journeys: readonly string[];
+  /** For the runs. It must have `journeys`, if only an empty list, so that the proxies look for ids. */
+  readonly workload: Workload;
+  /** Its checks look at all that has happened, so one that has failed would fail in every later trial. */
+  readonly resetsAfterViolation: boolean;
+  /** Is called for each copy of the system, once that is ready. */
+  open(run: Run, deployment: Deployment): Promise<OpenSource>;
+}
