@@ -8,8 +8,13 @@ describe.runIf(hasOwnNetworksAnd())('a stand-in under its outside name', () => {
     expect(await runPaidSet('local')).toBe('valid');
   });
 
-  if (deep)
+  if (deep) {
+    it('accuses no system after a mistake of its own', async () => {
+      expect(await runPaidSet('local', { KEYS: 'ignored', MISTAKE: 'yes' })).toBe('unknown');
+    });
+
     it('charges twice if it ignores keys, also without a compose file', async () => {
       expect(await runPaidSet('local', { NODES: 'plain', KEYS: 'ignored' })).toBe('invalid');
     });
+  }
 });

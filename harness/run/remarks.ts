@@ -12,6 +12,8 @@ export interface Remark {
   readonly text: string;
   /** The run did not go as planned, so it may not have tested the target properly. Its verdict can't be `valid`. */
   readonly preventsValid: boolean;
+  /** A mistake in the test may have led the system astray, so no violation counts. */
+  readonly preventsInvalid?: true;
   /** The last lines that a node printed, when they may show the cause. */
   readonly logLines?: Evidence['logLines'];
 }
@@ -54,5 +56,19 @@ export function courseChecker(remarks: readonly Remark[]): Checker {
       doubts.length === 0
         ? { ...result, verdict: 'valid', summary: 'The run went as planned.' }
         : { ...result, verdict: 'unknown', summary: `${doubts.map(({ text }) => text).join('; ')}.` },
+  };
+}
+
+/** After a mistake in the test, what a checker finds is `unknown`. A refund without a route leaves any saga stuck. */
+export function mindingMistakes(checker: Checker, remarks: readonly Remark[]): Checker {
+  if (!remarks.some(({ preventsInvalid }) => preventsInvalid)) return checker;
+  return {
+    ...checker,
+    async check(evidence, limits) {
+      const result = await checker.check(evidence, limits);
+      if (result.verdict !== 'invalid') return result;
+      const summary = `A mistake in the test may have caused this: ${result.summary}`;
+      return { verdict: 'unknown', question: result.question, summary, examined: result.examined, evidence: [] };
+    },
   };
 }

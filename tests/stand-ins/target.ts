@@ -1,4 +1,7 @@
-/** With `NODES=plain`, the same node without a compose file. With `KEYS=ignored`, a retry is charged again. */
+/**
+ * With `NODES=plain`, the same node without a compose file. With `KEYS=ignored`, a retry is charged again. With
+ * `MISTAKE=yes`, the handler also calls a role that doesn't exist.
+ */
 import { fileURLToPath } from 'node:url';
 import { compose, defineTarget, standIn, type TargetDefinition } from 'seamproof';
 
@@ -24,6 +27,7 @@ export default defineTarget({
       routes: {
         'POST /charges': async (request, { id, webhook }) => {
           webhook('api', '/paid', { json: { id, value: await request.json() } });
+          if (process.env['MISTAKE'] === 'yes') webhook('shop', '/paid');
           return Response.json({ id });
         },
       },

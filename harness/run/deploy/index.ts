@@ -47,7 +47,7 @@ export async function deploy(run: Run): Promise<Deployment> {
     sleep: clock.sleep,
     note: observer.note,
     remark,
-    doubt: run.doubt,
+    mistake: (text) => run.remarks.add({ text, preventsValid: true, preventsInvalid: true }),
     keepEvidence: (write) => run.evidence.keep(write),
     atEnd: run.atEnd,
   });

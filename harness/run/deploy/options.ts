@@ -26,8 +26,8 @@ export interface DeployOptions {
   readonly note: (message: string) => void;
   /** A note that the verdict repeats. */
   readonly remark: (text: string) => void;
-  /** A remark that keeps the run from being valid. */
-  readonly doubt: (text: string) => void;
+  /** A remark on a mistake in the test, which makes the verdict `unknown`. */
+  readonly mistake: (text: string) => void;
   /** Ends the run if `write` throws. */
   readonly keepEvidence: (write: () => void) => void;
   readonly atEnd: (stop: () => void | Promise<void>) => void;

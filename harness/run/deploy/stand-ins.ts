@@ -47,7 +47,7 @@ export async function deployStandIns(options: DeployOptions, around: Surrounding
           `the stand-in ${standIn} ignores the keys that calls carry; if the real service honours them, add idempotency: '${header}'`,
         );
     },
-    onMistake: firstFew(options.doubt),
+    onMistake: firstFew(options.mistake),
     atEnd,
   });
   return {

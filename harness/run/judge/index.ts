@@ -4,7 +4,7 @@ import type { RunEvidence } from '../../../core/evidence/index.ts';
 import type { RunVerdict } from '../../../core/history/index.ts';
 import { exitCodeForVerdict, exitCodes, worstExitCode } from '../../config/index.ts';
 import { type JudgedThreshold, judgeThresholds } from '../../thresholds/index.ts';
-import { courseChecker } from '../remarks.ts';
+import { courseChecker, mindingMistakes } from '../remarks.ts';
 import type { Run } from '../run.ts';
 
 export interface Judgement {
@@ -23,7 +23,8 @@ export async function judge(run: Run, evidence: RunEvidence): Promise<Judgement>
   const doubt = doubtOfBaseline(evidence);
   // A busy machine can cause this too. It takes nothing from rules that compare nothing, such as fencing.
   if (doubt !== undefined) remarks.add({ text: doubt, preventsValid: false });
-  const verdict = await composeVerdict(evidence, [...checkers, courseChecker(remarks.all)], checkLimits);
+  const minding = checkers.map((checker) => mindingMistakes(checker, remarks.all));
+  const verdict = await composeVerdict(evidence, [...minding, courseChecker(remarks.all)], checkLimits);
   const thresholds = judgeThresholds(config.thresholds, evidence);
   const exitCode = worstExitCode([
     exitCodeForVerdict(verdict.verdict, { allowUnknown: config.allowUnknown }),

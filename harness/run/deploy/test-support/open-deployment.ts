@@ -43,7 +43,7 @@ export async function openDeployment(target: Target, { basePort, lives = new Map
   const deployment = await deploy({
     ...{ target, driver, plane, runDirectory, ends, lives, note, now: clock.now, sleep: clock.sleep },
     remark: (text) => remarks.add({ text, preventsValid: false }),
-    doubt: (text) => remarks.add({ text, preventsValid: true }),
+    mistake: (text) => remarks.add({ text, preventsValid: true }),
     keepEvidence: (write) => write(),
     protocols: [],
     atEnd: onTestFinished,
