@@ -1,4 +1,4 @@
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
@@ -89,5 +89,47 @@ describe('harness init', () => {
 
   it.each(['shop', 'shop.py', 'nowhere/shop.ts'])('rejects %s, which no run could load', async (file) => {
     await expect(init(file)).rejects.toMatchObject({ problem: { code: 'invalid-value' } });
+  });
+});
+
+describe('harness init beside a compose file', () => {
+  const write = (services: string, name = 'compose.yaml'): void =>
+    writeFileSync(path.join(directory, name), `services: { ${services} }`);
+  const api = "api: { build: ., command: ./api, ports: ['8080:80'] }";
+
+  it('writes a target that finds the file from its own folder, with a journey', async () => {
+    write('web: { build: ., command: ./web, ports: [80] }', 'docker-compose.yml');
+    mkdirSync(path.join(directory, 'tests'));
+    expect(await init('tests/shop.mjs')).toContain(
+      'npx harness test --target ./tests/shop.mjs --workload visit --time',
+    );
+    const { project, clientRole } = await findTarget(path.join(directory, 'tests/shop.mjs'), registry);
+    expect(clientRole).toBe('web');
+    expect(project?.files).toEqual([path.join(directory, 'docker-compose.yml')]);
+  });
+
+  it.each([
+    ['a database', `db: { image: mariadb, ports: ['3306:3306'] }, api: { image: shop, expose: [80] }`],
+    ['an unpublished service', `stock: { build: ., expose: [80] }, ${api}`],
+    ['a dashboard', `grafana: { image: grafana/grafana, ports: ['3000:3000'] }, ${api}`],
+    ['what it depends on', 'stock: { build: ., ports: [81] }, api: { build: ., ports: [80], depends_on: [stock] }'],
+  ])('prefers the API to %s, and names the driver that images need', async (_other, services) => {
+    write(services);
+    expect(await init()).toMatch(/Clients call api.*--driver docker/s);
+    expect(readFileSync(path.join(directory, 'target.ts'), 'utf8')).toContain("clientRole: 'api'");
+  });
+
+  it('writes the template of --kind all the same', async () => {
+    write(api);
+    expect(await init(undefined, 'redis')).toContain('--workload set');
+  });
+
+  it.each([
+    ['worker: { build: . }', 'has a port'],
+    ['api: { build: ., depends_on: [db] }', 'db, which is no service'],
+  ])('writes nothing for %s, and says why', async (services, why) => {
+    write(services);
+    await expect(init()).rejects.toMatchObject({ problem: { happened: expect.stringContaining(why) } });
+    expect(existsSync(path.join(directory, 'target.ts'))).toBe(false);
   });
 });

@@ -1,15 +1,18 @@
-/** `harness init` writes the smallest target that runs, for the kind of system that the user has. */
+/** `harness init` writes the smallest target that runs, for the user's compose file or kind of system. */
 
 import { existsSync } from 'node:fs';
 import { readFile, writeFile } from 'node:fs/promises';
 import path from 'node:path';
-import { createInterface } from 'node:readline/promises';
 import { fileURLToPath } from 'node:url';
-import { tableText } from '../../../core/util/table.ts';
+import { messageOf } from '../../../core/util/message-of.ts';
 import { exitCodes, isTargetFile, suggest, UsageError } from '../../config/index.ts';
-import type { LightCommand } from '../command.ts';
+import { choose } from '../choose.ts';
+import type { LightCommand, LightContext } from '../command.ts';
+import type { Draft } from '../compose-draft.ts';
 
 const defaultFile = 'target.ts';
+/** In the order in which compose prefers them. */
+const composeFiles = ['compose.yaml', 'compose.yml', 'docker-compose.yml', 'docker-compose.yaml'];
 
 interface Kind {
   /** In `examples/`. */
@@ -45,7 +48,7 @@ const kinds: Readonly<Record<string, Kind>> = {
     workload: 'registers',
   },
 };
-const defaultKind = 'http';
+const [defaultKind] = Object.keys(kinds);
 
 export const initCommand: LightCommand = {
   name: 'init',
@@ -60,27 +63,36 @@ export const initCommand: LightCommand = {
       description: `What you test: ${Object.entries(kinds)
         .map(([name, { description }]) => `${name} (${description})`)
         .join(', ')}`,
-      defaultText: `asks in a terminal, else ${defaultKind}`,
+      defaultText: `the compose file of this folder; without one, asks in a terminal, else ${defaultKind}`,
     },
   ],
   examples: [
+    { line: 'harness init', explanation: 'beside a compose file: a target for its services, with a first journey' },
     {
-      line: 'harness init shop.ts',
+      line: 'harness init shop.ts --kind http',
       explanation: 'then edit the file, and run: harness test --target ./shop.ts --workload registers',
     },
   ],
   isLight: true,
   run: async (args, { io, workingDirectory }) => {
     const file = typeof args['file'] === 'string' ? args['file'] : defaultFile;
-    const { template, edit, workload } = kindNamed(
-      typeof args['kind'] === 'string' ? args['kind'] : await askForKind(io.isTty),
-    );
-    await writeTemplate(workingDirectory, file, template);
+    const destination = path.resolve(workingDirectory, file);
+    requireNewTargetFile(file, destination);
+    const kind = typeof args['kind'] === 'string' ? args['kind'] : undefined;
+    const composeFile = composeFiles.map((name) => path.join(workingDirectory, name)).find(existsSync);
+    const { text, edit, flags } =
+      kind === undefined && composeFile !== undefined
+        ? await draftOfCompose(composeFile, destination, io)
+        : await draftOfKind(kind ?? (await askForKind(io)));
+    // `wx` fails if the file exists by now, so that no work is overwritten.
+    await writeFile(destination, text, { flag: 'wx' }).catch((cause: unknown) => {
+      throw unwritable(`${file} cannot be written: ${messageOf(cause)}`);
+    });
     io.stdout(
       [
         `Wrote ${file}. ${edit}${edit.endsWith('.') ? ' ' : '. '}Then run`,
         '',
-        `  npx harness test --target ${path.isAbsolute(file) || file.startsWith('.') ? file : `./${file}`} --workload ${workload} --time 10`,
+        `  npx harness test --target ${path.isAbsolute(file) || file.startsWith('.') ? file : `./${file}`} ${flags} --time 10`,
         '',
       ].join('\n'),
     );
@@ -100,22 +112,25 @@ function kindNamed(name: string): Kind {
   });
 }
 
-/** Asks only a person: a script that waits for an answer would wait for ever. */
-async function askForKind(isTty: boolean): Promise<string> {
-  if (!isTty || !process.stdin.isTTY) return defaultKind;
-  const names = Object.keys(kinds);
-  const rows = Object.entries(kinds).map(([name, { description }], at) => [String(at + 1), name, description]);
-  const choices = tableText(rows, { indent: '  ' });
-  const terminal = createInterface({ input: process.stdin, output: process.stderr });
-  try {
-    const answer = (await terminal.question(`What do you want to test?\n${choices}Number or name [1]: `)).trim();
-    return answer === '' ? defaultKind : (names[Number(answer) - 1] ?? answer);
-  } finally {
-    terminal.close();
-  }
+function askForKind(io: LightContext['io']): Promise<string> {
+  return choose(
+    'What do you want to test?',
+    Object.entries(kinds).map(([name, { description }]) => [name, description]),
+    io,
+  );
 }
 
-async function writeTemplate(workingDirectory: string, file: string, template: string): Promise<void> {
+async function draftOfCompose(file: string, destination: string, io: LightContext['io']): Promise<Draft> {
+  const { draftForCompose } = await import('../compose-draft.ts');
+  return draftForCompose(await readFile(templateFile('templates/compose.ts'), 'utf8'), file, destination, io);
+}
+
+async function draftOfKind(name: string): Promise<Draft> {
+  const { template, edit, workload } = kindNamed(name);
+  return { text: await readFile(templateFile(template), 'utf8'), edit, flags: `--workload ${workload}` };
+}
+
+function requireNewTargetFile(file: string, destination: string): void {
   if (!isTargetFile(path.basename(file))) {
     throw new UsageError({
       code: 'invalid-value',
@@ -123,25 +138,16 @@ async function writeTemplate(workingDirectory: string, file: string, template: s
       expected: 'a name that ends in .ts, .js or .mjs',
     });
   }
-  const text = await readFile(templateFile(template), 'utf8');
-  try {
-    // `wx` fails if the file exists, so that no work is overwritten.
-    await writeFile(path.resolve(workingDirectory, file), text, { flag: 'wx' });
-  } catch (cause) {
-    const exists = cause instanceof Error && 'code' in cause && cause.code === 'EEXIST';
-    const happened = exists
-      ? `${file} already exists`
-      : `${file} cannot be written: ${cause instanceof Error ? cause.message : String(cause)}`;
-    throw new UsageError(
-      {
-        code: 'invalid-value',
-        happened,
-        expected: 'a new file, in a directory that exists',
-        advice: 'harness init with another name',
-      },
-      { cause },
-    );
-  }
+  if (existsSync(destination)) throw unwritable(`${file} already exists`);
+}
+
+function unwritable(happened: string): UsageError {
+  return new UsageError({
+    code: 'invalid-value',
+    happened,
+    expected: 'a new file, in a directory that exists',
+    advice: 'harness init with another name',
+  });
 }
 
 /** Finds the template in the package. It's one folder further up when this file runs from `dist/`. */

@@ -1,0 +1,44 @@
+/** What can be guessed about a compose project before it has a target. */
+import { InfrastructureError } from '../../../core/util/infrastructure-error.ts';
+import { refuseOtherSystem } from './as-processes.ts';
+import { openProject } from './project.ts';
+import type { Service } from './services.ts';
+
+export interface ProjectSurvey {
+  /** The services with a port. The first is the one that clients most likely call. */
+  readonly callable: readonly Pick<Service, 'name' | 'ports'>[];
+  readonly needsContainers: boolean;
+}
+
+/** etcd, MySQL, NATS, PostgreSQL, AMQP, Redis, Kafka, memcached, MongoDB. */
+const portsOfStores: ReadonlySet<number> = new Set([2379, 3306, 4222, 5432, 5672, 6379, 9092, 11_211, 27_017]);
+
+/** Throws if the file can't be used. */
+export function surveyProject(file: string): ProjectSurvey {
+  const services = openProject(file)
+    .read({})
+    .started.filter(({ replicas }) => replicas > 0);
+  const callable = services.filter(({ ports }) => ports.length > 0);
+  // Each sign outweighs all later ones.
+  const likelihood = ({ name, ports, given }: Service): number =>
+    [
+      !ports.some((port) => portsOfStores.has(port)),
+      given.ports.length > 0,
+      Boolean(given.build),
+      !callable.some(({ dependsOn }) => dependsOn.has(name)),
+    ].reduce((score, sign) => 2 * score + Number(sign), 0);
+  return {
+    callable: callable.toSorted((a, b) => likelihood(b) - likelihood(a)),
+    needsContainers: process.platform !== 'linux' || !runAsProcesses(services),
+  };
+}
+
+function runAsProcesses(services: readonly Service[]): boolean {
+  try {
+    refuseOtherSystem(services, {});
+    return true;
+  } catch (error) {
+    if (error instanceof InfrastructureError) return false;
+    throw error;
+  }
+}
