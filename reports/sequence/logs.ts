@@ -60,8 +60,6 @@ function timeOf(line: string, startedAtMs: number): number | undefined {
     .sort((a, b) => a - b)[0];
 }
 
-/** For a line whose row shows the time already. */
 export function withoutTimestamp(line: string): string {
-  const found = dateAndTime.exec(line);
-  return found?.index === 0 ? line.slice(found[0].length).trimStart() : line;
+  return line.replace(/^\d{4}[-/]\d\d[-/]\d\d[T ][\d:.,+Z-]+\s+/, '');
 }

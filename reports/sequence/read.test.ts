@@ -137,6 +137,17 @@ it('takes neither two items nor two replicas for a repeat, even if something els
   expect(unfolded(rows).filter(({ repeat }) => repeat !== undefined)).toEqual([]);
 });
 
+it('says whether a lost request was sent again', async () => {
+  const {
+    forwardedAt: _sent,
+    respondedAt: _answered,
+    status: _status,
+    ...publish
+  } = request(1, 'api->broker', 'publish paid', { ...own, ...lost });
+  expect((await storyOf([publish])).gist).toMatch(/was lost, and not sent again\.$/);
+  expect((await storyOf([publish, request(2, 'api->broker', 'publish paid', own)])).gist).toMatch(/sent twice\.$/);
+});
+
 it('folds a long story, but not what a fault hit', async () => {
   const { rows, omitted } = await storyOf(
     Array.from({ length: 1500 }, (_, at) =>

@@ -4,6 +4,7 @@ import type { TrafficRecord } from '../../core/evidence/index.ts';
 import type { Subject } from '../../core/evidence/journeys.ts';
 import type { StandInCall } from '../../core/evidence/stand-ins.ts';
 import { defined } from '../../core/util/defined.ts';
+import { shortenIds } from '../text/format.ts';
 import { fold } from './fold.ts';
 import { findLogLines, withoutTimestamp } from './logs.ts';
 import { findRepeats, gistOf } from './repeats.ts';
@@ -45,7 +46,14 @@ export async function readStory(sources: StorySources, subject: Subject): Promis
   for (const { node, line, at } of logs.lines) {
     // A time outside of the story may come from a skewed clock.
     if (at === undefined || at < span.from - aftermathNs || at > span.to) logLines.push({ node, line });
-    else rows.push({ kind: 'log', at, from: roleOf(node), text: withoutTimestamp(line), weight: weights.write });
+    else
+      rows.push({
+        kind: 'log',
+        at,
+        from: roleOf(node),
+        text: shortenIds(withoutTimestamp(line)),
+        weight: weights.write,
+      });
   }
   return {
     title: subject.title,

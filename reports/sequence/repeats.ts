@@ -8,7 +8,7 @@ const candidatesMax = 20;
 
 export type RoleOf = (node: string) => string;
 
-/** Something failed at the caller between the two, and as far as is known they write the same. */
+/** Something failed at the caller between the two, and if they are commits, their statements are the same. */
 type IsRedone = (record: TrafficRecord, earlier: TrafficRecord) => boolean;
 
 /** All attempts at one request, in order. */
@@ -40,7 +40,7 @@ export function findRepeats(records: readonly TrafficRecord[], roleOf: RoleOf): 
   // A write to a quorum goes to several nodes by design, and a second ack only follows from a second delivery.
   for (const record of records.filter((one) => isCopy(one) || !(isToReplica(one) || one.purpose === 'ack'))) {
     const { from, to, path, shape, step } = record;
-    const key = JSON.stringify([roleOf(from), roleOf(to), nameOf(record), path, shape, step]);
+    const key = JSON.stringify([roleOf(from), roleOf(to), nameOf(record), shape ?? path, step]);
     const candidates = alike.get(key) ?? [];
     const attempts = candidates.findLast((earlier) => repeats(record, earlier.at(-1) ?? earlier[0], isRedone));
     if (attempts !== undefined) attempts.push(record);
@@ -75,7 +75,8 @@ export function repeatText(first: TrafficRecord, last: TrafficRecord, count: num
   return `sent ${times(count)}${differenceOf(first, last)}`;
 }
 
-function differenceOf(first: TrafficRecord, { idempotencyKey, requestDigest }: TrafficRecord): string {
+function differenceOf(first: TrafficRecord, { idempotencyKey, requestDigest, path }: TrafficRecord): string {
+  if (path !== first.path) return ', with other values';
   if (idempotencyKey !== first.idempotencyKey) return ', with another idempotency key';
   if (requestDigest !== undefined && requestDigest !== (first.requestDigest ?? requestDigest))
     return ', with another body';
@@ -115,6 +116,13 @@ export function gistOf(
     (fault === undefined
       ? `The response of ${roleOf(cause.to)} to ${nameOf(cause)} was lost`
       : `The ${route(cause)} was ${fault}`);
+  // Without ids of its own, a second attempt might just be missing from the story.
+  const isGivenUp =
+    fault === 'lost' &&
+    cause?.journeys !== undefined &&
+    cause.purpose === 'work' &&
+    records.findLast((one) => nameOf(one) === nameOf(cause)) === cause;
+  if (isGivenUp && (main?.filter(matters).length ?? 0) < 2) return `${causeText}, and not sent again.`;
   if (main === undefined || last === undefined) return causeText && `${causeText}.`;
   const isSame = cause !== undefined && main.includes(cause);
   const what = isSame && last.purpose !== 'delivery' ? 'request' : route(last);

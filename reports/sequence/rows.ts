@@ -104,8 +104,8 @@ export function stepRows(
     open.delete(process);
     const { status, attempts } = (operation.value ?? {}) as { readonly status?: unknown; readonly attempts?: unknown };
     const own = ofClient.filter(({ receivedAt }) => receivedAt >= begun.time && receivedAt <= time);
-    // The arrow of its only request says the same.
-    if (type === 'ok' && own.length === 1 && status !== undefined && own[0]?.status === status) continue;
+    // The arrow of its last request says the same.
+    if (type === 'ok' && attempts === 1 && status !== undefined && own.at(-1)?.status === status) continue;
     const detail = typeof status === 'string' || typeof status === 'number' ? String(status) : error?.message;
     const tries = typeof attempts === 'number' && attempts > 1 ? ` after ${attempts} attempts` : '';
     add(operation, `${stepOutcomes[type]}${detail === undefined ? '' : ` (${clip(detail, 200)})`}${tries}`);

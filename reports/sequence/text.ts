@@ -3,8 +3,9 @@ import { type Paint, painter, type Tone } from '../text/colour.ts';
 import { escapeLine } from '../text/escape.ts';
 import { formatCount, formatInstant, shortenIds } from '../text/format.ts';
 import { wrapText } from '../text/wrap.ts';
+import { withoutTimestamp } from './logs.ts';
 import type { Featured } from './of-run.ts';
-import { lifelinesOf, type StoryRow, type SubjectStory, unfolded } from './story.ts';
+import { type LogLine, lifelinesOf, type StoryRow, type SubjectStory, unfolded } from './story.ts';
 
 const width = 96;
 const diagramWidthMax = 42;
@@ -36,13 +37,20 @@ export function featuredLines(
     '',
     ...diagram(isWhole ? unfolded(story.rows) : story.rows, paint),
     ...(shown.length === 0 ? [] : ['']),
-    ...shown.flatMap(({ node, line }) =>
-      wrapText(escapeLine(line), Math.max(40, width - node.length - 3), isWhole ? 10 : 2).map(
-        (part) => `${paint('quiet', `${escapeLine(node)} │`)} ${part}`,
-      ),
-    ),
+    ...logText(shown, paint, isWhole),
     ...(omitted === 0 ? [] : [paint('quiet', `and ${formatCount(omitted)} more in the run's files`)]),
   ];
+}
+
+function logText(lines: readonly LogLine[], paint: Paint, isWhole: boolean): readonly string[] {
+  const indent = Math.max(...lines.map(({ node }) => escapeLine(node).length));
+  return lines.flatMap(({ node, line }) =>
+    wrapText(
+      escapeLine(isWhole ? line : shortenIds(withoutTimestamp(line))),
+      Math.max(40, width - indent - 3),
+      isWhole ? 10 : 2,
+    ).map((part, index) => `${paint('quiet', `${(index === 0 ? escapeLine(node) : '').padEnd(indent)} │`)} ${part}`),
+  );
 }
 
 function diagram(rows: readonly StoryRow[], paint: Paint): readonly string[] {

@@ -16,6 +16,6 @@ export const generalRules: Rules = {
       explain: ({ summary }) => sentencesOf(summary).explanation,
     },
   },
-  journeys: { check: { lasting: true }, 'check-all': { lasting: true } },
+  journeys: { check: { lasting: true, outlastsOperations: true }, 'check-all': { lasting: true } },
   bank: { 'wrong-total': { headline: 'Money appeared or disappeared between accounts' } },
 };

@@ -20,6 +20,8 @@ export interface Rule {
    * requests say it.
    */
   readonly atMember?: string;
+  /** The work goes on after the last operation of the evidence, so a later fault can be the cause. */
+  readonly outlastsOperations?: boolean;
   /** What the end of the run shows, in a few words, where it doesn't contradict the operations. Like `headline`. */
   readonly atEnd?: string;
   /** What else a reader needs to understand the headline, in a sentence or two. */

@@ -3,7 +3,7 @@
  * without, because it points at a fault.
  */
 import type { RunEvidence } from '../../core/evidence/index.ts';
-import type { CheckResult, Evidence, RuleViolations } from '../../core/history/index.ts';
+import type { CheckResult, Evidence, Operation, RuleViolations } from '../../core/history/index.ts';
 import { contradictionIn } from '../linearizability/from-evidence.ts';
 import { type Story, tellStory } from '../linearizability/story.ts';
 import { impossibleCall, reason } from '../linearizability/words.ts';
@@ -78,7 +78,8 @@ function groupsOf(checker: string, result: CheckResult, run: RunEvidence, rules:
     const [example = first] = examples;
     const rule = rules[checker]?.[clause] ?? {};
     const counted = result.violations?.find((one) => one.clause === clause);
-    const origin = originOf(example, run);
+    const origin =
+      originOf(example, run) ?? (rule.outlastsOperations === true ? lastIfAcknowledged(example, run) : undefined);
     const at = origin?.time ?? statedMoment(rule, example) ?? momentOf(example, run);
     const headline = filledIn(rule.headline, example.data);
     const atEnd = filledIn(rule.atEnd, example.data);
@@ -116,6 +117,11 @@ function timesOf(
 ): readonly number[] {
   if (counted !== undefined && rule.atMember === undefined) return momentsOf(counted, run);
   return examples.flatMap((one) => statedMoment(rule, one) ?? momentOf(one, run) ?? []).sort((a, b) => a - b);
+}
+
+function lastIfAcknowledged({ operations = [] }: Evidence, { history }: RunEvidence): Operation | undefined {
+  const last = history[operations.at(-1) ?? -1];
+  return last?.type === 'ok' ? last : undefined;
 }
 
 function statedMoment({ atMember }: Rule, { data }: Evidence): number | undefined {
