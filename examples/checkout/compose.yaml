@@ -26,9 +26,11 @@ services:
       - |
         set -- --transaction-isolation=READ-COMMITTED --idle-transaction-timeout=3 --skip-name-resolve
         [ -n "$$DATA_DIR" ] || exec docker-entrypoint.sh mariadbd "$$@"
-        mkdir -p "$$DATA_DIR/$$MARIADB_DATABASE"
-        PATH=$$PATH:/usr/sbin exec mariadbd --no-defaults --datadir="$$DATA_DIR" --socket=socket --user="$$(id -un)" \
-          --skip-grant-tables --innodb-log-file-size=8M "$$@"
+        PATH=$$PATH:/usr/sbin
+        set -- --no-defaults --datadir="$$DATA_DIR" --user="$$(id -un)" --innodb-log-file-size=8M "$$@"
+        # InnoDB can't recover from a crash until it has flushed its new files, so a separate run creates them.
+        [ -d "$$DATA_DIR/shop" ] || echo 'CREATE DATABASE shop;' | mariadbd "$$@" --bootstrap
+        exec mariadbd "$$@" --socket=socket --skip-grant-tables
     expose: [3306]
   shipping:
     <<: *service
