@@ -1,10 +1,12 @@
 /** The process behind `start` and `run`. It does what the command does, with settings in place of flags. */
+
 import { openChannel, type Remote } from '../../core/util/channel.ts';
 import { flagOf, settingKeys, type UserConfig } from '../config/index.ts';
 import { refuseUnknownKeys } from '../config/sources.ts';
 import type { Performer } from '../journeys/messages.ts';
 import { registry } from '../registry.ts';
 import { type StartedSystem, startSystem, testsWorkload } from '../run/system/index.ts';
+import { claimStrayError } from '../stand-ins/stray-errors.ts';
 import type { Elsewhere, Launcher, RunReport } from '../system/messages.ts';
 import type { Arguments, Command, CommandContext } from './command.ts';
 import { testCommand } from './commands/test.ts';
@@ -111,6 +113,7 @@ function end(reason: Error, exitCode: number): void {
 process.on('disconnect', () => end(new Error('the process of the tests has ended'), 0));
 for (const name of ['SIGINT', 'SIGTERM', 'SIGHUP']) process.on(name, () => end(new Error(`interrupted by ${name}`), 1));
 process.on('uncaughtException', (error) => {
+  if (claimStrayError(error)) return;
   const { text, exitCode } = describeFailure(error, { verbose: true, runDirectory });
   terminal.stderr(text);
   end(error, exitCode);
