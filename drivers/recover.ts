@@ -50,8 +50,11 @@ const defaultGraceMs = 2_000;
 const harnessEndsMs = 30_000;
 /** More time than a guardian needs, unless a host or a container engine doesn't respond. */
 const guardianEndsMs = 60_000;
-/** How deep to look for runs: they are in `runs/<name>/<timestamp>/`, which may hold a control. */
-const runDepth = 3;
+/**
+ * How deep to look for runs: they are in `runs/<name>/<timestamp>/`, which may hold a control, or lanes with their
+ * copies.
+ */
+const runDepth = 6;
 
 export async function recoverRun(runDirectory: string, options: RecoverOptions = {}): Promise<Recovery> {
   const { graceMs = defaultGraceMs, kinds = [] } = options;

@@ -74,6 +74,8 @@ export interface CommandDescription {
   readonly name: string;
   /** Positionals as yargs writes them: `<required>`, `[optional]`. */
   readonly positionals: string;
+  /** The words after `--` are its argument `command`. */
+  readonly takesCommand?: true;
   /** One sentence. */
   readonly summary: string;
   readonly flags: readonly Flag[];

@@ -6,6 +6,7 @@ import type { Command, LightCommand } from './command.ts';
 
 export const commandLoaders: Readonly<Record<string, () => Promise<Command | LightCommand>>> = {
   test: async () => (await import('./commands/test.ts')).testCommand,
+  explore: async () => (await import('./commands/explore.ts')).exploreCommand,
   init: async () => (await import('./commands/init.ts')).initCommand,
   replay: async () => (await import('./commands/replay.ts')).replayCommand,
   shrink: async () => (await import('./commands/shrink.ts')).shrinkCommand,

@@ -20,6 +20,7 @@ import {
   type TargetEntry,
   targetFileIn,
 } from '../config/index.ts';
+import { type ReadSettings, readSettings } from '../config/sources.ts';
 import type { Registry } from '../run/index.ts';
 import { withDefinitions } from '../run/own-definitions.ts';
 import { defaultWorkloadOf } from '../run/prepare/index.ts';
@@ -61,6 +62,11 @@ export async function configOf(args: Arguments, context: RegistryContext): Promi
 /** Everything that a configuration can name, including what the user's own files define. */
 export async function registryFor(args: Arguments, context: RegistryContext): Promise<Registry> {
   return (await knownTo(await sourcesOf(args, context), context)).registry;
+}
+
+/** What flags, environment and file say, without defaults. */
+export async function settingsIn(args: Arguments, context: RegistryContext): Promise<ReadSettings['values']> {
+  return readSettings(await sourcesOf(args, context)).values;
 }
 
 async function sourcesOf(args: Arguments, context: RegistryContext): Promise<ConfigSources> {

@@ -29,10 +29,12 @@ export interface DispatchContext extends Pick<CommandContext, 'io' | 'environmen
 
 /** Resolves with the exit code. Rejects if the command fails. */
 export async function dispatch(
-  words: readonly string[],
+  line: readonly string[],
   { onCommand, runAgain, ...context }: DispatchContext,
 ): Promise<number> {
   const { io } = context;
+  // What follows is another program's, also its --help.
+  const words = line.includes('--') ? line.slice(0, line.indexOf('--')) : line;
   const [first = ''] = words;
   const isHelp = words.some((word) => word === '--help' || word === '-h') || first === 'help';
   if (!isHelp && (first === '--version' || first === '-v')) {
@@ -44,7 +46,7 @@ export async function dispatch(
   const { commands } = known;
   if (first === completionRequest) {
     const { complete } = await import('./completion.ts');
-    const suggestions = complete(words.slice(1), known);
+    const suggestions = complete(line.slice(1), known);
     io.stdout(suggestions.map((suggestion) => `${suggestion}\n`).join(''));
     return exitCodes.valid.code;
   }
@@ -57,8 +59,8 @@ export async function dispatch(
     return exitCodes.valid.code;
   }
   const { parsePlainArguments } = await import('./plain-arguments.ts');
-  const plain = parsePlainArguments(words, commands);
-  const { command: chosen, args } = plain ?? (await (await import('./parser.ts')).parseArguments(words, commands));
+  const plain = parsePlainArguments(line, commands);
+  const { command: chosen, args } = plain ?? (await (await import('./parser.ts')).parseArguments(line, commands));
   onCommand(chosen);
   const command = await commandLoaders[chosen.name]?.();
   if (command === undefined) throw new Error(`no command is called ${chosen.name}`);

@@ -1,4 +1,4 @@
-/** The process behind `start` and `run`. It does what the command does, with settings in place of flags. */
+/** The process behind `start`, `run` and `explore`. It does what the command does, with settings in place of flags. */
 
 import { openChannel, type Remote } from '../../core/util/channel.ts';
 import { flagOf, settingKeys, type UserConfig } from '../config/index.ts';
@@ -71,13 +71,16 @@ function explained<Result>(work: () => Promise<Result>): Promise<Result> {
 async function reportOf(
   command: Command,
   { reporter = ['html'], ...settings }: UserConfig,
+  flags: object = {},
 ): Promise<RunReport | Elsewhere> {
-  await command.run(flagsOf({ ...settings, reporter, json: true, repeat: 1 }), context);
+  await command.run({ ...flagsOf({ ...settings, reporter, json: true, repeat: 1 }), ...flags }, context);
   return elsewhere ?? (JSON.parse(printed) as RunReport);
 }
 
 const launcher: Launcher = {
   run: (settings) => explained(() => reportOf(testCommand, settings)),
+  explore: (settings, flags) =>
+    explained(async () => reportOf((await import('./commands/explore.ts')).exploreCommand, settings, flags)),
   start: (settings, again) =>
     explained(async () => {
       const own = { ...context, registry: { ...registry, workloads: [...registry.workloads, testsWorkload] } };

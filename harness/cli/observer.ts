@@ -12,7 +12,7 @@ const loadPhases = /(?:^| )(?:warm-up|clean-before|faults|clean-after)$/;
 
 export function createObserver(
   io: Pick<RunIo, 'stderr' | 'isTty' | 'colour'>,
-  { quiet, verbose, timeMs }: ObserverSettings,
+  { quiet, verbose, timeMs, describe }: ObserverSettings,
   nowNs: () => number,
 ): RunObserver {
   let counts = { ok: 0, fail: 0, info: 0 };
@@ -35,7 +35,12 @@ export function createObserver(
         loadBeganMs === undefined
           ? undefined
           : { elapsedMs: Math.min(timeMs, elapsedMs - loadBeganMs), totalMs: timeMs };
-      return { elapsedMs, ...counts, activeFaults: [...activeFaults], ...defined({ load, violations }) };
+      return {
+        elapsedMs,
+        ...counts,
+        activeFaults: [...activeFaults],
+        ...defined({ load, violations, parts: describe?.() }),
+      };
     },
   });
   return {

@@ -64,6 +64,11 @@ export async function parseArguments(
   commands: readonly CommandDescription[],
 ): Promise<ParsedCommand> {
   if (words.length === 0) throw noCommand();
+  const end = words.indexOf('--');
+  if (end !== -1 && commands.some(({ name, takesCommand }) => takesCommand && name === words[0])) {
+    const { command, args } = await parseArguments(words.slice(0, end), commands);
+    return { command, args: { ...args, command: words.slice(end + 1) } };
+  }
   refuseSwitchValues(words, commands);
   const chosen: ParsedCommand[] = [];
   const parser = createParser(commands, (parsed) => chosen.push(parsed));

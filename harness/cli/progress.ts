@@ -18,6 +18,8 @@ export interface ProgressSample {
   readonly load?: { readonly elapsedMs: number; readonly totalMs: number };
   /** Violations found so far. Absent if nothing looks for them before the end. */
   readonly violations?: number;
+  /** Shown in place of the operations and faults. */
+  readonly parts?: readonly string[];
 }
 
 export interface ProgressOptions {
@@ -90,7 +92,7 @@ function createDescriber({ sample }: ProgressOptions, colour: boolean): (phase: 
   const paint = painter(colour);
   let samples: { readonly elapsedMs: number; readonly completed: number }[] = [{ elapsedMs: 0, completed: 0 }];
   return (phase, width = Number.POSITIVE_INFINITY) => {
-    const { elapsedMs, ok, fail, info, activeFaults, load, violations } = sample();
+    const { elapsedMs, ok, fail, info, activeFaults, load, violations, parts: own } = sample();
     const completed = ok + fail + info;
     // The second run of `--control` counts from zero again.
     if (completed < (samples.at(-1)?.completed ?? 0)) samples = [];
@@ -102,8 +104,11 @@ function createDescriber({ sample }: ProgressOptions, colour: boolean): (phase: 
     const clock = load === undefined ? clockOf(elapsedMs) : `${clockOf(load.elapsedMs)} of ${clockOf(load.totalMs)}`;
     const found =
       violations === undefined ? [] : [violations === 0 ? 'no violation so far' : plural(violations, 'violation')];
-    const parts = [`${phase}  ${clock}`, `${perSecond} ops/s`, `${ok} ok  ${fail} fail  ${info} info`, ...found];
-    const faults = activeFaults.length === 0 ? '' : ` · faults: ${activeFaults.join(', ')}`;
+    const parts = [
+      `${phase}  ${clock}`,
+      ...(own ?? [`${perSecond} ops/s`, `${ok} ok  ${fail} fail  ${info} info`, ...found]),
+    ];
+    const faults = activeFaults.length === 0 || own ? '' : ` · faults: ${activeFaults.join(', ')}`;
     const body = parts.join(' · ');
     const shownBody = body.slice(0, width);
     const shownFaults = faults.slice(0, Math.max(0, width - body.length));

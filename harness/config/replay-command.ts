@@ -16,8 +16,12 @@ import type { SettingKey } from './settings.ts';
  * leaves out where the run is stored and how it is shown.
  */
 export function replayCommand(config: ResolvedConfig, known: readonly NemesisEntry[]): string {
+  return commandOf('test', partsOf(config, known));
+}
+
+export function partsOf(config: ResolvedConfig, known: readonly NemesisEntry[]): readonly Part[] {
   const majority = majorityOf(config.replicas);
-  const parts: readonly Part[] = [
+  return [
     ['target', unlessDefault(defaults.target, config.target)],
     ['use', config.use?.join(',')],
     ['workload', config.workload],
@@ -49,10 +53,13 @@ export function replayCommand(config: ResolvedConfig, known: readonly NemesisEnt
     ['nodeMemoryMb', unlessDefault(defaults.nodeMemoryMb, config.nodeMemoryMb)],
     ['nodeCpus', unlessDefault(defaults.nodeCpus, config.nodeCpus)],
   ];
+}
+
+export function commandOf(command: string, parts: readonly Part[]): string {
   const flags = parts
     .filter(([, value]) => value !== undefined)
     .map(([key, value]) => (value === true ? `--${flagOf(key)}` : `--${flagOf(key)} ${quoted(String(value))}`));
-  return ['npx harness test', ...flags].join(' ');
+  return [`npx harness ${command}`, ...flags].join(' ');
 }
 
 type Part = readonly [SettingKey, string | number | true | undefined];
@@ -98,6 +105,6 @@ function describeChoice({ name, options }: NemesisChoice, known: readonly Nemesi
 }
 
 /** Quotes a string for a POSIX shell, if it needs quotes. */
-function quoted(text: string): string {
+export function quoted(text: string): string {
   return /^[\w.,:=+/@%-]+$/.test(text) ? text : `'${text.replaceAll("'", `'\\''`)}'`;
 }

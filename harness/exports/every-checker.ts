@@ -6,6 +6,7 @@ import { bank } from '../../checkers/bank.ts';
 import type { Checker } from '../../checkers/checker.ts';
 import { counter } from '../../checkers/counter.ts';
 import { efficacy } from '../../checkers/efficacy.ts';
+import { endings } from '../../checkers/endings/index.ts';
 import { fencing } from '../../checkers/fencing/index.ts';
 import { leadership } from '../../checkers/fencing/leadership.ts';
 import { isolation } from '../../checkers/isolation/index.ts';
@@ -49,6 +50,7 @@ export const everyChecker: readonly Checker[] = [
   log,
   lock,
   journeys,
+  endings,
   assertions,
   recovery,
   logPattern,

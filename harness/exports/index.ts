@@ -60,9 +60,18 @@ export {
   standIn,
   type WebhookInit,
 } from '../stand-ins/definition.ts';
-export { run, start } from '../system/index.ts';
+export { explore, run, start } from '../system/index.ts';
 export type { RunReport } from '../system/messages.ts';
-export type { Fault, HeldRequest, Link, RunOptions, StartOptions, System, SystemUnderTest } from '../system/types.ts';
+export type {
+  ExploreOptions,
+  Fault,
+  HeldRequest,
+  Link,
+  RunOptions,
+  StartOptions,
+  System,
+  SystemUnderTest,
+} from '../system/types.ts';
 export { type ComposeOptions, compose } from '../targets/compose/index.ts';
 export type { Rows } from '../targets/orders/records.ts';
 export type { LastOutcome, NextContext, OperationRules, WorkloadDefinition } from '../workloads/define.ts';

@@ -1,18 +1,24 @@
 /** `seamproof/vitest`: Vitest's own `test`, with a started system. Released names must not change. */
+
 import path from 'node:path';
 import { test as base, type TestAPI, type TestContext, vi } from 'vitest';
 import { deferred } from '../../core/util/deferred.ts';
+import type { Journey } from '../journeys/definition.ts';
 import { type Connection, connect } from '../system/connection.ts';
+import { explore } from '../system/index.ts';
 import { throwIfWrong } from '../system/problem.ts';
 import { settingsToStart } from '../system/settings.ts';
-import type { StartOptions, SystemUnderTest } from '../system/types.ts';
+import type { ExploreOptions, StartOptions, SystemUnderTest } from '../system/types.ts';
 
 export interface VitestOptions extends StartOptions {
   /** For the tests and hooks of this file that have none of their own, in milliseconds. Default: three minutes. */
   readonly timeout?: number;
 }
 
-export type SeamproofTest<Target> = TestAPI<{ system: SystemUnderTest<Target> }>;
+export type SeamproofTest<Target> = TestAPI<{ system: SystemUnderTest<Target> }> & {
+  /** A test that explores a command, or a journey that the target's file exports, on a system of its own. */
+  explore(journey: Journey | string | readonly string[], options?: Omit<ExploreOptions, 'target' | 'command'>): void;
+};
 
 interface Fixtures<Target> {
   /** Starts the system when it is first called. */
@@ -29,7 +35,7 @@ export function seamproof<Target = unknown>(
   // Vitest's 5 s would be over before a database has started, or a failed check has had its horizon.
   vi.setConfig({ testTimeout: timeout, hookTimeout: timeout });
   let lastTurn = Promise.resolve();
-  return base.extend<Fixtures<Target>>({
+  const test = base.extend<Fixtures<Target>>({
     seamproofSystem: [
       // Vitest demands a pattern here, and reads the names in it.
       async ({ task: _task }, use) => {
@@ -62,7 +68,21 @@ export function seamproof<Target = unknown>(
         turn.resolve();
       }
     },
-  }) as unknown as SeamproofTest<Target>;
+  });
+  const exploring: SeamproofTest<Target>['explore'] = (journey, more = {}) => {
+    const name = typeof journey === 'string' ? journey : 'name' in journey ? journey.name : undefined;
+    const patterns = [more.only ?? ''].flat();
+    const only = patterns.map((pattern) => (pattern.startsWith(`${name}:`) ? pattern : `${name}: *${pattern}`));
+    const what = name === undefined ? { command: journey as readonly string[] } : { only };
+    // Its length is limited by its trials, or by its budget.
+    base(`explores ${patterns.join(', ') || (name ?? what.command?.join(' '))}`, { timeout: 0 }, async (context) => {
+      const { verdict, summary, exitCode, runDirectory } = await explore({ ...settings, ...more, ...what });
+      if (exitCode === 0) return;
+      await attach(path.join(runDirectory, 'report.html'), context);
+      throwIfWrong({ problem: { verdict: verdict === 'invalid' ? verdict : 'unknown', text: summary } });
+    });
+  };
+  return Object.assign(test, { explore: exploring }) as unknown as SeamproofTest<Target>;
 }
 
 /** Vitest takes annotations only from a test that runs, but only a test that has ended knows that it has failed. */

@@ -106,6 +106,8 @@ export interface Performer {
   /** The first call. */
   enter(surroundings: Surroundings): void;
   run(handle: string, key: string): Promise<Pick<JourneyRecord, 'thrown' | 'words'>>;
+  /** By their names. */
+  idsOf(key: string): ReadonlyMap<string, string>;
   attempt(step: number): Promise<Attempted>;
   abortAttempt(step: number): void;
   /** What has happened since the last call. */

@@ -17,6 +17,8 @@ export interface ObserverSettings {
   readonly verbose: boolean;
   /** How long the load lasts. */
   readonly timeMs: number;
+  /** The parts of the progress line, for a run that has no load to count. */
+  readonly describe?: () => readonly string[];
 }
 
 export interface RunIo {

@@ -1,9 +1,11 @@
 /** The harness as functions, for any test runner. Every target imports this file, so it loads the rest when asked. */
+
 import path from 'node:path';
-import type { RunReport } from './messages.ts';
+import type { Harness } from './launch.ts';
+import type { Elsewhere, RunReport } from './messages.ts';
 import { throwIfWrong } from './problem.ts';
 import { settingsOf, settingsToStart } from './settings.ts';
-import type { RunOptions, StartOptions, System } from './types.ts';
+import { type ExploreOptions, notForExplore, type RunOptions, type StartOptions, type System } from './types.ts';
 
 /** Starts a target, and resolves once it is ready and set up. A relative path begins at the working directory. */
 export async function start<Target = unknown>(
@@ -24,8 +26,30 @@ export async function start<Target = unknown>(
 /** `harness test`, with the keys of `harness.config.ts`. Resolves whatever the verdict is; rejects if there is none. */
 export async function run(options: RunOptions = {}): Promise<RunReport> {
   const settings = settingsOf('run', options);
+  return await reportOf((harness) => harness('run', settings));
+}
+
+/** `harness explore`. Resolves like `run`. */
+export async function explore(options: ExploreOptions = {}): Promise<RunReport> {
+  const { command, budget, only, skip, lanes, shard, ageing, allowWrites, acceptFile, ...rest } = options;
+  const flags = {
+    command,
+    budget,
+    only,
+    skip,
+    lanes,
+    shard,
+    ageing,
+    'allow-writes': allowWrites,
+    'accept-file': acceptFile,
+  };
+  const settings = settingsOf('explore', rest, notForExplore);
+  return await reportOf((harness) => harness('explore', settings, flags));
+}
+
+async function reportOf(begin: (harness: Harness) => Promise<RunReport | Elsewhere>): Promise<RunReport> {
   const { launch } = await import('./launch.ts');
-  const { result, close } = await launch<RunReport>((harness) => harness('run', settings));
+  const { result, close } = await launch<RunReport>(begin);
   await close();
   return result;
 }

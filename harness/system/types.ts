@@ -43,6 +43,28 @@ export const ofLoad = [
 /** Settings that only the command has. */
 export const ofCommand = ['repeat', 'keepGoing', 'json'] as const;
 
+/** Settings that mean nothing to an exploration. */
+export const notForExplore = [
+  ...ofLoad.filter((key) => key !== 'failFast' && key !== 'allowUnknown'),
+  'seed',
+  'repeat',
+  'keepGoing',
+] as const;
+
+/** The flags of `harness explore`. */
+export interface ExploreOptions extends Omit<RunOptions, (typeof notForExplore)[number]> {
+  /** A program and its arguments, as the journey. */
+  readonly command?: readonly string[];
+  readonly budget?: Duration;
+  readonly only?: string | readonly string[];
+  readonly skip?: string | readonly string[];
+  readonly lanes?: number;
+  readonly shard?: `${number}/${number}`;
+  readonly ageing?: boolean;
+  readonly allowWrites?: boolean;
+  readonly acceptFile?: string;
+}
+
 export type RunOptions = Omit<UserConfig, 'target' | (typeof ofCommand)[number]> & { readonly target?: string | URL };
 export type StartOptions = Omit<RunOptions, 'target' | (typeof ofLoad)[number]>;
 

@@ -26,6 +26,7 @@ export function occurrencesOf({ from, to, name, nth = 1, times = 1 }: NamedReque
     matches: (request, isAfter) =>
       name === undefined || (isAfter && effects.matches(request)) || (isNamed(request) && !isChatter(request)),
     counts: (request, seen) => request.protocol === 'http1' || effects.counts(request, seen),
+    ...(name === undefined && { unread: 'bytes' }),
     nth,
     times: times === 'all' ? Number.POSITIVE_INFINITY : times,
   };

@@ -78,7 +78,7 @@ export function mechanismOf(failure: Failure, { healed, callerHasLeft }: Moments
     }
     case 'crash-point': {
       const crash = prepareCrash(failure);
-      const moment = failure.when === 'before' ? { before: () => crash.request } : { after: crash.response };
+      const moment = failure.when === 'before' ? { before: crash.request } : { after: crash.response };
       return { label: crashLabel, crash, ...moment };
     }
   }

@@ -11,7 +11,7 @@ import { linkNameOf } from '../select-links.ts';
 import { waitFor } from '../wait.ts';
 import { type Failure, type Mechanism, mechanismOf } from './failures.ts';
 
-export { type Failure, failureSchema } from './failures.ts';
+export type { Failure } from './failures.ts';
 
 /** Which requests a failure hits. */
 export interface Occurrences {
@@ -22,6 +22,8 @@ export interface Occurrences {
   matches(request: RequestView, isAfter: boolean): boolean;
   /** For a failure after the response: was that an occurrence? */
   counts(request: RequestView, seen: SeenResponse | undefined): boolean;
+  /** What counts where no requests can be found. Absent: nothing. */
+  readonly unread?: 'bytes' | 'turns';
   /** The first occurrence that is hit, from 1, and how many are. */
   readonly nth: number;
   readonly times: number;
@@ -133,11 +135,13 @@ export class AimedFault {
       if (this.#passed.size < listedMax && purpose !== 'setup')
         this.#passed.add(`${name ?? method}${why && ` (${why})`}`);
     };
-    const decideBytes: FaultRule['decideBytes'] = (edge) =>
-      isArmed(edge) && !isSuspended() && takes(edge) ? { does: 'reset' } : undefined;
+    const takesUnread = (edge: EdgeName): boolean => isArmed(edge) && !isSuspended() && takes(edge);
+    const how = 'how' in failure && failure.how === 'close' ? 'close' : 'reset';
+    const decideBytes: FaultRule['decideBytes'] = (edge) => (takesUnread(edge) ? { does: 'reset' } : undefined);
     return {
       id,
-      ...(failure.name === 'link-down' ? { decideBytes } : {}),
+      ...(occurrences.unread === 'bytes' && { decideBytes }),
+      ...(occurrences.unread === 'turns' && { decideTurn: (edge) => (takesUnread(edge) ? { how } : undefined) }),
       passedOver: (edge, spoken) => void (occurrences.covers(edge) && this.#passed.add(`bytes in ${spoken}`)),
       decide: (request) => {
         const { edge } = request;

@@ -70,7 +70,7 @@ async function inject(fault: PlannedFault, context: NemesisContext, signal: Abor
       // The clients of the harness are no nodes.
       if (!isWaiting || !context.target.nodes.includes(nodeOf(request))) return undefined;
       if (when === 'before')
-        return aim.matches(request) && !aim.isChatter(request) && isTheOne(request) ? before : undefined;
+        return aim.matches(request) && !aim.isChatter(request) && isTheOne(request) ? before(request) : undefined;
       return effects.matches(request)
         ? { label, does: 'lose-response', choose: (seen) => after(request, seen) }
         : undefined;

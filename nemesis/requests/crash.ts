@@ -9,7 +9,7 @@ export const crashLabel = 'crash-point';
 export interface Crash {
   nodeOf(request: RequestView): string;
   /** For a crash before the request arrives. */
-  readonly request: FaultAction;
+  request(request: RequestView): FaultAction;
   /** For a crash after its effect. */
   response(): Promise<Choice>;
   /** Resolves once the nodes run again. */
@@ -27,7 +27,12 @@ export function prepareCrash({ does, node, when }: Readonly<Record<'does' | 'nod
   const isLost = does === 'kill' && (isUnsent || when === 'after');
   return {
     nodeOf: ({ edge }) => (isCaller ? edge.from : edge.to),
-    request: { label: crashLabel, does: isLost ? 'silence' : 'hold', until },
+    // A delivery goes from the callee to the caller, and reaches nobody if either is killed.
+    request: ({ purpose }) => ({
+      label: crashLabel,
+      does: isLost || (does === 'kill' && purpose === 'delivery') ? 'silence' : 'hold',
+      until,
+    }),
     response: () => until.then(() => (isLost ? { how: 'reset' } : 'pass')),
     strike(nodes, durationMs, outage) {
       if (does === 'pause') return pauseNodes(nodes, durationMs, outage, stopped.resolve);

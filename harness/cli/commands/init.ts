@@ -9,10 +9,9 @@ import { exitCodes, isTargetFile, suggest, UsageError } from '../../config/index
 import { choose } from '../choose.ts';
 import type { LightCommand, LightContext } from '../command.ts';
 import type { Draft } from '../compose-draft.ts';
+import { composeFiles } from '../compose-files.ts';
 
 const defaultFile = 'target.ts';
-/** In the order in which compose prefers them. */
-const composeFiles = ['compose.yaml', 'compose.yml', 'docker-compose.yml', 'docker-compose.yaml'];
 
 interface Kind {
   /** In `examples/`. */

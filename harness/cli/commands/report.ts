@@ -11,8 +11,8 @@ import type { Command } from '../command.ts';
 
 export const reportCommand: Command = {
   name: 'report',
-  positionals: '<run>',
-  summary: 'Write the reports of a finished run again',
+  positionals: '<run..>',
+  summary: 'Write the reports of a finished run again, or merge the shards of an exploration',
   flags: [
     {
       name: 'reporter',
@@ -32,9 +32,12 @@ export const reportCommand: Command = {
   examples: [
     { line: 'harness report runs/latest --reporter html', explanation: 'write the HTML report of the newest run' },
   ],
-  run: async (args, { io, registry, loadCatalogue, workingDirectory }) => {
+  run: async (args, context) => {
+    const { io, registry, loadCatalogue, workingDirectory } = context;
     const reporters = resolveReporters(args, (await loadCatalogue()).reporters);
-    const directory = path.resolve(workingDirectory, String(args['run']));
+    const [directory = '', ...others] = [args['run']].flat().map((run) => path.resolve(workingDirectory, String(run)));
+    if (others.length > 0)
+      return (await import('../explore/lanes.ts')).mergeShards([directory, ...others], { reporters }, context);
     const { report } = await (isCutOff(directory) ? judgeCutOff(directory, registry) : readRun(directory, registry));
     const { runDirectory } = report.run;
     const failures = await runReporters(registry.reporters, reporters, report, {

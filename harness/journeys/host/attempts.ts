@@ -18,7 +18,7 @@ export interface Trying {
 /** The signal of an attempt aborts after `deadlineMs`. The attempt need not heed it. */
 export function keepTrying(
   attempt: (signal: AbortSignal) => Promise<Attempted>,
-  { retryMs, deadlineMs }: { readonly retryMs: number; readonly deadlineMs: number },
+  { retryMs, deadlineMs, onNoAnswer }: { retryMs: number; deadlineMs: number; onNoAnswer?: (() => void) | undefined },
 ): Trying {
   let until = performance.now() + retryMs;
   let abandon: ((message: string) => void) | undefined;
@@ -39,6 +39,7 @@ export function keepTrying(
       const last = await once();
       const { outcome, error, response } = last;
       if (error === undefined) return { ...last, attempts };
+      if (outcome === 'no answer') onNoAnswer?.();
       const askedMs = Number(response && headerOf(response, 'retry-after')) * 1000 || 0;
       const waitMs = Math.max(askedMs, Math.min(backOffMs.max, backOffMs.first * 2 ** (attempts - 1)));
       const goesOn = (outcome === 'no answer' || error.code === 'overloaded') && performance.now() + waitMs < until;

@@ -1,8 +1,10 @@
 /** One attempt of `t.fetch`: a request with its cookies and redirects, and what its end says of its effect. */
+
 import { brotliDecompressSync, unzipSync } from 'node:zlib';
 import { Cookie, CookieJar } from 'tough-cookie';
 import { Agent, type Dispatcher } from 'undici';
 import { messageOf } from '../../../core/util/message-of.ts';
+import { masked } from '../../../proxy/index.ts';
 import type { Attempted, HttpRequest, HttpResponse } from '../messages.ts';
 
 /** One customer's browser. */
@@ -135,4 +137,13 @@ function judged(response: HttpResponse, mayRefuse: boolean): Attempted {
     return { outcome: 'refused', error: { code: status === 429 ? 'overloaded' : 'refused', message }, response };
   const code = status >= 500 ? 'server-error' : status === 408 ? 'timeout' : 'indeterminate';
   return { outcome: 'no answer', error: { code, message }, response };
+}
+
+const outcomeField = /"(state|status|ok|success|result|errors?)"\s*:\s*(?:"([^"\d]{1,30})"|(true|false|\[\s*[{"]))/g;
+
+/** A service may report a failure with 200: in the body, or by the page to which it redirects. */
+export function saidBy({ body, url, redirected }: HttpResponse): string {
+  const fields = [...Buffer.from(body.subarray(0, 4096)).toString().matchAll(outcomeField)].slice(0, 3);
+  const page = redirected ? [masked(new URL(url).pathname, '/').text] : [];
+  return [...page, ...fields.map(([, name, text, word]) => `${name}=${text ?? word}`)].join(' ');
 }

@@ -30,6 +30,10 @@ export interface Manner {
   readonly isUnderLoad?: boolean;
   /** Is awaited at the end of `withoutFaults`, for the work that follows a response. */
   readonly afterSpared?: () => Promise<unknown>;
+  /** `false`: the customer gives up at the first attempt without an answer. */
+  readonly retries?: boolean;
+  beforeStep?(name: string): Promise<void>;
+  onNoAnswer?(): void;
 }
 
 /** The proxies find the journey of a request by its ids, and not every step has one. */
@@ -71,6 +75,7 @@ export class JourneyHost implements Host {
       record,
       beganAt: now(),
       steps: [],
+      said: new Map(),
       open: new Map(),
       position,
       spared: 0,
@@ -181,21 +186,25 @@ export class JourneyHost implements Host {
     };
   }
 
-  #take(
+  async #take(
     journey: Performance,
     order: StepOrder,
     names: Parameters<RecordStep>[1],
     attempt: Attempt,
   ): Promise<Attempted> {
-    const { step, retryMs } = order;
+    const { retries = true, beforeStep, onNoAnswer } = this.#running.get(journey) ?? {};
+    if (beforeStep !== undefined) await beforeStep(names.name);
+    const { step } = order;
+    const retryMs = retries || journey.spared > 0 ? order.retryMs : 0;
     let giveUp = (_reason: string): void => undefined;
     const result = this.#recordStep(journey, names, () => {
-      const trying = keepTrying(attempt, { retryMs, deadlineMs: this.#options.deadlineMs });
+      const trying = keepTrying(attempt, { retryMs, deadlineMs: this.#options.deadlineMs, onNoAnswer });
       giveUp = trying.giveUp;
       return trying.result;
     }).finally(() => journey.open.delete(step));
     journey.retryMs = Math.max(journey.retryMs, retryMs);
     journey.open.set(step, { result, giveUp });
+    if ((await result).outcome === 'no answer' && order.retryMs > 0) journey.mayRetry = true;
     return result;
   }
 }

@@ -7,7 +7,7 @@ import { messageOf } from '../../../core/util/message-of.ts';
 import type { StepOutcome } from '../definition.ts';
 import type { JourneyOutline } from '../messages.ts';
 import type { Attempts, Trying } from './attempts.ts';
-import type { Session } from './http.ts';
+import { type Session, saidBy } from './http.ts';
 
 export interface Performance extends Session {
   readonly outline: JourneyOutline;
@@ -15,6 +15,10 @@ export interface Performance extends Session {
   readonly beganAt: number;
   /** In the order in which they began. */
   readonly steps: StepOutcome[];
+  /** By position in `steps`: see `saidBy`. Only while it is alone. */
+  readonly said: Map<number, string>;
+  /** A step that may be repeated has ended without an answer. */
+  mayRetry?: true;
   /** By their numbers. */
   readonly open: Map<number, Trying>;
   /** Which of the nodes that clients call it talks to. It moves on when that one refuses connections. */
@@ -35,7 +39,7 @@ export type RecordStep = (
 export function stepRecorder(recorder: Pick<Recorder, 'append'>): RecordStep {
   const free: number[] = [];
   let processes = 0;
-  return async ({ record: { key }, steps }, { name, f }, begin) => {
+  return async ({ record: { key, alone }, steps, said }, { name, f }, begin) => {
     const process = free.pop() ?? processes++;
     const at = steps.push({ name, outcome: 'no answer', attempts: 1 }) - 1;
     recorder.append({ process, type: 'invoke', f, key, value: null });
@@ -50,6 +54,7 @@ export function stepRecorder(recorder: Pick<Recorder, 'append'>): RecordStep {
     recorder.append({ process, type, f, key, value, ...defined({ error }) });
     if (type !== 'info') free.push(process);
     steps[at] = { name, outcome, ...value };
+    if (alone !== undefined && response !== undefined) said.set(at, saidBy(response));
     return ended;
   };
 }

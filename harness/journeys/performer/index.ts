@@ -84,6 +84,7 @@ export function createPerformer(host: Remote<Host>, journeys: ReadonlyMap<string
       attribution = new Attribution(given.idPrefix);
     },
     learn: (calls, messages) => attribution.learn(calls, messages),
+    idsOf: (key) => performances.get(key)?.ids ?? new Map(),
     resultOf: (key) => performances.get(key)?.result,
 
     async run(handle, key) {

@@ -1,4 +1,5 @@
 /** Tells an assertion that failed from any other error of the user's code. */
+import type { AssertionError } from 'node:assert';
 import { stripVTControlCharacters } from 'node:util';
 import type { CheckOutcome } from '../../../core/evidence/journeys.ts';
 import { messageOf } from '../../../core/util/message-of.ts';
@@ -9,9 +10,11 @@ const foreignFrame = /node:internal|node_modules|[/\\]dist[/\\](?:chunks|harness
 
 /** By name, since node:assert, Chai and Vitest each have a class of their own. */
 export function outcomeOf(error: unknown): Exclude<CheckOutcome, { is: 'held' }> {
-  const { name, stack } = Object(error) as Partial<Error>;
+  const { name, stack, generatedMessage } = Object(error) as Partial<AssertionError>;
+  // node:assert appends its own comparison to the user's message.
+  const said = generatedMessage === false ? messageOf(error).replace(/\n(?:\n|\S*\+ actual).*/s, '') : messageOf(error);
   const is = name === 'AssertionError' ? 'failed' : 'error';
-  const text = stripVTControlCharacters(messageOf(error))
+  const text = stripVTControlCharacters(said)
     .trim()
     .replace(/\s*\n\s*/g, ' ');
   const frames = String(stack)

@@ -3,7 +3,9 @@
  * or unacknowledged delivery, and every poller has come round empty since. Quiet is not done: a timer may still fire.
  * So only the *horizon*, a time without any change, shows that something will never happen.
  */
+
 import type { TrafficRecord } from '../../../core/evidence/index.ts';
+import { clients } from '../../../nemesis/index.ts';
 import type { ProxyPlane } from '../../../proxy/index.ts';
 import { Background, edgeOf, isChange, requestName, type SeenRequest } from './background.ts';
 import { Unfinished } from './unfinished.ts';
@@ -84,25 +86,28 @@ export class Activity {
   }
 
   /** Resolves with `undefined` once the system is quiet, or with what keeps it busy after `limitMs`. */
-  async untilQuiet(limitMs: number, signal: AbortSignal): Promise<string | undefined> {
+  async untilQuiet(limitMs: number, signal: AbortSignal, { clientsMayWait = false } = {}): Promise<string | undefined> {
     const { now, sleep, pendingWork } = this.#options;
     const until = now() + limitMs * 1e6;
     for (;;) {
-      const seen = this.#busyWith();
-      const busy = seen ?? (await pendingWork()) ?? this.#busyWith();
+      const seen = this.#busyWith(clientsMayWait);
+      const busy = seen ?? (await pendingWork()) ?? this.#busyWith(clientsMayWait);
       if (busy === undefined || signal.aborted || now() >= until) return busy;
       await sleep(seen === undefined ? pendingPollMs : pollMs);
     }
   }
 
-  #busyWith(): string | undefined {
+  #busyWith(clientsMayWait: boolean): string | undefined {
     const { plane, horizonMs } = this.#options;
     const [now, patienceNs] = [this.#options.now(), horizonMs * 1e6];
     const awaitsPoller = this.background.awaitsPoller(this.#workAt, now);
     // The size of a response doesn't tell whether a poll has found work. What follows it does.
     if (!awaitsPoller && this.#polledAt < this.#workAt) this.#polledAt = now;
     if (awaitsPoller || now - this.#polledAt < calmNs) return this.ongoing;
-    const open = plane.inFlight().find((one) => now - one.receivedAt < patienceNs && !this.background.mayInclude(one));
+    const open = plane
+      .inFlight()
+      .filter(({ edge }) => !clientsMayWait || edge.from !== clients)
+      .find((one) => now - one.receivedAt < patienceNs && !this.background.mayInclude(one));
     return open === undefined ? this.#unfinished.first(now, patienceNs) : `${describe(open)} has no response yet`;
   }
 

@@ -70,7 +70,7 @@ export function leaveOpen(checks: readonly Check[], reason: string): void {
   }
 }
 
-async function askAll({ clock }: Setting, stage: Stage, checks: readonly Check[]): Promise<void> {
+export async function askAll({ clock }: Setting, stage: Stage, checks: readonly Check[]): Promise<void> {
   const askedAt = clock.now();
   await stage.inform().catch(() => undefined);
   let hung = 0;

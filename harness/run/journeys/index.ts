@@ -1,7 +1,9 @@
 /** A run whose workload is journeys: each once without faults, then many under faults, then all checks. */
+
 import type { Recorder } from '../../../core/history/index.ts';
 import { maxOf } from '../../../core/util/extremes.ts';
 import { longestDurationMs } from '../../config/duration.ts';
+import type { StepOutcome } from '../../journeys/definition.ts';
 import type { Performance } from '../../journeys/host/performance.ts';
 import type { JourneyOutline } from '../../journeys/messages.ts';
 import type { Deployment } from '../deploy/index.ts';
@@ -73,14 +75,14 @@ async function dryRun(
   return (await hold(totalsOf(outlines))) ? stage.standIns.mistakes[0] : "`checkAll` doesn't hold without faults";
 }
 
-export function problemWithoutFaults({ recorder }: Run, { record, steps }: Performance): string | undefined {
+/** A journey may expect a refusal, but not that a route for writes is missing. Its check would hold for that reason. */
+export const isBrokenStep = ({ name, outcome, status }: StepOutcome): boolean =>
+  outcome === 'no answer' || status === 405 || (status === 404 && /^POST (?!.*:id)/.test(name));
+
+function problemWithoutFaults({ recorder }: Run, { record, steps }: Performance): string | undefined {
   if (record.thrown !== undefined) return `${record.name} fails without faults`;
   if (steps.length === 0) return `${record.name} has no steps; use t.fetch, or put other calls in t.step`;
-  // A journey may expect a refusal, but not that a route for writes is missing. Its check would hold for that reason.
-  const wrong = steps.find(
-    ({ name, outcome, status }) =>
-      outcome === 'no answer' || status === 405 || (status === 404 && /^POST (?!.*:id)/.test(name)),
-  );
+  const wrong = steps.find(isBrokenStep);
   if (wrong === undefined) return undefined;
   const error = recorder.operations.findLast(
     (one) => one.key === record.key && one.error && one.f.endsWith(wrong.name),

@@ -37,7 +37,7 @@ const pendingWorkTimeoutMs = 20_000;
 /** A performer that took longer for one batch would look blocked. */
 const batchSize = 2000;
 
-export function statedHorizonMs({ config, target }: Run): number | undefined {
+export function statedHorizonMs({ config, target }: Pick<Run, 'config' | 'target'>): number | undefined {
   return config.horizonMs ?? parseDurationMs(target.horizon ?? '');
 }
 

@@ -9,7 +9,7 @@ import type { RunIo } from '../io.ts';
 import type { Run } from '../run.ts';
 import { saveRun } from '../stored/saved-run.ts';
 import type { Judgement } from './index.ts';
-import { identify, summarize } from './summary.ts';
+import { type Identity, identify, summarize } from './summary.ts';
 
 export interface RunResult {
   readonly exitCode: number;
@@ -18,10 +18,19 @@ export interface RunResult {
 }
 
 export async function report(run: Run, evidence: RunEvidence, judgement: Judgement, io: RunIo): Promise<RunResult> {
-  const { config, registry, directory: runDirectory, observer, seen } = run;
   const input: ReportInput = { verdict: judgement.verdict, evidence, run: summarize(run, judgement) };
+  run.observer.stop();
+  return writeReports(run, input, io, run.seen.leftovers);
+}
+
+export async function writeReports(
+  run: Identity,
+  input: ReportInput,
+  io: RunIo,
+  leftovers: readonly string[],
+): Promise<RunResult> {
+  const { config, registry, directory: runDirectory } = run;
   await saveRun({ config, report: input });
-  observer.stop();
   const { colour, stdout, stderr } = io;
   const summary: ReporterEntry = {
     name: 'summary',
@@ -38,12 +47,16 @@ export async function report(run: Run, evidence: RunEvidence, judgement: Judgeme
     reporters: config.reporters,
     runsDirectory: path.resolve(config.runsDirectory),
   });
-  for (const leftover of seen.leftovers) stderr(`not cleaned up: ${leftover}; try \`harness recover\`\n`);
-  return { exitCode: judgement.exitCode, runDirectory, report: input };
+  for (const leftover of leftovers) stderr(`not cleaned up: ${leftover}; try \`harness recover\`\n`);
+  return { exitCode: input.run.exitCode, runDirectory, report: input };
 }
 
 /** Tells CI systems why a run has no verdict. The command prints the error itself. */
-export async function reportError(run: Run, thrown: unknown, { colour, stdout, stderr }: RunIo): Promise<void> {
+export async function reportError(
+  run: Identity & Pick<Run, 'observer'>,
+  thrown: unknown,
+  { colour, stdout, stderr }: RunIo,
+): Promise<void> {
   const { config, registry, directory: runDirectory, observer } = run;
   const advice = thrown instanceof InfrastructureError && thrown.advice !== undefined ? `\nTry: ${thrown.advice}` : '';
   observer.stop();

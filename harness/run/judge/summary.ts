@@ -22,6 +22,8 @@ export function summarize(run: Run, { thresholds, exitCode }: Judgement): RunSum
   };
 }
 
+export type Identity = Pick<Run, 'config' | 'registry' | 'clock' | 'directory' | 'again'>;
+
 /** The part of the summary that a run without a verdict has too. */
 export function identify({
   config,
@@ -29,7 +31,7 @@ export function identify({
   clock,
   directory,
   again,
-}: Run): Omit<RunSummary, 'stats' | 'thresholds' | 'remarks' | 'exitCode'> {
+}: Identity): Omit<RunSummary, 'stats' | 'thresholds' | 'remarks' | 'exitCode'> {
   return {
     name: config.name,
     startedAtIso: clock.startedAtIso,

@@ -26,6 +26,9 @@ export const runFiles = {
   faults: 'faults.json',
   ledger: 'ledger.json',
   journeys: 'journeys.json',
+  /** Of `harness explore`. The second is written line by line. */
+  exploration: 'exploration.json',
+  trials: 'trials.jsonl',
   verdict: 'verdict.json',
   /** The structured log lines of the nodes, as the target parsed them. */
   events: 'events.jsonl',

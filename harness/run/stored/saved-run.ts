@@ -17,7 +17,6 @@ import type {
   TrafficRecord,
 } from '../../../core/evidence/index.ts';
 import { requestKinds } from '../../../core/evidence/index.ts';
-import type { JourneysEvidence } from '../../../core/evidence/journeys.ts';
 import { nodesByName } from '../../../core/evidence/nodes-by-name.ts';
 import { type RunVerdict, readHistory, readJsonLines } from '../../../core/history/index.ts';
 import { defined } from '../../../core/util/defined.ts';
@@ -91,7 +90,8 @@ export async function saveRun({ config, report }: FinishedRun): Promise<void> {
   // Indentation would double the size of a large final state.
   if (evidence.ledger !== undefined)
     await writeFile(file(runFiles.ledger), asJson(evidence.ledger, isLongRun(config) ? 0 : 2));
-  if (evidence.journeys !== undefined) await writeFile(file(runFiles.journeys), asJson(evidence.journeys, 0));
+  for (const part of ['journeys', 'exploration'] as const)
+    if (evidence[part] !== undefined) await writeFile(file(runFiles[part]), asJson(evidence[part], 0));
   await writeFile(file(runFiles.events), evidence.logs.map((record) => `${JSON.stringify(record)}\n`).join(''));
   // Must be written last: this file marks the run as finished.
   await writeFile(
@@ -122,9 +122,8 @@ export async function readRun(
     const signals = await readStoredSignals(directory);
     const lines = async <T>(name: string) =>
       existsSync(file(name)) ? (await readJsonLines(file(name), (value) => value as T)).values : [];
-    const ledger = existsSync(file(runFiles.ledger))
-      ? { ledger: (await readJson(file(runFiles.ledger))) as object }
-      : {};
+    const optional = async (part: 'ledger' | 'journeys' | 'exploration'): Promise<object> =>
+      existsSync(file(runFiles[part])) ? { [part]: await readJson(file(runFiles[part])) } : {};
     return {
       config,
       report: {
@@ -138,10 +137,9 @@ export async function readRun(
           signals,
           logs: await lines<LogRecord>(runFiles.events),
           faults: (await readJson(file(runFiles.faults))) as readonly FaultRecord[],
-          ...ledger,
-          ...(existsSync(file(runFiles.journeys))
-            ? { journeys: (await readJson(file(runFiles.journeys))) as JourneysEvidence }
-            : {}),
+          ...(await optional('ledger')),
+          ...(await optional('journeys')),
+          ...(await optional('exploration')),
           ...(controlBug === undefined
             ? {}
             : { control: await readControl(file(runFiles.control), controlBug, registry) }),
@@ -188,6 +186,14 @@ export async function readRunSetup(
 ): Promise<RunSetup> {
   const directory = await finishedRunDirectory(given);
   const file = (name: string) => path.join(directory, name);
+  if (existsSync(file(runFiles.exploration))) {
+    const advice = 'the command that its report shows for each ending';
+    throw new UsageError({
+      code: 'run-unreadable',
+      happened: `${given} is an exploration, which has no schedule`,
+      advice,
+    });
+  }
   return unlessUnreadable(directory, async () => {
     const stored = runHeader.parse(await readJson(file(runFiles.run)));
     const config = locatedConfig({ ...stored, config: { ...stored.config, ...instead } }, directory);

@@ -1,0 +1,68 @@
+/**
+ * Endings: the verdict of an exploration. It is valid only if every required trial was made, reached its seam, and had
+ * an ending that was expected or accepted.
+ */
+import { breaksPromise, type Ending, type Exploration, verdictOfEnding } from '../../core/evidence/exploration.ts';
+import type { RunEvidence } from '../../core/evidence/index.ts';
+import type { CheckResult, Evidence } from '../../core/history/index.ts';
+import { counted } from '../../core/util/counted.ts';
+import type { Checker } from '../checker.ts';
+import { collectFindings, groupBy, invalidResult, resultMaker } from '../evidence/index.ts';
+
+const question = "Did each effect of a journey happen once, or not at all and the customer wasn't told otherwise?";
+const clauses = ['doubled', 'lost', 'stuck', 'check', 'rejected'] as const;
+type Clause = (typeof clauses)[number];
+
+export const endings: Checker = {
+  name: 'endings',
+  question,
+  clauses,
+  applies: ({ exploration }) => exploration !== undefined,
+  check: checkEndings,
+};
+
+function checkEndings({ exploration }: RunEvidence): CheckResult {
+  if (exploration === undefined) return resultMaker(question, { trials: 0 })('unknown', 'Nothing was explored.');
+  const { trials, journeys, shards } = exploration;
+  const made = trials.filter(({ status }) => status === 'made').length;
+  const examined = {
+    seams: journeys.flatMap(({ seams }) => seams).length,
+    trials: made,
+    endings: exploration.endings.length,
+  };
+  const findings = collectFindings<Clause>();
+  const open: Evidence[] = [];
+  for (const ending of exploration.endings) {
+    const found = { summary: sentenceOf(ending, exploration), data: { ending: ending.id, repeat: ending.command } };
+    const verdict = verdictOfEnding(ending);
+    if (verdict === 'invalid') findings.violation(breaksPromise(ending) ? (ending.kind as Clause) : 'rejected', found);
+    else if (verdict === 'unknown') open.push({ ...found, kind: 'context' });
+  }
+  if (findings.total > 0) return invalidResult(question, findings, examined, open);
+  const result = resultMaker(question, examined, open);
+  const undone = groupBy(
+    trials.filter(({ isRequired, status }) => isRequired && status !== 'made'),
+    ({ status, why = '' }) => (status === 'skipped' ? `skipped: ${why}` : status),
+  );
+  const doubts = [
+    ...exploration.doubts,
+    ...(open.length > 0 ? [counted`${open.length} ending[s] [is|are] to review`] : []),
+    ...[...undone].map(([why, some]) => `${counted`${some.length} trial[s] [was|were]`} ${why}`),
+  ];
+  if (doubts.length > 0) return result('unknown', `${doubts.join('; ')}.`);
+  if (made === 0) return result('unknown', 'No trial was made.');
+  const leftOut = trials.filter(({ why }) => why?.startsWith('left out')).length;
+  const parts = [
+    counted`${made} trial[s] had only endings that were expected${examined.endings > 0 ? ' or accepted' : ''}`,
+    ...(leftOut > 0 ? [counted`${leftOut} [was|were] left out`] : []),
+    ...(shards !== undefined && shards.made.length < shards.of
+      ? [`this is shard ${shards.made.join(', ')} of ${shards.of}`]
+      : []),
+  ];
+  return result('valid', `${parts.join('; ')}.`);
+}
+
+function sentenceOf({ journey, trial, summary, retries }: Ending, { trials }: Exploration): string {
+  const causes = trials.find(({ name }) => name === trial)?.failures.map(({ inWords }) => inWords) ?? [];
+  return `${journey}: when ${[...causes, ...(retries ? ['the customer retries'] : [])].join(', and ')}, ${summary}.`;
+}

@@ -1,0 +1,158 @@
+/** `harness explore` tries every failure at every request of a journey, and judges by the runs without faults. */
+import { existsSync, readdirSync } from 'node:fs';
+import path from 'node:path';
+import { defaults, exitCodes, flagOf, UsageError } from '../../config/index.ts';
+import { usualAcceptFile } from '../../explore/endings/accept-file.ts';
+import { runExploration } from '../../run/explore/index.ts';
+import { runFiles } from '../../run/stored/files.ts';
+import { readRun } from '../../run/stored/saved-run.ts';
+import { notForExplore } from '../../system/types.ts';
+import type { Arguments, Command, CommandContext, Flag } from '../command.ts';
+import { settingFlags, settingsIn } from '../config-of.ts';
+import { exploreInLanes } from '../explore/lanes.ts';
+import { orderOf } from '../explore/order.ts';
+import { review } from '../explore/review.ts';
+import { exitCodeAfter } from '../interrupted-exit.ts';
+import { runInOwnNetworks } from '../own-networks.ts';
+
+const lanesMax = 32;
+const group = 'Trials';
+const own: readonly Flag[] = [
+  {
+    name: 'budget',
+    group,
+    kind: 'value',
+    placeholder: 'duration',
+    description: 'Begin trials for so long: the reduced single failures, the other single ones, then pairs',
+    defaultText: 'only the reduced ones',
+  },
+  {
+    name: 'only',
+    group,
+    kind: 'list',
+    placeholder: 'text',
+    description: 'Only trials with this in their name; * stands for any text. Can be given several times',
+  },
+  {
+    name: 'skip',
+    group,
+    kind: 'list',
+    placeholder: 'text',
+    description: 'No trials with this in their name, such as kill-broker',
+  },
+  { name: 'fail-fast', group, kind: 'switch', description: 'Begin no trial after the first confirmed finding' },
+  {
+    name: 'lanes',
+    group,
+    kind: 'value',
+    placeholder: 'count',
+    description: 'Whole copies of the system, side by side',
+    defaultText: '1',
+  },
+  {
+    name: 'shard',
+    group,
+    kind: 'value',
+    placeholder: 'n/count',
+    description: 'One part of the trials; `harness report` merges the runs of all parts',
+  },
+  {
+    name: 'resume',
+    group,
+    kind: 'value',
+    placeholder: 'run',
+    description: 'Go on with an exploration, without the trials that have held',
+  },
+  {
+    name: 'op-deadline',
+    group,
+    kind: 'value',
+    placeholder: 'duration',
+    description: 'How long a customer waits for one answer, or a command may take',
+    defaultText: '5; 15 for a command',
+  },
+  {
+    name: 'horizon',
+    group,
+    kind: 'value',
+    placeholder: 'duration',
+    description: "The system's longest timer: an ending must last so long to count",
+    defaultText: "the target's, or 25",
+  },
+  {
+    name: 'ageing',
+    group,
+    kind: 'switch',
+    description: 'Set timestamps back, so that recovery jobs come sooner; --no-ageing waits instead',
+    defaultText: 'on',
+  },
+  { name: 'allow-writes', group, kind: 'switch', description: 'Explore although the run did not start the databases' },
+  {
+    name: 'accept-file',
+    group,
+    kind: 'value',
+    placeholder: 'path',
+    description: 'The endings that are accepted, and the tables that are ignored',
+    defaultText: usualAcceptFile,
+  },
+  {
+    name: 'review',
+    group,
+    kind: 'switch',
+    description: 'Go through the open endings of the last exploration, and write the accept file',
+  },
+];
+const leftOut = [...notForExplore.map(flagOf), ...own.map(({ name }) => name)];
+
+export const exploreCommand: Command = {
+  name: 'explore',
+  positionals: '',
+  takesCommand: true,
+  summary: 'Try every failure at every request of a journey, and find effects that are doubled or lost',
+  flags: [...own, ...settingFlags.filter(({ name }) => !leftOut.includes(name))],
+  examples: [
+    { line: 'harness explore --target ./target.ts', explanation: 'explore the journeys of a target' },
+    { line: 'harness explore -- ./place-order.sh', explanation: 'beside a compose file: any command as the journey' },
+    {
+      line: 'harness explore --bug fresh-key-per-retry --fail-fast',
+      explanation: 'find a seeded bug of the reference pipeline',
+    },
+  ],
+  ownsNodes: true,
+  async run(args, context) {
+    const { io, registry } = context;
+    if (args['review'] === true) return reviewLast(args, context);
+    const lanes = Number(args['lanes'] ?? 1);
+    if (!Number.isInteger(lanes) || lanes < 1 || lanes > lanesMax)
+      throw new UsageError({
+        code: 'invalid-value',
+        happened: `--lanes is ${String(args['lanes'])}`,
+        expected: `1 to ${lanesMax}`,
+      });
+    const order = await orderOf(args, context);
+    if (lanes > 1) return exitCodeAfter(await exploreInLanes(order, lanes, context), io.signal);
+    // A lane ends with the command that started it.
+    if (order.options.lane !== undefined) process.once('disconnect', () => process.kill(process.pid, 'SIGTERM'));
+    return (
+      (await runInOwnNetworks([order.config], context)) ??
+      exitCodeAfter((await runExploration(order, registry, io)).exitCode, io.signal)
+    );
+  },
+};
+
+async function reviewLast(args: Arguments, context: CommandContext): Promise<number> {
+  const { runsDirectory = defaults.runsDirectory } = await settingsIn(args, context);
+  const folder = path.resolve(context.workingDirectory, runsDirectory, String(args['name'] ?? 'explore'));
+  const runs = (existsSync(folder) ? readdirSync(folder) : []).sort().map((name) => path.join(folder, name));
+  const last = args['resume'] ?? runs.findLast((run) => existsSync(path.join(run, runFiles.run)));
+  const exploration =
+    last === undefined ? undefined : (await readRun(String(last), context.registry)).report.evidence.exploration;
+  if (exploration === undefined)
+    throw new UsageError({
+      code: 'run-not-found',
+      happened: `there is no exploration in ${String(last ?? folder)}`,
+      advice: 'explore first, without --review',
+    });
+  await review(exploration, String(args['accept-file'] ?? exploration.acceptFile), context.io);
+  return exitCodes.valid.code;
+}

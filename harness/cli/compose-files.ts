@@ -1,0 +1,2 @@
+/** The names that `docker compose` looks for, in its order. */
+export const composeFiles = ['compose.yaml', 'compose.yml', 'docker-compose.yml', 'docker-compose.yaml'];

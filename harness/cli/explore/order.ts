@@ -1,0 +1,110 @@
+/** Turns the arguments of `harness explore` into what an exploration is told. */
+
+import { existsSync, mkdirSync, writeFileSync } from 'node:fs';
+import path from 'node:path';
+import { defined } from '../../../core/util/defined.ts';
+import { messageOf } from '../../../core/util/message-of.ts';
+import { defaults, durationSyntax, parseDurationMs, UsageError } from '../../config/index.ts';
+import { usualAcceptFile } from '../../explore/endings/accept-file.ts';
+import type { ExploreOptions } from '../../explore/options.ts';
+import { type Order, readJournal } from '../../run/explore/journal.ts';
+import { surveyProject } from '../../targets/index.ts';
+import type { Arguments, RegistryContext } from '../command.ts';
+import { composeFiles } from '../compose-files.ts';
+import { configOf, settingsIn } from '../config-of.ts';
+
+const withResume = [
+  '_',
+  '$0',
+  'resume',
+  'budget',
+  'lanes',
+  'quiet',
+  'verbose',
+  'json',
+  'reporter',
+  'add-reporter',
+  'repeat',
+];
+
+const listOf = (given: unknown): string[] => [given ?? []].flat().map(String);
+const wrong = (flag: string, given: unknown, expected: string): UsageError =>
+  new UsageError({ code: 'invalid-value', happened: `--${flag} is ${JSON.stringify(given)}`, expected });
+
+export async function orderOf(args: Arguments, context: RegistryContext): Promise<Order> {
+  const budgetMs = args['budget'] === undefined ? undefined : parseDurationMs(String(args['budget']));
+  if (budgetMs === undefined && args['budget'] !== undefined) throw wrong('budget', args['budget'], durationSyntax);
+  const settings = { ...args, name: args['name'] ?? 'explore', nemesis: 'none', control: false };
+  const { target, runsDirectory = defaults.runsDirectory } = await settingsIn(args, context);
+  const hasNoTargetFile = args['command'] !== undefined && target === undefined;
+  const made = hasNoTargetFile && { target: writeTarget(context.workingDirectory, runsDirectory) };
+  const given = await configOf({ ...settings, ...made }, context);
+  if (args['resume'] !== undefined) {
+    const extra = Object.keys(args).find((flag) => args[flag] !== undefined && !withResume.includes(flag));
+    if (extra !== undefined)
+      throw new UsageError({
+        code: 'conflicting-settings',
+        happened: `--resume goes on with the settings of its run, so it takes no ${extra === 'command' ? extra : `--${extra}`}`,
+      });
+    const { config, options, done } = await readJournal(path.resolve(context.workingDirectory, String(args['resume'])));
+    const { quiet, verbose, json, reporters } = given;
+    const output = options.lane === undefined ? { quiet, verbose, json, reporters } : {};
+    return { config: { ...config, ...output }, options: { ...options, ...defined({ budgetMs }) }, done };
+  }
+  const command = args['command'] === undefined ? undefined : listOf(args['command']);
+  if (command?.length === 0)
+    throw new UsageError({
+      code: 'invalid-arguments',
+      happened: 'no command follows --',
+      advice: 'harness explore -- ./place-order.sh',
+    });
+  const acceptFile = String(args['accept-file'] ?? usualAcceptFile);
+  if (acceptFile !== usualAcceptFile && !existsSync(acceptFile))
+    throw wrong('accept-file', acceptFile, 'a file that exists');
+  const options: ExploreOptions = {
+    ...defined({ command, budgetMs, shard: shardOf(args['shard']) }),
+    hasNoTargetFile,
+    acceptFile,
+    only: listOf(args['only']),
+    skip: listOf(args['skip']),
+    ages: args['ageing'] !== false,
+    allowWrites: args['allow-writes'] === true,
+  };
+  return { config: given, options, done: [] };
+}
+
+function shardOf(given: unknown): ExploreOptions['shard'] {
+  if (given === undefined) return undefined;
+  const [index = 0, of = 0] = /^(\d{1,4})\/(\d{1,4})$/.exec(String(given))?.slice(1).map(Number) ?? [];
+  if (index < 1 || index > of) throw wrong('shard', given, 'which of how many, such as 2/4');
+  return { index, of };
+}
+
+/** Writes the target of the working directory's compose file beside the runs, and returns its path. */
+function writeTarget(directory: string, runsDirectory: string): string {
+  const advice = 'run it in the folder of your compose file, or add --target';
+  const compose = composeFiles.map((name) => path.join(directory, name)).find(existsSync);
+  if (compose === undefined)
+    throw new UsageError({
+      code: 'target-file-not-found',
+      happened: `there is no compose file in ${directory}`,
+      advice,
+    });
+  let clientRole: string | undefined;
+  try {
+    clientRole = surveyProject(compose).callable[0]?.name;
+    if (clientRole === undefined)
+      throw new Error(`no service of ${path.basename(compose)} has \`ports\` that the command could call`);
+  } catch (cause) {
+    throw new UsageError({ code: 'target-file-unreadable', happened: messageOf(cause) }, { cause });
+  }
+  const name = path.basename(directory).replace(/[^\w-]/g, '-');
+  const file = path.resolve(directory, runsDirectory, '.targets', `${name}.ts`);
+  const parts = JSON.stringify({ name, clientRole });
+  mkdirSync(path.dirname(file), { recursive: true });
+  writeFileSync(
+    file,
+    `import { compose } from 'seamproof';\n\nexport default { ...compose(${JSON.stringify(compose)}), ...${parts} };\n`,
+  );
+  return file;
+}

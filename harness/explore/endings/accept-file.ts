@@ -1,0 +1,140 @@
+/**
+ * The file in which people rule on endings. It holds differences from the fault-free state, and of each row only the
+ * columns that they care to name. So refactoring and new columns leave it alone.
+ */
+import { existsSync, readFileSync, writeFileSync } from 'node:fs';
+import { type Document, parseDocument, stringify } from 'yaml';
+import { z } from 'zod';
+import type { Ending } from '../../../core/evidence/exploration.ts';
+import { decodeText } from '../../../core/history/text-file.ts';
+import { messageOf } from '../../../core/util/message-of.ts';
+import { beginsLike } from '../../../nemesis/index.ts';
+import { UsageError } from '../../config/index.ts';
+
+export const usualAcceptFile = 'explore.accepted.yaml';
+
+const reason = z.string('expected the reason').min(1);
+const entrySchema = z.strictObject({
+  journey: z.string().optional(),
+  told: z.enum(['success', 'no answer', 'another answer']).optional(),
+  kind: z.enum(['died', 'stuck']).optional(),
+  without: z.array(z.string()).optional(),
+  with: z.array(z.string()).optional(),
+  because: reason,
+});
+const fileSchema = z.strictObject({
+  ignore: z.record(z.string(), reason, 'expected lines such as "payment_errors: only a log"').nullish(),
+  accept: z.array(entrySchema).nullish(),
+  reject: z.array(entrySchema).nullish(),
+});
+
+type Entry = z.infer<typeof entrySchema>;
+type Ruled = Pick<Ending, 'journey' | 'told' | 'kind' | 'with' | 'without'>;
+
+export interface Rulings {
+  /** Takes a store, a table, or `table.column`. */
+  isIgnored(name: string): boolean;
+  rulingOn(ending: Ruled): Ending['ruling'];
+  /** A notice for each entry that nothing has matched. */
+  unused(): readonly string[];
+}
+
+/** A file that doesn't exist has no entries. */
+export function readRulings(file: string): Rulings {
+  const { ignore, accept, reject } = open(file).content;
+  const ignored = Object.keys(ignore ?? {});
+  const used = new Set<Entry | string>();
+  const first = <One extends Entry | string>(among: readonly One[], fits: (one: One) => boolean): One | undefined => {
+    const found = among.find(fits);
+    if (found !== undefined) used.add(found);
+    return found;
+  };
+  return {
+    isIgnored: (name) =>
+      first(ignored, (pattern) => ['.', '/'].some((next) => beginsLike(name + next, pattern + next))) !== undefined,
+    rulingOn(ending) {
+      const rejected = first(reject ?? [], (entry) => matches(entry, ending));
+      const entry = rejected ?? first(accept ?? [], (one) => matches(one, ending));
+      return entry && { is: rejected ? 'rejected' : 'accepted', because: entry.because };
+    },
+    unused: () =>
+      [...ignored, ...(accept ?? [])].flatMap((one) =>
+        used.has(one)
+          ? []
+          : `nothing matched ${typeof one === 'string' ? `ignore: ${one}` : `"${one.because}"`} in ${file}`,
+      ),
+  };
+}
+
+/** A dead node or an endless loop doesn't show in the state, so an entry must name them. */
+const hiddenKindOf = ({ kind }: Ruled): Entry['kind'] => (kind === 'died' || kind === 'stuck' ? kind : undefined);
+
+function matches(entry: Entry, ending: Ruled): boolean {
+  const isAbout = (entry.journey ?? ending.journey) === ending.journey && (entry.told ?? ending.told) === ending.told;
+  return (
+    isAbout &&
+    entry.kind === hiddenKindOf(ending) &&
+    pairUp(entry.with ?? [], ending.with) &&
+    pairUp(entry.without ?? [], ending.without)
+  );
+}
+
+/** One line for each pattern, and none left over. */
+function pairUp(patterns: readonly string[], lines: readonly string[]): boolean {
+  const left = lines.map((line) => line.split(' '));
+  const specificFirst = patterns.map((pattern) => pattern.trim().split(/\s+/)).sort((a, b) => b.length - a.length);
+  const verbOf = (words: readonly string[]): string => words.filter((word) => !word.includes('=')).join();
+  for (const words of specificFirst) {
+    const at = left.findIndex((line) => verbOf(line) === verbOf(words) && words.every((word) => line.includes(word)));
+    if (at === -1) return false;
+    left.splice(at, 1);
+  }
+  return left.length === 0;
+}
+
+function entryFor(ending: Ruled, because: string): Entry {
+  const listed = (lines: readonly string[]): string[] | undefined => (lines.length === 0 ? undefined : [...lines]);
+  const { journey, told } = ending;
+  return {
+    journey,
+    told,
+    kind: hiddenKindOf(ending),
+    without: listed(ending.without),
+    with: listed(ending.with),
+    because,
+  };
+}
+
+export const acceptanceOf = (ending: Ruled): string =>
+  stringify({ accept: [entryFor(ending, 'say why this is right')] }, { lineWidth: 0 }).trimEnd();
+
+/** Keeps the comments of the file. */
+export function addRuling(
+  file: string,
+  ruling: { ignore: string } | { list: 'accept' | 'reject'; ending: Ruled },
+  because: string,
+): void {
+  const { document, content } = open(file);
+  const part = 'ignore' in ruling ? 'ignore' : ruling.list;
+  if (document.toJS() === null) document.contents = document.createNode({});
+  if (!content[part]) document.set(part, document.createNode(part === 'ignore' ? {} : []));
+  if ('ignore' in ruling) document.setIn([part, ruling.ignore], because);
+  else document.addIn([part], document.createNode(entryFor(ruling.ending, because)));
+  writeFileSync(file, document.toString({ lineWidth: 0 }));
+}
+
+function open(file: string): { readonly document: Document; readonly content: z.infer<typeof fileSchema> } {
+  try {
+    const document: Document = parseDocument(existsSync(file) ? decodeText(readFileSync(file)) : '');
+    if (document.errors[0] !== undefined) throw document.errors[0];
+    return { document, content: fileSchema.parse(document.toJS() ?? {}) };
+  } catch (cause) {
+    const issue = cause instanceof z.ZodError ? cause.issues[0] : undefined;
+    const problem = issue === undefined ? messageOf(cause).split('\n')[0] : [...issue.path, issue.message].join(': ');
+    const expected = 'YAML with `ignore`, `accept` and `reject`, as docs/explore.md shows';
+    throw new UsageError(
+      { code: 'config-file-unreadable', happened: `${file} can't be read: ${problem}`, expected },
+      { cause },
+    );
+  }
+}

@@ -1,0 +1,56 @@
+/** Joins the explorations of shards or lanes. A trial that none of them has made keeps the whole from being valid. */
+import type { Ending, Exploration, Trial } from '../../core/evidence/exploration.ts';
+import { maxOf } from '../../core/util/extremes.ts';
+import { groupBy } from '../../core/util/group-by.ts';
+import { otherShard } from './options.ts';
+import { seamName } from './seams.ts';
+
+/** `isOwn`: should one of these parts have made this trial? */
+export function merged(
+  [first, ...others]: readonly [Exploration, ...Exploration[]],
+  isOwn: (trial: string) => boolean,
+): Exploration {
+  const parts = [first, ...others];
+  const all = <Item>(of: (part: Exploration) => readonly Item[]): Item[] => [...new Set(parts.flatMap(of))];
+  const trials = [
+    ...groupBy(
+      all((part) => part.trials),
+      ({ name }) => name,
+    ),
+  ].map(([name, same]): Trial => {
+    const one = same.find(({ why }) => why !== otherShard) ?? (same[0] as Trial);
+    const isOrphan = one.why === otherShard && isOwn(name);
+    return {
+      ...one,
+      endings: [...new Set(same.flatMap(({ endings }) => endings))],
+      ...(isOrphan && { isRequired: true, why: 'the shard or lane that it belongs to did not make it' }),
+    };
+  });
+  const position = ({ trial }: Ending): number => trials.findIndex(({ name }) => name === trial);
+  const bestFirst = all((part) => part.endings).sort(
+    (a, b) => Number(b.isConfirmed ?? false) - Number(a.isConfirmed ?? false) || position(a) - position(b),
+  );
+  const journeys = [
+    ...groupBy(
+      all((part) => part.journeys),
+      ({ name }) => name,
+    ),
+  ].map(([name, same]) => ({
+    name,
+    effects: same[0]?.effects ?? [],
+    seams: [...new Map(same.flatMap(({ seams }) => seams).map((seam) => [seamName(seam), seam])).values()],
+  }));
+  return {
+    ...first,
+    ...(first.shards && {
+      shards: { ...first.shards, made: all(({ shards }) => shards?.made ?? []).sort((a, b) => a - b) },
+    }),
+    journeys,
+    trials,
+    endings: bestFirst.filter((ending) => bestFirst.find(({ id }) => id === ending.id) === ending),
+    masks: all((part) => part.masks).sort(),
+    doubts: all((part) => part.doubts),
+    notices: all((part) => part.notices),
+    trialsMs: maxOf(parts.map(({ trialsMs }) => trialsMs)),
+  };
+}

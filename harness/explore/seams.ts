@@ -1,0 +1,136 @@
+/**
+ * Names the requests of one journey so that another run finds them again: link, request without its values, and
+ * occurrence. Background traffic is not counted, since its amount depends on timing.
+ */
+import type { EdgeName, FaultPlane, RequestView } from '../../core/contracts/links.ts';
+import type { Seam } from '../../core/evidence/exploration.ts';
+import type { TrafficRecord } from '../../core/evidence/index.ts';
+import { type Background, requestName } from '../journeys/quiet/background.ts';
+
+export interface SeenSeam extends Seam {
+  /** Without the occurrence. */
+  readonly name: string;
+  readonly occurrence: number;
+  /** Since the journey began. */
+  readonly atMs: number;
+  /** The idle system sends it too, so only its response shows that it is work. */
+  readonly isPoll: boolean;
+  /** The nodes of the role that it was sent to. */
+  readonly callees: Set<string>;
+  /** Absent: it is a turn on a link that can't be read. */
+  readonly view?: RequestView;
+  record?: TrafficRecord;
+}
+
+export const seamName = ({ from, to, request }: Seam): string => `${from}>${to} ${request}`;
+
+export interface SeamWatchOptions {
+  readonly plane: FaultPlane;
+  readonly background: Background;
+  readonly now: () => number;
+  readonly roleOf: (node: string) => string;
+  readonly isSparing: () => boolean;
+}
+
+/** Equal requests to different nodes of a role within this time are one, sent to a quorum. */
+const fanOutNs = 250e6;
+const turnsMax = 30;
+export const turnName = 'turn';
+
+export class SeamWatch {
+  readonly #options: SeamWatchOptions;
+  readonly #ofRequest = new WeakMap<RequestView, SeenSeam>();
+  /** By the time of their arrival. */
+  readonly #open = new Map<number, RequestView>();
+  /** By link and name. */
+  readonly #byName = new Map<string, SeenSeam[]>();
+  #beganAt = 0;
+  #isChecking = false;
+
+  /** Must come before any fault, because the first rule that acts hides a request from the others. */
+  constructor(options: SeamWatchOptions) {
+    this.#options = options;
+    const { plane, background } = options;
+    const isSparing = (): boolean => this.#isChecking || options.isSparing();
+    plane.addRule({
+      id: 'seams',
+      decide: (request) => {
+        if (isSparing()) return undefined;
+        this.#open.set(request.receivedAt, request);
+        if (!background.mayInclude(request))
+          this.#ofRequest.set(request, this.#count(request.edge, requestName(request), request));
+        return undefined;
+      },
+      decideTurn: (edge) => void (isSparing() || this.#count(edge, turnName)),
+    });
+    plane.onTraffic((record) => {
+      const request = this.#open.get(record.receivedAt);
+      this.#open.delete(record.receivedAt);
+      if (request === undefined || background.includes(record)) return;
+      const isFruitful = record.effect !== 'none' || record.purpose === 'delivery';
+      const seam =
+        this.#ofRequest.get(request) ??
+        (isFruitful ? this.#count(request.edge, requestName(request), request, true) : undefined);
+      if (seam !== undefined) seam.record ??= record;
+    });
+  }
+
+  begin(): void {
+    this.#beganAt = this.#options.now();
+    this.#byName.clear();
+  }
+
+  /** What a check makes the services read is no seam of the journey. */
+  async without<Result>(check: () => Result): Promise<Awaited<Result>> {
+    this.#isChecking = true;
+    try {
+      return await check();
+    } finally {
+      this.#isChecking = false;
+    }
+  }
+
+  /** Since `begin`, in their order. */
+  get seen(): readonly SeenSeam[] {
+    const all = [...this.#byName.values()].flat();
+    return all
+      .filter(({ view, record, occurrence }) => (view ? record : occurrence <= turnsMax))
+      .sort((a, b) => a.atMs - b.atMs);
+  }
+
+  /** `undefined`: it may be background. */
+  seamOf(request: RequestView): SeenSeam | undefined {
+    return this.#ofRequest.get(request);
+  }
+
+  #count(edge: EdgeName, name: string, view?: RequestView, isPoll = false): SeenSeam {
+    const { roleOf, now } = this.#options;
+    const link = { from: roleOf(edge.from), to: roleOf(edge.to) };
+    const shown = isPoll ? `${name} (poll)` : name;
+    const key = seamName({ ...link, request: shown });
+    const earlier = this.#byName.get(key) ?? [];
+    this.#byName.set(key, earlier);
+    const isCopyOf = ({ view: first, callees }: SeenSeam): boolean =>
+      first?.edge.from === edge.from &&
+      first.path === view?.path &&
+      first.attempt === view.attempt &&
+      !callees.has(edge.to) &&
+      view.receivedAt - first.receivedAt < fanOutNs;
+    const occurrence = earlier.length + 1;
+    const request = occurrence === 1 ? shown : `${shown} #${occurrence}`;
+    const atMs = (now() - this.#beganAt) / 1e6;
+    const seam = earlier.find(isCopyOf) ?? {
+      ...link,
+      request,
+      name,
+      occurrence,
+      atMs,
+      isPoll,
+      callees: new Set(),
+      ...(view && { view }),
+    };
+    if (seam.callees.size === 0) earlier.push(seam);
+    seam.callees.add(edge.to);
+    return seam;
+  }
+}

@@ -1,0 +1,105 @@
+/** Reads and ages all tables of a SQL server. */
+import { groupBy } from '../../../core/util/group-by.ts';
+import { anyTime, type Row, type Snapshot, type StateReader, type Table } from './types.ts';
+
+export type Query = (text: string, values?: readonly unknown[]) => Promise<readonly Row[]>;
+
+export interface Dialect {
+  /**
+   * Returns `space`, `relation`, `name`, `type`, `is_key` and `is_usual` (its schema is the default) of each column.
+   */
+  readonly columns: string;
+  quoted(name: string): string;
+  parameter(position: number): string;
+  readonly hour: string;
+}
+
+export const postgresDialect: Dialect = {
+  columns: `select nspname as space, relname as relation, attname as name, format_type(atttypid, null) as type,
+      coalesce(attnum = any(indkey), false) as is_key, nspname = 'public' as is_usual
+    from pg_class join pg_namespace on pg_namespace.oid = relnamespace
+      join pg_attribute on attrelid = pg_class.oid and attnum > 0 and not attisdropped
+      left join pg_index on indrelid = pg_class.oid and indisprimary
+    where relkind in ('r', 'p') and not relispartition and nspname !~ '^(pg_|information_schema$)'`,
+  quoted: (name) => `"${name.replaceAll('"', '""')}"`,
+  parameter: (position) => `$${position}`,
+  hour: "interval '1 hour'",
+};
+
+export const mysqlDialect: Dialect = {
+  columns: `select table_schema as space, table_name as relation, column_name as name, data_type as type,
+      column_key = 'PRI' as is_key, table_schema = database() as is_usual
+    from information_schema.columns where table_schema not in ('mysql', 'sys', 'information_schema', 'performance_schema')`,
+  quoted: (name) => `\`${name.replaceAll('`', '``')}\``,
+  parameter: () => '?',
+  hour: 'interval 1 hour',
+};
+
+const rowsMax = 50_000;
+const isTimestamp = ({ type }: Row): boolean => /^(?:timestamp|datetime)/.test(String(type));
+
+export function sqlReader(
+  query: Query,
+  { columns, quoted, parameter, hour }: Dialect,
+  isIgnored: (name: string) => boolean,
+): Omit<StateReader, 'stores'> {
+  let schema: ReadonlyMap<string, readonly Row[]> = new Map();
+  const pathOf = ([first]: readonly Row[]): string =>
+    [first?.['space'], first?.['relation']].map(String).map(quoted).join('.');
+  const keysOf = (all: readonly Row[]): readonly string[] =>
+    all.flatMap(({ name, is_key }) => (is_key ? String(name) : []));
+  const readTable = async (name: string, all: readonly Row[]): Promise<Table | Snapshot['unread'][number]> => {
+    const found = await query(`select * from ${pathOf(all)} limit ${rowsMax + 1}`);
+    if (found.length > rowsMax) return { name, reason: `it has more than ${rowsMax} rows` };
+    const keys = keysOf(all);
+    const rows = new Map<string, Row>();
+    const equals = new Map<string, number>();
+    for (const given of found) {
+      const row = Object.fromEntries(
+        all.map((column) => [column['name'], plainValue(given[String(column['name'])], String(column['type']))]),
+      );
+      const key = JSON.stringify(keys.length === 0 ? row : keys.map((column) => given[column]));
+      equals.set(key, (equals.get(key) ?? 0) + 1);
+      rows.set(keys.length === 0 ? `${key} ${equals.get(key)}` : key, row);
+    }
+    return { name, kind: 'rows', rows };
+  };
+  return {
+    async read() {
+      schema = groupBy(await query(columns), ({ space, relation, is_usual }) =>
+        `${is_usual ? '' : `${space}.`}${relation}`.replace(/\s/g, '_'),
+      );
+      const read = await Promise.all(
+        [...schema].flatMap(([name, all]) => (isIgnored(name) ? [] : readTable(name, all))),
+      );
+      return { tables: read.filter((one) => 'rows' in one), unread: read.filter((one) => 'reason' in one) };
+    },
+    async age(rows) {
+      let aged = 0;
+      for (const { table, key } of rows) {
+        const all = schema.get(table) ?? [];
+        const times = all
+          .filter((column) => isTimestamp(column) && !column['is_key'])
+          .map(({ name }) => quoted(String(name)));
+        const where = keysOf(all).map((column, at) => `${quoted(column)} = ${parameter(at + 1)}`);
+        if (times.length === 0 || where.length === 0) continue;
+        const update = `update ${pathOf(all)} set ${times.map((time) => `${time} = ${time} - ${hour}`).join()} where ${where.join(' and ')}`;
+        // A constraint or a trigger may forbid it. The trial then waits instead.
+        aged += await query(update, JSON.parse(key)).then(
+          () => 1,
+          () => 0,
+        );
+      }
+      return aged;
+    },
+  };
+}
+
+function plainValue(value: unknown, type: string): unknown {
+  if (value === null) return null;
+  if (/^(?:time|date)/.test(type)) return anyTime;
+  if (Buffer.isBuffer(value)) return value.toString('hex');
+  return /^(?:bigint|numeric|decimal)$/.test(type) && Math.abs(Number(value)) <= Number.MAX_SAFE_INTEGER
+    ? Number(value)
+    : value;
+}

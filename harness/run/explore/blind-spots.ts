@@ -1,0 +1,48 @@
+/** Says what an exploration can't see. Unread state keeps it from being valid, unless checks judge every journey. */
+import { seamName } from '../../explore/seams.ts';
+import type { Snapshot } from '../../explore/state/types.ts';
+import type { Remark } from '../remarks.ts';
+import type { Learned } from './learn.ts';
+import type { Bench } from './trial.ts';
+
+const listedMax = 5;
+
+export function describeBlindSpots(
+  journeys: readonly Learned[],
+  { copy, rulings }: Bench,
+  unread: Snapshot['unread'],
+): readonly Remark[] {
+  const seams = journeys.flatMap((journey) => journey.seams);
+  // A service that takes writes and passes nothing on must keep them itself.
+  const keepers = [...new Set(seams.flatMap(({ to, record }) => (record?.effect === 'none' ? [] : to)))].filter(
+    (role) =>
+      copy.nodesOf(role) > 0 &&
+      !copy.state.stores.includes(role) &&
+      !seams.some(({ from }) => from === role) &&
+      !rulings.isIgnored(role),
+  );
+  const isJudged = journeys.every(({ hasCheck }) => hasCheck);
+  const hidden = [...unread, ...keepers.map((name) => ({ name, reason: 'it is no store that the harness knows' }))];
+  const remarks: Remark[] = hidden.map(({ name, reason }) => ({
+    text: `the state of ${name} is not read: ${reason}; ${isJudged ? 'only checks judge it' : `judge it with a \`check\`, or add to the accept file: ignore: { ${name}: why }`}`,
+    preventsValid: !isJudged,
+  }));
+  const notice = (text: string): void => void remarks.push({ text, preventsValid: false });
+  for (const link of new Set(seams.flatMap(({ from, to, view }) => (view ? [] : `${from} → ${to}`))))
+    notice(`the requests of ${link} can't be read, so it is explored by turns`);
+  for (const { name, states, hasCheck, unsteady, steps } of journeys) {
+    if (!hasCheck && states.flat().length === 0) {
+      const refused = steps.find(({ outcome }) => outcome === 'refused');
+      remarks.push({
+        text: `${name} changes nothing that can be read, and has no \`check\`${refused ? `; ${refused.name} is refused with ${refused.status}` : ''}`,
+        preventsValid: true,
+      });
+    }
+    const more = unsteady.length > listedMax ? `, and ${unsteady.length - listedMax} more` : '';
+    if (unsteady.length > 0)
+      notice(
+        `not tried, since only some fault-free runs of ${name} have them: ${unsteady.slice(0, listedMax).map(seamName).join(', ')}${more}`,
+      );
+  }
+  return remarks;
+}

@@ -1,0 +1,44 @@
+/** Explores the journeys that `defineJourney` has made. */
+import type { CheckOutcome } from '../../../core/evidence/journeys.ts';
+import { defined } from '../../../core/util/defined.ts';
+import type { JourneyOutline } from '../../journeys/messages.ts';
+import type { Workload } from '../../workloads/index.ts';
+import { askAll, checksOf, totalsOf } from '../journeys/checks.ts';
+import { stageInThread } from '../journeys/in-thread.ts';
+import type { JourneySource } from './source.ts';
+
+export function codeSource(workload: Workload, outlines: readonly JourneyOutline[]): JourneySource {
+  return {
+    workload,
+    journeys: outlines.map(({ name }) => name),
+    resetsAfterViolation: outlines.some(({ hasCheckAll }) => hasCheckAll),
+    async open(run, deployment) {
+      const stage = await stageInThread(run, deployment);
+      return {
+        stage,
+        isSparing: () => stage.host.isSparing,
+        async visit(name, customer) {
+          const outline = outlines.find((one) => one.name === name) as JourneyOutline;
+          const journey = await stage.host.perform(outline, customer);
+          const { key, words, thrown } = journey.record;
+          const checks = [...checksOf([journey]), ...totalsOf([outline])];
+          const check = async (): Promise<CheckOutcome> => {
+            if (thrown !== undefined) return thrown;
+            await askAll(run, stage, checks);
+            return checks.find(({ outcome }) => outcome.is !== 'held')?.outcome ?? { is: 'held' };
+          };
+          return {
+            steps: journey.steps.map((step, at) => ({ ...step, ...defined({ said: journey.said.get(at) }) })),
+            mayRetry: journey.mayRetry === true,
+            subject: { title: name, journey: key, words },
+            ids: await stage.performer('idsOf', key).catch(() => new Map()),
+            ...defined({
+              mistake: thrown?.is === 'error' ? thrown.message : stage.doubts[0],
+              check: checks.length > 0 || thrown !== undefined ? check : undefined,
+            }),
+          };
+        },
+      };
+    },
+  };
+}

@@ -1,0 +1,136 @@
+/**
+ * Explores a program as the journey. Its steps are the requests on the clients' links, and it was told what the proxies
+ * passed back, whatever its exit code is.
+ */
+import { spawn } from 'node:child_process';
+import { closeSync, openSync } from 'node:fs';
+import path from 'node:path';
+import { copyLabel, type TrafficRecord } from '../../../core/evidence/index.ts';
+import { idLengths } from '../../../core/evidence/journeys.ts';
+import { defined } from '../../../core/util/defined.ts';
+import { clients } from '../../../nemesis/index.ts';
+import type { StepOutcome } from '../../journeys/definition.ts';
+import { workloadOf } from '../../journeys/workload.ts';
+import { setUp } from '../journeys/in-thread.ts';
+import { openStage } from '../journeys/stage.ts';
+import type { Run } from '../run.ts';
+import { runFiles } from '../stored/files.ts';
+import type { Customer, JourneySource, Visit } from './source.ts';
+
+const usualDeadlineMs = 15_000;
+
+export function commandSource(argv: readonly string[]): JourneySource {
+  const script = argv.find((word) => /^[\w./-]+\.\w{1,3}$/.test(word)) ?? argv[0] ?? '';
+  const name = path.parse(script).name.replace(/[^\w-]/g, '-') || 'command';
+  return {
+    workload: workloadOf(name, 'A command as the journey.', []),
+    journeys: [name],
+    resetsAfterViolation: false,
+    async open(run, deployment) {
+      await setUp(run, deployment);
+      const stage = await openStage(run, deployment, () => Promise.reject(new Error('a command has no performer')));
+      const url = stage.surroundings.addresses.get(run.target.clientRole)?.url ?? '';
+      let visits = 0;
+      return {
+        stage,
+        isSparing: () => false,
+        async visit(_name, customer): Promise<Visit> {
+          const key = run.idPrefix + (visits++).toString(36).padStart(idLengths.key - idLengths.prefix, '0');
+          const id = key.padEnd(idLengths.id, '0');
+          const { steps, ending } = await watchSteps(run, customer, () =>
+            execute(run, argv, { SEAMPROOF_ID: id, SEAMPROOF_URL: url }),
+          );
+          stage.activity.stir();
+          const log = path.join(run.directory, runFiles.clientLog);
+          const mistake =
+            steps.length > 0
+              ? undefined
+              : `it ${ending} without a request to a published port or to $SEAMPROOF_URL; its output is in ${log}`;
+          return {
+            steps,
+            mayRetry: false,
+            subject: { title: name, journey: key, words: [] },
+            ids: new Map([['id', id]]),
+            ...defined({ mistake }),
+          };
+        },
+      };
+    },
+  };
+}
+
+const isStep = (from: string, purpose: string | undefined): boolean => from === clients && purpose === 'work';
+
+async function watchSteps(
+  { links }: Run,
+  { beforeStep }: Customer,
+  work: () => Promise<string>,
+): Promise<{ steps: readonly StepOutcome[]; ending: string }> {
+  const records: TrafficRecord[] = [];
+  const stopListening = links.onTraffic((record) => {
+    if (isStep(record.from, record.purpose) && !record.faults.includes(copyLabel)) records.push(record);
+  });
+  const removeRule = links.addRule({
+    id: 'steps',
+    decide: ({ edge, purpose, name = '' }) =>
+      beforeStep && isStep(edge.from, purpose) ? { label: 'held', does: 'hold', until: beforeStep(name) } : undefined,
+  });
+  const beganWith = new Set(links.inFlight());
+  const ending = await work();
+  removeRule();
+  stopListening();
+  // A request that the program has given up gets its record only when the service answers.
+  const open = links.inFlight().filter((one) => !beganWith.has(one) && isStep(one.edge.from, one.purpose));
+  const earlier = new Set([...beganWith].map(({ receivedAt }) => receivedAt));
+  const sent = [...records, ...open].filter(({ receivedAt }) => !earlier.has(receivedAt));
+  return { steps: stepsOf(sent.sort((a, b) => a.receivedAt - b.receivedAt)), ending };
+}
+
+/** The same request after one without an answer is the program's own retry. */
+function stepsOf(
+  requests: readonly Partial<Pick<TrafficRecord, 'name' | 'path' | 'status' | 'outcome'>>[],
+): readonly StepOutcome[] {
+  const steps: StepOutcome[] = [];
+  for (const [at, { name = '', path: sentTo, status: seen, outcome: end }] of requests.entries()) {
+    const status = end === 'completed' ? seen : undefined;
+    const last = steps.at(-1);
+    const retried =
+      last?.outcome === 'no answer' && last.name === name && requests[at - 1]?.path === sentTo
+        ? steps.pop()
+        : undefined;
+    const isRefusal = status !== undefined && status < 500 && status !== 408 && retried === undefined;
+    const outcome = end === 'completed' && (status ?? 0) < 400 ? 'ok' : isRefusal ? 'refused' : 'no answer';
+    steps.push({ name, outcome, attempts: (retried?.attempts ?? 0) + 1, ...defined({ status }) });
+  }
+  return steps;
+}
+
+/** Resolves with how it ended. Nothing of its process group is left then. */
+function execute(
+  { config, directory, signal }: Run,
+  [program = '', ...args]: readonly string[],
+  variables: object,
+): Promise<string> {
+  const log = openSync(path.join(directory, runFiles.clientLog), 'a');
+  // A proxy that the environment names would take the requests to loopback elsewhere.
+  const env = { ...process.env, ...variables, no_proxy: '*', NO_PROXY: '*' };
+  const child = spawn(program, args, { stdio: ['ignore', log, log], detached: true, env });
+  closeSync(log);
+  const kill = (): void => {
+    try {
+      if (child.pid !== undefined) process.kill(-child.pid, 'SIGKILL');
+    } catch {
+      // The group is empty already.
+    }
+  };
+  const timer = setTimeout(kill, config.opDeadlineMs ?? usualDeadlineMs);
+  signal.addEventListener('abort', kill);
+  return new Promise<string>((resolve) => {
+    child.on('error', ({ message }) => resolve(`could not start (${message}), and so ended`));
+    child.on('exit', (code) => resolve(code === null ? 'was ended after --op-deadline' : `ended with ${code}`));
+  }).finally(() => {
+    clearTimeout(timer);
+    signal.removeEventListener('abort', kill);
+    kill();
+  });
+}

@@ -1,0 +1,97 @@
+/** One copy of the system under exploration: a run of its own, in a folder of its own. A reset is a new copy. */
+import { mkdirSync } from 'node:fs';
+import { deferred } from '../../../core/util/deferred.ts';
+import { tablesOfCalls } from '../../explore/endings/changes.ts';
+import { SeamWatch } from '../../explore/seams.ts';
+import type { Snapshot, StateReader } from '../../explore/state/types.ts';
+import type { Deployment } from '../deploy/index.ts';
+import { exercise } from '../exercise.ts';
+import { type AimedFaults, openAimedFaults } from '../inject/aimed-faults.ts';
+import { patienceMsOf } from '../journeys/checks.ts';
+import type { PreparedRun } from '../prepare/index.ts';
+import { createRemarks } from '../remarks.ts';
+import { openRun, type Run, type RunPlace } from '../run.ts';
+import { heal } from '../settle/start-all-nodes.ts';
+import type { JourneySource, OpenSource } from './source.ts';
+import { openState } from './state.ts';
+
+export interface Copy extends OpenSource {
+  readonly run: Run;
+  readonly faults: AimedFaults;
+  readonly seams: SeamWatch;
+  readonly state: StateReader;
+  /** Nodes that ended by themselves, and that no policy starts again. Whoever reports them takes them out. */
+  readonly died: Set<string>;
+  roleOf(node: string): string;
+  nodesOf(role: string): number;
+  /** With the effects at stand-ins. */
+  snapshot(): Promise<Snapshot>;
+  /** Starts nodes that are down. Resolves once the system is quiet, or with what keeps it from that. */
+  settle(): Promise<string | undefined>;
+  close(): Promise<void>;
+}
+
+/** `isIgnored`: stores and tables that need not be read. */
+export async function openCopy(
+  prepared: PreparedRun,
+  place: RunPlace,
+  source: JourneySource,
+  isIgnored: (name: string) => boolean,
+): Promise<Copy> {
+  mkdirSync(place.directory);
+  const run = openRun(prepared, place);
+  const [ready, closing] = [deferred<Omit<Copy, 'close'>>(), deferred()];
+  const ended = exercise(run, async (_run, deployment) => {
+    const opened = await source.open(run, deployment);
+    ready.resolve(equip(run, deployment, opened, openState(run, deployment, opened.stage, isIgnored)));
+    await closing.promise;
+  });
+  const copy = await Promise.race([ready.promise, ended.then(() => Promise.reject(run.signal.reason))]);
+  return {
+    ...copy,
+    close() {
+      closing.resolve();
+      return ended;
+    },
+  };
+}
+
+function equip(run: Run, deployment: Deployment, opened: OpenSource, state: StateReader): Omit<Copy, 'close'> {
+  const { stage, isSparing } = opened;
+  const { activity, standIns } = stage;
+  const roles = new Map(deployment.nodes.map(({ name, role }) => [name, role]));
+  const roleOf = (node: string): string => roles.get(node) ?? node;
+  const died = new Set<string>();
+  let hasEnded = false;
+  run.driver.onExit((node, { expected }) => {
+    hasEnded = true;
+    if (!expected && !deployment.comesBack(node)) died.add(node);
+  });
+  run.signal.addEventListener('abort', () => void stage.host.interrupt('the run was stopped'));
+  return {
+    ...opened,
+    run,
+    state,
+    died,
+    roleOf,
+    seams: new SeamWatch({ plane: run.links, background: activity.background, now: run.clock.now, roleOf, isSparing }),
+    faults: openAimedFaults(run, deployment, isSparing),
+    nodesOf: (role) => [...roles.values()].filter((one) => one === role).length,
+    async snapshot() {
+      const { tables, unread } = await state.read();
+      return { tables: [...tables, ...tablesOfCalls(standIns.calls)], unread };
+    },
+    async settle() {
+      if (hasEnded) {
+        hasEnded = false;
+        const remarks = createRemarks(() => undefined);
+        if (!(await heal({ ...run, remarks }, deployment)))
+          return remarks.all.at(-1)?.text.replace('after the load, ', '');
+        activity.stir();
+      }
+      const busy = await activity.untilQuiet(patienceMsOf(stage), run.signal);
+      run.signal.throwIfAborted();
+      return busy;
+    },
+  };
+}

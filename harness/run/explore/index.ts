@@ -1,0 +1,144 @@
+/** `harness explore`, from its settings to its reports. `explorer.ts` tells its course. */
+import { verdictOfEnding } from '../../../core/evidence/exploration.ts';
+import { messageOf } from '../../../core/util/message-of.ts';
+import { formatDuration } from '../../../reports/index.ts';
+import { defaults, UsageError } from '../../config/index.ts';
+import { readRulings } from '../../explore/endings/accept-file.ts';
+import { isNamed } from '../../explore/options.ts';
+import type { RunIo } from '../io.ts';
+import { statedHorizonMs } from '../journeys/stage.ts';
+import { type RunResult, reportError } from '../judge/report.ts';
+import { partsWithoutEffect } from '../prepare/without-effect.ts';
+import type { Registry } from '../registry.ts';
+import { runLimits } from '../run.ts';
+import { createRunDirectory } from '../stored/run-directory.ts';
+import { startRunClock } from '../time.ts';
+import { Explorer } from './explorer.ts';
+import { Findings } from './findings.ts';
+import { type Order, openJournal } from './journal.ts';
+import { Laboratory } from './laboratory.ts';
+import { NotRepeatable } from './learn.ts';
+import { Unreadable } from './ledger.ts';
+import { publish } from './publish.ts';
+import { commandFor, testFor } from './repeat.ts';
+import { prepareSource } from './sources.ts';
+
+export async function runExploration(order: Order, registry: Registry, io: RunIo): Promise<RunResult> {
+  const { config, options, done } = order;
+  const { acceptFile, shard } = options;
+  refuseForeignData(order);
+  const rulings = readRulings(acceptFile);
+  const { prepared, source } = await prepareSource(order, registry);
+  const clock = startRunClock();
+  const directory = createRunDirectory(config.runsDirectory, config.name, clock.startedAtIso);
+  io.announceRunDirectory(directory);
+  const journal = openJournal(directory, order);
+  let [phase, left] = ['deploy', 0];
+  const observer = io.observe(
+    { ...config, describe: () => progressOf(findings, order, left, clock.now() / 1e6) },
+    clock.now,
+  );
+  const findings: Findings = new Findings({
+    fixed: {
+      horizonMs: statedHorizonMs(prepared) ?? defaults.horizonMs,
+      acceptFile,
+      ...(shard && { shards: { made: [shard.index], of: shard.of } }),
+    },
+    done,
+    repeat: ({ name, journey }) => ({
+      command: commandFor(config, options, name),
+      test: testFor(config, options, journey, name),
+    }),
+    nowMs: () => clock.now() / 1e6,
+    note: observer.note,
+    onConcluded(trial) {
+      journal(trial);
+      if (config.verbose) observer.note(`${trial.name}: ${trial.why ?? (trial.endings.join(', ') || 'held')}`);
+    },
+  });
+  // Each trial would print its fault and its phases.
+  const ofCopies = {
+    ...observer,
+    phase: () => undefined,
+    note: (text: string) => void ((phase === 'deploy' || config.verbose) && observer.note(text)),
+  };
+  const place = { directory, clock, signal: io.signal, observer: ofCopies, limits: runLimits };
+  const lab = new Laboratory({
+    prepared,
+    place,
+    source,
+    rulings,
+    ages: options.ages,
+    onSight: (...seen) => findings.sight(...seen),
+  });
+  const status = (next: string, planned = 0): void => {
+    left = planned;
+    if (next !== phase) observer.phase(next);
+    phase = next;
+  };
+  const run = { ...prepared, clock, directory, observer, again: commandFor(config, options) };
+  try {
+    observer.phase(phase);
+    await new Explorer(lab, findings, { ...options, failFast: config.failFast, clock, status })
+      .explore()
+      .finally(() => lab.close());
+    remarkOnChoice(findings, order, rulings.unused());
+  } catch (error) {
+    if (io.signal.aborted) findings.doubt(`it was stopped; go on with: harness explore --resume ${directory}`);
+    else if (error instanceof NotRepeatable || error instanceof Unreadable) findings.doubt(messageOf(error));
+    else {
+      await reportError(run, error, io);
+      throw error;
+    }
+  } finally {
+    observer.stop();
+  }
+  const notices = [
+    ...partsWithoutEffect(prepared),
+    ...(lab.resets > 0 ? [`the system was started ${lab.resets + 1} times`] : []),
+  ];
+  findings.remark([...lab.remarks, ...notices.map((text) => ({ text, preventsValid: false }))]);
+  // An ending may have come after its trial was first written down.
+  for (const trial of findings.exploration.trials) if (trial.endings.length > 0) journal(trial);
+  return publish(run, findings.exploration, io, lab.leftovers);
+}
+
+function refuseForeignData({ config, options }: Order): void {
+  if (config.attach === undefined || options.allowWrites) return;
+  throw new UsageError({
+    code: 'conflicting-settings',
+    happened:
+      'exploring leaves half-done orders in the databases and changes their timestamps, and with --attach the run did not start them',
+    advice: '--allow-writes, if their data may be spoilt',
+  });
+}
+
+/** A pattern that matches nothing would let a test pass that tries nothing. */
+function remarkOnChoice(findings: Findings, { options }: Order, unused: readonly string[]): void {
+  const { only, skip, shard, lane } = options;
+  const { trials } = findings.exploration;
+  const isIdle = (pattern: string): boolean => !trials.some(({ name }) => isNamed(name, pattern));
+  for (const pattern of only.filter(isIdle))
+    findings.doubt(`no trial is named like "${pattern}"; the request may have another name now`);
+  const isWhole = only.length + skip.length === 0 && (shard ?? lane) === undefined;
+  const notices = [
+    ...skip.filter(isIdle).map((pattern) => `--skip "${pattern}" matches no trial`),
+    ...(isWhole ? unused : []),
+  ];
+  findings.remark(notices.map((text) => ({ text, preventsValid: false })));
+}
+
+function progressOf(findings: Findings, { options, done }: Order, left: number, elapsedMs: number): readonly string[] {
+  const { trials, endings, trialsMs } = findings.exploration;
+  if (trials.length === 0) return [];
+  const made = trials.filter(({ tries }) => tries > 0).length;
+  const leftMs = Math.min(
+    (trialsMs / (made - done.length)) * left,
+    (options.budgetMs ?? Number.POSITIVE_INFINITY) - elapsedMs,
+  );
+  return [
+    `${made} of ${made + left} trials`,
+    `${endings.filter((ending) => verdictOfEnding(ending) !== 'valid').length} found`,
+    ...(leftMs > 0 && Number.isFinite(leftMs) ? [`about ${formatDuration(Math.ceil(leftMs / 1000) * 1000)} left`] : []),
+  ];
+}

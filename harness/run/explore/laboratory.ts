@@ -1,0 +1,119 @@
+/** Owns the copy of the system on which trials are made, and replaces it when a trial has left it unfit. */
+import path from 'node:path';
+import { readStory } from '../../../reports/index.ts';
+import type { Rulings } from '../../explore/endings/accept-file.ts';
+import { Masks } from '../../explore/endings/masks.ts';
+import type { Snapshot } from '../../explore/state/types.ts';
+import type { PreparedRun } from '../prepare/index.ts';
+import type { Remark } from '../remarks.ts';
+import type { RunPlace } from '../run.ts';
+import { flush } from '../system/verdicts.ts';
+import { openCopy } from './copy.ts';
+import { type Learned, learn, runClean } from './learn.ts';
+import { Ledger } from './ledger.ts';
+import type { JourneySource } from './source.ts';
+import { type Attempt, type Bench, findingOf, makeAttempt, type Outcome } from './trial.ts';
+
+export interface LaboratoryOptions extends Pick<Bench, 'ages' | 'onSight'> {
+  readonly prepared: PreparedRun;
+  readonly place: RunPlace;
+  readonly source: JourneySource;
+  readonly rulings: Rulings;
+}
+
+/** A pool may have a broken connection for each of the next few customers. */
+const probes = 4;
+
+export class Laboratory {
+  readonly masks: Masks;
+  /** Of the copies that were closed. */
+  readonly remarks: Remark[] = [];
+  readonly leftovers: string[] = [];
+  unread: Snapshot['unread'] = [];
+  readonly #options: LaboratoryOptions;
+  readonly #lasting = new Set<string>();
+  #bench: Bench | undefined;
+  #copies = 0;
+
+  constructor(options: LaboratoryOptions) {
+    this.#options = options;
+    this.masks = new Masks(options.rulings.isIgnored);
+  }
+
+  get resets(): number {
+    return Math.max(0, this.#copies - 1);
+  }
+
+  /** Starts a copy if there is none. */
+  async bench(): Promise<Bench> {
+    if (this.#bench !== undefined) return this.#bench;
+    const { prepared, place, source, rulings } = this.#options;
+    this.#copies += 1;
+    const directory = path.join(place.directory, `copy-${this.#copies}`);
+    const copy = await openCopy(prepared, { ...place, directory }, source, rulings.isIgnored);
+    const ledger = new Ledger<Attempt>(copy);
+    this.#bench = { ...this.#options, copy, ledger, masks: this.masks, lasting: this.#lasting };
+    this.unread = (await ledger.open()).filter(({ name }) => !rulings.isIgnored(name));
+    if (this.#copies > 1) for (const name of source.journeys) await runClean(copy, ledger, name);
+    return this.#bench;
+  }
+
+  async learn(): Promise<readonly Learned[]> {
+    const { copy, ledger } = await this.bench();
+    return learn(copy, ledger, this.#options.source.journeys, this.masks);
+  }
+
+  async attempt(attempt: Attempt): Promise<Outcome> {
+    return makeAttempt(await this.bench(), attempt);
+  }
+
+  /** Must be read before a reset. */
+  async storyOf({ subject }: Outcome): Promise<object> {
+    const { run } = (await this.bench()).copy;
+    await flush(run);
+    return readStory(
+      {
+        ...run.seen,
+        runDirectory: run.directory,
+        history: run.recorder.operations,
+        startedAtIso: run.clock.startedAtIso,
+      },
+      subject,
+    );
+  }
+
+  /** Has this ending spoilt the copy, whatever the next customer would find? */
+  isSpoiltBy({ finding }: Outcome): boolean {
+    return finding?.kind === 'stuck' || (finding?.hasFailedCheck === true && this.#options.source.resetsAfterViolation);
+  }
+
+  /** Is the next customer served as ever? If not, this returns the outcome with that as its ending. */
+  async probe(learned: Learned, before: Outcome): Promise<Outcome | undefined> {
+    const { clock, signal } = this.#options.place;
+    const until = clock.now() + (await this.bench()).copy.stage.horizonMs * 1e6;
+    for (let made = 1; ; made += 1) {
+      const { finding, compared } = await this.attempt({ learned, retries: false });
+      if (compared.told === 'success' && (finding === undefined || finding.ruling?.is === 'accepted')) return undefined;
+      // A circuit breaker may stay open for a while.
+      if (made >= probes && clock.now() > until) {
+        const summary = `the system does not recover: for later customers, ${finding?.summary ?? compared.steps.at(-1)}`;
+        return {
+          ...before,
+          finding: findingOf(learned.name, before.compared, { kind: 'stuck', summary }, this.#options.rulings),
+        };
+      }
+      await clock.sleep(100 * made, signal);
+    }
+  }
+
+  /** The next attempt starts a new copy. */
+  async close(): Promise<void> {
+    const copy = this.#bench?.copy;
+    this.#bench = undefined;
+    if (copy === undefined) return;
+    await copy.close();
+    // A node that ends is an ending of its trial.
+    this.remarks.push(...copy.run.remarks.all.filter(({ text }) => !text.includes('ended by itself')));
+    this.leftovers.push(...copy.run.seen.leftovers);
+  }
+}

@@ -1,0 +1,83 @@
+/**
+ * Keeps the trials of one copy apart without a reset. Each begins at the snapshot with which the last one ended, so no
+ * change goes unseen. A change to what an earlier trial has made is *late*, and belongs to that trial.
+ */
+import { type Change, changesBetween, withNames } from '../../explore/endings/changes.ts';
+import type { Snapshot } from '../../explore/state/types.ts';
+import type { Copy } from './copy.ts';
+import type { Visit } from './source.ts';
+
+/** A store that was readable has ceased to be. Its rows would look lost. */
+export class Unreadable extends Error {}
+
+export interface LateChange<Owner> {
+  readonly change: Change;
+  readonly owner: Owner;
+}
+
+const idleMs = 1000;
+const rereads = 20;
+const rereadMs = 250;
+
+const rowOf = ({ table, key }: Change): string => `${table}\n${key}`;
+
+export class Ledger<Owner> {
+  readonly #copy: Copy;
+  /** By row, and by id. */
+  readonly #rows = new Map<string, Owner>();
+  readonly #ids = new Map<string, Owner>();
+  /** Cells that change in the idle system, such as a heartbeat's. */
+  readonly #restless = new Set<string>();
+  #before: Snapshot = { tables: [], unread: [] };
+  #latest = this.#before;
+
+  constructor(copy: Copy) {
+    this.#copy = copy;
+  }
+
+  /** Watches the idle state. Resolves with what can't be read. */
+  async open(): Promise<Snapshot['unread']> {
+    this.#before = this.#latest = await this.#copy.snapshot();
+    if (this.#copy.state.stores.length === 0) return this.#before.unread;
+    await this.#copy.run.clock.sleep(idleMs);
+    for (const change of await this.read())
+      if (change.is === 'changed')
+        for (const column of change.cells.keys()) this.#restless.add(`${rowOf(change)}\n${column}`);
+    this.close();
+    return this.#before.unread;
+  }
+
+  /** Everything since the last `close`. */
+  async read(ids: Visit['ids'] = new Map()): Promise<readonly Change[]> {
+    for (let left = rereads; ; left -= 1) {
+      const snapshot = await this.#copy.snapshot();
+      const lost = snapshot.unread.find(({ name }) => !this.#before.unread.some((known) => known.name === name));
+      if (lost === undefined) {
+        this.#latest = snapshot;
+        break;
+      }
+      if (left === 0) throw new Unreadable(`${lost.name} can no longer be read: ${lost.reason}`);
+      await this.#copy.run.clock.sleep(rereadMs, this.#copy.run.signal);
+    }
+    const changes = changesBetween(this.#before, this.#latest).flatMap((change) => {
+      const cells = new Map([...change.cells].filter(([column]) => !this.#restless.has(`${rowOf(change)}\n${column}`)));
+      return change.is === 'changed' && cells.size === 0 ? [] : { ...change, cells };
+    });
+    return withNames(changes, ids);
+  }
+
+  /** Its own ids have been replaced by their names, so any id in it is an earlier visit's. */
+  ownerOf(change: Change): Owner | undefined {
+    if (change.is !== 'added') return this.#rows.get(rowOf(change));
+    const text = [...change.cells.values()].join(' ');
+    return [...this.#ids].find(([id]) => text.includes(id))?.[1];
+  }
+
+  /** Without an owner, the rows that were added belong to everybody, like a counter that the first visit creates. */
+  close(owned?: { readonly owner: Owner; readonly changes: readonly Change[]; readonly ids: Visit['ids'] }): void {
+    this.#before = this.#latest;
+    if (owned === undefined) return;
+    for (const change of owned.changes) if (change.is === 'added') this.#rows.set(rowOf(change), owned.owner);
+    for (const id of owned.ids.values()) this.#ids.set(id, owned.owner);
+  }
+}

@@ -1,0 +1,45 @@
+/** Writes the command and the test that repeat an exploration, or one trial of it. */
+import { inspect } from 'node:util';
+import { defaults, type ResolvedConfig } from '../../config/index.ts';
+import { commandOf, partsOf, quoted } from '../../config/replay-command.ts';
+import { usualAcceptFile } from '../../explore/endings/accept-file.ts';
+import type { ExploreOptions } from '../../explore/options.ts';
+import { ofLoad } from '../../system/types.ts';
+import { withRelativePaths } from '../stored/project-paths.ts';
+
+function settingsOf(config: ResolvedConfig, { hasNoTargetFile }: ExploreOptions): ReturnType<typeof partsOf> {
+  const without: readonly string[] = [...ofLoad, 'seed', ...(hasNoTargetFile ? ['target'] : [])];
+  return partsOf(withRelativePaths(config), []).filter(([key, value]) => value !== undefined && !without.includes(key));
+}
+
+export function commandFor(config: ResolvedConfig, options: ExploreOptions, trial?: string): string {
+  const { acceptFile, ages, allowWrites, command, only, skip, budgetMs, shard } = options;
+  const chosen = [
+    ...only.flatMap((pattern) => ['--only', pattern]),
+    ...skip.flatMap((pattern) => ['--skip', pattern]),
+    ...(budgetMs === undefined ? [] : ['--budget', `${budgetMs / 1000}s`]),
+    ...(shard === undefined ? [] : ['--shard', `${shard.index}/${shard.of}`]),
+  ];
+  const words = [
+    ...(acceptFile === usualAcceptFile ? [] : ['--accept-file', acceptFile]),
+    ...(ages ? [] : ['--no-ageing']),
+    ...(allowWrites ? ['--allow-writes'] : []),
+    ...(trial === undefined ? chosen : ['--only', trial]),
+    ...(command === undefined ? [] : ['--', ...command]),
+  ];
+  return [commandOf('explore', settingsOf(config, options)), ...words.map(quoted)].join(' ');
+}
+
+export function testFor(config: ResolvedConfig, options: ExploreOptions, journey: string, only: string): string {
+  const code = (value: unknown): string => inspect(value, { breakLength: Number.POSITIVE_INFINITY });
+  const { command, acceptFile, hasNoTargetFile } = options;
+  const { target = defaults.target, ...settings } = Object.fromEntries(settingsOf(config, options));
+  const own = { ...settings, ...(acceptFile !== usualAcceptFile && { acceptFile }), only };
+  if (!hasNoTargetFile) return `seamproof(${code(target)}).explore(${code(command ?? journey)}, ${code(own)});`;
+  return [
+    `test(${code(only)}, { timeout: 300_000 }, async () => {`,
+    `  const { verdict, summary } = await explore(${code({ command, ...own })});`,
+    "  expect(verdict, summary).toBe('valid');",
+    '});',
+  ].join('\n');
+}

@@ -1,0 +1,52 @@
+/** Chooses what is explored. */
+import { UsageError } from '../../config/index.ts';
+import type { ExploreOptions } from '../../explore/options.ts';
+import { allJourneys } from '../../journeys/workload.ts';
+import { withDefinitions } from '../own-definitions.ts';
+import { type PreparedRun, prepare } from '../prepare/index.ts';
+import type { Registry } from '../registry.ts';
+import { codeSource } from './code-source.ts';
+import { commandSource } from './command-source.ts';
+import type { Order } from './journal.ts';
+import type { JourneySource } from './source.ts';
+
+/** Throws a `UsageError` before anything starts. */
+export async function prepareSource(
+  { config, options }: Order,
+  packaged: Registry,
+): Promise<{ prepared: PreparedRun; source: JourneySource }> {
+  const whole = await sourceOf({ config, options }, packaged);
+  // Under a name that no definition can have.
+  const workload = { ...whole.workload, name: '(explore)', journeys: [] };
+  const registry = { ...packaged, workloads: [...packaged.workloads, workload] };
+  const prepared = await prepare({ ...config, workload: workload.name }, registry);
+  const source = { ...whole, journeys: chosenFrom(whole.journeys, options) };
+  return {
+    source,
+    prepared: { ...prepared, workload: whole.workload, config: { ...config, workload: whole.workload.name } },
+  };
+}
+
+async function sourceOf({ config, options }: Omit<Order, 'done'>, packaged: Registry): Promise<JourneySource> {
+  if (options.command !== undefined) return commandSource(options.command);
+  const workload = (await withDefinitions(packaged, config)).workloads.find(({ name }) => name === allJourneys);
+  if (workload?.journeys !== undefined) return codeSource(workload, workload.journeys);
+  throw new UsageError({
+    code: 'unsupported-workload',
+    happened: 'the target has no journey to explore',
+    expected: 'a journey that its file exports (docs/journeys.md), or a command: harness explore -- ./place-order.sh',
+  });
+}
+
+/** If every `--only` begins with a journey, the others need not even be learned. */
+function chosenFrom(journeys: readonly string[], { only }: ExploreOptions): readonly string[] {
+  const named = only.map((pattern) => /^([\w-]+):(?: |$)/.exec(pattern)?.[1]);
+  const unknown = named.find((name) => name !== undefined && !journeys.includes(name));
+  if (unknown !== undefined)
+    throw new UsageError({
+      code: 'unknown-name',
+      happened: `there is no journey ${unknown}`,
+      expected: `one that the target's file exports or brings: ${journeys.join(', ')}`,
+    });
+  return named.length === 0 || named.includes(undefined) ? journeys : journeys.filter((name) => named.includes(name));
+}

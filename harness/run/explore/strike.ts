@@ -1,0 +1,76 @@
+/** The first half of a trial: arm, visit, heal. */
+import { occurrencesAt } from '../../explore/aim.ts';
+import type { PlannedFailure } from '../../explore/plan.ts';
+import type { ArmedFault } from '../inject/aimed-faults.ts';
+import type { Copy } from './copy.ts';
+import type { Visit } from './source.ts';
+
+export interface Struck {
+  readonly visit: Visit;
+  /** Why a failure had no effect. Absent: all reached their seams. */
+  readonly missed?: string;
+}
+
+/** A request is late, or unanswered, for longer than most callers wait, and not as long as the customer does. */
+const waitsMs = 3000;
+/** Behind the response, a failure of every attempt lasts so long. Before it, until the customer has given up. */
+const lastsMs = 1500;
+const lastsAtMostMs = 5000;
+const pollMs = 10;
+
+/** `hurry` lets timers fire early, for a second failure that waits for a recovery job. */
+export async function strike(
+  copy: Copy,
+  journey: string,
+  failures: readonly PlannedFailure[],
+  retries: boolean,
+  hurry: () => Promise<unknown>,
+): Promise<Struck> {
+  const { run, faults, seams, roleOf, stage } = copy;
+  const { clock, signal } = run;
+  const msSince = (at: number): number => (clock.now() - at) / 1e6;
+  let endedAt: number | undefined;
+  let hadNoAnswer = false;
+  seams.begin();
+
+  const guard = async (
+    { kind, seam }: PlannedFailure,
+    { fault, heal }: ArmedFault,
+    isSecond: boolean,
+  ): Promise<string | undefined> => {
+    const waitWhile = async (condition: () => boolean): Promise<void> => {
+      while (condition() && !signal.aborted) await clock.sleep(pollMs);
+    };
+    const mayCome = (patienceMs: number): boolean =>
+      fault.hits === 0 && (endedAt === undefined || msSince(endedAt) < patienceMs);
+    if (isSecond) {
+      await waitWhile(() => mayCome(300));
+      if (fault.hits === 0) await hurry();
+    }
+    await waitWhile(() => mayCome(2 * seam.atMs + 2000));
+    const hitAt = clock.now();
+    const { failure, lasts } = kind;
+    if (lasts !== undefined)
+      await waitWhile(() => !hadNoAnswer && msSince(hitAt) < (endedAt === undefined ? lastsAtMostMs : lastsMs));
+    else if (failure.name === 'hold' || ('how' in failure && failure.how === 'silence'))
+      await waitWhile(() => msSince(hitAt) < waitsMs);
+    else await waitWhile(() => fault.hits > 0 && fault.state !== 'spent' && msSince(hitAt) < lastsAtMostMs);
+    const failed = (await heal()).proofs.find(({ holds }) => !holds);
+    return failed && (failed.detail ?? `nothing shows that ${failed.claim}`);
+  };
+
+  const guarded = Promise.all(
+    failures.map((one, at) => guard(one, faults.arm(one.kind.failure, occurrencesAt(one, seams, roleOf)), at > 0)),
+  );
+  const onNoAnswer = (): void => {
+    hadNoAnswer = true;
+  };
+  const visiting = copy.visit(journey, { retries, onNoAnswer, afterSpared: copy.settle }).finally(() => {
+    endedAt = clock.now();
+  });
+  void visiting.then(({ steps }) => steps.some(({ outcome }) => outcome !== 'ok') && onNoAnswer(), onNoAnswer);
+  const [visit, misses] = await Promise.all([visiting, guarded]);
+  stage.activity.stir();
+  const missed = misses.find((why) => why !== undefined);
+  return { visit, ...(missed !== undefined && { missed }) };
+}
