@@ -5,6 +5,7 @@
  */
 import { appendFile } from 'node:fs/promises';
 import { checkersByVerdict } from './evidence.ts';
+import { type ExplorationView, endingText, explorationIn } from './exploration/index.ts';
 import { markdownReport } from './markdown.ts';
 import { featuredIn } from './sequence/index.ts';
 import type { Rules } from './story/index.ts';
@@ -22,7 +23,9 @@ export function createGithubReporter(
   return {
     name: 'github',
     async report(input, out) {
-      for (const line of annotations(input)) out.stderr(`${line}\n`);
+      const view = explorationIn(input);
+      for (const line of view?.worst === undefined ? annotations(input) : endingAnnotations(view))
+        out.stderr(`${line}\n`);
       const file = environment[summaryVariable] ?? '';
       if (file !== '') await appendFile(file, `${markdownReport(input, rules, await featuredIn(input, rules))}\n`);
     },
@@ -51,6 +54,22 @@ function annotations({ verdict, run }: ReportInput): readonly string[] {
     ...run.thresholds
       .filter(({ crossed }) => crossed)
       .map((one) => annotation('error', 'threshold crossed', describeThreshold(one))),
+  ];
+}
+
+/** An exploration has one checker, so its endings are annotated instead. */
+function endingAnnotations(view: ExplorationView): readonly string[] {
+  return [
+    ...view.endings
+      .filter(({ verdict }) => verdict !== 'valid')
+      .map((ending) =>
+        workflowCommand(
+          ending.verdict === 'invalid' ? 'error' : 'warning',
+          `${ending.journey}: ${ending.label}`,
+          endingText(ending, view, false),
+        ),
+      ),
+    ...view.doubts.map((doubt) => workflowCommand('warning', 'not decided', doubt)),
   ];
 }
 

@@ -1,6 +1,7 @@
 /** `json`: prints one JSON object for programs. `schemaVersion` changes when the meaning of a field changes. */
 
 import { defined } from '../core/util/defined.ts';
+import { explorationIn } from './exploration/index.ts';
 import { featuredIn } from './sequence/index.ts';
 import type { Rules } from './story/index.ts';
 import type { Reporter, ReportInput } from './types.ts';
@@ -9,13 +10,13 @@ export function createJsonReporter(rules: Rules): Reporter {
   return {
     name: 'json',
     async report(input, out) {
-      const story = (await featuredIn(input, rules))?.story;
+      const story = explorationIn(input)?.worst?.story ?? (await featuredIn(input, rules))?.story;
       out.stdout(`${JSON.stringify({ ...jsonReport(input), story })}\n`);
     },
   };
 }
 
-export function jsonReport({ verdict, run }: ReportInput) {
+export function jsonReport({ verdict, run, evidence }: ReportInput) {
   return {
     schemaVersion: 1,
     verdict: verdict.verdict,
@@ -40,5 +41,6 @@ export function jsonReport({ verdict, run }: ReportInput) {
     stats: run.stats,
     thresholds: run.thresholds,
     remarks: run.remarks,
+    ...defined({ exploration: evidence.exploration }),
   } as const;
 }

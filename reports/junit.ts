@@ -1,13 +1,15 @@
 /**
  * `junit`: writes `junit.xml`, which most CI systems can display. Each checker is a test case: `failure` if it is
  * invalid, `error` if it is unknown, because that must not look like a pass. If the run accepts unknown checkers (exit
- * code 0), they are `skipped`. Each threshold is a test case too.
+ * code 0), they are `skipped`. Each threshold is a test case too. In an exploration, each trial is one, and one more
+ * has its doubts.
  */
 
 import { writeFile } from 'node:fs/promises';
 import path from 'node:path';
-import type { CheckResult } from '../core/history/index.ts';
+import type { CheckResult, Verdict } from '../core/history/index.ts';
 import { evidenceByKind } from './evidence.ts';
+import { type ExplorationView, endingText, explorationIn, whenOf } from './exploration/index.ts';
 import { escapeUnseen } from './text/escape.ts';
 import { clip, formatValue } from './text/format.ts';
 import { describeThreshold } from './text/threshold.ts';
@@ -66,11 +68,38 @@ function suiteXml(run: Omit<AbortedRun, 'error'>, cases: readonly TestCase[]): s
   ].join('\n');
 }
 
-function testCases({ verdict, run }: ReportInput): readonly TestCase[] {
-  const cases = Object.entries(verdict.checkers).map(([name, result]): TestCase => {
-    const outcome = outcomeOf(result, run.exitCode);
+function checkerCases({ verdict, run }: ReportInput): TestCase[] {
+  return Object.entries(verdict.checkers).map(([name, result]) => {
+    const outcome = outcomeOf(result.verdict, run.exitCode);
     return { name, outcome, message: result.summary, detail: detailOf(result, run.replayCommand) };
   });
+}
+
+function trialCases(view: ExplorationView, { run }: ReportInput): TestCase[] {
+  const replay = `Replay: ${run.replayCommand}`;
+  const cases = view.cells.map(({ trial, verdict, meaning, endings }): TestCase => {
+    const open = endings.filter((ending) => ending.verdict !== 'valid');
+    const texts = open.map((ending) =>
+      ending.trial === trial.name
+        ? endingText(ending, view, true)
+        : `It ends like a simpler trial:\n${endingText(ending, view, false)}`,
+    );
+    return {
+      name: trial.name,
+      outcome: verdict === undefined ? 'skipped' : outcomeOf(verdict, run.exitCode),
+      message: open[0] === undefined ? meaning : `${whenOf(trial)}, ${open[0].summary} (${open[0].label})`,
+      detail: [...texts.map((text) => clip(text, maxDetailCharacters)), replay].join('\n\n'),
+    };
+  });
+  if (view.doubts.length === 0) return cases;
+  const outcome = outcomeOf('unknown', run.exitCode);
+  return [...cases, { name: 'exploration', outcome, message: view.doubts.join('; '), detail: replay }];
+}
+
+function testCases(input: ReportInput): readonly TestCase[] {
+  const { verdict, run } = input;
+  const view = explorationIn(input);
+  const cases = view === undefined ? checkerCases(input) : trialCases(view, input);
   const hasCheckers = cases.length > 0;
   for (const threshold of run.thresholds) {
     const message = `threshold ${describeThreshold(threshold)}`;
@@ -98,8 +127,8 @@ function testCases({ verdict, run }: ReportInput): readonly TestCase[] {
   return cases;
 }
 
-function outcomeOf(result: CheckResult, exitCode: number): TestCase['outcome'] {
-  switch (result.verdict) {
+function outcomeOf(verdict: Verdict, exitCode: number): TestCase['outcome'] {
+  switch (verdict) {
     case 'valid':
       return 'passed';
     case 'invalid':

@@ -5,6 +5,7 @@
 import path from 'node:path';
 import { groupBy } from '../core/util/group-by.ts';
 import { detailedReport } from './details.ts';
+import { conclusionLines, explorationIn, explorationParagraphs } from './exploration/index.ts';
 import { type Featured, featuredIn, featuredLines } from './sequence/index.ts';
 import {
   type Blame,
@@ -18,6 +19,7 @@ import {
 import { type Paint, painter, verdictMark, verdictTone } from './text/colour.ts';
 import { escapeLine } from './text/escape.ts';
 import { formatCount, formatDuration, plural } from './text/format.ts';
+import { shortPath } from './text/short-path.ts';
 import { describeThreshold } from './text/threshold.ts';
 import { wrapCommand, wrapText } from './text/wrap.ts';
 import type { Reporter, ReportInput, ReportOutput } from './types.ts';
@@ -46,7 +48,8 @@ export function createListReporter(rules: Rules): Reporter {
   return {
     name: 'list',
     async report(input, out) {
-      if (out.verbose === true) out.stdout(detailedReport(input, out.colour));
+      if (out.verbose === true && input.evidence.exploration === undefined)
+        out.stdout(detailedReport(input, out.colour));
       out.stdout(listReport(input, rules, out, await featuredIn(input, rules)));
     },
   };
@@ -59,6 +62,17 @@ export function listReport(
   featured?: Featured,
 ): string {
   const paint = painter(out.colour);
+  const view = explorationIn(input);
+  if (view !== undefined) {
+    const style = { paint, isWhole: out.verbose === true };
+    const review =
+      view.reviewCommand === undefined ? [] : [`${paint('quiet', 'Review   ')}  ${escapeLine(view.reviewCommand)}`];
+    return `${linesOf([
+      ...explorationParagraphs(view, style),
+      conclusionLines(view, input.verdict.verdict, style),
+      [...wayForward(input, out.reporters ?? [], paint), ...review],
+    ]).join('\n')}\n\n`;
+  }
   const story = tellRun(input, rules);
   const told = featured === undefined ? [] : featuredLines(featured, paint, out.verbose).map((line) => `  ${line}`);
   const isOfWorst = featured?.evidence === story.groups[0]?.example;
@@ -74,14 +88,18 @@ export function listReport(
       verdictLines(input, story, paint),
       wayForward(input, out.reporters ?? [], paint),
     ];
-    const lines = parts
-      .filter((part) => part.length > 0)
-      .flatMap((part) => ['', ...part.map((line) => `  ${line}`.trimEnd())]);
+    const lines = linesOf(parts);
     text = `${lines.join('\n')}\n\n`;
     // The shell prints its prompt below. A story needs a screen of its own.
     if (lines.length - told.length + 2 <= height) break;
   }
   return text;
+}
+
+function linesOf(paragraphs: readonly (readonly string[])[]): readonly string[] {
+  return paragraphs
+    .filter((part) => part.length > 0)
+    .flatMap((part) => ['', ...part.map((line) => `  ${line}`.trimEnd())]);
 }
 
 function faultLines({ evidence }: ReportInput, groups: readonly ViolationGroup[], limits: Limits): readonly string[] {
@@ -214,8 +232,7 @@ function verdictLines(
 
 function wayForward({ run }: ReportInput, reporters: readonly string[], paint: Paint): readonly string[] {
   const indent = ' '.repeat(11);
-  const relative = path.relative(process.cwd(), run.runDirectory);
-  const directory = relative === '' ? '.' : relative.startsWith('..') ? run.runDirectory : relative;
+  const directory = shortPath(run.runDirectory);
   const place = reporters.includes('html') ? path.join(directory, 'report.html') : directory;
   return [
     `${paint('quiet', reporters.includes('html') ? 'Report   ' : 'Files    ')}  ${escapeLine(place)}`,

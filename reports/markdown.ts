@@ -6,6 +6,7 @@ import { writeFile } from 'node:fs/promises';
 import path from 'node:path';
 import type { CheckResult } from '../core/history/index.ts';
 import { checkersByVerdict, evidenceByKind } from './evidence.ts';
+import { type ExplorationView, explorationIn, explorationParagraphs, plainStyle } from './exploration/index.ts';
 import { type Featured, featuredIn, featuredLines } from './sequence/index.ts';
 import { type Rules, tellRun } from './story/index.ts';
 import { painter, verdictMark } from './text/colour.ts';
@@ -32,13 +33,38 @@ export function createMarkdownReporter(rules: Rules): Reporter {
 
 export function markdownReport(input: ReportInput, rules: Rules, featured?: Featured): string {
   const { verdict, run } = input;
+  const view = explorationIn(input);
+  return [
+    `## ${verdictMark[verdict.verdict]} ${verdict.verdict.toUpperCase()}: ${markdownText(run.name)}`,
+    '',
+    ...(view === undefined ? loadLines(input, rules, featured) : explorationLines(view)),
+    '',
+    '```sh',
+    escapeUnseen(run.replayCommand).replaceAll(/[`\n]/g, ' '),
+    '```',
+    '',
+  ].join('\n');
+}
+
+function explorationLines(view: ExplorationView): readonly string[] {
+  return [
+    `**${markdownText(view.headline)}**`,
+    '',
+    markdownText(view.figures),
+    ...explorationParagraphs(view, plainStyle).flatMap((lines) => [
+      '',
+      ...lines.map((line) => `    ${line}`.trimEnd()),
+    ]),
+  ];
+}
+
+function loadLines(input: ReportInput, rules: Rules, featured?: Featured): readonly string[] {
+  const { verdict, run } = input;
   const { headline, when, explanation, figures } = tellRun(input, rules);
   const checkers = checkersByVerdict(verdict);
   const invalid = checkers.filter(([, result]) => result.verdict === 'invalid');
   const bug = run.bug === undefined ? '' : ` Seeded bug: ${markdownText(run.bug)}.`;
   return [
-    `## ${verdictMark[verdict.verdict]} ${verdict.verdict.toUpperCase()}: ${markdownText(run.name)}`,
-    '',
     `**${markdownText(headline)}**${when === undefined ? '' : `, ${markdownText(when)}.`}`,
     '',
     ...(explanation === undefined ? [] : [markdownText(explanation), '']),
@@ -54,12 +80,7 @@ export function markdownReport(input: ReportInput, rules: Rules, featured?: Feat
     `Load: ${markdownText(run.workload)}, ${formatRate(run.stats.opsPerSecond)} for ${formatDuration(run.durationMs)}. Faults: ${markdownText(run.nemeses.join(', '))}.${bug} Seed: ${run.seed}.`,
     ...run.remarks.map((remark) => `\n${markdownText(remark)}.`),
     ...run.thresholds.map((one) => `\n${one.crossed ? '✗' : '✓'} ${markdownText(describeThreshold(one))}`),
-    '',
-    '```sh',
-    escapeUnseen(run.replayCommand).replaceAll(/[`\n]/g, ' '),
-    '```',
-    '',
-  ].join('\n');
+  ];
 }
 
 function row(name: string, { verdict, summary, examined }: CheckResult): string {

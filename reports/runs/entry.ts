@@ -6,6 +6,7 @@ import { z } from 'zod';
 import { defined } from '../../core/util/defined.ts';
 import { nearestRank, sortedLatencies } from '../aggregate/latency.ts';
 import { clientOperations } from '../aggregate/operations.ts';
+import { explorationIn } from '../exploration/index.ts';
 import { type Rules, tellRun } from '../story/index.ts';
 import type { ReportInput } from '../types.ts';
 
@@ -21,6 +22,8 @@ export const runEntrySchema = z.object({
   target: z.string().exactOptional(),
   nemeses: z.array(z.string()),
   faults: z.number(),
+  /** Only of an exploration: how many it made. It has no load, so the figures of operations say nothing. */
+  trials: z.number().exactOptional(),
   bug: z.string().exactOptional(),
   seed: z.number(),
   violations: z.number(),
@@ -44,15 +47,16 @@ export function runEntry(input: ReportInput, rules: Rules): RunEntry {
     operations.outcomeOf[position] === 0 ? 0 : -1,
   );
   const served = operations.served.subarray(0, operations.count).reduce((sum, one) => sum + one, 0);
+  const trials = evidence.exploration?.trials.filter(({ status }) => status === 'made').length;
   return {
     schemaVersion: 1,
     startedAt: run.startedAtIso,
     durationMs: Math.round(run.durationMs),
     verdict: verdict.verdict,
-    headline,
+    headline: explorationIn(input)?.headline ?? headline,
     name: run.name,
     workload: run.workload,
-    ...defined({ target: run.target, bug: run.bug }),
+    ...defined({ target: run.target, bug: run.bug, trials }),
     nemeses: run.nemeses.filter((nemesis) => nemesis !== 'none'),
     faults: evidence.faults.length,
     seed: run.seed,

@@ -66,11 +66,22 @@ function row(run: ListedRun): Markup {
 `;
   }
   const { entry } = state;
-  const { verdict, headline, workload, target, nemeses, faults, bug, seed, durationMs } = entry;
-  const words = [verdict, workload, target, ...nemeses, nemeses.length === 0 ? 'no fault' : '', bug, seed, headline, id]
+  const { verdict, headline, workload, target, nemeses, faults, trials, bug, seed, durationMs } = entry;
+  const withoutNemesis = trials === undefined ? 'no fault' : `explored with ${plural(trials, 'trial')}`;
+  const words = [
+    verdict,
+    workload,
+    target,
+    ...nemeses,
+    nemeses.length === 0 ? withoutNemesis : '',
+    bug,
+    seed,
+    headline,
+    id,
+  ]
     .join(' ')
     .toLowerCase();
-  const under = nemeses.length === 0 ? 'no fault' : `${nemeses.join(', ')}, ${plural(faults, 'fault')}`;
+  const under = nemeses.length === 0 ? withoutNemesis : `${nemeses.join(', ')}, ${plural(faults, 'fault')}`;
   return html`<li data-verdict="${verdict}" data-search="${words}" data-figures="${JSON.stringify(figuresOf(run, entry))}"><span class="is-${verdict}">${mark(verdict)} ${verdict.slice(0, 1).toUpperCase()}${verdict.slice(1)}</span><span class="say">${
     state.kind === 'finished' && state.hasReport
       ? html`<a href="/files/${encodeId(id)}/report.html">${prose(headline)}</a>`
@@ -93,12 +104,12 @@ function figuresOf({ startedAt }: ListedRun, entry: RunEntry): Readonly<Record<s
     Verdict: verdict,
     Violations: formatCount(violations),
     Workload: `${workload}${target === undefined ? '' : ` on ${target}`}`,
-    Faults: nemeses.join(', ') || 'none',
+    Faults: entry.trials === undefined ? nemeses.join(', ') || 'none' : plural(entry.trials, 'trial'),
     'Seeded bug': bug ?? 'none',
     Seed: String(seed),
     Served: served === null ? '–' : formatShare(served, 1),
     'Latency, p99': p99Ms === null ? '–' : formatDuration(p99Ms),
-    Rate: formatRate(perSecond),
+    Rate: entry.trials === undefined ? formatRate(perSecond) : '–',
     Took: formatDuration(durationMs),
   };
 }

@@ -15,7 +15,10 @@ const heightPx = 38;
 const figures = {
   served: { title: 'Share of operations served', value: ({ served }: RunEntry) => served },
   p99: { title: 'Latency, 99 % were faster, in ms', value: ({ p99Ms }: RunEntry) => p99Ms },
-  rate: { title: 'Operations a second', value: ({ perSecond }: RunEntry) => perSecond },
+  rate: {
+    title: 'Operations a second',
+    value: ({ perSecond, trials }: RunEntry) => (trials === undefined ? perSecond : null),
+  },
   violations: { title: 'Violations', value: ({ violations }: RunEntry) => violations },
 } as const;
 

@@ -6,7 +6,7 @@
 import { countedAtUnder, type FaultRecord } from '../../core/evidence/index.ts';
 import type { CheckResult } from '../../core/history/index.ts';
 import { clientOperations } from '../aggregate/operations.ts';
-import { firstSentence, formatDuration, formatShare, plural, shortenIds } from '../text/format.ts';
+import { firstSentence, formatDuration, formatShare, plural, shortenIds, upperFirst } from '../text/format.ts';
 import type { ReportInput } from '../types.ts';
 import type { Rules } from './rules.ts';
 import { type ViolationGroup, violationGroups } from './violations.ts';
@@ -99,10 +99,6 @@ function doubtsOf({ verdict, evidence, run }: ReportInput): readonly string[] {
 
 function sentence({ summary }: CheckResult): string {
   return shortenIds(summary);
-}
-
-function upperFirst(text: string): string {
-  return text.slice(0, 1).toUpperCase() + text.slice(1);
 }
 
 /**

@@ -158,3 +158,12 @@ export function firstSentence(text: string): string {
   const [first = ''] = text.split(/(?<=[^\s.])\.(?:\s+(?=[\p{Lu}\d])|$)/u, 1);
   return first;
 }
+
+/** Quotes a word for a POSIX shell, if it needs quotes. */
+export function shellWord(word: string): string {
+  return /^[\w@%+=:,./-]+$/.test(word) ? word : `'${word.replaceAll("'", `'\\''`)}'`;
+}
+
+export function upperFirst(text: string): string {
+  return text.slice(0, 1).toUpperCase() + text.slice(1);
+}

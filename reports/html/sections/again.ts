@@ -1,12 +1,8 @@
 /** How to repeat the run, and where its files are. */
+import { shellWord } from '../../text/format.ts';
 import { command } from '../command.ts';
 import { html } from '../markup.ts';
 import type { Section } from '../section.ts';
-
-/** Quotes a word for a POSIX shell, if it needs quotes. */
-function shellWord(word: string): string {
-  return /^[\w@%+=:,./-]+$/.test(word) ? word : `'${word.replaceAll("'", `'\\''`)}'`;
-}
 
 export const againSection: Section = {
   id: 'again',

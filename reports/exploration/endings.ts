@@ -1,0 +1,121 @@
+/** The endings of an exploration in the words that all reports use, the worst first. */
+import {
+  breaksPromise,
+  type Ending,
+  type Exploration,
+  type Trial,
+  verdictOfEnding,
+} from '../../core/evidence/exploration.ts';
+import type { Verdict } from '../../core/history/index.ts';
+import type { SubjectStory } from '../sequence/story.ts';
+import { formatDuration } from '../text/format.ts';
+
+export interface ShownEnding extends Ending {
+  /** Stands for it in the tables: A to Z, then AA. */
+  readonly letter: string;
+  readonly verdict: Verdict;
+  /** `doubled, unconfirmed` */
+  readonly label: string;
+  /** `When the response to POST /charges (api → payments) is lost` */
+  readonly when: string;
+  /** Why it has its verdict, in a sentence or two. */
+  readonly standing: string;
+  /** All that end so. */
+  readonly trials: readonly Trial[];
+  readonly story?: SubjectStory;
+}
+
+const worstFirst: readonly Verdict[] = ['invalid', 'unknown', 'valid'];
+
+export function showEndings(exploration: Exploration): readonly ShownEnding[] {
+  const { endings, trials } = exploration;
+  const rank = (ending: Ending): number =>
+    2 * worstFirst.indexOf(verdictOfEnding(ending)) + Number(!breaksPromise(ending));
+  return endings
+    .toSorted((a, b) => rank(a) - rank(b))
+    .map(({ story, ...ending }, position) => {
+      const simplest = trials.find(({ name }) => name === ending.trial);
+      const { status, standing } = standingOf(ending, exploration);
+      const told = story as SubjectStory | undefined;
+      return {
+        ...ending,
+        ...(told !== undefined && told.rows.length > 0 && { story: told }),
+        letter: letterOf(position),
+        verdict: verdictOfEnding(ending),
+        label: `${kindWords[ending.kind] ?? ending.kind}, ${status}`,
+        when: `${simplest === undefined ? `In the trial ${ending.trial}` : whenOf(simplest)}${ending.retries ? ', and the customer retries' : ''}`,
+        standing,
+        trials: trials.filter((trial) => trial.endings.includes(ending.id)),
+        test: `${importsOf(ending.test)}\n\n${ending.test}`,
+      };
+    });
+}
+
+const kindWords: Partial<Record<Ending['kind'], string>> = { check: 'check failed', review: 'different' };
+
+export const whenOf = ({ failures }: Trial): string => `When ${failures.map(({ inWords }) => inWords).join(', and ')}`;
+
+/** Without a full stop. */
+export const sentenceOf = ({ when, summary }: ShownEnding): string => `${when}, ${summary.replace(/\.$/, '')}`;
+
+function letterOf(position: number): string {
+  return (position < 26 ? '' : letterOf(Math.floor(position / 26) - 1)) + String.fromCharCode(65 + (position % 26));
+}
+
+function standingOf(ending: Ending, { horizonMs, acceptFile }: Exploration): { status: string; standing: string } {
+  const { ruling, isConfirmed } = ending;
+  const horizon = formatDuration(horizonMs);
+  const reason = `in ${acceptFile}: ${ruling?.because.replace(/\.$/, '')}.`;
+  if (ruling?.is === 'accepted') return { status: 'accepted', standing: `Accepted ${reason}` };
+  if (ruling === undefined && !breaksPromise(ending))
+    return { status: 'to review', standing: 'This may be intended, so a person must accept or reject it.' };
+  const told = (status: string, standing: string): { status: string; standing: string } =>
+    ruling === undefined
+      ? { status, standing }
+      : { status: `rejected, ${status}`, standing: `Rejected ${reason} ${standing}` };
+  if (isConfirmed === undefined)
+    return told('unconfirmed', `It counts only if it recurs and is still so after ${horizon}. That was not tried.`);
+  return isConfirmed
+    ? told('confirmed', `Repeated, and still so after ${horizon}. If the system repairs it later, raise --horizon.`)
+    : told('did not recur', `Repeating the trial and watching it for ${horizon} did not confirm it.`);
+}
+
+function importsOf(test: string): string {
+  return test.startsWith('seamproof(')
+    ? "import { seamproof } from 'seamproof/vitest';"
+    : "import { explore } from 'seamproof';\nimport { expect, test } from 'vitest';";
+}
+
+export interface DifferenceLine {
+  readonly sign: ' ' | '-' | '+';
+  readonly effect: string;
+}
+
+/** Sorted by table, so that a row that differs stands next to its fault-free form. */
+export function differenceOf(ending: Ending): readonly DifferenceLine[] {
+  const signed = (sign: DifferenceLine['sign'], effects: readonly string[]): readonly DifferenceLine[] =>
+    effects.map((effect) => ({ sign, effect }));
+  const tableOf = ({ effect }: DifferenceLine): string => effect.split(' ', 1).join();
+  return [...signed(' ', ending.same), ...signed('-', ending.without), ...signed('+', ending.with)].sort((a, b) =>
+    tableOf(a).localeCompare(tableOf(b), 'en'),
+  );
+}
+
+export const differenceTitle = 'Compared with a run without faults (+ more, - missing)';
+
+export const toldOf = ({ steps, told }: Ending): string => steps.join('; ') || told;
+
+export interface Snippet {
+  readonly title: string;
+  readonly code: string;
+}
+
+/** What a person could add to the accept file. Nothing, if the file has ruled already. */
+export function rulingsFor({ acceptance, ignorable, ruling }: Ending, acceptFile: string): readonly Snippet[] {
+  if (ruling !== undefined || acceptance === undefined) return [];
+  const accept = { title: `If this ending is right, add to ${acceptFile}`, code: acceptance };
+  if (ignorable.length === 0) return [accept];
+  const keys = ignorable.map((table) => (/^[a-z_][\w./-]*$/i.test(table) ? table : JSON.stringify(table)));
+  const code = ['ignore:', ...keys.map((key) => `  ${key}: say why this is only bookkeeping`)].join('\n');
+  return [accept, { title: 'Or, for a table that is only bookkeeping, such as a log of attempts', code }];
+}

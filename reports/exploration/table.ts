@@ -1,0 +1,142 @@
+/** The table seam × failure of each journey. A cell has held only if its trial was made. */
+import type { Exploration, Seam, Trial } from '../../core/evidence/exploration.ts';
+import type { Verdict } from '../../core/history/index.ts';
+import { groupBy } from '../../core/util/group-by.ts';
+import { verdictMark } from '../text/colour.ts';
+import { formatCount, plural } from '../text/format.ts';
+import type { ShownEnding } from './endings.ts';
+
+export interface Cell {
+  readonly trial: Trial;
+  readonly state: 'broken' | 'to review' | 'accepted' | 'held' | 'not reached' | 'skipped';
+  /** `undefined`: it was not made, and the verdict doesn't need it. */
+  readonly verdict: Verdict | undefined;
+  /** `✗A`. The key explains it. */
+  readonly sign: string;
+  /** The state, and why the trial was not made. */
+  readonly meaning: string;
+  /** The worst first. */
+  readonly endings: readonly ShownEnding[];
+}
+
+export interface Row {
+  readonly seam: Seam;
+  /** By failure. One that can't happen at this seam has none. */
+  readonly cells: ReadonlyMap<string, Cell>;
+}
+
+export interface Table {
+  readonly journey: string;
+  /** Without faults. */
+  readonly effects: readonly string[];
+  /** `18 seams, 31 of 122 trials made` */
+  readonly figures: string;
+  readonly columns: Exploration['failures'];
+  readonly rows: readonly Row[];
+  readonly pairs: readonly Cell[];
+}
+
+export const states = { invalid: 'broken', unknown: 'to review', valid: 'accepted' } as const;
+
+/** One for each trial. */
+export function cellsOf({ trials }: Exploration, all: readonly ShownEnding[]): readonly Cell[] {
+  const notes = notesOf(trials);
+  return trials.map((trial): Cell => {
+    const endings = all.filter(({ id }) => trial.endings.includes(id));
+    const known = endings.map(({ verdict }) => verdict);
+    // An ending that the exploration doesn't describe was still not expected.
+    const isOpen = known.includes('unknown') || endings.length < trial.endings.length;
+    const verdict = known.includes('invalid') ? 'invalid' : isOpen ? 'unknown' : 'valid';
+    if (verdict === 'valid' && trial.status !== 'made') {
+      const meaning = whyNotMade(trial);
+      const open = trial.isRequired ? 'unknown' : undefined;
+      return { trial, endings, state: trial.status, verdict: open, meaning, sign: notes.get(meaning) ?? '' };
+    }
+    const state = trial.endings.length === 0 ? 'held' : states[verdict];
+    const letters = endings.filter((ending) => ending.verdict === verdict).map(({ letter }) => letter);
+    return { trial, endings, state, verdict, meaning: state, sign: verdictMark[verdict] + letters.join(',') };
+  });
+}
+
+function whyNotMade({ status, why, isRequired }: Trial): string {
+  return `${status}${isRequired && status === 'skipped' ? ', though required' : ''}${why === undefined ? '' : `: ${why}`}`;
+}
+
+/** A sign for each reason. The most frequent one needs no number. */
+function notesOf(trials: readonly Trial[]): ReadonlyMap<string, string> {
+  const unmade = trials.filter(({ status }) => status !== 'made');
+  return new Map(
+    [...groupBy(unmade, (trial) => (isLeftOut(trial) ? '-' : '!'))].flatMap(([sign, some]) =>
+      [...groupBy(some, whyNotMade)]
+        .sort(([, a], [, b]) => b.length - a.length)
+        .map(([why], position) => [why, position === 0 ? sign : `${sign}${position + 1}`] as const),
+    ),
+  );
+}
+
+const isLeftOut = ({ status, isRequired, endings }: Trial): boolean =>
+  status === 'skipped' && !isRequired && endings.length === 0;
+
+export const linkOf = ({ from, to }: Seam): string => `${from} → ${to}`;
+const seamKey = ({ from, to, request }: Seam): string => JSON.stringify([from, to, request]);
+
+export function tablesOf({ journeys, failures }: Exploration, cells: readonly Cell[]): readonly Table[] {
+  return journeys.map(({ name, seams, effects }) => {
+    const own = cells.filter(({ trial }) => trial.journey === name);
+    const rows = new Map(seams.map((seam) => [seamKey(seam), { seam, cells: new Map<string, Cell>() }]));
+    for (const cell of own) {
+      const [first, second] = cell.trial.failures;
+      if (first !== undefined && second === undefined) rows.get(seamKey(first.seam))?.cells.set(first.failure, cell);
+    }
+    const made = own.filter(({ trial }) => trial.status === 'made').length;
+    return {
+      journey: name,
+      effects,
+      figures: `${plural(seams.length, 'seam')}, ${formatCount(made)} of ${plural(own.length, 'trial')} made`,
+      columns: failures.filter((failure) => [...rows.values()].some((row) => row.cells.has(failure.name))),
+      rows: [...rows.values()],
+      pairs: own.filter(({ trial }) => trial.failures.length > 1),
+    };
+  });
+}
+
+const rowsMax = 25;
+const heldPairsMax = 5;
+
+/** Without what was only left out, and in a long table also without what held. `omitted` counts that, in words. */
+export function shortened(table: Table): Table & { readonly omitted: string } {
+  const isTried = (cell: Cell | undefined): boolean => cell !== undefined && !isLeftOut(cell.trial);
+  const isNotable = (cell: Cell): boolean => isTried(cell) && cell.state !== 'held';
+  const tried = table.rows.filter(({ cells }) => [...cells.values()].some(isTried));
+  const rows = tried.length <= rowsMax ? tried : tried.filter(({ cells }) => [...cells.values()].some(isNotable));
+  const columns = table.columns.filter(({ name }) => tried.some(({ cells }) => isTried(cells.get(name))));
+  const pairs = table.pairs.filter(({ state }) => table.pairs.length <= heldPairsMax || state !== 'held');
+  const omitted = (
+    [
+      [tried.length - rows.length, 'seam', 'where all that was tried held'],
+      [table.pairs.length - pairs.length, 'pair', 'of failures that held'],
+      [table.rows.length - tried.length, 'seam', 'not tried'],
+      [table.columns.length - columns.length, 'kind', 'of failure not tried'],
+    ] as const
+  ).flatMap(([count, noun, rest]) => (count === 0 ? [] : `${plural(count, noun)} ${rest}`));
+  return { ...table, rows, columns, pairs, omitted: omitted.join(', ') };
+}
+
+const keyOrder: readonly Cell['state'][] = ['broken', 'to review', 'accepted', 'held', 'not reached', 'skipped'];
+
+/** What the signs mean, with the number of trials that have each. */
+export function keyOf(cells: readonly Cell[]): readonly Pick<Cell, 'sign' | 'verdict' | 'meaning'>[] {
+  const sorted = cells.toSorted(
+    (a, b) =>
+      keyOrder.indexOf(a.state) - keyOrder.indexOf(b.state) ||
+      a.sign.length - b.sign.length ||
+      a.sign.localeCompare(b.sign, 'en'),
+  );
+  return [...groupBy(sorted, ({ meaning }) => meaning).values()].flatMap((same) =>
+    same.slice(0, 1).map(({ sign, verdict, meaning }) => ({
+      sign,
+      verdict,
+      meaning: `${plural(same.length, 'trial')} ${meaning}${/[A-Z]/.test(sign) ? '; the letter names the ending' : ''}`,
+    })),
+  );
+}

@@ -1,0 +1,83 @@
+/** What an exploration showed, in the words that the terminal, the report, the page of runs and CI share. */
+import type { Exploration } from '../../core/evidence/exploration.ts';
+import { groupBy } from '../../core/util/group-by.ts';
+import { formatCount, formatDuration, plural, shellWord, upperFirst } from '../text/format.ts';
+import { shortPath } from '../text/short-path.ts';
+import type { ReportInput } from '../types.ts';
+import { type ShownEnding, sentenceOf, showEndings } from './endings.ts';
+import { type Cell, cellsOf, states, type Table, tablesOf } from './table.ts';
+
+export interface ExplorationView extends Pick<Exploration, 'acceptFile' | 'masks'> {
+  /** Without a full stop. */
+  readonly headline: string;
+  /** `2 endings broken, 1 to review. 31 trials at 11 seams in 1 min 42 s.` */
+  readonly figures: string;
+  readonly endings: readonly ShownEnding[];
+  /** The ending of the headline. */
+  readonly worst: ShownEnding | undefined;
+  readonly cells: readonly Cell[];
+  readonly tables: readonly Table[];
+  /** A doubt keeps the verdict from being valid. Both lack a full stop, since they may end with a command. */
+  readonly doubts: readonly string[];
+  readonly notices: readonly string[];
+  /** `undefined`: no ending is open to a ruling. */
+  readonly reviewCommand: string | undefined;
+}
+
+/** `undefined` for a run that is no exploration. */
+export function explorationIn({ evidence: { exploration }, verdict, run }: ReportInput): ExplorationView | undefined {
+  if (exploration === undefined) return undefined;
+  const { acceptFile, masks, trials, shards } = exploration;
+  const endings = showEndings(exploration);
+  const cells = cellsOf(exploration, endings);
+  const worst = endings.find((ending) => ending.verdict !== 'valid');
+  const unmade = trials.filter(({ isRequired, status }) => isRequired && status !== 'made');
+  const doubts = [
+    ...exploration.doubts,
+    ...[...groupBy(unmade, ({ status, why }) => (status === 'skipped' && why ? `skipped: ${why}` : status))].map(
+      ([why, some]) => `${plural(some.length, 'required trial was', 'required trials were')} ${why}`,
+    ),
+  ];
+  const made = trials.filter(({ status }) => status === 'made').length;
+  const headlineWithoutEnding =
+    verdict.verdict === 'valid'
+      ? (verdict.checkers['endings'] ?? verdict).summary.replace(/\.$/, '')
+      : made === 0
+        ? ['No trial was made', ...doubts.slice(0, 1)].join(': ')
+        : [`${plural(made, 'trial')} found nothing`, ...doubts.slice(0, 1)].join(', but ');
+  const isPart = shards !== undefined && shards.made.length < shards.of;
+  return {
+    headline: worst === undefined ? headlineWithoutEnding : headlineOf(worst),
+    figures: figuresOf(exploration, endings, run.durationMs),
+    endings,
+    worst,
+    cells,
+    tables: tablesOf(exploration, cells),
+    doubts,
+    notices: [
+      ...(isPart ? [`this is only shard ${shards.made.join(', ')} of ${shards.of}`] : []),
+      ...new Set([...exploration.notices, ...run.remarks]),
+    ],
+    acceptFile,
+    masks,
+    reviewCommand: endings.some(({ ruling, acceptance }) => ruling === undefined && acceptance !== undefined)
+      ? `npx harness explore --review --resume ${shellWord(shortPath(run.runDirectory))}`
+      : undefined,
+  };
+}
+
+/** What is not proven must not read like a fact. */
+function headlineOf(ending: ShownEnding): string {
+  return ending.verdict === 'invalid' ? sentenceOf(ending) : `${upperFirst(ending.label)}: ${sentenceOf(ending)}`;
+}
+
+function figuresOf({ trials }: Exploration, endings: readonly ShownEnding[], durationMs: number): string {
+  const made = trials.filter(({ status }) => status === 'made');
+  const seams = new Set(made.map(({ journey, failures }) => JSON.stringify([journey, failures[0]?.seam])));
+  const counts = [...groupBy(endings, ({ verdict }) => verdict)].map(
+    ([verdict, { length }], position) =>
+      `${position === 0 ? plural(length, 'ending') : formatCount(length)} ${states[verdict]}`,
+  );
+  const effort = made.length === 0 ? 'No trial' : `${plural(made.length, 'trial')} at ${plural(seams.size, 'seam')}`;
+  return `${counts.length === 0 ? '' : `${counts.join(', ')}. `}${effort} in ${formatDuration(durationMs)}.`;
+}
