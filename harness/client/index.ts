@@ -23,6 +23,7 @@ export { missingLibraries } from './libraries.ts';
 export { hostAndPortOf, placesOf, type Redirects, redirectsOf } from './places.ts';
 export { Refusal, refused } from './refusal.ts';
 export { type RunClientsOptions, runClients } from './run-clients.ts';
+export { Calls } from './settle.ts';
 export { type ClientStats, type FunctionStats, noStats, sumOfStats } from './stats.ts';
 export { startThreadClient, type ThreadClient, type ThreadClientOptions } from './thread/index.ts';
 export { thrownWhile } from './thrown.ts';

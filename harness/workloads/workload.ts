@@ -17,6 +17,7 @@ import {
   timeLimit,
 } from '../generator/index.ts';
 import type { JourneyOutline } from '../journeys/messages.ts';
+import type { Scripts } from './scripts.ts';
 
 /** All but `closed` are open loops: operations begin on schedule, even when earlier ones have not completed. */
 export type ArrivalKind = Arrivals | 'paced' | 'closed';
@@ -79,6 +80,8 @@ export interface Workload {
   readonly initial?: unknown;
   /** Its operations are these journeys, which need nothing of the target. */
   readonly journeys?: readonly JourneyOutline[];
+  /** What `harness explore` tries on a target that exports no journeys. */
+  readonly scripts?: Scripts;
   /** The meaning of each operation, by its name `f`. */
   readonly functions: WorkloadFunctions;
   /** An endless sequence of its operations, without a schedule. Every key that they write to ends in `keySuffix`. */

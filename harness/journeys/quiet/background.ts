@@ -21,13 +21,14 @@ interface Recurring {
 const roundNs = 20e6;
 /** A long poll is answered as soon as there is work, so nobody needs to wait for the next. */
 const longPollNs = 200e6;
+const slowNs = 1e9;
 
 export const edgeOf = (request: SeenRequest): RequestView['edge'] => ('from' in request ? request : request.edge);
 
-/** A path such as `/registers/:id` says little. The target's `classify` knows better. */
+/** A path such as `/registers/:id` says little. The target's `classify` knows better, unless its key is a mere id. */
 export function requestName({ protocol, kind, key, name, method }: SeenRequest): string {
-  if (protocol !== 'http1' || kind === undefined || key === undefined) return name ?? method;
-  return `${kind} ${masked(key, '/', '*').text}`;
+  const object = protocol === 'http1' && key !== undefined ? masked(key, '/', '*').text : '*';
+  return kind === undefined || object === '*' ? (name ?? method) : `${kind} ${object}`;
 }
 
 /** May it have changed anything? */
@@ -59,6 +60,17 @@ export class Background {
     for (const request of waiting) this.#signatures.add(this.#signatureOf(request));
     // A change that came once was the tail of the start.
     for (const [key, { count }] of this.#seen) if (count === 1 && !key.endsWith(' none')) this.#seen.delete(key);
+  }
+
+  /** The harness causes such a read itself, again and again. */
+  addOwn(record: TrafficRecord): void {
+    if (!isChange(record)) this.#signatures.add(this.#signatureOf(record));
+  }
+
+  /** They stay background, but nobody waits for them any more. */
+  forgetSlowPollers(): void {
+    for (const [key, { isPoller, longestGap }] of this.#seen)
+      if (isPoller && longestGap > slowNs) this.#seen.delete(key);
   }
 
   add(record: TrafficRecord): void {

@@ -66,10 +66,13 @@ export class Activity {
 
   /** Must come before anything else. */
   async watchIdle(): Promise<void> {
-    const { sleep, plane } = this.#options;
+    const { sleep, plane, pendingWork } = this.#options;
     const { least, most, step } = idleWatchMs;
     for (let ms = 0; ms < least || (ms < most && this.background.isUnsure); ms += step) await sleep(step);
     this.background.stopLearning(plane.inFlight());
+    // To ask a service for its pending work makes it read, and that must not look like more work.
+    const stopListening = plane.onTraffic((record) => this.background.addOwn(record));
+    await pendingWork().finally(stopListening);
   }
 
   /** Something has happened that no proxy saw, such as a restart. */

@@ -63,6 +63,8 @@ function equip(run: Run, deployment: Deployment, opened: OpenSource, state: Stat
   const roleOf = (node: string): string => roles.get(node) ?? node;
   const died = new Set<string>();
   let hasEnded = false;
+  // Only the final reads judge such a system, and they tell of pending work themselves.
+  if (state.stores.length === 0 && run.workload.scripts !== undefined) activity.background.forgetSlowPollers();
   run.driver.onExit((node, { expected }) => {
     hasEnded = true;
     if (!expected && !deployment.comesBack(node)) died.add(node);

@@ -2,12 +2,14 @@
 import { UsageError } from '../../config/index.ts';
 import type { ExploreOptions } from '../../explore/options.ts';
 import { allJourneys } from '../../journeys/workload.ts';
+import { findTarget } from '../../targets/index.ts';
 import { withDefinitions } from '../own-definitions.ts';
-import { type PreparedRun, prepare } from '../prepare/index.ts';
+import { type PreparedRun, prepare, scriptedWorkloadOf } from '../prepare/index.ts';
 import type { Registry } from '../registry.ts';
 import { codeSource } from './code-source.ts';
 import { commandSource } from './command-source.ts';
 import type { Order } from './journal.ts';
+import { scriptSource } from './script-source.ts';
 import type { JourneySource } from './source.ts';
 
 /** Throws a `UsageError` before anything starts. */
@@ -29,12 +31,17 @@ export async function prepareSource(
 
 async function sourceOf({ config, options }: Omit<Order, 'done'>, packaged: Registry): Promise<JourneySource> {
   if (options.command !== undefined) return commandSource(options.command);
-  const workload = (await withDefinitions(packaged, config)).workloads.find(({ name }) => name === allJourneys);
+  const registry = await withDefinitions(packaged, config);
+  const workload = registry.workloads.find(({ name }) => name === allJourneys);
   if (workload?.journeys !== undefined) return codeSource(workload, workload.journeys);
+  const target = await findTarget(config.target, registry);
+  const scripted = scriptedWorkloadOf(target, registry);
+  if (scripted?.scripts !== undefined) return scriptSource(scripted, scripted.scripts, target);
   throw new UsageError({
     code: 'unsupported-workload',
     happened: 'the target has no journey to explore',
-    expected: 'a journey that its file exports (docs/journeys.md), or a command: harness explore -- ./place-order.sh',
+    expected:
+      'a journey that its file exports (docs/journeys.md), a shop (docs/shops.md), or a command: harness explore -- ./place-order.sh',
   });
 }
 

@@ -48,6 +48,9 @@ export async function strike(
       if (fault.hits === 0) await hurry();
     }
     await waitWhile(() => mayCome(2 * seam.atMs + 2000));
+    // A circuit breaker that an earlier trial has opened delays the request.
+    while (mayCome(stage.horizonMs) && !signal.aborted && (await stage.activity.untilQuiet(0, signal)) !== undefined)
+      await clock.sleep(10 * pollMs);
     const hitAt = clock.now();
     const { failure, lasts } = kind;
     if (lasts !== undefined)

@@ -14,16 +14,25 @@ export async function readTraffic(
   run: RunOutline,
   complete = (record: TrafficRecord): TrafficRecord => record,
 ): Promise<readonly TrafficRecord[]> {
-  const readers = checkers.flatMap(({ reads, selects }) => [
-    ...(reads === undefined ? [] : [reads]),
-    ...(selects === undefined ? [] : [selects(run)]),
-  ]);
+  const isRead = trafficFilter({ checkers }, run);
   const store = trafficColumns();
   const needed: TrafficRecord[] = [];
   await readJsonLines(file, (value) => {
     const record = value as TrafficRecord;
-    // Every reader is asked, since some remember the earlier records.
-    if (readers.filter((reads) => reads(record)).length > 0) needed.push(store(complete(record)));
+    if (isRead(record)) needed.push(store(complete(record)));
   });
   return needed;
+}
+
+/** Does a checker read this record? Must be asked about the records of one run, in their order. */
+export function trafficFilter(
+  { checkers }: Pick<Registry, 'checkers'>,
+  run: RunOutline,
+): (record: TrafficRecord) => boolean {
+  const readers = checkers.flatMap(({ reads, selects }) => [
+    ...(reads === undefined ? [] : [reads]),
+    ...(selects === undefined ? [] : [selects(run)]),
+  ]);
+  // Every reader is asked, since some remember the earlier records.
+  return (record) => readers.filter((reads) => reads(record)).length > 0;
 }

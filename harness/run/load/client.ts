@@ -23,16 +23,17 @@ import { runFiles } from '../stored/files.ts';
 
 const onceTimeoutMs = 60_000;
 
-/** `purpose` gives the client its own random choices. */
+/** `purpose` gives the client its own random choices. `given` chooses the node for each process. */
 export async function openClient(
   run: Run,
   deployment: Deployment,
   purpose: string,
+  given?: ThreadClientOptions['affinity'],
 ): Promise<WorkloadClient | ThreadClient> {
   const { config, registry, target, workload, links } = run;
   const random = createRandom(config.seed, `workload/${workload.name}/${purpose}`);
   // A process stays with one node, whether its next operation is a function or a request.
-  const affinity = createAffinity(deployment.clientUrls, random);
+  const affinity = given ?? createAffinity(deployment.clientUrls, random);
   const openHttp = (): WorkloadClient =>
     registry.createClient({
       endpoints: deployment.clientUrls,

@@ -136,6 +136,12 @@ export function defaultWorkloadOf(target: Target, { workloads }: Registry): stri
   return [defaults.workload, allJourneys].find(canRun) ?? defaults.workload;
 }
 
+/** The first workload with scripts that this target can run. */
+export function scriptedWorkloadOf(target: Target, registry: Registry): Workload | undefined {
+  const found = registry.workloads.find((one) => one.scripts !== undefined && obstacleTo(one, target) === undefined);
+  return found && workloadFor(target, found.name, registry);
+}
+
 /** The reason why this target can't run this workload; `undefined` when it can. */
 function obstacleTo(workload: Workload, target: Target): string | undefined {
   if (workload.journeys !== undefined) return undefined;

@@ -60,7 +60,7 @@ async function finalStateOf(run: Run, deployment: Deployment): Promise<object | 
 }
 
 /** A final state can itself report work that was not finished when it was read. */
-function pendingWorkIn(ledger: object): string | undefined {
+export function pendingWorkIn(ledger: object): string | undefined {
   return 'unrest' in ledger && typeof ledger.unrest === 'string' ? ledger.unrest : undefined;
 }
 

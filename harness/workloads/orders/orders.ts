@@ -11,6 +11,7 @@ import { notJudgedOfOrders, orderPromisesOf } from '../../targets/orders/index.t
 import { withLoad } from '../workload.ts';
 import { type Customers, draw, firstCustomers, learn, placeShare, readShare } from './customers.ts';
 import { cancelOrder, placeOrder, readOrder, readStock } from './order-calls.ts';
+import { orderScripts } from './scripts.ts';
 
 export const orders = withLoad({
   name: 'orders',
@@ -19,6 +20,7 @@ export const orders = withLoad({
   checkers: ['saga', 'answers', 'exactly-once', 'acknowledged-loss', 'causal', 'availability', 'latency', 'stats'],
   needsBooks: true,
   notJudged: notJudgedOfOrders,
+  scripts: orderScripts,
   // Each placement causes a charge, and each cancellation a refund.
   callsPerOperation: { payment: placeShare + (1 - placeShare - readShare) },
   functions: {
