@@ -41,6 +41,7 @@ export class Activity {
   #changedAt = 0;
   #lastChange: TrafficRecord | undefined;
   #ownReads = 0;
+  #learnsOwnReads = false;
   /** When all pollers were first found to have come round after the last work. */
   #polledAt = -1;
 
@@ -71,8 +72,9 @@ export class Activity {
     for (let ms = 0; ms < least || (ms < most && this.background.isUnsure); ms += step) await sleep(step);
     this.background.stopLearning(plane.inFlight());
     // To ask a service for its pending work makes it read, and that must not look like more work.
-    const stopListening = plane.onTraffic((record) => this.background.addOwn(record));
-    await pendingWork().finally(stopListening);
+    this.#learnsOwnReads = true;
+    await pendingWork();
+    this.#learnsOwnReads = false;
   }
 
   /** Something has happened that no proxy saw, such as a restart. */
@@ -115,6 +117,7 @@ export class Activity {
   }
 
   #add(record: TrafficRecord): void {
+    if (this.#learnsOwnReads) this.background.addOwn(record);
     this.background.add(record);
     const isWork = !this.background.includes(record);
     this.#unfinished.add(record, isWork);
