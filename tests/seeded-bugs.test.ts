@@ -3,10 +3,12 @@
  * accused.
  */
 
+import { readFileSync } from 'node:fs';
 import path from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
 import { oracle } from '../checkers/linearizable/test-support/oracle.ts';
 import { casRegister } from '../checkers/models/register.ts';
+import type { RunVerdict } from '../core/history/index.ts';
 import { bugs } from '../target-pipeline/bugs/index.ts';
 import { deep } from './test-support/cases.ts';
 import { nodesLeft, readHistoryOf, runExpecting, runHarness, temporaryDirectory } from './test-support/whole-run.ts';
@@ -65,6 +67,22 @@ if (deep)
       expect(nodesLeft(directory.path)).toEqual([]);
     });
   });
+
+it('the reference makes one refund although a lost response has it requested twice', async () => {
+  const fault = 'lost-response:to=payment:name=POST*refund:count=1';
+  const run = await runExpecting(
+    'valid',
+    directory.path,
+    `test --nemesis ${fault} --time 20 --rate 15 --seed 24 --json`,
+  );
+  const { verdict, summary, runDirectory } = run.report();
+  expect(verdict, summary).not.toBe('invalid');
+  // Under a fault that is aimed by name, the checker judges all the same, but only its violations count.
+  const { checkers, notExercised }: RunVerdict = JSON.parse(
+    readFileSync(path.join(runDirectory, 'verdict.json'), 'utf8'),
+  );
+  expect({ ...notExercised, ...checkers }['exactly-once']?.examined['provenRefunds']).toBeGreaterThan(0);
+});
 
 describe('pause-leader against a replica that skips the fence', () => {
   it('is invalid, and names the replica, the key and both tokens', async () => {

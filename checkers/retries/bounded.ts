@@ -230,7 +230,8 @@ function checkCapacity(
     const calls = countIn(callsMs, startMs, startMs + horizon.windowMs);
     windows += 1;
     if (calls <= capacity + beyondChance * Math.sqrt(capacity)) continue;
-    const highButStarved = starvedCalibration(evidence) ?? starvedWindow(evidence, horizon, startMs);
+    const highButStarved =
+      starvedCalibration(evidence) ?? starvedWindow(evidence, { faultId, facts }, horizon, startMs);
     if (highButStarved !== undefined) doubt = { highButStarved };
     else if (calls > worst.calls) worst = { startMs, calls };
   }

@@ -26,17 +26,17 @@ describe('goodput that stays low after a storm', () => {
     ['other processes used only what the run left', [16, 70], { others: 0.8 }],
     ['the machine was busy for a moment', [40, 41], undefined],
     ['the machine was busy only before the storm ended', [0, 16], undefined],
-    ['the machine was quiet again for long enough', [16, 25], undefined],
+    ['the machine was quiet again for long enough', [16, 20], undefined],
   ] as const)('is invalid if %s', (_why, seconds, busy) => {
     expect(clausesOf(judge(low, seconds, busy))).toEqual(['D5-recovery', 'D6-metastable']);
   });
 
   it('is unknown while the backlog of a starvation may last', () => {
-    expect(judge(low, [16, 50])).toMatchObject(unknown('starved'));
+    expect(judge(low, [16, 35])).toMatchObject(unknown('starved'));
   });
 
   it('is not called metastable for the time in which it was starved', () => {
-    expect(clausesOf(judge(low, [16, 42]))).toEqual(['D5-recovery']);
+    expect(clausesOf(judge(low, [16, 24]))).toEqual(['D5-recovery']);
   });
 
   it('shows no harm in a control that was starved', () => {
@@ -59,6 +59,18 @@ describe('on a busy machine', () => {
     expect(judge(broken, [30, 50])).toMatchObject(unknown('above the measured capacity'));
     expect(judge(broken, [0, 2])).toMatchObject(unknown('above the measured capacity'));
     expect(clausesOf(judge(broken, [5, 20]))).toEqual(['D4-capacity']);
+  });
+
+  it('a new leader proves no recovery, unless goodput was back before it', () => {
+    const run = storm();
+    const takenOverAt = (at: number) => ({
+      ...run,
+      traffic: run.traffic.map((record) =>
+        record.receivedAt < at * second ? record : { ...record, fencingToken: 99 },
+      ),
+    });
+    expect(judge(takenOverAt(20), [16, 70])).toMatchObject(unknown('under a new leader'));
+    expect(judge(takenOverAt(60), [16, 70]).verdict).toBe('valid');
   });
 
   it('a baseline that was lowered proves no recovery', () => {

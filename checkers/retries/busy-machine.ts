@@ -4,8 +4,9 @@
  */
 import type { RunEvidence } from '../../core/evidence/index.ts';
 import { starvationIn } from '../starvation.ts';
+import type { Attempt } from './attempts.ts';
 import { beyondChance } from './counting.ts';
-import type { Storm } from './facts.ts';
+import { longestRecoveryMs, type Storm } from './facts.ts';
 import type { Span } from './leaderless.ts';
 
 /** Starvation for a smaller share of a span can't remove more goodput than the rules allow anyway. */
@@ -16,13 +17,16 @@ function starvedFor({ cpu }: RunEvidence, fromMs: number, toMs: number, spanMs =
   return found !== undefined && found.forMs >= harmfulShare * spanMs ? found.reason : undefined;
 }
 
-/** Starvation leaves a backlog as the storm does, so the target gets T_max after it too. */
+/** Starvation leaves a backlog as the storm does, so the target gets the T_max of so long a pause after it. */
 export function starvedWindow(
   evidence: RunEvidence,
+  { facts }: Storm,
   { healedMs, recoveryMs, windowMs }: Readonly<Record<'healedMs' | 'recoveryMs' | 'windowMs', number>>,
   startMs: number,
 ): string | undefined {
-  return starvedFor(evidence, Math.max(healedMs, startMs - recoveryMs), startMs + windowMs, windowMs);
+  const pauseMs = starvationIn(evidence.cpu, healedMs, startMs)?.forMs ?? 0;
+  const backlogMs = Math.max(recoveryMs, longestRecoveryMs(facts, pauseMs) ?? 0);
+  return starvedFor(evidence, Math.max(healedMs, startMs - backlogMs), startMs + windowMs, windowMs);
 }
 
 /** The measured capacity may then be too low. Samples begin with the calibration, which the load follows. */
@@ -40,4 +44,21 @@ export function starvedBaseline(
 ): string | undefined {
   const wanted = ((1 - harmfulShare) * facts.offeredPerSecond * (toMs - fromMs)) / 1000;
   return successes < wanted - beyondChance * Math.sqrt(wanted) ? starvedFor(evidence, fromMs, toMs) : undefined;
+}
+
+/**
+ * A starved leader loses its lease. Its successor has a fresh circuit breaker and budget, so goodput that is back only
+ * then doesn't show that the caller which met the storm would have recovered.
+ */
+export function starvedTakeover(
+  { cpu }: RunEvidence,
+  attempts: readonly Attempt[],
+  { healedMs, windowMs }: Readonly<Record<'healedMs' | 'windowMs', number>>,
+  backAfterMs: number | undefined,
+): string | undefined {
+  const inStorm = new Set(attempts.filter(({ atMs }) => atMs < healedMs).map(({ asker }) => asker));
+  const takeover = attempts.find(({ asker }) => !inStorm.has(asker));
+  if (takeover === undefined || backAfterMs === undefined || takeover.atMs >= healedMs + backAfterMs + windowMs)
+    return undefined;
+  return starvationIn(cpu, takeover.atMs - windowMs, takeover.atMs)?.reason;
 }

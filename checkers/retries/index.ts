@@ -21,7 +21,7 @@ import { collectFindings, type Findings, invalidResult, mayHaveChangedClockRate 
 import { type CountedAttempts, countAttempts, onLimitedLink, reportNumbers, reportTooLong } from './attempt-limit.ts';
 import { attemptsOn } from './attempts.ts';
 import { checkBounded } from './bounded.ts';
-import { starvedBaseline } from './busy-machine.ts';
+import { starvedBaseline, starvedTakeover } from './busy-machine.ts';
 import { type Clause, clauses } from './clauses.ts';
 import { type Storm, stormOf } from './facts.ts';
 import { checkJitter } from './jitter.ts';
@@ -180,6 +180,10 @@ function judge(storm: Storm, evidence: RunEvidence, isOverLimit: boolean, findin
       : []),
     ...excused('goodput was low before it', baseline && starvedBaseline(evidence, storm, baseline)),
     ...excused('goodput was low after it', recovery?.lowButStarved),
+    ...excused(
+      'goodput was back under a new leader',
+      after && starvedTakeover(evidence, attempts, after, recovery?.recoveryMs),
+    ),
     ...excused('the load was above the measured capacity', bounded.highButStarved),
     ...weak,
   ];

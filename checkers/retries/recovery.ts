@@ -194,7 +194,8 @@ export function checkRecovered(
   const led = below.filter(
     ({ startMs }) => !load.leaderless.some(({ fromMs, toMs }) => fromMs < startMs + windowMs && toMs > startMs),
   );
-  const starved = ({ startMs }: { startMs: number }): string | undefined => starvedWindow(evidence, horizon, startMs);
+  const starved = ({ startMs }: { startMs: number }): string | undefined =>
+    starvedWindow(evidence, storm, horizon, startMs);
   const missed = led.filter((window) => starved(window) === undefined);
   const perSecond = (count: number): number => (count / windowMs) * 1000;
   const figures = {
