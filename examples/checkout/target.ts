@@ -23,7 +23,7 @@ export const checkout = defineJourney({
   name: 'checkout',
   async run(t) {
     const post = { method: 'POST', retry: true };
-    await t.fetch('/login', { ...post, json: { user: t.id('customer') } });
+    await t.withoutFaults(() => t.fetch('/login', { ...post, json: { user: t.id('customer') } }));
     await t.fetch('/cart', { ...post, json: { sku: 'widget' } });
     const order = await t.fetch('/checkout', { ...post, headers: { 'idempotency-key': t.id('key') } });
     await t.fetch(`${order.url}/pay`, post);

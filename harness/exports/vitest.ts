@@ -40,10 +40,15 @@ export function seamproof<Target = unknown>(
       // Vitest demands a pattern here, and reads the names in it.
       async ({ task: _task }, use) => {
         let started: Promise<Connection> | undefined;
+        // A forked worker outlives a runner that is killed, for as long as it has a child.
+        const stopAlone = (): void =>
+          void started?.then(({ close }) => close()).finally(() => process.kill(process.pid));
+        process.once('disconnect', stopAlone);
         await use((file) => {
           started ??= connect(settings, `npx vitest run ${path.relative('.', file)}`);
           return started;
         });
+        process.off('disconnect', stopAlone);
         await (await started?.catch(() => undefined))?.stop();
       },
       { scope: 'file' },

@@ -17,6 +17,8 @@ export interface Connection {
   /** After a time-out, the code of a test goes on. `isOver` keeps it from disturbing the next one. */
   systemFor(isOver: () => boolean): SystemUnderTest;
   stop(): Promise<void>;
+  /** Without a verdict. */
+  close(): Promise<void>;
 }
 
 export async function connect(settings: UserConfig, again: string): Promise<Connection> {
@@ -31,6 +33,7 @@ export async function connect(settings: UserConfig, again: string): Promise<Conn
   let stopping: Promise<void> | undefined;
   return {
     harness,
+    close,
     stop() {
       if (stopping !== undefined) return stopping.catch(() => undefined);
       stopping = harness('stop').then(throwIfWrong).finally(close);
