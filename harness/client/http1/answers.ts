@@ -33,7 +33,7 @@ export type ResponseHeaders = Readonly<Record<string, string | undefined>>;
 
 export interface HttpResponse {
   readonly status: number;
-  readonly headers: ResponseHeaders;
+  readonly headers?: ResponseHeaders;
   readonly text: string;
 }
 
@@ -55,7 +55,10 @@ export function outcomeOf(call: Expectation, response: HttpResponse | Failure): 
   return { type: call.pure || isDefinite(result.error.code) ? 'fail' : 'info', error: result.error, node };
 }
 
-function resultOf(call: Expectation, { status, headers, text }: HttpResponse): { readonly value: unknown } | Failure {
+function resultOf(
+  call: Expectation,
+  { status, headers = {}, text }: HttpResponse,
+): { readonly value: unknown } | Failure {
   const body = parseJson(text);
   const meant = call.statuses?.[status] ?? (status >= 200 && status < 300 ? 'ok' : undefined);
   if (meant !== undefined && meant !== 'ok') return failure(meant, `${status}: ${excerpt(text)}`);
