@@ -34,9 +34,11 @@ export function trialsAt(
     const seamKind = kindOf(seam, seams);
     const meant = failureKinds.filter(({ reduced, also }) => [...reduced, ...also].includes(seamKind));
     const possible = meant.filter((kind) => isPossible(kind, seam, nodesOf));
+    // The client of a quorum repeats a lost write at once, so there the loss must last. That is slow, and comes last.
+    const isQuorum = seamKind === 'commit' && seam.callees.size > 1;
+    const isOutage = ({ lasts }: FailureKind): boolean => isQuorum && lasts === 'link';
     const reduced = possible.filter(
-      (kind) =>
-        kind.reduced.includes(seamKind) || (kind.lasts === 'link' && seamKind === 'commit' && seam.callees.size > 1),
+      (kind) => isOutage(kind) || (kind.reduced.includes(seamKind) && !(isQuorum && kind.name === 'lost-request')),
     );
     return possible.map((kind, at): PlannedTrial => {
       const { from, to, request } = seam;
@@ -48,14 +50,18 @@ export function trialsAt(
         planned: [...(first?.planned ?? []), { kind, seam }],
         // A delivery that is the response to a poll can only be lost as that.
         isReduced: reduced.includes(kind) || (reduced.length === 0 && at === 0 && seamKind !== 'inner'),
-        rank: failureKinds.indexOf(kind) * order.length + order.indexOf(seamKind),
+        rank: (isOutage(kind) ? failureKinds.length : failureKinds.indexOf(kind)) * order.length + order.indexOf(seamKind),
       };
     });
   });
 }
 
-export const inOrder = (trials: readonly PlannedTrial[]): readonly PlannedTrial[] =>
-  trials.toSorted((a, b) => Number(b.isReduced) - Number(a.isReduced) || a.rank - b.rank);
+/** What an earlier journey has too probably runs the same code, so it waits until all that is new was tried. */
+export function inOrder(trials: readonly PlannedTrial[]): readonly PlannedTrial[] {
+  const firsts = new Set(new Map(trials.toReversed().map((one) => [one.name.slice(one.journey.length), one])).values());
+  const roundOf = (trial: PlannedTrial): number => (trial.isReduced ? 0 : 2) + (firsts.has(trial) ? 0 : 1);
+  return trials.toSorted((a, b) => roundOf(a) - roundOf(b) || a.rank - b.rank);
+}
 
 export function kindOf(seam: SeenSeam, all: readonly SeenSeam[]): SeamKind {
   const { record, view, from, callees } = seam;

@@ -229,6 +229,13 @@ export class Explorer {
     ledger.close();
     if (copy.died.size > 0) this.#findings.doubt(`${[...copy.died].join(', ')} ended after the last trial`);
     copy.died.clear();
+    const [learned] = this.#learned.values();
+    if (learned === undefined || copy.run.workload.scripts === undefined) return;
+    // The built-in checkers look at every earlier trial too, also where no store can be read.
+    const { finding } = await this.#lab.attempt({ learned, retries: true });
+    if (finding?.hasFailedCheck !== true) return;
+    this.#findings.doubt(`a late change that no trial explains: ${finding.summary}`);
+    await this.#reset();
   }
 
   /** A trial that looked right too early is made again, and watched. */
