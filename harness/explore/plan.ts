@@ -50,7 +50,8 @@ export function trialsAt(
         planned: [...(first?.planned ?? []), { kind, seam }],
         // A delivery that is the response to a poll can only be lost as that.
         isReduced: reduced.includes(kind) || (reduced.length === 0 && at === 0 && seamKind !== 'inner'),
-        rank: (isOutage(kind) ? failureKinds.length : failureKinds.indexOf(kind)) * order.length + order.indexOf(seamKind),
+        rank:
+          (isOutage(kind) ? failureKinds.length : failureKinds.indexOf(kind)) * order.length + order.indexOf(seamKind),
       };
     });
   });

@@ -33,7 +33,7 @@ export interface SeamWatchOptions {
 }
 
 /** Equal requests to different nodes of a role within this time are one, sent to a quorum. */
-const fanOutNs = 250e6;
+export const fanOutNs = 250e6;
 const turnsMax = 30;
 export const turnName = 'turn';
 

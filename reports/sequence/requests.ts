@@ -25,7 +25,7 @@ export interface FoundRequests {
 }
 
 export async function findRequests(
-  { runDirectory, cited = [] }: StorySources,
+  { runDirectory, cited = [], retell = (record) => record }: StorySources,
   subject: Subject,
 ): Promise<FoundRequests> {
   const calls = await findCalls(runDirectory, subject);
@@ -35,8 +35,10 @@ export async function findRequests(
     eachLine(path.join(runDirectory, 'traffic.jsonl'), (line) => {
       const record = mayBelong(line) ? (parseLine(line) as TrafficRecord | undefined) : undefined;
       if (record === undefined || seen.has(record.id) || isBackground(record) || !belongs(record)) return;
+      const told = retell(record);
+      if (told === undefined) return;
       seen.add(record.id);
-      if (records.length < keptMax * (record.faults.length > 0 ? 2 : 1)) records.push(record);
+      if (records.length < keptMax * (record.faults.length > 0 ? 2 : 1)) records.push(told);
     });
 
   const hints = inJson([subject.journey ?? [], subject.words, ...new Set(calls.map(({ standIn }) => standIn))].flat());

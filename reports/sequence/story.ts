@@ -1,5 +1,5 @@
 /** The story of one journey or order: the rows of a sequence diagram. Plain data, so it can cross threads. */
-import type { EvidenceNode, FaultRecord } from '../../core/evidence/index.ts';
+import type { EvidenceNode, FaultRecord, TrafficRecord } from '../../core/evidence/index.ts';
 import type { Operation } from '../../core/history/index.ts';
 
 export interface StorySources {
@@ -13,6 +13,8 @@ export interface StorySources {
   readonly startedAtIso?: string;
   /** Ids of requests that a checker names. They belong to the story, and are not folded. */
   readonly cited?: readonly number[];
+  /** Changes how a request of the subject is shown. `undefined` leaves it out. */
+  readonly retell?: (record: TrafficRecord) => TrafficRecord | undefined;
 }
 
 export interface SubjectStory {

@@ -61,7 +61,7 @@ export class Explorer {
       }
     }
     findings.endTrials();
-    if (this.#queue.length + findings.endings.length === 0) return;
+    if (this.#queue.length + findings.endings.length === 0 || (failFast && findings.isInvalid)) return;
     status('late effects');
     await this.#awaitLateChanges();
     await this.#confirm();

@@ -11,6 +11,7 @@ import { flush } from '../system/verdicts.ts';
 import { openCopy } from './copy.ts';
 import { type Learned, learn, runClean } from './learn.ts';
 import { Ledger } from './ledger.ts';
+import { reteller } from './retell.ts';
 import type { JourneySource } from './source.ts';
 import { type Attempt, type Bench, findingOf, makeAttempt, type Outcome } from './trial.ts';
 
@@ -69,7 +70,8 @@ export class Laboratory {
 
   /** Must be read before a reset. */
   async storyOf({ subject }: Outcome): Promise<object> {
-    const { run } = (await this.bench()).copy;
+    const { copy } = await this.bench();
+    const { run } = copy;
     await flush(run);
     return readStory(
       {
@@ -77,6 +79,7 @@ export class Laboratory {
         runDirectory: run.directory,
         history: run.recorder.operations,
         startedAtIso: run.clock.startedAtIso,
+        retell: reteller(copy),
       },
       subject,
     );
