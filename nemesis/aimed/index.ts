@@ -50,6 +50,7 @@ export class AimedFault {
   readonly #passed = new Set<string>();
   /** Requests that were hit and have not ended, by the time of their arrival. */
   readonly #open = new Set<number>();
+  readonly #connections: number[] = [];
   #occurred = 0;
   #hits = 0;
   #isProven = false;
@@ -67,7 +68,11 @@ export class AimedFault {
     const { failure, occurrences } = this.#options;
     if (this.#hits < (Number.isFinite(occurrences.times) ? occurrences.times : 1)) return 'waiting';
     if (!this.#isProven) return 'at work';
-    return failure.name === 'hold' && this.#open.size > 0 ? 'waiting' : 'spent';
+    const keepsWaiting = failure.name === 'hold' || ('how' in failure && failure.how === 'silence');
+    return keepsWaiting &&
+      (this.#open.size > 0 || (failure.name !== 'hold' && this.#connections.some(this.#options.isConnected)))
+      ? 'waiting'
+      : 'spent';
   }
 
   /** The rule is in place before this returns its promise. Heals when `signal` aborts. */
@@ -128,6 +133,7 @@ export class AimedFault {
       this.#hits += 1;
       recorder.hit(linkNameOf({ edge }));
       if (request !== undefined) this.#open.add(request.receivedAt);
+      if (request?.connection !== undefined) this.#connections.push(request.connection);
       this.#first.resolve(request);
       return true;
     };

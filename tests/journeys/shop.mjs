@@ -5,18 +5,24 @@ import { json } from 'node:stream/consumers';
 
 const { HOST, PORT, PAY_URL } = process.env;
 const paid = new Set();
+let isBroken = false;
 
 async function charge(customer, { mistake }) {
   for (let attempt = 1; attempt <= 3; attempt += 1) {
     const isAnonymous = mistake === 'anonymous';
     const response = await fetch(`${PAY_URL}/charges`, {
       method: 'POST',
-      headers: { 'idempotency-key': mistake ? randomUUID() : customer },
+      headers: {
+        'idempotency-key': ['fresh-key', 'anonymous', 'impatient'].includes(mistake) ? randomUUID() : customer,
+      },
       body: JSON.stringify(isAnonymous ? {} : { customer }),
       signal: AbortSignal.timeout(mistake === 'impatient' ? 200 : 60_000),
     }).catch(() => undefined);
     if (response?.ok) return true;
     console.log(`attempt ${attempt} to charge ${customer} failed`);
+    if (mistake === 'late-charge') setTimeout(charge, 2500, customer, { mistake: 'fresh-key' });
+    if (mistake === 'breaks') isBroken = true;
+    if (mistake === 'refuses') break;
   }
   return false;
 }
@@ -25,7 +31,7 @@ const routes = {
   'POST /login': (_, { user }) => [204, { 'set-cookie': `user=${user}; Secure; HttpOnly; Domain=shop.example` }],
   async 'POST /checkout'(customer, order) {
     if (customer === undefined) return [401];
-    if (!(await charge(customer, order))) return [503];
+    if (isBroken || !(await charge(customer, order))) return [order.mistake === 'refuses' ? 402 : 503];
     return [303, { location: '/order' }];
   },
   'POST /paid'(_, { customer }) {

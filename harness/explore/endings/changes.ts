@@ -24,6 +24,10 @@ export function changesBetween(before: Snapshot, after: Snapshot): readonly Chan
   const changes: Change[] = [];
   for (const [table, { kind }] of new Map([...old, ...now])) {
     const [was, is] = [old.get(table)?.rows, now.get(table)?.rows];
+    if (kind === 'topic') {
+      if (is?.size !== was?.size) changes.push({ table, kind, key: '', is: 'added', cells: new Map() });
+      continue;
+    }
     for (const [key, row] of is ?? []) {
       const earlier = was?.get(key);
       if (earlier === undefined) changes.push({ table, kind, key, is: 'added', cells: cellsOf({}, row) });

@@ -14,7 +14,7 @@ const valueLengthMax = 40;
 /** For columns that no fault-free run writes, so that nothing can be learned of them. */
 const idColumn = /(?:^|[_.])(?:id|key|token|seq|at)$|[a-z](?:Id|ID|Key|At)$/;
 
-const withoutDigits = (value: string): string => value.replace(/[+-]?\d+(?:\.\d+)?/g, '*');
+const withoutDigits = (value: string): string => value.replace(/(?:^[+-])?\d+(?:\.\d+)?/g, '*');
 export const digestOf = (text: string): string => createHash('sha256').update(text).digest('hex').slice(0, 10);
 
 export class Masks {

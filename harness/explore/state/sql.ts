@@ -1,6 +1,6 @@
 /** Reads and ages all tables of a SQL server. */
 import { groupBy } from '../../../core/util/group-by.ts';
-import { anyTime, type Row, type Snapshot, type StateReader, type Table } from './types.ts';
+import { anyTime, type Row, rowsMax, type Snapshot, type StoreReader, type Table } from './types.ts';
 
 export type Query = (text: string, values?: readonly unknown[]) => Promise<readonly Row[]>;
 
@@ -9,12 +9,15 @@ export interface Dialect {
    * Returns `space`, `relation`, `name`, `type`, `is_key` and `is_usual` (its schema is the default) of each column.
    */
   readonly columns: string;
+  /** Its result changes when a table is made. */
+  readonly relations: string;
   quoted(name: string): string;
   parameter(position: number): string;
   readonly hour: string;
 }
 
 export const postgresDialect: Dialect = {
+  relations: 'select count(*), max(oid) from pg_class',
   columns: `select nspname as space, relname as relation, attname as name, format_type(atttypid, null) as type,
       coalesce(attnum = any(indkey), false) as is_key, nspname = 'public' as is_usual
     from pg_class join pg_namespace on pg_namespace.oid = relnamespace
@@ -27,23 +30,26 @@ export const postgresDialect: Dialect = {
 };
 
 export const mysqlDialect: Dialect = {
+  relations: 'select count(table_name) from information_schema.tables',
   columns: `select table_schema as space, table_name as relation, column_name as name, data_type as type,
       column_key = 'PRI' as is_key, table_schema = database() as is_usual
-    from information_schema.columns where table_schema not in ('mysql', 'sys', 'information_schema', 'performance_schema')`,
+    from information_schema.columns where table_schema not in ('mysql', 'sys', 'information_schema', 'performance_schema')
+      and (table_schema, table_name) not in (select table_schema, table_name from information_schema.views)`,
   quoted: (name) => `\`${name.replaceAll('`', '``')}\``,
   parameter: () => '?',
   hour: 'interval 1 hour',
 };
 
-const rowsMax = 50_000;
 const isTimestamp = ({ type }: Row): boolean => /^(?:timestamp|datetime)/.test(String(type));
 
 export function sqlReader(
   query: Query,
-  { columns, quoted, parameter, hour }: Dialect,
+  { relations, columns, quoted, parameter, hour }: Dialect,
+  prefix: string,
   isIgnored: (name: string) => boolean,
-): Omit<StateReader, 'stores'> {
+): StoreReader {
   let schema: ReadonlyMap<string, readonly Row[]> = new Map();
+  let listed = '';
   const pathOf = ([first]: readonly Row[]): string =>
     [first?.['space'], first?.['relation']].map(String).map(quoted).join('.');
   const keysOf = (all: readonly Row[]): readonly string[] =>
@@ -66,9 +72,13 @@ export function sqlReader(
   };
   return {
     async read() {
-      schema = groupBy(await query(columns), ({ space, relation, is_usual }) =>
-        `${is_usual ? '' : `${space}.`}${relation}`.replace(/\s/g, '_'),
-      );
+      // MySQL takes much longer to list its columns than to read small tables.
+      const now = JSON.stringify(await query(relations));
+      if (now !== listed)
+        schema = groupBy(await query(columns), ({ space, relation, is_usual }) =>
+          `${prefix}${is_usual ? '' : `${space}.`}${relation}`.replace(/\s/g, '_'),
+        );
+      listed = now;
       const read = await Promise.all(
         [...schema].flatMap(([name, all]) => (isIgnored(name) ? [] : readTable(name, all))),
       );

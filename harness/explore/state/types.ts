@@ -6,13 +6,16 @@ export type Row = Readonly<Record<string, unknown>>;
 /** Stands for every value of a type of dates or times. So neither the clock nor ageing makes a difference. */
 export const anyTime = '*';
 
+export const rowsMax = 50_000;
+
 export interface Table {
   /** Without spaces, and the same in every run: `orders`, `billing.invoices`, `cache/order:*`, `broker/paid-orders`. */
   readonly name: string;
   /**
-   * Only `rows` can be doubled or lost. A `cache` has keys that expire, and a `queue` a row for each waiting message.
+   * A `topic` counts once however many messages it got, since brokers promise no more than at least once. Only `rows`
+   * can be doubled or lost. A `cache` has keys that expire, and a `queue` a row for each waiting message.
    */
-  readonly kind: 'rows' | 'cache' | 'queue';
+  readonly kind: 'rows' | 'cache' | 'queue' | 'topic';
   /** By primary key. Without one, by content and a number among equals. */
   readonly rows: ReadonlyMap<string, Row>;
 }
@@ -23,11 +26,14 @@ export interface Snapshot {
   readonly unread: readonly { readonly name: string; readonly reason: string }[];
 }
 
-export interface StateReader {
+export interface StateReader extends StoreReader {
   /** The roles that were found to be stores or brokers. */
   readonly stores: readonly string[];
-  /** Past the proxies, and without changing anything. Never rejects. */
+}
+
+export interface StoreReader {
+  /** Past the proxies, and without changing anything. */
   read(): Promise<Snapshot>;
-  /** Takes an hour from the recent and future timestamps of these rows. Resolves with how many rows it changed. */
+  /** Takes an hour from the timestamps of these rows. Resolves with how many rows it changed. */
   age(rows: readonly { readonly table: string; readonly key: string }[]): Promise<number>;
 }

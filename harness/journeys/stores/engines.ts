@@ -9,6 +9,8 @@ import type { Engine, Login } from './login.ts';
 export interface Pool {
   query(text: string, values: readonly unknown[]): Promise<unknown>;
   close(): unknown;
+  /** The library's own, where `query` can't do everything. */
+  readonly client?: unknown;
 }
 
 type Place = Login & { readonly host: string; readonly port: number };
@@ -67,6 +69,7 @@ export const engines: Readonly<Record<Engine, { library: string; open(loaded: ne
           return BSON.EJSON.serialize(await client.db(named).collection(collection).find(query).toArray());
         },
         close: () => client.close(),
+        client,
       };
     },
   },

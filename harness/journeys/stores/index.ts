@@ -6,8 +6,16 @@ import type { StoreQuery } from '../messages.ts';
 import { engines, type Pool } from './engines.ts';
 import { loginIn, loginOf, type StoreService } from './login.ts';
 
+type Named = Pick<StoreQuery, 'kind' | 'store'>;
+
+interface OtherLogin {
+  readonly database?: string;
+  readonly asRoot?: boolean;
+}
+
 export interface Stores {
-  query(query: StoreQuery): Promise<unknown>;
+  query(query: StoreQuery, login?: OtherLogin): Promise<unknown>;
+  pool(store: Named, login?: OtherLogin): Promise<Pool>;
   close(): Promise<void>;
 }
 
@@ -19,31 +27,35 @@ const closingMs = 1000;
 /** Libraries are looked for beside `file`. */
 export function openStores(find: FindStore, file: string): Stores {
   const pools = new Map<string, Promise<Pool>>();
-  const open = async ({ kind, store }: StoreQuery): Promise<Pool> => {
+  const open = async ({ kind, store }: Named, { asRoot, ...other }: OtherLogin): Promise<Pool> => {
     const url = store.includes('://') ? new URL(store) : undefined;
     const service = find(url?.hostname ?? store);
     if (url?.port && service.port !== undefined && Number(url.port) !== service.port)
       throw new Error(`only the main port of ${url.hostname} can be read, which is ${service.port}`);
-    const login = url === undefined ? loginOf(kind, store, service) : loginIn(kind, url);
+    const login = url === undefined ? loginOf(kind, store, service, asRoot) : loginIn(kind, url);
     const engine = engines[login.engine];
     const loaded = (await importLibrary(engine.library, file)) as { readonly default: never };
-    return engine.open(loaded.default, { ...login, ...hostAndPortOf(service.url) });
+    return engine.open(loaded.default, { ...login, ...other, ...hostAndPortOf(service.url) });
+  };
+  const pool: Stores['pool'] = (named, login = {}) => {
+    const name = JSON.stringify([named.kind, named.store, login]);
+    const opened = pools.get(name) ?? open(named, login);
+    pools.set(name, opened);
+    return opened;
   };
   return {
-    async query(query) {
+    pool,
+    async query(query, login) {
       if (typeof query.store !== 'string' || typeof query.text !== 'string' || !Array.isArray(query.values))
         throw new TypeError("expected a service first, as in t.sql('db', 'select … where id = $1', [id])");
-      const name = `${query.kind} ${query.store}`;
-      const pool = pools.get(name) ?? open(query);
-      pools.set(name, pool);
-      return (await pool).query(query.text, query.values);
+      return (await pool(query, login)).query(query.text, query.values);
     },
     async close() {
       await Promise.allSettled(
-        [...pools.values()].map((pool) =>
+        [...pools.values()].map((opened) =>
           within(
             closingMs,
-            pool.then(({ close }) => close()),
+            opened.then(({ close }) => close()),
           ),
         ),
       );

@@ -35,7 +35,7 @@ export function loginIn(kind: StoreQuery['kind'], url: URL): Login {
   return { engine, user, password, database, authSource: url.searchParams.get('authSource') ?? database };
 }
 
-export function loginOf(kind: StoreQuery['kind'], name: string, service: StoreService): Login {
+export function loginOf(kind: StoreQuery['kind'], name: string, service: StoreService, asRoot = false): Login {
   const { environment, command, port, protocol } = service;
   const first = (...names: readonly string[]): string | undefined => names.map((one) => environment[one]).find(Boolean);
   if (kind === 'redis') {
@@ -56,7 +56,7 @@ export function loginOf(kind: StoreQuery['kind'], name: string, service: StoreSe
   if (!isMysql && !has(/^(?:MYSQL|MARIADB)_/))
     throw new Error(`nothing says which database ${name} is; give a URL, such as postgres://user:secret@${name}/shop`);
   const either = (suffix: string): string | undefined => first(`MARIADB_${suffix}`, `MYSQL_${suffix}`);
-  const user = either('USER') ?? 'root';
+  const user = (asRoot ? undefined : either('USER')) ?? 'root';
   const password = either(user === 'root' ? 'ROOT_PASSWORD' : 'PASSWORD');
   return { engine: 'mysql', user, password, database: either('DATABASE') };
 }

@@ -43,7 +43,7 @@ export async function openCopy(
   const [ready, closing] = [deferred<Omit<Copy, 'close'>>(), deferred()];
   const ended = exercise(run, async (_run, deployment) => {
     const opened = await source.open(run, deployment);
-    ready.resolve(equip(run, deployment, opened, openState(run, deployment, opened.stage, isIgnored)));
+    ready.resolve(equip(run, deployment, opened, await openState(run, deployment, opened.stage, isIgnored)));
     await closing.promise;
   });
   const copy = await Promise.race([ready.promise, ended.then(() => Promise.reject(run.signal.reason))]);

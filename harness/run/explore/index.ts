@@ -1,4 +1,5 @@
 /** `harness explore`, from its settings to its reports. `explorer.ts` tells its course. */
+
 import { verdictOfEnding } from '../../../core/evidence/exploration.ts';
 import { messageOf } from '../../../core/util/message-of.ts';
 import { formatDuration } from '../../../reports/index.ts';
@@ -22,6 +23,7 @@ import { Unreadable } from './ledger.ts';
 import { publish } from './publish.ts';
 import { commandFor, testFor } from './repeat.ts';
 import { prepareSource } from './sources.ts';
+import { refuseWithoutReaders } from './state.ts';
 
 export async function runExploration(order: Order, registry: Registry, io: RunIo): Promise<RunResult> {
   const { config, options, done } = order;
@@ -29,6 +31,7 @@ export async function runExploration(order: Order, registry: Registry, io: RunIo
   refuseForeignData(order);
   const rulings = readRulings(acceptFile);
   const { prepared, source } = await prepareSource(order, registry);
+  await refuseWithoutReaders(prepared.target, rulings.isIgnored);
   const clock = startRunClock();
   const directory = createRunDirectory(config.runsDirectory, config.name, clock.startedAtIso);
   io.announceRunDirectory(directory);

@@ -1,35 +1,62 @@
-/** Finds the stores of a deployed system. */
-import { messageOf } from '../../../core/util/message-of.ts';
-import { type Dialect, mysqlDialect, postgresDialect, type Query, sqlReader } from '../../explore/state/sql.ts';
-import type { Row, Snapshot, StateReader } from '../../explore/state/types.ts';
-import { mainPortOf } from '../../targets/index.ts';
+/** Finds the stores of a target by the protocol or the number of their main ports. Brokers show in the traffic. */
+import path from 'node:path';
+import { missingLibraries } from '../../client/index.ts';
+import { UsageError } from '../../config/index.ts';
+import { brokerReader } from '../../explore/state/brokers.ts';
+import { openStore, storeKinds, together } from '../../explore/state/index.ts';
+import type { StateReader } from '../../explore/state/types.ts';
+import { engines } from '../../journeys/stores/engines.ts';
+import type { Engine } from '../../journeys/stores/login.ts';
+import { mainPortOf, type Target } from '../../targets/index.ts';
 import type { Deployment } from '../deploy/index.ts';
 import type { Stage } from '../journeys/stage.ts';
 import type { Run } from '../run.ts';
 
-const dialects: Readonly<Record<number, Dialect>> = { 5432: postgresDialect, 3306: mysqlDialect };
+type IsIgnored = (name: string) => boolean;
 
-export function openState(
-  { target }: Run,
-  { nodes }: Deployment,
-  { host }: Stage,
-  isIgnored: (name: string) => boolean,
-): StateReader {
-  const readers = [...new Set(nodes.map(({ role }) => role))].flatMap((store) => {
-    const dialect = dialects[mainPortOf(target.ports?.[store])?.port ?? 0];
-    const query: Query = (text, values = []) => host.query({ kind: 'sql', store, text, values }) as Promise<Row[]>;
-    return dialect === undefined || isIgnored(store) ? [] : { store, ...sqlReader(query, dialect, isIgnored) };
+function storesOf({ ports = {} }: Target, isIgnored: IsIgnored): readonly { store: string; engine: Engine }[] {
+  return Object.keys(ports).flatMap((store) => {
+    const { port, protocol } = mainPortOf(ports[store]) ?? {};
+    const engine = (Object.keys(storeKinds) as Engine[]).find(
+      (one) => one === protocol || storeKinds[one].port === port,
+    );
+    return engine === undefined || isIgnored(store) ? [] : { store, engine };
   });
-  return {
-    stores: readers.map(({ store }) => store),
-    async read() {
-      const all = await Promise.all(
-        readers.map(({ store, read }) =>
-          read().catch((error): Snapshot => ({ tables: [], unread: [{ name: store, reason: messageOf(error) }] })),
-        ),
-      );
-      return { tables: all.flatMap(({ tables }) => tables), unread: all.flatMap(({ unread }) => unread) };
+}
+
+export async function refuseWithoutReaders(target: Target, isIgnored: IsIgnored): Promise<void> {
+  const libraries = new Set(storesOf(target, isIgnored).map(({ engine }) => engines[engine].library));
+  const missing = (await missingLibraries([...libraries], target.file ?? path.resolve('package.json'))).join(' ');
+  if (missing === '') return;
+  const happened = `to read the databases of ${target.name}, explore needs the npm package ${missing.replaceAll(' ', ' and ')}`;
+  throw new UsageError({ code: 'target-file-unreadable', happened, advice: `npm install --save-dev ${missing}` });
+}
+
+export async function openState(
+  { target, links, driver }: Run,
+  { nodes }: Deployment,
+  { stores, activity }: Stage,
+  isIgnored: IsIgnored,
+): Promise<StateReader> {
+  const found = storesOf(target, isIgnored).filter(({ store }) => nodes.some(({ role }) => role === store));
+  const areSeveral = found.filter(({ engine }) => engine !== 'redis').length > 1;
+  const readers = await Promise.all(
+    found.map(({ store, engine }) =>
+      openStore(engine, { stores, store, prefix: areSeveral ? `${store}/` : '', isIgnored }),
+    ),
+  );
+  const queues = brokerReader(
+    {
+      onTraffic: (listener) =>
+        links.onTraffic((record) => void (activity.background.includes(record) || listener(record))),
     },
-    age: async (rows) => (await Promise.all(readers.map(({ age }) => age(rows)))).reduce((sum, one) => sum + one, 0),
+    (node) => nodes.find(({ name }) => name === node)?.role ?? node,
+  );
+  driver.onExit(queues.nodeEnded);
+  return {
+    ...together([...readers, queues]),
+    get stores() {
+      return [...found.map(({ store }) => store), ...queues.brokers];
+    },
   };
 }

@@ -12,7 +12,7 @@ import { watchPublished } from '../../journeys/host/published.ts';
 import { type Entrance, Routes } from '../../journeys/host/routes.ts';
 import type { Performer, Surroundings } from '../../journeys/messages.ts';
 import { Activity } from '../../journeys/quiet/index.ts';
-import { type FindStore, openStores } from '../../journeys/stores/index.ts';
+import { type FindStore, openStores, type Stores } from '../../journeys/stores/index.ts';
 import { mainPortOf, optionValuesOf } from '../../targets/index.ts';
 import { clientCaller } from '../deploy/client-links.ts';
 import type { Deployment } from '../deploy/index.ts';
@@ -21,6 +21,7 @@ import type { Run } from '../run.ts';
 export interface Stage {
   readonly host: JourneyHost;
   readonly performer: Remote<Performer>;
+  readonly stores: Stores;
   readonly activity: Activity;
   readonly standIns: StandIns;
   readonly surroundings: Surroundings;
@@ -74,6 +75,7 @@ export async function openStage(
   let told = { calls: 0, messages: 0 };
   return {
     host,
+    stores,
     performer,
     activity,
     standIns,

@@ -1,0 +1,145 @@
+import { readFileSync, writeFileSync } from 'node:fs';
+import path from 'node:path';
+import { afterAll, describe, expect, it } from 'vitest';
+import { temporaryDirectory } from '../../../tests/test-support/whole-run.ts';
+import type { Row, Snapshot } from '../state/types.ts';
+import { acceptanceOf, addRuling, readRulings } from './accept-file.ts';
+import { changesBetween } from './changes.ts';
+import { compare, type ToldStep } from './judge.ts';
+import { linesOf, Masks } from './masks.ts';
+
+type State = Record<string, Row[]>;
+
+let serial = 0;
+const snapshotOf = (state: State): Snapshot => ({
+  tables: Object.entries(state).map(([name, rows]) => ({
+    name,
+    kind: name === 'queue' || name === 'cache' ? name : 'rows',
+    rows: new Map(rows.map((row, at) => [String(at), name === 'stock' ? row : { id: ++serial, ...row }])),
+  })),
+  unread: [],
+});
+const changesOf = (state: State) =>
+  changesBetween(snapshotOf({ stock: [{ left: 9 }] }), snapshotOf({ stock: [{ left: 9 }], ...state }));
+
+const capture = { kind: 'capture', cents: 1250 };
+const placed = { orders: [{ state: 'new' }] };
+const paid = { orders: [{ state: 'paid' }], payments: [capture], invoices: [{}], stock: [{ left: 8 }], cache: [{}] };
+const step = (name: string, outcome: ToldStep['outcome'] = 'ok', said = ''): ToldStep => ({
+  name,
+  outcome,
+  attempts: 1,
+  said,
+});
+const success = [step('place'), step('pay')];
+const silence = [step('place'), step('pay', 'no answer')];
+
+function endingOf(steps: ToldStep[], state: State) {
+  const masks = new Masks((name) => name === 'audit');
+  masks.learn([paid, paid, paid].map(changesOf));
+  const states = [{}, placed, paid].map((one) => masks.effectsOf(changesOf(one)));
+  return compare(steps, masks.effectsOf(changesOf(state)), { steps: success, states }, (table) =>
+    masks.isWritten(table),
+  );
+}
+
+describe('an ending', () => {
+  it.each<[string, ToldStep[], State, string | undefined]>([
+    ['as without faults', success, paid, undefined],
+    ['no answer, and nothing of that step', silence, placed, undefined],
+    ['no answer, and all of that step', silence, paid, undefined],
+    ['a row in an ignored table', success, { ...paid, audit: [{}] }, undefined],
+    ['two captures', success, { ...paid, payments: [capture, capture] }, 'doubled'],
+    ['two captures without an answer', silence, { ...placed, payments: [capture, capture] }, 'doubled'],
+    ['success without an invoice', success, { ...paid, invoices: [] }, 'lost'],
+    ['success, and nothing of the last step', success, placed, 'lost'],
+    ['a capture, and no more', silence, { ...placed, payments: [capture] }, 'half done'],
+    ['an earlier step that is gone', silence, {}, 'half done'],
+    [
+      'a refund in place of the invoice',
+      success,
+      { ...paid, invoices: [], payments: [capture, { kind: 'refund' }] },
+      'review',
+    ],
+    ['a message that waits in place of the invoice', success, { ...paid, invoices: [], queue: [{}] }, 'review'],
+    ['a failure that is reported with 200', [step('place'), step('pay', 'ok', 'ok=false')], placed, 'review'],
+    ['a refusal', [step('place'), step('pay', 'refused')], placed, 'review'],
+    ['a column that differs', success, { ...paid, ...placed }, 'review'],
+    ['stock that is taken twice', success, { ...paid, stock: [{ left: 7 }] }, 'review'],
+    ['a cache without its key', success, { ...paid, cache: [] }, 'review'],
+    ['a cache with two', success, { ...paid, cache: [{}, {}] }, 'review'],
+  ])('with %s', (_, steps, state, kind) => expect(endingOf(steps, state).wrong?.kind).toBe(kind));
+
+  it('is a difference without ids, also in a table that only failures write', () => {
+    const ending = endingOf(success, {
+      ...paid,
+      stock: [{ left: 7 }],
+      errors: [{ order_id: 4, text: 'reset by peer' }],
+    });
+    expect(ending).toMatchObject({
+      without: ['stock changed left=-1'],
+      with: ['errors', 'stock changed left=-2'],
+      ignorable: ['errors'],
+    });
+  });
+});
+
+it('a mask covers only what differs in all runs, and only its digits if that is enough', () => {
+  const masks = new Masks(() => false);
+  const runs = ['a', 'a', 'b'].map((state, at) =>
+    changesOf({ events: [{ state, body: `{"type":"paid","of":"order-${at}"}` }] }),
+  );
+  masks.learn(runs);
+  expect(linesOf(masks.effectsOf(runs[0] ?? []))).toEqual(['events body.of=order-* body.type=paid state=a']);
+});
+
+describe('the accept file', () => {
+  const directory = temporaryDirectory();
+  afterAll(() => directory.remove());
+  const file = path.join(directory.path, 'accepted.yaml');
+  const rulingsIn = (text: string) => {
+    writeFileSync(file, text);
+    return readRulings(file);
+  };
+  const refund = 'payments cents=1250 kind=refund';
+  const ending = {
+    journey: 'place',
+    told: 'no answer',
+    kind: 'half done',
+    without: ['invoices'],
+    with: [refund],
+  } as const;
+
+  it('matches by the columns that it names, and nothing more than its rows', () => {
+    const { rulingOn } = rulingsIn(
+      '\uFEFFaccept:\r\n- { told: no answer, without: [invoices], with: [payments kind=refund], because: x }',
+    );
+    expect(rulingOn(ending)).toEqual({ is: 'accepted', because: 'x' });
+    const others = [
+      { with: [refund, refund] },
+      { with: ['payments removed kind=refund'] },
+      { told: 'success' },
+      { kind: 'died' },
+    ] as const;
+    expect(others.filter((other) => rulingOn({ ...ending, ...other }))).toEqual([]);
+  });
+
+  it('takes the lines that a report prints', () =>
+    expect(rulingsIn(acceptanceOf(ending)).rulingOn(ending)?.is).toBe('accepted'));
+
+  it('keeps its comments when rulings are added', () => {
+    rulingsIn('# ours\nignore:\n');
+    addRuling(file, { ignore: 'log' }, 'a: log');
+    addRuling(file, { list: 'reject', ending }, 'wrong');
+    const { isIgnored, rulingOn } = readRulings(file);
+    expect([['log', 'log.text', 'logins'].map(isIgnored), rulingOn(ending)?.is]).toEqual([
+      [true, true, false],
+      'rejected',
+    ]);
+    expect(readFileSync(file, 'utf8')).toContain('# ours');
+  });
+
+  it('is refused with the place of its mistake', () => {
+    expect(() => rulingsIn('accept: [{ with: [a] }]')).toThrow('accept: 0: because: expected the reason');
+  });
+});

@@ -1,0 +1,125 @@
+/** Explorations of a shop of one process, whose only state is at its stand-in. */
+import { readFileSync } from 'node:fs';
+import path from 'node:path';
+import { execa } from 'execa';
+import { type ExploreOptions, explore } from 'seamproof';
+import { seamproof } from 'seamproof/vitest';
+import { afterAll, describe, expect, it } from 'vitest';
+import type { Exploration } from '../core/evidence/exploration.ts';
+import { checkout } from './journeys/target.ts';
+import { deep } from './test-support/cases.ts';
+import { runHarness, startHarness, temporaryDirectory } from './test-support/whole-run.ts';
+
+const directory = temporaryDirectory();
+afterAll(() => directory.remove());
+
+const target = path.join(import.meta.dirname, 'journeys/target.ts');
+const use = path.join(import.meta.dirname, 'journeys/others.ts');
+const runsDirectory = path.join(directory.path, 'runs');
+const test = seamproof(target, { runsDirectory, horizon: '500ms' });
+const stored = (run: string): Exploration => JSON.parse(readFileSync(path.join(run, 'exploration.json'), 'utf8'));
+const madeIn = ({ trials }: Exploration) =>
+  trials.flatMap(({ name, status }) => (status === 'made' ? name : [])).sort();
+
+async function explored(options: ExploreOptions) {
+  const report = await explore({ target, runsDirectory, horizon: '500ms', ...options });
+  return { ...report, ...stored(report.runDirectory) };
+}
+
+const buying = (mistake: string, user = 'process.env.SEAMPROOF_ID') => [
+  process.execPath,
+  '-e',
+  `fetch(process.env.SEAMPROOF_URL + '/checkout', { method: 'POST', headers: { cookie: 'user=' + ${user} }, body: '{"mistake":"${mistake}"}' })`,
+];
+
+describe('explore', () => {
+  it('finds the second charge of a command, with no fault named and no check', async () => {
+    const { exitCode, summary, endings } = await explored({ command: buying('fresh-key'), failFast: true });
+    expect(exitCode, summary).toBe(1);
+    expect(endings).toMatchObject([
+      {
+        kind: 'doubled',
+        told: 'success',
+        with: ['pay.example/charges customer=$id'],
+        trial: 'node: lost-response api>pay.example POST /charges',
+        isConfirmed: true,
+      },
+    ]);
+  });
+
+  test.explore(checkout, deep ? {} : { only: 'lost-response ' });
+});
+
+describe.runIf(deep)('explore, in depth', () => {
+  it('says before any trial that a command needs a fresh id', async () => {
+    const summary = expect.stringContaining('the second run of node has other effects than its first');
+    expect(await explored({ command: buying('', "'ann'") })).toMatchObject({ verdict: 'unknown', summary, trials: [] });
+  });
+
+  it('is not valid if no trial has the name', async () => {
+    expect((await explored({ only: 'POST /refunds' })).summary).toContain('no trial is named like');
+  });
+
+  it('tries a customer who retries', async () => {
+    const { endings } = await explored({ use, only: 'fresh-key: lost-response client>api POST /checkout' });
+    expect(endings).toMatchObject([{ kind: 'doubled', retries: true, isConfirmed: true }]);
+  });
+
+  it('tries second failures within a budget', async () => {
+    const found = await explored({
+      only: 'checkout: lost-response api>*',
+      skip: ['late', 'kill', 'link-down'],
+      budget: '5m',
+    });
+    expect(found.verdict, found.summary).toBe('valid');
+    expect(madeIn(found)).toContain(
+      'checkout: lost-response api>pay.example POST /charges + error api>pay.example POST /charges #2',
+    );
+  });
+
+  it('blames a late charge on the trial that caused it', async () => {
+    const { verdict, endings } = await explored({
+      command: buying('late-charge'),
+      only: 'lost-response api>',
+      horizon: '4s',
+    });
+    expect([verdict, endings]).toMatchObject(['invalid', [{ kind: 'doubled' }]]);
+  });
+
+  it('blames a system that serves nobody any more on the trial that broke it', async () => {
+    const { verdict, endings } = await explored({ command: buying('breaks'), only: 'lost-response ' });
+    expect([verdict, endings]).toMatchObject([
+      'invalid',
+      [{ kind: 'stuck', trial: 'node: lost-response api>pay.example POST /charges' }],
+    ]);
+  });
+
+  it('is valid once a person has accepted the open ending', async () => {
+    const options = { command: buying('refuses'), only: 'error api>' };
+    expect(await explored(options)).toMatchObject({ verdict: 'unknown', endings: [{ kind: 'review' }] });
+    const main = path.join(import.meta.dirname, '../dist/harness/cli/main.js');
+    await execa('node', [main, 'explore', '--review', '--accept-file', 'ours.yaml'], {
+      cwd: directory.path,
+      input: 'x\na\nit is told\n',
+    });
+    expect((await explored({ ...options, acceptFile: path.join(directory.path, 'ours.yaml') })).verdict).toBe('valid');
+  });
+
+  it('makes the same trials in lanes, in shards, and when it is stopped and resumed', async () => {
+    const only = 'lost-re';
+    const inLanes = await explored({ only, lanes: 2 });
+    expect([inLanes.verdict, madeIn(inLanes).length > 3]).toEqual(['valid', true]);
+    const [first, second] = [await explored({ only, shard: '1/2' }), await explored({ only, shard: '2/2' })];
+    expect([...madeIn(first), ...madeIn(second)].sort()).toEqual(madeIn(inLanes));
+    const merge = async (other: string) =>
+      (await runHarness(directory.path, `report ${first.runDirectory} ${other}`)).code;
+    expect([await merge(second.runDirectory), await merge(first.runDirectory)]).toEqual([0, 2]);
+    const stopped = startHarness(directory.path, `explore --target ${target} --only ${only} --verbose`);
+    await stopped.seen(/: held/);
+    stopped.child.kill('SIGINT');
+    expect((await stopped.finished).code).toBe(130);
+    const resumed = await runHarness(directory.path, 'explore --resume runs/latest --json --verbose');
+    expect([resumed.code, madeIn(stored(resumed.report().runDirectory))]).toEqual([0, madeIn(inLanes)]);
+    expect(resumed.stderr.match(/: held/g)?.length).toBeLessThan(madeIn(inLanes).length);
+  });
+});
