@@ -6,6 +6,7 @@
 import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import { registry } from '../harness/registry.ts';
+import { endings } from './endings/index.ts';
 import { clausesOf, evidenceOf, noLimits } from './test-support/evidence.ts';
 import { goldenByChecker } from './test-support/golden/index.ts';
 
@@ -23,7 +24,7 @@ const withoutClauses = [
   'latency',
   'stats',
 ];
-const judging = registry.checkers.filter(({ name }) => !withoutClauses.includes(name));
+const judging = [...registry.checkers, endings].filter(({ name }) => !withoutClauses.includes(name));
 
 it.each(registry.checkers.map((checker) => [checker.name, checker] as const))(
   '%s is unknown, and says why, when the evidence is empty',

@@ -64,7 +64,7 @@ function letterOf(position: number): string {
 
 function standingOf(ending: Ending, { horizonMs, acceptFile }: Exploration): { status: string; standing: string } {
   const { ruling, isConfirmed } = ending;
-  const horizon = formatDuration(horizonMs);
+  const horizon = formatDuration(horizonMs).replace('.0 ', ' ');
   const reason = `in ${acceptFile}: ${ruling?.because.replace(/\.$/, '')}.`;
   if (ruling?.is === 'accepted') return { status: 'accepted', standing: `Accepted ${reason}` };
   if (ruling === undefined && !breaksPromise(ending))

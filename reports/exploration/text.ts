@@ -3,7 +3,7 @@ import type { Verdict } from '../../core/history/index.ts';
 import { featuredLines } from '../sequence/text.ts';
 import { painter, verdictMark, verdictTone } from '../text/colour.ts';
 import { escapeLine } from '../text/escape.ts';
-import { formatCount, plural } from '../text/format.ts';
+import { plural } from '../text/format.ts';
 import {
   differenceOf,
   differenceTitle,
@@ -78,7 +78,7 @@ function endingLines(ending: ShownEnding, view: ExplorationView, style: TextStyl
   return [
     ...headLines(ending, style),
     ...hanging(paint('quiet', '   Told: '), 9, toldOf(ending)),
-    ...differenceLines(ending, style),
+    ...differenceLines(ending, style, isFull),
     ...(isFull && story !== undefined
       ? ['', ...featuredLines({ story }, paint, isWhole).map((line) => `  ${line}`), '']
       : []),
@@ -90,18 +90,24 @@ function endingLines(ending: ShownEnding, view: ExplorationView, style: TextStyl
   ];
 }
 
-function differenceLines(ending: ShownEnding, { paint, isWhole }: TextStyle): readonly string[] {
+function differenceLines(ending: ShownEnding, { paint, isWhole }: TextStyle, isFull: boolean): readonly string[] {
   const all = differenceOf(ending);
   if (all.length === 0) return [];
   const differing = all.filter(({ sign }) => sign !== ' ');
-  const shown = isWhole || all.length <= shownEffects ? all : differing.slice(0, shownEffects);
-  const others = `and ${formatCount(all.length - shown.length)} more, ${formatCount(ending.same.length)} of them as without faults`;
+  const shown = isWhole || (isFull && all.length <= shownEffects) ? all : differing.slice(0, shownEffects);
+  const omitted =
+    shown === all
+      ? []
+      : [
+          ...(differing.length > shown.length ? [plural(differing.length - shown.length, 'more difference')] : []),
+          ...(ending.same.length > 0 ? [`${plural(ending.same.length, 'effect')} as without faults`] : []),
+        ];
   return [
     paint('quiet', `   ${differenceTitle}:`),
     ...shown.flatMap(({ sign, effect }) => {
       const tint = (line: string): string => (sign === ' ' ? line : paint(verdictTone[ending.verdict], line));
       return hanging(tint(`   ${sign} `), 5, effect, tint);
     }),
-    ...(shown === all ? [] : [paint('quiet', `     ${others}`)]),
+    ...omitted.map((words) => paint('quiet', `     (${words})`)),
   ];
 }

@@ -6,3 +6,8 @@ export function command(text: string): Markup {
   const words = text.includes("'") ? [text] : text.split(/ (?=--?[a-z])/);
   return html`<div class="command"><code>${words.map((word, position) => html`${position === 0 ? '' : ' '}<span>${word}</span>`)}</code><button type="button" data-copy hidden>Copy</button></div>`;
 }
+
+/** Lines to paste into a file. */
+export function snippet(code: string): Markup {
+  return html`<div class="command"><pre>${code}</pre><button type="button" data-copy hidden>Copy</button></div>`;
+}

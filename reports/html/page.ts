@@ -2,6 +2,8 @@
  * The HTML report of a run. The first screen answers what happened: for a failure, the violation with its picture, its
  * fault and the command that repeats it; otherwise the run over time. The sections below have the details.
  */
+import { explorationIn } from '../exploration/index.ts';
+import { explorationContent } from '../exploration/page.ts';
 import { isolationFigure, isolationStoryIn } from '../isolation/index.ts';
 import { shortContradiction } from '../linearizability/figure.ts';
 import { featuredFigure } from '../sequence/figure.ts';
@@ -20,6 +22,7 @@ import { html, type Markup } from './markup.ts';
 import { type ReportModel, reportModel } from './model.ts';
 import type { Proof } from './proofs/proof.ts';
 import { prose } from './prose.ts';
+import type { PageContent } from './section.ts';
 import { sectionsWith } from './sections/index.ts';
 import { timeData, timeFigure } from './time-figure.ts';
 
@@ -32,38 +35,48 @@ export async function reportPage(
   rules: Rules,
 ): Promise<string> {
   const { run, verdict } = input;
+  const view = explorationIn(input);
+  const { headline, top, sections, data } =
+    view === undefined ? await loadContent(input, proofs, rules) : explorationContent(view, input);
+  const shown = sections.filter((section) => section.body !== undefined);
+  const target = run.target === undefined ? '' : ` on ${run.target}`;
+  const body = html`<a class="skip" href="#main">Skip to the report</a>
+<header class="bar"><b>Seamproof</b><span>${run.workload}${target}</span><span>${formatDate(run.startedAtIso)}</span>${run.bug === undefined ? undefined : html`<span>seeded bug: ${run.bug}</span>`}<nav aria-label="Sections">${shown.map((section) => html`<a href="#${section.id}">${section.link}</a>`)}</nav></header>
+<main id="main">
+${top}
+${shown.map(
+  ({
+    id,
+    title,
+    lead,
+    body: content,
+  }) => html`<section id="${id}" aria-labelledby="${id}-title"><h2 id="${id}-title">${title}</h2>${lead === undefined ? undefined : html`<p class="quiet">${lead}</p>`}
+${content}</section>
+`,
+)}
+</main>
+<footer>Seed ${run.seed}.${Object.entries(run.versions)
+    .map(([name, version]) => ` ${name} ${version}.`)
+    .join('')} The other files of the run are in ${run.runDirectory}.</footer>`;
+  return documentOf({ title: `${verdictWords[verdict.verdict]}: ${headline}`, body, client, data });
+}
+
+async function loadContent(input: ReportInput, proofs: readonly Proof[], rules: Rules): Promise<PageContent> {
   const model = reportModel(input, rules);
   const figure = await timeFigure(model);
   const featured = await featuredIn(input, rules);
   const timeFirst = model.story.groups.length === 0 && featured === undefined;
   const sections = await Promise.all(
     sectionsWith(proofs, timeFirst ? undefined : figure).map(async (section) => ({
-      section,
+      id: section.id,
+      link: section.link,
+      title: section.title(model),
+      lead: section.lead?.(model),
       body: await section.build(model),
     })),
   );
-  const shown = sections.flatMap(({ section, body }) => (body === undefined ? [] : [{ section, body }]));
-  const target = run.target === undefined ? '' : ` on ${run.target}`;
-  const body = html`<a class="skip" href="#main">Skip to the report</a>
-<header class="bar"><b>Seamproof</b><span>${run.workload}${target}</span><span>${formatDate(run.startedAtIso)}</span>${run.bug === undefined ? undefined : html`<span>seeded bug: ${run.bug}</span>`}<nav aria-label="Sections">${shown.map(({ section }) => html`<a href="#${section.id}">${section.link}</a>`)}</nav></header>
-<main id="main">
-${firstScreen(model, proofs, timeFirst ? figure : undefined, featured)}
-${shown.map(({ section, body: content }) => {
-  const lead = section.lead?.(model);
-  return html`<section id="${section.id}" aria-labelledby="${section.id}-title"><h2 id="${section.id}-title">${section.title(model)}</h2>${lead === undefined ? undefined : html`<p class="quiet">${lead}</p>`}
-${content}</section>
-`;
-})}
-</main>
-<footer>Seed ${run.seed}.${Object.entries(run.versions)
-    .map(([name, version]) => ` ${name} ${version}.`)
-    .join('')} The other files of the run are in ${run.runDirectory}.</footer>`;
-  return documentOf({
-    title: `${verdictWords[verdict.verdict]}: ${model.story.headline}`,
-    body,
-    client,
-    data: timeData(model) ?? {},
-  });
+  const top = firstScreen(model, proofs, timeFirst ? figure : undefined, featured);
+  return { headline: model.story.headline, top, sections, data: timeData(model) ?? {} };
 }
 
 function firstScreen(

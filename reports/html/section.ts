@@ -13,3 +13,20 @@ export interface Section {
   /** Returns `undefined` if there is nothing to show. The section is then left out. */
   build(model: ReportModel): Promise<Markup | undefined> | Markup | undefined;
 }
+
+/** What differs between the page of a load and that of an exploration. */
+export interface PageContent {
+  readonly headline: string;
+  /** The first screen. */
+  readonly top: Markup;
+  /** One without a body is left out. */
+  readonly sections: readonly {
+    readonly id: string;
+    readonly link: string;
+    readonly title: string;
+    readonly lead?: string | undefined;
+    readonly body: Markup | undefined;
+  }[];
+  /** For the script. */
+  readonly data: object;
+}

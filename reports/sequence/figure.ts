@@ -15,7 +15,7 @@ export function featuredFigure({ story, stack }: Featured): Markup {
   return html`${stack === undefined ? undefined : html`<pre class="stack">${clip(stack, 4000)}</pre>`}${story && storyFigure(story)}`;
 }
 
-function storyFigure({ title, gist, rows, logLines, omitted }: SubjectStory): Markup {
+export function storyFigure({ title, gist, rows, logLines, omitted }: SubjectStory): Markup {
   const lifelines = lifelinesOf(unfolded(rows));
   const item = (row: StoryRow): Markup =>
     row.folded === undefined

@@ -62,7 +62,9 @@ export function unfolded(rows: readonly StoryRow[]): readonly StoryRow[] {
   return rows.flatMap((row) => (row.folded === undefined ? row : unfolded(row.folded)));
 }
 
-/** In the order of their first appearance. */
+/** The client first, even if a poll precedes its request. The others in the order of their first appearance. */
 export function lifelinesOf(rows: readonly StoryRow[]): readonly string[] {
-  return [...new Set(rows.flatMap(({ from, to }) => [from ?? [], to ?? []].flat()))];
+  return [...new Set(rows.flatMap(({ from, to }) => [from ?? [], to ?? []].flat()))].sort(
+    (a, b) => Number(b === 'client') - Number(a === 'client'),
+  );
 }

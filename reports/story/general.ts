@@ -17,5 +17,12 @@ export const generalRules: Rules = {
     },
   },
   journeys: { check: { lasting: true, outlastsOperations: true }, 'check-all': { lasting: true } },
+  endings: {
+    doubled: { lasting: true },
+    lost: { lasting: true },
+    stuck: { lasting: true },
+    check: { lasting: true },
+    rejected: { lasting: true },
+  },
   bank: { 'wrong-total': { headline: 'Money appeared or disappeared between accounts' } },
 };

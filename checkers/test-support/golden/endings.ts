@@ -1,0 +1,41 @@
+import type { Ending, Exploration, Trial } from '../../../core/evidence/exploration.ts';
+import { endingOf, explorationOf, trialOf } from '../../../core/evidence/test-support/exploration.ts';
+import { evidenceOf } from '../evidence.ts';
+import type { Golden, GoldenClause } from './golden.ts';
+
+const held = trialOf('error', 'POST /charges');
+const struck = trialOf('lost-response', 'POST /charges', { endings: ['a'] });
+const accepted = { is: 'accepted', because: 'it is refunded' } as const;
+const rejected = { is: 'rejected', because: 'it is never refunded' } as const;
+
+const of = (trials: readonly Trial[], rest?: Partial<Exploration>) =>
+  evidenceOf({ exploration: explorationOf(trials, rest) });
+const ended = (...endings: readonly Partial<Ending>[]) =>
+  of([held, struck], { endings: endings.map((rest) => endingOf(struck, rest)) });
+const beside = (rest: Partial<Trial>) => of([held, trialOf('late', 'POST /charges', rest)]);
+
+const clause = (kind: Ending['kind']): GoldenClause => ({
+  broken: ended({ kind, isConfirmed: true }),
+  legal: { 'the same ending, accepted': ended({ kind, isConfirmed: true, ruling: accepted }) },
+});
+
+export const endingsGolden: Golden = {
+  clauses: {
+    doubled: clause('doubled'),
+    lost: clause('lost'),
+    stuck: clause('stuck'),
+    check: {
+      broken: ended({ kind: 'check', isConfirmed: true }),
+      legal: { 'a trial that held, beside one that is not required': beside({ status: 'skipped', isRequired: false }) },
+    },
+    rejected: { ...clause('half done'), broken: ended({ kind: 'half done', isConfirmed: true, ruling: rejected }) },
+  },
+  vacuous: {
+    'No trial was made': of([]),
+    '1 ending is to review': ended({ kind: 'half done', isConfirmed: true }),
+    '3 endings are to review': ended({}, { id: 'b', isConfirmed: false }, { id: 'c', ruling: rejected }),
+    '1 trial was not reached': beside({ status: 'not reached' }),
+    '1 trial was skipped: the time was up': beside({ status: 'skipped', why: 'the time was up' }),
+    'the state of db is not read': of([held], { doubts: ['the state of db is not read'] }),
+  },
+};

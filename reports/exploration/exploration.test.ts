@@ -1,0 +1,188 @@
+import { describe, expect, it } from 'vitest';
+import { parse } from 'yaml';
+import type { Ending } from '../../core/evidence/exploration.ts';
+import { endingOf, explorationOf, trialOf } from '../../core/evidence/test-support/exploration.ts';
+import { createGithubReporter } from '../github.ts';
+import { reportPage } from '../html/page.ts';
+import { jsonReport } from '../json.ts';
+import { junitXml } from '../junit.ts';
+import { listReport } from '../list.ts';
+import { markdownReport } from '../markdown.ts';
+import { runEntry } from '../runs/entry.ts';
+import { explored, large, mixed, mixedWith } from '../test-support/explorations.ts';
+import { collectingOutput, hostile } from '../test-support/small.ts';
+import type { ReportInput } from '../types.ts';
+import { rulingsFor } from './endings.ts';
+
+const input = explored('invalid', mixed);
+const struck = trialOf('late', 'POST /charges', { endings: ['a'] });
+const terminal = (of: ReportInput, verbose = false): string => listReport(of, {}, { colour: false, verbose });
+const page = (of: ReportInput): Promise<string> => reportPage(of, { script: '', style: '' }, [], {});
+const ended = (rest: Partial<Ending>): ReportInput =>
+  explored('unknown', explorationOf([struck], { endings: [endingOf(struck, rest)] }));
+
+describe('an exploration in the terminal', () => {
+  it('shows the table, then the endings with the worst first, and ends with what broke', () => {
+    expect(terminal(input)).toMatchInlineSnapshot(`
+      "
+        place: 3 seams, 5 of 8 trials made
+
+        lost-response: it fails
+        │  error: it fails
+        │  │  late: it fails
+        ✗A ?B ✓   api → payments  POST /charges
+        ✓C !  -   api → payments  POST /refunds
+
+        Pairs of failures
+        ✗A When POST /charges meets error, and POST /refunds meets lost-response
+        Not shown: 1 seam not tried, 1 kind of failure not tried.
+
+        ✗A 2 trials broken; the letter names the ending
+        ?B 1 trial to review; the letter names the ending
+        ✓C 1 trial accepted; the letter names the ending
+        ✓  1 trial held
+        !  1 trial not reached: it never came
+        -  2 trials skipped: only with --budget
+
+        ✗A DOUBLED, CONFIRMED  2 trials of place
+           When POST /charges meets lost-response, and the customer retries, payments kind=capture is
+           there twice.
+           Repeated, and still so after 25 s. If the system repairs it later, raise --horizon.
+           Told: POST /orders → 201
+           Compared with a run without faults (+ more, - missing):
+             orders state=paid
+             payments kind=capture
+           + payments kind=capture
+
+          The story of place
+
+                   api  payments
+          0.000 s  ├───►│  POST /charges  ✗ sent twice
+
+           Repeat this trial:
+             npx harness explore --only 'place: lost-response api>payments POST /charges'
+           The same as a test:
+             import { seamproof } from 'seamproof/vitest';
+
+             seamproof('./target.ts').explore('place', { only: 'place: lost-response api>payments POST /charges' });
+           If this ending is right, add to explore.accepted.yaml:
+             accept:
+               - with: [payments kind=capture]
+                 because: say why this is right
+           Or, for a table that is only bookkeeping, such as a log of attempts:
+             ignore:
+               payments: say why this is only bookkeeping
+
+        ?B HALF DONE, TO REVIEW  1 trial of place
+           When POST /charges meets error, something is missing in invoices.
+           This may be intended, so a person must accept or reject it.
+           Told: POST /orders → 201
+           Compared with a run without faults (+ more, - missing):
+           - invoices
+             (2 effects as without faults)
+           Repeat this trial:
+             npx harness explore --only 'place: error api>payments POST /charges'
+           If this ending is right, add to explore.accepted.yaml:
+             accept:
+               - with: [payments kind=capture]
+                 because: say why this is right
+
+        ✓C DIFFERENT, ACCEPTED  2 trials of place
+           When POST /refunds meets lost-response, payments kind=capture is there twice.
+           Accepted in explore.accepted.yaml: it is refunded.
+
+        The HTML report and --verbose have the story and the test of each ending.
+
+        ? the state of broker is not read
+        ? 1 required trial was not reached
+        Note: the system was started 2 times
+        Not compared: orders.id
+
+        ✗ INVALID  1 ending broken, 1 to review, 1 accepted. 5 trials at 2 seams in 1.5 s.
+          When POST /charges meets lost-response, and the customer retries, payments kind=capture is there
+          twice
+
+        Files      runs/register/1
+        Run again  npx harness replay runs/register/1
+        Review     npx harness explore --review --resume runs/register/1
+
+      "
+    `);
+  });
+
+  it.each<[string, Partial<Ending>]>([
+    ['Doubled, unconfirmed', {}],
+    ['Doubled, did not recur', { isConfirmed: false }],
+    ['Died, rejected, unconfirmed', { kind: 'died', ruling: { is: 'rejected', because: 'it must not' } }],
+  ])('calls nothing broken that is only "%s"', (label, rest) => {
+    expect(terminal(ended(rest))).toContain(`${label}: When POST /charges meets late`);
+    expect(terminal(ended(rest))).not.toMatch(/✗|✓|broken/);
+  });
+
+  it('never calls a trial held that has an ending, even one that is not described', () => {
+    expect(terminal(explored('unknown', explorationOf([struck])))).not.toContain('✓');
+  });
+
+  it('imports what a test without a target file needs', () => {
+    expect(terminal(ended({ test: "test('a', () => explore({}));" }))).toMatch(
+      /import { explore } from 'seamproof';\s+import { expect, test } from 'vitest';/,
+    );
+  });
+
+  it('fits 100 seams and 16 failures into 100 columns, and folds only what held', () => {
+    const [short, whole] = [terminal(explored('invalid', large)), terminal(explored('invalid', large), true)];
+    const rowsIn = (text: string): number => text.split('api → payments').length - 1;
+    expect([rowsIn(short), rowsIn(whole)]).toEqual([29, 100]);
+    expect(short).toMatch(/✗AC .*71 seams where all that was tried held.*And 3 more endings/s);
+    expect(whole.split('\n').filter((line) => line.length > 100 && !line.includes('only'))).toEqual([]);
+  });
+});
+
+describe('the other reports of an exploration', () => {
+  it('have a JUnit case for each trial, which passes only if it was made', () => {
+    const cases = [...junitXml(input).matchAll(/<testcase [^>]*?(?:\/>|><(\w+))/g)];
+    expect(cases.map(([, outcome = 'passed']) => outcome).join(' ')).toBe(
+      'failure error passed passed error skipped skipped failure error',
+    );
+  });
+
+  it('annotate each open ending and each doubt for GitHub', async () => {
+    const out = collectingOutput('.');
+    await createGithubReporter({}, {}).report(input, out);
+    expect(out.errors.map((line) => line.split('::')[1])).toEqual([
+      'error title=place%3A doubled%2C confirmed',
+      'warning title=place%3A half done%2C to review',
+      'warning title=not decided',
+      'warning title=not decided',
+    ]);
+  });
+
+  it('give programs the exploration, and the list of runs its trials', () => {
+    expect(jsonReport(input).exploration).toEqual(mixed);
+    expect(runEntry(input, {})).toMatchObject({ trials: 5, headline: expect.stringMatching(/^When POST/) as string });
+  });
+
+  it('say why there was no trial, and nothing of a load', async () => {
+    const early = explored('unknown', explorationOf([], { doubts: ['place fails without faults'] }));
+    for (const text of [terminal(early), markdownReport(early, {}), await page(early)]) {
+      expect(text).toContain('No trial was made: place fails without faults');
+      expect(text).not.toMatch(/operations|held|Load/);
+    }
+    expect(junitXml(early)).toContain('<error type="unknown" message="place fails without faults"');
+  });
+
+  it('keep hostile text as text', async () => {
+    const bad = explored('invalid', mixedWith(`${hostile}\n# forged\n\`\`\``));
+    const [markup, markdown] = [(await page(bad)) + junitXml(bad), markdownReport(bad, {})];
+    for (const unseen of ['\u001b', '\u0000', '\u202e'])
+      expect(markup + markdown + terminal(bad, true)).not.toContain(unseen);
+    expect(markup).not.toMatch(/<img|<script>alert/);
+    expect(markdown.replace(/^ {4}.*/gm, '')).not.toMatch(/<img|^ *# forged/m);
+  });
+
+  it('quote the name of a table where YAML needs it', () => {
+    const ignorable = ['db/log', '*', 'cache/order: #1'];
+    const { ignore } = parse(rulingsFor(endingOf(struck, { ignorable }), '')[1]?.code ?? '') as { ignore: object };
+    expect(Object.keys(ignore)).toEqual(ignorable);
+  });
+});

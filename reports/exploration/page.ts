@@ -1,0 +1,82 @@
+/** The HTML report of an exploration: what broke and at which request, the tables, and then each ending. */
+import { command, snippet } from '../html/command.ts';
+import { mark } from '../html/lanes/signs.ts';
+import { html, type Markup } from '../html/markup.ts';
+import { prose } from '../html/prose.ts';
+import type { PageContent } from '../html/section.ts';
+import { storyFigure } from '../sequence/figure.ts';
+import { verdictMark } from '../text/colour.ts';
+import { plural, upperFirst } from '../text/format.ts';
+import type { ReportInput } from '../types.ts';
+import { differenceOf, differenceTitle, rulingsFor, type ShownEnding, sentenceOf, toldOf, whenOf } from './endings.ts';
+import { classOf, tablesFigure } from './table-figure.ts';
+import type { ExplorationView } from './view.ts';
+
+/** A longer headline would fill the screen of a phone. */
+const largeHeadlineMax = 170;
+
+export function explorationContent(view: ExplorationView, { verdict: { verdict }, run }: ReportInput): PageContent {
+  const { headline, figures, worst, doubts, notices, masks, endings, reviewCommand } = view;
+  const cause =
+    worst === undefined ? headline : headline.slice(0, headline.indexOf(worst.when) + worst.when.length + 1);
+  const title = html`${prose(cause)}${worst && html`<span class="consequence is-${worst.verdict}">${prose(headline.slice(cause.length))}</span>`}`;
+  const top = html`<p class="verdict is-${verdict}">${mark(verdict)}<b>${upperFirst(verdict)}</b> <span>${figures}</span></p>
+<h1${headline.length > largeHeadlineMax ? html` class="lead"` : undefined}>${title}</h1>
+${worst && html`${outcome(worst)}<p class="small under">${worst.standing} <a href="#ending-${worst.letter}">How it happened, and how to repeat it</a></p>`}
+${doubts.length === 0 ? undefined : html`<ul class="doubts small under">${doubts.map((text) => html`<li class="is-unknown">${mark('unknown')} ${prose(text)}</li>`)}</ul>`}`;
+  const notes = [
+    ...notices,
+    ...(masks.length === 0 ? [] : [`columns whose values are not compared: ${masks.join(', ')}`]),
+  ];
+  const sections = [
+    {
+      id: 'trials',
+      link: 'Trials',
+      title: 'Each seam under each failure',
+      lead: 'A seam is one request of a journey. A cell is empty if its failure doesn’t apply there.',
+      body: view.tables.length === 0 ? undefined : tablesFigure(view),
+    },
+    {
+      id: 'endings',
+      link: 'Endings',
+      title: `${plural(endings.length, 'unexpected ending')}${endings.length < 2 ? '' : ', worst first'}`,
+      body:
+        endings.length === 0
+          ? undefined
+          : html`<ol class="rows">${endings.map((ending) => endingItem(ending, view))}</ol>${reviewCommand && html`<h3 class="next">Accept or reject them one by one</h3>${command(reviewCommand)}`}`,
+    },
+    {
+      id: 'notes',
+      link: 'Notes',
+      title: 'Notes',
+      body:
+        notes.length === 0
+          ? undefined
+          : html`<ul class="under">${notes.map((text) => html`<li>${prose(text)}</li>`)}</ul>`,
+    },
+    { id: 'again', link: 'Run again', title: 'Explore again', body: command(run.replayCommand) },
+  ];
+  return { headline, top, sections, data: {} };
+}
+
+function outcome(ending: ShownEnding): Markup {
+  const lines = differenceOf(ending).map(({ sign, effect }) =>
+    sign === ' ' ? html`<span>  ${effect}</span>` : html`<b class="is-${ending.verdict}">${sign} ${effect}</b>`,
+  );
+  return html`<p class="small under"><span class="quiet">The customer of ${ending.journey} was told:</span> <code>${toldOf(ending)}</code></p>
+${lines.length === 0 ? undefined : html`<p class="small quiet">${differenceTitle}:</p><pre class="difference">${lines}</pre>`}`;
+}
+
+function endingItem(ending: ShownEnding, { worst, acceptFile }: ExplorationView): Markup {
+  const { letter, verdict, label, standing, story, trials } = ending;
+  const rulings = rulingsFor(ending, acceptFile);
+  return html`<li id="ending-${letter}"><h3 class="is-${verdict}"><span class="${classOf(ending)}">${verdictMark[verdict]}${letter}</span> ${upperFirst(label)}</h3>
+<p class="lead">${prose(sentenceOf(ending))}.</p><p class="small quiet">${standing}</p>
+${outcome(ending)}
+${story && html`<details${ending === worst ? html` open` : undefined}><summary>How it happened</summary>${storyFigure(story)}</details>`}
+<h4 class="next">Repeat this trial</h4>${command(ending.command)}
+<details><summary>The same as a Vitest test</summary>${snippet(ending.test)}</details>
+${rulings.length === 0 ? undefined : html`<details${verdict === 'unknown' ? html` open` : undefined}><summary>Accept it</summary>${rulings.map(({ title, code }) => html`<p class="small under">${title}:</p>${snippet(code)}`)}</details>`}
+${trials.length < 2 ? undefined : html`<details><summary>${plural(trials.length, 'trial')} end so</summary><ul class="small">${trials.map((trial) => html`<li>${whenOf(trial)}</li>`)}</ul></details>`}</li>
+`;
+}
