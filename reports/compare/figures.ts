@@ -65,15 +65,22 @@ export function compareRun(label: string, input: ReportInput, extraFigures: read
   };
 }
 
-function outcomeFigures({ verdict, run }: ReportInput): readonly Figure[] {
+function outcomeFigures({ verdict, run, evidence }: ReportInput): readonly Figure[] {
   const violated = Object.entries(verdict.checkers).flatMap(([name, { verdict: answer }]) =>
     answer === 'invalid' ? [name] : [],
   );
   const { availability } = verdict.checkers;
   const outageMs = dataOf(availability, 'lengthMs').find((data) => typeof data['lengthMs'] === 'number')?.['lengthMs'];
-  return [
+  const judged = [
     { name: 'verdict', value: verdict.verdict, text: verdict.verdict },
     { name: 'violated', value: violated.join(', '), text: violated.length === 0 ? 'nothing' : violated.join(', ') },
+  ];
+  if (evidence.exploration !== undefined) {
+    const counts = Object.entries(verdict.checkers['endings']?.examined ?? {});
+    return [...judged, ...counts.map(([name, value]) => ({ name, value, text: String(value) }))];
+  }
+  return [
+    ...judged,
     { name: 'operations', value: run.stats.opsPerSecond, text: formatRate(run.stats.opsPerSecond) },
     shareFigure('served', availability?.examined['served'], availability?.examined['invoked']),
     ...['clean-before', 'faults'].flatMap((window) => {

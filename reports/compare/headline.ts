@@ -5,7 +5,15 @@ import { listOf } from '../text/format.ts';
 import type { ComparedRun } from './figures.ts';
 
 /** In the order of their weight when two changed alike. */
-const figures = ['served', 'operations', 'longest outage', 'p99, fault window', 'p99, clean, before faults'] as const;
+const figures = [
+  'served',
+  'operations',
+  'longest outage',
+  'p99, fault window',
+  'p99, clean, before faults',
+  'endings',
+  'trials',
+] as const;
 /** Smaller differences also occur between two runs that are alike. */
 const leastFactor = 1.3;
 

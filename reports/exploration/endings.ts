@@ -8,7 +8,7 @@ import {
 } from '../../core/evidence/exploration.ts';
 import type { Verdict } from '../../core/history/index.ts';
 import type { SubjectStory } from '../sequence/story.ts';
-import { formatDuration } from '../text/format.ts';
+import { formatDuration, shortenIds } from '../text/format.ts';
 
 export interface ShownEnding extends Ending {
   /** Stands for it in the tables: A to Z, then AA. */
@@ -56,7 +56,8 @@ const kindWords: Partial<Record<Ending['kind'], string>> = { check: 'check faile
 export const whenOf = ({ failures }: Trial): string => `When ${failures.map(({ inWords }) => inWords).join(', and ')}`;
 
 /** Without a full stop. */
-export const sentenceOf = ({ when, summary }: ShownEnding): string => `${when}, ${summary.replace(/\.$/, '')}`;
+export const sentenceOf = ({ when, summary }: ShownEnding): string =>
+  `${when}, ${shortenIds(summary).replace(/\.$/, '')}`;
 
 function letterOf(position: number): string {
   return (position < 26 ? '' : letterOf(Math.floor(position / 26) - 1)) + String.fromCharCode(65 + (position % 26));

@@ -103,9 +103,10 @@ export function tablesOf({ journeys, failures }: Exploration, cells: readonly Ce
 const rowsMax = 25;
 const heldPairsMax = 5;
 
-/** Without what was only left out, and in a long table also without what held. `omitted` counts that, in words. */
+/** Without what was never tried, and in a long table also without what held. `omitted` counts that, in words. */
 export function shortened(table: Table): Table & { readonly omitted: string } {
-  const isTried = (cell: Cell | undefined): boolean => cell !== undefined && !isLeftOut(cell.trial);
+  const isTried = (cell: Cell | undefined): boolean =>
+    cell !== undefined && (cell.state !== 'skipped' || cell.trial.tries > 0);
   const isNotable = (cell: Cell): boolean => isTried(cell) && cell.state !== 'held';
   const tried = table.rows.filter(({ cells }) => [...cells.values()].some(isTried));
   const rows = tried.length <= rowsMax ? tried : tried.filter(({ cells }) => [...cells.values()].some(isNotable));

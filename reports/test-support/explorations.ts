@@ -21,7 +21,7 @@ const story: SubjectStory = {
 const refunded = trialOf('lost-response', 'POST /refunds', { endings: ['refunded'] });
 const halfDone = trialOf('error', 'POST /charges', { endings: ['half'] });
 const doubled = trialOf('lost-response', 'POST /charges', { endings: ['doubled'] });
-const optional = { status: 'skipped', isRequired: false, why: 'only with --budget' } as const;
+const optional = { status: 'skipped', isRequired: false, tries: 0, reached: 0, why: 'only with --budget' } as const;
 
 /** A cell of each kind. The worst ending was found last. */
 export const mixed = explorationOf(

@@ -16,6 +16,7 @@ import {
 } from '../../../reports/runs/index.ts';
 import { runFiles } from '../../run/stored/files.ts';
 import { readRunOutline } from '../../run/stored/outline.ts';
+import { isExploration, partsOf } from './exploring.ts';
 
 /** A run under way writes at least this often: history, traffic or signals. */
 const silenceMs = 45_000;
@@ -65,7 +66,7 @@ async function idsIn(directory: string): Promise<readonly string[]> {
   const nested = await Promise.all(
     names.map(async (name) => (await directoriesIn(path.join(directory, name))).map((time) => `${name}/${time}`)),
   );
-  const marks = [runFiles.run, runFiles.begun, runFiles.schedule, runFiles.verdict];
+  const marks = [runFiles.run, runFiles.begun, runFiles.schedule, runFiles.verdict, runFiles.trials];
   return nested.flat().filter((id) => marks.some((file) => existsSync(path.join(directory, id, file))));
 }
 
@@ -90,16 +91,20 @@ async function readListed(root: string, id: string, rules: Rules, nowMs: number)
   const directory = path.join(root, id);
   const startedAt = startOf(id) ?? new Date((await stat(directory)).mtimeMs).toISOString();
   if (!existsSync(path.join(directory, runFiles.run))) {
-    const changedMs = await lastChange(directory, [
+    const growing = [
       runFiles.begun,
       runFiles.history,
       runFiles.signals,
       runFiles.traffic,
+      runFiles.trials,
       'journal.jsonl',
-    ]);
-    if (nowMs - changedMs < silenceMs) return { id, startedAt, state: { kind: 'running' } };
-    const reason =
-      'The harness was killed before it could judge this run. `harness report` judges what clients had seen';
+    ];
+    const changes = await Promise.all((await partsOf(directory)).map((part) => lastChange(part, growing)));
+    if (changes.some((changedMs) => nowMs - changedMs < silenceMs))
+      return { id, startedAt, state: { kind: 'running' } };
+    const reason = isExploration(directory)
+      ? 'This exploration has no verdict, and has written nothing for a while. If it has ended, `harness explore --resume` continues it'
+      : 'The harness was killed before it could judge this run. `harness report` judges what clients had seen';
     return { id, startedAt, state: { kind: 'incomplete', reason } };
   }
   try {

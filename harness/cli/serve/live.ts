@@ -7,6 +7,7 @@ import path from 'node:path';
 import { NEMESIS, parseOperation } from '../../../core/history/index.ts';
 import { formatCount, formatDuration, formatRate } from '../../../reports/index.ts';
 import { runFiles } from '../../run/stored/files.ts';
+import { isExploration, progressOf } from './exploring.ts';
 
 export interface LiveState {
   /** How much of the load has passed, from 0 to 1. */
@@ -23,6 +24,7 @@ const chunkBytes = 4 * 1024 * 1024;
 
 /** Reads only what was written since the last time. */
 export function followRun(directory: string): LiveRun {
+  if (isExploration(directory)) return { state: async () => ({ share: 0, text: await progressOf(directory) }) };
   const history = path.join(directory, runFiles.history);
   const counts = { ok: 0, fail: 0, info: 0 };
   const active = new Set<string>();
