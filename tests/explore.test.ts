@@ -114,8 +114,8 @@ describe.runIf(deep)('explore, in depth', () => {
     const merge = async (other: string) =>
       (await runHarness(directory.path, `report ${first.runDirectory} ${other}`)).code;
     expect([await merge(second.runDirectory), await merge(first.runDirectory)]).toEqual([0, 2]);
-    const stopped = startHarness(directory.path, `explore --target ${target} --only ${only} --verbose`);
-    await stopped.seen(/: held/);
+    const stopped = startHarness(directory.path, `explore --target ${target} --only ${only} --horizon 300ms --verbose`);
+    await stopped.seen(/(: held.*){3}/s);
     stopped.child.kill('SIGINT');
     expect((await stopped.finished).code).toBe(130);
     const resumed = await runHarness(directory.path, 'explore --resume runs/latest --json --verbose');

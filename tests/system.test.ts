@@ -130,6 +130,9 @@ describe('a journey in a test', () => {
 
   test.for([
     [{ check: () => JSON.parse('{') }, /`check` of checkout came to no result: SyntaxError.*system\.test\.ts/s],
+    [{ check: (t) => t.effects('pay.example', 'POST /charge') }, /has no route POST .charge, only POST .charges/],
+    [{ run: (t) => t.step('read', () => assert.fail('stale')) }, /an assertion inside the step read failed/],
+    [{ run: (t) => t.fetch('/chekout', { method: 'POST' }) }, /got 404 without a fault/],
     [{ check: () => false }, /only assertions count/],
     [{ run: () => new Promise(() => undefined), timeout: '50ms' }, /did not end within 0.05 s/],
     [{ run: (t) => t.fetch('https://elsewhere.example/') }, /can't reach https:..elsewhere.example/],

@@ -73,7 +73,7 @@ export interface PublishedMessage {
 }
 
 export interface CheckAllContext extends Access {
-  /** `request`: only those whose method and path begin like this, such as `POST /charges`. */
+  /** `request`: only those of this route, such as `POST /charges/:id/refunds`. */
   effects(standIn: string, request?: string): StandInEffect[];
   messages(topic?: string): PublishedMessage[];
 }

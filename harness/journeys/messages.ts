@@ -30,7 +30,8 @@ export interface Surroundings {
   readonly idPrefix: string;
   /** By role, and by node. */
   readonly addresses: ReadonlyMap<string, ServiceAddress>;
-  readonly standIns: readonly string[];
+  /** The routes of each. */
+  readonly standIns: ReadonlyMap<string, readonly string[]>;
 }
 
 export interface HttpRequest {

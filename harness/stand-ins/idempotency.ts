@@ -14,10 +14,10 @@ export function oncePerKey<Result extends { readonly status: number }>(): OncePe
   return async (key, request, handle) => {
     // Many systems use the id of an order both for its charge and for its refund.
     const scoped = `${request.method} ${request.path.split('?')[0]} ${key}`;
-    // After a 5xx, one of the waiting requests becomes the first, and the others wait for that one.
+    // After a 5xx, 408 or 429, one of the waiting requests becomes the first, and the others wait for that one.
     for (let first = firsts.get(scoped); first !== undefined; first = firsts.get(scoped)) {
       const result = await first.result;
-      if (result.status < 500)
+      if (result.status < 500 && result.status !== 408 && result.status !== 429)
         return isDeepStrictEqual(contentOf(first.request), contentOf(request)) ? result : undefined;
       if (firsts.get(scoped) === first) firsts.delete(scoped);
     }

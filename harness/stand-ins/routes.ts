@@ -30,7 +30,7 @@ export function routerOf(routes: StandIn['routes']): Router {
   return find;
 }
 
-function match(pattern: readonly string[], segments: readonly string[]): RouteMatch['params'] | undefined {
+export function match(pattern: readonly string[], segments: readonly string[]): RouteMatch['params'] | undefined {
   const params: Record<string, string> = {};
   for (const [at, wanted] of pattern.entries()) {
     const segment = segments[at];

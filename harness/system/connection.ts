@@ -46,7 +46,7 @@ export async function connect(settings: UserConfig, again: string): Promise<Conn
           : harness(name, ...args);
       return {
         runDirectory,
-        ...storeReads((query) => ask('query', query)),
+        ...storeReads((query) => ask('queryOfTest', query)),
         url: (role = clientRole) => addressIn(surroundings, role).url,
         address: (role) => addressIn(surroundings, role),
         link: (from, to) => linkOf(ask, from, to),

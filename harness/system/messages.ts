@@ -8,7 +8,7 @@ import type { NamedRequest } from '../../nemesis/aimed/by-name.ts';
 import type { Failure } from '../../nemesis/aimed/index.ts';
 import type { UserConfig } from '../config/index.ts';
 import type { StepOutcome } from '../journeys/definition.ts';
-import type { JourneyOutline, Surroundings } from '../journeys/messages.ts';
+import type { JourneyOutline, StoreQuery, Surroundings } from '../journeys/messages.ts';
 
 /** What `harness test --json` prints. */
 export interface RunReport {
@@ -60,6 +60,7 @@ export interface Tests {
   heal(id: string): Promise<Judged>;
   performAlone(outline: JourneyOutline): Promise<Judged & { key: string; ok: boolean; steps: readonly StepOutcome[] }>;
   settled(): Promise<Judged>;
+  queryOfTest(query: StoreQuery): Promise<unknown>;
   /** Since the test began. */
   calls(): readonly StandInCall[];
   /** `failure`: why the runner has failed the test. A test that fails gets a report. */

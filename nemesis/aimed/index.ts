@@ -63,10 +63,14 @@ export class AimedFault {
     return this.#hits;
   }
 
+  get isEndless(): boolean {
+    return !Number.isFinite(this.#options.occurrences.times);
+  }
+
   /** Would healing it now take something from it? */
   get state(): 'waiting' | 'at work' | 'spent' {
     const { failure, occurrences } = this.#options;
-    if (this.#hits < (Number.isFinite(occurrences.times) ? occurrences.times : 1)) return 'waiting';
+    if (this.#hits < (this.isEndless ? 1 : occurrences.times)) return 'waiting';
     if (!this.#isProven) return 'at work';
     const keepsWaiting = failure.name === 'hold' || ('how' in failure && failure.how === 'silence');
     return keepsWaiting &&

@@ -106,6 +106,6 @@ async function finish(
 ): Promise<number> {
   const parts = await Promise.all(runs.map(async (run) => (await readRun(run, registry)).report.evidence.exploration));
   const exploration = merged(parts as [Exploration], (trial) => whyLeftOut(trial, options) === undefined);
-  for (const trial of exploration.trials) if (trial.tries > 0) whole.journal(trial);
+  for (const run of runs) for (const trial of (await readJournal(run)).done) whole.journal(trial);
   return (await publish({ ...whole, config, registry, again: commandFor(config, options) }, exploration, io)).exitCode;
 }

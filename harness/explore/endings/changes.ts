@@ -89,7 +89,9 @@ export function tablesOfCalls(calls: readonly StandInCall[]): readonly Table[] {
     const isForm = headers['content-type']?.includes('urlencoded') === true;
     const content = isForm ? Object.fromEntries(new URLSearchParams(body)) : parsed(body);
     const row = { ...(method === 'POST' ? {} : { method }), ...(typeof content === 'object' ? content : { body }) };
-    tables.set(name, (tables.get(name) ?? new Map<string, Row>()).set(id, row));
+    // To repeat these is right, by RFC 9110.
+    const key = method === 'PUT' || method === 'DELETE' ? `${method} ${path} ${body}` : id;
+    tables.set(name, (tables.get(name) ?? new Map<string, Row>()).set(key, row));
   }
   return [...tables].map(([name, rows]) => ({ name, kind: 'rows', rows }));
 }

@@ -4,7 +4,7 @@ import { afterAll, describe, expect, it } from 'vitest';
 import { temporaryDirectory } from '../../../tests/test-support/whole-run.ts';
 import type { Row, Snapshot } from '../state/types.ts';
 import { acceptanceOf, addRuling, readRulings } from './accept-file.ts';
-import { changesBetween } from './changes.ts';
+import { changesBetween, tablesOfCalls } from './changes.ts';
 import { compare, type ToldStep } from './judge.ts';
 import { linesOf, Masks } from './masks.ts';
 
@@ -91,6 +91,24 @@ it('a mask covers only what differs in all runs, and only its digits if that is 
   );
   masks.learn(runs);
   expect(linesOf(masks.effectsOf(runs[0] ?? []))).toEqual(['events body.of=order-* body.type=paid state=a']);
+});
+
+it.each([
+  ['POST', 2],
+  ['PUT', 1],
+])('two equal calls of %s at a stand-in are %i effects', (method, count) => {
+  const call = {
+    standIn: 'files.example',
+    method,
+    path: '/a',
+    headers: {},
+    body: '',
+    status: 200,
+    responseBody: '',
+    isEffect: true,
+    at: 0,
+  };
+  expect(tablesOfCalls(['1', '2'].map((id) => ({ ...call, id })))[0]?.rows.size).toBe(count);
 });
 
 describe('the accept file', () => {

@@ -41,7 +41,9 @@ export function documentReader(
       for (const { table, key } of rows) {
         const { collection, documents } = latest.get(table) ?? {};
         const document = documents?.get(key) ?? {};
-        const dates = Object.keys(document).filter((field) => document[field] instanceof Date);
+        const dates = Object.keys(document).filter(
+          (field) => document[field] instanceof Date && Math.abs(Number(document[field]) - Date.now()) < 15 * hourMs,
+        );
         if (collection === undefined || dates.length === 0) continue;
         const $set = Object.fromEntries(dates.map((field) => [field, { $subtract: [`$${field}`, hourMs] }]));
         aged += await collection.updateOne({ _id: document['_id'] as never }, [{ $set }]).then(

@@ -13,7 +13,6 @@ export interface Dialect {
   readonly relations: string;
   quoted(name: string): string;
   parameter(position: number): string;
-  readonly hour: string;
 }
 
 export const postgresDialect: Dialect = {
@@ -26,7 +25,6 @@ export const postgresDialect: Dialect = {
     where relkind in ('r', 'p') and not relispartition and nspname !~ '^(pg_|information_schema$)'`,
   quoted: (name) => `"${name.replaceAll('"', '""')}"`,
   parameter: (position) => `$${position}`,
-  hour: "interval '1 hour'",
 };
 
 export const mysqlDialect: Dialect = {
@@ -37,14 +35,13 @@ export const mysqlDialect: Dialect = {
       and (table_schema, table_name) not in (select table_schema, table_name from information_schema.views)`,
   quoted: (name) => `\`${name.replaceAll('`', '``')}\``,
   parameter: () => '?',
-  hour: 'interval 1 hour',
 };
 
 const isTimestamp = ({ type }: Row): boolean => /^(?:timestamp|datetime)/.test(String(type));
 
 export function sqlReader(
   query: Query,
-  { relations, columns, quoted, parameter, hour }: Dialect,
+  { relations, columns, quoted, parameter }: Dialect,
   prefix: string,
   isIgnored: (name: string) => boolean,
 ): StoreReader {
@@ -54,6 +51,9 @@ export function sqlReader(
     [first?.['space'], first?.['relation']].map(String).map(quoted).join('.');
   const keysOf = (all: readonly Row[]): readonly string[] =>
     all.flatMap(({ name, is_key }) => (is_key ? String(name) : []));
+  // Not the date of a booking. A column without a zone can be 14 hours off.
+  const earlier = (time: string): string =>
+    `case when ${time} between now() - interval '15' hour and now() + interval '15' hour then ${time} - interval '1' hour else ${time} end`;
   const readTable = async (name: string, all: readonly Row[]): Promise<Table | Snapshot['unread'][number]> => {
     const found = await query(`select * from ${pathOf(all)} limit ${rowsMax + 1}`);
     if (found.length > rowsMax) return { name, reason: `it has more than ${rowsMax} rows` };
@@ -93,7 +93,7 @@ export function sqlReader(
           .map(({ name }) => quoted(String(name)));
         const where = keysOf(all).map((column, at) => `${quoted(column)} = ${parameter(at + 1)}`);
         if (times.length === 0 || where.length === 0) continue;
-        const update = `update ${pathOf(all)} set ${times.map((time) => `${time} = ${time} - ${hour}`).join()} where ${where.join(' and ')}`;
+        const update = `update ${pathOf(all)} set ${times.map((time) => `${time} = ${earlier(time)}`).join()} where ${where.join(' and ')}`;
         // A constraint or a trigger may forbid it. The trial then waits instead.
         aged += await query(update, JSON.parse(key)).then(
           () => 1,

@@ -1,5 +1,7 @@
 /** What checks and tests read of the system. */
+
 import type { StandInCall } from '../../../core/contracts/stand-ins.ts';
+import { match } from '../../stand-ins/routes.ts';
 import type { ServiceAddress, StandInEffect, StoreReads } from '../definition.ts';
 import type { StoreQuery, Surroundings } from '../messages.ts';
 
@@ -27,13 +29,18 @@ export function addressIn({ addresses }: Surroundings, role: string): ServiceAdd
 }
 
 /** Throws for a misspelt name, which would look like a stand-in that nobody has called. */
-export function effectFilter({ standIns }: Surroundings, name: string, request = ''): (call: StandInCall) => boolean {
-  if (!standIns.includes(name))
-    throw new Error(`there is no stand-in ${name}; \`standIns\` of the target has ${standIns.join(', ') || 'none'}`);
-  if (!/^(?:[A-Z]+(?: \/|$)|$)/.test(request))
-    throw new Error(`effects: got ${request}; expected a method and a path, such as 'POST /charges'`);
+export function effectFilter({ standIns }: Surroundings, name: string, route?: string): (call: StandInCall) => boolean {
+  const routes = standIns.get(name);
+  if (routes === undefined)
+    throw new Error(
+      `there is no stand-in ${name}; \`standIns\` of the target has ${[...standIns.keys()].join(', ') || 'none'}`,
+    );
+  const covers = (pattern: string, request: string): boolean =>
+    match(pattern.split('/'), request.split('/')) !== undefined;
+  if (route !== undefined && !routes.some((one) => covers(one, route) || covers(route, one)))
+    throw new Error(`${name} has no route ${route}, only ${routes.join(', ')}`);
   return ({ standIn, isEffect, method, path }) =>
-    isEffect && standIn === name && `${method} ${path}`.startsWith(request);
+    isEffect && standIn === name && (route === undefined || covers(route, `${method} ${path.split('?')[0]}`));
 }
 
 export function effectOf(call: StandInCall): StandInEffect {

@@ -67,6 +67,11 @@ export function createSteps(host: Remote<Host>): Steps {
         const { outcome, error } = await host('step', order, name).finally(() => open.delete(order.step));
         const value = opened.attempt?.value;
         if (outcome === 'ok') return value as Awaited<ReturnType<typeof work>>;
+        // It may only say that the answer was a 503, so it is no violation. But it must not go unnoticed either.
+        if ((value as Error | undefined)?.name === 'AssertionError')
+          throw new Error(
+            `an assertion inside the step ${name} failed (${error?.message}); to make it a promise, assert on what t.step returns`,
+          );
         throw outcome === 'refused'
           ? value
           : new NoAnswer(`${name} got no answer: ${error?.message}`, { cause: value });

@@ -65,6 +65,12 @@ export class Activity {
       : `${describe(last)} kept coming; if that is no work of a customer, add background: ['${requestName(last)}'] to the target`;
   }
 
+  /** What keeps coming may be a heartbeat that is too rare to have been learned: it succeeds, and is no customer's. */
+  get mayBeBackground(): boolean {
+    const { journeys, purpose, outcome, status = 0 } = this.#lastChange ?? {};
+    return journeys === undefined && purpose === 'work' && outcome === 'completed' && status < 400;
+  }
+
   /** Must come before anything else. */
   async watchIdle(): Promise<void> {
     const { sleep, plane, pendingWork } = this.#options;

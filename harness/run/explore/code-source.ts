@@ -3,7 +3,7 @@ import type { CheckOutcome } from '../../../core/evidence/journeys.ts';
 import { defined } from '../../../core/util/defined.ts';
 import type { JourneyOutline } from '../../journeys/messages.ts';
 import type { Workload } from '../../workloads/index.ts';
-import { askAll, checksOf, totalsOf } from '../journeys/checks.ts';
+import { askAll, type Check, checksOf, totalsOf } from '../journeys/checks.ts';
 import { stageInThread } from '../journeys/in-thread.ts';
 import type { JourneySource } from './source.ts';
 
@@ -21,11 +21,11 @@ export function codeSource(workload: Workload, outlines: readonly JourneyOutline
           const outline = outlines.find((one) => one.name === name) as JourneyOutline;
           const journey = await stage.host.perform(outline, customer);
           const { key, words, thrown } = journey.record;
-          const checks = [...checksOf([journey]), ...totalsOf([outline])];
-          const check = async (): Promise<CheckOutcome> => {
+          const checks = [...checksOf([journey]), ...totalsOf(outlines)];
+          const ask = async (some: readonly Check[]): Promise<CheckOutcome> => {
             if (thrown !== undefined) return thrown;
-            await askAll(run, stage, checks);
-            return checks.find(({ outcome }) => outcome.is !== 'held')?.outcome ?? { is: 'held' };
+            await askAll(run, stage, some);
+            return some.find(({ outcome }) => outcome.is !== 'held')?.outcome ?? { is: 'held' };
           };
           return {
             steps: journey.steps.map((step, at) => ({ ...step, ...defined({ said: journey.said.get(at) }) })),
@@ -34,7 +34,8 @@ export function codeSource(workload: Workload, outlines: readonly JourneyOutline
             ids: await stage.performer('idsOf', key).catch(() => new Map()),
             ...defined({
               mistake: thrown?.is === 'error' ? thrown.message : stage.doubts[0],
-              check: checks.length > 0 || thrown !== undefined ? check : undefined,
+              check: checks.length > 0 || thrown !== undefined ? () => ask(checks) : undefined,
+              recheck: outline.hasCheck ? () => ask(checksOf([journey])) : undefined,
             }),
           };
         },

@@ -32,8 +32,6 @@ export class Explorer {
   readonly #queue: PlannedTrial[] = [];
   /** First failures that open the same seams need their pairs only once. */
   readonly #sequels = new Set<string>();
-  /** By what has changed. */
-  readonly #late = new Map<string, LateChange<Attempt | undefined>>();
   #nodesOf: NodeCount = () => 0;
   #previous: TrialAttempt | undefined;
 
@@ -116,7 +114,6 @@ export class Explorer {
     const previous = this.#previous;
     this.#previous = attempt;
     const outcome = await this.#lab.attempt(attempt);
-    this.#noteLate(outcome.late);
     const isSurprise =
       outcome.missed !== undefined || (outcome.finding !== undefined && outcome.finding.ruling?.is !== 'accepted');
     if (
@@ -196,25 +193,18 @@ export class Explorer {
       // Three charges may come again as four.
       const recurs =
         isClean &&
-        (finding.id === ending.id || (breaksPromise(ending) && breaksPromise(finding) && finding.ruling === undefined));
+        (finding.id === ending.id ||
+          (breaksPromise(ending) && finding.kind === ending.kind && finding.ruling === undefined));
       this.#findings.confirm(ending.id, recurs);
-      if (recurs) this.#findings.confirm(finding.id, true);
+      // Another broken ending has been watched too, and is the second of this trial.
+      if (isClean && breaksPromise(ending) && breaksPromise(finding)) this.#findings.confirm(finding.id, true);
     }
-  }
-
-  #noteLate(changes: readonly LateChange<Attempt | undefined>[]): void {
-    for (const late of changes)
-      for (const line of linesOf(this.#lab.masks.effectsOf([late.change]))) {
-        const what = line.replace(/\bq[\da-z]{15}\b/g, '*');
-        if (!this.#late.has(what) || late.owner?.trial === undefined) this.#late.set(what, late);
-      }
   }
 
   /** Each journey runs once more without faults, to show that its fault-free state is final too. */
   async #awaitLateChanges(): Promise<void> {
     for (const learned of this.#learned.values()) {
       const outcome = await this.#lab.attempt({ learned, retries: false });
-      this.#noteLate(outcome.late);
       const previous = this.#previous;
       const isServed = outcome.compared.told === 'success' && outcome.finding === undefined;
       if (isServed || (await this.#lab.probe(learned, outcome)) === undefined) continue;
@@ -225,10 +215,20 @@ export class Explorer {
     const { copy, ledger } = await this.#lab.bench();
     await this.#options.clock.sleep(copy.stage.horizonMs, copy.run.signal);
     await copy.settle();
-    this.#noteLate((await ledger.read()).map((change) => ({ change, owner: ledger.ownerOf(change) })));
+    this.#lab.late.push(...(await ledger.read()).map((change) => ({ change, owner: ledger.ownerOf(change) })));
     ledger.close();
     if (copy.died.size > 0) this.#findings.doubt(`${[...copy.died].join(', ')} ended after the last trial`);
     copy.died.clear();
+    const failed = await this.#lab.recheck();
+    if (failed !== undefined) {
+      const { attempt, message } = failed;
+      const { trial } = attempt;
+      const finding = trial && (await this.#attemptAndProbe({ ...attempt, trial, manner: 'watched' })).finding;
+      if (finding?.hasFailedCheck !== true)
+        this.#findings.doubt(
+          `the check of ${trial?.name ?? attempt.learned.name} held at first, but not in the end: ${message}`,
+        );
+    }
     const [learned] = this.#learned.values();
     if (learned === undefined || copy.run.workload.scripts === undefined) return;
     // The built-in checkers look at every earlier trial too, also where no store can be read.
@@ -241,7 +241,7 @@ export class Explorer {
   /** A trial that looked right too early is made again, and watched. */
   async #explainLateChanges(): Promise<void> {
     const explained = new Map<Attempt, boolean>();
-    for (const [what, { change, owner }] of this.#late) {
+    for (const [what, { change, owner }] of distinct(this.#lab)) {
       const trial = owner?.trial;
       if (owner !== undefined && trial !== undefined && !explained.has(owner)) {
         if (this.#findings.isInvalid) continue;
@@ -262,3 +262,15 @@ export class Explorer {
 
 /** Late work of an earlier trial may also have added rows that carry no id. */
 const isDisturbed = ({ finding, late }: Outcome): boolean => finding !== undefined && late.length > 0;
+
+/** By what has changed. A change that also comes without faults counts as that. */
+function distinct({ late, masks }: Laboratory): ReadonlyMap<string, LateChange<Attempt | undefined>> {
+  const found = new Map<string, LateChange<Attempt | undefined>>();
+  for (const one of late) {
+    for (const line of linesOf(masks.effectsOf([one.change]))) {
+      const what = line.replace(/\bq[\da-z]{15}\b/g, '*');
+      if (!found.has(what) || one.owner?.trial === undefined) found.set(what, one);
+    }
+  }
+  return found;
+}

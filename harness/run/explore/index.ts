@@ -1,6 +1,6 @@
 /** `harness explore`, from its settings to its reports. `explorer.ts` tells its course. */
 
-import { verdictOfEnding } from '../../../core/evidence/exploration.ts';
+import { type Trial, verdictOfEnding } from '../../../core/evidence/exploration.ts';
 import { messageOf } from '../../../core/util/message-of.ts';
 import { formatDuration } from '../../../reports/index.ts';
 import { defaults, UsageError } from '../../config/index.ts';
@@ -36,6 +36,13 @@ export async function runExploration(order: Order, registry: Registry, io: RunIo
   const directory = createRunDirectory(config.runsDirectory, config.name, clock.startedAtIso);
   io.announceRunDirectory(directory);
   const journal = openJournal(directory, order);
+  const horizonMs = statedHorizonMs(prepared) ?? defaults.horizonMs;
+  // `--resume` leaves out what the journal has. So a trial gets there only after a horizon without late changes.
+  const concluded: { readonly trial: Trial; readonly at: number }[] = [];
+  const keepThoseBefore = (time: number): void => {
+    const ripe = lab.late.length > 0 ? 0 : concluded.findLastIndex(({ at }) => at < time) + 1;
+    for (const { trial } of concluded.splice(0, ripe)) journal(trial);
+  };
   let [phase, left] = ['deploy', 0];
   const observer = io.observe(
     { ...config, describe: () => progressOf(findings, order, left, clock.now() / 1e6) },
@@ -43,7 +50,7 @@ export async function runExploration(order: Order, registry: Registry, io: RunIo
   );
   const findings: Findings = new Findings({
     fixed: {
-      horizonMs: statedHorizonMs(prepared) ?? defaults.horizonMs,
+      horizonMs,
       acceptFile,
       ...(shard && { shards: { made: [shard.index], of: shard.of } }),
     },
@@ -55,7 +62,8 @@ export async function runExploration(order: Order, registry: Registry, io: RunIo
     nowMs: () => clock.now() / 1e6,
     note: observer.note,
     onConcluded(trial) {
-      journal(trial);
+      concluded.push({ trial, at: clock.now() });
+      keepThoseBefore(clock.now() - horizonMs * 1e6);
       if (config.verbose) observer.note(`${trial.name}: ${trial.why ?? (trial.endings.join(', ') || 'held')}`);
     },
   });
@@ -66,7 +74,7 @@ export async function runExploration(order: Order, registry: Registry, io: RunIo
     note: (text: string) => void ((phase === 'deploy' || config.verbose) && observer.note(text)),
   };
   const place = { directory, clock, signal: io.signal, observer: ofCopies, limits: runLimits };
-  const lab = new Laboratory({
+  const lab: Laboratory = new Laboratory({
     prepared,
     place,
     source,
@@ -85,6 +93,7 @@ export async function runExploration(order: Order, registry: Registry, io: RunIo
     await new Explorer(lab, findings, { ...options, failFast: config.failFast, clock, status })
       .explore()
       .finally(() => lab.close());
+    if (findings.exploration.doubts.length === 0) keepThoseBefore(clock.now());
     remarkOnChoice(findings, order, rulings.unused());
   } catch (error) {
     if (io.signal.aborted) findings.doubt(`it was stopped; go on with: harness explore --resume ${directory}`);

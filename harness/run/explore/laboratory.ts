@@ -10,9 +10,9 @@ import type { RunPlace } from '../run.ts';
 import { flush } from '../system/verdicts.ts';
 import { openCopy } from './copy.ts';
 import { type Learned, learn, runClean } from './learn.ts';
-import { Ledger } from './ledger.ts';
+import { type LateChange, Ledger } from './ledger.ts';
 import { reteller } from './retell.ts';
-import type { JourneySource } from './source.ts';
+import type { JourneySource, Visit } from './source.ts';
 import { type Attempt, type Bench, findingOf, makeAttempt, type Outcome } from './trial.ts';
 
 export interface LaboratoryOptions extends Pick<Bench, 'ages' | 'onSight'> {
@@ -29,10 +29,13 @@ export class Laboratory {
   readonly masks: Masks;
   /** Of the copies that were closed. */
   readonly remarks: Remark[] = [];
+  /** Of all attempts, probes included. Only the explorer adds those without an owner. */
+  readonly late: LateChange<Attempt | undefined>[] = [];
   readonly leftovers: string[] = [];
   unread: Snapshot['unread'] = [];
   readonly #options: LaboratoryOptions;
   readonly #lasting = new Set<string>();
+  readonly #held = new Map<Attempt, NonNullable<Visit['recheck']>>();
   #bench: Bench | undefined;
   #copies = 0;
 
@@ -65,7 +68,21 @@ export class Laboratory {
   }
 
   async attempt(attempt: Attempt): Promise<Outcome> {
-    return makeAttempt(await this.bench(), attempt);
+    const outcome = await makeAttempt(await this.bench(), attempt);
+    this.late.push(...outcome.late);
+    const { recheck } = outcome.visit;
+    if (recheck !== undefined && outcome.finding?.hasFailedCheck !== true && outcome.mistake === undefined)
+      this.#held.set(attempt, recheck);
+    return outcome;
+  }
+
+  /** The first attempt on this copy whose check held, and does no longer. Only that sees state which is not read. */
+  async recheck(): Promise<{ readonly attempt: Attempt; readonly message: string } | undefined> {
+    for (const [attempt, ask] of this.#held) {
+      const outcome = await ask();
+      if (outcome.is !== 'held') return { attempt, message: outcome.message };
+    }
+    return undefined;
   }
 
   /** Must be read before a reset. */
@@ -113,6 +130,7 @@ export class Laboratory {
   async close(): Promise<void> {
     const copy = this.#bench?.copy;
     this.#bench = undefined;
+    this.#held.clear();
     if (copy === undefined) return;
     await copy.close();
     // A node that ends is an ending of its trial.

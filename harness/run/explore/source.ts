@@ -30,6 +30,8 @@ export interface Visit {
   readonly mistake?: string;
   /** Asks once. Absent: nothing but the state judges it. */
   check?(): Promise<CheckOutcome>;
+  /** The part of `check` that is about this visit alone, for the end of the exploration. */
+  recheck?(): Promise<CheckOutcome>;
 }
 
 export interface OpenSource {

@@ -132,7 +132,11 @@ async function look(
   }
   const compared = compare(visit.steps, masks.effectsOf(changes), learned, (table) => masks.isWritten(table));
   const check = visit.mistake === undefined ? await copy.seams.without(() => visit.check?.()) : undefined;
-  const wrong = worstOf(compared, check, busy, [...copy.died].map(copy.roleOf)) ?? unanswered(attempt, visit);
+  const { mayBeBackground, ongoing } = copy.stage.activity;
+  const kind = mayBeBackground && busy === ongoing ? 'review' : 'stuck';
+  const restless =
+    busy === undefined ? undefined : ({ kind, summary: `the system never comes to rest: ${busy}` } as const);
+  const wrong = worstOf(compared, check, restless, [...copy.died].map(copy.roleOf)) ?? unanswered(attempt, visit);
   const mistake = visit.mistake ?? (check?.is === 'error' ? check.message : undefined);
   return {
     changes,
@@ -148,12 +152,12 @@ type Wrong = NonNullable<Comparison['wrong']>;
 function worstOf(
   { wrong }: Comparison,
   check: CheckOutcome | undefined,
-  busy: string | undefined,
+  restless: Wrong | undefined,
   died: readonly string[],
 ): Wrong | undefined {
   if (wrong?.kind === 'doubled') return check?.is === 'failed' ? { ...wrong, summary: check.message } : wrong;
   if (died.length > 0) return { kind: 'died', summary: `${died.join(', ')} ends, and has no restart policy` };
-  if (busy !== undefined) return { kind: 'stuck', summary: `the system never comes to rest: ${busy}` };
+  if (restless !== undefined) return restless;
   return check?.is === 'failed' ? { kind: wrong?.kind === 'lost' ? 'lost' : 'check', summary: check.message } : wrong;
 }
 

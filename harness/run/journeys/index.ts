@@ -72,12 +72,19 @@ async function dryRun(
         remark(`without any fault, ${step.name} of ${name} was refused${step.status ? ` with ${step.status}` : ''}`);
     if (!outline.hasCheck && !outline.hasCheckAll) remark(`${name} has no \`check\`, so its effects are not judged`);
   }
+  const writes = [...host.performed.values()]
+    .flatMap(({ steps }) => steps)
+    .filter(({ name }) => !/^(?:GET|HEAD) /.test(name));
+  if (writes.length > 0 && writes.every(({ outcome }) => outcome === 'refused'))
+    return 'every step that writes is refused without faults';
   return (await hold(totalsOf(outlines))) ? stage.standIns.mistakes[0] : "`checkAll` doesn't hold without faults";
 }
 
 /** A journey may expect a refusal, but not that a route for writes is missing. Its check would hold for that reason. */
-export const isBrokenStep = ({ name, outcome, status }: StepOutcome): boolean =>
-  outcome === 'no answer' || status === 405 || (status === 404 && /^POST (?!.*:id)/.test(name));
+export const hasNoRoute = ({ name, status }: StepOutcome): boolean =>
+  status === 405 || (status === 404 && /^POST (?!.*:id)/.test(name));
+
+export const isBrokenStep = (step: StepOutcome): boolean => step.outcome === 'no answer' || hasNoRoute(step);
 
 function problemWithoutFaults({ recorder }: Run, { record, steps }: Performance): string | undefined {
   if (record.thrown !== undefined) return `${record.name} fails without faults`;

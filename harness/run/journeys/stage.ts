@@ -71,7 +71,11 @@ export async function openStage(
   run.atEnd(() => host.close());
   await activity.watchIdle();
   const messages = watchPublished(links);
-  const surroundings = { idPrefix, addresses: routes.addresses, standIns: standIns.names };
+  const surroundings = {
+    idPrefix,
+    addresses: routes.addresses,
+    standIns: new Map(Object.entries(target.standIns ?? {}).map(([name, one]) => [name, Object.keys(one.routes)])),
+  };
   let told = { calls: 0, messages: 0 };
   return {
     host,

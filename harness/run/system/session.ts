@@ -6,13 +6,13 @@ import type { Failure } from '../../../nemesis/aimed/index.ts';
 import { clients } from '../../../nemesis/index.ts';
 import { isInHarness } from '../../../nemesis/select-links.ts';
 import type { Performance } from '../../journeys/host/performance.ts';
-import type { JourneyOutline } from '../../journeys/messages.ts';
+import type { JourneyOutline, StoreQuery } from '../../journeys/messages.ts';
 import type { Judged, Problem, Tests } from '../../system/messages.ts';
 import type { Deployment } from '../deploy/index.ts';
 import { type AimedFaults, type ArmedFault, openAimedFaults } from '../inject/aimed-faults.ts';
 import { contextFor } from '../inject/index.ts';
 import { type Check, checksOf, evidenceOf, patienceMsOf, settleChecks, totalsOf } from '../journeys/checks.ts';
-import { lastRound } from '../journeys/index.ts';
+import { hasNoRoute, lastRound } from '../journeys/index.ts';
 import { type Stage, statedHorizonMs } from '../journeys/stage.ts';
 import { createRemarks } from '../remarks.ts';
 import type { Run } from '../run.ts';
@@ -22,6 +22,8 @@ import { problemOfFault, problemOfJourneys, reportTest, worstOf } from './verdic
 /** Without a stated horizon, a fault waits so long for its request in a system in which nothing changes. */
 const usualWaitMs = 3000;
 const pollMs = 10;
+const [retryPauseMs, retryRounds] = [1500, 4];
+const removesData = /\b(?:truncate|delete|drop|update|flush\w+|del|unlink)\b/i;
 
 interface Test {
   readonly number: number;
@@ -47,7 +49,9 @@ export class TestSession implements Tests {
   #test: Test;
   #isSettled = true;
   #settledAt = 0;
-  #hasFailed = false;
+  /** So many of the checks are not asked again. */
+  #retired = 0;
+  #mayTotal = true;
 
   constructor(run: Run, deployment: Deployment, stage: Stage) {
     this.#run = run;
@@ -107,6 +111,9 @@ export class TestSession implements Tests {
     const judged = await this.#judged(async () => {
       const journey = await performed;
       journeys.push(journey);
+      const lost = journey.steps.find(hasNoRoute);
+      if (lost !== undefined && ![...this.#faults.armed].some(({ fault }) => fault.hits > 0))
+        this.#doubts.push(`${lost.name} got ${lost.status} without a fault; is its path right?`);
       const isWhole = await this.#settle();
       if (ending.signal.aborted) return undefined;
       const checks = journey.record.thrown === undefined && isWhole ? checksOf([journey]) : [];
@@ -116,6 +123,12 @@ export class TestSession implements Tests {
     });
     const { record, steps } = await performed;
     return { ...judged, key: record.key, ok: record.ok, steps };
+  }
+
+  /** Checks that held must not be blamed on the system once a test has cleared what they look for. */
+  queryOfTest(query: StoreQuery): Promise<unknown> {
+    if (removesData.test(query.text)) [this.#retired, this.#mayTotal] = [this.#checks.length, false];
+    return this.#stage.stores.query(query);
   }
 
   calls(): readonly StandInCall[] {
@@ -138,7 +151,7 @@ export class TestSession implements Tests {
         ? undefined
         : (worstOf(test.told) ?? { verdict: isUnknown ? 'unknown' : 'invalid', text: failure });
     const shown = problem ?? ofRunner;
-    this.#hasFailed ||= shown !== undefined || test.told.length > 0;
+    this.#mayTotal &&= shown === undefined && test.told.length === 0;
     const report =
       shown && (await reportTest(this.#run, { ...test, problem: shown, journeys: this.#evidenceOf(test.journeys) }));
     this.#test = this.#beginTest(test.number + 1);
@@ -150,10 +163,10 @@ export class TestSession implements Tests {
     const [run, stage] = [this.#run, this.#stage];
     const { problem } = await this.endTest(undefined);
     const all = [...stage.host.performed.values()];
-    const held = this.#checks.filter(({ outcome }) => outcome.is === 'held');
+    const held = this.#checks.slice(this.#retired).filter(({ outcome }) => outcome.is === 'held');
     // What a failed test has left would only be found again.
     const totals = totalsOf(
-      this.#hasFailed ? [] : new Map(all.map(({ outline }) => [outline.handle, outline])).values(),
+      !this.#mayTotal ? [] : new Map(all.map(({ outline }) => [outline.handle, outline])).values(),
     );
     const again = [...held, ...totals];
     if (again.length > 0 && !run.signal.aborted) await lastRound(run, stage, again, statedHorizonMs(run) ?? 0);
@@ -220,9 +233,21 @@ export class TestSession implements Tests {
     const anyIs = (state: string) => (): boolean => [...this.#faults.armed].some(({ fault }) => fault.state === state);
     await this.#waitWhile(() => this.#stage.host.isRunning, Number.POSITIVE_INFINITY);
     await this.#waitWhile(anyIs('waiting'), statedHorizonMs(this.#run) ?? usualWaitMs);
+    await this.#useUpRetries();
     await this.#waitWhile(anyIs('at work'), Math.max(60_000, this.#stage.horizonMs));
     await this.#faults.healAll();
     return this.#recover(signal);
+  }
+
+  /** A fault that hits every attempt stays until the attempts cease, also those that follow the response. */
+  async #useUpRetries(): Promise<void> {
+    const { clock } = this.#run;
+    const hits = (): number =>
+      [...this.#faults.armed].reduce((sum, { fault }) => sum + (fault.isEndless ? fault.hits : 0), 0);
+    for (let [round, before] = [0, 0]; round < retryRounds && hits() > before; round += 1) {
+      before = hits();
+      await clock.sleep(retryPauseMs, this.#test.ending.signal).catch(() => undefined);
+    }
   }
 
   /** Resolves with whether all nodes run. */
