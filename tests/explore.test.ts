@@ -94,6 +94,11 @@ describe.runIf(deep)('explore, in depth', () => {
     ]);
   });
 
+  it('does not take a node that is slow to start for a system that is stuck', async () => {
+    const { verdict, summary } = await explored({ command: buying('slow-start'), only: 'kill-callee client' });
+    expect(verdict, summary).toBe('valid');
+  });
+
   it('is valid once a person has accepted the open ending', async () => {
     const options = { command: buying('refuses'), only: 'error api>' };
     expect(await explored(options)).toMatchObject({ verdict: 'unknown', endings: [{ kind: 'review' }] });

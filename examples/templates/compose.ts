@@ -5,6 +5,10 @@ export default defineTarget({
   name: 'my-system',
   ...compose(new URL('compose.yaml', import.meta.url)),
   clientRole: 'api',
+  // Often needed too:
+  //   horizon: '5s',   // the longest timer of your system; below the default of 25 s, runs wait less
+  //   setup: ({ url }) => fetch(`${url}/seed`, { method: 'POST' }),
+  //   standIns: { 'mail.example': standIn({ routes: { 'POST /send': () => new Response() } }) },
 });
 
 export const visit = defineJourney({

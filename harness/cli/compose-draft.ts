@@ -44,7 +44,7 @@ export async function draftForCompose(
     text: template.replace(/'(my-system|compose\.yaml|api)'/g, (_, placeholder: string) =>
       inspect(values[placeholder]),
     ),
-    edit: `Clients call ${clientRole} (\`clientRole\`).${where}\nEdit the journey to say what one customer does, and what must hold afterwards.`,
+    edit: `Clients call ${clientRole} (\`clientRole\`).${where}\nEdit the journey to say what one customer does, and what must hold afterwards.\nOnce it passes, \`harness explore\` tries every failure at each of its requests.`,
     flags: `--workload visit${needsContainers ? ' --driver docker' : ''}`,
   };
 }

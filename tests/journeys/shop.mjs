@@ -1,9 +1,12 @@
 // A shop of one process. Each order says which mistake the shop is to make with it, so one system serves all tests.
+
 import { randomUUID } from 'node:crypto';
+import { existsSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:http';
 import { json } from 'node:stream/consumers';
 
-const { HOST, PORT, PAY_URL } = process.env;
+const { HOST, PORT, PAY_URL, DATA_DIR } = process.env;
+if (existsSync(`${DATA_DIR}/slow`)) await new Promise((resolve) => setTimeout(resolve, 13_000));
 const paid = new Set();
 let isBroken = false;
 
@@ -31,6 +34,7 @@ const routes = {
   'POST /login': (_, { user }) => [204, { 'set-cookie': `user=${user}; Secure; HttpOnly; Domain=shop.example` }],
   async 'POST /checkout'(customer, order) {
     if (customer === undefined) return [401];
+    if (order.mistake === 'slow-start') writeFileSync(`${DATA_DIR}/slow`, '');
     if (isBroken || !(await charge(customer, order))) return [order.mistake === 'refuses' ? 402 : 503];
     return [303, { location: '/order' }];
   },

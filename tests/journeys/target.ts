@@ -8,9 +8,14 @@ export default defineTarget({
   name: 'small-shop',
   nodes: { api: 1 },
   horizon: '1500ms',
-  start: (_node, { host, port, peers, nodeExecutable }) => ({
+  start: (_node, { host, port, peers, dataDirectory, nodeExecutable }) => ({
     argv: [nodeExecutable, shop],
-    env: { HOST: host, PORT: String(port), PAY_URL: [...peers('pay.example').values()].join() },
+    env: {
+      HOST: host,
+      DATA_DIR: dataDirectory,
+      PORT: String(port),
+      PAY_URL: [...peers('pay.example').values()].join(),
+    },
   }),
   standIns: {
     'pay.example': standIn({

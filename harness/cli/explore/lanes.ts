@@ -2,6 +2,7 @@
  * `--lanes`: whole copies of the system side by side, each explored by a process of its own, and `harness report` of
  * shards.
  */
+
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { existsSync, mkdirSync, realpathSync } from 'node:fs';
@@ -10,6 +11,7 @@ import { createInterface } from 'node:readline';
 import { fileURLToPath } from 'node:url';
 import { isDeepStrictEqual } from 'node:util';
 import type { Exploration } from '../../../core/evidence/exploration.ts';
+import { InfrastructureError } from '../../../core/util/infrastructure-error.ts';
 import { exitCodes, type ResolvedConfig, UsageError, worstExitCode } from '../../config/index.ts';
 import { merged } from '../../explore/merge.ts';
 import { whyLeftOut } from '../../explore/options.ts';
@@ -56,7 +58,11 @@ export async function exploreInLanes(order: Order, lanes: number, context: Regis
   );
   const runs = folders.map((folder) => path.join(folder, 'latest'));
   if (!runs.every((run) => existsSync(path.join(run, runFiles.run))))
-    return worstExitCode([exitCodes.deploy.code, ...codes]);
+    throw new InfrastructureError(
+      'deploy',
+      `a lane ended without a verdict; their exit codes: ${codes.join(', ')}`,
+      'its lines above say why',
+    );
   return worstExitCode([
     await finish(order, whole, runs, context),
     ...codes.filter((code) => code === exitCodes.leftovers.code),

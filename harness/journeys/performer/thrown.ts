@@ -20,7 +20,14 @@ export function outcomeOf(error: unknown): Exclude<CheckOutcome, { is: 'held' }>
   const frames = String(stack)
     .split('\n')
     .filter((line) => /^\s+at /.test(line) && !foreignFrame.test(line));
-  const message = is === 'failed' || name === undefined || name === 'Error' ? text : `${name}: ${text}`;
+  // `2 == 1` says nothing without its place.
+  const place = /([^/\\(\s]+:\d+):\d+\)?$/.exec(frames[0] ?? '')?.[1];
+  const message =
+    generatedMessage === true && place !== undefined
+      ? `the assertion at ${place} fails (${text})`
+      : is === 'failed' || name === undefined || name === 'Error'
+        ? text
+        : `${name}: ${text}`;
   return { is, message: message.slice(0, messageLengthMax), stack: frames.slice(0, framesMax).join('\n') };
 }
 

@@ -28,6 +28,8 @@ export interface Copy extends OpenSource {
   snapshot(): Promise<Snapshot>;
   /** Starts nodes that are down. Resolves once the system is quiet, or with what keeps it from that. */
   settle(): Promise<string | undefined>;
+  /** `false`: a node was not ready in time. That may be a slow machine, so it proves nothing. */
+  isWhole(): boolean;
   close(): Promise<void>;
 }
 
@@ -62,7 +64,7 @@ function equip(run: Run, deployment: Deployment, opened: OpenSource, state: Stat
   const roles = new Map(deployment.nodes.map(({ name, role }) => [name, role]));
   const roleOf = (node: string): string => roles.get(node) ?? node;
   const died = new Set<string>();
-  let hasEnded = false;
+  let [hasEnded, isWhole] = [false, true];
   // Only the final reads judge such a system, and they tell of pending work themselves.
   if (state.stores.length === 0 && run.workload.scripts !== undefined) activity.background.forgetSlowPollers();
   run.driver.onExit((node, { expected }) => {
@@ -75,6 +77,7 @@ function equip(run: Run, deployment: Deployment, opened: OpenSource, state: Stat
     run,
     state,
     died,
+    isWhole: () => isWhole,
     roleOf,
     seams: new SeamWatch({ plane: run.links, background: activity.background, now: run.clock.now, roleOf, isSparing }),
     faults: openAimedFaults(run, deployment, isSparing),
@@ -87,8 +90,8 @@ function equip(run: Run, deployment: Deployment, opened: OpenSource, state: Stat
       if (hasEnded) {
         hasEnded = false;
         const remarks = createRemarks(() => undefined);
-        if (!(await heal({ ...run, remarks }, deployment)))
-          return remarks.all.at(-1)?.text.replace('after the load, ', '');
+        isWhole = await heal({ ...run, remarks }, deployment);
+        if (!isWhole) return remarks.all.at(-1)?.text.replace('after the load, ', '');
         activity.stir();
       }
       const busy = await activity.untilQuiet(patienceMsOf(stage), run.signal);

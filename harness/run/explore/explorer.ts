@@ -190,13 +190,8 @@ export class Explorer {
       } as const;
       const { finding, missed, mistake, late } = await this.#attemptAndProbe(attempt);
       const isClean = finding !== undefined && (missed ?? mistake) === undefined && late.length === 0;
-      // Three charges may come again as four.
-      const recurs =
-        isClean &&
-        (finding.id === ending.id ||
-          (breaksPromise(ending) && finding.kind === ending.kind && finding.ruling === undefined));
-      this.#findings.confirm(ending.id, recurs);
-      // Another broken ending has been watched too, and is the second of this trial.
+      this.#findings.confirm(ending.id, isClean && finding.id === ending.id);
+      // Three charges may come again as four. That ending has been watched too, and is the second of this trial.
       if (isClean && breaksPromise(ending) && breaksPromise(finding)) this.#findings.confirm(finding.id, true);
     }
   }

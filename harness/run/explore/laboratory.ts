@@ -58,7 +58,7 @@ export class Laboratory {
     const ledger = new Ledger<Attempt>(copy);
     this.#bench = { ...this.#options, copy, ledger, masks: this.masks, lasting: this.#lasting };
     this.unread = (await ledger.open()).filter(({ name }) => !rulings.isIgnored(name));
-    if (this.#copies > 1) for (const name of source.journeys) await runClean(copy, ledger, name);
+    if (this.#copies > 1) for (const name of source.journeys) await runClean(copy, ledger, name, 'cold');
     return this.#bench;
   }
 
@@ -104,7 +104,11 @@ export class Laboratory {
 
   /** Has this ending spoilt the copy, whatever the next customer would find? */
   isSpoiltBy({ finding }: Outcome): boolean {
-    return finding?.kind === 'stuck' || (finding?.hasFailedCheck === true && this.#options.source.resetsAfterViolation);
+    return (
+      finding?.kind === 'stuck' ||
+      this.#bench?.copy.isWhole() === false ||
+      (finding?.hasFailedCheck === true && this.#options.source.resetsAfterViolation)
+    );
   }
 
   /** Is the next customer served as ever? If not, this returns the outcome with that as its ending. */

@@ -31,8 +31,15 @@ interface CleanRun {
 }
 
 const checkPollMs = 200;
+/** No reference tells yet when the work is done. And a worker may pause in it, above all while it is cold. */
+const calmMs = { cold: 1500, plain: 400, paced: 400 };
 
-export async function runClean(copy: Copy, ledger: Ledger<unknown>, name: string, isPaced = false): Promise<CleanRun> {
+export async function runClean(
+  copy: Copy,
+  ledger: Ledger<unknown>,
+  name: string,
+  manner: keyof typeof calmMs,
+): Promise<CleanRun> {
   const { run, stage } = copy;
   const fail = (why: string): never => {
     throw new NotRepeatable(`${name} fails without faults: ${why}`);
@@ -49,7 +56,11 @@ export async function runClean(copy: Copy, ledger: Ledger<unknown>, name: string
     return pausing;
   };
   copy.seams.begin();
-  const visit = await copy.visit(name, { retries: true, afterSpared: copy.settle, ...(isPaced && { beforeStep }) });
+  const visit = await copy.visit(name, {
+    retries: true,
+    afterSpared: copy.settle,
+    ...(manner === 'paced' && { beforeStep }),
+  });
   const busy = await copy.settle();
   const broken = visit.steps.find(isBrokenStep);
   const problem = visit.mistake ?? stage.standIns.mistakes[0] ?? (broken && stepInWords(broken));
@@ -62,7 +73,11 @@ export async function runClean(copy: Copy, ledger: Ledger<unknown>, name: string
     if (outcome.is === 'error' || run.clock.now() > until) fail(`its check says: ${outcome.message}`);
     await run.clock.sleep(checkPollMs);
   }
-  await copy.settle();
+  for (let [left, seen] = [5, -1]; left > 0 && seen !== stage.activity.changedAt; left -= 1) {
+    seen = stage.activity.changedAt;
+    await run.clock.sleep(calmMs[manner] - (run.clock.now() - seen) / 1e6);
+    await copy.settle();
+  }
   const changes = await ledger.read(visit.ids);
   ledger.close();
   return { visit, seams: copy.seams.seen, changes, earlier: earlier.map((state) => withNames(state, visit.ids)) };
@@ -74,16 +89,17 @@ export async function learn(
   names: readonly string[],
   masks: Masks,
 ): Promise<readonly Learned[]> {
-  const repeat = async (times: number, name: string, isPaced = false): Promise<CleanRun[]> => {
+  const repeat = async (times: number, name: string, manner: keyof typeof calmMs): Promise<CleanRun[]> => {
     const runs: CleanRun[] = [];
-    while (runs.length < times) runs.push(await runClean(copy, ledger, name, isPaced));
+    while (runs.length < times) runs.push(await runClean(copy, ledger, name, manner));
     return runs;
   };
   const all: (() => Learned)[] = [];
   for (const name of names) {
-    const [warmUp, ...plain] = (await repeat(4, name)) as [CleanRun, CleanRun, ...CleanRun[]];
+    const warmUp = await runClean(copy, ledger, name, 'cold');
+    const plain = (await repeat(3, name, 'plain')) as [CleanRun, ...CleanRun[]];
     const steps = withoutPolls(plain[0].visit.steps);
-    const paced = steps.length > 1 && plain[0].changes.length > 0 ? await repeat(2, name, true) : [];
+    const paced = steps.length > 1 && plain[0].changes.length > 0 ? await repeat(2, name, 'paced') : [];
     masks.learn(plain.map(({ changes }) => changes));
     for (const at of steps.keys())
       masks.learn(
@@ -140,7 +156,7 @@ function refuseDifferences(
       (lines) => lines.slice(0, 3).join(', ') || 'nothing more',
     );
     throw new NotRepeatable(
-      `${name} differs without faults: one run left ${one}, and another ${another}; if that is right, put the table, or table.column, under \`ignore\` in the accept file`,
+      `${name} differs without faults: one run left ${one}, and another ${another}; if its work comes late, let a \`check\` wait for it; if it rightly varies, put the table, or table.column, under \`ignore\` in the accept file`,
     );
   }
 }

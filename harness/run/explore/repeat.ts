@@ -17,6 +17,7 @@ export function commandFor(config: ResolvedConfig, options: ExploreOptions, tria
   const chosen = [
     ...only.flatMap((pattern) => ['--only', pattern]),
     ...skip.flatMap((pattern) => ['--skip', pattern]),
+    ...(config.failFast ? ['--fail-fast'] : []),
     ...(budgetMs === undefined ? [] : ['--budget', `${budgetMs / 1000}s`]),
     ...(shard === undefined ? [] : ['--shard', `${shard.index}/${shard.of}`]),
   ];

@@ -73,11 +73,15 @@ export async function makeAttempt(bench: Bench, attempt: Attempt): Promise<Outco
   };
   const struck = await strike(copy, learned.name, trial?.planned ?? [], retries, async () => age(await ledger.read()));
   const { visit } = struck;
-  const [healedAt, stalledNs] = [clock.now(), stalls.totalNs()];
+  const stalledNs = stalls.totalNs();
+  let restedAt: number | undefined;
   const msSince = (at: number): number => (clock.now() - at - (stalls.totalNs() - stalledNs)) / 1e6;
   for (let agings = 0; ; ) {
-    const busy = (await copy.settle()) ?? (msSince(healedAt) > patienceMsOf(copy.stage) ? activity.ongoing : undefined);
+    const unsettled = await copy.settle();
     const { changedAt } = activity;
+    // Only work counts against the system: not the time that a killed broker takes to start, nor a slow snapshot.
+    restedAt ??= clock.now();
+    const busy = unsettled ?? (changedAt - restedAt > patienceMsOf(copy.stage) * 1e6 ? activity.ongoing : undefined);
     const calmMs = msSince(changedAt);
     const { changes, ...seen } = await look(bench, attempt, visit, busy);
     // Work that began meanwhile may have left one store read before it, and another after.
@@ -133,7 +137,7 @@ async function look(
   const compared = compare(visit.steps, masks.effectsOf(changes), learned, (table) => masks.isWritten(table));
   const check = visit.mistake === undefined ? await copy.seams.without(() => visit.check?.()) : undefined;
   const { mayBeBackground, ongoing } = copy.stage.activity;
-  const kind = mayBeBackground && busy === ongoing ? 'review' : 'stuck';
+  const kind = (mayBeBackground && busy === ongoing) || !copy.isWhole() ? 'review' : 'stuck';
   const restless =
     busy === undefined ? undefined : ({ kind, summary: `the system never comes to rest: ${busy}` } as const);
   const wrong = worstOf(compared, check, restless, [...copy.died].map(copy.roleOf)) ?? unanswered(attempt, visit);
@@ -155,7 +159,8 @@ function worstOf(
   restless: Wrong | undefined,
   died: readonly string[],
 ): Wrong | undefined {
-  if (wrong?.kind === 'doubled') return check?.is === 'failed' ? { ...wrong, summary: check.message } : wrong;
+  if (wrong?.kind === 'doubled')
+    return check?.is === 'failed' ? { ...wrong, summary: `${check.message}: ${wrong.summary}` } : wrong;
   if (died.length > 0) return { kind: 'died', summary: `${died.join(', ')} ends, and has no restart policy` };
   if (restless !== undefined) return restless;
   return check?.is === 'failed' ? { kind: wrong?.kind === 'lost' ? 'lost' : 'check', summary: check.message } : wrong;

@@ -43,11 +43,15 @@ export async function settleChecks(run: Setting, stage: Stage, checks: readonly 
   const failing = (): readonly Check[] => checks.filter(({ outcome }) => outcome.is === 'failed');
   await askAll(run, stage, checks);
   if (failing().length === 0) return;
-  observer.note(
-    `${failing().length} of ${checks.length} checks fail so far; asking again until ${horizonMs / 1000} s pass without work (--horizon)`,
-  );
+  let hasTold = false;
   let [progressAt, calmFrom, stalledNs, roundMs] = [clock.now(), 0, stalls.totalNs(), 0];
   for (let waitMs = pauseMs.first; failing().length > 0; waitMs = Math.min(pauseMs.max, waitMs * 2)) {
+    // Most hold a moment later.
+    if (waitMs === pauseMs.max && !hasTold)
+      observer.note(
+        `${failing().length} of ${checks.length} checks fail so far; asking again until ${horizonMs / 1000} s pass without work (--horizon)`,
+      );
+    hasTold = waitMs === pauseMs.max;
     await clock.sleep(Math.max(waitMs, roundMs));
     const [asked, beganAt] = [failing(), clock.now()];
     await askAll(run, stage, asked);

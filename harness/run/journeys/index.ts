@@ -32,7 +32,7 @@ export async function exerciseJourneys(
       stage.doubts.push('there had been no fault yet');
       return run.doubt(`the load did not begin: ${problem}`);
     }
-    await load(run, deployment, clientsOf(run, stage, outlines));
+    await remarkOnSpared(run, () => load(run, deployment, clientsOf(run, stage, outlines)));
     checks = [...checksOf(host.performed.values()), ...totalsOf(outlines)];
     if (!(await heal(run, deployment))) stage.doubts.push('not all nodes were running');
     run.enter('quiesce');
@@ -95,6 +95,17 @@ function problemWithoutFaults({ recorder }: Run, { record, steps }: Performance)
     (one) => one.key === record.key && one.error && one.f.endsWith(wrong.name),
   )?.error;
   return `${wrong.name} of ${record.name} fails without faults${error === undefined ? '' : `: ${error.message}`}`;
+}
+
+/** A short run has few faults. Whoever reads `valid` must know the links that they never met. */
+async function remarkOnSpared({ links, seen, remarks }: Run, work: () => Promise<void>): Promise<void> {
+  const written = new Set<string>();
+  await work().finally(links.onTraffic(({ edge, effect }) => void (effect === 'applied' && written.add(edge))));
+  const hit = new Set(seen.faults.flatMap(({ targets }) => targets));
+  const spared = [...written].filter((link) => ![link, ...link.split('->')].some((part) => hit.has(part)));
+  if (hit.size === 0 || spared.length === 0) return;
+  const listed = spared.length > 5 ? `${spared.slice(0, 5).join(', ')} and others` : spared.join(', ');
+  remarks.add({ text: `no fault hit the writes on ${listed}; \`harness explore\` tries each`, preventsValid: false });
 }
 
 /** The generator schedules whole journeys, but only their steps are operations of the history. */

@@ -128,7 +128,7 @@ export function compose(location: Location | readonly Location[], options: Compo
     ready: Object.fromEntries(
       usual.flatMap((service) => {
         const ask = serverOf(service)?.ready;
-        return ask === undefined ? [] : [[service.name, (_node, url, signal) => ask(url, signal)]];
+        return ask === undefined ? [] : [[service.name, (_node, url, signal) => ask(url, signal, service)]];
       }),
     ),
   };

@@ -26,7 +26,7 @@ export interface Image {
   prepare?(service: Service, placement: Placement): GivenCommand;
   start(service: Service, placement: Placement): GivenCommand;
   /** Absent: it is ready once it accepts connections. */
-  ready?(url: string, signal: AbortSignal): Promise<boolean>;
+  ready?(url: string, signal: AbortSignal, service: Service): Promise<boolean>;
 }
 
 /**

@@ -65,7 +65,14 @@ const portOf = (service: Service): number =>
   chosenPort(service, /(?:(?:^| )-p ?|[ -]port=)(\d+)/, 5432) ?? (Number(service.environment['PGPORT']) || 5432);
 
 /** The first message of a client: its length, version 3.0 of the protocol, and a user. */
-const hello = Buffer.from('\0\0\0\x17\0\x03\0\0user\0postgres\0\0', 'latin1');
+function helloTo({ environment }: Service): Buffer {
+  // Any other user would leave a FATAL in the log.
+  const hello = Buffer.from(
+    `\0\0\0\0\0\x03\0\0user\0${environment['POSTGRES_USER'] ?? 'postgres'}\0database\0postgres\0\0`,
+  );
+  hello.writeUInt32BE(hello.length);
+  return hello;
+}
 
 export const postgres: Image = {
   port: { port: 5432, protocol: 'postgres' },
@@ -91,10 +98,10 @@ export const postgres: Image = {
     env: { PGPORT: String(portOf(service)) },
   }),
   // A server accepts connections while it still recovers, and refuses them with this code.
-  ready: async (url, signal) => {
+  ready: async (url, signal, service) => {
     const socket = connect({ ...hostAndPortOf(url), signal });
     try {
-      socket.write(hello);
+      socket.write(helloTo(service));
       const [response] = (await Promise.race([once(socket, 'data'), once(socket, 'end')])) as [Buffer?];
       return response !== undefined && !response.includes('57P03');
     } finally {
