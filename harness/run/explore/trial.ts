@@ -162,6 +162,8 @@ function worstOf(
   if (wrong?.kind === 'doubled')
     return check?.is === 'failed' ? { ...wrong, summary: `${check.message}: ${wrong.summary}` } : wrong;
   if (died.length > 0) return { kind: 'died', summary: `${died.join(', ')} ends, and has no restart policy` };
+  if (restless?.kind === 'stuck' && check?.is === 'failed')
+    return { ...restless, summary: `the system never comes to rest, and ${check.message}` };
   if (restless !== undefined) return restless;
   return check?.is === 'failed' ? { kind: wrong?.kind === 'lost' ? 'lost' : 'check', summary: check.message } : wrong;
 }
