@@ -1,6 +1,6 @@
 /** Explores the journeys that a workload brings. The target's client performs their steps, and checkers judge them. */
 import { idLengths } from '../../../core/evidence/journeys.ts';
-import { isDefinite } from '../../../core/history/index.ts';
+import { type ErrorCode, isDefinite } from '../../../core/history/index.ts';
 import { withDeadline } from '../../../core/util/deadline.ts';
 import { defined } from '../../../core/util/defined.ts';
 import { messageOf } from '../../../core/util/message-of.ts';
@@ -95,7 +95,7 @@ async function awaitLeader(run: Run, deployment: Deployment, { activity, horizon
 
 function attemptedOf(outcome: Outcome): Attempted {
   if (outcome.type === 'ok') return { outcome: 'ok' };
-  const { error } = outcome;
+  const error = { ...outcome.error, code: outcome.error.code as ErrorCode };
   return { outcome: isDefinite(error.code) && !transient.has(error.code) ? 'refused' : 'no answer', error };
 }
 
