@@ -16,7 +16,7 @@ afterAll(() => directory.remove());
 const target = path.join(import.meta.dirname, 'journeys/target.ts');
 const use = path.join(import.meta.dirname, 'journeys/others.ts');
 const runsDirectory = path.join(directory.path, 'runs');
-const test = seamproof(target, { runsDirectory, horizon: '500ms' });
+const test = seamproof(target, { runsDirectory, horizon: '500ms', timeout: 600_000 });
 const stored = (run: string): Exploration => JSON.parse(readFileSync(path.join(run, 'exploration.json'), 'utf8'));
 const madeIn = ({ trials }: Exploration) =>
   trials.flatMap(({ name, status }) => (status === 'made' ? name : [])).sort();

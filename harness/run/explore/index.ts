@@ -107,6 +107,9 @@ export async function runExploration(order: Order, registry: Registry, io: RunIo
   }
   const notices = [
     ...partsWithoutEffect(prepared),
+    ...prepared.registry.checkers.flatMap((one) =>
+      registry.checkers.includes(one) ? [] : `only \`harness test\` asks the checker ${one.name}`,
+    ),
     ...(lab.resets > 0 ? [`the system was started ${lab.resets + 1} times`] : []),
   ];
   findings.remark([...lab.remarks, ...notices.map((text) => ({ text, preventsValid: false }))]);
