@@ -2,6 +2,10 @@ import { defineConfig } from 'vitest/config';
 import { deep } from './tests/test-support/cases.ts';
 import { SummaryReporter } from './tests/test-support/summary-reporter.ts';
 
+// With it, each of some thousand processes takes a tenth of a second longer to start. Only deep tests download
+// anything.
+if (!deep) delete process.env['NODE_EXTRA_CA_CERTS'];
+
 const never = ['node_modules/**', 'dist/**', 'runs/**', ...(deep ? [] : ['**/*.deep.test.ts'])];
 const built = ['tests/test-support/build-once.ts'];
 const browser = ['reports/**/browser.test.ts'];

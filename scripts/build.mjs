@@ -36,6 +36,10 @@ function linkCommand() {
   symlinkSync(target, link);
 }
 
+// `npx harness` in this directory links the package, and so runs `prepare` each time.
+const { npm_command: npmCommand, npm_lifecycle_event: event } = process.env;
+if (npmCommand === 'exec' && event === 'prepare' && existsSync(command)) process.exit(0);
+
 const tsc = tscPath();
 if (tsc === undefined) {
   if (existsSync(command)) process.exit(0);

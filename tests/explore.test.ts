@@ -50,81 +50,91 @@ describe('explore', () => {
   test.explore(checkout, deep ? {} : { only: 'lost-response ' });
 });
 
-describe.runIf(deep)('explore, in depth', () => {
-  it('says before any trial that a command needs a fresh id', async () => {
-    const summary = expect.stringContaining('the second run of node has other effects than its first');
-    expect(await explored({ command: buying('', "'ann'") })).toMatchObject({ verdict: 'unknown', summary, trials: [] });
-  });
-
-  it('is not valid if no trial has the name', async () => {
-    expect((await explored({ only: 'POST /refunds' })).summary).toContain('no trial is named like');
-  });
-
-  it('tries a customer who retries', async () => {
-    const { endings } = await explored({ use, only: 'fresh-key: lost-response client>api POST /checkout' });
-    expect(endings).toMatchObject([{ kind: 'doubled', retries: true, isConfirmed: true }]);
-  });
-
-  it('tries second failures within a budget', async () => {
-    const found = await explored({
-      only: 'checkout: lost-response api>*',
-      skip: ['late', 'kill', 'link-down'],
-      budget: '5m',
+if (deep)
+  describe('explore, in depth', () => {
+    it('says before any trial that a command needs a fresh id', async () => {
+      const summary = expect.stringContaining('the second run of node has other effects than its first');
+      expect(await explored({ command: buying('', "'ann'") })).toMatchObject({
+        verdict: 'unknown',
+        summary,
+        trials: [],
+      });
     });
-    expect(found.verdict, found.summary).toBe('valid');
-    expect(madeIn(found)).toContain(
-      'checkout: lost-response api>pay.example POST /charges + error api>pay.example POST /charges #2',
-    );
-  });
 
-  it('blames a late charge on the trial that caused it', async () => {
-    const { verdict, endings } = await explored({
-      command: buying('late-charge'),
-      only: 'lost-response api>',
-      horizon: '4s',
+    it('is not valid if no trial has the name', async () => {
+      expect((await explored({ only: 'POST /refunds' })).summary).toContain('no trial is named like');
     });
-    expect([verdict, endings]).toMatchObject(['invalid', [{ kind: 'doubled' }]]);
-  });
 
-  it('blames a system that serves nobody any more on the trial that broke it', async () => {
-    const { verdict, endings } = await explored({ command: buying('breaks'), only: 'lost-response ' });
-    expect([verdict, endings]).toMatchObject([
-      'invalid',
-      [{ kind: 'stuck', trial: 'node: lost-response api>pay.example POST /charges' }],
-    ]);
-  });
-
-  it('does not take a node that is slow to start for a system that is stuck', async () => {
-    const { verdict, summary } = await explored({ command: buying('slow-start'), only: 'kill-callee client' });
-    expect(verdict, summary).toBe('valid');
-  });
-
-  it('is valid once a person has accepted the open ending', async () => {
-    const options = { command: buying('refuses'), only: 'error api>' };
-    expect(await explored(options)).toMatchObject({ verdict: 'unknown', endings: [{ kind: 'review' }] });
-    const main = path.join(import.meta.dirname, '../dist/harness/cli/main.js');
-    await execa('node', [main, 'explore', '--review', '--accept-file', 'ours.yaml'], {
-      cwd: directory.path,
-      input: 'x\na\nit is told\n',
+    it('tries a customer who retries', async () => {
+      const { endings } = await explored({ use, only: 'fresh-key: lost-response client>api POST /checkout' });
+      expect(endings).toMatchObject([{ kind: 'doubled', retries: true, isConfirmed: true }]);
     });
-    expect((await explored({ ...options, acceptFile: path.join(directory.path, 'ours.yaml') })).verdict).toBe('valid');
-  });
 
-  it('makes the same trials in lanes, in shards, and when it is stopped and resumed', async () => {
-    const only = 'lost-re';
-    const inLanes = await explored({ only, lanes: 2 });
-    expect([inLanes.verdict, madeIn(inLanes).length > 3]).toEqual(['valid', true]);
-    const [first, second] = [await explored({ only, shard: '1/2' }), await explored({ only, shard: '2/2' })];
-    expect([...madeIn(first), ...madeIn(second)].sort()).toEqual(madeIn(inLanes));
-    const merge = async (other: string) =>
-      (await runHarness(directory.path, `report ${first.runDirectory} ${other}`)).code;
-    expect([await merge(second.runDirectory), await merge(first.runDirectory)]).toEqual([0, 2]);
-    const stopped = startHarness(directory.path, `explore --target ${target} --only ${only} --horizon 300ms --verbose`);
-    await stopped.seen(/(: held.*){3}/s);
-    stopped.child.kill('SIGINT');
-    expect((await stopped.finished).code).toBe(130);
-    const resumed = await runHarness(directory.path, 'explore --resume runs/latest --json --verbose');
-    expect([resumed.code, madeIn(stored(resumed.report().runDirectory))]).toEqual([0, madeIn(inLanes)]);
-    expect(resumed.stderr.match(/: held/g)?.length).toBeLessThan(madeIn(inLanes).length);
+    it('tries second failures within a budget', async () => {
+      const found = await explored({
+        only: 'checkout: lost-response api>*',
+        skip: ['late', 'kill', 'link-down'],
+        budget: '5m',
+      });
+      expect(found.verdict, found.summary).toBe('valid');
+      expect(madeIn(found)).toContain(
+        'checkout: lost-response api>pay.example POST /charges + error api>pay.example POST /charges #2',
+      );
+    });
+
+    it('blames a late charge on the trial that caused it', async () => {
+      const { verdict, endings } = await explored({
+        command: buying('late-charge'),
+        only: 'lost-response api>',
+        horizon: '4s',
+      });
+      expect([verdict, endings]).toMatchObject(['invalid', [{ kind: 'doubled' }]]);
+    });
+
+    it('blames a system that serves nobody any more on the trial that broke it', async () => {
+      const { verdict, endings } = await explored({ command: buying('breaks'), only: 'lost-response ' });
+      expect([verdict, endings]).toMatchObject([
+        'invalid',
+        [{ kind: 'stuck', trial: 'node: lost-response api>pay.example POST /charges' }],
+      ]);
+    });
+
+    it('does not take a node that is slow to start for a system that is stuck', async () => {
+      const { verdict, summary } = await explored({ command: buying('slow-start'), only: 'kill-callee client' });
+      expect(verdict, summary).toBe('valid');
+    });
+
+    it('is valid once a person has accepted the open ending', async () => {
+      const options = { command: buying('refuses'), only: 'error api>' };
+      expect(await explored(options)).toMatchObject({ verdict: 'unknown', endings: [{ kind: 'review' }] });
+      const main = path.join(import.meta.dirname, '../dist/harness/cli/main.js');
+      await execa('node', [main, 'explore', '--review', '--accept-file', 'ours.yaml'], {
+        cwd: directory.path,
+        input: 'x\na\nit is told\n',
+      });
+      expect((await explored({ ...options, acceptFile: path.join(directory.path, 'ours.yaml') })).verdict).toBe(
+        'valid',
+      );
+    });
+
+    it('makes the same trials in lanes, in shards, and when it is stopped and resumed', async () => {
+      const only = 'lost-re';
+      const inLanes = await explored({ only, lanes: 2 });
+      expect([inLanes.verdict, madeIn(inLanes).length > 3]).toEqual(['valid', true]);
+      const [first, second] = [await explored({ only, shard: '1/2' }), await explored({ only, shard: '2/2' })];
+      expect([...madeIn(first), ...madeIn(second)].sort()).toEqual(madeIn(inLanes));
+      const merge = async (other: string) =>
+        (await runHarness(directory.path, `report ${first.runDirectory} ${other}`)).code;
+      expect([await merge(second.runDirectory), await merge(first.runDirectory)]).toEqual([0, 2]);
+      const stopped = startHarness(
+        directory.path,
+        `explore --target ${target} --only ${only} --horizon 300ms --verbose`,
+      );
+      await stopped.seen(/(: held.*){3}/s);
+      stopped.child.kill('SIGINT');
+      expect((await stopped.finished).code).toBe(130);
+      const resumed = await runHarness(directory.path, 'explore --resume runs/latest --json --verbose');
+      expect([resumed.code, madeIn(stored(resumed.report().runDirectory))]).toEqual([0, madeIn(inLanes)]);
+      expect(resumed.stderr.match(/: held/g)?.length).toBeLessThan(madeIn(inLanes).length);
+    });
   });
-});

@@ -1,7 +1,9 @@
 /** However a run ends, nothing is left running or paused, and what was recorded is kept. */
+
 import { existsSync, readFileSync } from 'node:fs';
 import path from 'node:path';
 import { afterAll, describe, expect, it, onTestFinished } from 'vitest';
+import { deep } from './test-support/cases.ts';
 import { hasOwnNetworksAnd } from './test-support/own-networks.ts';
 import {
   killWithGuardian,
@@ -47,7 +49,7 @@ async function interrupt(signal: NodeJS.Signals, code: number, flags?: string): 
 
 describe('a run that is interrupted while a node is paused heals, reports, and leaves no node running', () => {
   it('after SIGINT, with exit code 130', () => interrupt('SIGINT', 130));
-  it('after SIGTERM, with exit code 143', () => interrupt('SIGTERM', 143));
+  if (deep) it('after SIGTERM, with exit code 143', () => interrupt('SIGTERM', 143));
   // The run is then in another process than the one that gets the signal.
   it.runIf(hasOwnNetworksAnd())('with networks of its own', () => interrupt('SIGTERM', 143, '--network own'));
 });

@@ -43,7 +43,7 @@ describe('a mistake in a journey', () => {
     ['throwing', 'there is no stand-in pay.exmple'],
     ['blocking', 'lost when their thread ended'],
   ] as const;
-  it.each(deep ? mistakes : mistakes.slice(0, 2))('is no violation: %s', async (workload, reason) => {
+  it.each(deep ? mistakes : mistakes.slice(0, 1))('is no violation: %s', async (workload, reason) => {
     expect(await test({ use, workload })).toMatchObject({
       verdict: 'unknown',
       summary: expect.stringContaining(reason),

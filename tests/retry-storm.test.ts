@@ -2,20 +2,27 @@
  * A retry storm, sized for this machine: what the budget bounds, that goodput comes back, and what becomes of the same
  * storm without it.
  */
+
 import { readFileSync } from 'node:fs';
 import path from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import type { Evidence } from '../core/history/index.ts';
+import { deep } from './test-support/cases.ts';
 import { type FinishedRun, nodesLeft, runExpecting, temporaryDirectory } from './test-support/whole-run.ts';
 
 const directory = temporaryDirectory();
 afterAll(() => directory.remove());
 
-describe('retry-storm against the reference pipeline, with its control', () => {
+describe('retry-storm against the reference pipeline', () => {
   let run: FinishedRun;
   let judged: Evidence['data'];
   beforeAll(async () => {
-    run = await runExpecting('valid', directory.path, 'test --nemesis retry-storm --control --seed 31 --json');
+    // The control takes as long again.
+    run = await runExpecting(
+      'valid',
+      directory.path,
+      `test --nemesis retry-storm ${deep ? '--control' : ''} --seed 31 --json`,
+    );
     judged = run.report().checkers['bounded-retries']?.evidence[0]?.data;
   }, 600_000);
 
@@ -33,20 +40,21 @@ describe('retry-storm against the reference pipeline, with its control', () => {
     expect(judged?.['waves']).toBeGreaterThan(0);
   });
 
-  it('keeps beside it what the same storm did with unbounded retries: a bound broken, and twice the calls or no recovery', () => {
-    const control = judged?.['control'] as {
-      readonly amplification: number;
-      readonly bounded: boolean;
-      readonly recovered: boolean;
-    };
-    expect(control.bounded).toBe(false);
-    expect(control.amplification > 2 || !control.recovered).toBe(true);
-    expect(judged?.['amplification']).toBeLessThan(control.amplification);
-  });
+  if (deep)
+    it('keeps beside it what the same storm did with unbounded retries: a bound broken, and twice the calls or no recovery', () => {
+      const control = judged?.['control'] as {
+        readonly amplification: number;
+        readonly bounded: boolean;
+        readonly recovered: boolean;
+      };
+      expect(control.bounded).toBe(false);
+      expect(control.amplification > 2 || !control.recovered).toBe(true);
+      expect(judged?.['amplification']).toBeLessThan(control.amplification);
+    });
 
-  it('draws both in one graph', () => {
+  it('draws its load in a graph, with that of the control', () => {
     expect(readFileSync(path.join(run.report().runDirectory, 'report.html'), 'utf8')).toContain(
-      'chart-storm-1-contrast',
+      deep ? 'chart-storm-1-contrast' : 'chart-storm-1-load',
     );
   });
 

@@ -26,7 +26,7 @@ const shownIn: Readonly<Record<string, string>> = {
 };
 
 /** The others have golden evidence, and most of their bugs have a scenario on virtual time. */
-const inEveryCommit: readonly string[] = ['exactly-once', 'saga'];
+const inEveryCommit: readonly string[] = ['exactly-once'];
 
 /**
  * One for each other checker that a bug names: enough to see that every one of them notices in a whole run.

@@ -99,7 +99,7 @@ let everything: ReturnType<typeof loadKnown> | undefined;
  * Runs `harness test … --dry-run`. It rejects unknown names, and faults that the target doesn't support. Resolves with
  * the schedule.
  */
-async function planRun(settings: readonly string[], directory: string): Promise<string> {
+export async function planRun(settings: readonly string[], directory: string): Promise<string> {
   const { io, printed } = silentIo();
   const { args } = await parseArguments(['test', ...settings, '--dry-run'], [testCommand]);
   everything ??= loadKnown();

@@ -4,12 +4,14 @@
  *
  *     npx vitest run --project without-nodes saved-output --update
  */
+
 import { execFile } from 'node:child_process';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { promisify } from 'node:util';
 import { afterAll, beforeAll, expect, it } from 'vitest';
+import { planRun } from '../test-support/rehearsal.ts';
 
 const main = path.resolve(import.meta.dirname, '../../dist/harness/cli/main.js');
 const execute = promisify(execFile);
@@ -29,10 +31,10 @@ async function print(line: string): Promise<string> {
 }
 
 /** Each line with what it prints. JSON is spread over lines, so that a difference can be read. */
-async function transcript(lines: readonly string[]): Promise<string> {
+async function transcript(lines: readonly string[], run = print): Promise<string> {
   const parts: string[] = [];
   for (const line of lines) {
-    const printed = await print(line);
+    const printed = await run(line);
     parts.push(
       `$ harness ${line}\n${line.endsWith('--json') ? `${JSON.stringify(JSON.parse(printed), null, 2)}\n` : printed}`,
     );
@@ -62,6 +64,8 @@ it('plans the same faults from the same seed', async () => {
   const { nemeses } = JSON.parse(await print('list nemeses --json'));
   const names = nemeses.map(({ name }: { name: string }) => name).filter((name: string) => !impossible.includes(name));
   const lines = names.map((name: string) => `test --nemesis ${name} --seed 42 --dry-run --json`);
+  // In this process, since a new one for each takes half a minute in all.
+  const plan = (line: string) => planRun(line.split(' ').slice(1), directory);
   expect(lines).not.toEqual([]);
-  await expect(await transcript(lines)).toMatchFileSnapshot('saved/schedules.txt');
+  await expect(await transcript(lines, plan)).toMatchFileSnapshot('saved/schedules.txt');
 });
