@@ -119,10 +119,17 @@ export interface Performer {
   unclaimed(since: number): string | undefined;
 }
 
+/** For the host, whose thread limits the load: its messages of one turn of the event loop go together. */
+export function batchingWireOf(port: MessagePort): Wire {
+  const batch: object[] = [];
+  const flush = (): void => port.postMessage(batch.splice(0));
+  return { ...wireOf(port), send: (message) => void (batch.push(message) === 1 && setImmediate(flush)) };
+}
+
 export function wireOf(port: MessagePort): Wire {
   return {
-    send: (message) => port.postMessage(message),
-    onMessage: (listener) => port.on('message', listener),
+    send: (message) => port.postMessage([message]),
+    onMessage: (listener) => port.on('message', (batch: readonly object[]) => batch.forEach(listener)),
     onClose: (listener) => port.on('close', () => listener('the thread of the journeys has ended')),
   };
 }

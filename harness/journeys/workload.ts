@@ -1,20 +1,24 @@
 /** Journeys as a workload. Its rate and its clients count journeys; its deadline is that of one attempt of a step. */
-import { workloadFrom } from '../workloads/define.ts';
-import type { Workload } from '../workloads/index.ts';
+import { createRandom, type OperationTemplate, type Random, unfold } from '../generator/index.ts';
+import { type Workload, withLoad } from '../workloads/workload.ts';
 import type { JourneyOutline } from './messages.ts';
 
 /** The workload that mixes all journeys of a run's files. */
 export const allJourneys = 'journeys';
 
 export function workloadOf(name: string, description: string, journeys: readonly JourneyOutline[]): Workload {
-  const workload = workloadFrom({
+  const draw = (before: Random): { template: OperationTemplate; next: Random } => {
+    const next = before.clone();
+    return { template: { f: next.pick(journeys).name, value: null }, next };
+  };
+  return withLoad({
     name,
     description,
-    operations: Object.fromEntries(journeys.map((journey) => [journey.name, {}])),
-    next: ({ random }) => ({ f: journeys[random.int(0, journeys.length - 1)]?.name ?? name }),
+    journeys,
     checkers: ['journeys'],
-    rate: 10,
-    clients: 100,
+    defaults: { ratePerSecond: 10, concurrency: 100, opDeadlineMs: 5000 },
+    functions: Object.fromEntries(journeys.map((journey) => [journey.name, { result: () => null }])),
+    operations: (seed) =>
+      unfold({ state: createRandom(seed, `workload/${name}/operations`), draw, learn: (state) => state }),
   });
-  return { ...workload, journeys };
 }

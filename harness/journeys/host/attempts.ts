@@ -38,7 +38,7 @@ export function keepTrying(
     for (let attempts = 1; ; attempts += 1) {
       const last = await once();
       const { outcome, error, response } = last;
-      if (error === undefined) return { ...last, attempts };
+      if (error === undefined) return Object.assign(last, { attempts });
       if (outcome === 'no answer') onNoAnswer?.();
       const askedMs = Number(response && headerOf(response, 'retry-after')) * 1000 || 0;
       const waitMs = Math.max(askedMs, Math.min(backOffMs.max, backOffMs.first * 2 ** (attempts - 1)));

@@ -65,10 +65,11 @@ export class HttpClient {
   ): Promise<HttpResponse> {
     const { method, hasCookies, body = null } = request;
     const stored = hasCookies ? session.jar?.getCookieStringSync(site + url.pathname) : undefined;
-    const cookie = [request.headers['cookie'], stored].filter(Boolean).join('; ');
-    const headers = { host: url.host, accept: '*/*', ...request.headers, ...(cookie === '' ? {} : { cookie }) };
-    const where = { origin: originOf(url) ?? '', path: url.pathname + url.search };
-    const response = await this.#exchange({ ...where, method, headers, body, idempotent: false }, signal);
+    // No `...` in front of other properties here, since that takes V8 several times as long.
+    const headers: Record<string, string> = Object.assign({ host: url.host, accept: '*/*' }, request.headers);
+    if (stored) headers['cookie'] = headers['cookie'] ? `${headers['cookie']}; ${stored}` : stored;
+    const [origin = '', path] = [originOf(url), url.pathname + url.search];
+    const response = await this.#exchange({ origin, path, method, headers, body, idempotent: false }, signal);
     for (const [name, value] of response.headers) {
       const given = hasCookies && name === 'set-cookie' ? Cookie.parse(value) : undefined;
       if (given === undefined) continue;
@@ -76,7 +77,7 @@ export class HttpClient {
       session.jar ??= new CookieJar();
       session.jar.setCookieSync(given, site + url.pathname, { ignoreError: true });
     }
-    return { ...response, body: decoded(response), url: url.href, redirected };
+    return { status: response.status, headers: response.headers, body: decoded(response), url: url.href, redirected };
   }
 
   /** Without streams, which would cost more than all the rest. */
@@ -92,10 +93,10 @@ export class HttpClient {
         onResponseStart(_controller, status, headers) {
           head = { status, headers: [] };
           for (const [name, values = []] of Object.entries(headers))
-            for (const value of [values].flat()) head.headers.push([name, value]);
+            for (const value of typeof values === 'string' ? [values] : values) head.headers.push([name, value]);
         },
         onResponseData: (_controller, chunk) => void chunks.push(chunk),
-        onResponseEnd: () => resolve({ ...head, body: Buffer.concat(chunks) }),
+        onResponseEnd: () => resolve({ status: head.status, headers: head.headers, body: Buffer.concat(chunks) }),
         onResponseError: (_controller, error) => reject(error),
       });
     });

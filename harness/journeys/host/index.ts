@@ -132,8 +132,8 @@ export class JourneyHost implements Host {
     const { pathname } = this.#options.routes.resolve(request.url, journey.position);
     const name = `${request.method} ${masked(pathname, '/').text}`;
     const way = journey.spared > 0 && this.#running.get(journey)?.isUnderLoad ? 'direct' : 'proxied';
-    const headers = { ...request.headers, [journeyHeader]: order.key.padEnd(idLengths.id, '0') };
-    return this.#take(journey, order, { name, f: name }, this.#sender(journey, { ...request, headers }, way));
+    Object.assign(request.headers, { [journeyHeader]: order.key.padEnd(idLengths.id, '0') });
+    return this.#take(journey, order, { name, f: name }, this.#sender(journey, request, way));
   }
 
   step(order: StepOrder, name: string): Promise<Attempted> {
@@ -156,7 +156,8 @@ export class JourneyHost implements Host {
   }
 
   query(query: StoreQuery): Promise<unknown> {
-    return this.#options.stores.query(query);
+    // A result that can't cross threads must fail this query, and not the batch that it would be sent in.
+    return this.#options.stores.query(query).then((result) => structuredClone(result));
   }
 
   async spare(key: string, isSpared: boolean): Promise<void> {

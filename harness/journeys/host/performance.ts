@@ -49,7 +49,7 @@ export function stepRecorder(recorder: Pick<Recorder, 'append'>): RecordStep {
       throw thrown;
     });
     const { outcome, error, attempts, response } = ended;
-    const value = { ...defined({ status: response?.status }), attempts };
+    const value = response === undefined ? { attempts } : { status: response.status, attempts };
     const type = error === undefined ? 'ok' : isDefinite(error.code) ? 'fail' : 'info';
     recorder.append({ process, type, f, key, value, ...defined({ error }) });
     if (type !== 'info') free.push(process);

@@ -121,7 +121,8 @@ export class Findings {
   skip({ name }: PlannedTrial, why: string): void {
     const trial = this.#trials.get(name) as Trial;
     if (trial.failures.length > 1 && !trial.isRequired) this.#trials.delete(name);
-    else this.#trials.set(name, { ...trial, why });
+    // Once the verdict is invalid, it needs no more trials.
+    else this.#trials.set(name, { ...trial, why, isRequired: trial.isRequired && !this.isInvalid });
   }
 
   conclude({ name }: PlannedTrial, result: Pick<Trial, 'status' | 'why' | 'tries' | 'reached'>): void {

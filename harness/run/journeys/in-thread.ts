@@ -3,7 +3,7 @@ import { MessageChannel } from 'node:worker_threads';
 import { openChannel, type Remote } from '../../../core/util/channel.ts';
 import { messageOf } from '../../../core/util/message-of.ts';
 import { createRandom } from '../../generator/index.ts';
-import { type Performer, wireOf } from '../../journeys/messages.ts';
+import { batchingWireOf, type Performer } from '../../journeys/messages.ts';
 import type { Deployment } from '../deploy/index.ts';
 import { runOnce, startThread } from '../load/client.ts';
 import type { Run } from '../run.ts';
@@ -14,7 +14,7 @@ export async function stageInThread(run: Run, deployment: Deployment): Promise<S
   let stage: Stage | undefined;
   await setUp(run, deployment, () => {
     const { port1, port2 } = new MessageChannel();
-    performer = openChannel(wireOf(port1), () => stage?.host ?? {});
+    performer = openChannel(batchingWireOf(port1), () => stage?.host ?? {});
     if (stage !== undefined) {
       stage.doubts.push('the thread of the journeys was replaced, and the variables of their modules with it');
       void stage.introduce().catch(() => undefined);

@@ -111,7 +111,9 @@ async function remarkOnSpared({ links, seen, remarks }: Run, work: () => Promise
 /** The generator schedules whole journeys, but only their steps are operations of the history. */
 function clientsOf({ clock }: Run, { host }: Stage, outlines: readonly JourneyOutline[]): OwnClients {
   const byName = new Map(outlines.map((outline) => [outline.name, outline]));
-  const recorder: Pick<Recorder, 'append'> = { append: (entry) => ({ ...entry, index: 0, time: clock.now() }) };
+  const recorder: Pick<Recorder, 'append'> = {
+    append: (entry) => Object.assign({ index: 0, time: clock.now() }, entry),
+  };
   return {
     recorder,
     opDeadlineMs: longestDurationMs,
