@@ -60,7 +60,7 @@ export function seamproof<Target = unknown>(
       try {
         await earlier;
         const { harness, systemFor } = await seamproofSystem(task.file.filepath);
-        // After a time-out, nobody would end this fixture.
+        // After a time-out, Vitest would never end this fixture.
         signal.throwIfAborted();
         let isOver = false;
         await use(systemFor(() => isOver));

@@ -108,7 +108,7 @@ export class JourneyHost implements Host {
     return journey;
   }
 
-  /** From then on, what carries no id may be somebody else's than the latest journey's. */
+  /** From then on, what carries no id no longer counts as the latest journey's. */
   otherCustomerAt(at: number): void {
     const record = this.#latest?.record;
     if (record?.alone?.to === stillAlone) record.alone = { from: record.alone.from, to: at };

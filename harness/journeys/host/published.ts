@@ -10,7 +10,7 @@ export function watchPublished(plane: Pick<FaultPlane, 'onTraffic'>): readonly S
     if (at === undefined || (published.length === 0 && uncommitted.size === 0)) return;
     const seen = published.map(({ journeys = [], ...message }) => ({ ...message, from, to, journeys, at }));
     if (transaction === undefined) {
-      // Redis answers 0 if nobody has subscribed.
+      // Redis answers 0 if the channel has no subscriber.
       if (effect !== 'none' || (protocol === 'redis' && status < 400)) messages.push(...seen);
     } else if (seen.length > 0) {
       uncommitted.set(transaction, [...(uncommitted.get(transaction) ?? []), ...seen]);

@@ -1,6 +1,6 @@
 /**
  * Tells which effects and messages belong to which journey: those with one of its ids, and, while it was alone, those
- * with nobody's. A wrong answer would be a wrong verdict, so an ambiguous one is an error.
+ * without an id. A wrong answer would be a wrong verdict, so an ambiguous one is an error.
  */
 import type { StandInCall } from '../../../core/contracts/stand-ins.ts';
 import { idLengths, type Subject } from '../../../core/evidence/journeys.ts';

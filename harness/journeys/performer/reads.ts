@@ -28,7 +28,7 @@ export function addressIn({ addresses }: Surroundings, role: string): ServiceAdd
   return address;
 }
 
-/** Throws for a misspelt name, which would look like a stand-in that nobody has called. */
+/** Throws for a misspelt name, which would look like a stand-in that got no call. */
 export function effectFilter({ standIns }: Surroundings, name: string, route?: string): (call: StandInCall) => boolean {
   const routes = standIns.get(name);
   if (routes === undefined)

@@ -19,7 +19,7 @@ interface Recurring {
 
 /** Requests that follow each other more closely are one round, such as a write to each replica. */
 const roundNs = 20e6;
-/** A long poll is answered as soon as there is work, so nobody needs to wait for the next. */
+/** A long poll is answered as soon as there is work, so the harness need not wait for the next. */
 const longPollNs = 200e6;
 const slowNs = 1e9;
 
@@ -67,7 +67,7 @@ export class Background {
     if (!isChange(record)) this.#signatures.add(this.#signatureOf(record));
   }
 
-  /** They stay background, but nobody waits for them any more. */
+  /** They stay background, but the harness no longer waits for them. */
   forgetSlowPollers(): void {
     for (const [key, { isPoller, longestGap }] of this.#seen)
       if (isPoller && longestGap > slowNs) this.#seen.delete(key);

@@ -20,7 +20,7 @@ export interface Copy extends OpenSource {
   readonly faults: AimedFaults;
   readonly seams: SeamWatch;
   readonly state: StateReader;
-  /** Nodes that ended by themselves, and that no policy starts again. Whoever reports them takes them out. */
+  /** Nodes that ended by themselves, and that no policy starts again. The explorer clears it with each report. */
   readonly died: Set<string>;
   roleOf(node: string): string;
   nodesOf(role: string): number;
