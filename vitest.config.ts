@@ -19,8 +19,8 @@ const runs = {
   'first-run': { maxWorkers: 2, include: ['tests/{paused-leader,your-pipeline}.test.ts'] },
   /** The reference pipeline under load: its ten nodes keep a core busy. */
   'reference-run': { maxWorkers: 1, include: ['tests/{retry-storm,seeded-bugs}.test.ts'] },
-  /** Containers and SSH hosts. One at a time, because the tests look for containers that any run has left. */
-  'driver-run': { maxWorkers: 1, include: ['tests/{docker*,ssh}.test.ts'] },
+  /** Containers, pods and SSH hosts. One at a time, because the tests look for containers that any run has left. */
+  'driver-run': { maxWorkers: 1, include: ['tests/{docker*,kubernetes*,ssh}.test.ts'] },
 };
 
 /** Runs with a few nodes and little load, which mostly wait. */

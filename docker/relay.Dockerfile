@@ -1,9 +1,10 @@
-# The image in which relays run, beside the services of a compose project. It needs only `node`, `nft` and `ip`.
+# The image in which relays run, beside the services of a compose project, and the agents in pods of Kubernetes.
+# It needs only `node`, `nft`, `ip` and, for pods, `perl`, which every Debian has.
 ARG BASE=node:22-bookworm-slim
 FROM ${BASE}
 USER root
 RUN if ! command -v nft >/dev/null || ! command -v ip >/dev/null; then \
-      if command -v apk >/dev/null; then apk add --no-cache nftables iproute2; \
+      if command -v apk >/dev/null; then apk add --no-cache nftables iproute2 perl; \
       else apt-get update && apt-get install -y --no-install-recommends nftables iproute2 && rm -rf /var/lib/apt/lists/*; fi; \
     fi
 HEALTHCHECK NONE

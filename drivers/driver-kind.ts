@@ -1,6 +1,7 @@
 /** Describes a driver: its name, how to create it, and how to clean up after a killed run. */
 
 import type { AttachedDriver, MachinePart, RunDriver } from '../core/contracts/driver.ts';
+import type { FoundSystem } from '../core/contracts/found.ts';
 import type { ComposeProject, ProjectDriver } from '../core/contracts/project.ts';
 import type { SshConfig } from '../core/contracts/ssh.ts';
 import type { Journal } from './journal.ts';
@@ -12,6 +13,8 @@ export interface DriverSettings {
   readonly basePort?: number;
   readonly attach?: string;
   readonly dockerBase?: string;
+  readonly kubeContext?: string;
+  readonly kubeImage?: string;
   readonly nodeMemoryMb: number;
   readonly nodeCpus: number;
   readonly ssh?: SshConfig;
@@ -26,6 +29,8 @@ export interface DriverOptions {
   readonly breaks: ReadonlySet<MachinePart>;
   /** The nodes are the services of this project. */
   readonly project?: ComposeProject | undefined;
+  /** The result of `survey`. */
+  readonly found?: FoundSystem | undefined;
 }
 
 export interface DriverKind {
@@ -33,6 +38,8 @@ export interface DriverKind {
   /** One sentence, for `harness list drivers`. */
   readonly description: string;
   create(settings: DriverSettings, options: DriverOptions): RunDriver | AttachedDriver | ProjectDriver;
+  /** Present if the driver finds the nodes, so that no target needs to list them. It changes nothing. */
+  survey?(settings: DriverSettings): Promise<FoundSystem>;
   /** It lets compose start a project, which then needs no networks of the harness. */
   readonly startsProjects?: true;
   /** Absent: nodes never have networks of their own. */

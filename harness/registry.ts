@@ -10,6 +10,7 @@ import { fencingPart } from '../core/evidence/fencing.ts';
 import { requestKinds } from '../core/evidence/index.ts';
 import { ordersPart } from '../core/evidence/orders.ts';
 import { docker } from '../drivers/docker/index.ts';
+import { kubernetes } from '../drivers/kubernetes/index.ts';
 import { local } from '../drivers/local.ts';
 import { ssh } from '../drivers/ssh/index.ts';
 import { requests } from '../examples/reference/requests.ts';
@@ -209,7 +210,7 @@ export const registry: Registry = {
     none,
   ],
   checkers: everyChecker,
-  drivers: [local, docker, ssh],
+  drivers: [local, docker, ssh, kubernetes],
   reporters,
   loadRules,
   evidence: [ordersPart, fencingPart],

@@ -11,6 +11,7 @@ export type {
   PlanWindow,
   TargetProbe,
 } from './nemesis.ts';
+export { abilitiesOf } from './nemesis.ts';
 export type { NodeFaultChange, NodeFaultState, NodeFaultSwitch } from './node-fault-switch.ts';
 export { defaultsOf } from './options.ts';
 export { planSchedule, type SchedulePlan } from './schedule.ts';

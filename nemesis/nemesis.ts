@@ -1,5 +1,6 @@
 import type { Arrivals } from '../core/contracts/arrivals.ts';
 import type { Driver, MachinePart } from '../core/contracts/driver.ts';
+import type { Ability } from '../core/contracts/found.ts';
 import type { FaultPlane } from '../core/contracts/links.ts';
 import type { FaultRecord, RunEvidence } from '../core/evidence/index.ts';
 import type { NodeFaultSwitch } from './node-fault-switch.ts';
@@ -154,6 +155,8 @@ export interface Nemesis {
    * proxies. Absent: never.
    */
   actsOnCalls?(options: PlannedFault['options']): boolean;
+  /** What else it asks of the driver, so that a run is refused where that is forbidden. Absent: nothing. */
+  uses?(options: PlannedFault['options']): Ability;
   /**
    * Properties that the target must have so that the fault is possible, with these options, and can be judged. Absent:
    * none. `hasCommands`: links of the target speak a protocol that names the kind of each request, such as `COMMIT`.
@@ -192,4 +195,8 @@ export interface Nemesis {
    * has recorded.
    */
   inject(fault: PlannedFault, context: NemesisContext, signal: AbortSignal): Promise<FaultRecord>;
+}
+
+export function abilitiesOf(nemesis: Nemesis, options: PlannedFault['options']): readonly Ability[] {
+  return [nemesis.uses?.(options), nemesis.actsOnCalls?.(options) && ('calls' as const)].flatMap((one) => one || []);
 }

@@ -36,8 +36,11 @@ export async function takeDown(
   const options = readOptions(fault, outageOptions);
   const recorder = startRecording(fault, context);
   const nodes = await chooseNodes(fault, options, context, signal);
+  const beganAt = context.now();
   await takeNodesDown(how, nodes, options.downMs, { recorder, context, signal });
-  return recorder.close(how.kind, { nodes: [...nodes], downMs: options.downMs });
+  const downMs =
+    context.driver.restartsNodes === undefined ? options.downMs : Math.round((context.now() - beganAt) / 1e6);
+  return recorder.close(how.kind, { nodes: [...nodes], downMs });
 }
 
 export interface OutageContext {
@@ -81,11 +84,14 @@ export async function takeNodesDown(
         alreadyDown ?? `state: ${state}${exit === undefined ? '' : `, exit: ${exit}`}`,
       );
     }
-    context.note(`${nodes.join(', ')} ${how.pastTense}`);
-    await context.sleep(downMs, signal).catch(() => undefined);
-    for (const { node } of takenDown()) {
-      const { state } = await driver.status(node);
-      recorder.prove(`${node} stayed down until it was restarted`, state === 'exited', `state: ${state}`);
+    const length = driver.restartsNodes === undefined ? '' : `; ${driver.name} decides for how long`;
+    context.note(`${nodes.join(', ')} ${how.pastTense}${length}`);
+    if (driver.restartsNodes === undefined) {
+      await context.sleep(downMs, signal).catch(() => undefined);
+      for (const { node } of takenDown()) {
+        const { state } = await driver.status(node);
+        recorder.prove(`${node} stayed down until it was restarted`, state === 'exited', `state: ${state}`);
+      }
     }
   } finally {
     await restartAll(

@@ -9,26 +9,28 @@ export async function pauseNodes(
   onPaused?: () => void,
 ): Promise<void> {
   const { driver } = context;
-  const stateOf = async (node: string): Promise<string> => (await driver.status(node)).state;
+  /** The processes that stood still. */
+  const paused = new Map<string, number | undefined>();
+  const proveState = async (node: string, claim: string, wanted: string): Promise<void> => {
+    const { state, pid } = await driver.status(node);
+    // A liveness probe ends a container that doesn't answer. That is an effect of the pause.
+    const wasEnded = driver.restartsNodes !== undefined && paused.has(node) && paused.get(node) !== pid;
+    if (state === 'paused' && !paused.has(node)) paused.set(node, pid);
+    if (!wasEnded) recorder.prove(`${node} ${claim}`, state === wanted, `state: ${state}`);
+    else if (wanted === 'paused') recorder.prove(`${node} stayed paused until it was ended`, true, `state: ${state}`);
+  };
   try {
     for (const node of nodes) {
       await driver.pause(node);
       recorder.hit(node);
-      const state = await stateOf(node);
-      recorder.prove(`${node} was paused`, state === 'paused', `state: ${state}`);
+      await proveState(node, 'was paused', 'paused');
     }
     onPaused?.();
     context.note(`${nodes.join(', ')} paused`);
     await context.sleep(durationMs, signal).catch(() => undefined);
-    for (const node of nodes) {
-      const state = await stateOf(node);
-      recorder.prove(`${node} stayed paused until it was resumed`, state === 'paused', `state: ${state}`);
-    }
+    for (const node of nodes) await proveState(node, 'stayed paused until it was resumed', 'paused');
   } finally {
     await Promise.all(nodes.map((node) => driver.resume(node)));
   }
-  for (const node of nodes) {
-    const state = await stateOf(node);
-    recorder.prove(`${node} was running after it was resumed`, state === 'running', `state: ${state}`);
-  }
+  for (const node of nodes) await proveState(node, 'was running after it was resumed', 'running');
 }

@@ -215,7 +215,16 @@ describe.runIf(hasEngine())('containers that are cut off from each other', () =>
       journal: openJournal(runDirectory.path),
       note: () => undefined,
     });
-    await driver.attach(['a', 'b'].map((name) => ({ name, role: 'node' })));
+    const attaching = {
+      uses: new Map(),
+      readyWithinMs: 0,
+      signal: new AbortController().signal,
+      remark: () => undefined,
+    };
+    await driver.attach(
+      ['a', 'b'].map((name) => ({ name, role: 'node' })),
+      attaching,
+    );
     await untilTrue(
       'both listen',
       async () => addressesOf('a').every((address) => reaches('b', address)) && reaches('a', addressesOf('b')[0]),

@@ -4,7 +4,8 @@
  */
 
 import type { Socket } from 'node:net';
-import type { Arrival } from './links.ts';
+import type { Attaching } from './found.ts';
+import type { Arrival, Callee } from './links.ts';
 import type { Outside } from './outside.ts';
 import type { ServiceHost } from './service-host.ts';
 
@@ -119,6 +120,11 @@ export interface Driver {
   status(node: string): Promise<NodeStatus>;
   /** Brings the node's log in the run directory up to date. Absent: it always is. */
   collectLog?(node: string): Promise<void>;
+  /**
+   * Present if something else starts nodes again, so that `restart` only waits. It tells how long that may take after
+   * the next kill, and at worst.
+   */
+  readonly restartsNodes?: { readonly expectedMs: number; readonly longestMs: number };
   /** Present only if each node has a network of its own. */
   readonly network?: NodeNetwork | undefined;
   /** Present only in runs with a fault that breaks the disks of any program. */
@@ -184,6 +190,22 @@ export interface NodeAddress {
   readonly port: number;
 }
 
+/** A node that the harness reaches through a relay. */
+export interface RelayedNode {
+  /** The host names under which other nodes reach it. */
+  readonly names: readonly string[];
+  readonly addresses: readonly string[];
+  /** The ports that its image exposes. */
+  readonly exposed: readonly number[];
+  /** Its ports, by the ports of this machine that are to lead there. */
+  readonly published: ReadonlyMap<number, number>;
+  /** For calls of the harness's clients. */
+  calleeAt(port: number): Callee;
+  /** A listener of this machine that leads to the port past the proxies. It is open while the port is. */
+  openDoor(port: number): Promise<NodeAddress>;
+  listeningPorts(): Promise<readonly number[]>;
+}
+
 export interface NodeExit {
   /** The process id on the node's host. */
   readonly pid: number;
@@ -229,7 +251,11 @@ export interface AttachedDriver extends WatchedDriver {
    * Is called once. If the running nodes are not exactly these, changes nothing and throws an `InfrastructureError`
    * that says what to do.
    */
-  attach(nodes: Preparation['nodes']): Promise<ReadonlyMap<string, NodeAddress>>;
+  attach(nodes: Preparation['nodes'], attaching: Attaching): Promise<ReadonlyMap<string, NodeAddress>>;
+  /** Present if the harness reaches all nodes through relays. `attach` fills it. */
+  readonly relayed?: ReadonlyMap<string, RelayedNode>;
+  /** By node, the logins of databases that only the running node knows. */
+  readonly variables?: ReadonlyMap<string, Readonly<Record<string, string>>>;
   /** Is called after `attach`. `undefined`: the harness lacks the rights for that, and must use `relayCalls`. */
   openRedirects(): Promise<NatRedirects | undefined>;
   /** Hands over every new connection between nodes. Those that are open already are reset. */

@@ -1,7 +1,7 @@
 /** A compose project, as `compose()` describes it to whatever starts it. */
 
-import type { NodeAddress, WatchedDriver } from './driver.ts';
-import type { Arrival, Callee } from './links.ts';
+import type { RelayedNode, WatchedDriver } from './driver.ts';
+import type { Arrival } from './links.ts';
 import type { Outside } from './outside.ts';
 import type { ServiceHost } from './service-host.ts';
 
@@ -20,22 +20,6 @@ export interface ComposeProject {
   variablesOf(options: Readonly<Record<string, string | number | boolean>>): Readonly<Record<string, string>>;
   /** By service. Only for nodes that are processes: with an engine, compose reads this itself. */
   hostsOf?(options: Readonly<Record<string, string | number | boolean>>): ReadonlyMap<string, ServiceHost>;
-}
-
-/** A node that the harness reaches through a relay. */
-export interface RelayedNode {
-  /** The host names under which other nodes reach it. */
-  readonly names: readonly string[];
-  readonly addresses: readonly string[];
-  /** The ports that its image exposes. */
-  readonly exposed: readonly number[];
-  /** Its ports, by the ports of this machine that are to lead there. */
-  readonly published: ReadonlyMap<number, number>;
-  /** For calls of the harness's clients. */
-  calleeAt(port: number): Callee;
-  /** A listener of this machine that leads to the port past the proxies. It is open while the port is. */
-  openDoor(port: number): Promise<NodeAddress>;
-  listeningPorts(): Promise<readonly number[]>;
 }
 
 export interface ProjectStart {

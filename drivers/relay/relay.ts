@@ -29,12 +29,14 @@ export interface RelayEvents {
 /** Many relays may start at once on a busy machine. */
 const answerWithinMs = 60_000;
 
-/** The relay comes with its command, so that its image needs only `node`, `nft` and `ip`. */
-export function relayCommand(): readonly string[] {
+/** The harness brings it along, so that the relay's image needs only `node`, `nft` and `ip`. */
+export function relayScript(): string {
   const here = path.dirname(fileURLToPath(import.meta.url));
   const inDist = here.includes(`${path.sep}dist${path.sep}`) ? here : path.resolve(here, '../../dist/drivers/relay');
-  return ['node', '-e', readFileSync(path.join(inDist, 'agent.cjs'), 'utf8')];
+  return readFileSync(path.join(inDist, 'agent.cjs'), 'utf8');
 }
+
+export const relayCommand = (): readonly string[] => ['node', '-e', relayScript()];
 
 export class Relay {
   readonly #stream: RelayStream;
@@ -76,9 +78,13 @@ export class Relay {
     }, ended);
   }
 
+  get isClosed(): boolean {
+    return this.#isClosed;
+  }
+
   /** Resolves once the relay runs. It has changed nothing by then. */
-  async greet(): Promise<void> {
-    await this.ask({ does: 'greet' });
+  async greet(silenceMs?: number): Promise<void> {
+    await this.ask({ does: 'greet', silenceMs });
     this.#hasStarted = true;
   }
 

@@ -1,7 +1,6 @@
 /** The relays of all nodes of a run. They tell callers by their addresses. */
-import type { NodeNetwork } from '../../core/contracts/driver.ts';
+import type { NodeNetwork, RelayedNode } from '../../core/contracts/driver.ts';
 import type { Arrival, Callee } from '../../core/contracts/links.ts';
-import type { RelayedNode } from '../../core/contracts/project.ts';
 import { InfrastructureError } from '../../core/util/infrastructure-error.ts';
 import { messageOf } from '../../core/util/message-of.ts';
 import { freePorts } from '../../core/util/ports.ts';
@@ -10,7 +9,7 @@ import { packetFaults } from './packet-faults.ts';
 import { Relay, type RelayStream, type Way } from './relay.ts';
 import { splice } from './splice.ts';
 import type { TunnelSocket } from './tunnel-socket.ts';
-import type { Call, RelaySettings } from './wishes.ts';
+import type { Call, Question, RelaySettings } from './wishes.ts';
 
 /** Where a node is on its networks. */
 export interface RelayPlace {
@@ -24,11 +23,17 @@ export interface RelaysOptions {
   /** Callers that are no nodes reach them at once, and don't arrive. */
   readonly passesStrangers?: true;
   readonly onUnknownName?: ((node: string, name: string) => void) | undefined;
-  lost(reason: Error): void;
+  /** See `packetFaults`. */
+  readonly cutsAtBothEnds?: true;
+  /** Where a stream can break unnoticed: each relay ends once it has been asked nothing for so long. */
+  readonly silenceMs?: number;
+  /** For a relay that fails. */
+  readonly advice?: string;
+  lost(reason: Error, node: string): void;
 }
 
 export class Relays {
-  readonly network: NodeNetwork = packetFaults((node) => this.#named(node));
+  readonly network: NodeNetwork;
   readonly #options: RelaysOptions;
   readonly #nodes = new Map<string, RelayPlace & { readonly relay: Relay }>();
   readonly #byAddress = new Map<string, string>();
@@ -37,6 +42,7 @@ export class Relays {
 
   constructor(options: RelaysOptions) {
     this.#options = options;
+    this.network = packetFaults((node) => this.#named(node), options.cutsAtBothEnds === true);
   }
 
   /** Replaces the relay that the node has. */
@@ -44,7 +50,7 @@ export class Relays {
     const relay = new Relay(stream, {
       arrived: (way, caller) => this.#arrived(node, way, caller),
       refusedName: (name) => this.#options.onUnknownName?.(node, name),
-      lost: (reason) => this.#options.lost(failure(node, 'ended', reason)),
+      lost: (reason) => this.#options.lost(this.#failure(node, 'ended', reason), node),
     });
     this.#nodes.get(node)?.relay.close();
     this.#nodes.set(node, { ...place, relay });
@@ -52,13 +58,19 @@ export class Relays {
     // A node that came back with another address may have called before this. It must not stay past the proxies.
     for (const [caller, from] of this.#strangers)
       if (place.addresses.includes(from)) caller.fail('ECONNRESET', new Error('its caller is a node'));
-    await relay.greet().catch((cause: unknown) => Promise.reject(failure(node, "can't start", cause)));
+    await relay
+      .greet(this.#options.silenceMs)
+      .catch((cause: unknown) => Promise.reject(this.#failure(node, "can't start", cause)));
   }
 
   /** Resolves once every new connection to the node passes its relay. */
   async intercept(node: string, settings: RelaySettings): Promise<void> {
-    const asked = this.#named(node).relay.ask({ does: 'intercept', ...settings });
-    await asked.catch((cause: unknown) => Promise.reject(failure(node, "can't set its rules", cause)));
+    const asked = this.ask(node, { does: 'intercept', ...settings });
+    await asked.catch((cause: unknown) => Promise.reject(this.#failure(node, "can't set its rules", cause)));
+  }
+
+  ask(node: string, question: Question): Promise<string> {
+    return this.#named(node).relay.ask(question);
   }
 
   /** `node` lives in the network of `owner`, and so shares its relay. */
@@ -78,13 +90,19 @@ export class Relays {
         this.#doors.push([node, new Door(address, () => this.#dial(node, wayTo(port)).connect())]);
         return address;
       },
-      listeningPorts: async () => JSON.parse(await this.#named(node).relay.ask({ does: 'list-ports' })) as number[],
+      listeningPorts: async () => JSON.parse(await this.ask(node, { does: 'list-ports' })) as number[],
     };
   }
 
   /** For a node that has lost its addresses, which another may get. */
   forget(node: string): void {
     for (const [address, owner] of this.#byAddress) if (owner === node) this.#byAddress.delete(address);
+  }
+
+  /** Until `add` gives it another, calls to the node are reset. */
+  remove(node: string): void {
+    this.forget(node);
+    this.#named(node).relay.close();
   }
 
   nodeEnded(node: string): void {
@@ -124,11 +142,11 @@ export class Relays {
     if (found === undefined) throw new Error(`${node} is on no network`);
     return found;
   }
-}
 
-function failure(node: string, happened: string, cause: unknown): InfrastructureError {
-  const message = `the relay in the network of ${node} ${happened}: ${messageOf(cause)}`;
-  return new InfrastructureError('deploy', message, doctorAdvice, { cause });
+  #failure(node: string, happened: string, cause: unknown): InfrastructureError {
+    const message = `the relay in the network of ${node} ${happened}: ${messageOf(cause)}`;
+    return new InfrastructureError('deploy', message, this.#options.advice ?? doctorAdvice, { cause });
+  }
 }
 
 const doctorAdvice = '`harness doctor` tries the relay on this engine, and says what is missing';

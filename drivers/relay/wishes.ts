@@ -16,9 +16,12 @@ export interface UnknownName {
 
 /** The relay sends the answer and ends the connection, or resets it with the reason of a failure. */
 export type Question =
-  | { readonly does: 'greet' }
+  /** With `silenceMs`, the relay ends once it has got nothing for so long. */
+  | { readonly does: 'greet'; readonly silenceMs?: number | undefined }
   | ({ readonly does: 'intercept' } & RelaySettings)
-  | { readonly does: 'nft'; readonly script: string }
+  | { readonly does: 'try-rules'; readonly for: 'packets' | 'calls' }
+  | { readonly does: 'add-table'; readonly name: string; readonly body: string }
+  | { readonly does: 'list-table' | 'remove-table'; readonly name: string }
   | { readonly does: 'list-ports' };
 
 export interface RelaySettings {

@@ -16,6 +16,16 @@ describe('--attach', () => {
     expect(problemOf(() => resolve({ attach }))).toMatchObject({ code: 'invalid-value' });
   });
 
+  it('must name a namespace for the driver kubernetes', () => {
+    expect(resolve({ driver: 'kubernetes', 'kube-context': 'test' })).toMatchObject({ kubeContext: 'test' });
+    expect(problemOf(() => resolve({ driver: 'kubernetes', attach: 'a/../b' }))).toMatchObject({
+      code: 'invalid-value',
+    });
+    expect(problemOf(() => resolveForTest({ flags: { driver: 'kubernetes' } }))).toMatchObject({
+      advice: '--attach my-namespace',
+    });
+  });
+
   it('works only with containers', () => {
     expect(problemOf(() => resolve({ driver: 'local' }))).toMatchObject({
       code: 'conflicting-settings',

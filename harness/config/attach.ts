@@ -22,12 +22,19 @@ export function resolveAttach(
   originOf: (key: SettingKey) => string,
 ): string | undefined {
   const { attach } = values;
+  if (driver === 'kubernetes' && !/^[a-z\d](?:[a-z\d-]{0,61}[a-z\d])?$/.test(attach ?? ''))
+    throw new UsageError({
+      code: attach === undefined ? 'conflicting-settings' : 'invalid-value',
+      happened: attach === undefined ? 'the driver kubernetes deploys nothing' : `${originOf('attach')} is ${attach}`,
+      expected: 'the name of the namespace in which the system runs',
+      advice: '--attach my-namespace',
+    });
   if (attach === undefined) return undefined;
-  if (driver !== 'docker') {
+  if (driver !== 'docker' && driver !== 'kubernetes') {
     throw new UsageError({
       code: 'conflicting-settings',
       happened: `${originOf('attach')} works only with containers, but the driver is ${driver}`,
-      expected: 'the driver docker',
+      expected: 'the driver docker or kubernetes',
       advice: '--driver docker',
     });
   }

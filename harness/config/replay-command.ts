@@ -49,6 +49,8 @@ export function partsOf(config: ResolvedConfig, known: readonly NemesisEntry[]):
     ['network', config.network],
     ['basePort', config.basePort],
     ['attach', config.attach],
+    ['kubeContext', config.kubeContext],
+    ['kubeImage', config.kubeImage],
     ['dockerBase', config.dockerBase],
     ['nodeMemoryMb', unlessDefault(defaults.nodeMemoryMb, config.nodeMemoryMb)],
     ['nodeCpus', unlessDefault(defaults.nodeCpus, config.nodeCpus)],

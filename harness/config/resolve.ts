@@ -138,6 +138,8 @@ export function resolveConfig({
       nemesisIntervalMs: values.nemesisInterval,
       basePort: values.basePort,
       attach,
+      kubeContext: values.kubeContext,
+      kubeImage: values.kubeImage,
       dockerBase: values.dockerBase,
     }),
     nodeMemoryMb: values.nodeMemoryMb ?? defaults.nodeMemoryMb,

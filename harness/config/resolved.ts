@@ -84,6 +84,9 @@ export const resolvedConfigSchema = z
      * Running containers to test: a compose project, or a label as `key=value`. Absent: the harness starts the nodes.
      */
     attach: name.exactOptional(),
+    /** For the driver kubernetes: the context of kubectl, and the image of the agents. */
+    kubeContext: name.exactOptional(),
+    kubeImage: name.exactOptional(),
     /** Base image for nodes in containers. Absent: `seamproof-base` if it exists, else an official Node.js image. */
     dockerBase: name.exactOptional(),
     /**

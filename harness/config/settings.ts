@@ -275,11 +275,29 @@ export const settings = {
   attach: {
     group: 'Containers',
     kind: 'value',
-    placeholder: 'project|label',
+    placeholder: 'name|label',
     description:
-      'Test containers that are already running, and do not stop them: a compose project, or a label as key=value',
+      'Test containers that are already running, and do not stop them: a compose project, a label as key=value, or a namespace of Kubernetes',
     schema: text.regex(/^[^=\s]+(=\S*)?$/),
-    expected: 'the name of a compose project, or a label as key=value',
+    expected: 'the name of a compose project or a namespace, or a label as key=value',
+  },
+  kubeContext: {
+    group: 'Containers',
+    kind: 'value',
+    placeholder: 'name',
+    description: 'The context of kubectl in which the namespace is',
+    defaultText: 'the current one',
+    schema: text,
+    expected: 'the name of a context',
+  },
+  kubeImage: {
+    group: 'Containers',
+    kind: 'value',
+    placeholder: 'image',
+    description: 'Image for the agents in pods, built from docker/relay.Dockerfile',
+    defaultText: 'localhost/seamproof-agent:1',
+    schema: text,
+    expected: 'the name of an image',
   },
   dockerBase: {
     group: 'Containers',

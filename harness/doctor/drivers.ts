@@ -1,5 +1,7 @@
 /** Checks each driver: whether it can run nodes from this machine, and if not, why and what to do. */
+
 import type { Client } from 'ssh2';
+import type { Ability } from '../../core/contracts/found.ts';
 import { defined } from '../../core/util/defined.ts';
 import { InfrastructureError } from '../../core/util/infrastructure-error.ts';
 import { messageOf } from '../../core/util/message-of.ts';
@@ -7,12 +9,14 @@ import { requireCompose } from '../../drivers/docker/compose/command.ts';
 import { connectEngine, type Engine } from '../../drivers/docker/engine.ts';
 import { obstacleToOwnNetworksOfContainers } from '../../drivers/docker/own-networks.ts';
 import { tryRelay } from '../../drivers/docker/try-relay.ts';
+import type { DriverSettings } from '../../drivers/driver-kind.ts';
 import type { Obstacle } from '../../drivers/index.ts';
 import { nodeScript, runProgram } from '../../drivers/ssh/command.ts';
 import { type Access, connect, readAccess } from '../../drivers/ssh/connection.ts';
 import { openTunnels } from '../../drivers/ssh/tunnels.ts';
 import { describeHost, type SshConfig, type SshHost } from '../config/index.ts';
 import type { Finding } from './finding.ts';
+import { examineCluster } from './kubernetes.ts';
 import { examineNode } from './machine.ts';
 
 export interface DriverDiagnosis {
@@ -20,13 +24,29 @@ export interface DriverDiagnosis {
   readonly usable: boolean;
   /** What the checks found. If the driver isn't usable, this says why. */
   readonly findings: readonly Finding[];
+  /** Present for a driver that only attaches: what is forbidden there. */
+  readonly lacks?: readonly Ability[];
 }
 
 const commandTimeoutMs = 15_000;
 
-export async function examineDrivers(ssh: SshConfig | undefined): Promise<readonly DriverDiagnosis[]> {
-  const [docker, hosts] = await Promise.all([examineDocker(), examineSsh(ssh)]);
-  return [examineLocal(), docker, hosts];
+export async function examineDrivers(
+  ssh: SshConfig | undefined,
+  cluster?: DriverSettings,
+): Promise<readonly DriverDiagnosis[]> {
+  return [examineLocal(), ...(await Promise.all([examineDocker(), examineSsh(ssh), examineKubernetes(cluster)]))];
+}
+
+async function examineKubernetes(settings: DriverSettings | undefined): Promise<DriverDiagnosis> {
+  const driver = 'kubernetes';
+  const advice = 'harness doctor --attach my-namespace';
+  if (settings === undefined)
+    return diagnosisOf(driver, [{ subject: driver, state: 'bad', detail: 'no namespace was named', advice }]);
+  try {
+    return { driver, usable: true, ...(await examineCluster(settings)) };
+  } catch (error) {
+    return diagnosisOf(driver, [failure(driver, error)]);
+  }
 }
 
 function examineLocal(): DriverDiagnosis {

@@ -1,4 +1,6 @@
 /** Checks what the harness can run on this machine, and says why the rest can't be run. */
+import type { DriverSettings } from '../../drivers/driver-kind.ts';
+import { abilitiesOf, defaultsOf, type Nemesis } from '../../nemesis/index.ts';
 import type { SshConfig } from '../config/index.ts';
 import { type DriverDiagnosis, examineDrivers } from './drivers.ts';
 import type { Finding } from './finding.ts';
@@ -19,25 +21,28 @@ export interface Diagnosis {
 export interface DoctorOptions {
   readonly runsDirectory: string;
   readonly ssh: SshConfig | undefined;
-  readonly nemeses: readonly { readonly name: string }[];
+  readonly cluster: DriverSettings | undefined;
+  readonly nemeses: readonly Nemesis[];
 }
 
-export async function diagnose({ runsDirectory, ssh, nemeses }: DoctorOptions): Promise<Diagnosis> {
+export async function diagnose({ runsDirectory, ssh, cluster, nemeses }: DoctorOptions): Promise<Diagnosis> {
   const machine = await examineMachine(runsDirectory);
-  const [kernel, drivers] = await Promise.all([examineKernel(), examineDrivers(ssh)]);
+  const [kernel, drivers] = await Promise.all([examineKernel(), examineDrivers(ssh, cluster)]);
   const canRun = machine.every(({ state }) => state !== 'bad');
   return {
     machine,
     kernel,
     drivers,
-    nemeses: nemeses.map(({ name }) => ({ name, drivers: driversFor(drivers, canRun) })),
+    nemeses: nemeses.map((nemesis) => ({
+      name: nemesis.name,
+      drivers: Object.fromEntries(drivers.map((one) => [one.driver, canRun && allows(one, nemesis)])),
+    })),
   };
 }
 
-/**
- * A usable driver can run every nemesis: faults are signals to nodes and actions of the proxies, and every driver has
- * both.
- */
-function driversFor(drivers: readonly DriverDiagnosis[], canRun: boolean): Readonly<Record<string, boolean>> {
-  return Object.fromEntries(drivers.map(({ driver, usable }) => [driver, canRun && usable]));
+/** For the reference pipeline, a driver that starts the nodes can run every nemesis. */
+function allows({ usable, lacks }: DriverDiagnosis, nemesis: Nemesis): boolean {
+  if (lacks === undefined) return usable;
+  const needsOwnNodes = (nemesis.needsOwnNodes ?? nemesis.needsNodeFaults ?? nemesis.breaks) !== undefined;
+  return !needsOwnNodes && !abilitiesOf(nemesis, defaultsOf(nemesis)).some((ability) => lacks.includes(ability));
 }

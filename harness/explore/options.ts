@@ -18,8 +18,12 @@ export const exploreOptionsSchema = z.strictObject({
   lane: part.optional(),
   acceptFile: z.string(),
   ages: z.boolean(),
-  /** It may write to databases that the run did not start. */
+  /** It may age the data of databases that the run did not start. */
   allowWrites: z.boolean(),
+  /** A shell command that renews a system which the run did not start. */
+  reset: z.string().optional(),
+  /** It kills nodes also where each restart takes longer than the last. */
+  crashPoints: z.boolean().optional(),
 });
 
 export type ExploreOptions = z.infer<typeof exploreOptionsSchema>;

@@ -73,6 +73,7 @@ export type {
   SystemUnderTest,
 } from '../system/types.ts';
 export { type ComposeOptions, compose } from '../targets/compose/index.ts';
+export { type KubernetesOptions, kubernetes } from '../targets/kubernetes.ts';
 export type { Rows } from '../targets/orders/records.ts';
 export type { LastOutcome, NextContext, OperationRules, WorkloadDefinition } from '../workloads/define.ts';
 export type { LastOperation, NextOperation } from '../workloads/next-operation.ts';

@@ -137,6 +137,7 @@ export function openRun(prepared: PreparedRun, place: RunPlace): Run {
     note: observer.note,
     breaks: prepared.breaks,
     project: target.project,
+    found: prepared.found,
   });
   driver.onLost((reason) => evidence.lose(reason));
   const traffic = openJsonLines(file(largeFileName(runFiles.traffic, config)));

@@ -31,7 +31,8 @@ export async function run(options: RunOptions = {}): Promise<RunReport> {
 
 /** `harness explore`. Resolves like `run`. */
 export async function explore(options: ExploreOptions = {}): Promise<RunReport> {
-  const { command, budget, only, skip, lanes, shard, ageing, allowWrites, acceptFile, ...rest } = options;
+  const { command, budget, only, skip, lanes, shard, ageing, allowWrites, reset, crashPoints, acceptFile, ...rest } =
+    options;
   const flags = {
     command,
     budget,
@@ -41,6 +42,8 @@ export async function explore(options: ExploreOptions = {}): Promise<RunReport> 
     shard,
     ageing,
     'allow-writes': allowWrites,
+    reset,
+    'crash-points': crashPoints,
     'accept-file': acceptFile,
   };
   const settings = settingsOf('explore', rest, notForExplore);

@@ -62,6 +62,8 @@ export interface ExploreOptions extends Omit<RunOptions, (typeof notForExplore)[
   readonly shard?: `${number}/${number}`;
   readonly ageing?: boolean;
   readonly allowWrites?: boolean;
+  readonly reset?: string;
+  readonly crashPoints?: boolean;
   readonly acceptFile?: string;
 }
 

@@ -23,6 +23,7 @@ const coreFields = {
   description: text.optional(),
   files: z.array(text).optional(),
   project: z.looseObject({ files: z.array(text), variablesOf: fn }, 'expected what compose() returns').optional(),
+  cluster: z.strictObject({ without: z.array(text) }, 'expected what kubernetes() returns').optional(),
   services: fn.optional(),
   standIns: standInsSchema.optional(),
   options: z

@@ -140,6 +140,8 @@ export interface Target extends ClientProperties {
   readonly files: readonly string[];
   /** The compose project that the nodes are the services of. `compose()` sets it. */
   readonly project?: ComposeProject;
+  /** Present if the nodes are the pods of a namespace. `kubernetes()` sets it. */
+  readonly cluster?: { readonly without: readonly string[] };
   /** What the compose file says of the life of its services, under all options of the target. `compose()` sets it. */
   services?(options: NonNullable<DeploymentOptions['targetOptions']>): Services;
   /** Small servers in place of outside services, by host name: `{ 'pay.example': standIn({ routes }) }`. */

@@ -36,6 +36,7 @@ export const crashPoint: Nemesis = {
   options,
   actsOnCalls: () => true,
   requires: membersToSelect,
+  uses: ({ does }) => (does === 'pause' ? does : 'kill'),
   colour: '#d6336c',
   typicalDurationMs: (_target, given) => millisecondsOf(given, 'durationMs', options.durationMs) + 1500,
   inject,

@@ -12,6 +12,7 @@ export const kill: Nemesis = {
   description: 'Kills nodes and restarts them with the same disk.',
   provenBy: 'the exit of each process, and the new process that replaces it',
   options: outageOptions,
+  uses: () => 'kill',
   colour: '#dc2626',
   typicalDurationMs: (_target, given) => millisecondsOf(given, 'downMs', outageOptions.downMs) + 1500,
   inject: (fault, context, signal) =>

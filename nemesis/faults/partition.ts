@@ -53,6 +53,7 @@ export const partition: Nemesis = {
   options,
   // Packet filters need no proxies.
   actsOnCalls: ({ by, mode }) => by === 'proxies' || mode === 'refuse',
+  uses: () => 'packets',
   colour: '#2563eb',
   typicalDurationMs: (_target, given) => millisecondsOf(given, 'durationMs', options.durationMs) + 1000,
   inject,

@@ -21,6 +21,7 @@ export const pause: Nemesis = {
   description: 'Pauses nodes of any role for a while, then resumes them.',
   provenBy: 'the state of each process after it was paused, before it was resumed and after that',
   options,
+  uses: () => 'pause',
   colour: '#7c3aed',
   typicalDurationMs: (_target, given) => millisecondsOf(given, 'durationMs', options.durationMs) + 1000,
   inject,

@@ -9,6 +9,7 @@ export const restart: Nemesis = {
   description: 'Stops nodes gracefully and restarts them.',
   provenBy: 'the exit of each process, and the new process that replaces it',
   options: outageOptions,
+  uses: () => 'stop',
   colour: '#db2777',
   typicalDurationMs: (_target, given) => millisecondsOf(given, 'downMs', outageOptions.downMs) + 2500,
   inject: (fault, context, signal) =>

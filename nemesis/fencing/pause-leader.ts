@@ -55,6 +55,7 @@ export const pauseLeader: Nemesis = {
   options,
   actsOnCalls: () => true,
   requires: () => ['leader', 'leaderScope', 'replicaTokens', 'classify', 'finalReads'],
+  uses: () => 'pause',
   colour: '#c2410c',
   typicalDurationMs: ({ leaseMs }, given) => leaseMs * 1.5 + 1500 + millisecondsOf(given, 'holdMs', options.holdMs),
   inject,

@@ -5,8 +5,8 @@
 
 import path from 'node:path';
 import type Docker from 'dockerode';
-import type { NodeExit, NodeNetwork, NodeStatus } from '../../../core/contracts/driver.ts';
-import type { ComposeProject, ProjectDriver, ProjectStart, RelayedNode } from '../../../core/contracts/project.ts';
+import type { NodeExit, NodeNetwork, NodeStatus, RelayedNode } from '../../../core/contracts/driver.ts';
+import type { ComposeProject, ProjectDriver, ProjectStart } from '../../../core/contracts/project.ts';
 import { counted } from '../../../core/util/counted.ts';
 import { withDeadline, within } from '../../../core/util/deadline.ts';
 import type { Journal } from '../../journal.ts';

@@ -3,10 +3,10 @@
  * harness and back over its standard input and output. When its input ends, it removes its rules.
  */
 
-import { execFile, spawnSync } from 'node:child_process';
+import { spawnSync } from 'node:child_process';
 import { once } from 'node:events';
 import { existsSync, readFileSync } from 'node:fs';
-import { connect, createServer, type Socket } from 'node:net';
+import { connect, createServer, Socket } from 'node:net';
 import { networkInterfaces } from 'node:os';
 import { messageOf } from '../../../core/util/message-of.ts';
 import { serveNames } from '../../networks/name-server.ts';
@@ -14,21 +14,25 @@ import { splice } from '../splice.ts';
 import { Tunnel } from '../tunnel.ts';
 import type { TunnelSocket } from '../tunnel-socket.ts';
 import type { Call, Question, RelaySettings, UnknownName } from '../wishes.ts';
-import { confinement, decode, encodedNet, noRules, relayPort, relayRules } from './rules.ts';
+import { confinement, decode, encodedNet, relayPort, relayRules } from './rules.ts';
+import { addLastingTable, addTable, listTable, removeAllTables, removeTable, run, tryTable } from './tables.ts';
 
 const interfaces = Object.values(networkInterfaces())
   .flatMap((addresses) => addresses ?? [])
   .filter(({ internal, family }) => !internal && family === 'IPv4');
 const own = interfaces.map(({ address }) => address);
-/** Tables that faults have added. */
-const faultTables = new Set<string>();
+const relayTable = 'seamproof_relay';
+let watchdog: NodeJS.Timeout | undefined;
 let intercepts = false;
 const sockets = new Set<Socket>();
 let isEnding = false;
 
+// Node.js writes to a pipe synchronously. If the harness stopped reading, no timer could end the relay.
+const output = new Socket({ fd: 1, readable: false });
+
 const tunnel = new Tunnel({
   side: 'relay',
-  write: (bytes) => void process.stdout.write(bytes),
+  write: (bytes) => void output.write(bytes),
   accept: (wish, socket) => serve(wish as Call | Question, socket),
 });
 
@@ -55,11 +59,23 @@ function serve(wish: Call | Question, socket: TunnelSocket): void {
 }
 
 async function answer(question: Question): Promise<string> {
-  if (question.does === 'greet') return '';
-  if (question.does === 'intercept') return intercept(question);
-  if (question.does === 'list-ports') return JSON.stringify(listeningPorts());
-  for (const [, table = ''] of question.script.matchAll(/^table (\w+ \w+)/gm)) faultTables.add(table);
-  return run(['nft', '-f', '-'], question.script);
+  switch (question.does) {
+    case 'greet':
+      if (question.silenceMs !== undefined) watchdog ??= setTimeout(end, question.silenceMs);
+      return '';
+    case 'intercept':
+      return intercept(question);
+    case 'list-ports':
+      return JSON.stringify(listeningPorts());
+    case 'try-rules':
+      return tryTable(question.for === 'calls' ? relayRules(own, false) : 'chain lose { counter drop; }');
+    case 'add-table':
+      return addTable(question.name, question.body);
+    case 'list-table':
+      return listTable(question.name);
+    case 'remove-table':
+      return removeTable(question.name);
+  }
 }
 
 async function intercept({ acceptsAll, confinedWithout, nameServer }: RelaySettings): Promise<string> {
@@ -71,8 +87,9 @@ async function intercept({ acceptsAll, confinedWithout, nameServer }: RelaySetti
   await run(['ip', 'route', 'replace', 'local', encodedNet, 'dev', 'lo']);
   intercepts = true;
   const networks = interfaces.flatMap(({ cidr }) => cidr ?? []);
-  const confined = confinedWithout === undefined ? '' : confinement(networks, confinedWithout);
-  return run(['nft', '-f', '-'], relayRules(own, acceptsAll) + confined);
+  if (confinedWithout !== undefined)
+    await addLastingTable('seamproof_confined', confinement(networks, confinedWithout));
+  return addTable(relayTable, relayRules(own, acceptsAll));
 }
 
 function onUnknown(_caller: string, name: string): void {
@@ -87,8 +104,7 @@ function onUnknown(_caller: string, name: string): void {
 
 /** Also those of a relay that was killed in this network. */
 function removeRules(): void {
-  const faults = [...faultTables].map((table) => `table ${table}\ndelete table ${table}\n`);
-  spawnSync('nft', ['-f', '-'], { input: noRules + faults.join('') });
+  removeAllTables(relayTable);
   spawnSync('ip', ['route', 'del', 'local', encodedNet, 'dev', 'lo']);
 }
 
@@ -129,15 +145,7 @@ function listeningPorts(): readonly number[] {
   return [...new Set(found)].filter((port) => port !== relayPort);
 }
 
-function run([program = '', ...words]: readonly string[], input = ''): Promise<string> {
-  return new Promise((resolve, reject) => {
-    const child = execFile(program, words, (error, output, complaint) =>
-      error === null ? resolve(output) : reject(new Error(`${program}: ${complaint.trim() || error.message}`)),
-    );
-    child.stdin?.on('error', () => undefined).end(input);
-  });
-}
-
+process.stdin.on('data', () => watchdog?.refresh());
 process.stdin.on('data', tunnel.feed).on('close', end);
-process.stdout.on('error', end);
+output.on('error', end);
 process.on('SIGTERM', end).on('exit', removeRules);

@@ -5,11 +5,6 @@ export const relayPort = 61_999;
 export const encodedNet = '240.0.0.0/8';
 const encodedBase = 0xf0_00_00_00;
 
-/** The first line makes the second one work if there is no such table. */
-const without = (table: string): string => `table inet ${table}\ndelete table inet ${table}\n`;
-
-export const noRules = without('seamproof_relay');
-
 /**
  * Leads every TCP connection that arrives at the addresses `own` to the relay.
  *
@@ -21,7 +16,7 @@ export const noRules = without('seamproof_relay');
  */
 export function relayRules(own: readonly string[], acceptsAll: boolean): string {
   const each = (rule: (address: string, index: number) => string): string => own.map(rule).join('\n');
-  return `${noRules}table inet seamproof_relay {
+  return `
   set open { type ipv4_addr . inet_service; flags dynamic; size 65535; }
   chain ask { type filter hook prerouting priority -300
     ${acceptsAll ? '' : 'iif != lo tcp flags & (syn | ack) == syn ip daddr . tcp dport != @open notrack'}
@@ -39,9 +34,7 @@ export function relayRules(own: readonly string[], acceptsAll: boolean): string 
   }
   chain pose { type nat hook postrouting priority 99
     ${each((address) => `ip saddr 127.0.0.0/8 ip daddr ${address} meta l4proto tcp snat ip to ip saddr & 0.255.255.255 | ${Number.parseInt(address, 10)}.0.0.0 : 1024-32767`)}
-  }
-}
-`;
+  }`;
 }
 
 /** The interface and the port that a caller has asked for, from the address at which it arrived. */
@@ -53,14 +46,12 @@ export function decode(localAddress: string): { readonly index: number; readonly
 /** An engine's internal networks still lead to its own machine. These rules outlive the relay. */
 export function confinement(networks: readonly string[], forbidden: readonly string[]): string {
   const allowed = ['127.0.0.0/8', '224.0.0.0/4', ...networks];
-  return `${without('seamproof_confined')}table inet seamproof_confined {
+  return `
   chain leave { type filter hook output priority 0
     ct state { established, related, invalid, untracked } accept
     ${forbidden.map((address) => `ip daddr ${address} reject`).join('\n')}
     ${allowed.map((network) => `ip daddr ${network} accept`).join('\n')}
     ip6 daddr ::1 accept
     reject
-  }
-}
-`;
+  }`;
 }

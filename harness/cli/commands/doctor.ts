@@ -1,8 +1,8 @@
 /** `harness doctor` checks what this machine can run. If something can't run, it says why and what to do. */
 import { table } from '../../../core/util/table.ts';
-import { exitCodes, type SshConfig } from '../../config/index.ts';
+import { exitCodes, type ResolvedConfig } from '../../config/index.ts';
 import type { Diagnosis, Finding } from '../../doctor/index.ts';
-import type { Arguments, Command, CommandContext } from '../command.ts';
+import type { Command } from '../command.ts';
 import { configOf, settingFlags } from '../config-of.ts';
 
 const hostFlags = new Set([
@@ -17,12 +17,14 @@ const hostFlags = new Set([
   'ssh-node',
 ]);
 
+const clusterFlags = new Set(['attach', 'kube-context', 'kube-image']);
+
 export const doctorCommand: Command = {
   name: 'doctor',
   positionals: '',
   summary: 'Check what this machine can run: which drivers work, and which nemeses run with each of them',
   flags: [
-    ...settingFlags.filter(({ name }) => hostFlags.has(name)),
+    ...settingFlags.filter(({ name }) => hostFlags.has(name) || clusterFlags.has(name)),
     { name: 'json', group: 'Results', kind: 'switch', description: 'Print the result as one JSON object' },
   ],
   examples: [
@@ -30,33 +32,36 @@ export const doctorCommand: Command = {
       line: 'harness doctor --nodes ada@host-1,ada@host-2',
       explanation: 'also check whether nodes can run on these hosts',
     },
+    {
+      line: 'harness doctor --attach my-namespace',
+      explanation: 'also try the agents in one workload of this namespace of Kubernetes',
+    },
   ],
   run: async (args, context) => {
     const { diagnose } = await import('../../doctor/index.ts');
-    const { nemeses } = await context.loadCatalogue();
+    const { nemeses } = context.registry;
     const config = await configOf({}, { ...context, environment: {} });
-    const ssh = await hostsOf(args, context);
-    const diagnosis = await diagnose({ runsDirectory: config.runsDirectory, ssh, nemeses });
+    const configFor = (driver: string, flags: ReadonlySet<string>): Promise<ResolvedConfig> =>
+      configOf({ ...Object.fromEntries(Object.entries(args).filter(([flag]) => flags.has(flag))), driver }, context);
+    const ssh =
+      (args['nodes'] ?? args['nodes-file']) === undefined ? undefined : (await configFor('ssh', hostFlags)).ssh;
+    const cluster = [...clusterFlags].some((flag) => args[flag] !== undefined)
+      ? await configFor('kubernetes', clusterFlags)
+      : undefined;
+    const diagnosis = await diagnose({ runsDirectory: config.runsDirectory, ssh, cluster, nemeses });
     context.io.stdout(
       args['json'] === true ? `${JSON.stringify({ schemaVersion: 1, ...diagnosis })}\n` : describe(diagnosis),
     );
-    return canRun(diagnosis, ssh) ? exitCodes.valid.code : exitCodes.deploy.code;
+    return canRun(diagnosis, ['local', ssh && 'ssh', cluster?.driver]) ? exitCodes.valid.code : exitCodes.deploy.code;
   },
 };
 
-async function hostsOf(args: Arguments, context: CommandContext): Promise<SshConfig | undefined> {
-  if (args['nodes'] === undefined && args['nodes-file'] === undefined) return undefined;
-  const { json: _json, ...flags } = args;
-  return (await configOf({ ...flags, driver: 'ssh' }, context)).ssh;
-}
-
-/**
- * Whether runs work on this machine, and on the SSH hosts if any were given. Docker may be missing, because runs work
- * without it.
- */
-function canRun({ machine, drivers }: Diagnosis, ssh: SshConfig | undefined): boolean {
-  const required = drivers.filter(({ driver }) => driver === 'local' || (driver === 'ssh' && ssh !== undefined));
-  return machine.every(({ state }) => state !== 'bad') && required.every(({ usable }) => usable);
+/** Docker may be missing, because runs work without it. */
+function canRun({ machine, drivers }: Diagnosis, required: readonly unknown[]): boolean {
+  return (
+    machine.every(({ state }) => state !== 'bad') &&
+    drivers.every(({ driver, usable }) => usable || !required.includes(driver))
+  );
 }
 
 const marks: Readonly<Record<Finding['state'], string>> = { good: '✓', limited: '~', bad: '✗' };

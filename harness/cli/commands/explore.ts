@@ -86,7 +86,25 @@ const own: readonly Flag[] = [
     description: 'Set timestamps back, so that recovery jobs come sooner; --no-ageing waits instead',
     defaultText: 'on',
   },
-  { name: 'allow-writes', group, kind: 'switch', description: 'Explore although the run did not start the databases' },
+  {
+    name: 'allow-writes',
+    group,
+    kind: 'switch',
+    description: 'With --attach: set timestamps back, although the run did not start the databases',
+  },
+  {
+    name: 'reset',
+    group,
+    kind: 'value',
+    placeholder: 'command',
+    description: 'With --attach: a shell command that gives the system fresh data, after a trial has spoilt it',
+  },
+  {
+    name: 'crash-points',
+    group,
+    kind: 'switch',
+    description: 'On Kubernetes: also the trials that kill, although the kubelet delays each restart more',
+  },
   {
     name: 'accept-file',
     group,

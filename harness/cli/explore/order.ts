@@ -62,12 +62,13 @@ export async function orderOf(args: Arguments, context: RegistryContext): Promis
   if (acceptFile !== usualAcceptFile && !existsSync(acceptFile))
     throw wrong('accept-file', acceptFile, 'a file that exists');
   const options: ExploreOptions = {
-    ...defined({ command, budgetMs, shard: shardOf(args['shard']) }),
+    ...defined({ command, budgetMs, shard: shardOf(args['shard']), reset: args['reset']?.toString() }),
     hasNoTargetFile,
     acceptFile,
     only: listOf(args['only']),
     skip: listOf(args['skip']),
     ages: args['ageing'] !== false,
+    crashPoints: args['crash-points'] === true,
     allowWrites: args['allow-writes'] === true,
   };
   return { config: given, options, done: [] };

@@ -37,7 +37,7 @@ export const testCatalogue: Catalogue = {
       caughtBy: 'fencing',
     },
   ],
-  drivers: named('local', 'docker', 'ssh'),
+  drivers: named('local', 'docker', 'ssh', 'kubernetes'),
   reporters: named('list', 'json', 'junit', 'html'),
 };
 

@@ -4,8 +4,8 @@ import type { AttachedDriver, Preparation } from '../../../drivers/index.ts';
 import { portNumbers, type Target, type TargetNode } from '../../targets/index.ts';
 import type { DeployOptions } from './options.ts';
 import { leadThroughProxies } from './peers.ts';
-import { relayedLinks } from './relayed-links.ts';
-import type { Site } from './site.ts';
+import { redirectClients, relayedLinks } from './relayed-links.ts';
+import { nowhere, type Site } from './site.ts';
 import { deployStandIns } from './stand-ins.ts';
 import { identities } from './tls.ts';
 
@@ -13,8 +13,11 @@ export async function attachNodes(
   options: DeployOptions & { readonly driver: AttachedDriver },
   nodes: readonly TargetNode[],
 ): Promise<Site> {
-  const { driver, target, actsOnCalls } = options;
-  const addresses = await driver.attach(nodes.map((node) => withPorts(node, target)));
+  const { driver, target, uses, healthyMs: readyWithinMs, signal, remark } = options;
+  const actsOnCalls = uses.has('calls');
+  const wanted = nodes.map((node) => withPorts(node, target));
+  const found = await driver.attach(wanted, { uses, readyWithinMs, signal, remark });
+  const addresses = new Map(nodes.map(({ name }) => [name, found.get(name) ?? nowhere]));
   const identityOf = identities();
   const redirects = actsOnCalls ? await driver.openRedirects() : undefined;
   if (redirects !== undefined) await leadThroughProxies(redirects, { ...options, nodes, identityOf });
@@ -29,7 +32,16 @@ export async function attachNodes(
     identityOf,
     calleeOf: () => undefined,
   });
-  return { addresses, identityOf, standIns, start: () => Promise.resolve() };
+  const site = { addresses, identityOf, standIns, start: () => Promise.resolve() };
+  const { relayed } = driver;
+  if (relayed === undefined) return site;
+  const portsOf = (node: string): readonly number[] =>
+    Object.values(wanted.find(({ name }) => name === node)?.ports ?? {});
+  return {
+    ...site,
+    calleeOf: (node) => relayed.get(node)?.calleeAt(portsOf(node)[0] ?? nowhere.port) ?? nowhere,
+    redirects: () => redirectClients(relayed, relayedLinks(options, nodes, identityOf), portsOf),
+  };
 }
 
 function withPorts(node: TargetNode, { ports }: Target): Preparation['nodes'][number] {

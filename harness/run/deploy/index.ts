@@ -1,4 +1,6 @@
 /** Deploys the target, or finds it when it already runs, and waits until every node is ready. */
+import type { Ability, Attaching } from '../../../core/contracts/found.ts';
+import { abilitiesOf } from '../../../nemesis/index.ts';
 import { startScraping } from '../../signals/index.ts';
 import { optionValuesOf, type ServiceLife } from '../../targets/index.ts';
 import { entryNamed } from '../registry.ts';
@@ -31,12 +33,7 @@ export async function deploy(run: Run): Promise<Deployment> {
     driver,
     plane: links,
     protocols: run.registry.protocols,
-    // Only the traffic tells when the work of a journey is over.
-    actsOnCalls:
-      (run.workload.journeys !== undefined && target.ports !== undefined) ||
-      run.plan.faults.some(
-        ({ nemesis, options }) => entryNamed(run.registry.nemeses, 'nemesis', nemesis).actsOnCalls?.(options) === true,
-      ),
+    uses: usesOf(run),
     signal: run.signal,
     healthyMs: run.limits.healthyMs,
     runDirectory: directory,
@@ -64,6 +61,16 @@ export async function deploy(run: Run): Promise<Deployment> {
   seeNodes();
   run.atEnd(scrape(run, deployment));
   return deployment;
+}
+
+function usesOf({ workload, target, plan, registry }: Run): Attaching['uses'] {
+  const uses = new Map<Ability, string>();
+  // Only the traffic tells when the work of a journey is over.
+  if (workload.journeys !== undefined && target.ports !== undefined) uses.set('calls', 'following a journey');
+  for (const { nemesis, options } of plan.faults)
+    for (const ability of abilitiesOf(entryNamed(registry.nemeses, 'nemesis', nemesis), options))
+      uses.set(ability, nemesis);
+  return uses;
 }
 
 function scrape({ target, clock, evidence, signals }: Run, { addresses }: Deployment): () => Promise<void> {

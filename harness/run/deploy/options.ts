@@ -1,4 +1,5 @@
 /** What deployment gets from its run. */
+import type { Attaching } from '../../../core/contracts/found.ts';
 import type { AttachedDriver, ProjectDriver, RunDriver } from '../../../drivers/index.ts';
 import type { LinkProtocol, ProxyPlane } from '../../../proxy/index.ts';
 import type { DeploymentOptions, ServiceLife, Target } from '../../targets/index.ts';
@@ -12,8 +13,7 @@ export interface DeployOptions {
   readonly protocols: readonly LinkProtocol[];
   readonly runDirectory: string;
   readonly deployment: DeploymentOptions;
-  /** A fault of this run acts on what nodes send each other. */
-  readonly actsOnCalls: boolean;
+  readonly uses: Attaching['uses'];
   readonly signal: AbortSignal;
   /** How long nodes have to become ready when others wait for them. */
   readonly healthyMs: number;

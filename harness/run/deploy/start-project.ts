@@ -1,15 +1,15 @@
 /** Lets compose start the nodes. Links appear when they are used, on whatever port. */
 
-import type { NodeAddress } from '../../../core/contracts/driver.ts';
+import type { NodeAddress, RelayedNode } from '../../../core/contracts/driver.ts';
 import type { Arrival, Callee } from '../../../core/contracts/links.ts';
-import type { ProjectDriver, RelayedNode } from '../../../core/contracts/project.ts';
+import type { ProjectDriver } from '../../../core/contracts/project.ts';
 import { InfrastructureError } from '../../../core/util/infrastructure-error.ts';
 import { messageOf } from '../../../core/util/message-of.ts';
 import { issueCertificate } from '../../../proxy/index.ts';
 import { optionValuesOf, type Port, portsByName, type TargetNode } from '../../targets/index.ts';
 import { clientCaller } from './client-links.ts';
 import type { DeployOptions } from './options.ts';
-import { type LinkTo, relayedLinks } from './relayed-links.ts';
+import { type LinkTo, redirectClients, relayedLinks } from './relayed-links.ts';
 import { nowhere, type Site } from './site.ts';
 import { deployStandIns, outsideOf } from './stand-ins.ts';
 import { identities } from './tls.ts';
@@ -82,23 +82,4 @@ async function publish(relayed: ReadonlyMap<string, RelayedNode>, linkTo: LinkTo
       }
     }
   }
-}
-
-/** Every name and address of a node leads to its proxies, for each port that it is known to serve. */
-async function redirectClients(
-  relayed: ReadonlyMap<string, RelayedNode>,
-  linkTo: LinkTo,
-  declared: (node: string) => readonly number[],
-): Promise<ReadonlyMap<string, NodeAddress>> {
-  const redirects = new Map<string, NodeAddress>();
-  // In reverse, so that a name of several replicas leads to the first.
-  for (const [node, { names, addresses, exposed, calleeAt, listeningPorts }] of [...relayed].reverse()) {
-    const hosts = [...names.map((name) => name.toLowerCase()), ...addresses];
-    for (const host of hosts) redirects.set(host, { host: addresses[0] ?? '', port: 0 });
-    for (const port of new Set([...declared(node), ...exposed, ...(await listeningPorts())])) {
-      const listener = await linkTo(clientCaller, node, calleeAt(port)).listen();
-      for (const host of hosts) redirects.set(`${host}:${port}`, { host: listener.host, port: listener.port });
-    }
-  }
-  return redirects;
 }

@@ -1,10 +1,12 @@
 /** The course of an exploration: learn, try single failures, try pairs, wait for late effects, confirm. */
+
 import { breaksPromise, type Ending, type Trial } from '../../../core/evidence/exploration.ts';
 import { linesOf } from '../../explore/endings/masks.ts';
 import { type ExploreOptions, whyLeftOut } from '../../explore/options.ts';
 import { inOrder, type NodeCount, type PlannedTrial, trialsAt } from '../../explore/plan.ts';
 import { seamName } from '../../explore/seams.ts';
 import type { RunClock } from '../time.ts';
+import { withoutReset } from './attached.ts';
 import { describeBlindSpots } from './blind-spots.ts';
 import type { Findings } from './findings.ts';
 import type { Laboratory } from './laboratory.ts';
@@ -34,6 +36,9 @@ export class Explorer {
   readonly #sequels = new Set<string>();
   #nodesOf: NodeCount = () => 0;
   #previous: TrialAttempt | undefined;
+  /** A violation stays in a system that can't be reset. It is still confirmed there, but no other trial is made. */
+  #hasViolation = false;
+  #sparesNodes = false;
 
   constructor(lab: Laboratory, findings: Findings, options: ExplorerOptions) {
     this.#lab = lab;
@@ -50,16 +55,19 @@ export class Explorer {
       const isOver =
         failFast && findings.isInvalid
           ? 'stopped by --fail-fast'
-          : clock.now() / 1e6 > budgetMs && 'the budget was used up';
+          : this.#hasViolation
+            ? withoutReset
+            : clock.now() / 1e6 > budgetMs && 'the budget was used up';
       if (isOver) findings.skip(trial, isOver);
       else {
         status('trials', this.#queue.length - at);
         findings.conclude(trial, await this.#try(trial));
-        if (failFast) await this.#confirm();
+        if (failFast || !this.#lab.canReset) await this.#confirm();
       }
     }
     findings.endTrials();
-    if (this.#queue.length + findings.endings.length === 0 || (failFast && findings.isInvalid)) return;
+    if (this.#queue.length + findings.endings.length === 0 || (failFast && findings.isInvalid) || this.#hasViolation)
+      return;
     status('late effects');
     await this.#awaitLateChanges();
     await this.#confirm();
@@ -69,6 +77,7 @@ export class Explorer {
   async #plan(): Promise<void> {
     const bench = await this.#lab.bench();
     this.#nodesOf = bench.copy.nodesOf;
+    this.#sparesNodes = bench.copy.run.driver.restartsNodes !== undefined && this.#options.crashPoints !== true;
     this.#options.status('learn');
     const all = await this.#lab.learn();
     for (const learned of all) this.#learned.set(learned.name, learned);
@@ -83,7 +92,10 @@ export class Explorer {
       this.#planned.set(name, trial);
       const isAskedFor = only.some((pattern) => pattern === name || pattern.startsWith(`${name} + `));
       const isRequired = isAskedFor || (isReduced && planned.length === 1);
-      const why = isRequired || budgetMs !== undefined ? whyLeftOut(name, this.#options) : 'only with --budget';
+      const isSpared =
+        this.#sparesNodes && !isAskedFor && planned.some(({ kind }) => kind.failure.name === 'crash-point');
+      const ifWanted = isSpared ? 'only with --crash-points' : whyLeftOut(name, this.#options);
+      const why = isRequired || budgetMs !== undefined ? ifWanted : 'only with --budget';
       if (this.#findings.plan(trial, isRequired && why === undefined, why)) this.#queue.push(trial);
     }
   }
@@ -104,7 +116,7 @@ export class Explorer {
         return { ...counts, status: 'skipped', why: `the journey's own code failed: ${outcome.mistake}` };
       if (outcome.missed !== undefined) return { ...counts, status: 'not reached', why: outcome.missed };
       this.#addPairs(trial, learned, outcome);
-      if (!outcome.visit.mayRetry) break;
+      if (!outcome.visit.mayRetry || this.#hasViolation) break;
     }
     return { ...counts, status: 'made' };
   }
@@ -140,7 +152,9 @@ export class Explorer {
     const { finding, missed, mistake } = outcome;
     if (counts && finding !== undefined && (missed ?? mistake) === undefined)
       await this.#findings.add(finding, attempt, () => this.#lab.storyOf(outcome));
-    if (this.#lab.isSpoiltBy(outcome)) await this.#reset();
+    if (!this.#lab.isSpoiltBy(outcome)) return;
+    if (this.#lab.canReset || finding?.kind === 'stuck' || finding?.hasFailedCheck !== true) await this.#reset();
+    else this.#hasViolation = true;
   }
 
   async #reset(): Promise<void> {

@@ -3,7 +3,7 @@
 import { type Trial, verdictOfEnding } from '../../../core/evidence/exploration.ts';
 import { messageOf } from '../../../core/util/message-of.ts';
 import { formatDuration } from '../../../reports/index.ts';
-import { defaults, UsageError } from '../../config/index.ts';
+import { defaults } from '../../config/index.ts';
 import { readRulings } from '../../explore/endings/accept-file.ts';
 import { isNamed } from '../../explore/options.ts';
 import type { RunIo } from '../io.ts';
@@ -14,6 +14,7 @@ import type { Registry } from '../registry.ts';
 import { runLimits } from '../run.ts';
 import { createRunDirectory } from '../stored/run-directory.ts';
 import { startRunClock } from '../time.ts';
+import { handlingOf, Spoilt } from './attached.ts';
 import { Explorer } from './explorer.ts';
 import { Findings } from './findings.ts';
 import { type Order, openJournal } from './journal.ts';
@@ -28,7 +29,7 @@ import { refuseWithoutReaders } from './state.ts';
 export async function runExploration(order: Order, registry: Registry, io: RunIo): Promise<RunResult> {
   const { config, options, done } = order;
   const { acceptFile, shard } = options;
-  refuseForeignData(order);
+  const { ages, renew, notices: ofAttaching } = handlingOf(order);
   const rulings = readRulings(acceptFile);
   const { prepared, source } = await prepareSource(order, registry);
   await refuseWithoutReaders(prepared.target, rulings.isIgnored);
@@ -79,7 +80,8 @@ export async function runExploration(order: Order, registry: Registry, io: RunIo
     place,
     source,
     rulings,
-    ages: options.ages,
+    ages,
+    renew,
     onSight: (...seen) => findings.sight(...seen),
   });
   const status = (next: string, planned = 0): void => {
@@ -97,7 +99,8 @@ export async function runExploration(order: Order, registry: Registry, io: RunIo
     remarkOnChoice(findings, order, rulings.unused());
   } catch (error) {
     if (io.signal.aborted) findings.doubt(`it was stopped; go on with: harness explore --resume ${directory}`);
-    else if (error instanceof NotRepeatable || error instanceof Unreadable) findings.doubt(messageOf(error));
+    else if (error instanceof NotRepeatable || error instanceof Unreadable || error instanceof Spoilt)
+      findings.doubt(messageOf(error));
     else {
       await reportError(run, error, io);
       throw error;
@@ -106,6 +109,7 @@ export async function runExploration(order: Order, registry: Registry, io: RunIo
     observer.stop();
   }
   const notices = [
+    ...ofAttaching,
     ...partsWithoutEffect(prepared),
     ...prepared.registry.checkers.flatMap((one) =>
       registry.checkers.includes(one) ? [] : `only \`harness test\` asks the checker ${one.name}`,
@@ -116,16 +120,6 @@ export async function runExploration(order: Order, registry: Registry, io: RunIo
   // An ending may have come after its trial was first written down.
   for (const trial of findings.exploration.trials) if (trial.endings.length > 0) journal(trial);
   return publish(run, findings.exploration, io, lab.leftovers);
-}
-
-function refuseForeignData({ config, options }: Order): void {
-  if (config.attach === undefined || options.allowWrites) return;
-  throw new UsageError({
-    code: 'conflicting-settings',
-    happened:
-      'exploring leaves half-done orders in the databases and changes their timestamps, and with --attach the run did not start them',
-    advice: '--allow-writes, if their data may be spoilt',
-  });
 }
 
 /** A pattern that matches nothing would let a test pass that tries nothing. */

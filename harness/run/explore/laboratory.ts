@@ -1,4 +1,5 @@
 /** Owns the copy of the system on which trials are made, and replaces it when a trial has left it unfit. */
+
 import path from 'node:path';
 import { readStory } from '../../../reports/index.ts';
 import type { Rulings } from '../../explore/endings/accept-file.ts';
@@ -8,6 +9,7 @@ import type { PreparedRun } from '../prepare/index.ts';
 import type { Remark } from '../remarks.ts';
 import type { RunPlace } from '../run.ts';
 import { flush } from '../system/verdicts.ts';
+import { type Handling, mendPools, Spoilt, withoutReset } from './attached.ts';
 import { openCopy } from './copy.ts';
 import { type Learned, learn, runClean } from './learn.ts';
 import { type LateChange, Ledger } from './ledger.ts';
@@ -15,7 +17,7 @@ import { reteller } from './retell.ts';
 import type { JourneySource, Visit } from './source.ts';
 import { type Attempt, type Bench, findingOf, makeAttempt, type Outcome } from './trial.ts';
 
-export interface LaboratoryOptions extends Pick<Bench, 'ages' | 'onSight'> {
+export interface LaboratoryOptions extends Pick<Bench, 'ages' | 'onSight'>, Pick<Handling, 'renew'> {
   readonly prepared: PreparedRun;
   readonly place: RunPlace;
   readonly source: JourneySource;
@@ -48,15 +50,24 @@ export class Laboratory {
     return Math.max(0, this.#copies - 1);
   }
 
+  get canReset(): boolean {
+    return this.#options.renew !== undefined;
+  }
+
   /** Starts a copy if there is none. */
   async bench(): Promise<Bench> {
     if (this.#bench !== undefined) return this.#bench;
-    const { prepared, place, source, rulings } = this.#options;
+    const { prepared, place, source, rulings, renew } = this.#options;
+    if (this.#copies > 0) {
+      if (renew === undefined) throw new Spoilt(withoutReset);
+      await renew(place.signal);
+    }
     this.#copies += 1;
     const directory = path.join(place.directory, `copy-${this.#copies}`);
     const copy = await openCopy(prepared, { ...place, directory }, source, rulings.isIgnored);
     const ledger = new Ledger<Attempt>(copy);
     this.#bench = { ...this.#options, copy, ledger, masks: this.masks, lasting: this.#lasting };
+    if (prepared.config.attach !== undefined) await mendPools(copy, source.journeys);
     this.unread = (await ledger.open()).filter(({ name }) => !rulings.isIgnored(name));
     if (this.#copies > 1) for (const name of source.journeys) await runClean(copy, ledger, name, 'cold');
     return this.#bench;

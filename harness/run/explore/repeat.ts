@@ -13,7 +13,7 @@ function settingsOf(config: ResolvedConfig, { hasNoTargetFile }: ExploreOptions)
 }
 
 export function commandFor(config: ResolvedConfig, options: ExploreOptions, trial?: string): string {
-  const { acceptFile, ages, allowWrites, command, only, skip, budgetMs, shard } = options;
+  const { acceptFile, ages, allowWrites, reset, crashPoints, command, only, skip, budgetMs, shard } = options;
   const chosen = [
     ...only.flatMap((pattern) => ['--only', pattern]),
     ...skip.flatMap((pattern) => ['--skip', pattern]),
@@ -25,6 +25,8 @@ export function commandFor(config: ResolvedConfig, options: ExploreOptions, tria
     ...(acceptFile === usualAcceptFile ? [] : ['--accept-file', acceptFile]),
     ...(ages ? [] : ['--no-ageing']),
     ...(allowWrites ? ['--allow-writes'] : []),
+    ...(reset === undefined ? [] : ['--reset', reset]),
+    ...(crashPoints ? ['--crash-points'] : []),
     ...(trial === undefined ? chosen : ['--only', trial]),
     ...(command === undefined ? [] : ['--', ...command]),
   ];

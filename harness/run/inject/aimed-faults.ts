@@ -5,7 +5,7 @@ import { longestDurationMs } from '../../config/duration.ts';
 import type { Deployment } from '../deploy/index.ts';
 import type { Run } from '../run.ts';
 import { runOne } from './fault-runner.ts';
-import { contextFor, giveUpMs } from './index.ts';
+import { contextFor, limitsOf } from './index.ts';
 
 export interface ArmedFault {
   readonly id: string;
@@ -46,7 +46,7 @@ export function openAimedFaults(run: Run, deployment: Deployment, isSuspended: (
       const healing = new AbortController();
       const healed = runOne(planned, fault, {
         contextFor: () => contextFor(run, planned, deployment),
-        limitsOf: () => ({ limitMs: longestDurationMs, graceMs: giveUpMs }),
+        limitsOf: () => ({ ...limitsOf(run, 0), limitMs: longestDurationMs }),
         recorder: run.recorder,
         active: run.activeFaults,
         signal: healing.signal,

@@ -3,10 +3,12 @@
 import type { FaultRecord } from '../../../core/evidence/index.ts';
 import { defined } from '../../../core/util/defined.ts';
 import type { Calibration, NemesisContext, PlannedFault } from '../../../nemesis/index.ts';
+import { abilitiesOf } from '../../../nemesis/index.ts';
 import { createRandom } from '../../generator/index.ts';
 import type { Deployment } from '../deploy/index.ts';
 import { entryNamed } from '../registry.ts';
 import type { Run } from '../run.ts';
+import type { FaultLimits } from './fault-deadline.ts';
 import { runFaults } from './fault-runner.ts';
 import { awaitRareChange } from './rare-change.ts';
 import { probeOf } from './target-probe.ts';
@@ -18,7 +20,13 @@ import { probeOf } from './target-probe.ts';
 const unusualFactor = 3;
 const unusualMs = 60_000;
 /** More time than any driver or node needs to heal a fault. */
-export const giveUpMs = 45_000;
+const giveUpMs = 45_000;
+
+/** Where the harness doesn't restart nodes itself, a fault can't end before they are back. */
+export function limitsOf({ driver }: Run, limitMs: number): FaultLimits {
+  const waitMs = driver.restartsNodes?.longestMs ?? 0;
+  return { limitMs: limitMs + waitMs, graceMs: giveUpMs + waitMs };
+}
 
 /**
  * Resolves with the injected faults. `signal` ends the load; if it aborts before the window of faults, this rejects.
@@ -56,7 +64,7 @@ export async function inject(
     },
     hasTimeFor: (fault) =>
       (clock.now() - beganAt) / 1e6 + usualMs(run, fault) <= faultsAtMs + plan.faultsMs + plan.cleanAfterMs,
-    limitsOf: (fault) => ({ limitMs: usualMs(run, fault) * unusualFactor + unusualMs, graceMs: giveUpMs }),
+    limitsOf: (fault) => limitsOf(run, usualMs(run, fault) * unusualFactor + unusualMs),
     healthy: (stop) => deployment.healthy(stop, limits.healthyMs),
     onUnhealthy: (fault, reason) => run.doubt(`after ${fault} was healed, ${reason}`),
     active: run.activeFaults,
@@ -75,8 +83,10 @@ export async function inject(
   return faults;
 }
 
-function usualMs({ registry, config }: Run, { nemesis, options }: PlannedFault): number {
-  return entryNamed(registry.nemeses, 'nemesis', nemesis).typicalDurationMs({ leaseMs: config.leaseMs }, options);
+function usualMs({ registry, config, driver }: Run, { nemesis, options }: PlannedFault): number {
+  const entry = entryNamed(registry.nemeses, 'nemesis', nemesis);
+  const backOffMs = abilitiesOf(entry, options).includes('kill') ? (driver.restartsNodes?.expectedMs ?? 0) : 0;
+  return entry.typicalDurationMs({ leaseMs: config.leaseMs }, options) + backOffMs;
 }
 
 export function contextFor(

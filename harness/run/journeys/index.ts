@@ -57,7 +57,7 @@ async function dryRun(
   };
   for (const outline of outlines) {
     const { name } = outline;
-    const journey = await host.perform(outline);
+    const journey = await pastBrokenPools(run, () => host.perform(outline));
     journey.record.isDryRun = true;
     const problem = problemWithoutFaults(run, journey);
     if (problem !== undefined) return problem;
@@ -78,6 +78,23 @@ async function dryRun(
   if (writes.length > 0 && writes.every(({ outcome }) => outcome === 'refused'))
     return 'every step that writes is refused without faults';
   return (await hold(totalsOf(outlines))) ? stage.standIns.mistakes[0] : "`checkAll` doesn't hold without faults";
+}
+
+/** More connections than most pools keep idle. */
+const brokenMax = 30;
+
+/**
+ * Attaching has reset the connections between nodes, and a pool may notice that only by failing a request with each.
+ */
+export async function pastBrokenPools<Made extends { readonly steps: readonly StepOutcome[] }>(
+  { config, clock, signal }: Run,
+  perform: () => Promise<Made>,
+): Promise<Made> {
+  for (let left = config.attach === undefined ? 0 : brokenMax; ; left -= 1) {
+    const made = await perform();
+    if (left === 0 || made.steps.every(({ outcome }) => outcome !== 'no answer')) return made;
+    await clock.sleep(100, signal);
+  }
 }
 
 /** A journey may expect a refusal, but not that a route for writes is missing. Its check would hold for that reason. */

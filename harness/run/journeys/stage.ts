@@ -130,7 +130,7 @@ async function openEntrances(
   return entrances;
 }
 
-function storeFinder({ target, config }: Run, entrances: readonly Entrance[]): FindStore {
+function storeFinder({ target, config, driver }: Run, entrances: readonly Entrance[]): FindStore {
   return (name) => {
     const found = entrances.find(({ node, role }) => node === name || role === name);
     if (found === undefined)
@@ -140,9 +140,8 @@ function storeFinder({ target, config }: Run, entrances: readonly Entrance[]): F
     const { role, port, direct: url } = found;
     const settings = target.services?.(optionValuesOf(target, config.targetOptions)).settings?.get(role);
     return {
-      environment: {},
-      command: [],
-      ...settings,
+      environment: { ...settings?.environment, ...('attach' in driver && driver.variables?.get(found.node)) },
+      command: settings?.command ?? [],
       port,
       protocol: mainPortOf(target.ports?.[role])?.protocol,
       url,

@@ -4,7 +4,7 @@ import type { SchedulePlan } from '../../../nemesis/index.ts';
 import { callsFor, missingLibraries } from '../../client/index.ts';
 import { defaults, type ResolvedConfig, UsageError } from '../../config/index.ts';
 import { allJourneys } from '../../journeys/workload.ts';
-import { findTarget, requestsFor, type Target } from '../../targets/index.ts';
+import { asFound, findTarget, requestsFor, type Target } from '../../targets/index.ts';
 import { limitedTo, missingIn, type Workload } from '../../workloads/index.ts';
 import { withDefinitions } from '../own-definitions.ts';
 import { entryNamed, type Registry } from '../registry.ts';
@@ -22,7 +22,9 @@ export type { PreparedRun } from './prepared-run.ts';
  */
 export async function prepare(config: ResolvedConfig, packaged: Registry, given?: SchedulePlan): Promise<PreparedRun> {
   const registry = await withDefinitions(packaged, config);
-  const target = await findTarget(config.target, registry);
+  const described = await findTarget(config.target, registry);
+  const found = await entryNamed(registry.drivers, 'driver', config.driver).survey?.(config);
+  const target = found === undefined ? described : asFound(described, found, config);
   refuseUnknownClientRole(target, config);
   refuseServiceNamedClient(target, config);
   refuseUnreachableStandIns(target, config);
@@ -34,6 +36,7 @@ export async function prepare(config: ResolvedConfig, packaged: Registry, given?
     config,
     registry,
     target,
+    found,
     workload,
     plan,
     breaks: partsToBreak(plan.faults, config, target, registry),

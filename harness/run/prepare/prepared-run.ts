@@ -1,3 +1,4 @@
+import type { FoundSystem } from '../../../core/contracts/found.ts';
 import type { MachinePart } from '../../../drivers/index.ts';
 import type { SchedulePlan } from '../../../nemesis/index.ts';
 import type { ResolvedConfig } from '../../config/index.ts';
@@ -10,6 +11,8 @@ export interface PreparedRun {
   readonly config: ResolvedConfig;
   readonly registry: Registry;
   readonly target: Target;
+  /** What runs already, if the driver looks for that. The nodes of `target` are these then. */
+  readonly found?: FoundSystem | undefined;
   readonly workload: Workload;
   readonly plan: SchedulePlan;
   /** The command that repeats the run, if that is not `harness test`. */

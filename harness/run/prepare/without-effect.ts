@@ -65,6 +65,8 @@ const withoutFaults: Reason = ({ plan }) => plan.faults.length === 0 && 'the run
 
 const flagReasons: Readonly<Record<string, Reason>> = {
   'docker-base': onlyWith('docker'),
+  'kube-context': onlyWith('kubernetes'),
+  'kube-image': onlyWith('kubernetes'),
   'node-memory-mb': limitsContainers,
   'node-cpus': limitsContainers,
   'ssh-user': onlyWith('ssh'),

@@ -47,7 +47,7 @@ export async function openDeployment(target: Target, { basePort, lives = new Map
     keepEvidence: (write) => write(),
     protocols: [],
     atEnd: onTestFinished,
-    actsOnCalls: false,
+    uses: new Map(),
     signal: new AbortController().signal,
     healthyMs: 30_000,
     deployment: testDeployment,
