@@ -28,6 +28,7 @@ describe('targets', () => {
   test('can be a node, all nodes of a role, any node, or the leader', async () => {
     expect(await choose('order-3')).toEqual(['order-3']);
     expect(await choose('payment')).toEqual(['payment-1', 'payment-2']);
+    expect(await choose('any', 'payment', { random: () => 0 })).toEqual(['payment-1']);
     expect(await choose('leaders')).toEqual(['order-2']);
     expect(await choose('first', 'payment')).toEqual(['payment-1']);
     expect(await choose(targetOptions.targets.default, '', { random: () => 0.99 })).toEqual(['payment-2']);

@@ -10,12 +10,11 @@ export const nodeChoices = ['any', 'one', 'first', 'minority', 'majority', 'all'
 export const targetOptions = {
   targets: {
     default: 'any',
-    description:
-      'any (one node of any role), one, first, minority, majority or all of `role`, leaders, a role, or a node',
+    description: 'any (one node), one, first, minority, majority or all of `role`, leaders, a role, or a node',
   },
   role: {
     default: '',
-    description: 'role from which one, first, minority, majority or all are chosen; the replicas if empty',
+    description: 'role from which the targets are chosen; if empty, all roles for any, and otherwise the replicas',
   },
 } as const;
 
@@ -37,7 +36,7 @@ export async function chooseNodes(
   const majority = Math.floor(pool.length / 2) + 1;
   switch (targets) {
     case 'any':
-      return draw(target.nodes, 1, context.random);
+      return draw(role === '' ? target.nodes : pool, 1, context.random);
     case 'one':
       return draw(pool, 1, context.random);
     case 'first':
