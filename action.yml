@@ -1,4 +1,4 @@
-# Tests a system with `harness test` in a GitHub workflow. docs/ci.md shows how to use it.
+# Tests a system with `harness test` in a GitHub workflow. docs/guides/ci.md shows how to use it.
 name: Seamproof
 description: Test a distributed system while parts of it fail
 inputs:

@@ -76,8 +76,8 @@ describe.each(judging)('$name', (checker) => {
   );
 });
 
-describe('docs/checkers.md', () => {
-  const rows = readFileSync(new URL('../docs/checkers.md', import.meta.url), 'utf8')
+describe('docs/guides/unknown.md', () => {
+  const rows = readFileSync(new URL('../docs/guides/unknown.md', import.meta.url), 'utf8')
     .split('\n')
     .map((line) => line.split('|').map((column) => column.trim()));
 

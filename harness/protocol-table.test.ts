@@ -5,7 +5,7 @@ import { expect, it } from 'vitest';
 import type { FaultAction } from '../core/contracts/links.ts';
 import { registry } from './registry.ts';
 
-const page = fileURLToPath(new URL('../docs/protocols.md', import.meta.url));
+const page = fileURLToPath(new URL('../docs/reference/protocols.md', import.meta.url));
 
 /** Each with the actions of which it needs one. */
 const failures: Readonly<Record<string, readonly FaultAction['does'][]>> = {

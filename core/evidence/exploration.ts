@@ -1,4 +1,4 @@
-/** What `harness explore` has tried and found: the content of `exploration.json`. See docs/explore.md. */
+/** What `harness explore` has tried and found: the content of `exploration.json`. See docs/guides/explore.md. */
 import type { Verdict } from '../history/index.ts';
 
 /** One request of a journey on one link. Its ends are roles, stand-ins, or `client`. */

@@ -19,8 +19,8 @@ export type HistoryCheckerName = keyof typeof checkers;
 const defaultLimits: CheckLimits = { timeMs: 60_000, memoryBytes: 1024 ** 3 };
 
 /**
- * Judges the operations of clients: `await checkHistory('bank', operations)`. docs/your-own.md says which operations
- * each checker reads.
+ * Judges the operations of clients: `await checkHistory('bank', operations)`. docs/guides/extend.md says which
+ * operations each checker reads.
  */
 export async function checkHistory(
   name: HistoryCheckerName,

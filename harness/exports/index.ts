@@ -119,7 +119,7 @@ export interface TargetDefinition<Session = ClientPlace>
    * `operations`.
    */
   readonly requests?: Requests;
-  /** See docs/target.md. */
+  /** See docs/reference/target.md. */
   readonly finalReads?: ReleasedDefinition['finalReads'];
 }
 
@@ -141,7 +141,7 @@ export type ShopDescription = ShopWith<Request>;
 
 /**
  * The parts of a target that the workload `orders` and its checkers need, from a description of your shop. See
- * docs/shops.md.
+ * docs/guides/orders.md.
  */
 export function shop(
   description: ShopDescription,
@@ -154,7 +154,9 @@ export function defineClient<Session>(client: OwnClient<Session>): OwnClient<Ses
   return client;
 }
 
-/** What one customer does, and what must be true afterwards. Export it beside the target. See docs/journeys.md. */
+/**
+ * What one customer does, and what must be true afterwards. Export it beside the target. See docs/guides/journeys.md.
+ */
 export function defineJourney<Result = void>(definition: Journey<Result>): Journey<Result> {
   refuseWrongJourney(definition);
   return marked('journey', { ...definition });

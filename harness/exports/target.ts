@@ -1,7 +1,7 @@
 /**
  * `seamproof/target`: describes your own system to the harness. Write a file whose default export is a target, and pass
  * it as `--target ./target.ts`. The nodes can be written in any language. `harness init` writes such a file, and
- * docs/your-pipeline.md explains it. Released names must not change.
+ * docs/reference/target.md explains it. Released names must not change.
  */
 
 import type { Addresses } from '../../core/contracts/addresses.ts';

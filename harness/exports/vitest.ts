@@ -26,7 +26,7 @@ interface Fixtures<Target> {
   system: SystemUnderTest<Target>;
 }
 
-/** The system starts once for a file, when a test first uses it. See docs/vitest.md. */
+/** The system starts once for a file, when a test first uses it. See docs/guides/vitest.md. */
 export function seamproof<Target = unknown>(
   target: string | URL,
   { timeout = 180_000, ...options }: VitestOptions = {},

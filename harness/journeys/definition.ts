@@ -1,4 +1,6 @@
-/** A journey as people write it: what one customer does, and what must be true afterwards. See docs/journeys.md. */
+/**
+ * A journey as people write it: what one customer does, and what must be true afterwards. See docs/guides/journeys.md.
+ */
 import type { StandInCall } from '../../core/contracts/stand-ins.ts';
 
 /** Data whose shape only the user knows. */

@@ -95,7 +95,7 @@ function unusable(happened: string, cause?: unknown): UsageError {
       happened,
       expected:
         'a file that exports what defineJourney, defineWorkload, defineChecker or defineNemesis returned, each under a name of its own',
-      advice: missingPackage(cause) ?? 'docs/your-own.md, which shows one of each',
+      advice: missingPackage(cause) ?? 'docs/guides/extend.md, which shows one of each',
     },
     { cause },
   );

@@ -1,4 +1,4 @@
-/** The metrics that are read from each node, and their kinds. `docs/pipeline.md` explains each. */
+/** The metrics that are read from each node, and their kinds. `docs/examples/pipeline.md` explains each. */
 export interface SeamSignal {
   readonly name: string;
   readonly kind: 'gauge' | 'counter' | 'histogram';

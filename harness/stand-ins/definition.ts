@@ -70,7 +70,7 @@ export const standInsSchema = z.record(
   `expected stand-ins by host name, in lower case, without scheme or port: { 'pay.example': ${example} }`,
 );
 
-/** A small server in place of an outside service, for `standIns` of a target. See docs/stand-ins.md. */
+/** A small server in place of an outside service, for `standIns` of a target. See docs/guides/stand-ins.md. */
 export function standIn<Route extends string>(definition: StandIn<Route>): StandIn {
   requireShape('standIn', schema, definition, example);
   return definition as StandIn;

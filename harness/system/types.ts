@@ -1,4 +1,4 @@
-/** A started system, as tests see it. See docs/vitest.md. */
+/** A started system, as tests see it. See docs/guides/vitest.md. */
 import type { UserConfig } from '../config/index.ts';
 import type {
   Duration,

@@ -119,7 +119,7 @@ function resultOf<Result>(
       {
         code: 'target-file-unreadable',
         happened: `\`${part}\` of the target ${target} ${issue === undefined ? 'threw' : 'returned an invalid result'}: ${reason}`,
-        advice: 'docs/your-pipeline.md, which explains each part',
+        advice: 'docs/reference/target.md, which explains each part',
       },
       { cause },
     );

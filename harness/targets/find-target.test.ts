@@ -152,7 +152,7 @@ describe('a target in a file', () => {
     expect(happened).toMatch(/^[^\n]*target\.ts[^\n]*$/);
     expect(happened).toContain(message);
     expect(expected).toContain('defineTarget');
-    expect(advice).toContain('docs/your-pipeline.md');
+    expect(advice).toContain('docs/reference/target.md');
   });
 });
 

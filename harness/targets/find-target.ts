@@ -47,15 +47,14 @@ function unreadable(happened: string, options?: ErrorOptions): UsageError {
       happened,
       expected:
         "import { defineTarget } from 'seamproof/target'; export default defineTarget({ name, nodes, clientRole, start })",
-      advice:
-        missingPackage(options?.cause) ?? `docs/${pageFor(messageOf(options?.cause))}.md, which explains each part`,
+      advice: missingPackage(options?.cause) ?? `${pageFor(messageOf(options?.cause))}, which explains each part`,
     },
     options,
   );
 }
 
 function pageFor(message: string): string {
-  if (message.startsWith('defineJourney')) return 'journeys';
-  if (message.startsWith('standIn')) return 'stand-ins';
-  return /^define(Workload|Checker|Nemesis)/.test(message) ? 'your-own' : 'your-pipeline';
+  if (message.startsWith('defineJourney')) return 'docs/guides/journeys.md';
+  if (message.startsWith('standIn')) return 'docs/guides/stand-ins.md';
+  return /^define(Workload|Checker|Nemesis)/.test(message) ? 'docs/guides/extend.md' : 'docs/reference/target.md';
 }

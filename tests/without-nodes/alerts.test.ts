@@ -83,8 +83,8 @@ describe.runIf(hasPromtool())('the alert rules', () => {
   });
 
   it.each(alertNames())('%s has its section in the runbook', (alert) => {
-    const runbook = readFileSync(path.resolve(import.meta.dirname, '../../docs/runbook.md'), 'utf8');
+    const runbook = readFileSync(path.resolve(import.meta.dirname, '../../docs/examples/runbook.md'), 'utf8');
     expect(runbook).toContain(`\n## ${alert}\n`);
-    expect(readFileSync(rulesPath, 'utf8')).toContain(`docs/runbook.md#${alert.toLowerCase()}\n`);
+    expect(readFileSync(rulesPath, 'utf8')).toContain(`docs/examples/runbook.md#${alert.toLowerCase()}\n`);
   });
 });

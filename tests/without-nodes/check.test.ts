@@ -334,7 +334,7 @@ describe('harness check', () => {
 
 describe('the library', () => {
   it('does what the documentation shows', () => {
-    const text = readFileSync(path.join(root, 'docs/checking-histories.md'), 'utf8');
+    const text = readFileSync(path.join(root, 'docs/guides/check-history.md'), 'utf8');
     const examples = [...text.matchAll(/```js\n(.*?)```/gs)].map(([, example = '']) => example);
     const outcomes = examples.map((example) => {
       const printed = execFileSync(process.execPath, ['--input-type=module', '-e', example], {

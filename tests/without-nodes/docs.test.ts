@@ -55,7 +55,9 @@ function isQuick({ words }: Shown): boolean {
 
 describe('the commands in the docs', () => {
   it('are found', () => {
-    expect(pages).toEqual(expect.arrayContaining(['README.md', 'docs/ci.md', 'examples/lagging-store/README.md']));
+    expect(pages).toEqual(
+      expect.arrayContaining(['README.md', 'docs/guides/ci.md', 'examples/lagging-store/README.md']),
+    );
     expect(commands.length).toBeGreaterThan(50);
     expect(fragments.length).toBeGreaterThan(20);
     expect(runnable.length).toBeGreaterThan(5);

@@ -1,6 +1,6 @@
 /**
  * `harness check` judges a recorded history from its file alone, also those of other tools: see
- * docs/checking-histories.md.
+ * docs/guides/check-history.md.
  */
 import path from 'node:path';
 import { standardInput } from '../../../core/history/text-file.ts';

@@ -41,7 +41,7 @@ async function sourceOf({ config, options }: Omit<Order, 'done'>, packaged: Regi
     code: 'unsupported-workload',
     happened: 'the target has no journey to explore',
     expected:
-      'a journey that its file exports (docs/journeys.md), a shop (docs/shops.md), or a command: harness explore -- ./place-order.sh',
+      'a journey that its file exports (docs/guides/journeys.md), a shop (docs/guides/orders.md), or a command: harness explore -- ./place-order.sh',
   });
 }
 

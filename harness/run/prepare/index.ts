@@ -84,7 +84,7 @@ function refuseWhatCannotBeJudged(
     throw new UsageError({
       code: 'unsupported-fault',
       happened: `${name} can't be judged on ${target.name}: ${lacking.join('; ')}`,
-      expected: `what ${judgedBy.checker} needs for it (docs/target.md), another nemesis, or --checkers without ${judgedBy.checker}`,
+      expected: `what ${judgedBy.checker} needs for it (docs/reference/target.md), another nemesis, or --checkers without ${judgedBy.checker}`,
     });
   }
 }

@@ -44,7 +44,7 @@ export function partsToBreak(
 
 const noWay: Obstacle = {
   reason: 'it works only inside them',
-  advice: 'add `nodeFaults` to the target, see docs/target.md',
+  advice: 'add `nodeFaults` to the target, see docs/reference/target.md',
 };
 
 function obstacleTo(
