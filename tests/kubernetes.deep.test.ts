@@ -226,6 +226,16 @@ describe.skipIf(!canHaveCluster())('on Kubernetes', () => {
       await expectHealed(annotate);
     });
 
+    it('has no verdict, and leaves no rule, once a relay is killed', async ({ annotate }) => {
+      const { finished } = await begin(`${cut}:by=proxies`, /partition-1:/);
+      const names = sh(
+        "kubectl -n cut get pod db-0 -o 'jsonpath={.status.ephemeralContainerStatuses[?(@.state.running)].name}'",
+      );
+      sh(`kubectl -n cut exec db-0 -c ${/\S*relay\S*/.exec(names)?.[0]} -- sh -c 'kill -9 $(pidof node)'`);
+      expect((await finished).code).toBe(exitCodes.failed);
+      await expectHealed(annotate);
+    });
+
     it('has no verdict once the API server is gone', async ({ annotate }) => {
       const { finished } = await begin(`${pause},${cut}`, /db paused/);
       const server = Number(

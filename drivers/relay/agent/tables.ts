@@ -37,10 +37,12 @@ export async function addTable(name: string, body: string): Promise<string> {
     owner.stdin.destroy();
     if (owners.get(name) === owner) owners.set(name, undefined);
   };
-  owner.on('error', giveUp).on('exit', giveUp).stderr.on('data', giveUp);
+  owner.on('error', giveUp).on('exit', giveUp);
+  // Its line editor also complains there, of an image without a terminal database.
+  owner.stderr.on('data', (bytes: Buffer) => void (bytes.includes('Error') && giveUp()));
   owner.stdin.on('error', giveUp).write(`table inet ${name} { flags owner; ${body.replaceAll('\n', ' ; ')} ; }\n`);
   for (let left = 200; left > 0 && owners.get(name) === owner; left -= 1)
-    if ((await listTable(name).catch(() => '')).includes('flags owner')) return '';
+    if ((await listTable(name).catch(() => '')).includes('flags owner') && owners.get(name) === owner) return '';
   giveUp();
   return addLastingTable(name, body);
 }
