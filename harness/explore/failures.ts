@@ -1,6 +1,6 @@
 /**
  * The failures that are tried, in their order, and the seams at which each is among the *reduced* ones. Most others end
- * like one of those: a statement inside a transaction like a lost COMMIT, a kill before a request like a kill after the
+ * like one of those: a read inside a transaction like its next write, a kill before a request like a kill after the
  * one before it.
  */
 import type { Failure } from '../../nemesis/aimed/index.ts';
@@ -23,6 +23,8 @@ export interface FailureKind {
   readonly also: readonly SeamKind[];
   /** It hits every later attempt too, or all of the link. So one failure can use up all retries. */
   readonly lasts?: 'request' | 'link';
+  /** It lasts a whole horizon, so that what expires meanwhile does. */
+  readonly isLong?: true;
   inWords(ends: Ends): string;
 }
 
@@ -144,6 +146,15 @@ export const failureKinds: readonly FailureKind[] = [
     reduced: [],
     also: [...writes, 'ack', 'delivery'],
     inWords: ({ request, from }) => `${from} is killed before ${request}`,
+  },
+  {
+    name: 'outage',
+    failure: { name: 'lost-response' },
+    reduced: [],
+    also: ['call', 'publish'],
+    lasts: 'request',
+    isLong: true,
+    inWords: ({ request }) => `every response to ${request} is lost for a whole horizon`,
   },
   // A broker takes long to start again, so it comes last.
   {

@@ -36,9 +36,17 @@ export function trialsAt(
     const possible = meant.filter((kind) => isPossible(kind, seam, nodesOf));
     // The client of a quorum repeats a lost write at once, so there the loss must last. That is slow, and comes last.
     const isQuorum = seamKind === 'commit' && seam.callees.size > 1;
-    const isOutage = ({ lasts }: FailureKind): boolean => isQuorum && lasts === 'link';
+    // So does a broker for its consumer, which may give a message up after some deliveries.
+    const isConsumer = seamKind === 'commit' && isForMessage(seam, seams);
+    const isOutage = ({ lasts }: FailureKind): boolean => (isQuorum || isConsumer) && lasts === 'link';
+    // The code that handles a failed write is often not the code that handles a failed COMMIT.
+    const isInnerWrite = ({ name }: FailureKind): boolean =>
+      seamKind === 'inner' && seam.record?.effect === 'pending' && name === 'lost-request';
     const reduced = possible.filter(
-      (kind) => isOutage(kind) || (kind.reduced.includes(seamKind) && !(isQuorum && kind.name === 'lost-request')),
+      (kind) =>
+        isOutage(kind) ||
+        isInnerWrite(kind) ||
+        (kind.reduced.includes(seamKind) && !(isQuorum && kind.name === 'lost-request')),
     );
     return possible.map((kind, at): PlannedTrial => {
       const { from, to, request } = seam;
@@ -79,6 +87,10 @@ export function kindOf(seam: SeenSeam, all: readonly SeenSeam[]): SeamKind {
   if (from === clients) return 'client';
   if (callees.size > 1) return kind === undefined || kind === requestKinds.replicaWrite ? 'commit' : 'read';
   return record.published !== undefined ? 'publish' : isCall ? 'call' : 'commit';
+}
+
+function isForMessage({ from, atMs }: SeenSeam, all: readonly SeenSeam[]): boolean {
+  return all.some((other) => other.from === from && other.record?.purpose === 'delivery' && other.atMs < atMs);
 }
 
 export function comesAfter({ failure }: FailureKind): boolean {

@@ -13,8 +13,11 @@ export interface Struck {
 
 /** A request is late, or unanswered, for longer than most callers wait, and not as long as the customer does. */
 const waitsMs = 3000;
-/** Behind the response, a failure of every attempt lasts so long. Before it, until the customer has given up. */
-const lastsMs = 1500;
+/**
+ * Behind the response, a failure of every attempt lasts so long: some retries a second apart, or the quick ones of a
+ * quorum's client. Before it, until the customer has given up.
+ */
+const lastsMs = { usual: 4000, atQuorum: 1500 };
 const lastsAtMostMs = 5000;
 const pollMs = 10;
 
@@ -52,9 +55,11 @@ export async function strike(
     while (mayCome(stage.horizonMs) && !signal.aborted && (await stage.activity.untilQuiet(0, signal)) !== undefined)
       await clock.sleep(10 * pollMs);
     const hitAt = clock.now();
-    const { failure, lasts } = kind;
-    if (lasts !== undefined)
-      await waitWhile(() => !hadNoAnswer && msSince(hitAt) < (endedAt === undefined ? lastsAtMostMs : lastsMs));
+    const { failure, lasts, isLong } = kind;
+    const behindMs = seam.callees.size > 1 ? lastsMs.atQuorum : lastsMs.usual;
+    if (isLong) await waitWhile(() => fault.hits > 0 && msSince(hitAt) < stage.horizonMs);
+    else if (lasts !== undefined)
+      await waitWhile(() => !hadNoAnswer && msSince(hitAt) < (endedAt === undefined ? lastsAtMostMs : behindMs));
     else if (failure.name === 'hold' || ('how' in failure && failure.how === 'silence'))
       await waitWhile(() => msSince(hitAt) < waitsMs);
     else await waitWhile(() => fault.hits > 0 && fault.state !== 'spent' && msSince(hitAt) < lastsAtMostMs);

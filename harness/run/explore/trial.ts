@@ -168,14 +168,14 @@ function worstOf(
   return check?.is === 'failed' ? { kind: wrong?.kind === 'lost' ? 'lost' : 'check', summary: check.message } : wrong;
 }
 
-/** A node may take longer to start again than the customer keeps trying. */
+/** A node may take longer to start again, and an outage may last longer, than the customer keeps trying. */
 function unanswered({ trial, retries }: Attempt, { steps, mayRetry }: Visit): Wrong | undefined {
   const step = steps.find(({ outcome, status = 500 }) => outcome === 'no answer' && status >= 500);
   if (
     !retries ||
     !mayRetry ||
     step === undefined ||
-    trial?.planned.some(({ kind }) => kind.failure.name === 'crash-point')
+    trial?.planned.some(({ kind }) => kind.isLong ?? kind.failure.name === 'crash-point')
   )
     return undefined;
   return { kind: 'review', summary: `${step.name} still gets no answer after the failure is over` };
