@@ -88,3 +88,16 @@ export type RunOutline = Pick<RunEvidence, 'nodes' | 'target' | 'revision'>;
 export function nodesOfRole({ nodes }: Pick<RunEvidence, 'nodes'>, role: string): ReadonlySet<string> {
   return new Set(nodes.flatMap((node) => (node.role === role ? [node.name] : [])));
 }
+
+/** For a verdict on less than a run, such as a history alone. */
+export const noEvidence = {
+  history: [],
+  traffic: [],
+  logs: [],
+  faults: [],
+  windows: [],
+  signals: [],
+  nodes: [],
+  replicas: [],
+  nemeses: [],
+} as const satisfies Partial<RunEvidence>;

@@ -1,6 +1,8 @@
 /** Runs the user's map and the user's own checker for the worker. */
+
 import type { Checker } from '../../checkers/index.ts';
 import type { RunEvidence } from '../../core/evidence/index.ts';
+import { noEvidence } from '../../core/evidence/run.ts';
 import type { Entry } from '../../core/formats/mapped/entries.ts';
 import { type EntryMap, type MappedEntry, readReturned } from '../../core/formats/mapped/operations.ts';
 import type { CheckResult, Operation } from '../../core/history/index.ts';
@@ -11,17 +13,7 @@ import { refusalOf } from './refusals.ts';
 
 /** A file has only its history. Checkers that need more than that say so. */
 export function evidenceOf(history: readonly Operation[], run: RecordingRun | undefined): RunEvidence {
-  const nothingElse = {
-    traffic: [],
-    logs: [],
-    faults: [],
-    windows: [],
-    signals: [],
-    nodes: [],
-    replicas: [],
-    nemeses: [],
-  };
-  return { history, workload: run?.workload ?? '', ...nothingElse };
+  return { ...noEvidence, history, workload: run?.workload ?? '' };
 }
 
 /** The worker calls only what the request names. */

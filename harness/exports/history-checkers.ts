@@ -1,4 +1,5 @@
 /** Checkers that judge a history alone, for programs of your own. */
+
 import { bank } from '../../checkers/bank.ts';
 import type { CheckLimits, Checker as CoreChecker } from '../../checkers/checker.ts';
 import { counter } from '../../checkers/counter.ts';
@@ -7,6 +8,7 @@ import { log } from '../../checkers/log.ts';
 import { queue } from '../../checkers/queue.ts';
 import { set } from '../../checkers/set/index.ts';
 import { uniqueIds } from '../../checkers/unique-ids.ts';
+import { noEvidence } from '../../core/evidence/run.ts';
 import type { CheckResult, Operation } from '../../core/history/index.ts';
 
 const checkers = { bank, set, counter, queue, log, lock, 'unique-ids': uniqueIds([]) } satisfies Record<
@@ -27,16 +29,5 @@ export async function checkHistory(
   history: readonly Operation[],
   limits: CheckLimits = defaultLimits,
 ): Promise<CheckResult> {
-  const nothingElse = {
-    traffic: [],
-    logs: [],
-    faults: [],
-    windows: [],
-    signals: [],
-    nodes: [],
-    replicas: [],
-    workload: name,
-    nemeses: [],
-  };
-  return checkers[name].check({ history, ...nothingElse }, limits);
+  return checkers[name].check({ ...noEvidence, history, workload: name }, limits);
 }

@@ -2,8 +2,10 @@
  * Checks the state of a target that ran before this run. Damage from earlier would be found after the load, and blamed
  * on this run. So the run does not begin when there is any.
  */
+
 import { type Checker, composeVerdict } from '../../../checkers/index.ts';
 import type { RunEvidence } from '../../../core/evidence/index.ts';
+import { noEvidence } from '../../../core/evidence/run.ts';
 import { withDeadline } from '../../../core/util/deadline.ts';
 import { InfrastructureError } from '../../../core/util/infrastructure-error.ts';
 import type { Run } from '../run.ts';
@@ -50,20 +52,7 @@ export async function refuseEarlierViolations(run: Run, { addresses }: Pick<Depl
 
 /** The first violation that checkers find in this state alone, without a history or traffic. */
 export async function violationIn(ledger: object, checkers: readonly Checker[]): Promise<string | undefined> {
-  const evidence: RunEvidence = {
-    history: [],
-    traffic: [],
-    logs: [],
-    faults: [],
-    windows: [],
-    signals: [],
-    nodes: [],
-    replicas: [],
-    workload: 'none',
-    nemeses: [],
-    attached: true,
-    ledger,
-  };
+  const evidence: RunEvidence = { ...noEvidence, workload: 'none', attached: true, ledger };
   const { verdict, summary } = await composeVerdict(evidence, checkers, checkLimits);
   return verdict === 'invalid' ? summary.replace(/\.$/, '') : undefined;
 }

@@ -1,9 +1,11 @@
 /** Judges an exploration and stores it as a run, so that all reporters, `harness report` and `serve` know it. */
+
 import { writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { endings } from '../../../checkers/endings/index.ts';
 import { composeVerdict } from '../../../checkers/index.ts';
 import type { Exploration } from '../../../core/evidence/exploration.ts';
+import { noEvidence } from '../../../core/evidence/run.ts';
 import { exitCodeForVerdict, exitCodes, worstExitCode } from '../../config/index.ts';
 import type { RunIo } from '../io.ts';
 import { checkLimits } from '../judge/index.ts';
@@ -18,18 +20,7 @@ export async function publish(
   leftovers: readonly string[] = [],
 ): Promise<RunResult> {
   const { config, directory } = run;
-  const nothing = {
-    history: [],
-    traffic: [],
-    logs: [],
-    faults: [],
-    windows: [],
-    signals: [],
-    nodes: [],
-    replicas: [],
-    nemeses: [],
-  };
-  const evidence = { ...nothing, workload: config.workload, exploration };
+  const evidence = { ...noEvidence, workload: config.workload, exploration };
   const verdict = await composeVerdict(evidence, [endings], checkLimits);
   const exitCode = worstExitCode([
     exitCodeForVerdict(verdict.verdict, config),
