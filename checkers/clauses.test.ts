@@ -3,7 +3,6 @@
  * evidence comes close to breaking it but is legal, the verdict is valid. If the run did not put the rule to the test,
  * the verdict is unknown.
  */
-import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import { registry } from '../harness/registry.ts';
 import { endings } from './endings/index.ts';
@@ -74,15 +73,4 @@ describe.each(judging)('$name', (checker) => {
       });
     },
   );
-});
-
-describe('docs/guides/unknown.md', () => {
-  const rows = readFileSync(new URL('../docs/guides/unknown.md', import.meta.url), 'utf8')
-    .split('\n')
-    .map((line) => line.split('|').map((column) => column.trim()));
-
-  it.each(judging)('names the rules of $name, and no others', ({ name, clauses = [] }) => {
-    const rules = rows.find(([, checker]) => checker === `\`${name}\``)?.[4] ?? '';
-    expect([...rules.matchAll(/`([^`]+)`/g)].map(([, rule]) => rule).sort()).toEqual([...clauses].sort());
-  });
 });

@@ -36,7 +36,8 @@ export default defineTarget({
     },
     close: (server) => server.close(),
   },
-  // How your system does each operation of a workload, here of `registers`. docs/guides/extend.md lists the workloads.
+  // How your system does each operation of a workload, here of `registers`. docs/reference/workloads.md lists the
+  // workloads.
   operations: {
     read: async ({ key }, server) => {
       const answer = await server.ask(`get ${key}`);

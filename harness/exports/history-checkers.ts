@@ -21,7 +21,7 @@ export type HistoryCheckerName = keyof typeof checkers;
 const defaultLimits: CheckLimits = { timeMs: 60_000, memoryBytes: 1024 ** 3 };
 
 /**
- * Judges the operations of clients: `await checkHistory('bank', operations)`. docs/guides/extend.md says which
+ * Judges the operations of clients: `await checkHistory('bank', operations)`. docs/reference/workloads.md says which
  * operations each checker reads.
  */
 export async function checkHistory(

@@ -2,6 +2,7 @@
  * The docs, as far as a machine can hold them to the product: each command is one that `harness` takes, and each link
  * leads somewhere.
  */
+import { execFileSync } from 'node:child_process';
 import { existsSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import path from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
@@ -91,6 +92,20 @@ describe('the links in the docs', () => {
     const links = [...textOf(page).matchAll(/\]\((?!https?:)([^)\s]+)\)/g)].map(([, link = '']) => link);
     expect(links.filter((link) => !leadsSomewhere(page, link))).toEqual([]);
   });
+
+  it('reach every page of the manual from its index', () => {
+    const manual = pages.filter((page) => /^docs\/(?!decisions\/|README)/.test(page));
+    const index = textOf('docs/README.md');
+    expect(manual.filter((page) => !index.includes(`](${path.relative('docs', page)})`))).toEqual([]);
+  });
+
+  it('lead somewhere from messages, comments and templates too', () => {
+    const mention = String.raw`docs/[a-zA-Z0-9/_-]+\.md(#[a-z0-9_-]+)?`;
+    const search = ['grep', '--no-index', '--exclude-standard', '--no-color', '-InoE', mention, '--', ':!*.md'];
+    const mentions = execFileSync('git', search, { cwd: root, encoding: 'utf8' }).trim().split('\n');
+    expect(mentions.length).toBeGreaterThan(20);
+    expect(mentions.filter((found) => !leadsSomewhere('README.md', found.split(':').at(-1) ?? ''))).toEqual([]);
+  });
 });
 
 function leadsSomewhere(page: string, link: string): boolean {
@@ -102,7 +117,8 @@ function leadsSomewhere(page: string, link: string): boolean {
 
 /** As the anchors that code hosts make of them. */
 function headingsOf(page: string): readonly string[] {
-  return [...textOf(page).matchAll(/^#+ (.*)$/gm)].map(([, heading = '']) =>
+  const prose = textOf(page).replaceAll(/^```.*?^```/gms, '');
+  return [...prose.matchAll(/^#+ (.*)$/gm)].map(([, heading = '']) =>
     heading
       .toLowerCase()
       .replaceAll(/[^\p{L}\p{N} _-]/gu, '')
