@@ -1,21 +1,31 @@
 /**
  * Measures the seconds of trials until `harness explore` first shows each mistake of the order service, its trials a
- * second, and the share of them that reach their seam. It needs what examples/order-service needs.
+ * second, and the share of them that reach their seam. Beside it, one run of `random-pair` on each mistake: a pair
+ * counts as a trial, and findings come only when the load has ended. It needs what examples/order-service needs.
  *
- * Try it: npm run bench:explore
+ * Try it: npm run bench:explore, or only the rows with a text in their name: npm run bench:explore -- OUTBOX
  */
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
-import { explore } from 'seamproof';
+import { explore, run } from 'seamproof';
 import { breaksPromise, type Exploration } from '../core/evidence/exploration.ts';
+
+interface Measured {
+  readonly verdict: string;
+  readonly trials: number;
+  readonly reached: number;
+  /** Absent: most of the time went into confirming a finding. */
+  readonly trialsMs: number | undefined;
+  readonly foundAfterMs: number | undefined;
+}
 
 const target = new URL('../examples/order-service/target.ts', import.meta.url);
 const runsDirectory = mkdtempSync(path.join(tmpdir(), 'seamproof-explore-'));
-const rounded = (value: number): number => Number(value.toFixed(1));
+const loadSeconds = 60;
+const rounded = (value: number): number => Number(value.toPrecision(3));
 
-async function measure(targetOption: string): Promise<object> {
-  const began = performance.now();
+async function byExploring(targetOption: string): Promise<Measured> {
   const { verdict, runDirectory } = await explore({
     target,
     runsDirectory,
@@ -27,23 +37,65 @@ async function measure(targetOption: string): Promise<object> {
     readFileSync(path.join(runDirectory, 'exploration.json'), 'utf8'),
   ) as Exploration;
   const sum = (count: 'tries' | 'reached'): number => trials.reduce((all, trial) => all + trial[count], 0);
-  const first = endings.find(breaksPromise);
+  const [foundAfterMs] = endings
+    .filter(breaksPromise)
+    .map((one) => one.foundAfterMs)
+    .sort((a, b) => a - b);
   return {
     verdict,
     trials: sum('tries'),
-    ...(first === undefined
-      ? { 'trials a second': rounded(sum('tries') / (trialsMs / 1000)) }
-      : { 'first finding, s': rounded(first.foundAfterMs / 1000) }),
-    'reached, %': rounded((100 * sum('reached')) / sum('tries')),
-    'whole run, s': Math.round((performance.now() - began) / 1000),
+    reached: sum('reached'),
+    trialsMs: foundAfterMs === undefined ? trialsMs : undefined,
+    foundAfterMs,
   };
 }
 
+async function byRandomPairs(targetOption: string): Promise<Measured> {
+  const { verdict, checkers } = await run({
+    target,
+    runsDirectory,
+    targetOption,
+    nemesis: 'random-pair',
+    nemesisInterval: '500ms',
+    time: loadSeconds,
+    seed: 1,
+  });
+  const picks = checkers['efficacy']?.evidence.filter(({ summary }) => /^random-pair-\d+-request /.test(summary)) ?? [];
+  const reached = picks.filter(({ kind }) => kind === 'proof').length;
+  const trialsMs = loadSeconds * 1000;
+  return {
+    verdict,
+    trials: picks.length,
+    reached,
+    trialsMs,
+    foundAfterMs: verdict === 'invalid' ? trialsMs : undefined,
+  };
+}
+
+const cases = new Map([['explore, sound', () => byExploring('OUTBOX=on')]]);
+for (const mistake of ['PAYMENT_KEYS=off', 'OUTBOX=off', 'EVENT_IDS=off']) {
+  cases.set(`explore, ${mistake}`, () => byExploring(mistake));
+  cases.set(`random-pair, ${mistake}`, () => byRandomPairs(mistake));
+}
+
+const rows: Record<string, object> = {};
 try {
-  const rows: Record<string, object> = { sound: await measure('OUTBOX=on') };
-  for (const safeguard of ['PAYMENT_KEYS', 'OUTBOX', 'EVENT_IDS'])
-    rows[`${safeguard}=off`] = await measure(`${safeguard}=off`);
-  console.table(rows);
+  const chosen = [...cases].filter(([name]) => name.includes(process.argv[2] ?? ''));
+  if (chosen.length === 0) throw new Error(`expected a part of one of these names: ${[...cases.keys()].join('; ')}`);
+  for (const [name, measure] of chosen) {
+    console.error(`${name} …`);
+    const began = performance.now();
+    const { verdict, trials, reached, trialsMs, foundAfterMs } = await measure();
+    rows[name] = {
+      verdict,
+      'first finding, s': foundAfterMs === undefined ? 'none' : rounded(foundAfterMs / 1000),
+      trials,
+      ...(trialsMs !== undefined && { 'trials a second': rounded(trials / (trialsMs / 1000)) }),
+      'reached, %': rounded((100 * reached) / trials),
+      'whole run, s': Math.round((performance.now() - began) / 1000),
+    };
+  }
 } finally {
+  console.table(rows);
   rmSync(runsDirectory, { recursive: true });
 }

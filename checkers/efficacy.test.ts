@@ -70,6 +70,17 @@ describe('efficacy', () => {
     expect(checkEfficacy(evidenceOf({ faults: [drawn], nemeses: ['random-pair'] })).verdict).toBe('valid');
   });
 
+  it('excuses a pick that met no request only if another pick was proven', () => {
+    const facts = { failure: 'late', from: 'api', to: 'db', request: 'COMMIT', hits: 1 };
+    const hit = { ...fault, id: 'random-pair-1-request', nemesis: 'random-pair', facts };
+    const missed = { ...hit, targets: [], facts: { ...facts, hits: 0 } };
+    const verdictOf = (...faults: FaultRecord[]) =>
+      checkEfficacy(evidenceOf({ faults, nemeses: ['random-pair'] })).verdict;
+    expect(verdictOf(hit, missed)).toBe('valid');
+    expect(verdictOf(fault, missed)).toBe('unknown');
+    expect(verdictOf(hit, { ...hit, proofs: [] })).toBe('unknown');
+  });
+
   it('does not apply to a control run', () => {
     expect(efficacy.applies?.(evidenceOf({ nemeses: ['none'] }))).toBe(false);
     expect(efficacy.applies?.(evidenceOf({ nemeses: ['pause-leader'] }))).toBe(true);

@@ -4,7 +4,8 @@
  * `invalid`.
  */
 
-import type { FaultRecord, RunEvidence } from '../core/evidence/index.ts';
+import { randomPair } from '../core/evidence/facts.ts';
+import { type FaultRecord, isFault, type RunEvidence } from '../core/evidence/index.ts';
 import type { CheckResult, Evidence } from '../core/history/index.ts';
 import type { Checker } from './checker.ts';
 
@@ -31,8 +32,15 @@ export function checkEfficacy(evidence: RunEvidence): CheckResult {
   const { faults } = evidence;
   const judged = faults.map((fault) => ({ fault, shortcomings: shortcomingsOf(fault) }));
   const failing = judged.filter(({ shortcomings }) => shortcomings.length > 0);
+  // Some requests are rare, and the user has not asked for the one that was picked.
+  const hasProvenPick = judged.some(
+    ({ fault, shortcomings }) => isFault(fault, randomPair) && shortcomings.length === 0,
+  );
+  const isExcused = (fault: FaultRecord): boolean =>
+    hasProvenPick && isFault(fault, randomPair) && fault.facts.hits === 0;
+  const counted = judged.filter(({ fault }) => !isExcused(fault));
   const spoiling = failing.filter(
-    ({ fault }) => fault.healedAt === undefined || !isMostlyProven(fault.nemesis, judged),
+    ({ fault }) => fault.healedAt === undefined || !(isExcused(fault) || isMostlyProven(fault.nemesis, counted)),
   );
   const examined = {
     faults: faults.length,

@@ -7,7 +7,6 @@ import { withControlFigures } from '../checkers/retries/control.ts';
 import { fencingFields } from '../core/contracts/fencing.ts';
 import { ineffectiveRetries, retriesFields, retriesOf } from '../core/contracts/retries.ts';
 import { fencingPart } from '../core/evidence/fencing.ts';
-import { requestKinds } from '../core/evidence/index.ts';
 import { ordersPart } from '../core/evidence/orders.ts';
 import { docker } from '../drivers/docker/index.ts';
 import { kubernetes } from '../drivers/kubernetes/index.ts';
@@ -56,6 +55,7 @@ import type { ReporterEntry, Rules } from '../reports/index.ts';
 import { createClient } from './client/http1/index.ts';
 import { usualRequests } from './client/http1/usual-requests.ts';
 import { everyChecker } from './exports/every-checker.ts';
+import { failPick } from './run/inject/picks/fail.ts';
 import type { Registry } from './run/registry.ts';
 import { completeTarget, type TargetConventions } from './targets/index.ts';
 import { ordersFields } from './targets/orders/index.ts';
@@ -134,29 +134,10 @@ export async function loadProofs(): Promise<readonly Proof[]> {
 
 const conventions: TargetConventions = { requests, requestsByWorkload: usualRequests, stepOf };
 
-/** Long enough that some effects are asked for even while a leader is being replaced. */
-const windowMs = 6000;
 const faultsOfLeaders: readonly Candidate[] = [
   { nemesis: pauseLeader, options: {} },
   { nemesis: kill, options: { targets: 'leaders' } },
   { nemesis: partition, options: { kind: 'node', targets: 'leaders' } },
-];
-const faultsOfReplicas = (targets: string): readonly Candidate[] => [
-  { nemesis: pause, options: { targets } },
-  { nemesis: kill, options: { targets } },
-  { nemesis: restart, options: { targets } },
-  { nemesis: partition, options: { kind: 'node', targets } },
-];
-/** A program that asks only one replica mostly asks the first in its list. So that one is hit before the others. */
-const turnsOfNodes = [faultsOfLeaders, faultsOfReplicas('first'), faultsOfLeaders, faultsOfReplicas('one')];
-const faultsOfRequests: readonly Candidate[] = [
-  { nemesis: lostResponse, options: { windowMs } },
-  { nemesis: duplicate, options: { windowMs } },
-  { nemesis: errorBurst, options: { share: 0.5, durationMs: windowMs } },
-  {
-    nemesis: latencyFault,
-    options: { kind: requestKinds.effect, requestMs: 300, jitterMs: 300, durationMs: windowMs },
-  },
 ];
 
 export const registry: Registry = {
@@ -206,7 +187,7 @@ export const registry: Registry = {
     diskFull,
     diskSlow,
     loseUnsyncedWrites,
-    randomPair(turnsOfNodes, faultsOfRequests),
+    randomPair(faultsOfLeaders, failPick),
     none,
   ],
   checkers: everyChecker,

@@ -5,7 +5,7 @@ import { retryStorm } from '../core/evidence/retries.ts';
 import { registry } from '../harness/registry.ts';
 
 /** These nemeses have no faults of their own. */
-const withoutFaults: ReadonlySet<string> = new Set(['none', 'random-pair']);
+const withoutFaults: ReadonlySet<string> = new Set(['none']);
 
 it('every nemesis has a schema for the facts that it records, under its own name', () => {
   const kinds = [...generalFaults, pauseLeader, retryStorm].map(({ nemesis }) => nemesis);

@@ -95,6 +95,17 @@ export interface PlannedFault {
   readonly nemesis: string;
   readonly atMs: number;
   readonly options: Readonly<Record<string, string | number | boolean>>;
+  /** From the seed. At the end of the first clean window it decides the `pick`, if there is none yet. */
+  readonly number?: number;
+  /** A failure and a request between two roles, as `harness explore` names them. */
+  readonly pick?: {
+    readonly failure: string;
+    readonly from: string;
+    readonly to: string;
+    readonly request: string;
+    /** The idle system sends the request too. It is work only with this effect, or as a `delivery`. */
+    readonly poll?: string;
+  };
 }
 
 export interface PlanWindow {
@@ -102,7 +113,12 @@ export interface PlanWindow {
   readonly faultsMs: number;
   /** Mean time from the end of one fault to the beginning of the next. */
   readonly intervalMs: number;
-  readonly target: Pick<TargetProbe, 'leaseMs'>;
+  readonly target: Pick<TargetProbe, 'leaseMs'> & {
+    /** A store is a database or a broker. */
+    readonly roles?: readonly { readonly role: string; readonly isStore: boolean }[];
+    /** The properties that its definition has. */
+    readonly defined?: readonly string[];
+  };
   /** Uniform in [0, 1), from the schedule's own stream. */
   random(): number;
 }
@@ -185,7 +201,7 @@ export interface Nemesis {
    * Only for a nemesis that combines others: plans faults of those. Pure except for `random`. Times are milliseconds
    * after the beginning of the fault window; ids begin with the name of this nemesis.
    */
-  plan?(window: PlanWindow): readonly PlannedFault[];
+  plan?(window: PlanWindow, options: PlannedFault['options']): readonly PlannedFault[];
   /**
    * Roughly how long one fault takes until it is healed, in milliseconds. The schedule leaves that much time for it.
    */

@@ -10,7 +10,7 @@ const { nemeses } = registry;
 
 const doNothing = (): Promise<void> => Promise.resolve();
 /** These nemeses have no faults of their own. */
-const withoutFaults: ReadonlySet<string> = new Set(['none', 'random-pair']);
+const withoutFaults: ReadonlySet<string> = new Set(['none']);
 
 describe.each(nemeses.filter(({ name }) => !withoutFaults.has(name)))('$name', (nemesis) => {
   const verdictOf = (record: FaultRecord) =>

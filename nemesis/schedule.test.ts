@@ -68,45 +68,6 @@ describe('a schedule', () => {
   });
 });
 
-describe('random-pair', () => {
-  test('plans many different pairs of overlapping faults', () => {
-    const { faults } = plan(['random-pair'], 300_000);
-    const pairs = new Map<string, string[]>();
-    for (const { id, nemesis, atMs, options } of faults) {
-      const number = /^random-pair-(\d+)-/.exec(id)?.[1] ?? 'none';
-      const known = nemeses.find(({ name }) => name === nemesis);
-      expect(known).toBeDefined();
-      const pair = pairs.get(number) ?? [];
-      pairs.set(number, [...pair, nemesis]);
-      const other = faults.find((one) => one.id !== id && one.id.startsWith(`random-pair-${number}-`));
-      expect(Math.abs((other?.atMs ?? 0) - atMs)).toBeLessThan(known?.typicalDurationMs(target, options) ?? 0);
-    }
-    expect(pairs.size).toBeGreaterThan(10);
-    const ofEffects = ['lost-response', 'duplicate', 'error-burst', 'latency'];
-    for (const pair of pairs.values()) {
-      expect(pair).toHaveLength(2);
-      expect(pair.filter((nemesis) => ofEffects.includes(nemesis))).toHaveLength(1);
-    }
-    expect(new Set([...pairs.values()].map((pair) => [...pair].sort().join())).size).toBeGreaterThan(5);
-  });
-
-  test('plans every option of the nemeses it combines', () => {
-    for (const { nemesis, options } of plan(['random-pair'], 300_000).faults) {
-      const known = nemeses.find(({ name }) => name === nemesis)?.options ?? {};
-      expect(Object.keys(options).sort()).toEqual(Object.keys(known).sort());
-    }
-  });
-
-  test('injects no faults of its own', async () => {
-    const own = nemeses.find(({ name }) => name === 'random-pair');
-    await expect(
-      Promise.resolve().then(() =>
-        own?.inject({ id: 'x', nemesis: 'x', atMs: 0, options: {} }, {} as never, new AbortController().signal),
-      ),
-    ).rejects.toThrow('plans faults of other nemeses');
-  });
-});
-
 describe('the list of nemeses', () => {
   test('has a different name, colour and description for each', () => {
     for (const field of ['name', 'colour', 'description'] as const)

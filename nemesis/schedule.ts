@@ -2,7 +2,7 @@
  * Plans when faults happen. Pure: the same random numbers give the same schedule. There is a clean window before the
  * first fault and after the last.
  */
-import type { Nemesis, PlannedFault, PlanWindow, TargetProbe } from './nemesis.ts';
+import type { Nemesis, PlannedFault, PlanWindow } from './nemesis.ts';
 
 export interface SchedulePlan {
   /** Faults begin after the warm-up and a clean window, which shows how the target behaves without faults. */
@@ -18,7 +18,7 @@ export interface ScheduleOptions {
   readonly choices: readonly { readonly nemesis: Nemesis; readonly options: PlannedFault['options'] }[];
   /** Mean time from the end of one fault to the beginning of the next fault of the same nemesis. */
   readonly intervalMs?: number;
-  readonly target: Pick<TargetProbe, 'leaseMs'>;
+  readonly target: PlanWindow['target'];
   /** Uniform in [0, 1), from the schedule's own stream. */
   readonly random: () => number;
 }
@@ -41,7 +41,7 @@ export function planSchedule({
   const window: PlanWindow = { faultsMs, intervalMs, target, random };
   // Each nemesis is planned by itself, so faults of different nemeses may overlap.
   const faults = active.flatMap(
-    ({ nemesis, options }) => nemesis.plan?.(window) ?? planRepeatedly(nemesis, options, window),
+    ({ nemesis, options }) => nemesis.plan?.(window, options) ?? planRepeatedly(nemesis, options, window),
   );
   return {
     warmUpMs,
@@ -56,10 +56,11 @@ export function planSchedule({
 function numbered(faults: readonly PlannedFault[]): readonly PlannedFault[] {
   const counts = new Map<string, number>();
   return faults.map((fault) => {
-    if (fault.id.replace(/-\d+$/, '') !== fault.nemesis) return fault;
-    const number = (counts.get(fault.nemesis) ?? 0) + 1;
-    counts.set(fault.nemesis, number);
-    return { ...fault, id: `${fault.nemesis}-${number}` };
+    const isPlain = fault.id.replace(/-\d+$/, '') === fault.nemesis;
+    const stem = isPlain ? fault.nemesis : fault.id;
+    const number = (counts.get(stem) ?? 0) + 1;
+    counts.set(stem, number);
+    return isPlain || number > 1 ? { ...fault, id: `${stem}-${number}` } : fault;
   });
 }
 

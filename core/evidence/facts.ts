@@ -37,6 +37,11 @@ export const duplicate = faultKind(
     answers: z.record(z.string(), count),
   }),
 );
+/** The failure at a request. The other fault of a pair is recorded under its own nemesis. */
+export const randomPair = faultKind(
+  'random-pair',
+  z.object({ failure: z.string(), from: z.string(), to: z.string(), request: z.string(), hits: count }),
+);
 export const errorBurst = faultKind('error-burst', z.object({ status: z.string(), failedCalls: count }));
 export const latency = faultKind('latency', z.object({ edges: z.string(), delayedCalls: count }));
 export const slow = faultKind(
@@ -100,6 +105,7 @@ export const generalFaults = [
   diskFull,
   diskSlow,
   loseUnsyncedWrites,
+  randomPair,
 ] as const;
 
 /** `switch (fault.nemesis)` narrows `fault.facts`. */

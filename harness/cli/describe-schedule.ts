@@ -6,7 +6,7 @@ export function describeSchedule(plan: SchedulePlan, seed: number): string {
   const { warmUpMs, cleanBeforeMs, faultsMs, cleanAfterMs, faults } = plan;
   const faultsAtMs = warmUpMs + cleanBeforeMs;
   const labels = table(
-    faults.map(({ id, options }) => [id, optionsText(options)]),
+    faults.map((fault) => [fault.id, `${optionsText(fault.options)}${pickText(fault)}`]),
     { indent: '  ' },
   );
   const rows: readonly (readonly [number, string])[] = [
@@ -22,6 +22,11 @@ export function describeSchedule(plan: SchedulePlan, seed: number): string {
     ...rows.map(([atMs, label]) => `${(atMs / 1000).toFixed(2).padStart(8)} s  ${label}`),
     '',
   ].join('\n');
+}
+
+function pickText({ number, pick }: PlannedFault): string {
+  if (pick !== undefined) return `, ${pick.failure} ${pick.from}>${pick.to} ${pick.request}`;
+  return number === undefined ? '' : `, the number ${number} picks the request`;
 }
 
 function optionsText(options: PlannedFault['options']): string {

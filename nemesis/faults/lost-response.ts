@@ -157,13 +157,13 @@ async function inject(fault: PlannedFault, context: NemesisContext, signal: Abor
     recorder.prove(`the proxy received responses to ${what} and discarded them`, holds, detail);
     context.note(noteOn(lost, what));
   }
-  const areNoEffects =
-    lost.length + turns.lost.length > 0 && lost.every(({ request }) => request.kind !== requestKinds.effect);
+  // A name, such as POST /charges, may well be that of effects.
+  const hasHitEffects = lost.some(({ request }) => request.kind === requestKinds.effect);
+  const isHit = lost.length + turns.lost.length > 0;
+  const otherKind = links.otherKind ?? (isHit && kind !== '' ? (lost[0]?.request.name ?? 'turns') : undefined);
   return recorder.close(facts.lostResponse, {
     keys: lost.flatMap(({ request }) => request.idempotencyKey ?? []),
-    ...defined({
-      otherKind: links.otherKind ?? (areNoEffects && kind !== '' ? (lost[0]?.request.name ?? 'turns') : undefined),
-    }),
+    ...(hasHitEffects ? {} : defined({ otherKind })),
   });
 }
 

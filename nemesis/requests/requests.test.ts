@@ -74,6 +74,12 @@ describe('lost-response', () => {
     expect([allHold(record), record.facts['otherKind']]).toEqual([true, 'INSERT orders']);
   });
 
+  it('counts effects that it finds by their name as effects', async () => {
+    const charge = { from: 'order-1', to: 'payment-1', kind: 'effect', name: 'POST /charges' };
+    const record = await sending(createWorld(), charge).inject(lostResponse, { name: charge.name });
+    expect([allHold(record), record.facts['otherKind']]).toEqual([true, undefined]);
+  });
+
   async function lostTurns(options: Record<string, string | number>) {
     const world = unclassified();
     const losses: Loss['how'][] = [];

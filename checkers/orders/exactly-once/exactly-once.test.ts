@@ -355,6 +355,12 @@ describe('exactly-once, among other checkers', () => {
     expect(exactlyOnce.applies?.({ ...run(golden), nemeses: ['pause-leader', 'none'] })).toBe(false);
   });
 
+  it('applies to random picks only if they happened to give its proof', () => {
+    const faults = [{ id: 'x', nemesis: 'random-pair', targets: [], startedAt: 0, proofs: [], facts: {} }];
+    expect(exactlyOnce.applies?.({ ...run(golden), nemeses: ['random-pair'], faults })).toBe(true);
+    expect(exactlyOnce.applies?.({ ...run([]), nemeses: ['random-pair'], faults })).toBe(false);
+  });
+
   it('does not apply to a system that promises nothing of effects: without any, and without a final state', () => {
     expect(exactlyOnce.applies?.(evidenceOf({ nemeses: ['lost-response:kind=COMMIT'] }))).toBe(false);
   });

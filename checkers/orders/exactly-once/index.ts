@@ -5,7 +5,7 @@
  * not repeat the effect. Only a key that was delivered twice can show that, so a run without one is `unknown`.
  */
 
-import { duplicate, lostResponse } from '../../../core/evidence/facts.ts';
+import { duplicate, lostResponse, randomPair } from '../../../core/evidence/facts.ts';
 import type { RunEvidence } from '../../../core/evidence/index.ts';
 import { factsOf, partOf, requestKinds } from '../../../core/evidence/index.ts';
 import { ordersPart } from '../../../core/evidence/orders.ts';
@@ -36,7 +36,7 @@ export const exactlyOnce: Checker = {
     concernsOrders(evidence) &&
     describesPayments(evidence) &&
     evidence.nemeses.some((name) => duplicatingNemeses.has(name.split(':', 1)[0] ?? name)) &&
-    !isAimedElsewhere(evidence.faults) &&
+    !isAimedElsewhere(evidence) &&
     (evidence.ledger !== undefined || evidence.traffic.some(({ kind }) => kind === requestKinds.effect)),
   check: checkExactlyOnce,
 };
@@ -49,13 +49,15 @@ function describesPayments(evidence: RunEvidence): boolean {
 
 /**
  * Were all these faults aimed at something other than effects, such as a COMMIT? Then the run did not ask for this
- * proof.
+ * proof. Nor does a request that was picked at random ask for it, but it may happen to give it.
  */
-function isAimedElsewhere(faults: RunEvidence['faults']): boolean {
-  const duplicating = faults.filter(({ nemesis }) => duplicatingNemeses.has(nemesis));
+function isAimedElsewhere(evidence: RunEvidence): boolean {
+  const duplicating = evidence.faults.filter(({ nemesis }) => duplicatingNemeses.has(nemesis));
+  const aimed = duplicating.filter(({ nemesis }) => nemesis !== randomPair.nemesis);
   return (
     duplicating.length > 0 &&
-    duplicating.every((fault) => (factsOf(fault, lostResponse) ?? factsOf(fault, duplicate))?.otherKind !== undefined)
+    aimed.every((fault) => (factsOf(fault, lostResponse) ?? factsOf(fault, duplicate))?.otherKind !== undefined) &&
+    (aimed.length === duplicating.length || checkExactlyOnce(evidence).verdict === 'unknown')
   );
 }
 

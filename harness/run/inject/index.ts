@@ -1,6 +1,7 @@
 /** Runs at the same time as the load: warm-up, a clean window, the planned faults, and another clean window. */
 
-import type { FaultRecord } from '../../../core/evidence/index.ts';
+import { randomPair } from '../../../core/evidence/facts.ts';
+import { type FaultRecord, isFault } from '../../../core/evidence/index.ts';
 import { defined } from '../../../core/util/defined.ts';
 import type { Calibration, NemesisContext, PlannedFault } from '../../../nemesis/index.ts';
 import { abilitiesOf } from '../../../nemesis/index.ts';
@@ -10,6 +11,7 @@ import { entryNamed } from '../registry.ts';
 import type { Run } from '../run.ts';
 import type { FaultLimits } from './fault-deadline.ts';
 import { runFaults } from './fault-runner.ts';
+import type { Learn } from './picks/index.ts';
 import { awaitRareChange } from './rare-change.ts';
 import { probeOf } from './target-probe.ts';
 
@@ -34,6 +36,7 @@ export function limitsOf({ driver }: Run, limitMs: number): FaultLimits {
 export async function inject(
   run: Run,
   deployment: Deployment,
+  learn: Learn,
   signal: AbortSignal,
   calibration?: Calibration,
 ): Promise<readonly FaultRecord[]> {
@@ -41,6 +44,7 @@ export async function inject(
   const beganAt = clock.now();
   const until = (atMs: number, stop: AbortSignal): Promise<void> =>
     clock.sleep(atMs - (clock.now() - beganAt) / 1e6, stop);
+  const pick = learn();
   run.enter('warm-up');
   await until(plan.warmUpMs, signal);
   run.enter('clean-before');
@@ -49,7 +53,7 @@ export async function inject(
   if (plan.faults.length === 0) return [];
   run.enter('faults');
   const faults = await runFaults({
-    faults: plan.faults,
+    faults: pick(),
     nemeses: run.registry.nemeses,
     contextFor: (fault) => contextFor(run, fault, deployment, calibration),
     recorder,
@@ -74,6 +78,11 @@ export async function inject(
     const text = `${faults.length} of ${plan.faults.length} planned faults were injected; there was no time for the others`;
     remarks.add({ text, preventsValid: false });
   } else observer.note(`${faults.length} ${faults.length === 1 ? 'fault' : 'faults'} injected`);
+  for (const fault of faults) {
+    if (!isFault(fault, randomPair) || fault.facts.hits > 0) continue;
+    const { request, from, to } = fault.facts;
+    remarks.add({ text: `${fault.id} met no ${request} (${from} → ${to})`, preventsValid: false });
+  }
   // A target that has not recovered yet must not be measured as clean.
   const isHealthy = await deployment.healthy(signal, limits.healthyMs).then(
     () => true,

@@ -32,7 +32,7 @@ export async function exerciseJourneys(
       stage.doubts.push('there had been no fault yet');
       return run.doubt(`the load did not begin: ${problem}`);
     }
-    await remarkOnSpared(run, () => load(run, deployment, clientsOf(run, stage, outlines)));
+    await remarkOnSpared(run, () => load(run, deployment, clientsOf(run, stage, outlines), stage.activity.background));
     checks = [...checksOf(host.performed.values()), ...totalsOf(outlines)];
     if (!(await heal(run, deployment))) stage.doubts.push('not all nodes were running');
     run.enter('quiesce');

@@ -7,8 +7,10 @@ import path from 'node:path';
 import { promisedBy } from '../../../checkers/isolation/index.ts';
 import { type RunClientsOptions, runClients, type WorkloadClient } from '../../client/index.ts';
 import { isTargetFile, type ResolvedConfig } from '../../config/index.ts';
+import type { Background } from '../../journeys/quiet/background.ts';
 import type { Deployment } from '../deploy/index.ts';
 import { inject } from '../inject/index.ts';
+import { prepareToLearn } from '../inject/picks/index.ts';
 import type { Run } from '../run.ts';
 import { runFiles } from '../stored/files.ts';
 import { calibrateLoad } from './calibration.ts';
@@ -20,9 +22,10 @@ import { overtime } from './overtime.ts';
 export type OwnClients = Pick<RunClientsOptions, 'client' | 'recorder' | 'opDeadlineMs'>;
 
 /** Writes the results of clients and faults to `run.seen`. When the load ends, active faults end too. */
-export async function load(run: Run, deployment: Deployment, own?: OwnClients): Promise<void> {
+export async function load(run: Run, deployment: Deployment, own?: OwnClients, background?: Background): Promise<void> {
   const { config, target, workload, signal, clock, recorder, seen } = run;
   if (mayContainEarlierData(config)) seen.keySuffix = `-${randomUUID().slice(0, 8)}`;
+  const learn = await prepareToLearn(run, deployment, background);
   const calibrated = await calibrateLoad(run, deployment);
   const client = own?.client ?? (await readyClient(run, deployment));
   seen.ratePerSecond = calibrated?.ratePerSecond;
@@ -59,7 +62,7 @@ export async function load(run: Run, deployment: Deployment, own?: OwnClients): 
     signal: loading.signal,
   });
   let failure: { readonly error: unknown } | undefined;
-  const injected = inject(run, deployment, injecting.signal, calibrated?.calibration).then(
+  const injected = inject(run, deployment, learn, injecting.signal, calibrated?.calibration).then(
     (faults) => {
       seen.faults = faults;
     },

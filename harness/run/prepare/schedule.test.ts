@@ -120,14 +120,41 @@ describe('the schedule for a target that defines only its nodes', () => {
     ['pause-leader', '`leader`, `leaderScope`, `replicaTokens`, `classify`, `finalReads`'],
     ['kill:targets=leaders', '`leader`,'],
     ['retry-storm', '`retries`, `classify`,'],
-    ['random-pair', '`leader`,'],
   ])('is refused for %s, with the missing parts of the definition', (nemesis, parts) => {
     const { code, happened, expected } = problemOf(() => planOf({ nemesis, time: '120' }, plain));
     expect(code).toBe('unsupported-fault');
     expect(happened).toContain('the target plain');
     expect(expected).toContain(`a target with ${parts}`);
-    expect(expected).toMatch(/: pause, kill, restart, lost-response, .*, partition, lost-connection, none$/);
-    expect(expected).not.toMatch(/pause-leader|retry-storm|random-pair/);
+    expect(expected).toMatch(
+      /: pause, kill, restart, lost-response, .*, partition, lost-connection, random-pair, none$/,
+    );
+    expect(expected).not.toMatch(/pause-leader|retry-storm/);
+  });
+
+  const shop = completeTarget(
+    {
+      name: 'shop',
+      nodes: { api: 2, db: 1, broker: 1 },
+      ports: { api: { port: 80 }, db: { port: 5432 }, broker: { port: 1234, protocol: 'amqp' } },
+      clientRole: 'api',
+      start: () => ({ argv: ['shop'], env: {} }),
+    },
+    registry.conventions,
+  );
+  const led: Target = { ...plain, leader: () => Promise.resolve(undefined) };
+
+  it.each([
+    [['kill api', 'pause api', 'pause broker', 'pause db'], {}, shop],
+    [['kill db', 'pause db'], { 'nemesis-targets': 'db' }, shop],
+    [['kill leaders', 'kill store', 'partition leaders', 'pause store'], {}, led],
+  ])('has random pairs of a request and %j', (expected, flags, target) => {
+    const { faults } = planOf({ nemesis: 'random-pair', time: '600', ...flags }, target);
+    const ofNodes = faults.filter(({ number }) => number === undefined);
+    const names = ofNodes.map(({ nemesis, options }) => `${nemesis} ${options['role'] || options['targets']}`);
+    expect(new Set(names)).toEqual(new Set(expected));
+    expect(faults).toHaveLength(2 * ofNodes.length);
+    for (const [at, { atMs }] of ofNodes.entries())
+      expect(atMs - (faults[2 * at]?.atMs ?? 0)).toBeLessThanOrEqual(2000);
   });
 
   it('can have faults of commands, unless every port is declared to speak a protocol without them', () => {

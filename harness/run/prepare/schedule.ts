@@ -7,12 +7,14 @@ import {
   type Nemesis,
   nodeChoices,
   type PlannedFault,
+  type PlanWindow,
   planSchedule,
   type SchedulePlan,
 } from '../../../nemesis/index.ts';
 import { formatDuration, type ResolvedConfig, UsageError } from '../../config/index.ts';
 import { createRandom } from '../../generator/index.ts';
 import { portsByName, type Target } from '../../targets/index.ts';
+import { isStoreProtocol, portsOfStores } from '../../targets/stores.ts';
 import { entryNamed, type Registry } from '../registry.ts';
 import { readSchedule } from '../stored/schedule-file.ts';
 
@@ -28,7 +30,9 @@ export function scheduled(
 ): SchedulePlan {
   const plan =
     given ??
-    (config.schedule === undefined ? planFor({ config, nemeses }) : readSchedule(config.schedule, nemeses).plan);
+    (config.schedule === undefined
+      ? planFor({ config, nemeses, target })
+      : readSchedule(config.schedule, nemeses).plan);
   refuseUnknownNodes(plan.faults, target, config);
   refuseWithoutParts(plan.faults, target, config, { nemeses, protocols });
   if (config.attach !== undefined) refuseOutOfReach(plan.faults, target, config, nemeses);
@@ -44,7 +48,8 @@ function refuseUnknownNodes(faults: readonly PlannedFault[], target: Target, con
   const nodes = target.nodes(config);
   const standIns = Object.keys(target.standIns ?? {});
   const known = new Set(nodes.flatMap(({ name, role }) => [name, role]));
-  for (const { nemesis, options } of faults) {
+  for (const { nemesis, options: given, pick } of faults) {
+    const options: PlannedFault['options'] = { ...given, ...pick };
     for (const option of [...nodeOptions, choiceOption]) {
       const name = options[option];
       if (typeof name !== 'string' || name === '' || known.has(name)) continue;
@@ -171,18 +176,33 @@ function refuseTooLong(
   }
 }
 
+function outlineOf(target: Target, config: ResolvedConfig): Omit<PlanWindow['target'], 'leaseMs'> {
+  const { ports, replicaRole, clientRole } = target;
+  const isStore = (role: string): boolean =>
+    (role === replicaRole && role !== clientRole) ||
+    Object.values(portsByName(ports?.[role] ?? {})).some(
+      ({ port, protocol }) => portsOfStores.has(port) || isStoreProtocol(protocol),
+    );
+  const roles = new Set(target.nodes(config).map(({ role }) => role));
+  return {
+    roles: [...roles].map((role) => ({ role, isStore: isStore(role) })),
+    defined: Object.keys(defined({ ...target })),
+  };
+}
+
 export interface PlanOptions {
   readonly config: ResolvedConfig;
   readonly nemeses: readonly Nemesis[];
+  readonly target?: Target;
 }
 
 /** Plans the faults of a configuration. The same seed gives the same plan. */
-export function planFor({ config, nemeses }: PlanOptions): SchedulePlan {
+export function planFor({ config, nemeses, target }: PlanOptions): SchedulePlan {
   const random = createRandom(config.seed, 'schedule');
   return planSchedule({
     timeMs: config.timeMs,
     choices: config.nemeses.map(({ name, options }) => ({ nemesis: entryNamed(nemeses, 'nemesis', name), options })),
-    target: { leaseMs: config.leaseMs },
+    target: { leaseMs: config.leaseMs, ...(target && outlineOf(target, config)) },
     random: () => random.float(),
     ...defined({ intervalMs: config.nemesisIntervalMs }),
   });

@@ -3,6 +3,7 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { z } from 'zod';
 import type { Nemesis, SchedulePlan } from '../../../nemesis/index.ts';
 import { type ScheduleSettings, UsageError } from '../../config/index.ts';
+import { pickableFailures } from '../inject/picks/fail.ts';
 
 export interface SavedSchedule {
   readonly seed: number;
@@ -15,6 +16,16 @@ const faultSchema = z.strictObject({
   nemesis: z.string().min(1),
   atMs: ms,
   options: z.record(z.string(), z.union([z.string(), z.number(), z.boolean()])),
+  number: z.int().min(0).exactOptional(),
+  pick: z
+    .strictObject({
+      failure: z.enum(pickableFailures.map(({ name }) => name)),
+      from: z.string().min(1),
+      to: z.string().min(1),
+      request: z.string(),
+      poll: z.string().exactOptional(),
+    })
+    .exactOptional(),
 });
 const scheduleSchema = z.strictObject({
   schemaVersion: z.literal(1),
@@ -90,12 +101,13 @@ function refusal(file: string, reason: string, options?: ErrorOptions): UsageErr
 
 function problemOf({ faults, faultsMs }: SchedulePlan, known: readonly Nemesis[]): string | undefined {
   const ids = new Set<string>();
-  for (const { id, nemesis: name, atMs, options } of faults) {
+  for (const { id, nemesis: name, atMs, options, number, pick } of faults) {
     if (ids.has(id)) return `two faults have the id ${id}`;
     ids.add(id);
     if (atMs > faultsMs) return `${id} begins after the end of the fault window (${faultsMs} ms)`;
     const nemesis = known.find((candidate) => candidate.name === name);
     if (nemesis === undefined) return `${id} has the nemesis ${name}, which does not exist`;
+    if ((number ?? pick) !== undefined && nemesis.plan === undefined) return `${id}: ${name} picks no request`;
     for (const [option, value] of Object.entries(options)) {
       const definition = Object.hasOwn(nemesis.options, option) ? nemesis.options[option] : undefined;
       if (definition === undefined) return `${id}: ${name} has no option ${option}`;

@@ -1,5 +1,7 @@
 /** What can be guessed about a compose project before it has a target. */
+
 import { InfrastructureError } from '../../../core/util/infrastructure-error.ts';
+import { portsOfStores } from '../stores.ts';
 import { refuseOtherSystem } from './as-processes.ts';
 import { openProject } from './project.ts';
 import type { Service } from './services.ts';
@@ -9,9 +11,6 @@ export interface ProjectSurvey {
   readonly callable: readonly Pick<Service, 'name' | 'ports'>[];
   readonly needsContainers: boolean;
 }
-
-/** etcd, MySQL, NATS, PostgreSQL, AMQP, Redis, Kafka, memcached, MongoDB. */
-const portsOfStores: ReadonlySet<number> = new Set([2379, 3306, 4222, 5432, 5672, 6379, 9092, 11_211, 27_017]);
 
 /** Throws if the file can't be used. */
 export function surveyProject(file: string): ProjectSurvey {
