@@ -6,6 +6,7 @@ import type { Background } from '../../../journeys/quiet/background.ts';
 import { Activity } from '../../../journeys/quiet/index.ts';
 import { isStoreProtocol } from '../../../targets/stores.ts';
 import type { Deployment } from '../../deploy/index.ts';
+import { entryNamed } from '../../registry.ts';
 import type { Run } from '../../run.ts';
 import { runFiles } from '../../stored/files.ts';
 import { writeSchedule } from '../../stored/schedule-file.ts';
@@ -33,6 +34,7 @@ export async function prepareToLearn(run: Run, { nodes }: Deployment, known?: Ba
         plan.faults.map((fault) => corrected(fault, found)),
         work,
         nodesOf,
+        ({ nemesis, options }) => entryNamed(run.registry.nemeses, 'nemesis', nemesis).actsOnCalls?.(options) === true,
       );
       writeSchedule(path.join(directory, runFiles.schedule), { seed: config.seed, plan: { ...plan, faults } });
       return faults;

@@ -15,8 +15,13 @@ async function pickAmong(names: readonly string[], faults: readonly PlannedFault
   const background = new Background(roleOf, ['RENEW']);
   background.stopLearning([]);
   const end = watchWork(world.context.plane, background, roleOf);
-  for (const name of names) await world.run(world.call({ ...link, name }));
-  return withPicks(faults, end(), () => 1);
+  for (const name of names) await world.run(world.call({ ...link, name, ...{ protocol: 'http1' } }));
+  return withPicks(
+    faults,
+    end(),
+    () => 1,
+    ({ nemesis }) => nemesis === 'pause-leader',
+  );
 }
 
 it('picks from the sorted work, and repeats no request until all had their turn', async () => {
@@ -24,6 +29,15 @@ it('picks from the sorted work, and repeats no request until all had their turn'
   expect(picked.map(({ pick }) => pick?.request)).toEqual(['B', 'C', 'A', 'C', 'A']);
   expect(await pickAmong(['D'], picked)).toEqual(picked);
   expect(await pickAmong(['RENEW'], [pair(1)])).toEqual([pair(1)]);
+});
+
+it('picks no lasting failure beside a fault that needs requests itself', async () => {
+  const failuresBeside = async (nemesis: string) => {
+    const faults = [...Array(10).keys()].map(pair).concat({ id: 'x', nemesis, atMs: 0, options: {} });
+    return (await pickAmong(['A'], faults)).map(({ pick }) => pick?.failure);
+  };
+  expect(await failuresBeside('kill')).toContain('link-down');
+  expect(await failuresBeside('pause-leader')).not.toContain('link-down');
 });
 
 it('fails a picked poll only when it has found work, once a second for each callee, and then heals', async () => {

@@ -46,11 +46,14 @@ export function watchWork(
 
 export const awaitsPick = ({ number, pick }: PlannedFault): boolean => number !== undefined && pick === undefined;
 
+const pairOf = ({ id }: PlannedFault): string => /^\D+\d+/.exec(id)?.[0] ?? id;
+
 /** No request is picked again until all had their turn. A statement in a transaction is left to its COMMIT. */
 export function withPicks(
   faults: readonly PlannedFault[],
   work: readonly SeenSeam[],
   nodesOf: NodeCount,
+  actsOnCalls: (fault: PlannedFault) => boolean,
 ): readonly PlannedFault[] {
   const possible = trialsAt('', work, nodesOf)
     .flatMap(({ isReduced, planned }) => (isReduced ? planned : []))
@@ -62,7 +65,9 @@ export function withPicks(
     if (left.length === 0) left.push(...seams);
     const [number, count] = [fault.number ?? 0, left.length];
     const [seam] = left.splice(number % count, 1);
-    const failures = possible.filter((one) => one.seam === seam);
+    // A lasting failure would take away all the requests that the pair's other fault needs for its proof.
+    const isShared = faults.some((other) => other !== fault && pairOf(other) === pairOf(fault) && actsOnCalls(other));
+    const failures = possible.filter((one) => one.seam === seam && !(isShared && one.kind.lasts !== undefined));
     const failure = failures[Math.floor(number / count) % failures.length]?.kind.name;
     if (seam === undefined || failure === undefined) return fault;
     const { from, to, request, isPoll, record } = seam;
