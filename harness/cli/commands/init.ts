@@ -3,13 +3,13 @@
 import { existsSync } from 'node:fs';
 import { readFile, writeFile } from 'node:fs/promises';
 import path from 'node:path';
-import { fileURLToPath } from 'node:url';
 import { messageOf } from '../../../core/util/message-of.ts';
 import { exitCodes, isTargetFile, suggest, UsageError } from '../../config/index.ts';
 import { choose } from '../choose.ts';
 import type { LightCommand, LightContext } from '../command.ts';
 import type { Draft } from '../compose-draft.ts';
 import { composeFiles } from '../compose-files.ts';
+import { packageFile, tutorialFrom } from '../package-file.ts';
 
 const defaultFile = 'target.ts';
 
@@ -93,6 +93,8 @@ export const initCommand: LightCommand = {
         '',
         `  npx harness test --target ${path.isAbsolute(file) || file.startsWith('.') ? file : `./${file}`} ${flags} --time 10`,
         '',
+        `New here? The tutorial goes from a compose file to a bug and its fix: ${tutorialFrom(workingDirectory)}`,
+        '',
       ].join('\n'),
     );
     return exitCodes.valid.code;
@@ -121,12 +123,12 @@ function askForKind(io: LightContext['io']): Promise<string> {
 
 async function draftOfCompose(file: string, destination: string, io: LightContext['io']): Promise<Draft> {
   const { draftForCompose } = await import('../compose-draft.ts');
-  return draftForCompose(await readFile(templateFile('templates/compose.ts'), 'utf8'), file, destination, io);
+  return draftForCompose(await readFile(packageFile('examples/templates/compose.ts'), 'utf8'), file, destination, io);
 }
 
 async function draftOfKind(name: string): Promise<Draft> {
   const { template, edit, workload } = kindNamed(name);
-  return { text: await readFile(templateFile(template), 'utf8'), edit, flags: `--workload ${workload}` };
+  return { text: await readFile(packageFile(`examples/${template}`), 'utf8'), edit, flags: `--workload ${workload}` };
 }
 
 function requireNewTargetFile(file: string, destination: string): void {
@@ -147,12 +149,4 @@ function unwritable(happened: string): UsageError {
     expected: 'a new file, in a directory that exists',
     advice: 'harness init with another name',
   });
-}
-
-/** Finds the template in the package. It's one folder further up when this file runs from `dist/`. */
-function templateFile(name: string): string {
-  const here = path.dirname(fileURLToPath(import.meta.url));
-  const found = ['../../..', '../../../..'].map((up) => path.resolve(here, up, 'examples', name)).find(existsSync);
-  if (found === undefined) throw new Error(`examples/${name} is missing from the package (looked from ${here})`);
-  return found;
 }
