@@ -11,11 +11,13 @@ import {
   resultMaker,
 } from './evidence/index.ts';
 
+/** Everything that a run has recorded, as a checker of your own gets it. */
 export interface CheckedEvidence extends RunEvidence {
   /** The operations of clients: each invocation with its completion. `undefined`: it never completed. */
   readonly calls: readonly RecordedCall[];
 }
 
+/** One case in which a promise was broken, with the operations that show it. */
 export interface Violation {
   /**
    * Which rule was broken, for a checker with several. Reports group violations by it. Absent: the name of the checker.
@@ -29,6 +31,7 @@ export interface Violation {
   readonly data?: Readonly<Record<string, unknown>>;
 }
 
+/** What a checker of your own returns. The harness derives the verdict from it. */
 export interface Judged {
   /** How many things could have been wrong. If it is 0, the verdict is `unknown`. */
   readonly examined: number;
@@ -37,6 +40,7 @@ export interface Judged {
   readonly doubt?: string | undefined;
 }
 
+/** The argument of `defineChecker`. */
 export interface CheckerDefinition {
   readonly name: string;
   /** The question it answers, one sentence. */

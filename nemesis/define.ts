@@ -10,6 +10,7 @@ import type { Nemesis, NemesisContext, PlannedFault, TargetProbe } from './nemes
 
 type Options = Nemesis['options'];
 
+/** What a fault of your own uses to act, to prove its effect and to heal. */
 export interface InjectContext extends Pick<NemesisContext, 'driver' | 'note' | 'random' | 'now'> {
   readonly target: TargetProbe;
   /** All options, with their defaults. */
@@ -34,6 +35,7 @@ export interface InjectContext extends Pick<NemesisContext, 'driver' | 'note' | 
   wait(ms: number): Promise<void>;
 }
 
+/** The argument of `defineNemesis`. */
 export interface NemesisDefinition {
   readonly name: string;
   /** One sentence. */

@@ -65,6 +65,7 @@ function wrapComments(source, marker) {
 }
 
 function wrap(file, text) {
+  if (text.startsWith('<!-- Generated')) return text;
   if (file.endsWith('.md')) return wrapParagraphs(text.split('\n'), '');
   return wrapComments(text, /\.[cm]?[jt]s$/.test(file) ? '//| \\*' : '#');
 }

@@ -13,6 +13,7 @@ import type { LinearizabilityOptions, LinearizabilityResult } from './result.ts'
 import { judgeTies } from './ties/index.ts';
 import { count, notAHistory, vacuous } from './verdicts.ts';
 
+/** Decides in this thread whether a history is linearizable. At a limit the verdict is `unknown`. */
 export function checkLinearizable<S>(
   operations: readonly Operation[],
   options: LinearizabilityOptions<S>,

@@ -20,6 +20,7 @@ const STEPS_SHOWN = 12;
 const ORDER_SHOWN = 60;
 const registerFunctions = new Set(casRegister.functions);
 
+/** The checker `linearizable`, which judges the register operations of a run. */
 export const linearizableChecker: Checker = {
   name: 'linearizable',
   question,

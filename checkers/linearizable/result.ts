@@ -6,6 +6,7 @@ import type { CheckLimits } from '../checker.ts';
 import type { Model } from '../models/index.ts';
 import type { Semantics } from './prepare/semantics.ts';
 
+/** The model, the limits, and how ambiguous results are read. */
 export interface LinearizabilityOptions<S> extends Partial<Semantics> {
   readonly model: Model<S>;
   /**
@@ -29,6 +30,7 @@ export interface LinearizabilityOptions<S> extends Partial<Semantics> {
   readonly onViolation?: (found: LinearizabilityResult) => void;
 }
 
+/** Why a check of linearizability could not decide. */
 export type UnknownReason =
   /** `problem`: the message without the index. */
   | {
@@ -65,6 +67,7 @@ export interface PartialLinearization {
   readonly state: string;
 }
 
+/** A counterexample, reduced to the operations that the violation needs. */
 export interface MinimalSubHistory {
   /**
    * Operations that contradict each other: no order explains all their results, even if every other operation may take
@@ -92,6 +95,7 @@ export interface AbortedRead {
   readonly write: NamedCall;
 }
 
+/** The verdict, with a counterexample if it is `invalid`, and a `reason` if it is `unknown`. */
 export interface LinearizabilityResult {
   readonly verdict: Verdict;
   readonly summary: string;

@@ -30,6 +30,7 @@ export const models = {
   stock,
 } as const;
 
+/** A built-in model. See docs/reference/models.md. */
 export type ModelName = keyof typeof models;
 
 /** The model with this name, or `undefined`. */

@@ -79,6 +79,7 @@ export interface Specialization<S> {
   stateFor(state: S): S;
 }
 
+/** A sequential specification of an object whose state is `S`. */
 export interface Model<S> {
   readonly name: string;
   /** One sentence, shown to users. */

@@ -5,6 +5,7 @@ const standardPort = 22;
 
 export const portSchema = z.int().min(1).max(65_535);
 
+/** The Zod schema of an `SshHost`. */
 export const sshHostSchema = z
   .strictObject({
     host: z.string().min(1),
@@ -14,6 +15,7 @@ export const sshHostSchema = z
   })
   .readonly();
 
+/** The Zod schema of an `SshConfig`. */
 export const sshSchema = z
   .strictObject({
     hosts: z.array(sshHostSchema).min(1).readonly(),
@@ -30,7 +32,9 @@ export const sshSchema = z
   })
   .readonly();
 
+/** One entry of `--nodes`. */
 export type SshHost = z.infer<typeof sshHostSchema>;
+/** The hosts of a run, and how the harness logs in to them. */
 export type SshConfig = z.infer<typeof sshSchema>;
 
 /** Writes a host in the form that `--nodes` takes. */

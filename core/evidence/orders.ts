@@ -5,8 +5,10 @@
 import { z } from 'zod';
 import type { EvidencePart } from './part.ts';
 
+/** The states of an order that checkers know. A shop maps its own to these. */
 export type OrderStatus = 'PENDING' | 'RESERVED' | 'CONFIRMED' | 'CANCELLING' | 'REJECTING' | 'CANCELLED' | 'REJECTED';
 
+/** An order in the final state of the target. */
 export interface LedgerOrder {
   readonly orderId: string;
   readonly status: OrderStatus;
@@ -43,6 +45,7 @@ export interface LedgerPayment {
   readonly voided: boolean;
 }
 
+/** The stock of one SKU in the final state of the target. */
 export interface LedgerStock {
   readonly sku: string;
   readonly initial: number;

@@ -6,6 +6,7 @@ import { meaningOf } from './infer/spelling.ts';
 import { HistoryFormatError, show } from './raw-operation.ts';
 import { readTitleRow } from './table.ts';
 
+/** JSON, Jepsen's EDN, or the lines of Jepsen's log. */
 export type HistoryFormat = 'jsonl' | 'edn' | 'jepsen-log';
 
 export interface Beginning {

@@ -23,6 +23,7 @@ import type { EventList, OrderedHistory, OrderSource } from './order.ts';
 import { type LocatedOperation, OperationBuilder } from './raw-operation.ts';
 import { refuseSecondArray } from './runs.ts';
 
+/** The operations of a history file, and what the reader had to assume. */
 export interface HistoryReading {
   readonly format: HistoryFormat;
   readonly operations: readonly Operation[];

@@ -2,11 +2,14 @@
  * All error codes of operations. `definite` means that the operation did not happen and never will, so the history can
  * record it as `fail`. After any other error, an operation that can change data is recorded as `info`.
  */
+
+/** What an error code means. `definite`: the operation did not happen and never will. */
 export interface ErrorDefinition {
   readonly definite: boolean;
   readonly description: string;
 }
 
+/** The `ErrorDefinition` of each error code. */
 export const errorRegistry = {
   'invalid-request': {
     definite: true,
@@ -50,6 +53,7 @@ export const errorRegistry = {
   interrupted: { definite: false, description: 'The run was stopped before the operation completed.' },
 } as const satisfies Record<string, ErrorDefinition>;
 
+/** Why an operation failed, or why its outcome is unknown. */
 export type ErrorCode = keyof typeof errorRegistry;
 
 /** An unknown code counts as indefinite, because the operation may have happened. */

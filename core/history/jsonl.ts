@@ -24,6 +24,7 @@ const writeAt = promisify(write);
 const dataSync = promisify(fdatasync);
 const closeDescriptor = promisify(close);
 
+/** A file that is open for appending one JSON value on each line. */
 export interface JsonLinesFile {
   readonly path: string;
   /** Adds a line. Throws when an earlier line could not be written, because a run must stop when it loses evidence. */
@@ -152,6 +153,7 @@ class BufferedLines implements JsonLinesFile {
   }
 }
 
+/** The values of a file that has one JSON value on each line. */
 export interface JsonLines<T> {
   readonly values: readonly T[];
   /** The last line, if a crash cut it off. It is not part of the values. */

@@ -8,10 +8,12 @@
  * happen later.
  */
 export type CompletionType = 'ok' | 'fail' | 'info';
+/** Whether an entry begins an operation, or how it completes it. */
 export type OperationType = 'invoke' | CompletionType;
 
 /** The process that injects and heals faults. The processes of clients are whole numbers from 0. */
 export const NEMESIS = 'nemesis';
+/** Who performs an operation. A client's process has at most one open at a time. */
 export type Process = number | typeof NEMESIS;
 
 /** The reason why a completion is `fail` or `info`. `code` is a key of `errorRegistry` in `errors.ts`. */
@@ -20,6 +22,7 @@ export interface OperationError {
   readonly message: string;
 }
 
+/** One entry of a history: the invocation of an operation, or its completion. */
 export interface Operation {
   /** Position in the history: 0, 1, 2, … */
   readonly index: number;

@@ -4,6 +4,7 @@ import { defined } from '../util/defined.ts';
 import { readJsonLines } from './jsonl.ts';
 import { NEMESIS, type Operation, type OperationType, type Process } from './operation.ts';
 
+/** The content of a run's `history.jsonl`. */
 export interface RecordedHistory {
   readonly operations: readonly Operation[];
   /** The last line, if a crash cut it off. Later operations are unknown. */

@@ -15,6 +15,7 @@ import { NEMESIS, type Operation } from './operation.ts';
 /** An entry before the recorder adds its index and time. */
 export type OperationEntry = Omit<Operation, 'index' | 'time'>;
 
+/** Gives each entry of a history its index and time. */
 export interface Recorder {
   /** Records an entry with the current time. Returns it with its index and time. */
   append(entry: OperationEntry): Operation;
@@ -31,6 +32,7 @@ export interface Recorder {
   close(): Promise<void>;
 }
 
+/** The file and the clock of a recorder. */
 export interface RecorderOptions {
   /** The file to write. Absent: the history is only in memory. */
   readonly path?: string;
@@ -38,6 +40,7 @@ export interface RecorderOptions {
   readonly now: () => number;
 }
 
+/** Begins a history, which is kept in memory and, with `path`, written to a file. */
 export function createRecorder(options: RecorderOptions): Recorder {
   const { path, now } = options;
   const file = path === undefined ? undefined : openJsonLines(path);

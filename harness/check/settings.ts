@@ -19,12 +19,15 @@ export type Partitioning = (typeof partitionings)[number];
 /** The settings of a check, as plain data that can be sent to another thread. */
 export interface CheckSettings {
   readonly model: ModelName;
+  /** The state before the first operation. Absent: the model's own. */
   readonly initial?: unknown;
   /** The initial state is unknown, and may differ by key. */
   readonly anyInitial?: true;
   /** Key → its initial state. */
   readonly initialByKey?: Readonly<Record<string, unknown>>;
+  /** A read of `null` found no value (`value`), or says nothing (`any`). */
   readonly nilReads: 'any' | 'value';
+  /** A failed compare-and-set never happened (`ignore`), or found another value (`observe`). */
   readonly failedCas: 'ignore' | 'observe';
   /** Absent: the verdict has to hold for both meanings. */
   readonly writeAnswers?: 'ignore' | 'value';

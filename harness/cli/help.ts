@@ -55,11 +55,11 @@ export function describeCommand(command: CommandDescription, colour: boolean): s
   ]);
 }
 
-function signatureOf(command: CommandDescription): string {
+export function signatureOf(command: CommandDescription): string {
   return command.positionals === '' ? command.name : `${command.name} ${command.positionals}`;
 }
 
-function flagLabel(flag: Flag): string {
+export function flagLabel(flag: Flag): string {
   return `--${flag.name}${flag.placeholder === undefined ? '' : ` <${flag.placeholder}>`}`;
 }
 

@@ -19,6 +19,7 @@ export interface NodePlace {
   readonly address: string;
 }
 
+/** What a client's `connect` and each operation get from the run. */
 export interface CallContext {
   /** The name of the workload. Several have an operation `read`. */
   readonly workload: string;
@@ -44,6 +45,7 @@ export interface OwnOperation extends Omit<ClientOperation, 'value'> {
  */
 export type PerformOperation<Session> = (operation: OwnOperation, session: Session, context: CallContext) => unknown;
 
+/** How the system performs each operation of a workload, by its name. */
 export type OwnOperations<Session> = Readonly<Record<string, PerformOperation<Session>>>;
 
 /** What a workload expects to be there before its first operation. */
@@ -53,6 +55,7 @@ export interface InitialState {
   readonly initial: Argument;
 }
 
+/** How clients open and close a connection, their `Session`, with any library. */
 export interface OwnClient<Session = unknown> {
   /**
    * Opens what one logical client works with, such as a connection. It is thrown away after an operation with an
@@ -91,6 +94,7 @@ export interface OwnClient<Session = unknown> {
   readonly workloads?: Readonly<Record<string, WorkloadCalls<Session>>>;
 }
 
+/** The operations and the setup that a client brings for one workload. */
 export interface WorkloadCalls<Session> {
   readonly operations: OwnOperations<Session>;
   setup?(session: Session, state: InitialState): unknown;

@@ -5,12 +5,14 @@
 import type { Arrivals } from '../../core/contracts/arrivals.ts';
 import type { PipelineSetting } from './pipeline-settings.ts';
 
+/** Something that a flag can name. */
 export interface CatalogueEntry {
   readonly name: string;
   /** One sentence. */
   readonly description: string;
 }
 
+/** The value in `--nemesis name:key=value`. */
 export type NemesisOptionValue = string | number | boolean;
 
 type OptionEntries = Readonly<
@@ -24,6 +26,7 @@ type TargetOptionEntries = Readonly<
   Record<string, OptionEntries[string] & { readonly under?: Readonly<Record<string, NemesisOptionValue>> }>
 >;
 
+/** A nemesis, as `harness list nemeses` describes it. */
 export interface NemesisEntry extends CatalogueEntry {
   readonly provenBy: string;
   readonly options: OptionEntries;
@@ -42,6 +45,7 @@ interface WorkloadEntry extends CatalogueEntry {
   readonly arrivals?: Arrivals;
 }
 
+/** A target, as `harness list targets` describes it. */
 export interface TargetEntry extends CatalogueEntry {
   /** `under`: nemesis → the default of the option in a run with that nemesis. It replaces `default`. */
   readonly options?: TargetOptionEntries;
@@ -51,6 +55,7 @@ export interface TargetEntry extends CatalogueEntry {
   readonly settings?: readonly PipelineSetting[];
 }
 
+/** A seeded bug, and the run that shows it. */
 export interface BugEntry extends CatalogueEntry {
   /** Nemesis and workload that make the bug show, written as for `--nemesis` and `--workload`. */
   readonly nemesis: string;
@@ -61,6 +66,7 @@ export interface BugEntry extends CatalogueEntry {
   readonly caughtBy: string;
 }
 
+/** Everything that `harness list` can print. */
 export interface Catalogue {
   readonly targets: readonly TargetEntry[];
   readonly workloads: readonly WorkloadEntry[];

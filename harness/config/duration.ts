@@ -5,6 +5,7 @@ const millisecondsPerUnit: Readonly<Record<string, number>> = { ms: 1, s: 1_000,
 /** A Node.js timer that is set to more than this fires at once. */
 export const longestDurationMs = 2 ** 31 - 1;
 
+/** How error messages describe a duration. */
 export const durationSyntax =
   'a duration such as 300 (seconds), 300s, 5m, 1h30m or 1500ms; more than zero and at most 24 days';
 

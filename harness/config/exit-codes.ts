@@ -3,11 +3,13 @@
 import type { Verdict } from '../../core/history/index.ts';
 import { table } from '../../core/util/table.ts';
 
+/** An exit code, with its meaning as `--help` prints it. */
 export interface ExitCode {
   readonly code: number;
   readonly meaning: string;
 }
 
+/** Each `ExitCode` by its name. See docs/reference/exit-codes.md. */
 export const exitCodes = {
   valid: { code: 0, meaning: 'valid: every property that was checked holds' },
   invalid: { code: 1, meaning: 'invalid: a property was violated' },
@@ -28,6 +30,7 @@ export const exitCodes = {
   terminated: { code: 143, meaning: 'interrupted by SIGTERM; a run first heals its faults and writes its reports' },
 } as const satisfies Record<string, ExitCode>;
 
+/** The ways in which the command can end. */
 export type ExitCodeName = keyof typeof exitCodes;
 
 /** Returns the exit code for a verdict. An unknown verdict gives 0 only with `allowUnknown`. */

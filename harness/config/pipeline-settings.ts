@@ -6,6 +6,7 @@ import { flagOf } from './setting-names.ts';
 import type { SettingKey, SettingValues } from './settings.ts';
 import { UsageError } from './usage-error.ts';
 
+/** The settings that have an effect only if a target passes them to its nodes. */
 export const pipelineSettings = [
   'replicas',
   'readQuorum',
@@ -14,6 +15,7 @@ export const pipelineSettings = [
   'inventoryConsistency',
 ] as const satisfies readonly SettingKey[];
 
+/** A setting that a target can name in its `settings`. */
 export type PipelineSetting = (typeof pipelineSettings)[number];
 
 /**

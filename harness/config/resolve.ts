@@ -19,6 +19,7 @@ import { suggest } from './suggest.ts';
 import { resolveTargetOptions } from './target-options.ts';
 import { UsageError } from './usage-error.ts';
 
+/** The argument of `resolveConfig`. */
 export interface ResolveOptions extends ConfigSources {
   readonly catalogue: Catalogue;
   /**
@@ -46,6 +47,7 @@ export interface ScheduleSettings {
 
 const shortestLeaseMs = 200;
 
+/** Merges flags, environment, file and defaults. Throws a `UsageError` if a value is wrong. */
 export function resolveConfig({
   catalogue,
   targetFile,

@@ -16,6 +16,7 @@ export const nemesisChoiceSchema = z
   .strictObject({ name, options: z.record(z.string(), z.union([z.string(), z.number(), z.boolean()])).readonly() })
   .readonly();
 
+/** The Zod schema of a `ResolvedConfig`. */
 export const resolvedConfigSchema = z
   .strictObject({
     /** Name of the target, or the path of its file. */
@@ -98,5 +99,7 @@ export const resolvedConfigSchema = z
   })
   .readonly();
 
+/** A nemesis that a run uses, with its options. */
 export type NemesisChoice = z.infer<typeof nemesisChoiceSchema>;
+/** The settings of a run, validated and with defaults filled in. */
 export type ResolvedConfig = z.infer<typeof resolvedConfigSchema>;

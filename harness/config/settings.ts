@@ -8,6 +8,7 @@ import { arrivalPatterns } from '../../core/contracts/arrivals.ts';
 import { thresholdSyntax } from '../thresholds/index.ts';
 import { duration, list, onOff, path, positiveNumber, text, wholeNumber } from './setting-kinds.ts';
 
+/** The headings under which the help lists settings. */
 export const settingGroups = [
   'What is tested',
   'Faults',
@@ -19,6 +20,7 @@ export const settingGroups = [
   'Results',
 ] as const;
 
+/** How one setting is parsed, and shown in the help. */
 export interface Setting {
   readonly group: (typeof settingGroups)[number];
   /** Kind of the flag on the command line. A `list` can be given several times. */
@@ -57,6 +59,7 @@ const thresholdList = z.union([
 const largestReplicas = 15;
 const runNamePattern = /^[A-Za-z0-9][A-Za-z0-9._+-]{0,99}$/;
 
+/** Each `Setting` by its key. */
 export const settings = {
   target: {
     group: 'What is tested',
@@ -463,7 +466,9 @@ export const settings = {
   },
 } as const satisfies Record<string, Setting>;
 
+/** A key of `harness.config.ts`. */
 export type SettingKey = keyof typeof settings;
+/** All keys of `harness.config.ts`. */
 export const settingKeys = Object.keys(settings) as readonly SettingKey[];
 
 /** The type of each setting after its schema has read it. */

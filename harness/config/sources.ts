@@ -9,6 +9,7 @@ import { type SettingKey, type SettingValues, settingKeys, settings } from './se
 import { suggest } from './suggest.ts';
 import { UsageError } from './usage-error.ts';
 
+/** Where settings come from. Flags win over the environment, and that over the file. */
 export interface ConfigSources {
   /** Values by the name of the flag, without dashes. The value is an array if the flag was given several times. */
   readonly flags: Readonly<Record<string, unknown>>;

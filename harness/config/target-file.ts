@@ -5,6 +5,7 @@
 import path from 'node:path';
 import { type ConfigSources, readSettings } from './sources.ts';
 
+/** Is this value of `--target` a path, rather than the name of a built-in target? */
 export function isTargetFile(target: string): boolean {
   return /[/\\]|\.[cm]?[jt]s$/.test(target);
 }

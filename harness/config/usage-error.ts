@@ -32,8 +32,10 @@ export const usageErrorCodes = [
   'node-too-old',
 ] as const;
 
+/** The kind of a usage error, for programs. */
 export type UsageErrorCode = (typeof usageErrorCodes)[number];
 
+/** What happened, what was expected, and what to do. */
 export interface UsageProblem {
   readonly code: UsageErrorCode;
   /** What happened, as one sentence without a full stop. */
@@ -44,6 +46,7 @@ export interface UsageProblem {
   readonly advice?: string;
 }
 
+/** A mistake in flags, settings or a user's files. The command exits with 64. */
 export class UsageError extends Error {
   override readonly name = 'UsageError';
   readonly problem: UsageProblem;

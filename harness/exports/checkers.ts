@@ -15,7 +15,6 @@ import { completeEvidence, type RunEvidence } from './evidence.ts';
 export type { CheckLimits } from '../../checkers/checker.ts';
 export type {
   AbortedRead,
-  isRegisterOperation,
   LinearizabilityOptions,
   LinearizabilityResult,
   MinimalSubHistory,
@@ -28,6 +27,7 @@ export {
   allowedResults,
   checkLinearizable,
   checkLinearizableInParallel,
+  isRegisterOperation,
   linearizableChecker,
   OnlineLinearizability,
 } from '../../checkers/linearizable/index.ts';
@@ -58,8 +58,10 @@ export const checkers: Readonly<Record<string, Checker>> = Object.fromEntries(
   everyChecker.map((checker) => [checker.name, checker as unknown as Checker]),
 );
 
+/** The flags of `harness check`. See docs/reference/commands.md#harness-check. */
 export type CheckFileOptions = CheckOptions<Checker | CoreChecker>;
 
+/** What `checkFile` resolves with. `result` depends on the model or checker. */
 export interface FileCheck<Result> {
   readonly verdict: Verdict;
   /** What the check assumed or left out. The command prints these as `note:`. */

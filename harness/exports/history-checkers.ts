@@ -16,6 +16,7 @@ const checkers = { bank, set, counter, queue, log, lock, 'unique-ids': uniqueIds
   CoreChecker
 >;
 
+/** The checkers that need only the operations of clients. */
 export type HistoryCheckerName = keyof typeof checkers;
 
 const defaultLimits: CheckLimits = { timeMs: 60_000, memoryBytes: 1024 ** 3 };

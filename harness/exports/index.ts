@@ -1,6 +1,6 @@
 /**
- * `seamproof`: everything that people define themselves. A file given as `--target` or `--use` exports what these
- * functions return; its default export is the target. Released names must not change.
+ * `seamproof`: defines targets, journeys, workloads, checkers and faults, and runs them. A file given as `--target` or
+ * `--use` exports what these functions return; its default export is the target. Released names must not change.
  */
 
 import { z } from 'zod';
@@ -108,7 +108,10 @@ const nemesisSchema = z.strictObject({
 const nemesisExample =
   "defineNemesis({ name: 'flush', description: 'Empties the cache.', provenBy: 'its size', inject: async ({ hit, prove }) => { … } })";
 
-/** Most properties are optional. A run that needs a missing one is refused before anything starts. */
+/**
+ * The system under test. Most properties are optional. A run that needs a missing one is refused before anything
+ * starts.
+ */
 export interface TargetDefinition<Session = ClientPlace>
   extends Omit<CoreDefinition<Session>, 'requests' | 'finalReads'>,
     FencingTarget,
@@ -137,6 +140,7 @@ export function defineTarget<Session = ClientPlace, Nodes = unknown, StandIns = 
   return definition;
 }
 
+/** The argument of `shop`: how your API places and reads orders, and where their records are. */
 export type ShopDescription = ShopWith<Request>;
 
 /**

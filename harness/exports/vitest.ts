@@ -10,11 +10,13 @@ import { throwIfWrong } from '../system/problem.ts';
 import { settingsToStart } from '../system/settings.ts';
 import type { ExploreOptions, StartOptions, SystemUnderTest } from '../system/types.ts';
 
+/** The settings of the system that the tests of one file share. */
 export interface VitestOptions extends StartOptions {
   /** For the tests and hooks of this file that have none of their own, in milliseconds. Default: three minutes. */
   readonly timeout?: number;
 }
 
+/** Vitest's `test`, with the fixture `system` and with `test.explore`. */
 export type SeamproofTest<Target> = TestAPI<{ system: SystemUnderTest<Target> }> & {
   /** A test that explores a command, or a journey that the target's file exports, on a system of its own. */
   explore(journey: Journey | string | readonly string[], options?: Omit<ExploreOptions, 'target' | 'command'>): void;

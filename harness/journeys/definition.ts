@@ -13,6 +13,7 @@ export interface StepOptions {
   readonly retry?: boolean | Duration;
 }
 
+/** The options of `t.fetch`, beside those of the standard `fetch`. */
 export interface FetchOptions extends Omit<RequestInit, 'dispatcher' | 'integrity'>, StepOptions {
   /** The body, sent as JSON. */
   readonly json?: unknown;
@@ -54,6 +55,7 @@ interface Identity {
   follow<Id extends string | number>(id: Id): Id;
 }
 
+/** The `t` of a journey's `run`. */
 export interface RunContext extends Access, Identity {
   /** One operation with any library. It throws `refused(…)` if the system said no; any other error is no answer. */
   step<Result>(name: string, work: (signal: AbortSignal) => Result, options?: StepOptions): Promise<Awaited<Result>>;
@@ -74,14 +76,17 @@ export interface PublishedMessage {
   readonly topic: string;
 }
 
+/** The `t` of a journey's `checkAll`, which sees the effects of all customers. */
 export interface CheckAllContext extends Access {
   /** `request`: only those of this route, such as `POST /charges/:id/refunds`. */
   effects(standIn: string, request?: string): StandInEffect[];
   messages(topic?: string): PublishedMessage[];
 }
 
+/** The `t` of a journey's `check`, which has the ids of one customer. */
 export interface CheckContext extends CheckAllContext, Identity {}
 
+/** What the customer was told at one step of a journey. */
 export interface StepOutcome {
   readonly name: string;
   readonly outcome: 'ok' | 'refused' | 'no answer';
@@ -96,12 +101,14 @@ export type JourneyOutcome<Result = unknown> = { readonly steps: readonly StepOu
   | { readonly ok: false; readonly result: Result | undefined }
 );
 
+/** What one customer does from beginning to end, and what must be true afterwards. */
 export interface Journey<Result = unknown> {
   readonly name: string;
   /** One sentence. */
   readonly description?: string;
   /** How long `run` may take without its retries, and how long a check may. Default: 30 s. */
   readonly timeout?: Duration;
+  /** What the customer does. `check` gets its result. */
   run(t: RunContext): Result | Promise<Result>;
   /** Is asked once the system is quiet, and again until it holds. Only an `AssertionError` is a violation. */
   check?(t: CheckContext, outcome: JourneyOutcome<Result>): unknown;

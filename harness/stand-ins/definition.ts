@@ -3,6 +3,7 @@ import { isIP } from 'node:net';
 import { z } from 'zod';
 import { functionSchema, requireShape } from '../definition-problem.ts';
 
+/** The request with which a stand-in calls one of your services back. */
 export interface WebhookInit extends Pick<RequestInit, 'headers' | 'body'> {
   /** Default: POST. */
   readonly method?: string;
@@ -12,6 +13,7 @@ export interface WebhookInit extends Pick<RequestInit, 'headers' | 'body'> {
   readonly delayMs?: number;
 }
 
+/** What a route of a stand-in gets beside the request. */
 export interface StandInContext<Param extends string = string> {
   /** A fresh id for what this request creates, such as a charge. */
   readonly id: string;
@@ -21,6 +23,7 @@ export interface StandInContext<Param extends string = string> {
   readonly webhook: (role: string, path: string, init?: WebhookInit) => void;
 }
 
+/** Answers one route of a stand-in, with the standard `Request` and `Response`. */
 export type StandInHandler<Param extends string = string> = (
   request: Request,
   context: StandInContext<Param>,
@@ -36,6 +39,7 @@ type ParamsOf<Route extends string> = string extends Route
 
 type Key = string | null | undefined;
 
+/** The routes of an outside service, and how it recognises a repeated request. */
 export interface StandIn<Route extends string = string> {
   /** The header that carries the idempotency key, or a function that finds the key. Absent: every call counts. */
   readonly idempotency?: string | ((request: Request) => Key | Promise<Key>);

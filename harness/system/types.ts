@@ -55,21 +55,34 @@ export const notForExplore = [
 export interface ExploreOptions extends Omit<RunOptions, (typeof notForExplore)[number]> {
   /** A program and its arguments, as the journey. */
   readonly command?: readonly string[];
+  /** How long trials begin. Default: until the reduced failures have been tried. */
   readonly budget?: Duration;
+  /** Only trials with this in their name; `*` stands for any text. */
   readonly only?: string | readonly string[];
+  /** No trials with this in their name. */
   readonly skip?: string | readonly string[];
+  /** Whole copies of the system that run side by side. Default: 1. */
   readonly lanes?: number;
+  /** One part of the trials, such as `'2/4'`. */
   readonly shard?: `${number}/${number}`;
+  /** Sets timestamps back, so that recovery jobs come sooner. Default: on. */
   readonly ageing?: boolean;
+  /** Explores although the run didn't start the databases. */
   readonly allowWrites?: boolean;
+  /** With `attach`: a shell command that gives the system fresh data, after a trial has spoilt it. */
   readonly reset?: string;
+  /** On Kubernetes: also the trials that kill. */
   readonly crashPoints?: boolean;
+  /** The file of accepted endings. Default: `explore.accepted.yaml`. */
   readonly acceptFile?: string;
 }
 
+/** The settings of `run`, as in `harness.config.ts`. */
 export type RunOptions = Omit<UserConfig, 'target' | (typeof ofCommand)[number]> & { readonly target?: string | URL };
+/** The settings of `start`: those of a run, without load and scheduled faults. */
 export type StartOptions = Omit<RunOptions, 'target' | (typeof ofLoad)[number]>;
 
+/** A fault that a test has armed. */
 export interface Fault {
   /** Resolves once it has hit a request. Rejects if none comes within the horizon. */
   reached(): Promise<void>;
@@ -77,6 +90,7 @@ export interface Fault {
   heal(): Promise<void>;
 }
 
+/** A request or response that the proxy holds back, so that a test can force a race. */
 export interface HeldRequest extends Fault {
   /** Waits until the request is held, lets it go on, and resolves once it has its response, or after 2 s. */
   release(): Promise<void>;
@@ -94,8 +108,6 @@ export interface CrashOptions {
   readonly wholeRole?: boolean;
 }
 
-type CrashPoint = (node: 'caller' | 'callee', options?: CrashOptions) => Promise<Fault>;
-
 /** Each resolves once the fault is armed. */
 export interface RequestFailures {
   loseRequest(options?: LossOptions): Promise<Fault>;
@@ -109,13 +121,14 @@ export interface RequestFailures {
     readonly until?: 'released' | 'caller-gives-up';
   }): Promise<HeldRequest>;
   /** After the effect of the request, and before its response. */
-  thenKill: CrashPoint;
-  thenPause: CrashPoint;
+  thenKill(node: 'caller' | 'callee', options?: CrashOptions): Promise<Fault>;
+  thenPause(node: 'caller' | 'callee', options?: CrashOptions): Promise<Fault>;
   /** Before the request arrives. */
-  killBefore: CrashPoint;
-  pauseBefore: CrashPoint;
+  killBefore(node: 'caller' | 'callee', options?: CrashOptions): Promise<Fault>;
+  pauseBefore(node: 'caller' | 'callee', options?: CrashOptions): Promise<Fault>;
 }
 
+/** The path from a caller to a callee, on which a test arms faults. */
 export interface Link {
   /** `name`: how the request's name begins, with `*` for any text. Default: the first that comes, once. */
   on(name: string | RegExp, which?: { readonly nth?: number; readonly times?: number | 'all' }): RequestFailures;
@@ -123,11 +136,13 @@ export interface Link {
   down(): Promise<Fault>;
 }
 
+/** A started system, as one test sees it. */
 export interface SystemUnderTest<Target = unknown> extends StoreReads {
   readonly runDirectory: string;
   /** A URL on loopback that leads through the proxies. Default: the role that clients call. */
   url(role?: RoleOf<Target>): string;
   address(role: RoleOf<Target>): ServiceAddress;
+  /** Chooses where the next fault happens: `system.link('api', 'db').on('COMMIT').loseResponse()`. */
   link(from: RoleOf<Target> | StandInOf<Target> | 'client', to: RoleOf<Target> | StandInOf<Target>): Link;
   /** Runs the journey, then does what `settled` does, then asks its `check`. Rejects unless all is valid. */
   perform<Result>(journey: Journey<Result>): Promise<JourneyOutcome<Result>>;
@@ -137,6 +152,7 @@ export interface SystemUnderTest<Target = unknown> extends StoreReads {
   effects(standIn: StandInOf<Target>, request?: string): Promise<StandInEffect[]>;
 }
 
+/** What `start` resolves with. The caller must stop it. */
 export interface System<Target = unknown> extends SystemUnderTest<Target>, AsyncDisposable {
   /** For `afterEach`: ends the journeys and faults of a test. Rejects if a fault hit nothing. */
   endTest(): Promise<void>;

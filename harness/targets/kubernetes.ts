@@ -9,6 +9,7 @@ import { isReady } from './readiness.ts';
 import type { ServiceLife } from './services.ts';
 import type { DeploymentOptions, Target } from './target.ts';
 
+/** Which workloads of the namespace become nodes. */
 export interface KubernetesOptions {
   /** Workloads that are no nodes, such as a dashboard. They get no agents and no faults. */
   readonly without?: readonly string[];

@@ -2,6 +2,7 @@
 import { z } from 'zod';
 import type { NodePorts } from '../../drivers/index.ts';
 
+/** A port on which a node listens, and what is spoken there. */
 export interface Port {
   readonly port: number;
   /**

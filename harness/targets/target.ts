@@ -16,6 +16,7 @@ import type { StandIn } from '../stand-ins/definition.ts';
 import type { Ports } from './ports.ts';
 import type { Services } from './services.ts';
 
+/** One process, container or pod of the target, such as `store-1` of the role `store`. */
 export interface TargetNode {
   readonly name: string;
   readonly role: string;
@@ -58,6 +59,7 @@ export interface TlsFiles {
   readonly ca: string;
 }
 
+/** A program with its arguments and environment. */
 export interface StartCommand {
   readonly argv: readonly string[];
   readonly env: Readonly<Record<string, string>>;

@@ -25,6 +25,7 @@ import type { LastOperation, NextOperation } from './next-operation.ts';
 import { untilDone } from './until-done.ts';
 import { type Workload, type WorkloadFunction, withLoad } from './workload.ts';
 
+/** How the harness treats one kind of operation of a workload. */
 export interface OperationRules {
   /** It changes nothing. So after any error it had no effect. */
   readonly readOnly?: true;
@@ -45,6 +46,7 @@ export interface LastOutcome {
   readonly value: unknown;
 }
 
+/** What a workload's `next` may use to choose an operation. */
 export interface NextContext {
   readonly random: Random;
   /** How many operations came before this one. */
@@ -53,6 +55,7 @@ export interface NextContext {
   readonly last: LastOutcome | undefined;
 }
 
+/** The argument of `defineWorkload`. */
 export interface WorkloadDefinition {
   readonly name: string;
   /** One sentence. */

@@ -27,6 +27,7 @@ const callerThreadMsPerOperation = 1.5e-3;
 const manyOperations = 20_000;
 const maxWorkers = 8;
 
+/** The options of a check that spreads the keys over worker threads. */
 export interface ParallelOptions<S> extends LinearizabilityOptions<S> {
   /**
    * The maximum number of threads. 1: only the caller's thread. Default: one for each processor, up to 8, used only if

@@ -5,6 +5,7 @@ import type { ClientOperation, OperationMeaning } from '../index.ts';
 import type { ResponseHeaders } from './answers.ts';
 import type { HttpCall } from './http.ts';
 
+/** The HTTP request for one operation, and how its response is read. */
 export interface Request extends Omit<HttpCall, 'endpoint' | 'pure' | 'accept'> {
   /**
    * Returns the result from the JSON of a response, which is usually an object. Throws if the JSON isn't what your API

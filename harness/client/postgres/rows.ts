@@ -8,7 +8,10 @@ import type { Row } from './types.ts';
 
 type Query = (addresses: ReadonlyMap<string, string>, signal: AbortSignal) => Promise<readonly Row[]>;
 
-/** `url` is the one that the services use, with the name of the node as its host: `postgres://shop:secret@db/shop`. */
+/**
+ * Reads the `records` of a `shop` from PostgreSQL. `url` is the one that the services use, with the name of the node as
+ * its host: `postgres://shop:secret@db/shop`.
+ */
 export function postgresRows(url: string): (statement: string) => Query {
   const parts = URL.canParse(url) ? new URL(url) : undefined;
   if (parts === undefined || !/^postgres(?:ql)?:$/.test(parts.protocol) || parts.hostname === '')

@@ -1,7 +1,9 @@
 /** What people write to use PostgreSQL in their targets. */
 
+/** An isolation level, as PostgreSQL names it. */
 export type Isolation = 'read committed' | 'repeatable read' | 'serializable';
 
+/** How the built-in client logs in to PostgreSQL, and isolates its transactions. */
 export interface PostgresOptions {
   /** Default: `postgres`. */
   readonly user?: string;

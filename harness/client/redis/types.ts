@@ -1,5 +1,6 @@
 /** What people write to use Redis in their targets. */
 
+/** How the built-in client finds Redis and logs in. */
 export interface RedisOptions {
   readonly username?: string;
   readonly password?: string;

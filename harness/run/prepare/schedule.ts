@@ -121,7 +121,7 @@ function named({ nemesis, options }: PlannedFault): ResolvedConfig['nemeses'][nu
  * Refuses faults that need nodes started by the harness. Other nodes have no switch for clocks and disks, and their
  * calls can be led through proxies only if the target says at which ports they reach each other.
  */
-function refuseOutOfReach(
+export function refuseOutOfReach(
   faults: readonly PlannedFault[],
   { ports }: Target,
   { nemeses: asked }: ResolvedConfig,

@@ -19,6 +19,7 @@ import { lifeOf } from './life.ts';
 import { type Location, openProject } from './project.ts';
 import type { Service } from './services.ts';
 
+/** Which services of a compose file run, and how. */
 export interface ComposeOptions {
   /**
    * By service, the shell command that starts it on this machine. Needed where the compose file has no `command`, or
@@ -61,8 +62,9 @@ const schema = z.strictObject({
 const example = "compose('compose.yaml', { commands: { api: 'node server.js' }, without: ['grafana'] })";
 
 /**
- * One file brings along what `docker compose up` would merge with it; a list is merged as it is. A relative path starts
- * at the directory in which the command runs. Throws if the files can't be used.
+ * Makes the nodes of a target from compose files; spread the result into `defineTarget`. One file brings along what
+ * `docker compose up` would merge with it; a list is merged as it is. A relative path starts at the directory in which
+ * the command runs. Throws if the files can't be used.
  */
 export function compose(location: Location | readonly Location[], options: ComposeOptions = {}): Parts {
   requireShape('compose', locationSchema, location, example);

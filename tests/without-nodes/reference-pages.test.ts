@@ -1,0 +1,25 @@
+/** The generated pages of the manual. `npm run docs` runs this file with `--update`, which writes them. */
+import { expect, it } from 'vitest';
+import { apiPage, exportsWithoutComment } from '../manual/api.ts';
+import { commandsPage, exitCodesPage } from '../manual/commands.ts';
+import { faultsPage } from '../manual/faults.ts';
+import { checkersPage, modelsPage, workloadsPage } from '../manual/judging.ts';
+import { generatedMark } from '../manual/markdown.ts';
+
+const pages: Readonly<Record<string, () => string | Promise<string>>> = {
+  commands: commandsPage,
+  faults: faultsPage,
+  workloads: workloadsPage,
+  checkers: checkersPage,
+  models: modelsPage,
+  'exit-codes': exitCodesPage,
+  api: apiPage,
+};
+
+it.each(Object.entries(pages))('docs/reference/%s.md is as `npm run docs` writes it', async (name, page) => {
+  await expect(`${generatedMark}\n\n${await page()}\n`).toMatchFileSnapshot(`../../docs/reference/${name}.md`);
+});
+
+it('every export has a doc comment', () => {
+  expect(exportsWithoutComment()).toEqual([]);
+});
