@@ -60,7 +60,8 @@ if (existsSync(bundler)) {
 const { bundleForHosts } = await import('./bundle-for-hosts.mjs');
 await bundleForHosts(root);
 const { bundleCommand } = await import('./bundle-command.mjs');
-await bundleCommand(root);
+const { listPackedFiles } = await import('./list-packed-files.mjs');
+listPackedFiles(root, await bundleCommand(root));
 
 if (existsSync(command)) {
   chmodSync(command, 0o755);

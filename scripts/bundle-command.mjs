@@ -119,6 +119,7 @@ function refusePackages({ outputs }) {
   }
 }
 
+/** Resolves with the files that it wrote. */
 export async function bundleCommand(root) {
   const outdir = path.join(root, 'dist');
   const knownPlugin = knownValue(root, await valueOfKnown(root));
@@ -141,4 +142,5 @@ export async function bundleCommand(root) {
     const file = path.join(outdir, chunks, name);
     if (!written.has(name) && statSync(file).mtimeMs < Date.now() - keepMs) rmSync(file);
   }
+  return Object.keys(metafile.outputs);
 }
