@@ -129,8 +129,8 @@ export const failureKinds: readonly FailureKind[] = [
   {
     name: 'closed',
     failure: { name: 'lost-response', how: 'close' },
-    reduced: [],
-    also: [...writes, 'client', 'turn'],
+    reduced: ['turn'],
+    also: [...writes, 'client'],
     inWords: ({ request }) => `the connection is closed in place of the response to ${request}`,
   },
   {

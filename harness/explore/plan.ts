@@ -48,6 +48,9 @@ export function trialsAt(
         isInnerWrite(kind) ||
         (kind.reduced.includes(seamKind) && !(isQuorum && kind.name === 'lost-request')),
     );
+    // Outside a transaction, drivers such as lib/pq take an orderly close for a stale connection, and send again.
+    const isResent = ({ name }: FailureKind): boolean =>
+      name === 'closed' && seamKind === 'commit' && !isQuorum && seam.record?.transaction === undefined;
     return possible.map((kind, at): PlannedTrial => {
       const { from, to, request } = seam;
       const inWords = kind.inWords({ from, to, request: `${request} (${from} → ${to})` });
@@ -57,7 +60,8 @@ export function trialsAt(
         failures: [...(first?.failures ?? []), { failure: kind.name, seam: { from, to, request }, inWords }],
         planned: [...(first?.planned ?? []), { kind, seam }],
         // A delivery that is the response to a poll can only be lost as that.
-        isReduced: reduced.includes(kind) || (reduced.length === 0 && at === 0 && seamKind !== 'inner'),
+        isReduced:
+          reduced.includes(kind) || isResent(kind) || (reduced.length === 0 && at === 0 && seamKind !== 'inner'),
         rank:
           (isOutage(kind) ? failureKinds.length : failureKinds.indexOf(kind)) * order.length + order.indexOf(seamKind),
       };
