@@ -170,8 +170,8 @@ export class ConnectionRecorder {
       wentDark: (why) => {
         seen.spoken = { dark: why, ...seen.spoken };
       },
-      decide: (request) => {
-        const action = rules.decide(request, seen.spoken);
+      decide: (request, isAnswered = false) => {
+        const action = isAnswered ? rules.decideAtResponse(request) : rules.decide(request, seen.spoken);
         if (action !== undefined) faults.add(action.label);
         return action;
       },

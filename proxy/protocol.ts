@@ -65,7 +65,8 @@ export interface Link {
   readonly idPrefix?: string | undefined;
   /** Nanoseconds since the run began. */
   now(): number;
-  decide(request: RequestView): FaultAction | undefined;
+  /** `isAnswered`: it got no action when it arrived, and now its response begins. */
+  decide(request: RequestView, isAnswered?: boolean): FaultAction | undefined;
   /** `isUnderstood`: they belong to no request, as a handshake does. Otherwise a request could hide in them. */
   decideBytes(direction: Direction, bytes: number, isUnderstood?: boolean): ByteAction | undefined;
   record(record: UnnumberedRecord): void;

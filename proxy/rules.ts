@@ -36,6 +36,14 @@ export class Rules {
     return undefined;
   }
 
+  decideAtResponse(request: RequestView): FaultAction | undefined {
+    for (const rule of this.#rules) {
+      const action = rule.decideAtResponse?.(request);
+      if (action?.does === 'lose-response') return action;
+    }
+    return undefined;
+  }
+
   decideBytes(
     edge: EdgeName,
     spoken: Spoken,

@@ -218,7 +218,12 @@ export type Classify = (
 export interface FaultRule {
   readonly id: string;
   decide(request: RequestView): FaultAction | undefined;
-  /** The same for bytes without a request. Absent: the fault is aimed at requests, and lets them pass. */
+  /**
+   * A long poll may have arrived before the rule. So protocols other than HTTP/1 ask this when the response to a
+   * request without a fault begins. It can only lose that response.
+   */
+  decideAtResponse?(request: RequestView): FaultAction | undefined;
+  /** As `decide`, for bytes without a request. Absent: the fault is aimed at requests, and lets them pass. */
   decideBytes?(edge: EdgeName, direction: Direction, bytes: number): ByteAction | undefined;
   /**
    * Where no requests can be found, a turn is bytes of the caller and then bytes of the callee. This is asked at the

@@ -29,6 +29,7 @@ export function occurrencesAt(
     counts: (_request, seen) =>
       !isPoll || (record?.purpose === 'delivery' ? seen?.purpose === 'delivery' : seen?.effect === record?.effect),
     ...(view === undefined && { unread: 'turns' }),
+    isPoll,
     nth: isPoll || view === undefined ? occurrence : 1,
     times: lasts !== undefined ? Number.POSITIVE_INFINITY : failure.name === 'crash-point' ? 1 : callees.size,
   };

@@ -20,6 +20,8 @@ export interface SeenSeam extends Seam {
   /** Absent: it is a turn on a link that can't be read. */
   readonly view?: RequestView;
   record?: TrafficRecord;
+  /** Why a trial here may hit another request, or leaves some out. It can then find a mistake, but never hold. */
+  readonly doubt?: string;
 }
 
 export const seamName = ({ from, to, request }: Seam): string => `${from}>${to} ${request}`;
@@ -34,7 +36,8 @@ export interface SeamWatchOptions {
 
 /** Equal requests to different nodes of a role within this time are one, sent to a quorum. */
 export const fanOutNs = 250e6;
-const turnsMax = 30;
+/** The turn after these stands for all the others. */
+export const turnsMax = 30;
 export const turnName = 'turn';
 
 export class SeamWatch {
@@ -61,6 +64,9 @@ export class SeamWatch {
           this.#ofRequest.set(request, this.#count(request.edge, requestName(request), request));
         return undefined;
       },
+      // A long poll that began during a check may still deliver the journey's message.
+      decideAtResponse: (request) =>
+        void (!isSparing() && background.mayInclude(request) && this.#open.set(request.receivedAt, request)),
       decideTurn: (edge) => void (isSparing() || this.#count(edge, turnName)),
     });
     plane.onTraffic((record) => {
@@ -94,7 +100,7 @@ export class SeamWatch {
   get seen(): readonly SeenSeam[] {
     const all = [...this.#byName.values()].flat();
     return all
-      .filter(({ view, record, occurrence }) => (view ? record : occurrence <= turnsMax))
+      .filter(({ view, record, occurrence }) => (view ? record : occurrence <= turnsMax + 1))
       .sort((a, b) => a.atMs - b.atMs);
   }
 

@@ -24,6 +24,8 @@ export interface Occurrences {
   counts(request: RequestView, seen: SeenResponse | undefined): boolean;
   /** What counts where no requests can be found. Absent: nothing. */
   readonly unread?: 'bytes' | 'turns';
+  /** The request may be waiting for its response already. */
+  readonly isPoll?: boolean;
   /** The first occurrence that is hit, from 1, and how many are. */
   readonly nth: number;
   readonly times: number;
@@ -148,7 +150,7 @@ export class AimedFault {
     const takesUnread = (edge: EdgeName): boolean => isArmed(edge) && !isSuspended() && takes(edge);
     const how = 'how' in failure && failure.how === 'close' ? 'close' : 'reset';
     const decideBytes: FaultRule['decideBytes'] = (edge) => (takesUnread(edge) ? { does: 'reset' } : undefined);
-    return {
+    const rule: FaultRule = {
       id,
       ...(occurrences.unread === 'bytes' && { decideBytes }),
       ...(occurrences.unread === 'turns' && { decideTurn: (edge) => (takesUnread(edge) ? { how } : undefined) }),
@@ -168,6 +170,7 @@ export class AimedFault {
         return { label, does: 'lose-response', choose };
       },
     };
+    return occurrences.isPoll === true && after !== undefined ? { ...rule, decideAtResponse: rule.decide } : rule;
   }
 
   #detail(): string {

@@ -316,6 +316,7 @@ export class MessageConnection implements CallerConnection {
     const isFirst = !exchange.hasResponse;
     if (isFirst && exchange.action?.does === 'lose-response' && exchange.action.isHealed?.() === true)
       exchange.action = undefined;
+    if (isFirst) exchange.action ??= this.#link.decide(exchange.request, true);
     exchange.hasResponse = true;
     if (isLast !== undefined) {
       exchange.respondedAt = at;
