@@ -29,7 +29,7 @@ export function describeBlindSpots(
   }));
   const notice = (text: string): void => void remarks.push({ text, preventsValid: false });
   for (const link of new Set(seams.flatMap(({ from, to, view }) => (view ? [] : `${from} → ${to}`))))
-    notice(`the requests of ${link} can't be read, so it is explored by turns`);
+    notice(`the requests of ${link} can't be read, so it is explored by turns, and only responses are lost there`);
   for (const { name, states, hasCheck, unsteady, steps } of journeys) {
     if (!hasCheck && states.flat().length === 0) {
       const refused = steps.find(({ outcome }) => outcome === 'refused');

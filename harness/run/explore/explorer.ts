@@ -118,7 +118,8 @@ export class Explorer {
       this.#addPairs(trial, learned, outcome);
       if (!outcome.visit.mayRetry || this.#hasViolation) break;
     }
-    return { ...counts, status: 'made' };
+    const why = trial.planned[0]?.seam.doubt;
+    return why === undefined ? { ...counts, status: 'made' } : { ...counts, status: 'not reached', why };
   }
 
   /** A system that an earlier trial has broken would make every later ending wrong, so a surprise leads to a probe. */

@@ -79,12 +79,23 @@ export class Laboratory {
   }
 
   async attempt(attempt: Attempt): Promise<Outcome> {
+    if (attempt.trial?.planned.some(({ seam }) => seam.view === undefined)) await this.#reconnect(attempt.learned);
     const outcome = await makeAttempt(await this.bench(), attempt);
     this.late.push(...outcome.late);
     const { recheck } = outcome.visit;
     if (recheck !== undefined && outcome.finding?.hasFailedCheck !== true && outcome.mistake === undefined)
       this.#held.set(attempt, recheck);
     return outcome;
+  }
+
+  /** The handshake after a broken connection would shift the turns of a trial, so another customer goes first. */
+  async #reconnect(learned: Learned): Promise<void> {
+    for (let left = probes; left > 0; left -= 1) {
+      const { finding, compared } = await this.attempt({ learned, retries: false });
+      if (finding !== undefined && finding.ruling?.is !== 'accepted')
+        this.remarks.push({ text: `between two trials, without faults, ${finding.summary}`, preventsValid: true });
+      if (compared.told === 'success') return;
+    }
   }
 
   /** The first attempt on this copy whose check held, and does no longer. Only that sees state which is not read. */

@@ -10,6 +10,7 @@ import { isBrokenStep } from '../journeys/index.ts';
 import type { Copy } from './copy.ts';
 import type { Ledger } from './ledger.ts';
 import type { Visit } from './source.ts';
+import { doubtTurns } from './turns.ts';
 
 /** A journey fails or differs without faults, so no trial could be judged. */
 export class NotRepeatable extends Error {}
@@ -100,6 +101,10 @@ export async function learn(
     const plain = (await repeat(3, name, 'plain')) as [CleanRun, ...CleanRun[]];
     const steps = withoutPolls(plain[0].visit.steps);
     const paced = steps.length > 1 && plain[0].changes.length > 0 ? await repeat(2, name, 'paced') : [];
+    const withDoubt = await doubtTurns(
+      copy,
+      plain.map(({ seams }) => seams),
+    );
     masks.learn(plain.map(({ changes }) => changes));
     for (const at of steps.keys())
       masks.learn(
@@ -117,7 +122,7 @@ export async function learn(
         name,
         steps,
         states: states.map((state) => masks.effectsOf(state)),
-        seams: seams.filter(isSteady),
+        seams: seams.filter(isSteady).map(withDoubt),
         unsteady: seams.filter((seam) => !isSteady(seam)),
         hasCheck: warmUp.visit.check !== undefined,
       };
