@@ -5,12 +5,17 @@ import { z } from 'zod';
 
 const setupSchema = z.strictObject({
   name: z.string(),
-  /** The file of the target, in the folder. */
+  /**
+   * The file of the target, in the folder. For `explore` it is a folder with a compose file, where the command runs.
+   */
   target: z.string(),
+  command: z.enum(['test', 'explore']).default('test'),
   /** The rest of the command. */
   flags: z.string(),
   /** What the run must find: `checker/rule`, or a checker alone. Absent: the run must be valid. */
   finds: z.array(z.string()).min(1).optional(),
+  /** A known miss: the weak set-up is only `unknown`, and its exploration has an ending with this row to review. */
+  leavesOpen: z.string().optional(),
   /** It runs without `--all` too. */
   quick: z.literal(true).optional(),
 });

@@ -5,7 +5,7 @@ import { fileURLToPath } from 'node:url';
 import { parseArgs } from 'node:util';
 import { type Example, examplesIn, type Setup } from './examples.ts';
 import { adviceFor, install, isInstalled } from './install.ts';
-import { anomaliesIn, isExpected, type Report } from './outcome.ts';
+import { anomaliesIn, firstEndingOf, isExpected, type Report } from './outcome.ts';
 
 const root = fileURLToPath(new URL('..', import.meta.url));
 const harness = path.join(root, '../dist/harness/cli/main.js');
@@ -21,7 +21,7 @@ const help = `Runs real systems in weak and in sound set-ups, and compares each 
   --all        every set-up of every example
   --install    first install what is missing; Debian's packages need root
   --seed n     the seed of every run; otherwise each has a new one
-  --replays n  repeat each weak run so often with \`harness replay\`; at least half must find the same
+  --replays n  repeat each weak test so often with \`harness replay\`; at least half must find the same
 
 The exit code is 0 if every run ended as expected, otherwise 1.`;
 
@@ -55,8 +55,9 @@ function readArguments(): {
 }
 
 /** The report of a run; if it has none, what it printed. */
-function runHarness(line: readonly string[]): Report | string {
-  const { stdout, stderr, status } = spawnSync(process.execPath, [harness, ...line, '--json'], {
+function runHarness([command = '', ...rest]: readonly string[], cwd = '.'): Report | string {
+  const { stdout, stderr, status } = spawnSync(process.execPath, [harness, command, '--json', ...rest], {
+    cwd,
     encoding: 'utf8',
     maxBuffer: 2 ** 30,
   });
@@ -78,26 +79,28 @@ const printRow = (...cells: readonly string[]): void =>
 function tryOut({ system, folder }: Example, setup: Setup, seed: string | undefined, replays: number): boolean {
   const began = performance.now();
   const target = path.relative('.', path.join(folder, setup.target));
-  const report = runHarness([
-    'test',
-    '--target',
-    target,
-    ...setup.flags.split(' '),
-    ...(seed === undefined ? [] : ['--seed', seed]),
-  ]);
+  const [explores, flags] = [setup.command === 'explore', setup.flags.split(' ')];
+  const report = explores
+    ? runHarness(['explore', '--runs-directory', path.resolve('runs'), ...flags], target)
+    : runHarness(['test', '--target', target, ...flags, ...(seed === undefined ? [] : ['--seed', seed])]);
   const seconds = ((performance.now() - began) / 1000).toFixed(0);
   if (typeof report === 'string') {
     printRow(system, setup.name, 'none', '', seconds, 'NOT AS EXPECTED');
     console.error(report);
     return false;
   }
-  const isRight = isExpected(report, setup);
-  const tries = isRight && setup.finds !== undefined ? replays : 0;
+  const ending = explores ? firstEndingOf(report) : undefined;
+  const isRight =
+    setup.leavesOpen === undefined
+      ? isExpected(report, setup)
+      : report.verdict === 'unknown' && ending?.with.includes(setup.leavesOpen) === true;
+  const tries = isRight && !explores && setup.finds !== undefined ? replays : 0;
   const again = Array.from({ length: tries }, () => runHarness(['replay', report.runDirectory])).filter(
     (replayed) => typeof replayed !== 'string' && isExpected(replayed, setup),
   ).length;
   const isGood = isRight && 2 * again >= tries;
-  const [first = '', ...others] = isRight ? (setup.finds ?? []) : anomaliesIn(report);
+  const missed = setup.leavesOpen === undefined ? [] : [`a miss, only to review: ${setup.leavesOpen}`];
+  const [first = '', ...others] = isRight ? (setup.finds ?? missed) : anomaliesIn(report);
   const remarks = [...(tries === 0 ? [] : [`again in ${again} of ${tries}`]), ...(isGood ? [] : ['NOT AS EXPECTED'])];
   printRow(
     system,
@@ -107,6 +110,8 @@ function tryOut({ system, folder }: Example, setup: Setup, seed: string | undefi
     seconds,
     ...remarks,
   );
+  if (ending !== undefined)
+    printRow('', `  after ${(ending.foundAfterMs / 1000).toFixed(1)} s of trials, by ${ending.trial}`);
   if (!isRight)
     console.error(`  ${JSON.stringify(report.summary)}\n  ${path.join(report.runDirectory, 'report.html')}`);
   return isGood;

@@ -1,4 +1,6 @@
 /** What a run found, and whether its set-up should have ended so. */
+import { readFileSync } from 'node:fs';
+import path from 'node:path';
 import type { Setup } from './examples.ts';
 
 /** The part of what `--json` prints that matters here. */
@@ -12,6 +14,18 @@ export interface Report {
       { readonly verdict: string; readonly evidence: readonly { readonly data?: { readonly clause?: string } }[] }
     >
   >;
+}
+
+/** The part of an ending in `exploration.json` that matters here. */
+interface Ending {
+  readonly trial: string;
+  readonly with: readonly string[];
+  readonly foundAfterMs: number;
+}
+
+export function firstEndingOf({ runDirectory }: Report): Ending | undefined {
+  const text = readFileSync(path.join(runDirectory, 'exploration.json'), 'utf8');
+  return (JSON.parse(text) as { endings: readonly Ending[] }).endings[0];
 }
 
 /** `checker/rule` for each rule that was broken; the checker alone if it has no rules. */
