@@ -43,7 +43,11 @@ def transaction() -> Iterator[RealDictCursor]:
     except BaseException:
         connection.close()
         raise
-    _idle.put(connection)
+    # After a burst, idle connections would use up all that the database allows.
+    if _idle.qsize() < 10:
+        _idle.put(connection)
+    else:
+        connection.close()
 
 
 @contextmanager
