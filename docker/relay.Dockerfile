@@ -1,5 +1,5 @@
 # The image in which relays run, beside the services of a compose project, and the agents in pods of Kubernetes.
-# It needs only `node`, `nft`, `ip` and, for pods, `perl`, which every Debian has.
+# It needs only `node`, `nft`, `ip`, `ss` and, for pods, `perl`, which every Debian has.
 ARG BASE=node:22-bookworm-slim
 FROM ${BASE}
 USER root

@@ -114,7 +114,7 @@ describe.skipIf(!canHaveCluster())('on Kubernetes', () => {
       sh(reset);
       const only = '--only place:*lost-*invoices>db';
       const { stdout } = await expectRun('invalid', `explore ${shop} ${flags()} --horizon 4 ${only} --reset ${reset}`);
-      expect(stdout).toContain('1 trial held');
+      expect(stdout).toContain('2 trials held');
     });
 
     it('is invalid under load', async () => {

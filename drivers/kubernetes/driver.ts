@@ -46,7 +46,10 @@ export class KubernetesDriver implements AttachedDriver {
   readonly #events = new EventEmitter<{ exit: [string, NodeExit]; lost: [Error] }>().setMaxListeners(0);
   readonly #nodes = new Map<string, PodNode>();
   readonly #kills = new Map<string, number>();
-  readonly #relays = new PodRelays((reason, node) => this.#relayEnded(reason, node));
+  readonly #relays = new PodRelays(
+    (reason, node) => this.#relayEnded(reason, node),
+    (text) => this.#remark?.(text),
+  );
   /** Relays that have ended, until it is clear whether their pods have too. */
   readonly #doubts: Promise<unknown>[] = [];
   #cluster: Cluster | undefined;

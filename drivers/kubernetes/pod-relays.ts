@@ -21,7 +21,7 @@ export class PodRelays {
   #arrive: ((arrival: Arrival) => void) | undefined;
   #isClosed = false;
 
-  constructor(lost: (reason: Error, node: string) => void) {
+  constructor(lost: (reason: Error, node: string) => void, remark: (text: string) => void) {
     this.relays = new Relays({
       arrive: (arrival) => this.#arrive?.(arrival),
       passesStrangers: true,
@@ -29,6 +29,7 @@ export class PodRelays {
       silenceMs,
       advice: imageAdvice,
       lost,
+      remark,
     });
   }
 

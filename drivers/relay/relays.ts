@@ -27,6 +27,7 @@ export interface RelaysOptions {
   readonly cutsAtBothEnds?: true;
   /** Where a stream can break unnoticed: each relay ends once it has been asked nothing for so long. */
   readonly silenceMs?: number;
+  readonly remark?: (text: string) => void;
   /** For a relay that fails. */
   readonly advice?: string;
   lost(reason: Error, node: string): void;
@@ -66,7 +67,13 @@ export class Relays {
   /** Resolves once every new connection to the node passes its relay. */
   async intercept(node: string, settings: RelaySettings): Promise<void> {
     const asked = this.ask(node, { does: 'intercept', ...settings });
-    await asked.catch((cause: unknown) => Promise.reject(this.#failure(node, "can't set its rules", cause)));
+    const answer = await asked.catch((cause: unknown) =>
+      Promise.reject(this.#failure(node, "can't set its rules", cause)),
+    );
+    if (answer === 'half-open')
+      this.#options.remark?.(
+        `open connections to ${node} could not be reset at both ends (\`ss --kill\`), so a consumer may get nothing until its next heartbeat`,
+      );
   }
 
   ask(node: string, question: Question): Promise<string> {

@@ -9,7 +9,7 @@ cd "$work/root"
 chmod 1777 tmp
 ln -s usr/{bin,lib,lib64} .
 
-for program in busybox sh node nft ip perl etcd /usr/bin/python3; do cp "$(command -v $program)" usr/bin; done
+for program in busybox sh node nft ip ss perl etcd /usr/bin/python3; do cp "$(command -v $program)" usr/bin; done
 for applet in $(busybox --list); do ln -s /usr/bin/busybox "busybox/$applet"; done
 cp --archive --parents /usr/lib/{erlang,rabbitmq,postgresql,python3.*} /usr/share/{postgresql,zoneinfo} \
   /usr/lib/python3/dist-packages/{pika,psycopg2} .

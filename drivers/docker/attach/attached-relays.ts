@@ -37,6 +37,7 @@ export class AttachedRelays {
     this.#relays = new Relays({
       arrive: (arrival) => this.#arrive?.(arrival),
       passesStrangers: true,
+      remark: options.note,
       lost: (reason) => {
         this.#hasLostOne = true;
         options.lost(reason);

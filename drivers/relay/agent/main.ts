@@ -89,7 +89,28 @@ async function intercept({ acceptsAll, confinedWithout, nameServer }: RelaySetti
   const networks = interfaces.flatMap(({ cidr }) => cidr ?? []);
   if (confinedWithout !== undefined)
     await addLastingTable('seamproof_confined', confinement(networks, confinedWithout));
-  return addTable(relayTable, relayRules(own, acceptsAll));
+  await addTable(relayTable, relayRules(own, acceptsAll));
+  return (await resetOpenConnections()) ? '' : 'half-open';
+}
+
+/**
+ * The rules reset a connection from before only for the end that speaks next, so a consumer that only listens would go
+ * on waiting. Resolves with `false` if the kernel or the image can't do better.
+ */
+async function resetOpenConnections(): Promise<boolean> {
+  const served = own.flatMap((address) => listeningPorts().map((port) => `src ${address}:${port}`)).join(' or ');
+  const callers = async (...flags: string[]): Promise<readonly string[]> =>
+    (await run(['ss', ...flags, '--tcp', '--numeric', '--no-header', 'state', 'established', served])).match(
+      /\S+(?= *$)/gm,
+    ) ?? [];
+  if (served === '') return true;
+  try {
+    const before = await callers();
+    await callers('--kill');
+    return !(await callers()).some((caller) => before.includes(caller));
+  } catch {
+    return false;
+  }
 }
 
 function onUnknown(_caller: string, name: string): void {
