@@ -57,7 +57,8 @@ export async function writeExampleFiles(directory: string): Promise<void> {
 /** Rejects with a `UsageError` when a word, a flag, or a name that a flag gives is unknown. */
 export async function rehearse(words: readonly string[], directory: string): Promise<void> {
   if (words[0] !== '…') await parse(words, directory);
-  if (words.some(isPlaceholder)) return;
+  // A plan for Kubernetes would ask the developer's own cluster for its pods.
+  if (words.some(isPlaceholder) || words.includes('kubernetes')) return;
   for (const settings of settingsIn(words)) await planRun(settings, directory);
 }
 

@@ -20,6 +20,7 @@ const pages = [
 const textOf = (page: string): string => readFileSync(path.join(root, page), 'utf8');
 
 const shown = pages
+  .filter((page) => !textOf(page).startsWith('<!-- Generated'))
   .flatMap((page) => commandsIn(page, textOf(page)))
   .map((command) => ({ ...command, line: command.words.join(' ') }));
 type Shown = (typeof shown)[number];
@@ -49,6 +50,7 @@ afterAll(() => {
 function isQuick({ words }: Shown): boolean {
   return (
     !words.some(isPlaceholder) &&
+    !words.includes('kubernetes') &&
     !(isOnlyNamed(words) && needArguments.includes(words[0] ?? '')) &&
     (quick.includes(words[0] ?? '') || words.includes('--help') || words.includes('--dry-run'))
   );
@@ -115,13 +117,19 @@ function leadsSomewhere(page: string, link: string): boolean {
   return heading === undefined || headingsOf(target).includes(heading);
 }
 
-/** As the anchors that code hosts make of them. */
+/** As the anchors that code hosts make of them. A repeated heading gets `-1`, `-2` and so on. */
 function headingsOf(page: string): readonly string[] {
   const prose = textOf(page).replaceAll(/^```.*?^```/gms, '');
-  return [...prose.matchAll(/^#+ (.*)$/gm)].map(([, heading = '']) =>
+  const anchors = [...prose.matchAll(/^#+ (.*)$/gm)].map(([, heading = '']) =>
     heading
       .toLowerCase()
       .replaceAll(/[^\p{L}\p{N} _-]/gu, '')
       .replaceAll(' ', '-'),
   );
+  const seen = new Map<string, number>();
+  return anchors.map((anchor) => {
+    const earlier = seen.get(anchor) ?? 0;
+    seen.set(anchor, earlier + 1);
+    return earlier === 0 ? anchor : `${anchor}-${earlier}`;
+  });
 }
