@@ -24,6 +24,7 @@ interface Takedown {
 }
 
 interface Outage extends Takedown {
+  readonly verb: 'kill' | 'stop';
   readonly kind: FaultKind<string, { nodes: string[]; downMs: number }>;
 }
 
@@ -35,7 +36,7 @@ export async function takeDown(
 ): Promise<FaultRecord> {
   const options = readOptions(fault, outageOptions);
   const recorder = startRecording(fault, context);
-  const nodes = await chooseNodes(fault, options, context, signal);
+  const nodes = await chooseNodes(fault, options, context, signal, (node) => context.driver.spares?.(node, how.verb));
   const beganAt = context.now();
   await takeNodesDown(how, nodes, options.downMs, { recorder, context, signal });
   const downMs =

@@ -34,6 +34,14 @@ describe('targets', () => {
     expect(await choose(targetOptions.targets.default, '', { random: () => 0.99 })).toEqual(['payment-2']);
   });
 
+  test('that a driver spares are never drawn, but can be named', async () => {
+    const { context, signal } = createWorld({ random: () => 0.99 });
+    const fault = { id: 'f-1', nemesis: 'f', atMs: 0, options: {} };
+    const of = (targets: string) =>
+      chooseNodes(fault, { targets, role: '' }, context, signal, (node) => node === 'payment-2');
+    expect([await of('any'), await of('payment-2')]).toEqual([['payment-1'], ['payment-2']]);
+  });
+
   test('wait for a leader, and fail if there is none after a few leases', async () => {
     let asked = 0;
     const leader = async () => ((asked += 1) < 5 ? undefined : { node: 'order-3', token: 2 });

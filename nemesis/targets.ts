@@ -30,13 +30,17 @@ export async function chooseNodes(
   { targets, role }: { readonly targets: string; readonly role: string },
   context: Pick<NemesisContext, 'target' | 'random' | 'now' | 'sleep'>,
   signal: AbortSignal,
+  isSpared: (node: string) => boolean | undefined = () => false,
 ): Promise<readonly string[]> {
   const { target } = context;
   const pool = role === '' ? target.replicas : nodesNamed(`${fault.nemesis}: role`, role, target);
   const majority = Math.floor(pool.length / 2) + 1;
   switch (targets) {
-    case 'any':
-      return draw(role === '' ? target.nodes : pool, 1, context.random);
+    case 'any': {
+      const among = role === '' ? target.nodes.filter((node) => !isSpared(node)) : pool;
+      if (among.length === 0) throw new Error(`${fault.nemesis}: all nodes are spared; name one with targets=…`);
+      return draw(among, 1, context.random);
+    }
     case 'one':
       return draw(pool, 1, context.random);
     case 'first':

@@ -66,10 +66,11 @@ describe.skipIf(!canHaveCluster())('on Kubernetes', () => {
     });
 
     it('gives a pod that replaces another its agents', async () => {
-      const { stdout } = await expectRun(
+      const { stdout, stderr } = await expectRun(
         'valid',
         `test ${journey} ${flags()} --nemesis restart:targets=payments --rate 2 --time 25 --json`,
       );
+      expect(stderr).toContain('db has no volume that outlasts restart');
       const traffic = readFileSync(path.join(JSON.parse(stdout).runDirectory, 'traffic.jsonl'), 'utf8').split('\n');
       const lastOn = (link: string) => traffic.findLastIndex((line) => line.includes(link));
       expect(lastOn('payments->db')).toBeGreaterThan(traffic.length / 2);
@@ -84,7 +85,19 @@ describe.skipIf(!canHaveCluster())('on Kubernetes', () => {
 
     it('is valid when explored, without crash points', async () => {
       const { stdout } = await expectRun('valid', `explore ${shop} ${flags()} --horizon 5`);
-      expect(stdout).toMatch(/only with --crash-points[\s\S]*can't reset it/);
+      expect(stdout).toMatch(/left out without --crash-points[\s\S]*can't reset it/);
+      expect(stdout).not.toContain('is no node');
+    });
+
+    it('has a blind spot where it calls what is no node, and is repeated in the same context', async () => {
+      const target = path.join(directory.path, 'partial.ts');
+      const whole = readFileSync(path.join(root, 'tests/kubernetes/journey.ts'), 'utf8');
+      writeFileSync(target, whole.replace('kubernetes()', "kubernetes({ without: ['payments'] })"));
+      const { stdout } = await expectRun(
+        'valid',
+        `explore --target ${target} --driver kubernetes --attach sound --only lost-request*ack`,
+      );
+      expect(stdout).toMatch(/the state of payments is not read: api calls it.*--kube-context\s+test/s);
     });
 
     it('is killed at a request when asked', async () => {

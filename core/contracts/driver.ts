@@ -125,6 +125,8 @@ export interface Driver {
    * the next kill, and at worst.
    */
   readonly restartsNodes?: { readonly expectedMs: number; readonly longestMs: number };
+  /** This verb is impossible for the node, or would cost its data. So only a user may choose it, and no random draw. */
+  spares?(node: string, verb: 'pause' | 'kill' | 'stop'): boolean;
   /** Present only if each node has a network of its own. */
   readonly network?: NodeNetwork | undefined;
   /** Present only in runs with a fault that breaks the disks of any program. */
@@ -254,6 +256,8 @@ export interface AttachedDriver extends WatchedDriver {
   attach(nodes: Preparation['nodes'], attaching: Attaching): Promise<ReadonlyMap<string, NodeAddress>>;
   /** Present if the harness reaches all nodes through relays. `attach` fills it. */
   readonly relayed?: ReadonlyMap<string, RelayedNode>;
+  /** Since `relayCalls`: the hosts that nodes have called, and that are no nodes. Absent: it can't tell. */
+  calledOutside?(): Promise<readonly NodePair[]>;
   /** By node, the logins of databases that only the running node knows. */
   readonly variables?: ReadonlyMap<string, Readonly<Record<string, string>>>;
   /** Is called after `attach`. `undefined`: the harness lacks the rights for that, and must use `relayCalls`. */

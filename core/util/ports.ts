@@ -141,3 +141,6 @@ function ephemeralStart(): number {
   }
   return knownStart;
 }
+
+/** etcd, MySQL, NATS, PostgreSQL, AMQP, Redis, Kafka, memcached, MongoDB. */
+export const portsOfStores: ReadonlySet<number> = new Set([2379, 3306, 4222, 5432, 5672, 6379, 9092, 11_211, 27_017]);

@@ -6,6 +6,7 @@ import type {
   NodeAddress,
   NodeExit,
   NodeNetwork,
+  NodePair,
   NodeStatus,
   Preparation,
   RelayedNode,
@@ -20,12 +21,12 @@ import { openApi, type Place } from './api.ts';
 import { choosePods, obstaclesOfAll, refuseImpossible } from './choose-pods.ts';
 import { isStaying, type List, type Pod, type Service } from './objects.ts';
 import { PodLog } from './pod-log.ts';
-import { backWithinMs, PodNode } from './pod-node.ts';
+import { backWithinMs, PodNode, type PodNodeOptions } from './pod-node.ts';
 import { PodRelays } from './pod-relays.ts';
 import { PodWatch } from './pod-watch.ts';
 import { admissionOf } from './rights.ts';
 import { loginVariablesOf } from './variables.ts';
-import { hostNamesOf, portsOf } from './workloads.ts';
+import { hostNamesOf, outsiderAt, portsOf, wipedBy } from './workloads.ts';
 
 export interface KubernetesOptions extends Place {
   readonly image: string;
@@ -55,6 +56,7 @@ export class KubernetesDriver implements AttachedDriver {
   #cluster: Cluster | undefined;
   #heartbeat: NodeJS.Timeout | undefined;
   #remark: Attaching['remark'] | undefined;
+  #services: readonly Service[] = [];
   #isOver = false;
 
   constructor(options: KubernetesOptions) {
@@ -100,6 +102,7 @@ export class KubernetesDriver implements AttachedDriver {
       });
     } finally {
       signal.removeEventListener('abort', stopWaiting);
+      signal.addEventListener('abort', () => cluster.pods.emit('change'));
     }
   }
 
@@ -117,10 +120,23 @@ export class KubernetesDriver implements AttachedDriver {
 
   stop(node: string): Promise<void> {
     this.#kills.delete(node);
-    for (const { name, emptyDir } of this.#named(node).pod?.spec.volumes ?? [])
-      if (emptyDir !== undefined)
-        this.#remark?.(`${node} lost its volume ${name}, an emptyDir, when its pod was deleted`);
     return this.#named(node).stop();
+  }
+
+  spares(node: string, verb: 'pause' | 'kill' | 'stop'): boolean {
+    const { obstacles, latestPod } = this.#named(node);
+    return obstacles.has(verb) || wipedBy(latestPod, this.#services).some((one) => one === verb);
+  }
+
+  async calledOutside(): Promise<readonly NodePair[]> {
+    const pods = [...this.#nodes.values()].map(({ latestPod }) => latestPod);
+    const calls: NodePair[] = [];
+    for (const from of this.#nodes.keys())
+      for (const address of await this.#relays.calledBy(from)) {
+        const to = outsiderAt(address, pods, this.#services);
+        if (to !== undefined) calls.push({ from, to });
+      }
+    return calls;
   }
 
   onExit(listener: (node: string, exit: NodeExit) => void): () => void {
@@ -151,9 +167,13 @@ export class KubernetesDriver implements AttachedDriver {
     return [];
   }
 
-  async #addAgents(cluster: Cluster, chosen: ReadonlyMap<string, Pod>, { uses, remark }: Attaching): Promise<void> {
+  async #addAgents(
+    cluster: Cluster,
+    chosen: ReadonlyMap<string, Pod>,
+    { uses, remark, signal }: Attaching,
+  ): Promise<void> {
     const taken = new Set([...chosen.values()].map(({ metadata }) => metadata.uid));
-    for (const [name, pod] of chosen) this.#nodes.set(name, await this.#nodeOf(cluster, name, pod, taken));
+    for (const [name, pod] of chosen) this.#nodes.set(name, await this.#nodeOf(cluster, pod, { name, taken, signal }));
     refuseImpossible(uses, this.obstacles);
     this.#options.note([...chosen].map(([name, { metadata }]) => `${name} is the pod ${metadata.name}`).join(', '));
     const all = [...this.#nodes.values()];
@@ -170,13 +190,17 @@ export class KubernetesDriver implements AttachedDriver {
         if (uses.has(ability)) remark(`${uses.get(ability)} can't hit ${name}: ${reason}`);
   }
 
-  async #nodeOf(cluster: Cluster, name: string, pod: Pod, taken: Set<string>): Promise<PodNode> {
+  async #nodeOf(
+    cluster: Cluster,
+    pod: Pod,
+    given: Pick<PodNodeOptions, 'name' | 'taken' | 'signal'>,
+  ): Promise<PodNode> {
+    const { name } = given;
     const admission = await admissionOf(cluster, pod);
     return new PodNode(pod, {
       ...cluster,
       ...admission,
-      name,
-      taken,
+      ...given,
       log: new PodLog(cluster, path.join(this.#options.runDirectory, 'logs', `${name}.log`), this.#lose),
       addRelay: (next) => this.#relays.add(cluster, name, next, admission.obstacles),
       removeRelay: () => this.#relays.remove(name),
@@ -190,9 +214,14 @@ export class KubernetesDriver implements AttachedDriver {
 
   async #describe({ api }: Cluster, chosen: ReadonlyMap<string, Pod>, { uses, remark }: Attaching): Promise<void> {
     const { items: services } = await api.ask<List<Service>>('GET', 'services');
+    this.#services = services;
     for (const [name, pod] of chosen) {
       const [names, exposed] = [[name, ...hostNamesOf(pod, services, api.namespace)], portsOf(pod, services)];
       this.relayed.set(name, { ...this.#relays.relays.reach(name), names, exposed, published: new Map() });
+      for (const verb of wipedBy(pod, services).filter((one) => uses.has(one)))
+        remark(
+          `${name} has no volume that outlasts ${uses.get(verb)}, so it is hit only if named, and then loses its data`,
+        );
       if (uses.has('calls')) this.variables.set(name, await loginVariablesOf(api, pod));
     }
     const ms = await this.#relays.roundTripMs();

@@ -12,6 +12,7 @@ interface Container {
   readonly command?: readonly string[];
   readonly args?: readonly string[];
   readonly env?: readonly { readonly name: string; readonly value?: string }[];
+  readonly volumeMounts?: readonly { readonly name: string }[];
   readonly envFrom?: readonly object[];
   readonly ports?: readonly { readonly name?: string; readonly containerPort: number; readonly protocol?: string }[];
   readonly securityContext?: User;
@@ -47,7 +48,7 @@ export interface Pod {
   readonly spec: {
     readonly containers: readonly [Container, ...Container[]];
     readonly securityContext?: User;
-    readonly volumes?: readonly { readonly name: string; readonly emptyDir?: object }[];
+    readonly volumes?: readonly { readonly name: string; readonly [kind: string]: unknown }[];
     readonly restartPolicy?: string;
     readonly terminationGracePeriodSeconds?: number;
     readonly hostNetwork?: boolean;
@@ -66,6 +67,7 @@ export interface Pod {
 export interface Service {
   readonly metadata: { readonly name: string };
   readonly spec: {
+    readonly clusterIP?: string;
     readonly selector?: Labels;
     readonly ports?: readonly { readonly targetPort: number | string; readonly protocol?: string }[];
   };

@@ -13,6 +13,8 @@ import { successorOf } from './workloads.ts';
 export interface PodNodeOptions extends Cluster, Admission {
   readonly name: string;
   readonly log: PodLog;
+  /** An interrupted run doesn't wait for the kubelet, which restarts the node anyway. */
+  readonly signal: AbortSignal;
   /** The uids of all pods that are nodes, or were. */
   readonly taken: Set<string>;
   addRelay(pod: Pod): Promise<void>;
@@ -65,6 +67,11 @@ export class PodNode {
     return this.#options.pods.all.get(this.#pod.metadata.uid);
   }
 
+  /** Also if it has been deleted. */
+  get latestPod(): Pod {
+    return this.pod ?? this.#pod;
+  }
+
   attach(): Promise<void> {
     const { pods, log } = this.#options;
     pods.on('change', () => log.follow(this.pod));
@@ -106,9 +113,9 @@ export class PodNode {
 
   /** Only waits. To delete a pod that a failed `kill` has left running could cost its data. */
   async restart(): Promise<void> {
-    const { pods, name } = this.#options;
+    const { pods, name, signal } = this.#options;
     this.#isTakenDown = false;
-    if (await pods.until(() => this.#life, backWithinMs)) return;
+    if (await pods.until(() => this.#life ?? signal.aborted, backWithinMs)) return;
     const why = this.pod === undefined ? 'no pod has replaced it' : whyNotReady(this.pod);
     throw new Error(`${name} was not back after ${backWithinMs / 1000} s: ${why}`);
   }

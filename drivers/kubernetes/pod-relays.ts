@@ -13,6 +13,15 @@ const loader = (bytes: number): string =>
 process.stdin.on('data',function f(c){const m=c.copy(b,n);if((n+=m)<b.length)return;b.done=1;
 this.off('data',f);new Function('require',b.toString())(require);this.emit('data',c.subarray(m))})`;
 
+/** A relay sees only what arrives at its pod. This table notes where the pod's own calls go. */
+const callees = {
+  name: 'seamproof_callees',
+  body: `set called { type ipv4_addr; flags dynamic; size 1024; }
+    chain note { type filter hook output priority 0
+      oif != lo ct direction original tcp dport != 53 tcp flags & psh == psh add @called { ip daddr }
+    }`,
+};
+
 const roundTrips = 9;
 
 export class PodRelays {
@@ -44,9 +53,9 @@ export class PodRelays {
     await this.relays.add(node, { addresses: [address], harnessAddress: address }, stream);
     this.#nodes.add(node);
     if (this.#isClosed) this.remove(node);
-    else if (this.#arrive !== undefined) await this.relays.intercept(node, { acceptsAll: false });
+    else if (this.#arrive !== undefined) await this.#intercept(node);
     else if (isPrivileged) {
-      const advice = "the machine's kernel needs nftables with NAT and connection tracking, and the image needs nft";
+      const advice = 'the machine needs Linux 5.13 with nftables, NAT and connection tracking, and the image needs nft';
       for (const ability of ['packets', 'calls'] as const)
         await this.relays
           .ask(node, { does: 'try-rules', for: ability })
@@ -60,7 +69,17 @@ export class PodRelays {
 
   async intercept(arrive: (arrival: Arrival) => void): Promise<void> {
     this.#arrive = arrive;
-    await Promise.all([...this.#nodes].map((node) => this.relays.intercept(node, { acceptsAll: false })));
+    await Promise.all([...this.#nodes].map((node) => this.#intercept(node)));
+  }
+
+  /** The addresses to which this node has sent requests since `intercept`. */
+  async calledBy(node: string): Promise<readonly string[]> {
+    return (await this.relays.ask(node, { does: 'list-table', name: callees.name })).match(/\d+(?:\.\d+){3}/g) ?? [];
+  }
+
+  async #intercept(node: string): Promise<void> {
+    await this.relays.intercept(node, { acceptsAll: false });
+    await this.relays.ask(node, { does: 'add-table', ...callees });
   }
 
   /** A relay that has ended is reported as lost, so this never rejects. */

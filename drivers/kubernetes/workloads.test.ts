@@ -4,7 +4,7 @@ import { parse } from 'yaml';
 import { obstaclesOfAll, refuseImpossible } from './choose-pods.ts';
 import { exitOf, type Pod, runningIn, type Service, whyNotReady } from './objects.ts';
 import { neededRights } from './rights.ts';
-import { hostNamesOf, podsByRole, portsOf, successorOf } from './workloads.ts';
+import { hostNamesOf, podsByRole, portsOf, successorOf, wipedBy } from './workloads.ts';
 
 function pod(name: string, owner?: string, more: { [Part in keyof Pod]?: Partial<Pod[Part]> } = {}): Pod {
   const [kind = '', ownerName = ''] = owner?.split('/') ?? [];
@@ -96,4 +96,16 @@ it('ships a Role with exactly the rights that it asks for', () => {
     ...neededRights,
     'delete pods',
   ]);
+});
+
+it.each([
+  ['configMap', 5432, ['kill', 'stop']],
+  ['emptyDir', 5432, ['stop']],
+  ['persistentVolumeClaim', 5432, []],
+  ['emptyDir', 80, []],
+])('knows what wipes a pod with a %s on port %i', (kind, containerPort, verbs) => {
+  const main = { name: 'main', ports: [{ containerPort }], volumeMounts: [{ name: 'data' }] };
+  expect(
+    wipedBy(pod('a', 'ReplicaSet/a', { spec: { containers: [main], volumes: [{ name: 'data', [kind]: {} }] } }), []),
+  ).toEqual(verbs);
 });

@@ -1,6 +1,8 @@
 /** Workloads become roles, and their pods nodes. */
+
 import type { FoundRole } from '../../core/contracts/found.ts';
 import { groupBy } from '../../core/util/group-by.ts';
+import { portsOfStores } from '../../core/util/ports.ts';
 import { isStaying, mainContainerOf, ownerOf, type Pod, type Service } from './objects.ts';
 
 /** A ReplicaSet has the name of its Deployment and a hash, so no right to read either is needed. */
@@ -71,4 +73,23 @@ export function rolesOf(pods: readonly Pod[], services: readonly Service[]): rea
       command: [...command, ...args],
     };
   });
+}
+
+/** The name of the Service at this address, or the address itself. `undefined`: it leads to one of the `nodes`. */
+export function outsiderAt(address: string, nodes: readonly Pod[], services: readonly Service[]): string | undefined {
+  const there = services.filter(({ spec }) => spec.clusterIP === address);
+  const isNode = nodes.some((pod) => pod.status.podIP === address || servicesOf(pod, there).length > 0);
+  return isNode ? undefined : (there[0]?.metadata.name ?? address);
+}
+
+/** What would wipe this pod, if it is a store. A container's own files don't outlive it, nor an emptyDir its pod. */
+export function wipedBy(pod: Pod, services: readonly Service[]): readonly ('kill' | 'stop')[] {
+  if (ownerOf(pod)?.kind !== 'StatefulSet' && !portsOf(pod, services).some((port) => portsOfStores.has(port)))
+    return [];
+  const kinds = (pod.spec.volumes ?? [])
+    .filter(({ name }) => mainContainerOf(pod).volumeMounts?.some((mount) => mount.name === name))
+    .flatMap((volume) => Object.keys(volume))
+    .filter((key) => !['name', 'configMap', 'secret', 'projected', 'downwardAPI'].includes(key));
+  if (kinds.length === 0) return ['kill', 'stop'];
+  return kinds.every((kind) => kind === 'emptyDir' || kind === 'ephemeral') ? ['stop'] : [];
 }

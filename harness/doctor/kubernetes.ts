@@ -34,7 +34,8 @@ export async function examineCluster(settings: DriverSettings): Promise<ClusterD
   findings.push({ subject: 'roles', state: 'good', detail: roles });
   for (const [ability, subject] of Object.entries(abilities)) {
     const obstacle = driver.obstacles.get(ability as Ability);
-    if (obstacle === undefined) findings.push({ subject, state: 'good', detail: 'possible' });
+    if (obstacle === undefined)
+      findings.push({ subject, state: 'good', detail: `possible, as tried on ${nodes[0]?.role}` });
     else findings.push({ subject, state: 'limited', detail: obstacle.reason, advice: obstacle.advice });
   }
   return { findings, lacks: [...driver.obstacles.keys()] };

@@ -30,7 +30,7 @@ export const pause: Nemesis = {
 async function inject(fault: PlannedFault, context: NemesisContext, signal: AbortSignal): Promise<FaultRecord> {
   const { durationMs, ...choice } = readOptions(fault, options);
   const recorder = startRecording(fault, context);
-  const nodes = await chooseNodes(fault, choice, context, signal);
+  const nodes = await chooseNodes(fault, choice, context, signal, (node) => context.driver.spares?.(node, 'pause'));
   await pauseNodes(nodes, durationMs, { recorder, context, signal });
   return recorder.close(facts.pause, { nodes, durationMs });
 }

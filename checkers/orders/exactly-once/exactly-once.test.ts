@@ -355,9 +355,10 @@ describe('exactly-once, among other checkers', () => {
     expect(exactlyOnce.applies?.({ ...run(golden), nemeses: ['pause-leader', 'none'] })).toBe(false);
   });
 
-  it('applies to random picks only if they happened to give its proof', () => {
+  it('applies to random picks only if they happened to deliver a key twice', () => {
     const faults = [{ id: 'x', nemesis: 'random-pair', targets: [], startedAt: 0, proofs: [], facts: {} }];
     expect(exactlyOnce.applies?.({ ...run(golden), nemeses: ['random-pair'], faults })).toBe(true);
+    expect(exactlyOnce.applies?.({ ...run(golden), nemeses: ['random-pair'], faults, attached: true })).toBe(true);
     expect(exactlyOnce.applies?.({ ...run([]), nemeses: ['random-pair'], faults })).toBe(false);
   });
 

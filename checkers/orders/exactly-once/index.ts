@@ -57,9 +57,12 @@ function isAimedElsewhere(evidence: RunEvidence): boolean {
   return (
     duplicating.length > 0 &&
     aimed.every((fault) => (factsOf(fault, lostResponse) ?? factsOf(fault, duplicate))?.otherKind !== undefined) &&
-    (aimed.length === duplicating.length || checkExactlyOnce(evidence).verdict === 'unknown')
+    (aimed.length === duplicating.length || hadNoDuplicate(checkExactlyOnce(evidence)))
   );
 }
+
+const hadNoDuplicate = ({ verdict, examined }: CheckResult): boolean =>
+  verdict === 'unknown' && (examined['keysDeliveredTwice'] ?? 0) === 0;
 
 export function checkExactlyOnce(evidence: RunEvidence): CheckResult {
   // Its rules are promises of a shop. Another system may well answer a repeated request differently.

@@ -70,7 +70,7 @@ async function answer(question: Question): Promise<string> {
     case 'try-rules':
       return tryTable(question.for === 'calls' ? relayRules(own, false) : 'chain lose { counter drop; }');
     case 'add-table':
-      return addTable(question.name, question.body);
+      return addTable(question.name, question.body, watchdog !== undefined);
     case 'list-table':
       return listTable(question.name);
     case 'remove-table':
@@ -89,7 +89,7 @@ async function intercept({ acceptsAll, confinedWithout, nameServer }: RelaySetti
   const networks = interfaces.flatMap(({ cidr }) => cidr ?? []);
   if (confinedWithout !== undefined)
     await addLastingTable('seamproof_confined', confinement(networks, confinedWithout));
-  await addTable(relayTable, relayRules(own, acceptsAll));
+  await addTable(relayTable, relayRules(own, acceptsAll), watchdog !== undefined);
   return (await resetOpenConnections()) ? '' : 'half-open';
 }
 

@@ -22,15 +22,16 @@ export function run([program = '', ...words]: readonly string[], input = ''): Pr
 
 export const listTable = (name: string): Promise<string> => run(['nft', 'list', 'table', 'inet', name]);
 
-/** The kernel checks the rules, and drops them. */
+/** The kernel checks the rules and that tables can have owners, and drops them. */
 export const tryTable = (body: string): Promise<string> =>
-  run(['nft', '--check', '-f', '-'], `table inet seamproof_trial {\n${body}\n}\n`);
+  run(['nft', '--check', '-f', '-'], `table inet seamproof_trial { flags owner\n${body}\n}\n`);
 
 /** It outlives the relay. */
 export const addLastingTable = (name: string, body: string): Promise<string> =>
   run(['nft', '-f', '-'], `${without(name)}table inet ${name} {\n${body}\n}\n`);
 
-export async function addTable(name: string, body: string): Promise<string> {
+/** `needsOwner`: no other process would clean up after a relay that was killed. */
+export async function addTable(name: string, body: string, needsOwner: boolean): Promise<string> {
   const owner = spawn('nft', ['--interactive'], { stdio: ['pipe', 'ignore', 'pipe'] });
   owners.set(name, owner);
   const giveUp = (): void => {
@@ -44,6 +45,7 @@ export async function addTable(name: string, body: string): Promise<string> {
   for (let left = 200; left > 0 && owners.get(name) === owner; left -= 1)
     if ((await listTable(name).catch(() => '')).includes('flags owner') && owners.get(name) === owner) return '';
   giveUp();
+  if (needsOwner) throw new Error(`nft --interactive made no table with an owner${await tryTable(body)}`);
   return addLastingTable(name, body);
 }
 

@@ -1,9 +1,12 @@
 /** What differs for a system that the run did not start. */
-import { execa } from 'execa';
+import path from 'node:path';
 import { UsageError } from '../../config/index.ts';
 import { pastBrokenPools } from '../journeys/index.ts';
+import type { RunPlace } from '../run.ts';
 import type { Copy } from './copy.ts';
+import { execute, success } from './execute.ts';
 import type { Order } from './journal.ts';
+import type { JourneySource } from './source.ts';
 
 /** Further trials would show the damage of an earlier one. */
 export class Spoilt extends Error {}
@@ -14,31 +17,36 @@ const resetWithinMs = 600_000;
 export interface Handling {
   readonly ages: boolean;
   /** Comes between two copies. `undefined`: there can't be a second. */
-  readonly renew: ((signal: AbortSignal) => Promise<void>) | undefined;
+  readonly renew: ((place: RunPlace) => Promise<void>) | undefined;
   readonly notices: readonly string[];
 }
 
-export function handlingOf({ config, options: { ages, allowWrites, reset } }: Order): Handling {
+export function handlingOf(
+  { config, options: { ages, allowWrites, reset } }: Order,
+  { resetsAfterViolation }: JourneySource,
+): Handling {
   if (config.attach === undefined) {
     if (reset === undefined) return { ages, renew: () => Promise.resolve(), notices: [] };
     const happened = '--reset is for --attach; a system that the run has started is started anew';
     throw new UsageError({ code: 'conflicting-settings', happened, advice: 'leave out --reset' });
   }
-  const foreign = 'the run did not start the system, so it';
+  // Only a repetition without ageing shows that a violation is not due to it, and that needs fresh data.
+  const mayAge = allowWrites && (reset !== undefined || !resetsAfterViolation);
+  const [foreign, flags] = ['the run did not start the system, so it', resetsAfterViolation ? ' with --reset' : ''];
   return {
-    ages: ages && allowWrites,
-    renew: reset === undefined ? undefined : (signal) => runReset(reset, signal),
+    ages: ages && mayAge,
+    renew: reset === undefined ? undefined : (place) => runReset(reset, place),
     notices: [
-      ...(ages && !allowWrites ? [`${foreign} waits for timers; --allow-writes lets it set timestamps back`] : []),
+      ...(ages && !mayAge ? [`${foreign} waits for timers; --allow-writes${flags} lets it set timestamps back`] : []),
       ...(reset === undefined ? [`${foreign} can't reset it; --reset takes a command for that`] : []),
     ],
   };
 }
 
-async function runReset(command: string, cancelSignal: AbortSignal): Promise<void> {
-  const options = { cancelSignal, timeout: resetWithinMs, stdin: 'ignore', stdout: 'ignore', reject: false } as const;
-  const { failed, shortMessage, stderr } = await execa('sh', ['-c', command], options);
-  if (failed) throw new Spoilt(`--reset failed: ${stderr.trim().split('\n').at(-1) || shortMessage}`);
+async function runReset(command: string, { directory, signal }: RunPlace): Promise<void> {
+  const log = path.join(directory, 'reset.log');
+  const ending = await execute(['sh', '-c', command], { log, signal, deadlineMs: resetWithinMs });
+  if (ending !== success) throw new Spoilt(`--reset ${ending}; its output is in ${log}`);
 }
 
 /** What these customers leave half done must be finished before anything is learned. */

@@ -7,11 +7,11 @@ import type { Bench } from './trial.ts';
 
 const listedMax = 5;
 
-export function describeBlindSpots(
+export async function describeBlindSpots(
   journeys: readonly Learned[],
   { copy, rulings }: Bench,
   unread: Snapshot['unread'],
-): readonly Remark[] {
+): Promise<readonly Remark[]> {
   const seams = journeys.flatMap((journey) => journey.seams);
   // A service that takes writes and passes nothing on must keep them itself.
   const keepers = [...new Set(seams.flatMap(({ to, record }) => (record?.effect === 'none' ? [] : to)))].filter(
@@ -22,7 +22,15 @@ export function describeBlindSpots(
       !rulings.isIgnored(role),
   );
   const isJudged = journeys.every(({ hasCheck }) => hasCheck);
-  const hidden = [...unread, ...keepers.map((name) => ({ name, reason: 'it is no store that the harness knows' }))];
+  const { driver } = copy.run;
+  const outside = (('attach' in driver && (await driver.calledOutside?.())) || [])
+    .filter(({ to }) => !rulings.isIgnored(to))
+    .map(({ from, to }) => ({ name: to, reason: `${from} calls it, but it is no node, so these calls never fail` }));
+  const hidden = [
+    ...unread,
+    ...outside,
+    ...keepers.map((name) => ({ name, reason: 'it is no store that the harness knows' })),
+  ];
   const remarks: Remark[] = hidden.map(({ name, reason }) => ({
     text: `the state of ${name} is not read: ${reason}; ${isJudged ? 'only checks judge it' : `judge it with a \`check\`, or add to the accept file: ignore: { ${name}: why }`}`,
     preventsValid: !isJudged,

@@ -2,8 +2,7 @@
  * Explores a program as the journey. Its steps are the requests on the clients' links, and it was told what the proxies
  * passed back, whatever its exit code is.
  */
-import { spawn } from 'node:child_process';
-import { closeSync, openSync } from 'node:fs';
+
 import path from 'node:path';
 import { copyLabel, type TrafficRecord } from '../../../core/evidence/index.ts';
 import { idLengths } from '../../../core/evidence/journeys.ts';
@@ -15,6 +14,7 @@ import { setUp } from '../journeys/in-thread.ts';
 import { openStage } from '../journeys/stage.ts';
 import type { Run } from '../run.ts';
 import { runFiles } from '../stored/files.ts';
+import { execute } from './execute.ts';
 import type { Customer, JourneySource, Visit } from './source.ts';
 
 const usualDeadlineMs = 15_000;
@@ -37,11 +37,18 @@ export function commandSource(argv: readonly string[]): JourneySource {
         async visit(_name, customer): Promise<Visit> {
           const key = run.idPrefix + (visits++).toString(36).padStart(idLengths.key - idLengths.prefix, '0');
           const id = key.padEnd(idLengths.id, '0');
+          const log = path.join(run.directory, runFiles.clientLog);
+          // A proxy that the environment names would take the requests to loopback elsewhere.
+          const variables = { SEAMPROOF_ID: id, SEAMPROOF_URL: url, no_proxy: '*', NO_PROXY: '*' };
           const { steps, ending } = await watchSteps(run, customer, () =>
-            execute(run, argv, { SEAMPROOF_ID: id, SEAMPROOF_URL: url }),
+            execute(argv, {
+              log,
+              variables,
+              signal: run.signal,
+              deadlineMs: run.config.opDeadlineMs ?? usualDeadlineMs,
+            }),
           );
           stage.activity.stir();
-          const log = path.join(run.directory, runFiles.clientLog);
           const mistake =
             steps.length > 0
               ? undefined
@@ -103,34 +110,4 @@ function stepsOf(
     steps.push({ name, outcome, attempts: (retried?.attempts ?? 0) + 1, ...defined({ status }) });
   }
   return steps;
-}
-
-/** Resolves with how it ended. Nothing of its process group is left then. */
-function execute(
-  { config, directory, signal }: Run,
-  [program = '', ...args]: readonly string[],
-  variables: object,
-): Promise<string> {
-  const log = openSync(path.join(directory, runFiles.clientLog), 'a');
-  // A proxy that the environment names would take the requests to loopback elsewhere.
-  const env = { ...process.env, ...variables, no_proxy: '*', NO_PROXY: '*' };
-  const child = spawn(program, args, { stdio: ['ignore', log, log], detached: true, env });
-  closeSync(log);
-  const kill = (): void => {
-    try {
-      if (child.pid !== undefined) process.kill(-child.pid, 'SIGKILL');
-    } catch {
-      // The group is empty already.
-    }
-  };
-  const timer = setTimeout(kill, config.opDeadlineMs ?? usualDeadlineMs);
-  signal.addEventListener('abort', kill);
-  return new Promise<string>((resolve) => {
-    child.on('error', ({ message }) => resolve(`could not start (${message}), and so ended`));
-    child.on('exit', (code) => resolve(code === null ? 'was ended after --op-deadline' : `ended with ${code}`));
-  }).finally(() => {
-    clearTimeout(timer);
-    signal.removeEventListener('abort', kill);
-    kill();
-  });
 }

@@ -78,10 +78,12 @@ export class Explorer {
     const bench = await this.#lab.bench();
     this.#nodesOf = bench.copy.nodesOf;
     this.#sparesNodes = bench.copy.run.driver.restartsNodes !== undefined && this.#options.crashPoints !== true;
+    if (this.#sparesNodes)
+      this.#findings.remark([{ text: 'mistakes that only a crash shows need --crash-points', preventsValid: false }]);
     this.#options.status('learn');
     const all = await this.#lab.learn();
     for (const learned of all) this.#learned.set(learned.name, learned);
-    this.#findings.describe(all, this.#lab.masks.names, describeBlindSpots(all, bench, this.#lab.unread));
+    this.#findings.describe(all, this.#lab.masks.names, await describeBlindSpots(all, bench, this.#lab.unread));
     this.#enqueue(inOrder(all.flatMap(({ name, seams }) => trialsAt(name, seams, this.#nodesOf))));
   }
 
@@ -94,7 +96,7 @@ export class Explorer {
       const isRequired = isAskedFor || (isReduced && planned.length === 1);
       const isSpared =
         this.#sparesNodes && !isAskedFor && planned.some(({ kind }) => kind.failure.name === 'crash-point');
-      const ifWanted = isSpared ? 'only with --crash-points' : whyLeftOut(name, this.#options);
+      const ifWanted = isSpared ? 'left out without --crash-points' : whyLeftOut(name, this.#options);
       const why = isRequired || budgetMs !== undefined ? ifWanted : 'only with --budget';
       if (this.#findings.plan(trial, isRequired && why === undefined, why)) this.#queue.push(trial);
     }
@@ -129,11 +131,15 @@ export class Explorer {
     const outcome = await this.#lab.attempt(attempt);
     const isSurprise =
       outcome.missed !== undefined || (outcome.finding !== undefined && outcome.finding.ruling?.is !== 'accepted');
-    if (
-      isSurprise &&
-      !this.#lab.isSpoiltBy(outcome) &&
-      (await this.#lab.probe(attempt.learned, outcome)) !== undefined
-    ) {
+    const stuck =
+      isSurprise && !this.#lab.isSpoiltBy(outcome) ? await this.#lab.probe(attempt.learned, outcome) : undefined;
+    if (stuck !== undefined && !this.#lab.canReset) {
+      const suspects = [...new Set([previous?.trial.name ?? [], attempt.trial.name].flat())];
+      this.#findings.doubt(`after ${suspects.join(' or ')}, ${stuck.finding?.summary}`);
+      await this.#keep(attempt, stuck, true);
+      return stuck;
+    }
+    if (stuck !== undefined) {
       await this.#reset();
       if (previous !== undefined && previous.trial !== attempt.trial) await this.#attemptAndProbe(previous);
       return this.#attemptAndProbe(attempt);
@@ -155,7 +161,12 @@ export class Explorer {
       await this.#findings.add(finding, attempt, () => this.#lab.storyOf(outcome));
     if (!this.#lab.isSpoiltBy(outcome)) return;
     if (this.#lab.canReset || finding?.kind === 'stuck' || finding?.hasFailedCheck !== true) await this.#reset();
-    else this.#hasViolation = true;
+    else if (!this.#hasViolation) {
+      this.#hasViolation = true;
+      this.#findings.doubt(
+        `a check failed during ${attempt.trial.name}; without --reset, an earlier trial can't be ruled out as its cause`,
+      );
+    }
   }
 
   async #reset(): Promise<void> {

@@ -1,6 +1,7 @@
 /** `harness explore`, from its settings to its reports. `explorer.ts` tells its course. */
 
 import { type Trial, verdictOfEnding } from '../../../core/evidence/exploration.ts';
+import { defined } from '../../../core/util/defined.ts';
 import { messageOf } from '../../../core/util/message-of.ts';
 import { formatDuration } from '../../../reports/index.ts';
 import { defaults } from '../../config/index.ts';
@@ -27,16 +28,17 @@ import { prepareSource } from './sources.ts';
 import { refuseWithoutReaders } from './state.ts';
 
 export async function runExploration(order: Order, registry: Registry, io: RunIo): Promise<RunResult> {
-  const { config, options, done } = order;
+  const { options, done } = order;
   const { acceptFile, shard } = options;
-  const { ages, renew, notices: ofAttaching } = handlingOf(order);
   const rulings = readRulings(acceptFile);
   const { prepared, source } = await prepareSource(order, registry);
+  const config = { ...order.config, ...defined({ kubeContext: prepared.config.kubeContext }) };
   await refuseWithoutReaders(prepared.target, rulings.isIgnored);
+  const { ages, renew, notices: ofAttaching } = handlingOf(order, source);
   const clock = startRunClock();
   const directory = createRunDirectory(config.runsDirectory, config.name, clock.startedAtIso);
   io.announceRunDirectory(directory);
-  const journal = openJournal(directory, order);
+  const journal = openJournal(directory, { ...order, config });
   const horizonMs = statedHorizonMs(prepared) ?? defaults.horizonMs;
   // `--resume` leaves out what the journal has. So a trial gets there only after a horizon without late changes.
   const concluded: { readonly trial: Trial; readonly at: number }[] = [];

@@ -60,7 +60,7 @@ export class Laboratory {
     const { prepared, place, source, rulings, renew } = this.#options;
     if (this.#copies > 0) {
       if (renew === undefined) throw new Spoilt(withoutReset);
-      await renew(place.signal);
+      await renew(place);
     }
     this.#copies += 1;
     const directory = path.join(place.directory, `copy-${this.#copies}`);
@@ -79,23 +79,25 @@ export class Laboratory {
   }
 
   async attempt(attempt: Attempt): Promise<Outcome> {
-    if (attempt.trial?.planned.some(({ seam }) => seam.view === undefined)) await this.#reconnect(attempt.learned);
+    const isAtTurn = attempt.trial?.planned.some(({ seam }) => seam.view === undefined) === true;
+    const isShifted = isAtTurn && !(await this.#reconnect(attempt.learned));
     const outcome = await makeAttempt(await this.bench(), attempt);
     this.late.push(...outcome.late);
     const { recheck } = outcome.visit;
     if (recheck !== undefined && outcome.finding?.hasFailedCheck !== true && outcome.mistake === undefined)
       this.#held.set(attempt, recheck);
-    return outcome;
+    return isShifted ? { ...outcome, missed: 'no customer before it was served, so its turns may be others' } : outcome;
   }
 
   /** The handshake after a broken connection would shift the turns of a trial, so another customer goes first. */
-  async #reconnect(learned: Learned): Promise<void> {
+  async #reconnect(learned: Learned): Promise<boolean> {
     for (let left = probes; left > 0; left -= 1) {
       const { finding, compared } = await this.attempt({ learned, retries: false });
       if (finding !== undefined && finding.ruling?.is !== 'accepted')
         this.remarks.push({ text: `between two trials, without faults, ${finding.summary}`, preventsValid: true });
-      if (compared.told === 'success') return;
+      if (compared.told === 'success') return true;
     }
+    return false;
   }
 
   /** The first attempt on this copy whose check held, and does no longer. Only that sees state which is not read. */

@@ -25,7 +25,7 @@ export async function prepareSource(
   const source = { ...whole, journeys: chosenFrom(whole.journeys, options) };
   return {
     source,
-    prepared: { ...prepared, workload: whole.workload, config: { ...config, workload: whole.workload.name } },
+    prepared: { ...prepared, workload: whole.workload, config: { ...prepared.config, workload: whole.workload.name } },
   };
 }
 

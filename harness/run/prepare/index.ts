@@ -33,7 +33,8 @@ export async function prepare(config: ResolvedConfig, packaged: Registry, given?
   const plan = scheduled(config, target, registry, given);
   refuseWhatCannotBeJudged(config, target, workload, registry);
   const prepared = {
-    config,
+    // A replay must not go to whatever context is the current one by then.
+    config: found === undefined ? config : { ...config, kubeContext: found.context },
     registry,
     target,
     found,

@@ -26,8 +26,13 @@ export async function prepareToLearn(run: Run, { nodes }: Deployment, known?: Ba
     const endWatch = watchWork(links, background, roleOf);
     return () => {
       const work = endWatch();
-      // A database on an unusual port shows only by what it speaks.
-      const stores = work.flatMap(({ to, view }) => (isStoreProtocol(view?.protocol) ? to : []));
+      // A database on an unusual port shows by what it speaks, or by taking work from a service and passing none on.
+      const keeps = (role: string): boolean =>
+        role !== run.target.clientRole && !work.some(({ from }) => from === role);
+      const stores = [
+        ...work.flatMap(({ to, view }) => (isStoreProtocol(view?.protocol) || keeps(to) ? to : [])),
+        ...nodes.flatMap(({ name, role }) => (run.driver.spares?.(name, 'kill') ? role : [])),
+      ];
       const found = { stores, running: [...roles.values()], fallback: run.target.clientRole };
       const nodesOf = (role: string): number => nodes.filter((node) => node.role === role).length;
       const faults = withPicks(
