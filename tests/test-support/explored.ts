@@ -11,6 +11,6 @@ export async function explored(options: ExploreOptions): Promise<Exploration & {
     const { verdict, summary, runDirectory } = await explore({ runsDirectory: directory.path, ...options });
     return { ...JSON.parse(readFileSync(path.join(runDirectory, 'exploration.json'), 'utf8')), verdict, summary };
   } finally {
-    await directory.remove();
+    directory.remove();
   }
 }
