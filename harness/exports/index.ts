@@ -122,7 +122,7 @@ export interface TargetDefinition<Session = ClientPlace>
    * `operations`.
    */
   readonly requests?: Requests;
-  /** See docs/reference/target.md. */
+  /** Reads the final state once the target is quiet. See docs/reference/target.md. */
   readonly finalReads?: ReleasedDefinition['finalReads'];
 }
 

@@ -108,14 +108,17 @@ export interface CrashOptions {
   readonly wholeRole?: boolean;
 }
 
-/** Each resolves once the fault is armed. */
+/** What can happen to the request that `Link.on` has chosen. Each resolves once the fault is armed. */
 export interface RequestFailures {
+  /** The callee never gets the request. */
   loseRequest(options?: LossOptions): Promise<Fault>;
+  /** The request takes effect, but the caller never gets the response. */
   loseResponse(options?: LossOptions): Promise<Fault>;
   /** HTTP: 503, or `status`; only 502 and 504 come after the effect. Elsewhere the protocol's own transient error. */
   answerWithError(status?: number): Promise<Fault>;
   /** HTTP, or the acknowledgement of a broker's delivery. */
   deliverTwice(): Promise<Fault>;
+  /** Keeps the request, or its response, at the proxy. */
   hold(options?: {
     readonly what?: 'request' | 'response';
     readonly until?: 'released' | 'caller-gives-up';
