@@ -23,6 +23,12 @@ export interface ActivityOptions {
   readonly pendingWork: () => Promise<string | undefined>;
 }
 
+export interface Waiting {
+  readonly clientsMayWait?: boolean;
+  /** Is called while the traffic is quiet, and work is pending all the same. */
+  readonly hurry?: (() => Promise<unknown>) | undefined;
+}
+
 const calmNs = 150e6;
 /** Reads that go on for longer after the last change are a poller that has begun late. */
 const readsAloneNs = 2e9;
@@ -97,13 +103,18 @@ export class Activity {
   }
 
   /** Resolves with `undefined` once the system is quiet, or with what keeps it busy after `limitMs`. */
-  async untilQuiet(limitMs: number, signal: AbortSignal, { clientsMayWait = false } = {}): Promise<string | undefined> {
+  async untilQuiet(
+    limitMs: number,
+    signal: AbortSignal,
+    { clientsMayWait = false, hurry }: Waiting = {},
+  ): Promise<string | undefined> {
     const { now, sleep, pendingWork } = this.#options;
     const until = now() + limitMs * 1e6;
     for (;;) {
       const seen = this.#busyWith(clientsMayWait);
       const busy = seen ?? (await pendingWork()) ?? this.#busyWith(clientsMayWait);
       if (busy === undefined || signal.aborted || now() >= until) return busy;
+      if (seen === undefined) await hurry?.();
       await sleep(seen === undefined ? pendingPollMs : pollMs);
     }
   }

@@ -1,9 +1,11 @@
 /** One copy of the system under exploration: a run of its own, in a folder of its own. A reset is a new copy. */
+
 import { mkdirSync } from 'node:fs';
 import { deferred } from '../../../core/util/deferred.ts';
 import { tablesOfCalls } from '../../explore/endings/changes.ts';
 import { SeamWatch } from '../../explore/seams.ts';
 import type { Snapshot, StateReader } from '../../explore/state/types.ts';
+import type { Waiting } from '../../journeys/quiet/index.ts';
 import type { Deployment } from '../deploy/index.ts';
 import { exercise } from '../exercise.ts';
 import { type AimedFaults, openAimedFaults } from '../inject/aimed-faults.ts';
@@ -27,7 +29,7 @@ export interface Copy extends OpenSource {
   /** With the effects at stand-ins. */
   snapshot(): Promise<Snapshot>;
   /** Starts nodes that are down. Resolves once the system is quiet, or with what keeps it from that. */
-  settle(): Promise<string | undefined>;
+  settle(hurry?: Waiting['hurry']): Promise<string | undefined>;
   /** `false`: a node was not ready in time. That may be a slow machine, so it proves nothing. */
   isWhole(): boolean;
   close(): Promise<void>;
@@ -86,7 +88,7 @@ function equip(run: Run, deployment: Deployment, opened: OpenSource, state: Stat
       const { tables, unread } = await state.read();
       return { tables: [...tables, ...tablesOfCalls(standIns.calls)], unread };
     },
-    async settle() {
+    async settle(hurry) {
       if (hasEnded) {
         hasEnded = false;
         const remarks = createRemarks(() => undefined);
@@ -94,7 +96,7 @@ function equip(run: Run, deployment: Deployment, opened: OpenSource, state: Stat
         if (!isWhole) return remarks.all.at(-1)?.text.replace('after the load, ', '');
         activity.stir();
       }
-      const busy = await activity.untilQuiet(patienceMsOf(stage), run.signal);
+      const busy = await activity.untilQuiet(patienceMsOf(stage), run.signal, { hurry });
       run.signal.throwIfAborted();
       return busy;
     },

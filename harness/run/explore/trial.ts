@@ -76,8 +76,15 @@ export async function makeAttempt(bench: Bench, attempt: Attempt): Promise<Outco
   const stalledNs = stalls.totalNs();
   let restedAt: number | undefined;
   const msSince = (at: number): number => (clock.now() - at - (stalls.totalNs() - stalledNs)) / 1e6;
+  let mayHurry = trial !== undefined;
+  /** A target that tells of its unfinished orders is not quiet before its recovery job has come. */
+  const hurry = async (): Promise<void> => {
+    if (!mayHurry || standIns.pendingWork() !== undefined) return;
+    mayHurry = false;
+    await age(await ledger.read());
+  };
   for (let agings = 0; ; ) {
-    const unsettled = await copy.settle();
+    const unsettled = await copy.settle(hurry);
     const { changedAt } = activity;
     // Only work counts against the system: not the time that a killed broker takes to start, nor a slow snapshot.
     restedAt ??= clock.now();
