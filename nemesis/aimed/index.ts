@@ -41,6 +41,8 @@ export interface AimedOptions {
   replicasOf(node: string): readonly string[];
 }
 
+/** A broker may deliver before it confirms. If it died in between, the publisher would repeat the message. */
+const confirmedMs = 300;
 const listedMax = 30;
 /** A request that is released may wait for a lock whose owner is still held. */
 const releasedMs = 2000;
@@ -102,6 +104,7 @@ export class AimedFault {
       const request = await Promise.race([this.#first.promise, healed.promise]);
       if (request && crash && failure.name === 'crash-point') {
         const node = crash.nodeOf(request);
+        if (request.purpose === 'delivery') await context.sleep(confirmedMs);
         await crash.strike(failure.wholeRole ? replicasOf(node) : [node], failure.durationMs, {
           recorder,
           context,
