@@ -21,7 +21,7 @@ export async function draftForCompose(
   destination: string,
   io: LightContext['io'],
 ): Promise<Draft> {
-  const { callable, needsContainers } = surveyOf(file);
+  const { callable, needsContainers, lackingCommands } = surveyOf(file);
   if (callable.length === 0)
     throw unusable(
       `no service of ${path.basename(file)} has a port`,
@@ -38,15 +38,21 @@ export async function draftForCompose(
   const url = path.relative(path.dirname(destination), file).split(path.sep).map(encodeURIComponent).join('/');
   const values: Readonly<Record<string, string>> = { 'my-system': name, 'compose.yaml': url, api: clientRole };
   const where = needsContainers
-    ? ''
+    ? adviceWithoutDocker(lackingCommands)
     : '\nThe services run as processes of this machine; --driver docker starts their containers instead.';
   return {
     text: template.replace(/'(my-system|compose\.yaml|api)'/g, (_, placeholder: string) =>
       inspect(values[placeholder]),
     ),
-    edit: `Clients call ${clientRole} (\`clientRole\`).${where}\nEdit the journey to say what one customer does, and what must hold afterwards.\nOnce it passes, \`harness explore\` tries every failure at each of its requests.`,
+    edit: `Clients call ${clientRole} (\`clientRole\`).${where}\nOnce the journey passes, \`harness explore\` can try every failure at each of its requests.\nFirst edit it to say what one customer does, and what must hold afterwards.`,
     flags: `--workload visit${needsContainers ? ' --driver docker' : ''}`,
   };
+}
+
+function adviceWithoutDocker(services: readonly string[]): string {
+  if (services.length === 0) return '';
+  const commands = Object.fromEntries(services.map((name) => [name, 'exec …']));
+  return `\nTo run without --driver docker, say how each service starts in its build folder:\n  compose(…, ${inspect({ commands }, { breakLength: Infinity })})`;
 }
 
 function surveyOf(file: string): ProjectSurvey {

@@ -119,6 +119,19 @@ describe('harness init beside a compose file', () => {
     expect(readFileSync(path.join(directory, 'target.ts'), 'utf8')).toContain("clientRole: 'api'");
   });
 
+  it.runIf(process.platform === 'linux')('says how to do without Docker if only commands are missing', async () => {
+    write('api: { build: ., ports: [80] }, mail-worker: { build: . }, db: { image: postgres }');
+    expect(await init()).toContain("{ commands: { api: 'exec …', 'mail-worker': 'exec …' } }");
+  });
+
+  it.each(['cache: { image: bitnami/redis }', 'db: { image: mariadb }'])(
+    'offers no commands beside %s',
+    async (other) => {
+      write(`api: { build: ., ports: [80] }, ${other}`);
+      expect(await init()).not.toContain('commands');
+    },
+  );
+
   it('writes the template of --kind all the same', async () => {
     write(api);
     expect(await init(undefined, 'redis')).toContain('--workload set');

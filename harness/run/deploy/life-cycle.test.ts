@@ -88,7 +88,7 @@ describe('a service', () => {
     await expect(healthy(300)).rejects.toThrow('worker (');
     time.stepNs = 2e9;
     await healthy();
-    expect(texts()).toEqual([expect.stringMatching(/^cron has no port .* ready after 10 s/)]);
+    expect(texts()).toEqual([expect.stringMatching(/^cron lists no port .* ready after 10 s.*`expose`/)]);
   });
 
   it.each(['no-such-curl -f || exit 1', 'exec /app/only-in-the-image'])(

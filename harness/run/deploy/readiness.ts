@@ -79,9 +79,9 @@ export function createReadiness(options: DeployOptions, urls: ReadonlyMap<string
       return nowMs - progress.connectedAtMs < afterConnectionMs ? 'it has just connected' : undefined;
     }
     const limitMs = Math.min(patienceMs, options.healthyMs / 2);
-    if (nowMs - progress.runsSinceMs < limitMs) return 'it has no port, and has not connected to another service';
+    if (nowMs - progress.runsSinceMs < limitMs) return 'it lists no port, and has not connected to another service';
     remark(
-      `${name} has no port and connected to no service, so it counted as ready after ${limitMs / 1000} s; \`ready\` can name a pattern of its log`,
+      `${name} lists no port and connected to no service, so it counted as ready after ${limitMs / 1000} s; list its port (\`expose\` in a compose file), or give \`ready\` a pattern of its log`,
     );
     return undefined;
   };

@@ -10,6 +10,8 @@ export interface ProjectSurvey {
   /** The services with a port. The first is the one that clients most likely call. */
   readonly callable: readonly Pick<Service, 'name' | 'ports'>[];
   readonly needsContainers: boolean;
+  /** The services that have a command only in their Dockerfile, if nothing else needs containers. */
+  readonly lackingCommands: readonly string[];
 }
 
 /** Throws if the file can't be used. */
@@ -26,15 +28,20 @@ export function surveyProject(file: string): ProjectSurvey {
       Boolean(given.build),
       !callable.some(({ dependsOn }) => dependsOn.has(name)),
     ].reduce((score, sign) => 2 * score + Number(sign), 0);
+  const lacking = services
+    .filter(({ given, command }) => Boolean(given.build) && command.length === 0)
+    .map(({ name }) => name);
   return {
     callable: callable.toSorted((a, b) => likelihood(b) - likelihood(a)),
-    needsContainers: process.platform !== 'linux' || !runAsProcesses(services),
+    needsContainers: !runAsProcesses(services, []),
+    lackingCommands: runAsProcesses(services, lacking) ? lacking : [],
   };
 }
 
-function runAsProcesses(services: readonly Service[]): boolean {
+function runAsProcesses(services: readonly Service[], withCommands: readonly string[]): boolean {
+  if (process.platform !== 'linux') return false;
   try {
-    refuseOtherSystem(services, {});
+    refuseOtherSystem(services, Object.fromEntries(withCommands.map((name) => [name, ''])));
     return true;
   } catch (error) {
     if (error instanceof InfrastructureError) return false;
