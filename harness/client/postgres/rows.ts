@@ -3,10 +3,13 @@ import path from 'node:path';
 import { defined } from '../../../core/util/defined.ts';
 import { importLibrary } from '../libraries.ts';
 import { hostAndPortOf } from '../places.ts';
-import { Connection } from './connection.ts';
+import { Connection, type QueryReply } from './connection.ts';
 import type { Row } from './types.ts';
 
 type Query = (addresses: ReadonlyMap<string, string>, signal: AbortSignal) => Promise<readonly Row[]>;
+
+/** Short, because a server that is asked to stop waits for its clients. */
+const idleMs = 500;
 
 /**
  * Reads the `records` of a `shop` from PostgreSQL. `url` is the one that the services use, with the name of the node as
@@ -25,18 +28,57 @@ export function postgresRows(url: string): (statement: string) => Query {
     database: part(parts.pathname.slice(1)),
   });
   const library = (name: string): Promise<unknown> => importLibrary(name, path.resolve('package.json'));
+  const idle = new IdleConnection();
+  const read = async (
+    connection: Connection,
+    address: string,
+    statement: string,
+    signal: AbortSignal,
+  ): Promise<readonly Row[]> => {
+    const giveUp = (): void => void connection.close();
+    signal.addEventListener('abort', giveUp, { once: true });
+    let reply: QueryReply | undefined;
+    try {
+      reply = await connection.send(statement);
+      return reply.rows;
+    } finally {
+      signal.removeEventListener('abort', giveUp);
+      // Other statements may leave a setting or a transaction behind.
+      if (reply?.done.join() === 'SELECT') idle.keep(address, connection);
+      else await connection.close();
+    }
+  };
   return (statement) => async (addresses, signal) => {
     const address = addresses.get(parts.hostname);
     if (address === undefined)
       throw new Error(`postgresRows: there is no node ${parts.hostname}, only ${[...addresses.keys()].join(', ')}`);
-    const connection = await Connection.open(hostAndPortOf(address), login, { signal, library });
-    const giveUp = (): void => void connection.close();
-    signal.addEventListener('abort', giveUp, { once: true });
-    try {
-      return (await connection.send(statement)).rows;
-    } finally {
-      signal.removeEventListener('abort', giveUp);
-      await connection.close();
-    }
+    signal.throwIfAborted();
+    // The server may have been killed since, so only an error on a new connection counts.
+    const kept = idle.take(address);
+    const rows = kept && (await read(kept, address, statement, signal).catch(() => undefined));
+    return (
+      rows ??
+      read(await Connection.open(hostAndPortOf(address), login, { signal, library }), address, statement, signal)
+    );
   };
+}
+
+/** A login takes ten times as long as a read, and an exploration reads all records twice in each trial. */
+class IdleConnection {
+  #kept: { readonly address: string; readonly connection: Connection; readonly timer: NodeJS.Timeout } | undefined;
+
+  /** One to another address is closed. */
+  take(address?: string): Connection | undefined {
+    const kept = this.#kept;
+    this.#kept = undefined;
+    clearTimeout(kept?.timer);
+    if (kept?.address === address) return kept?.connection;
+    void kept?.connection.close();
+    return undefined;
+  }
+
+  keep(address: string, connection: Connection): void {
+    this.take();
+    this.#kept = { address, connection, timer: setTimeout(() => this.take(), idleMs) };
+  }
 }
