@@ -25,7 +25,7 @@ describe('an exploration in the terminal', () => {
   it('shows the table, then the endings with the worst first, and ends with what broke', () => {
     expect(terminal(input)).toMatchInlineSnapshot(`
       "
-        place: 3 seams, 5 of 8 trials made
+        place: 3 seams, 5 of 6 trials made
 
         lost-response: it fails
         │  error: it fails

@@ -29,7 +29,7 @@ export interface Table {
   readonly journey: string;
   /** Without faults. */
   readonly effects: readonly string[];
-  /** `18 seams, 31 of 122 trials made` */
+  /** `18 seams, 31 trials made`, or `29 of 31` if required ones were not. */
   readonly figures: string;
   readonly columns: Exploration['failures'];
   readonly rows: readonly Row[];
@@ -89,10 +89,11 @@ export function tablesOf({ journeys, failures }: Exploration, cells: readonly Ce
       if (first !== undefined && second === undefined) rows.get(seamKey(first.seam))?.cells.set(first.failure, cell);
     }
     const made = own.filter(({ trial }) => trial.status === 'made').length;
+    const due = own.filter(({ trial }) => !isLeftOut(trial)).length;
     return {
       journey: name,
       effects,
-      figures: `${plural(seams.length, 'seam')}, ${formatCount(made)} of ${plural(own.length, 'trial')} made`,
+      figures: `${plural(seams.length, 'seam')}, ${made < due ? `${formatCount(made)} of ` : ''}${plural(due, 'trial')} made`,
       columns: failures.filter((failure) => [...rows.values()].some((row) => row.cells.has(failure.name))),
       rows: [...rows.values()],
       pairs: own.filter(({ trial }) => trial.failures.length > 1),

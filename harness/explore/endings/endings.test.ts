@@ -70,6 +70,14 @@ describe('an ending', () => {
     ['a cache with two', success, { ...paid, cache: [{}, {}] }, 'review'],
   ])('with %s', (_, steps, state, kind) => expect(endingOf(steps, state).wrong?.kind).toBe(kind));
 
+  it('names the columns in which one row differs, and otherwise only the table', () => {
+    const summaryOf = (state: State) => endingOf(success, { ...paid, ...state }).wrong?.summary;
+    expect(summaryOf({ payments: [{ ...capture, cents: 1 }], stock: [{ left: 7 }] })).toBe(
+      'something differs in payments.cents, stock.left',
+    );
+    expect(summaryOf({ orders: [{ state: 'new' }, { state: 'old' }] })).toBe('something differs in orders');
+  });
+
   it('is a difference without ids, also in a table that only failures write', () => {
     const ending = endingOf(success, {
       ...paid,

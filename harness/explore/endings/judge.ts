@@ -117,10 +117,25 @@ export function differenceOf(missing: readonly Effect[], extra: readonly Effect[
   const [less, more] = [tablesOf(missing), tablesOf(extra)];
   const parts = [
     ['something is missing in', less.filter((table) => !more.includes(table))],
-    ['something differs in', less.filter((table) => more.includes(table))],
+    [
+      'something differs in',
+      less.filter((table) => more.includes(table)).flatMap((table) => placesThatDiffer(table, missing, extra)),
+    ],
     ['there is more in', more.filter((table) => !less.includes(table))],
   ] as const;
   return parts
     .flatMap(([words, tables]) => (tables.length === 0 ? [] : `${words} ${tables.toSorted().join(', ')}`))
     .join('; ');
+}
+
+const namedColumnsMax = 3;
+
+/** `orders.state`, if one row has taken the place of another and few columns differ. Otherwise the table. */
+function placesThatDiffer(table: string, ...sides: readonly (readonly Effect[])[]): readonly string[] {
+  const rows = sides.flat().filter((effect) => effect.table === table);
+  const cells = rows.flatMap(({ text }) => text.slice(table.length).match(/[^\s=]+=\S*/g) ?? []);
+  const single = cells.filter((cell) => cells.indexOf(cell) === cells.lastIndexOf(cell));
+  const columns = [...new Set(single.map((cell) => `${table}.${cell.split('=')[0]}`))];
+  const isPair = rows.length === 2 && rows[0]?.is === rows[1]?.is;
+  return isPair && columns.length > 0 && columns.length <= namedColumnsMax ? columns : [table];
 }
