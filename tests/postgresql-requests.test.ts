@@ -4,6 +4,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { Client } from 'pg';
 import { expect, it, onTestFinished } from 'vitest';
 import type { FaultRecord, TrafficRecord } from '../core/evidence/index.ts';
+import { postgresRows } from '../harness/client/postgres/rows.ts';
 import { lostResponse } from '../nemesis/faults/lost-response.ts';
 import type { NemesisContext, TargetProbe } from '../nemesis/nemesis.ts';
 import { createProxyPlane, type ProxyPlane } from '../proxy/index.ts';
@@ -187,3 +188,36 @@ interface Wire {
   sendCopyFromChunk(chunk: Buffer): void;
   endCopyFrom(): void;
 }
+
+it.skipIf(findPostgresql() === undefined)('a request is empty only if none of its statements had a row', async () => {
+  const { records, connect } = await openDatabase();
+  const client = await connect();
+  const empty = ['select id from paid where id = 2', 'begin; delete from paid where id = 2; commit'];
+  const others = [
+    'select id from paid; select id from paid where id = 2',
+    'select count(*) from paid where id = 2',
+    'delete from paid',
+  ];
+  for (const text of ['create table paid as select 1 as id', ...empty, ...others]) await client.query(text);
+  await expect.poll(() => records.at(-1)?.path).toBe(others.at(-1));
+  expect(records.filter(({ isEmpty }) => isEmpty).map((record) => record.path)).toEqual(empty);
+});
+
+it.skipIf(findPostgresql() === undefined)(
+  'postgresRows keeps its connection only while that is as good as new',
+  async () => {
+    const { port } = await openDatabase();
+    const sql = postgresRows('postgres://postgres@db/postgres');
+    const read = (text: string, at = port) =>
+      sql(text)(new Map([['db', `http://127.0.0.1:${at}`]]), new AbortController().signal);
+    const backend = async () => (await read('select pg_backend_pid() as pid'))[0]?.['pid'];
+    const first = await backend();
+    expect(await backend()).toBe(first);
+    await read('begin isolation level repeatable read; select 1');
+    const second = await backend();
+    expect(second).not.toBe(first);
+    await ask(port, `select pg_terminate_backend(${second}, 60000)`);
+    expect(await backend()).not.toBe(second);
+    await expect(read('select 1', await freePort())).rejects.toThrow('ECONNREFUSED');
+  },
+);

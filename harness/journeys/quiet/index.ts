@@ -123,9 +123,10 @@ export class Activity {
     const { plane, horizonMs } = this.#options;
     const [now, patienceNs] = [this.#options.now(), horizonMs * 1e6];
     const awaitsPoller = this.background.awaitsPoller(this.#workAt, now);
-    // The size of a response doesn't tell whether a poll has found work. What follows it does.
     if (!awaitsPoller && this.#polledAt < this.#workAt) this.#polledAt = now;
-    if (awaitsPoller || now - this.#polledAt < calmNs) return this.ongoing;
+    // Unless its response says that a poll has found nothing, only what follows it does.
+    const calmSince = this.background.hasFoundNothing(this.#workAt) ? this.#workAt : this.#polledAt;
+    if (awaitsPoller || now - calmSince < calmNs) return this.ongoing;
     const open = plane
       .inFlight()
       .filter(({ edge }) => !clientsMayWait || edge.from !== clients)

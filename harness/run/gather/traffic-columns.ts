@@ -20,6 +20,7 @@ const columns: Readonly<Record<keyof TrafficRecord, 'number' | 'value'>> = {
   effect: 'value',
   durability: 'value',
   transaction: 'value',
+  isEmpty: 'value',
   ids: 'value',
   messages: 'value',
   kind: 'value',
