@@ -1,5 +1,5 @@
-/** What checks and explorations read of real stores. MySQL is read in the tests of `examples/checkout`. */
-import { readFileSync } from 'node:fs';
+/** What checks and explorations read of real stores. */
+import { readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { explore, start } from 'seamproof';
 import { afterAll, describe, expect, it, onTestFinished } from 'vitest';
@@ -46,3 +46,38 @@ describe.runIf(hasOwnNetworksAnd('psql', 'redis-server', 'mongod'))('PostgreSQL,
     });
   });
 });
+
+it.runIf(hasOwnNetworksAnd('mariadb'))(
+  'MariaDB stands in for its image, with its login, options and scripts',
+  async () => {
+    const db = {
+      image: 'mariadb:11',
+      command: 'mysqld --transaction-isolation=SERIALIZABLE --port 3307',
+      environment: {
+        MYSQL_DATABASE: 'my-shop',
+        MYSQL_USER: 'ann',
+        MARIADB_PASSWORD: "it's; \\ü\\",
+        MYSQL_ROOT_PASSWORD: 'top',
+      },
+      volumes: ['./first start.sql:/docker-entrypoint-initdb.d/1.sql'],
+    };
+    const files = {
+      'compose.yaml': JSON.stringify({ services: { db } }),
+      'first start.sql': "create table items as select 'tea ☕' as name;",
+      'target.ts': `import { compose, defineTarget } from 'seamproof';
+      export default defineTarget({ name: 'maria', ...compose(new URL('compose.yaml', import.meta.url)), clientRole: 'db' });`,
+    };
+    for (const [name, text] of Object.entries(files)) writeFileSync(path.join(runsDirectory, name), text);
+    const system = await start(path.join(runsDirectory, 'target.ts'), { runsDirectory });
+    onTestFinished(system.stop);
+    await system.perform({
+      name: 'look',
+      run: (t) => t.step('nothing', async () => undefined),
+      async check(t) {
+        const query = 'select name, current_user() as user, @@tx_isolation as level from items';
+        expect(await t.sql('db', query)).toEqual([{ name: 'tea ☕', user: 'ann@%', level: 'SERIALIZABLE' }]);
+        expect(await t.sql('mysql://root:top@db/my-shop', query)).toMatchObject([{ user: 'root@%' }]);
+      },
+    });
+  },
+);

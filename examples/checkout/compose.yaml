@@ -19,19 +19,7 @@ services:
   db:
     image: mariadb:10.11
     environment: { MARIADB_DATABASE: shop, MARIADB_USER: shop, MARIADB_PASSWORD: secret, MARIADB_ROOT_PASSWORD: secret }
-    # The image's entrypoint creates the database and the user. A process does without users, and so starts sooner.
-    command:
-      - sh
-      - -c
-      - |
-        set -- --transaction-isolation=READ-COMMITTED --idle-transaction-timeout=3 --skip-name-resolve
-        [ -n "$$DATA_DIR" ] || exec docker-entrypoint.sh mariadbd "$$@"
-        PATH=$$PATH:/usr/sbin
-        set -- --no-defaults --datadir="$$DATA_DIR" --user="$$(id -un)" --innodb-log-file-size=8M "$$@"
-        # InnoDB can't recover from a crash until it has flushed its new files, so a separate run creates them.
-        [ -d "$$DATA_DIR/shop" ] || echo 'CREATE DATABASE shop;' | mariadbd "$$@" --bootstrap
-        exec mariadbd "$$@" --socket=socket --skip-grant-tables
-    expose: [3306]
+    command: --transaction-isolation=READ-COMMITTED --idle-transaction-timeout=3
   shipping:
     <<: *service
     command: installed/checkout shipping

@@ -124,7 +124,7 @@ describe('harness init beside a compose file', () => {
     expect(await init()).toContain("{ commands: { api: 'exec …', 'mail-worker': 'exec …' } }");
   });
 
-  it.each(['cache: { image: bitnami/redis }', 'db: { image: mariadb }'])(
+  it.each(['cache: { image: bitnami/redis }', 'db: { image: mysql }'])(
     'offers no commands beside %s',
     async (other) => {
       write(`api: { build: ., ports: [80] }, ${other}`);

@@ -37,6 +37,7 @@ describe('services as processes', () => {
     [`app: { image: postgres, configs: [{ source: text, target: ${scripts}/1.sql }] }`, '1.sql of its `configs`'],
     [`app: { image: postgres, volumes: ['.:${scripts}'] }`, 'a.sql.gz of its `volumes`, because it is compressed'],
     [`app: { image: postgres, volumes: ['named:${scripts}'] }`, `would skip ${scripts} of`],
+    [`app: { image: mariadb, volumes: ['./a.sql:${scripts}/1.sh'] }`, 'because it is a shell script'],
     ['app: { command: a, scale: 2 }', 'app has 2 replicas'],
     ['app: { command: a, expose: [1000-2000] }', 'app has 1001 ports'],
     ['app: { image: mysql }, api: { build: . }', 'no `command` for app, api'],
@@ -85,6 +86,11 @@ describe('services as processes', () => {
     const printed = execFileSync(program, words, { env: { PATH: `${root}:${process.env['PATH']}` }, encoding: 'utf8' });
     expect(printed).toBe(`${root}/redis.conf --save 1 1 --bind 198.18.7.10 --dir ${root} --protected-mode no\n`);
     expect(readFileSync(path.join(root, 'redis.conf'), 'utf8')).toBe('appendonly yes\n');
+  });
+
+  it.each(['sh -c mariadbd', 'mariadbd --datadir=mine'])('leave the start of MariaDB to the command %s', (command) => {
+    const { prepare, services } = composed(`app: { image: mariadb, command: ${command} }`);
+    expect([services({}).checkAsProcesses(), prepare(app, placement, given)]).toEqual([[], undefined]);
   });
 
   it('run another program of an image as it is, and not the server', () => {

@@ -15,8 +15,8 @@ export interface Image {
   portOf?(service: Service): number | undefined;
   /** What a command passes to the server. `undefined`: it starts another program. */
   optionsIn(command: readonly string[]): readonly string[] | undefined;
-  /** Finds the start of the server in a script. */
-  readonly inScript: RegExp;
+  /** Finds the start of the server in a script, which is then refused. Absent: scripts run as they are. */
+  readonly inScript?: RegExp;
   /** Does the stand-in do what a mount at this path is for? `source`: see `Mount`. */
   applies(target: string, source: string | undefined): boolean;
   /** Variables that the image reads and the stand-in doesn't. */

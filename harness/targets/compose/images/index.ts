@@ -3,11 +3,12 @@
  */
 import type { Service } from '../services.ts';
 import type { Image } from './image.ts';
+import { mariadb } from './mariadb.ts';
 import { postgres } from './postgres.ts';
 import { rabbitmq } from './rabbitmq.ts';
 import { redis } from './redis.ts';
 
-const images: ReadonlyMap<string, Image> = new Map(Object.entries({ postgres, rabbitmq, redis }));
+const images: ReadonlyMap<string, Image> = new Map(Object.entries({ mariadb, postgres, rabbitmq, redis }));
 
 const pathOf = ({ given }: Service): readonly string[] => given.image?.split('@')[0]?.split('/') ?? [];
 
@@ -28,5 +29,5 @@ export function serverOf(service: Service): Image | undefined {
   const image = imageOf(service);
   if (image === undefined) return undefined;
   const { command } = service;
-  return image.optionsIn(command) !== undefined || image.inScript.test(command.join(' ')) ? image : undefined;
+  return image.optionsIn(command) !== undefined || image.inScript?.test(command.join(' ')) ? image : undefined;
 }

@@ -1,9 +1,8 @@
 import { once } from 'node:events';
-import { existsSync, readdirSync, statSync } from 'node:fs';
 import { connect } from 'node:net';
-import path from 'node:path';
 import { hostAndPortOf } from '../../../client/places.ts';
-import type { Mount, Service } from '../services.ts';
+import type { Service } from '../services.ts';
+import { isAppliedMount, scriptsOf, skippedScriptOf } from './first-start.ts';
 import { chosenPort, type Image, optionsAfter, scriptWith, withMountedFiles } from './image.ts';
 
 const program = { program: 'initdb', folders: '/usr/lib/postgresql/*/bin', debian: 'postgresql' };
@@ -20,44 +19,6 @@ const prepare = `
   until pg_isready -q -d postgres; do kill -0 $server; sleep 0.1; done
   [ "$PGDATABASE" = postgres ] || createdb
   while [ $# -gt 0 ]; do case $1 in *.sh) bash "$2" ;; *) psql -q -v ON_ERROR_STOP=1 -f "$2" ;; esac; shift 2; done`;
-
-const firstStart = '/docker-entrypoint-initdb.d';
-
-const isScript = /\.(?:sql|sh)$/;
-const isCompressed = /\.sql\.(?:gz|xz|zst)$/;
-const isForFirstStart = (target: string): boolean => [target, path.posix.dirname(target)].includes(firstStart);
-
-/** What the image finds in its folder of scripts, in the order of the names. `.` is a folder that can't be read. */
-function filesOf({ mounts }: Service): readonly (readonly [name: string, mount: Mount])[] {
-  const files = new Map<string, Mount>();
-  const folder = mounts.get(firstStart);
-  const source = folder?.source;
-  if (folder !== undefined && source === undefined) files.set('.', folder);
-  // The engine mounts an empty folder for a source that is missing.
-  if (source !== undefined && statSync(source, { throwIfNoEntry: false })?.isDirectory() === true)
-    for (const name of readdirSync(source)) files.set(name, { key: 'volumes', source: path.join(source, name) });
-  for (const [target, mount] of mounts)
-    if (path.posix.dirname(target) === firstStart) files.set(path.posix.basename(target), mount);
-  return [...files].filter(([name]) => !/^\../.test(name)).sort(([a], [b]) => (a < b ? -1 : 1));
-}
-
-/** In pairs: the name in the container, whose ending says what runs it, and the file of this machine. */
-function scriptsOf(service: Service): readonly string[] {
-  return filesOf(service).flatMap(([name, { source }]) =>
-    isScript.test(name) && source !== undefined ? [name, source] : [],
-  );
-}
-
-function skippedScriptOf(service: Service): string | undefined {
-  const [name, mount] =
-    filesOf(service).find(
-      ([file, { source = '' }]) =>
-        file === '.' || isCompressed.test(file) || (isScript.test(file) && !existsSync(source)),
-    ) ?? [];
-  if (name === undefined || mount === undefined) return undefined;
-  const reason = isCompressed.test(name) ? 'it is compressed' : 'it is not on this machine';
-  return `${service.name} would skip ${path.posix.join(firstStart, name)} of its \`${mount.key}\`, because ${reason}`;
-}
 
 const optionsIn: Image['optionsIn'] = (command) => optionsAfter('postgres', command);
 
@@ -79,13 +40,13 @@ export const postgres: Image = {
   portOf,
   optionsIn,
   inScript: /docker-entrypoint\.sh|(?:-c|[;&\n]|\bexec|\bgosu \S+)\s*postgres(?:\s|$)/,
-  applies: (target, source) => isForFirstStart(target) || (source === undefined && target.startsWith('/var/')),
+  applies: isAppliedMount,
   unreadVariables: /^POSTGRES_(?:INITDB_ARGS|USER_FILE|DB_FILE)$/,
   obstacleTo: skippedScriptOf,
   prepare: (service, { dataDirectory }) => {
     const { POSTGRES_USER: user = 'postgres', POSTGRES_DB: database = user } = service.environment;
     const env = { ...service.environment, POSTGRES_USER: user, POSTGRES_DB: database };
-    return { argv: scriptWith(program, prepare, dataDirectory, user, database, ...scriptsOf(service)), env };
+    return { argv: scriptWith(program, prepare, dataDirectory, user, database, ...scriptsOf(service).flat()), env };
   },
   start: (service, { host, dataDirectory }) => ({
     argv: scriptWith(
