@@ -43,7 +43,7 @@ export interface Ending {
   readonly id: string;
   readonly journey: string;
   readonly kind: EndingKind;
-  /** What is wrong, as a clause: `payments kind=capture is there 2 times, and once without faults`. */
+  /** What is wrong, as a clause: `payments kind=capture is there twice instead of once`. */
   readonly summary: string;
   readonly told: 'success' | 'no answer' | 'another answer';
   /** Such as `POST /orders → 201`. */

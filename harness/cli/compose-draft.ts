@@ -3,7 +3,8 @@ import path from 'node:path';
 import { inspect } from 'node:util';
 import { messageOf } from '../../core/util/message-of.ts';
 import { UsageError } from '../config/index.ts';
-import { type ProjectSurvey, surveyProject } from '../targets/index.ts';
+import { missingReaders } from '../run/explore/state.ts';
+import { compose, type ProjectSurvey, surveyProject } from '../targets/index.ts';
 import { choose } from './choose.ts';
 import type { LightContext } from './command.ts';
 
@@ -40,17 +41,20 @@ export async function draftForCompose(
   const where = needsContainers
     ? adviceWithoutDocker(lackingCommands)
     : '\nThe services run as processes of this machine; --driver docker starts their containers instead.';
+  const missing = await missingReaders({ ports: compose(file).ports, file: destination }, () => false);
+  const install =
+    missing.length === 0 ? '' : `\nTo let it read your databases: npm install --save-dev ${missing.join(' ')}`;
   return {
     text: template.replace(/'(my-system|compose\.yaml|api)'/g, (_, placeholder: string) =>
       inspect(values[placeholder]),
     ),
-    edit: `Clients call ${clientRole} (\`clientRole\`).${where}\nOnce the journey passes, \`harness explore\` can try every failure at each of its requests.\nFirst edit it to say what one customer does, and what must hold afterwards.`,
+    edit: `Clients call ${clientRole} (\`clientRole\`).${where}\nOnce the journey passes, \`harness explore\` can try every failure at each of its requests.${install}\nFirst edit the journey to say what one customer does, and what must hold afterwards.`,
     flags: `--workload visit${needsContainers ? ' --driver docker' : ''}`,
   };
 }
 
 function adviceWithoutDocker(services: readonly string[]): string {
-  if (services.length === 0) return '';
+  if (services.length === 0) return '\nSome services run only in containers here, so the command has --driver docker.';
   const commands = Object.fromEntries(services.map((name) => [name, 'exec …']));
   return `\nTo run without --driver docker, say how each service starts in its build folder:\n  compose(…, ${inspect({ commands }, { breakLength: Infinity })})`;
 }

@@ -19,6 +19,7 @@ export const usageErrorCodes = [
   'target-file-not-found',
   'target-file-unreadable',
   'definitions-unreadable',
+  'library-missing',
   'run-not-found',
   'run-unreadable',
   'run-did-not-fail',

@@ -131,7 +131,7 @@ export const failureKinds: readonly FailureKind[] = [
     failure: { name: 'lost-response', how: 'close' },
     reduced: ['turn'],
     also: [...writes, 'client'],
-    inWords: ({ request }) => `the connection is closed in place of the response to ${request}`,
+    inWords: ({ request }) => `the response to ${request} is lost by an orderly close`,
   },
   {
     name: 'silence',

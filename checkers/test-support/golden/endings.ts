@@ -5,6 +5,7 @@ import type { Golden, GoldenClause } from './golden.ts';
 
 const held = trialOf('error', 'POST /charges');
 const struck = trialOf('lost-response', 'POST /charges', { endings: ['a'] });
+const missing = 'something is missing in invoices';
 const accepted = { is: 'accepted', because: 'it is refunded' } as const;
 const rejected = { is: 'rejected', because: 'it is never refunded' } as const;
 
@@ -14,21 +15,24 @@ const ended = (...endings: readonly Partial<Ending>[]) =>
   of([held, struck], { endings: endings.map((rest) => endingOf(struck, rest)) });
 const beside = (rest: Partial<Trial>) => of([held, trialOf('late', 'POST /charges', rest)]);
 
-const clause = (kind: Ending['kind']): GoldenClause => ({
-  broken: ended({ kind, isConfirmed: true }),
+const clause = (kind: Ending['kind'], summary: string): GoldenClause => ({
+  broken: ended({ kind, summary, isConfirmed: true }),
   legal: { 'the same ending, accepted': ended({ kind, isConfirmed: true, ruling: accepted }) },
 });
 
 export const endingsGolden: Golden = {
   clauses: {
-    doubled: clause('doubled'),
-    lost: clause('lost'),
-    stuck: clause('stuck'),
+    doubled: clause('doubled', 'payments kind=capture is there twice instead of once'),
+    lost: clause('lost', `the customer was told of success, but ${missing}`),
+    stuck: clause('stuck', 'the system never comes to rest'),
     check: {
-      broken: ended({ kind: 'check', isConfirmed: true }),
+      broken: ended({ kind: 'check', summary: 'the customer was charged 2 times', isConfirmed: true }),
       legal: { 'a trial that held, beside one that is not required': beside({ status: 'skipped', isRequired: false }) },
     },
-    rejected: { ...clause('half done'), broken: ended({ kind: 'half done', isConfirmed: true, ruling: rejected }) },
+    rejected: {
+      ...clause('half done', missing),
+      broken: ended({ kind: 'half done', summary: missing, isConfirmed: true, ruling: rejected }),
+    },
   },
   vacuous: {
     'No trial was made': of([]),

@@ -28,6 +28,9 @@ export async function review({ endings, trials }: Exploration, file: string, io:
       `\n${ending.kind.toUpperCase()} in ${ending.journey}, when ${causes.join(', and ')}.\nTold: ${ending.steps.join('; ')}\n`,
     );
     io.stderr(marked(' ', ending.same) + marked('-', ending.without) + marked('+', ending.with));
+    // A ruling is on the ending, so it holds for these too.
+    for (const { name, endings: ids } of trials)
+      if (name !== ending.trial && ids.includes(ending.id)) io.stderr(`Also after ${name}\n`);
     const choices = [
       '[a]ccept',
       '[r]eject',

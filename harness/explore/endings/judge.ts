@@ -78,7 +78,7 @@ export function compare(
   if (twice !== undefined)
     return wrong(
       'doubled',
-      `${linesOf([twice]).join()} is there ${times(countOf(twice, effects))}, and ${times(usual(twice))} without faults`,
+      `${linesOf([twice]).join()} is there ${times(countOf(twice, effects))} instead of ${times(usual(twice))}`,
     );
   if (told === 'another answer')
     return wrong('review', `the customer got another answer than without faults: ${compared.steps.at(-1)}`);

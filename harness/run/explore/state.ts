@@ -14,7 +14,10 @@ import type { Run } from '../run.ts';
 
 type IsIgnored = (name: string) => boolean;
 
-function storesOf({ ports = {} }: Target, isIgnored: IsIgnored): readonly { store: string; engine: Engine }[] {
+function storesOf(
+  { ports = {} }: Pick<Target, 'ports'>,
+  isIgnored: IsIgnored,
+): readonly { store: string; engine: Engine }[] {
   return Object.keys(ports).flatMap((store) => {
     const { port, protocol } = mainPortOf(ports[store]) ?? {};
     const engine = (Object.keys(storeKinds) as Engine[]).find(
@@ -24,12 +27,20 @@ function storesOf({ ports = {} }: Target, isIgnored: IsIgnored): readonly { stor
   });
 }
 
-export async function refuseWithoutReaders(target: Target, isIgnored: IsIgnored): Promise<void> {
+/** The npm packages that reading its stores needs, and that are not installed. */
+export function missingReaders(
+  target: Pick<Target, 'ports' | 'file'>,
+  isIgnored: IsIgnored,
+): Promise<readonly string[]> {
   const libraries = new Set(storesOf(target, isIgnored).map(({ engine }) => engines[engine].library));
-  const missing = (await missingLibraries([...libraries], target.file ?? path.resolve('package.json'))).join(' ');
+  return missingLibraries([...libraries], target.file ?? path.resolve('package.json'));
+}
+
+export async function refuseWithoutReaders(target: Target, isIgnored: IsIgnored): Promise<void> {
+  const missing = (await missingReaders(target, isIgnored)).join(' ');
   if (missing === '') return;
   const happened = `to read the databases of ${target.name}, explore needs the npm package ${missing.replaceAll(' ', ' and ')}`;
-  throw new UsageError({ code: 'target-file-unreadable', happened, advice: `npm install --save-dev ${missing}` });
+  throw new UsageError({ code: 'library-missing', happened, advice: `npm install --save-dev ${missing}` });
 }
 
 export async function openState(
