@@ -86,7 +86,6 @@ function copyDetails(to: Draft<RequestFacts>, asked: RequestFacts, told: Request
   if (shape !== undefined) to.shape = shape;
   if (durability !== undefined) to.durability = durability;
   if (transaction !== undefined) to.transaction = transaction;
-  if (told?.isEmpty) to.isEmpty = true;
   if (ids !== undefined && ids.length > 0) to.ids = ids.slice(0, listedMax);
   if (messages !== undefined && messages.length > 0) to.messages = messages.slice(0, listedMax);
 }

@@ -189,20 +189,6 @@ interface Wire {
   endCopyFrom(): void;
 }
 
-it.skipIf(findPostgresql() === undefined)('a request is empty only if none of its statements had a row', async () => {
-  const { records, connect } = await openDatabase();
-  const client = await connect();
-  const empty = ['select id from paid where id = 2', 'begin; delete from paid where id = 2; commit'];
-  const others = [
-    'select id from paid; select id from paid where id = 2',
-    'select count(*) from paid where id = 2',
-    'delete from paid',
-  ];
-  for (const text of ['create table paid as select 1 as id', ...empty, ...others]) await client.query(text);
-  await expect.poll(() => records.at(-1)?.path).toBe(others.at(-1));
-  expect(records.filter(({ isEmpty }) => isEmpty).map((record) => record.path)).toEqual(empty);
-});
-
 it.skipIf(findPostgresql() === undefined)(
   'postgresRows keeps its connection only while that is as good as new',
   async () => {

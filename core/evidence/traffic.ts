@@ -22,8 +22,6 @@ export interface RequestFacts {
   readonly durability?: string;
   /** The same for all requests of a transaction, its COMMIT included, and for no others of the run. */
   readonly transaction?: string;
-  /** The response of a SQL server shows that no row was returned or changed. */
-  readonly isEmpty?: true;
   /** Ids that it carries, such as those in a path, or a message's. Absent if there are none. */
   readonly ids?: readonly string[];
   /** The messages that it delivers or acknowledges, each with the same text in every delivery and acknowledgement. */

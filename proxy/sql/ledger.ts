@@ -37,8 +37,6 @@ export class Ledger {
   #hadPending = false;
   #hasCommit = false;
   #purpose = -1;
-  /** Absent until a statement has looked for rows. */
-  #isEmpty: boolean | undefined;
 
   constructor(connection: number) {
     this.#connection = connection;
@@ -68,7 +66,6 @@ export class Ledger {
     this.#hadPending = this.hasPending;
     this.#hasCommit = false;
     this.#purpose = -1;
-    this.#isEmpty = undefined;
   }
 
   /** The statement succeeded, and changed or returned so many rows. */
@@ -87,8 +84,6 @@ export class Ledger {
     else if (role === 'rollback-to') this.#rollBackTo(savepoint);
     else if (role === 'release') this.#savepoints = this.#savepoints.slice(0, Math.max(0, this.#find(savepoint)));
     const made = changeOf(statement, rows);
-    if (role === 'read' || role === 'write' || made !== change.none)
-      this.#isEmpty = this.#isEmpty !== false && rows === 0 && made === change.none;
     if (made === change.none) return;
     this.#ownChange = Math.max(this.#ownChange, made);
     this.#pending = sum(this.#pending, { change: made, names: [statement.name] });
@@ -135,7 +130,6 @@ export class Ledger {
       summary.problem = problem;
       return summary;
     }
-    if (this.#isEmpty) summary.isEmpty = true;
     const { names } = this.#committed;
     if (this.#hasCommit) summary.name = names.length === 0 ? 'COMMIT' : `COMMIT(${names.join(', ')})`;
     // In MySQL even a BEGIN or a SET may commit earlier writes.

@@ -42,8 +42,6 @@ export class Background {
   readonly #seen = new Map<string, Recurring>();
   readonly #signatures = new Set<string>();
   #isLearning = true;
-  /** When a poll last had a response that shows it to be empty, and when any other. */
-  readonly #polledAt = { empty: -1, other: -1 };
 
   /** `declared`: how the names of further background requests begin. */
   constructor(roleOf: (node: string) => string, declared: readonly string[]) {
@@ -88,7 +86,6 @@ export class Background {
         known.longestGap = Math.max(known.longestGap, receivedAt - known.lastAt);
       }
       if (!this.#isLearning || known.count > 1) known.lastAt = receivedAt;
-      if (known.isPoller) this.#polledAt[record.isEmpty ? 'empty' : 'other'] = endedAt;
     } else if (this.#isLearning) {
       const isPoller = !isChange(record) && endedAt - receivedAt < longPollNs;
       this.#seen.set(key, { count: 1, lastAt: receivedAt, longestGap: 0, isPoller });
@@ -114,11 +111,6 @@ export class Background {
     for (const { isPoller, count, lastAt, longestGap } of this.#seen.values())
       if (isPoller && count > 1 && lastAt < since && now - since < 3 * longestGap + 1e9) return true;
     return false;
-  }
-
-  /** Have there been polls since then, and does each response show that it found nothing? */
-  hasFoundNothing(since: number): boolean {
-    return this.#polledAt.empty >= since && this.#polledAt.other < since;
   }
 
   #isDeclared(request: SeenRequest): boolean {

@@ -123,10 +123,9 @@ export class Activity {
     const { plane, horizonMs } = this.#options;
     const [now, patienceNs] = [this.#options.now(), horizonMs * 1e6];
     const awaitsPoller = this.background.awaitsPoller(this.#workAt, now);
+    // Even a poll without rows may be only the first of its round. What follows it tells whether there was work.
     if (!awaitsPoller && this.#polledAt < this.#workAt) this.#polledAt = now;
-    // Unless its response says that a poll has found nothing, only what follows it does.
-    const calmSince = this.background.hasFoundNothing(this.#workAt) ? this.#workAt : this.#polledAt;
-    if (awaitsPoller || now - calmSince < calmNs) return this.ongoing;
+    if (awaitsPoller || now - this.#polledAt < calmNs) return this.ongoing;
     const open = plane
       .inFlight()
       .filter(({ edge }) => !clientsMayWait || edge.from !== clients)

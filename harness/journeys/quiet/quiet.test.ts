@@ -58,12 +58,8 @@ describe('a system is quiet', () => {
     expect(await quietAfter({ 10: write, 1010: { ...poll, effect: 'applied' } }, { 1000: poll })).toBe(2150);
   });
 
-  it('at once after a poll that says that it is empty, unless an earlier one has found something', async () => {
-    const idle = { 1000: { ...poll, isEmpty: true } } as const;
-    expect(await quietAfter({ 10: write }, idle)).toBe(1000);
-    expect(await quietAfter({ 10: write, 950: write }, idle)).toBe(1100);
-    expect(await quietAfter({ 10: write, 990: poll }, idle)).toBe(1140);
-  });
+  it('not in the middle of a round of polls', async () =>
+    expect(await quietAfter({ 10: write, 1020: poll, 1030: write }, { 1000: poll })).toBe(2150));
 
   it('only after a transaction has ended', async () => {
     const script = {

@@ -20,7 +20,6 @@ const columns: Readonly<Record<keyof TrafficRecord, 'number' | 'value'>> = {
   effect: 'value',
   durability: 'value',
   transaction: 'value',
-  isEmpty: 'value',
   ids: 'value',
   messages: 'value',
   kind: 'value',
