@@ -38,6 +38,9 @@ describe('services as processes', () => {
     [`app: { image: postgres, volumes: ['.:${scripts}'] }`, 'a.sql.gz of its `volumes`, because it is compressed'],
     [`app: { image: postgres, volumes: ['named:${scripts}'] }`, `would skip ${scripts} of`],
     [`app: { image: mariadb, volumes: ['./a.sql:${scripts}/1.sh'] }`, 'because it is a shell script'],
+    ["app: { image: mariadb, volumes: ['.:/etc/mysql/conf.d'] }", 'would not read its settings'],
+    ['app: { image: mariadb, command: --datadir=data }', 'has the option --datadir'],
+    ['app: { image: mariadb, command: mysqld --log-bin=/var/lib/mysql/bin }', 'has the option --log-bin'],
     ['app: { command: a, scale: 2 }', 'app has 2 replicas'],
     ['app: { command: a, expose: [1000-2000] }', 'app has 1001 ports'],
     ['app: { image: mysql }, api: { build: . }', 'no `command` for app, api'],
@@ -91,6 +94,14 @@ describe('services as processes', () => {
   it.each(['sh -c mariadbd', 'mariadbd --datadir=mine'])('leave the start of MariaDB to the command %s', (command) => {
     const { prepare, services } = composed(`app: { image: mariadb, command: ${command} }`);
     expect([services({}).checkAsProcesses(), prepare(app, placement, given)]).toEqual([[], undefined]);
+  });
+
+  it('keep the ports and the health check of a MariaDB that the target starts', () => {
+    const file = 'app: { image: mariadb, expose: [3307, 4567], healthcheck: { test: a } }';
+    expect(composed(file).ports).toEqual({ app: { port: 3306, protocol: 'mysql' } });
+    const { ports, services } = composed(file, { commands: { app: './mine.sh' } });
+    expect(ports).toEqual({ app: { 'port-3307': { port: 3307 }, 'port-4567': { port: 4567 } } });
+    expect(services({}).lives.get('app')?.healthCheck?.argv.at(-1)).toBe('a');
   });
 
   it('run another program of an image as it is, and not the server', () => {

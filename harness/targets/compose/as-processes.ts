@@ -7,15 +7,11 @@ import { type Service, sourceOf } from './services.ts';
 /** Each port that a service lists gets a proxy for each caller. */
 export const portsMax = 100;
 
-/** By service, the command that the target gives it. */
-type Commands = Readonly<Record<string, string>>;
-
 /** Throws if the processes would be another system than the containers. */
-export function refuseOtherSystem(services: readonly Service[], commands: Commands): void {
-  const isOwn = ({ name }: Service): boolean => Object.hasOwn(commands, name);
-  const obstacles = services.flatMap((service) => obstacleTo(service, isOwn(service)) ?? []);
+export function refuseOtherSystem(services: readonly Service[]): void {
+  const obstacles = services.flatMap((service) => obstacleTo(service) ?? []);
   const unstartable = services.flatMap((service) =>
-    service.command.length === 0 && !isOwn(service) && serverOf(service) === undefined ? [service.name] : [],
+    service.command.length === 0 && !service.hasOwnCommand && serverOf(service) === undefined ? [service.name] : [],
   );
   if (unstartable.length > 0) obstacles.push(`the compose file has no \`command\` for ${unstartable.join(', ')}`);
   if (obstacles.length === 0) return;
@@ -30,8 +26,8 @@ export function refuseOtherSystem(services: readonly Service[], commands: Comman
   );
 }
 
-function obstacleTo(service: Service, hasOwnCommand: boolean): string | undefined {
-  const { name, replicas, ports, given } = service;
+function obstacleTo(service: Service): string | undefined {
+  const { name, replicas, ports, given, hasOwnCommand } = service;
   if (replicas > 1) return `${name} has ${replicas} replicas, which share one name`;
   const server = serverOf(service);
   if (server === undefined)
@@ -54,16 +50,17 @@ const accounted = new Set(
 );
 
 /** Such as `volumes of api and worker`, for each key that has no effect on processes. */
-export function notApplied(services: readonly Service[], commands: Commands): readonly string[] {
+export function notApplied(services: readonly Service[]): readonly string[] {
   const byKey = new Map<string, readonly string[]>();
   for (const service of services) {
-    const keys = keysWithoutEffect(service, services, Object.hasOwn(commands, service.name));
+    const keys = keysWithoutEffect(service, services);
     for (const key of new Set(keys)) byKey.set(key, [...(byKey.get(key) ?? []), service.name]);
   }
   return [...byKey].map(([key, names]) => `${key} of ${names.join(' and ')}`);
 }
 
-function keysWithoutEffect(service: Service, all: readonly Service[], hasOwnCommand: boolean): readonly string[] {
+function keysWithoutEffect(service: Service, all: readonly Service[]): readonly string[] {
+  const { hasOwnCommand } = service;
   const { volumes: _, configs: __, secrets: ___, deploy, ...given } = service.given;
   const server = hasOwnCommand ? undefined : serverOf(service);
   const isApplied: Readonly<Record<string, boolean>> = {

@@ -75,7 +75,9 @@ export function compose(location: Location | readonly Location[], options: Compo
   const unknown = [...Object.keys(commands), ...without].find((name) => !names.includes(name));
   if (unknown !== undefined) throw new Error(`compose: there is no service ${unknown}, only ${names.join(', ')}`);
   const servicesWith = (values: OptionValues = {}): readonly Service[] =>
-    read(values).started.filter(({ name, replicas }) => !without.includes(name) && replicas > 0);
+    read(values)
+      .started.filter(({ name, replicas }) => !without.includes(name) && replicas > 0)
+      .map((service) => ({ ...service, hasOwnCommand: Object.hasOwn(commands, service.name) }));
   const usual = servicesWith();
   const serviceOf = (name: string, values: OptionValues): Service => {
     const [before, chosen] = [usual, servicesWith(values)].map((among) => among.find((one) => one.name === name));
@@ -99,8 +101,8 @@ export function compose(location: Location | readonly Location[], options: Compo
       lives: new Map(servicesWith(values).map((service) => [service.name, lifeOf(service)])),
       settings: new Map(servicesWith(values).map(({ name, environment, command }) => [name, { environment, command }])),
       checkAsProcesses() {
-        refuseOtherSystem(servicesWith(values), commands);
-        return notApplied(servicesWith(values), commands);
+        refuseOtherSystem(servicesWith(values));
+        return notApplied(servicesWith(values));
       },
     }),
     nodes: (given?: { readonly targetOptions?: OptionValues }) => servicesWith(given?.targetOptions).flatMap(nodesOf),
@@ -114,11 +116,11 @@ export function compose(location: Location | readonly Location[], options: Compo
     prepare: ({ name }, placement, { targetOptions }) => {
       requireOwnName(name, placement);
       const service = serviceOf(name, targetOptions);
-      return Object.hasOwn(commands, name) ? undefined : serverOf(service)?.prepare?.(service, placement);
+      return service.hasOwnCommand ? undefined : serverOf(service)?.prepare?.(service, placement);
     },
     start: ({ name }, placement, { targetOptions }) => {
       const service = serviceOf(name, targetOptions);
-      if (Object.hasOwn(commands, name)) return processOf(service, commands[name] ?? '', placement);
+      if (service.hasOwnCommand) return processOf(service, commands[name] ?? '', placement);
       const words = imageOf(service) === undefined ? service.command : withMountedFiles(service, service.command);
       return (
         serverOf(service)?.start(service, placement) ??

@@ -18,6 +18,8 @@ export interface Service {
   readonly name: string;
   /** `entrypoint` and `command`. Empty: only the image knows what it starts. */
   readonly command: readonly string[];
+  /** The target has an entry for it in `commands`. */
+  readonly hasOwnCommand?: boolean;
   readonly replicas: number;
   /** The folder that it is built from, or else that of the compose file. */
   readonly directory: string;

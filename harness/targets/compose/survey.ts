@@ -41,7 +41,7 @@ export function surveyProject(file: string): ProjectSurvey {
 function runAsProcesses(services: readonly Service[], withCommands: readonly string[]): boolean {
   if (process.platform !== 'linux') return false;
   try {
-    refuseOtherSystem(services, Object.fromEntries(withCommands.map((name) => [name, ''])));
+    refuseOtherSystem(services.map((service) => ({ ...service, hasOwnCommand: withCommands.includes(service.name) })));
     return true;
   } catch (error) {
     if (error instanceof InfrastructureError) return false;

@@ -15,7 +15,10 @@ export interface Image {
   portOf?(service: Service): number | undefined;
   /** What a command passes to the server. `undefined`: it starts another program. */
   optionsIn(command: readonly string[]): readonly string[] | undefined;
-  /** Finds the start of the server in a script, which is then refused. Absent: scripts run as they are. */
+  /**
+   * Finds the start of the server in a script, which is then refused. Absent: a script, like an entry in `commands`,
+   * makes it a service like any other.
+   */
   readonly inScript?: RegExp;
   /** Does the stand-in do what a mount at this path is for? `source`: see `Mount`. */
   applies(target: string, source: string | undefined): boolean;

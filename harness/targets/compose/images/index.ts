@@ -27,7 +27,7 @@ export function isOfficial(service: Service): boolean {
 /** `undefined` also if the service runs another program of the image, as a migration does with `psql`. */
 export function serverOf(service: Service): Image | undefined {
   const image = imageOf(service);
-  if (image === undefined) return undefined;
+  if (image === undefined || (service.hasOwnCommand && image.inScript === undefined)) return undefined;
   const { command } = service;
   return image.optionsIn(command) !== undefined || image.inScript?.test(command.join(' ')) ? image : undefined;
 }

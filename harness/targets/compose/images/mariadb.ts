@@ -11,7 +11,7 @@ const server = `mariadbd ${settings} "$@" --datadir="$PWD" --socket=socket`;
 /** The options of the service hold here too, since tables keep the character set with which they were made. */
 const prepare = `
   mkdir "$1/mariadb"; cd "$1/mariadb"; shift
-  mariadb-install-db ${settings} --datadir=. --skip-test-db --auth-root-authentication-method=normal
+  mariadb-install-db ${settings} "$@" --datadir=. --skip-test-db --auth-root-authentication-method=normal
   ${server} --skip-networking & server=$!
   trap 'kill $server; wait $server' EXIT
   sql() { mariadb --no-defaults --protocol=socket --socket=socket --user=root --default-character-set=utf8mb4 "$@"; }
@@ -39,17 +39,38 @@ function accountsOf(service: Service): string {
   ].join('\n');
 }
 
-/** A command that says where its data are was written for this machine, and runs as it is. */
+const ownPlace = /^--(?:datadir|no-defaults|defaults-)/;
+
+/** A whole command that says where its data are was written for this machine, and runs as it is. */
 const optionsIn: Image['optionsIn'] = (command) =>
-  command.some((word) => /^--(?:datadir|no-defaults|defaults-)/.test(word))
+  command[0]?.startsWith('-') === false && command.some((word) => ownPlace.test(word))
     ? undefined
     : (optionsAfter('mariadbd', command) ?? optionsAfter('mysqld', command));
 
 const optionsOf = (service: Service): readonly string[] => withMountedFiles(service, optionsIn(service.command) ?? []);
 
+const settingsFileOf = ({ mounts }: Service): string | undefined =>
+  [...mounts.keys()].find((target) => /^\/etc\/mysql(?:\/|$)|\.cnf$/.test(target));
+
+function obstacleTo(service: Service): string | undefined {
+  const { name, command } = service;
+  const file = settingsFileOf(service);
+  if (file !== undefined) return `${name} would not read its settings in ${file}`;
+  // On this machine, a path of the container may be that of another server's files.
+  const option = optionsOf(service).find(
+    (word) => ownPlace.test(word) || (/(?:^|=)\//.test(word) && command.includes(word)),
+  );
+  if (option !== undefined) return `${name} has the option ${option}, which is meant for the container's files`;
+  // The client in a shell script would read this machine's settings, and so write to this machine's own server.
+  return skippedScriptOf(service, { runsShell: false });
+}
+
+const zoneOf = ({ environment: { TZ } }: Service): Readonly<Record<string, string>> => (TZ === undefined ? {} : { TZ });
+
 const portOf = (service: Service): number =>
   chosenPort(service, /(?:(?:^| )-P ?|--port[= ])(\d+)/, 3306) ??
-  (Number(service.environment['MYSQL_TCP_PORT']) || (service.ports.includes(3306) ? 3306 : (service.ports[0] ?? 3306)));
+  (Number(service.environment['MYSQL_TCP_PORT']) ||
+    (settingsFileOf(service) === undefined || service.ports.includes(3306) ? 3306 : (service.ports[0] ?? 3306)));
 
 export const mariadb: Image = {
   port: { port: 3306, protocol: 'mysql' },
@@ -58,11 +79,11 @@ export const mariadb: Image = {
   applies: isAppliedMount,
   unreadVariables:
     /^(?:MARIADB|MYSQL)_(?:\w+_(?:FILE|HASH)|ROOT_HOST|RANDOM_ROOT_PASSWORD|MASTER_\w+|REPLICATION_\w+)$/,
-  // The client in a shell script would read this machine's settings, and so write to this machine's own server.
-  obstacleTo: (service) => skippedScriptOf(service, { runsShell: false }),
+  obstacleTo,
   prepare: (service, { dataDirectory }) => ({
     argv: scriptWith(program, prepare, dataDirectory, ...optionsOf(service)),
     env: {
+      ...zoneOf(service),
       ACCOUNTS: accountsOf(service),
       DATABASE: variableOf(service, 'DATABASE'),
       SCRIPTS: scriptsOf(service)
@@ -79,5 +100,6 @@ export const mariadb: Image = {
       `--bind-address=${host}`,
       `--port=${portOf(service)}`,
     ),
+    env: zoneOf(service),
   }),
 };
