@@ -8,7 +8,7 @@ import type { Engine } from '../../journeys/stores/login.ts';
 import { documentReader } from './documents.ts';
 import { keyValueReader } from './key-values.ts';
 import { mysqlDialect, postgresDialect, type Query, sqlReader } from './sql.ts';
-import type { Row, Snapshot, StoreReader } from './types.ts';
+import type { Row, StoreReader } from './types.ts';
 
 export interface StorePlace {
   readonly stores: Stores;
@@ -26,6 +26,11 @@ const sqlOf =
   ({ stores, store }: StorePlace, login: Parameters<Stores['query']>[1] = {}): Query =>
   (text, values = []) =>
     stores.query({ kind: 'sql', store, text, values }, login) as Promise<Row[]>;
+
+const unreadable = (name: string, reason: string): StoreReader => ({
+  read: () => Promise.resolve({ tables: [], unread: [{ name, reason }] }),
+  age: () => Promise.resolve(0),
+});
 
 export const storeKinds: Readonly<
   Record<Engine, { readonly port: number; open(place: StorePlace): Promise<StoreReader> | StoreReader }>
@@ -51,7 +56,9 @@ export const storeKinds: Readonly<
     async open(place) {
       // Only root sees the databases of all services.
       const asRoot = await sqlOf(place, { asRoot: true })('select 1').then(Boolean, () => false);
-      return sqlReader(sqlOf(place, { asRoot }), mysqlDialect, place.prefix, place.isIgnored);
+      const reader = sqlReader(sqlOf(place, { asRoot }), mysqlDialect, place.prefix, place.isIgnored);
+      const reason = "root can't log in with the service's variables, and other users see only their own databases";
+      return asRoot ? reader : together([reader, unreadable(`${place.store}/other-databases`, reason)]);
     },
   },
   redis: {
@@ -76,19 +83,16 @@ export const storeKinds: Readonly<
 
 /** Never rejects: a store that fails is unread. One that fails at first stays so, or all its rows would look new. */
 export async function openStore(engine: Engine, place: StorePlace): Promise<StoreReader> {
-  const unread = (error: unknown): Snapshot => ({
-    tables: [],
-    unread: [{ name: place.store, reason: messageOf(error) }],
-  });
+  const failed = (error: unknown): StoreReader => unreadable(place.store, messageOf(error));
   try {
     const reader = await storeKinds[engine].open(place);
     await within(readMs, reader.read());
     return {
-      read: () => within(readMs, reader.read()).catch(unread),
+      read: () => within(readMs, reader.read()).catch((error) => failed(error).read()),
       age: (rows) => within(ageMs, reader.age(rows)).catch(() => 0),
     };
   } catch (error) {
-    return { read: () => Promise.resolve(unread(error)), age: () => Promise.resolve(0) };
+    return failed(error);
   }
 }
 
