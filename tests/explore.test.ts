@@ -14,7 +14,7 @@ const directory = temporaryDirectory();
 afterAll(() => directory.remove());
 
 const target = path.join(import.meta.dirname, 'journeys/target.ts');
-const use = path.join(import.meta.dirname, 'journeys/others.ts');
+const use = path.join(import.meta.dirname, 'journeys/fresh-key.ts');
 const runsDirectory = path.join(directory.path, 'runs');
 const test = seamproof(target, { runsDirectory, horizon: '500ms', timeout: 600_000 });
 const stored = (run: string): Exploration => JSON.parse(readFileSync(path.join(run, 'exploration.json'), 'utf8'));
