@@ -12,7 +12,13 @@ import {
   sh,
   useCluster,
 } from './kubernetes/cluster.ts';
-import { type FinishedRun, runExpecting, startHarness, temporaryDirectory } from './test-support/whole-run.ts';
+import {
+  type FinishedRun,
+  runExpecting,
+  runHarness,
+  startHarness,
+  temporaryDirectory,
+} from './test-support/whole-run.ts';
 
 const directory = temporaryDirectory();
 afterAll(() => directory.remove());
@@ -98,6 +104,22 @@ describe.skipIf(!canHaveCluster())('on Kubernetes', () => {
         `explore --target ${target} --driver kubernetes --attach sound --only lost-request*ack`,
       );
       expect(stdout).toMatch(/the state of payments is not read: api calls it.*--kube-context\s+test/s);
+    });
+
+    it('shares its trials with a second namespace', async () => {
+      const second = createNamespace('second');
+      onTestFinished(() => deleteNamespace('second'));
+      installShop('second');
+      const shards = await Promise.all(
+        [flags(), second].map((place, at) =>
+          expectRun('valid', `explore ${journey} ${place} --only lost-response*COMMIT --shard ${at + 1}/2 --json`),
+        ),
+      );
+      const { code, stdout } = await runHarness(
+        directory.path,
+        `report ${shards.map(({ report }) => report().runDirectory).join(' ')}`,
+      );
+      expect([code, stdout]).toEqual([0, expect.stringContaining('5 trials held')]);
     });
 
     it('is killed at a request when asked', async () => {

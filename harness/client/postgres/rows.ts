@@ -63,7 +63,7 @@ export function postgresRows(url: string): (statement: string) => Query {
   };
 }
 
-/** A login takes ten times as long as a read, and an exploration reads all records twice in each trial. */
+/** A login takes much longer than a read, and an exploration reads all records twice in each trial. */
 class IdleConnection {
   #kept: { readonly address: string; readonly connection: Connection; readonly timer: NodeJS.Timeout } | undefined;
 
