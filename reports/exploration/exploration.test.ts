@@ -96,7 +96,7 @@ describe('an exploration in the terminal', () => {
         ? the state of broker is not read
         ? 1 required trial was not reached
         Note: the system was started 2 times
-        Not compared: orders.id
+        Not compared: orders.id (different in every run)
 
         ✗ INVALID  1 ending broken, 1 to review, 1 accepted. 5 trials at 2 seams in 1.5 s.
           When POST /charges meets lost-response, and the customer retries, payments kind=capture is there
