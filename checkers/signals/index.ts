@@ -51,7 +51,9 @@ export function checkSignals(evidence: RunEvidence): CheckResult {
     ];
   });
   const noticed = noticedAt(history, windows);
-  const stories = faults.map((fault) => storyOf(fault, horizonOf(fault, evidence), judged, noticed, interval));
+  const stories = faults.map((fault) =>
+    storyOf(fault, horizonOf(fault, evidence, interval), judged, noticed, interval),
+  );
   const caught = stories.filter(({ first }) => first.length > 0).length;
   const examined = {
     samples: evidence.signals.length,
@@ -88,10 +90,22 @@ interface Horizon {
   readonly followsFault: boolean;
 }
 
+/**
+ * The clean window may begin the moment the last fault heals, which is when stale writes are refused. An alarm for that
+ * takes two more readings, and the time to scrape them.
+ */
+const intervalsToAlarm = 3;
+
 /** A fault can be detected until the next fault begins, or until the clean window after all faults. */
-function horizonOf({ startedAt, healedAt = startedAt }: FaultRecord, { faults, windows }: RunEvidence): Horizon {
+function horizonOf(
+  { startedAt, healedAt = startedAt }: FaultRecord,
+  { faults, windows }: RunEvidence,
+  interval: number,
+): Horizon {
   const next = faults.map((fault) => fault.startedAt).filter((at) => at > startedAt && at >= healedAt);
-  const clean = windows.filter(({ name, from }) => name === 'clean-after' && from > startedAt).map(({ from }) => from);
+  const clean = windows
+    .filter(({ name, from }) => name === 'clean-after' && from > startedAt)
+    .map(({ from }) => Math.max(from, healedAt + intervalsToAlarm * interval));
   return {
     from: startedAt,
     to: minOf([...next, ...clean]),

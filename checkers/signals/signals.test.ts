@@ -215,6 +215,15 @@ describe('signals, the first to detect a fault', () => {
     expect(judge(run)).toMatchObject({ examined: { faults: 2, caught: 1, missed: 1 } });
   });
 
+  it('may show what happened as the last fault healed, although the clean window begins at once', () => {
+    const rejected = line('fence_rejected_total', (at) => (at < 30 ? 0 : 3));
+    const samples = [up, rejected, line('lag', during(30, 32, 20)), line('later', during(33, 35, 20))];
+    expect(storyOf({ samples, faults: [fault(25, 30)] })).toMatchObject({
+      first: ['fence_rejected_total'],
+      detectedMs: { fence_rejected_total: 5250, lag: 5750, later: null },
+    });
+  });
+
   it('is not one that was still high from the fault before, unless it settled in between', () => {
     const faults = [fault(20, 21, 'pause-1'), fault(24, 25, 'pause-2')];
     const lagUntil = (calmFrom: number) =>
