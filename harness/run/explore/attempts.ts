@@ -1,0 +1,82 @@
+/** Makes attempts one after another on a shared copy, and records each ending under the trial that caused it. */
+import type { PlannedTrial } from '../../explore/plan.ts';
+import type { Findings } from './findings.ts';
+import type { Laboratory } from './laboratory.ts';
+import type { Attempt, Outcome } from './trial.ts';
+
+type TrialAttempt = Attempt & { readonly trial: PlannedTrial };
+
+export class Attempts {
+  readonly #lab: Laboratory;
+  readonly #findings: Findings;
+  #previous: TrialAttempt | undefined;
+  #hasViolation = false;
+
+  constructor(lab: Laboratory, findings: Findings) {
+    this.#lab = lab;
+    this.#findings = findings;
+  }
+
+  /** The last one on this copy. */
+  get previous(): TrialAttempt | undefined {
+    return this.#previous;
+  }
+
+  /** A violation stays in a system that can't be reset. It is still confirmed there, but no other trial is made. */
+  get hasViolation(): boolean {
+    return this.#hasViolation;
+  }
+
+  /** A system that an earlier trial has broken would make every later ending wrong, so a surprise leads to a probe. */
+  async make(attempt: TrialAttempt, mayRepeat: boolean): Promise<Outcome> {
+    const previous = this.#previous;
+    this.#previous = attempt;
+    const outcome = await this.#lab.attempt(attempt);
+    const isSurprise =
+      outcome.missed !== undefined || (outcome.finding !== undefined && outcome.finding.ruling?.is !== 'accepted');
+    const stuck =
+      isSurprise && !this.#lab.isSpoiltBy(outcome) ? await this.#lab.probe(attempt.learned, outcome) : undefined;
+    if (stuck !== undefined && !this.#lab.canReset) {
+      const suspects = [...new Set([previous?.trial.name ?? [], attempt.trial.name].flat())];
+      this.#findings.doubt(`after ${suspects.join(' or ')}, ${stuck.finding?.summary}`);
+      await this.#keep(attempt, stuck, true);
+      return stuck;
+    }
+    if (stuck !== undefined) {
+      await this.reset();
+      if (previous !== undefined && previous.trial !== attempt.trial) await this.makeAndProbe(previous);
+      return this.makeAndProbe(attempt);
+    }
+    await this.#keep(attempt, outcome, !(mayRepeat && isDisturbed(outcome)));
+    return outcome;
+  }
+
+  async makeAndProbe(attempt: TrialAttempt): Promise<Outcome> {
+    const first = await this.#lab.attempt(attempt);
+    const outcome = (this.#lab.isSpoiltBy(first) ? undefined : await this.#lab.probe(attempt.learned, first)) ?? first;
+    await this.#keep(attempt, outcome, true);
+    return outcome;
+  }
+
+  async #keep(attempt: TrialAttempt, outcome: Outcome, counts: boolean): Promise<void> {
+    const { finding, missed, mistake } = outcome;
+    if (counts && finding !== undefined && (missed ?? mistake) === undefined)
+      await this.#findings.add(finding, attempt, () => this.#lab.storyOf(outcome));
+    if (!this.#lab.isSpoiltBy(outcome)) return;
+    if (this.#lab.canReset || finding?.kind === 'stuck' || finding?.hasFailedCheck !== true) await this.reset();
+    else if (!this.#hasViolation) {
+      this.#hasViolation = true;
+      this.#findings.doubt(
+        `a check failed during ${attempt.trial.name}; without --reset, an earlier trial can't be ruled out as its cause`,
+      );
+    }
+  }
+
+  async reset(): Promise<void> {
+    this.#previous = undefined;
+    await this.#lab.close();
+  }
+}
+
+/** Late work of an earlier trial may also have added rows that carry no id. */
+export const isDisturbed = ({ finding, late }: Outcome): boolean => finding !== undefined && late.length > 0;
