@@ -199,6 +199,8 @@ it.skipIf(findPostgresql() === undefined)(
     const backend = async () => (await read('select pg_backend_pid() as pid'))[0]?.['pid'];
     const first = await backend();
     expect(await backend()).toBe(first);
+    await read("select set_config('search_path', 'tenant', false)");
+    expect(await read('show search_path')).toEqual([{ search_path: '"$user", public' }]);
     await read('begin isolation level repeatable read; select 1');
     const second = await backend();
     expect(second).not.toBe(first);

@@ -3,7 +3,7 @@ import path from 'node:path';
 import { defined } from '../../../core/util/defined.ts';
 import { importLibrary } from '../libraries.ts';
 import { hostAndPortOf } from '../places.ts';
-import { Connection, type QueryReply } from './connection.ts';
+import { Connection } from './connection.ts';
 import type { Row } from './types.ts';
 
 type Query = (addresses: ReadonlyMap<string, string>, signal: AbortSignal) => Promise<readonly Row[]>;
@@ -37,14 +37,18 @@ export function postgresRows(url: string): (statement: string) => Query {
   ): Promise<readonly Row[]> => {
     const giveUp = (): void => void connection.close();
     signal.addEventListener('abort', giveUp, { once: true });
-    let reply: QueryReply | undefined;
+    let isAsNew = false;
     try {
-      reply = await connection.send(statement);
-      return reply.rows;
+      const { rows } = await connection.send(statement);
+      // Even a SELECT can leave a setting or a lock behind. In an open transaction, this fails.
+      isAsNew = await connection.send('discard all').then(
+        () => true,
+        () => false,
+      );
+      return rows;
     } finally {
       signal.removeEventListener('abort', giveUp);
-      // Other statements may leave a setting or a transaction behind.
-      if (reply?.done.join() === 'SELECT') idle.keep(address, connection);
+      if (isAsNew) idle.keep(address, connection);
       else await connection.close();
     }
   };
