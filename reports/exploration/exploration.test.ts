@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { parse } from 'yaml';
-import type { Ending } from '../../core/evidence/exploration.ts';
+import type { Ending, Trial } from '../../core/evidence/exploration.ts';
 import { endingOf, explorationOf, trialOf } from '../../core/evidence/test-support/exploration.ts';
 import { createGithubReporter } from '../github.ts';
 import { reportPage } from '../html/page.ts';
@@ -13,6 +13,7 @@ import { explored, large, mixed, mixedWith } from '../test-support/explorations.
 import { collectingOutput, hostile } from '../test-support/small.ts';
 import type { ReportInput } from '../types.ts';
 import { rulingsFor } from './endings.ts';
+import { cellsOf, keyOf } from './table.ts';
 
 const input = explored('invalid', mixed);
 const struck = trialOf('late', 'POST /charges', { endings: ['a'] });
@@ -121,6 +122,16 @@ describe('an exploration in the terminal', () => {
 
   it('never calls a trial held that has an ending, even one that is not described', () => {
     expect(terminal(explored('unknown', explorationOf([struck])))).not.toContain('✓');
+  });
+
+  it('marks further reasons to skip as footnotes, which no one takes for a count', () => {
+    const trials = ['budget', 'budget', 'flag'].map(
+      (why) => ({ ...mixed.trials[0], status: 'skipped', isRequired: false, endings: [], why }) as Trial,
+    );
+    expect(keyOf(cellsOf({ ...mixed, trials }, [])).map(({ sign, meaning }) => `${sign} ${meaning}`)).toEqual([
+      '- 2 trials skipped: budget',
+      '-² 1 trial skipped: flag',
+    ]);
   });
 
   it('imports what a test without a target file needs', () => {

@@ -62,6 +62,8 @@ function whyNotMade({ status, why, isRequired }: Trial): string {
   return `${status}${isRequired && status === 'skipped' ? ', though required' : ''}${why === undefined ? '' : `: ${why}`}`;
 }
 
+const raised = (count: number): string => String(count).replace(/\d/g, (digit) => '⁰¹²³⁴⁵⁶⁷⁸⁹'.charAt(Number(digit)));
+
 /** A sign for each reason. The most frequent one needs no number. */
 function notesOf(trials: readonly Trial[]): ReadonlyMap<string, string> {
   const unmade = trials.filter(({ status }) => status !== 'made');
@@ -69,7 +71,7 @@ function notesOf(trials: readonly Trial[]): ReadonlyMap<string, string> {
     [...groupBy(unmade, (trial) => (isLeftOut(trial) ? '-' : '!'))].flatMap(([sign, some]) =>
       [...groupBy(some, whyNotMade)]
         .sort(([, a], [, b]) => b.length - a.length)
-        .map(([why], position) => [why, position === 0 ? sign : `${sign}${position + 1}`] as const),
+        .map(([why], position) => [why, position === 0 ? sign : sign + raised(position + 1)] as const),
     ),
   );
 }
