@@ -106,6 +106,17 @@ describe.skipIf(!canHaveCluster())('on Kubernetes', () => {
       expect(stdout).toMatch(/the state of payments is not read: api calls it.*--kube-context\s+test/s);
     });
 
+    it('names a role of the target that it lacks', async () => {
+      const target = path.join(directory.path, 'more.ts');
+      const whole = readFileSync(path.join(root, 'tests/kubernetes/journey.ts'), 'utf8');
+      writeFileSync(
+        target,
+        whole.replace('...kubernetes()', 'nodes: { api: 1, mailer: 1 }, start: () => ({ argv: [] })'),
+      );
+      const { stderr } = await expectRun('valid', `test --target ${target} ${flags()} --dry-run`);
+      expect(stderr).toContain('`mailer` of the target has no effect');
+    });
+
     it('shares its trials with a second namespace', async () => {
       const second = createNamespace('second');
       onTestFinished(() => deleteNamespace('second'));

@@ -7,7 +7,7 @@ export { type ProjectSurvey, surveyProject } from './compose/survey.ts';
 export type { TargetConventions } from './conventions.ts';
 export { findTarget } from './find-target.ts';
 export type { Known } from './known.ts';
-export { asFound } from './kubernetes.ts';
+export { asFound, rolesNotFound } from './kubernetes.ts';
 export { optionValuesOf } from './option-values.ts';
 export { expectsHttp, mainPortOf, type Port, type Ports, portNumbers, portsByName } from './ports.ts';
 export { isReady } from './readiness.ts';

@@ -2,7 +2,7 @@ import { expect, it } from 'vitest';
 import { registry } from '../registry.ts';
 import { completeTarget } from './complete-target.ts';
 import type { TargetDefinition } from './definition.ts';
-import { asFound, kubernetes } from './kubernetes.ts';
+import { asFound, kubernetes, rolesNotFound } from './kubernetes.ts';
 
 const options = { replicas: 3, readQuorum: 2, writeQuorum: 2, leaseMs: 1, inventoryConsistency: 'eventual' } as const;
 const role = (name: string, count: number, ...ports: number[]) => ({
@@ -29,6 +29,12 @@ it('takes its nodes from the namespace, with the names that a target gives them'
     'db-1',
     'client-1',
   ]);
+});
+
+it('tells which roles of the target the namespace lacks', () => {
+  const target = described({ nodes: { api: 1, worker: 2 }, start: () => ({ argv: [] }) });
+  expect(rolesNotFound(target, found, options)).toEqual(['worker']);
+  expect(rolesNotFound(described(kubernetes()), found, options)).toEqual([]);
 });
 
 it('prefers the ports that the target names', () => {

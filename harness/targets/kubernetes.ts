@@ -81,6 +81,12 @@ export function asFound(target: Target, found: FoundSystem, options: DeploymentO
   };
 }
 
+/** A compose file may well have services that the chart lacks, so these are no mistake. */
+export function rolesNotFound(target: Target, found: FoundSystem, options: DeploymentOptions): readonly string[] {
+  const listed = target.cluster === undefined ? target.nodes(options).map(({ role }) => role) : [];
+  return [...new Set(listed)].filter((name) => !found.roles.some(({ role }) => role === name));
+}
+
 function refuseMismatch(target: Target, { place, roles }: FoundSystem, nodes: readonly string[], ports: object): void {
   const { clientRole, replicaRole, cluster } = target;
   const names = roles.map(({ role }) => role);

@@ -4,7 +4,7 @@ import type { SchedulePlan } from '../../../nemesis/index.ts';
 import { callsFor, missingLibraries } from '../../client/index.ts';
 import { defaults, type ResolvedConfig, UsageError } from '../../config/index.ts';
 import { allJourneys } from '../../journeys/workload.ts';
-import { asFound, findTarget, requestsFor, type Target } from '../../targets/index.ts';
+import { asFound, findTarget, requestsFor, rolesNotFound, type Target } from '../../targets/index.ts';
 import { limitedTo, missingIn, type Workload } from '../../workloads/index.ts';
 import { withDefinitions } from '../own-definitions.ts';
 import { entryNamed, type Registry } from '../registry.ts';
@@ -38,6 +38,7 @@ export async function prepare(config: ResolvedConfig, packaged: Registry, given?
     registry,
     target,
     found,
+    absentRoles: found && rolesNotFound(described, found, config),
     workload,
     plan,
     breaks: partsToBreak(plan.faults, config, target, registry),

@@ -13,6 +13,8 @@ export interface PreparedRun {
   readonly target: Target;
   /** What runs already, if the driver looks for that. The nodes of `target` are these then. */
   readonly found?: FoundSystem | undefined;
+  /** Roles that the user described, and that `found` lacks. */
+  readonly absentRoles?: readonly string[] | undefined;
   readonly workload: Workload;
   readonly plan: SchedulePlan;
   /** The command that repeats the run, if that is not `harness test`. */

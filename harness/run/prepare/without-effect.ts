@@ -9,7 +9,7 @@ import { type ResolvedConfig, suggest } from '../../config/index.ts';
 import type { PreparedRun } from './prepared-run.ts';
 
 /** One sentence for each part of a user's target, without a full stop. */
-export function partsWithoutEffect({ config, registry, target }: PreparedRun): readonly string[] {
+export function partsWithoutEffect({ config, registry, target, absentRoles = [] }: PreparedRun): readonly string[] {
   if (target.file === undefined) return [];
   const { client, operations, setup, teardown, options = {}, work = {} } = target;
   const found: string[] = [];
@@ -28,6 +28,7 @@ export function partsWithoutEffect({ config, registry, target }: PreparedRun): r
       addUnknown(part, (Reflect.get(target, part) as object | undefined) ?? {}, 'part', members);
   }
   const roles = target.nodes(config).map(({ role }) => role);
+  for (const role of absentRoles) add(role, 'the namespace has no workload of that name');
   addUnknown('work', work, 'role', roles);
   for (const [part, reason] of registry.findIneffective.flatMap((find) => find(target, roles))) add(part, reason);
   for (const [name, { under = {} }] of Object.entries(options))
