@@ -29,7 +29,7 @@ export const signalsSection: Section = {
   link: 'Signals',
   title: () => 'Which signal tells first?',
   lead: () =>
-    'Time from the start of a fault until the signal crossed its threshold, which comes from its own readings without faults. A dash: it raised no alarm, or had crossed the threshold before.',
+    'Time from the start of a fault until the signal raised an alarm. For most, that takes two readings in a row beyond a threshold learned without faults. A dash means no new alarm.',
   async build(model) {
     const judged = judgedSignals(model.input);
     const { time } = model;
