@@ -125,7 +125,41 @@ describe('pause-leader', () => {
     const { facts } = await world.inject(pauseLeader, { heldKeys: 2 });
     const isNew = (held: string): boolean =>
       !world.records.some(({ key, fencingToken, status }) => key === held && fencingToken === 1 && status === 200);
-    expect((facts['heldKeys'] as readonly string[]).map(isNew)).toEqual([false, false, true]);
+    expect((facts['heldKeys'] as readonly string[]).map(isNew).slice(0, 3)).toEqual([false, false, true]);
+  });
+
+  test('does not take an object for new whose earlier writes came before the fault', async () => {
+    const world = createElection({ writesPerObject: 1_000 });
+    const write = (key: string) => () => {
+      for (const to of world.context.target.replicas)
+        void world.call({ from: 'order-1', to, kind: 'replica-write', key, fencingToken: 1 });
+    };
+    world.at(200, write('order/slow'));
+    world.at(600, write('order/new'));
+    const { facts } = await world.inject(pauseLeader, { heldKeys: 1 });
+    expect(facts['heldKeys']).toEqual(['order/0', 'order/slow', 'order/new']);
+    expect(Number(facts['pausedAt'])).toBeLessThan(700e6);
+  });
+
+  test('lets no retry of the resumed leader overtake its held writes, and delays nothing else', async () => {
+    const world: World = createElection({
+      writesPerObject: 1_000,
+      driver: {
+        resume: async () => {
+          for (const key of ['order/0', 'order/other'])
+            void world.call({ from: 'order-1', to: 'replica-2', kind: 'replica-prepare', key, fencingToken: 1 });
+          await world.context.sleep(50);
+        },
+      },
+    });
+    const record = await world.inject(pauseLeader);
+    await world.run(world.context.sleep(100));
+    const prepareOf = (wanted: string) =>
+      world.records.find(({ kind, key }) => kind === 'replica-prepare' && key === wanted);
+    const stale = world.records.filter(({ faults }) => faults.includes('held'));
+    expect(allHold(record)).toBe(true);
+    expect(prepareOf('order/0')?.forwardedAt).toBeGreaterThanOrEqual(Math.max(...stale.map(({ endedAt }) => endedAt)));
+    expect(prepareOf('order/other')?.faults).toEqual([]);
   });
 
   test('pauses a leader that is stuck at one object before a short lease can end', async () => {

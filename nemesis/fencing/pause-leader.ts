@@ -27,6 +27,11 @@ const holdWindowMs = 900;
  * others may take.
  */
 const halfway = { objects: 3, firstMs: 1000, othersMs: 400 };
+/**
+ * An object that was last written just before the fault looks new, but the successor goes on with it. Once all writes
+ * are held, such objects get this long to come to their next write. Only those that appear later count as new.
+ */
+const underWayMs = 400;
 
 /** How long to wait for a leader. On a busy machine elections can fail and have to be repeated. */
 const electionLimitMs = ({ leaseMs }: TargetProbe): number => leaseMs * 4 + 10_000;
@@ -89,6 +94,14 @@ async function inject(fault: PlannedFault, context: NemesisContext, signal: Abor
       request.edge.from === leader.node &&
       (holdsAll || (request.key !== leaseKey && isHalfway(request, objects))),
   );
+  // A leader that wakes repeats what has timed out. If that overtook a held write, a replica that ignores tokens could
+  // refuse the write as outdated, and its missing fence would not show.
+  const retries = holdRequests(
+    context.plane,
+    `${fault.id}-retries`,
+    'queued',
+    ({ edge, key }) => edge.from === leader.node && key !== undefined && facts.heldKeys.includes(key),
+  );
   let paused = false;
   try {
     const holds = (count: number): true | undefined => enoughHeld(hold, context.target.replicas, leaseKey, count);
@@ -97,7 +110,9 @@ async function inject(fault: PlannedFault, context: NemesisContext, signal: Abor
     if (first !== undefined)
       await waitFor(context, () => holds(Math.min(halfway.objects, heldKeys)), halfway.othersMs, signal);
     holdsAll = true;
-    const holdsNew = (): boolean => hold.held.some(({ key }) => key !== leaseKey && !objects.has(key));
+    const newFrom = context.now() + underWayMs * 1e6;
+    const holdsNew = (): boolean =>
+      hold.held.some(({ key, receivedAt }) => receivedAt >= newFrom && key !== leaseKey && !objects.has(key));
     await waitFor(
       context,
       () => (holdsNew() ? holds(heldKeys) : undefined),
@@ -128,12 +143,13 @@ async function inject(fault: PlannedFault, context: NemesisContext, signal: Abor
     } finally {
       hold.release();
       facts.releasedAt = context.now();
+      await waitFor(context, () => (hold.ended.length >= hold.held.length ? true : undefined), 5000, signal);
+      hold.dispose();
+      retries.dispose();
+      successorWrites.stop();
     }
   }
   context.note(`${leader.node} resumed, ${hold.held.length} stale writes let go`);
-  await waitFor(context, () => (hold.ended.length >= hold.held.length ? true : undefined), 5000, signal);
-  hold.dispose();
-  successorWrites.stop();
   proveArrivals(context, hold.ended, prove);
   return recorder.close(kind, facts);
 }
