@@ -49,8 +49,7 @@ export function readSignals(samples: readonly SignalSample[]): Scrapes {
     ({ sample }) => sample.name,
   );
   const signals = [...byName].map(([name, placed]): Signal => {
-    if (name === scrapeSucceeded)
-      return { name, kind: 'gap', readings: merge(placed, ({ value }) => (value === undefined ? 1 : 0), Math.max) };
+    if (name === scrapeSucceeded) return { name, kind: 'gap', readings: gaps(placed) };
     if (name.endsWith(bucketSuffix))
       return { name: `${name.slice(0, -bucketSuffix.length)} p99`, kind: 'high', readings: percentiles(placed) };
     if (name.endsWith('_total') || risingGauges.has(name))
@@ -131,6 +130,17 @@ function merge(
     );
   }
   return [...readings.values()];
+}
+
+/** A node is not asked again while its scrape hangs. The rounds that skip it don't show that all nodes answer. */
+function gaps(placed: readonly Placed[]): readonly Reading[] {
+  let hangsUntil = Number.NEGATIVE_INFINITY;
+  const read = (sample: SignalSample): number | undefined => {
+    if (sample.value !== undefined) return sample.time < hangsUntil ? undefined : 0;
+    hangsUntil = Math.max(hangsUntil, knownAt(sample));
+    return 1;
+  };
+  return merge(placed, read, Math.max);
 }
 
 function seriesOf({ node, labels }: SignalSample): string {

@@ -3,6 +3,7 @@ import type { FaultRecord, RunWindow, SignalSample } from '../../core/evidence/i
 import { composeVerdict } from '../compose.ts';
 import { type CallRecord, evidenceOf, historyOf, noLimits } from '../test-support/evidence.ts';
 import { checkSignals, signals } from './index.ts';
+import { readSignals } from './readings.ts';
 
 const second = 1e9;
 const interval = 0.5;
@@ -107,6 +108,15 @@ describe('signals, an alarm', () => {
 
   it('is raised at the first scrape that a node does not answer', () => {
     expect(storyOf({ samples: [upWithGap(20.6, 24)] })).toMatchObject({ first: ['up'], firstMs: 750 });
+  });
+
+  it('lasts through the rounds that skip a node because its scrape has not timed out yet', () => {
+    const paused = upWithGap(20, 23).flatMap((sample, round) => {
+      if (sample.value !== undefined) return [sample];
+      return round % 3 === 1 ? [{ ...sample, answeredAt: sample.time + 1.1 * second }] : [];
+    });
+    const readings = readSignals([...paused, ...line('up', () => 1, { node: 'order-2' })]).signals[0]?.readings ?? [];
+    expect(readings.map(({ value }) => value).join('')).toMatch(/^0{40}110{44}$/);
   });
 
   it('is raised when the response arrives or the scrape times out, even if the scrape began before the fault', () => {
