@@ -88,9 +88,10 @@ describe('pause-leader against a replica that skips the fence', () => {
   it('is invalid, and names the replica, the key and both tokens', async () => {
     const run = await runHarness(
       directory.path,
-      'test --nemesis pause-leader --time 20 --seed 12 --bug fence-one-replica-skips --json',
+      // The manual's command. A starved leader may begin no order just before one pause, and this has three.
+      'test --nemesis pause-leader --time 30 --seed 12 --bug fence-one-replica-skips --json',
     );
-    expect(run.code, run.report().summary).toBe(1);
+    expect(run.code).toBe(1);
     const { fencing } = run.report().checkers;
     expect(fencing?.verdict).toBe('invalid');
     const violation = fencing?.evidence.find(({ kind }) => kind === 'violation');
@@ -111,7 +112,7 @@ describe('read-no-write-back with --fail-fast', () => {
       directory.path,
       `test --workload registers --nemesis ${slowReplicas} --time 10m --seed 23 --bug read-no-write-back --fail-fast --json`,
     );
-    expect(run.code, run.report().summary).toBe(1);
+    expect(run.code).toBe(1);
     expect(run.stderr).toContain('stopped early');
     const { checkers, runDirectory } = run.report();
     const named = checkers['linearizable']?.evidence.find(({ data }) => data?.['core'] !== undefined)?.operations ?? [];

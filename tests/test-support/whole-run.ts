@@ -4,6 +4,7 @@ import { once } from 'node:events';
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
+import { onTestFailed, TestRunner } from 'vitest';
 import type { TrafficRecord } from '../../core/evidence/index.ts';
 import type { CheckResult, Operation, Verdict } from '../../core/history/index.ts';
 import { systemProcessTable } from '../../drivers/process-table.ts';
@@ -48,6 +49,17 @@ export function temporaryDirectory(): { readonly path: string; remove(): void } 
   return { path: directory, remove: () => rmSync(directory, { recursive: true, force: true }) };
 }
 
+/** The run's folder is gone when somebody reads the log, and "expected 2 to be 1" does not say why it was unknown. */
+function explainFailure(line: string, output: { readonly stdout: string; readonly stderr: string }): void {
+  if (TestRunner.getCurrentTest() === undefined) return;
+  onTestFailed(({ task }) => {
+    const [error] = task.result?.errors ?? [];
+    const said =
+      /"summary": ?"(?:[^"\\]|\\.)*"/.exec(output.stdout)?.[0] ?? (output.stdout || output.stderr).slice(-800);
+    if (error !== undefined) error.message += `\nharness ${line}\n${said}`;
+  });
+}
+
 /**
  * `stdin`: a file descriptor to read from. `ownGroup`: the harness gets a process group of its own, as a shell gives to
  * each job.
@@ -69,6 +81,7 @@ export function startHarness(
     detached: ownGroup,
   });
   const output = { stdout: '', stderr: '' };
+  explainFailure(line, output);
   const watchers = new Set<() => void>();
   if (child.stdout === null || child.stderr === null) throw new Error('the output is piped');
   child.stdout.setEncoding('utf8').on('data', (text: string) => {
