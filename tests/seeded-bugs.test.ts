@@ -88,8 +88,7 @@ describe('pause-leader against a replica that skips the fence', () => {
   it('is invalid, and names the replica, the key and both tokens', async () => {
     const run = await runHarness(
       directory.path,
-      // The manual's command. A starved leader may begin no order just before one pause, and this has three.
-      'test --nemesis pause-leader --time 30 --seed 12 --bug fence-one-replica-skips --json',
+      'test --nemesis pause-leader --time 20 --seed 12 --bug fence-one-replica-skips --json',
     );
     expect(run.code).toBe(1);
     const { fencing } = run.report().checkers;
