@@ -42,7 +42,7 @@ export function asFound(target: Target, found: FoundSystem, options: DeploymentO
   const { project, cluster, ...rest } = target;
   const without = (cluster ?? project)?.without ?? [];
   const roles = found.roles.filter(({ role }) => !without.includes(role));
-  const listed = cluster === undefined ? target.nodes(options) : [];
+  const listed = listedNodes(target, options);
   const nodes = roles.flatMap(({ role, count }) => {
     const named = listed.filter((node) => node.role === role);
     if (named.length === count) return named;
@@ -81,9 +81,14 @@ export function asFound(target: Target, found: FoundSystem, options: DeploymentO
   };
 }
 
+/** A target that describes a cluster lists no nodes, and its `nodes` throws. */
+function listedNodes(target: Target, options: DeploymentOptions): ReturnType<Target['nodes']> {
+  return target.cluster === undefined ? target.nodes(options) : [];
+}
+
 /** A compose file may well have services that the chart lacks, so these are no mistake. */
 export function rolesNotFound(target: Target, found: FoundSystem, options: DeploymentOptions): readonly string[] {
-  const listed = target.cluster === undefined ? target.nodes(options).map(({ role }) => role) : [];
+  const listed = listedNodes(target, options).map(({ role }) => role);
   return [...new Set(listed)].filter((name) => !found.roles.some(({ role }) => role === name));
 }
 
