@@ -49,7 +49,7 @@ export function temporaryDirectory(): { readonly path: string; remove(): void } 
   return { path: directory, remove: () => rmSync(directory, { recursive: true, force: true }) };
 }
 
-/** The run's folder is gone when somebody reads the log, and "expected 2 to be 1" does not say why it was unknown. */
+/** Tests delete their runs, so the failure's message must carry the reason for an unexpected exit code. */
 function explainFailure(line: string, output: { readonly stdout: string; readonly stderr: string }): void {
   if (TestRunner.getCurrentTest() === undefined) return;
   onTestFailed(({ task }) => {
