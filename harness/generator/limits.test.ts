@@ -21,6 +21,12 @@ describe('timeLimit', () => {
     ]);
   });
 
+  test('keeps its schedule while it is extended', () => {
+    const extensionsMs = [2, 20];
+    const { history } = run(timeLimit(25, delay(20, reads), () => extensionsMs.shift() ?? 0));
+    expect(invocations(history).map(([atMs]) => atMs)).toEqual([0, 20, 40]);
+  });
+
   test('ends on time even if every process hangs', () => {
     const simulation = run(concat(timeLimit(20, reads), once({ f: 'last', process: 1 })), {
       concurrency: 2,

@@ -13,25 +13,27 @@ import {
 
 /**
  * Ends the generator `durationMs` after the first call of `op`. Arrivals that are still waiting then are counted as
- * missed.
+ * missed. Whenever the time is up, `extend` may add milliseconds to it.
  */
-export function timeLimit(durationMs: number, generator: Generator): Generator {
+export function timeLimit(durationMs: number, generator: Generator, extend?: () => number): Generator {
   return {
-    op: (context) => timeLimitUntil(context.time + durationMs * nsPerMs, generator).op(context),
-    update: (context, event) => timeLimit(durationMs, generator.update(context, event)),
+    op: (context) => timeLimitUntil(context.time + durationMs * nsPerMs, generator, extend).op(context),
+    update: (context, event) => timeLimit(durationMs, generator.update(context, event), extend),
   };
 }
 
-function timeLimitUntil(end: number, generator: Generator): Generator {
+function timeLimitUntil(end: number, generator: Generator, extend?: () => number): Generator {
   return {
     op: (context) => {
+      const moreMs = context.time >= end ? (extend?.() ?? 0) : 0;
+      if (moreMs > 0) return timeLimitUntil(end + moreMs * nsPerMs, generator, extend).op(context);
       // An arrival at exactly `end` is outside the limit, so the context ends 1 ns before.
       if (context.time >= end) return abandon(generator, { ...context, time: end - 1, free: [] });
-      const result = wrapNext(generator.op(context), (next) => timeLimitUntil(end, next));
+      const result = wrapNext(generator.op(context), (next) => timeLimitUntil(end, next, extend));
       if (result.kind !== 'pending') return result;
       return { ...result, until: Math.min(result.until ?? Number.POSITIVE_INFINITY, end) };
     },
-    update: (context, event) => timeLimitUntil(end, generator.update(context, event)),
+    update: (context, event) => timeLimitUntil(end, generator.update(context, event), extend),
   };
 }
 

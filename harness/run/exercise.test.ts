@@ -7,16 +7,20 @@ import { gunzipSync } from 'node:zlib';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import type { RunWindow } from '../../core/evidence/index.ts';
 import type { Operation } from '../../core/history/index.ts';
+import { startRecording } from '../../nemesis/fault-recorder.ts';
 import type { Nemesis } from '../../nemesis/index.ts';
+import { waitFor } from '../../nemesis/wait.ts';
 import type { Requests } from '../client/http1/index.ts';
 import { type ClientOperation, type ClientStats, noStats } from '../client/index.ts';
 import { resolveForTest } from '../config/test-support/index.ts';
+import { filter } from '../generator/index.ts';
 import { once } from '../generator/test-support/generators.ts';
 import { registry } from '../registry.ts';
 import { standIn } from '../stand-ins/definition.ts';
 import type { Target } from '../targets/index.ts';
 import { limitedTo, type Workload } from '../workloads/index.ts';
 import { registers, uniqueRegisters } from '../workloads/registers.ts';
+import { withLoad } from '../workloads/workload.ts';
 import { exercise } from './exercise.ts';
 import { planFor } from './prepare/schedule.ts';
 import type { Remark } from './remarks.ts';
@@ -45,7 +49,7 @@ const none: Nemesis = {
 };
 
 /** The results of a run that these tests check. */
-type Results = Pick<Run['seen'], 'ledger' | 'leftovers' | 'recovery'> & {
+type Results = Pick<Run['seen'], 'ledger' | 'leftovers' | 'recovery' | 'faults' | 'extendedMs'> & {
   readonly stats: ClientStats;
   readonly history: readonly Operation[];
   readonly windows: readonly RunWindow[];
@@ -69,6 +73,7 @@ function start(
     // Enough clients for all operations, even if the machine is busy.
     concurrency = 50,
     settings = {},
+    limits = {},
     targetFile = 'reference',
     prepare = (_runDirectory: string): void => undefined,
   } = {},
@@ -115,6 +120,7 @@ function start(
       healthyMs: 5000,
       patience: { noProgressMs: 500, limitMs: 1000 },
       patienceWhenInterrupted: { noProgressMs: 200, limitMs: 500 },
+      ...limits,
     },
   };
   const result = (async (): Promise<Results> => {
@@ -141,6 +147,44 @@ function start(
 
 const doubts = ({ remarks }: Results): readonly string[] =>
   remarks.filter(({ preventsValid }) => preventsValid).map(({ text }) => text);
+
+describe('a fault that takes longer than planned', () => {
+  /** Lasts until clients have begun so many operations. The planned load has about 100. */
+  function startAwaiting(operations: number, limits = {}): StartedRun {
+    let begun = 0;
+    const count = (): boolean => {
+      begun += 1;
+      return true;
+    };
+    const workload = withLoad({ ...registers, operations: (seed) => filter(count, registers.operations(seed)) });
+    const nemesis: Nemesis = {
+      ...none,
+      name: 'lingers',
+      inject: async (fault, context, signal) => {
+        const recorder = startRecording(fault, context);
+        const met = await waitFor(context, () => (begun >= operations ? true : undefined), Infinity, signal);
+        recorder.prove('it met its operation', met === true);
+        return recorder.close();
+      },
+    };
+    return start(scriptTarget({ a: serves }), { workload, nemesis, limits, timeMs: 4000, settings: { rate: 25 } });
+  }
+
+  it('keeps the load going until it has ended, and the run says so', async () => {
+    const result = await startAwaiting(160, { extensionMs: Infinity }).result;
+    expect(result.faults).toMatchObject([{ proofs: [{ holds: true }] }]);
+    expect(result.remarks).toContainEqual({
+      text: expect.stringMatching(/^the load lasted [\d.]+ s longer than planned, because a fault had not ended$/),
+      preventsValid: false,
+    });
+  });
+
+  it('is healed when the load has gone on for as long as it may', async () => {
+    const result = await startAwaiting(Infinity, { extensionMs: 500 }).result;
+    expect(result.faults).toMatchObject([{ proofs: [{ holds: false }], healedAt: expect.any(Number) }]);
+    expect(result.extendedMs).toBe(500);
+  });
+});
 
 describe('a run', () => {
   it('that goes as planned has no remarks, and counts the operations of its clients', async () => {

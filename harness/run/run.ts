@@ -35,6 +35,8 @@ import { createWindows, type RunClock, type Stalls, type Windows, watchStalls } 
 export interface RunLimits {
   /** How long nodes have to become ready, after deployment and after a fault. */
   readonly healthyMs: number;
+  /** How much longer than planned the load may last while a fault is active. */
+  readonly extensionMs: number;
   /** How long the run waits until the target is quiet. */
   readonly patience: Patience;
   /** The same after an interruption. It is short, because a person is waiting. */
@@ -44,6 +46,7 @@ export interface RunLimits {
 
 export const runLimits: RunLimits = {
   healthyMs: 30_000,
+  extensionMs: 30_000,
   patience: { noProgressMs: 25_000, limitMs: 180_000 },
   patienceWhenInterrupted: { noProgressMs: 3000, limitMs: 5000 },
   finalReadsMs: 60_000,
@@ -60,7 +63,7 @@ export interface RunPlace {
 }
 
 /**
- * Results of the phases. Each phase writes its own properties once. After an interruption, later phases have written
+ * Results of the phases. Each phase writes only its own properties. After an interruption, later phases have written
  * nothing.
  */
 export interface Seen {
@@ -72,6 +75,8 @@ export interface Seen {
   keySuffix: string;
   /** Operations a second, when the run calculated them from a measurement before the load. */
   ratePerSecond: number | undefined;
+  /** How much longer than planned the load lasted. */
+  extendedMs?: number;
   /** The final state of the target, read once it was quiet. */
   ledger: object | undefined;
   control: RunControl | undefined;

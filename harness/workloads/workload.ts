@@ -48,6 +48,8 @@ export interface LoadOptions {
   readonly target?: object | undefined;
   /** How long new operations begin. */
   readonly timeMs: number;
+  /** Asked whenever the time is up: how many milliseconds to add. */
+  readonly extend?: () => number;
   /** Operations a second; ignored when `arrivals` is `closed`. */
   readonly rate?: number | undefined;
   readonly concurrency?: number | undefined;
@@ -141,7 +143,7 @@ function loadOf(
     }
   };
   return {
-    generator: timeLimit(options.timeMs, scheduled()),
+    generator: timeLimit(options.timeMs, scheduled(), options.extend),
     resume,
     concurrency: options.concurrency ?? defaults.concurrency,
     opDeadlineMs: options.opDeadlineMs ?? defaults.opDeadlineMs,

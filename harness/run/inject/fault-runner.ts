@@ -15,10 +15,7 @@ export interface FaultRunnerOptions {
   readonly waitUntil: (atMs: number, signal: AbortSignal) => Promise<void>;
   /** Resolves at a good moment to begin this fault, soon. Rejects when the signal aborts. */
   readonly awaitMoment: (fault: PlannedFault, signal: AbortSignal) => Promise<void>;
-  /**
-   * Would this fault end before the load does, if it began now? A fault that the end of the load cuts off proves
-   * nothing.
-   */
+  /** Would this fault end within the planned load, if it began now and took its usual time? */
   readonly hasTimeFor: (fault: PlannedFault) => boolean;
   readonly limitsOf: (fault: PlannedFault) => FaultLimits;
   /** Awaited after each fault, before the next one of the same nemesis. Resolves once every node is ready. */

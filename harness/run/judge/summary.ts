@@ -55,7 +55,7 @@ function statsOf({ config, windows, recorder, seen }: Run): RunSummary['stats'] 
   const { from = 0, to = 0 } = seen.recovery?.overtime ?? {};
   return countOperations(
     recorder.operations,
-    Math.min(config.timeMs * 1e6, loadedNs) + to - from,
+    Math.min((config.timeMs + (seen.extendedMs ?? 0)) * 1e6, loadedNs) + to - from,
     seen.stats?.missed ?? 0,
   );
 }

@@ -46,6 +46,7 @@ export async function load(run: Run, deployment: Deployment, own?: OwnClients, b
     target,
     keySuffix: seen.keySuffix,
     timeMs: config.timeMs,
+    extend: () => extendForFaults(run),
   });
   const clients = runClients({
     ...scheduled,
@@ -84,6 +85,19 @@ export async function load(run: Run, deployment: Deployment, own?: OwnClients, b
   }
   if (failure !== undefined) throw failure.error;
   run.evidence.throwIfLost();
+}
+
+const extensionStepMs = 100;
+
+/**
+ * On a slow machine, a fault that waits for an election or a restart takes longer than planned. Cut off, it would prove
+ * nothing and make the whole run unknown. Waiting without load would not do, because most proofs need requests.
+ */
+function extendForFaults({ activeFaults, limits, seen }: Run): number {
+  const { extendedMs = 0 } = seen;
+  if (activeFaults.size === 0 || extendedMs >= limits.extensionMs) return 0;
+  seen.extendedMs = extendedMs + extensionStepMs;
+  return extensionStepMs;
 }
 
 async function readyClient(run: Run, deployment: Deployment): Promise<WorkloadClient> {

@@ -19,6 +19,10 @@ export function remarkOnLoad(run: Run): void {
     const text = `the harness itself was stalled for ${(stalledMs / 1000).toFixed(1)} s; latencies and timeouts in that time are not the fault of the target`;
     remarks.add({ text, preventsValid: false });
   }
+  if (run.seen.extendedMs !== undefined) {
+    const text = `the load lasted ${(run.seen.extendedMs / 1000).toFixed(1)} s longer than planned, because a fault had not ended`;
+    remarks.add({ text, preventsValid: false });
+  }
   // Without a queue, the harness itself was late by a moment when the load ended. Clients were not busy then.
   if (maxWaiting > 0 && missed > notableShareMissed * (missed + invoked)) {
     const clients = config.concurrency === undefined ? 'all clients' : `all ${config.concurrency} clients`;

@@ -12,10 +12,7 @@ export interface Candidate {
 /** Roughly how long a fault takes until it is healed, milliseconds. */
 export type LengthOf = (fault: PlannedFault) => number;
 
-/**
- * Extra time for each fault, because it can take longer than usual. A fault that the end of the load cuts off proves
- * nothing.
- */
+/** Extra time for each fault, because it can take longer than usual, and would leave no time for the next. */
 const patienceFactor = 1.5;
 const patienceMs = 2000;
 /** The first fault begins at this time after the start of the fault window, or earlier. */
