@@ -16,6 +16,11 @@ const notes = [...new Set(reports.flatMap((report) => report.notes))].sort();
 const steps = existsSync(path.join(folder, 'steps')) ? read('steps').trimEnd().split('\n') : [];
 const failedSteps = steps.filter((line) => !line.startsWith('0 '));
 
+function describeStep(title) {
+  const output = existsSync(path.join(folder, `${title}.log`)) ? read(`${title}.log`) : '';
+  return [`the step "${title}"`, ...output.split('\n').filter(Boolean).slice(-20)].join('\n');
+}
+
 console.log('\nThe slowest test files:');
 for (const { name, seconds } of files.toSorted((a, b) => b.seconds - a.seconds).slice(0, 20))
   console.log(`${seconds.toFixed(0).padStart(5)} s  ${name}`);
@@ -26,8 +31,8 @@ for (const line of notes) console.log(line);
 
 // People often see only the last lines of a long log.
 const failures = [
+  ...failedSteps.map((line) => describeStep(line.replace(/^\d+ /, ''))),
   ...files.flatMap(({ name, failures }) => failures.map((failure) => `${name}: ${failure}`)),
-  ...failedSteps.map((line) => `the step "${line.replace(/^\d+ /, '')}"`),
   ...(files.length === 0 ? ['no test has run'] : []),
 ];
 for (const failure of failures) console.log(`FAILED ${failure.split('\n').slice(0, 30).join('\n').slice(0, 3000)}`);

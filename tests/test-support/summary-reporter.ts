@@ -4,6 +4,7 @@
  */
 import { writeFileSync } from 'node:fs';
 import path from 'node:path';
+import { stripVTControlCharacters } from 'node:util';
 import type { Reporter, TestModule } from 'vitest/node';
 import { notePattern } from './notes.ts';
 
@@ -44,9 +45,12 @@ export class SummaryReporter implements Reporter {
 
 /** The failed tests, and the errors outside of tests: in a hook, or while the file was loaded. */
 function failuresOf(file: TestModule): readonly string[] {
-  const ofTests = [...file.children.allTests('failed')].map(
-    (test) => `${test.fullName}\n${test.result().errors?.[0]?.message}`,
-  );
+  const ofTests = [...file.children.allTests('failed')].map((test) => {
+    // The message abbreviates objects, and with them the reason for a run's verdict.
+    const { message, diff = '' } = test.result().errors?.[0] ?? {};
+    const received = stripVTControlCharacters(diff).match(/^\+ (?!Received).*/gm) ?? [];
+    return [test.fullName, message, ...received].join('\n');
+  });
   const others = [file, ...file.children.allSuites()].flatMap((suite) => suite.errors().map(({ message }) => message));
   return [...ofTests, ...others];
 }
