@@ -18,9 +18,9 @@ const runs = {
   /** The real runs of `npm test`. */
   'first-run': { maxWorkers: 2, include: ['tests/{paused-leader,your-pipeline}.test.ts'] },
   /** The reference pipeline under load: its ten nodes keep a core busy. */
-  'reference-run': { maxWorkers: 1, include: ['tests/{retry-storm,seeded-bugs}.test.ts'] },
+  'reference-run': { maxWorkers: 1, include: ['tests/{docker,retry-storm,seeded-bugs}.test.ts'] },
   /** Containers, pods and SSH hosts. One at a time, because the tests look for containers that any run has left. */
-  'driver-run': { maxWorkers: 1, include: ['tests/{docker*,kubernetes*,ssh}.test.ts'] },
+  'driver-run': { maxWorkers: 1, include: ['tests/{docker-*,kubernetes*,ssh}.test.ts'] },
 };
 
 /** Runs with a few nodes and little load, which mostly wait. */
