@@ -1,17 +1,15 @@
 /** Turns the arguments of `harness explore` into what an exploration is told. */
 
-import { existsSync, mkdirSync, writeFileSync } from 'node:fs';
+import { existsSync } from 'node:fs';
 import path from 'node:path';
 import { defined } from '../../../core/util/defined.ts';
-import { messageOf } from '../../../core/util/message-of.ts';
 import { defaults, durationSyntax, parseDurationMs, UsageError } from '../../config/index.ts';
 import { usualAcceptFile } from '../../explore/endings/accept-file.ts';
 import type { ExploreOptions } from '../../explore/options.ts';
 import { type Order, readJournal } from '../../run/explore/journal.ts';
-import { surveyProject } from '../../targets/index.ts';
 import type { Arguments, RegistryContext } from '../command.ts';
-import { composeFiles } from '../compose-files.ts';
 import { configOf, settingsIn } from '../config-of.ts';
+import { writeTarget } from './write-target.ts';
 
 const withResume = [
   '_',
@@ -79,33 +77,4 @@ function shardOf(given: unknown): ExploreOptions['shard'] {
   const [index = 0, of = 0] = /^(\d{1,4})\/(\d{1,4})$/.exec(String(given))?.slice(1).map(Number) ?? [];
   if (index < 1 || index > of) throw wrong('shard', given, 'which of how many, such as 2/4');
   return { index, of };
-}
-
-/** Writes the target of the working directory's compose file beside the runs, and returns its path. */
-function writeTarget(directory: string, runsDirectory: string): string {
-  const advice = 'run it in the folder of your compose file, or add --target';
-  const compose = composeFiles.map((name) => path.join(directory, name)).find(existsSync);
-  if (compose === undefined)
-    throw new UsageError({
-      code: 'target-file-not-found',
-      happened: `there is no compose file in ${directory}`,
-      advice,
-    });
-  let clientRole: string | undefined;
-  try {
-    clientRole = surveyProject(compose).callable[0]?.name;
-    if (clientRole === undefined)
-      throw new Error(`no service of ${path.basename(compose)} has \`ports\` that the command could call`);
-  } catch (cause) {
-    throw new UsageError({ code: 'target-file-unreadable', happened: messageOf(cause) }, { cause });
-  }
-  const name = path.basename(directory).replace(/[^\w-]/g, '-');
-  const file = path.resolve(directory, runsDirectory, '.targets', `${name}.ts`);
-  const parts = JSON.stringify({ name, clientRole });
-  mkdirSync(path.dirname(file), { recursive: true });
-  writeFileSync(
-    file,
-    `import { compose } from 'seamproof';\n\nexport default { ...compose(${JSON.stringify(compose)}), ...${parts} };\n`,
-  );
-  return file;
 }
