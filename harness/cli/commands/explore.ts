@@ -10,8 +10,8 @@ import { notForExplore } from '../../system/types.ts';
 import type { Arguments, Command, CommandContext, Flag } from '../command.ts';
 import { settingFlags, settingsIn } from '../config-of.ts';
 import { exploreInLanes } from '../explore/lanes.ts';
-import { orderOf } from '../explore/order.ts';
 import { review } from '../explore/review.ts';
+import { orderOf } from '../explore/settings.ts';
 import { exitCodeAfter } from '../interrupted-exit.ts';
 import { runInOwnNetworks } from '../own-networks.ts';
 

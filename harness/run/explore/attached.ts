@@ -3,10 +3,10 @@ import path from 'node:path';
 import { UsageError } from '../../config/index.ts';
 import { pastBrokenPools } from '../journeys/index.ts';
 import type { RunPlace } from '../run.ts';
-import type { Copy } from './copy.ts';
 import { execute, success } from './execute.ts';
+import type { Copy } from './instance.ts';
 import type { Order } from './journal.ts';
-import type { JourneySource } from './source.ts';
+import type { JourneySource } from './sources/source.ts';
 
 /** Further trials would show the damage of an earlier one. */
 export class Spoilt extends Error {}

@@ -2,8 +2,8 @@
 import { seamName } from '../../explore/seams.ts';
 import type { Snapshot } from '../../explore/state/types.ts';
 import type { Remark } from '../remarks.ts';
+import type { Bench } from './attempt.ts';
 import type { Learned } from './learn.ts';
-import type { Bench } from './trial.ts';
 
 const listedMax = 5;
 

@@ -6,13 +6,13 @@ import { inOrder, type NodeCount, type PlannedTrial, trialsAt } from '../../expl
 import { seamName } from '../../explore/seams.ts';
 import type { RunClock } from '../time.ts';
 import { withoutReset } from './attached.ts';
-import { Attempts, isDisturbed } from './attempts.ts';
+import type { Outcome } from './attempt.ts';
+import type { Laboratory } from './attempt-runner.ts';
 import { describeBlindSpots } from './blind-spots.ts';
 import type { Findings } from './findings.ts';
-import type { Laboratory } from './laboratory.ts';
 import { awaitLateChanges, explainLateChanges } from './late-changes.ts';
 import type { Learned } from './learn.ts';
-import type { Outcome } from './trial.ts';
+import { Attempts, isDisturbed } from './trial-runner.ts';
 
 export interface ExplorerOptions extends ExploreOptions {
   readonly failFast: boolean;

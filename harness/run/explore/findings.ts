@@ -11,8 +11,8 @@ import { linesOf } from '../../explore/endings/masks.ts';
 import { failureKinds } from '../../explore/failures.ts';
 import type { PlannedTrial } from '../../explore/plan.ts';
 import type { Remark } from '../remarks.ts';
+import type { Attempt, Finding } from './attempt.ts';
 import type { Learned } from './learn.ts';
-import type { Attempt, Finding } from './trial.ts';
 
 export interface FindingsOptions {
   readonly fixed: Pick<Exploration, 'horizonMs' | 'acceptFile' | 'shards'>;

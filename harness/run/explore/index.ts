@@ -8,23 +8,23 @@ import { defaults } from '../../config/index.ts';
 import { readRulings } from '../../explore/endings/accept-file.ts';
 import { isNamed } from '../../explore/options.ts';
 import type { RunIo } from '../io.ts';
-import { statedHorizonMs } from '../journeys/stage.ts';
 import { type RunResult, reportError } from '../judge/report.ts';
 import { partsWithoutEffect } from '../prepare/without-effect.ts';
 import type { Registry } from '../registry.ts';
 import { runLimits } from '../run.ts';
+import { statedHorizonMs } from '../stage/index.ts';
 import { createRunDirectory } from '../stored/run-directory.ts';
 import { startRunClock } from '../time.ts';
 import { handlingOf, Spoilt } from './attached.ts';
+import { Laboratory } from './attempt-runner.ts';
+import { Unreadable } from './change-log.ts';
 import { Explorer } from './explorer.ts';
 import { Findings } from './findings.ts';
 import { type Order, openJournal } from './journal.ts';
-import { Laboratory } from './laboratory.ts';
 import { NotRepeatable } from './learn.ts';
-import { Unreadable } from './ledger.ts';
 import { publish } from './publish.ts';
 import { commandFor, testFor } from './repeat.ts';
-import { prepareSource } from './sources.ts';
+import { prepareSource } from './sources/index.ts';
 import { refuseWithoutReaders } from './state.ts';
 
 export async function runExploration(order: Order, registry: Registry, io: RunIo): Promise<RunResult> {

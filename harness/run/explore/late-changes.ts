@@ -1,12 +1,12 @@
 /** A trial ends once its state looks right. This finds what has changed after that, and whose it is. */
 import { linesOf } from '../../explore/endings/masks.ts';
 import type { RunClock } from '../time.ts';
-import type { Attempts } from './attempts.ts';
+import type { Attempt } from './attempt.ts';
+import type { Laboratory } from './attempt-runner.ts';
+import type { LateChange } from './change-log.ts';
 import type { Findings } from './findings.ts';
-import type { Laboratory } from './laboratory.ts';
 import type { Learned } from './learn.ts';
-import type { LateChange } from './ledger.ts';
-import type { Attempt } from './trial.ts';
+import type { Attempts } from './trial-runner.ts';
 
 interface Parts {
   readonly lab: Laboratory;

@@ -7,9 +7,9 @@ import { differenceOf, type Reference, repeatsRead, stepInWords, withoutPolls } 
 import { linesOf, type Masks, minus } from '../../explore/endings/masks.ts';
 import { type SeenSeam, seamName } from '../../explore/seams.ts';
 import { isBrokenStep } from '../journeys/index.ts';
-import type { Copy } from './copy.ts';
-import type { Ledger } from './ledger.ts';
-import type { Visit } from './source.ts';
+import type { Ledger } from './change-log.ts';
+import type { Copy } from './instance.ts';
+import type { Visit } from './sources/source.ts';
 import { doubtTurns } from './turns.ts';
 
 /** A journey fails or differs without faults, so no trial could be judged. */

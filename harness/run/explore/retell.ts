@@ -2,7 +2,7 @@
 import type { TrafficRecord } from '../../../core/evidence/index.ts';
 import { fanOutNs } from '../../explore/seams.ts';
 import { requestName } from '../../journeys/quiet/background.ts';
-import type { Copy } from './copy.ts';
+import type { Copy } from './instance.ts';
 
 /** For one story. Leaves out background traffic, shows a request to a quorum once, and names it as its seam. */
 export function reteller({ stage, roleOf }: Copy): (record: TrafficRecord) => TrafficRecord | undefined {

@@ -9,8 +9,8 @@ import { engines } from '../../journeys/stores/engines.ts';
 import type { Engine } from '../../journeys/stores/login.ts';
 import { mainPortOf, type Target } from '../../targets/index.ts';
 import type { Deployment } from '../deploy/index.ts';
-import type { Stage } from '../journeys/stage.ts';
 import type { Run } from '../run.ts';
+import type { Stage } from '../stage/index.ts';
 
 type IsIgnored = (name: string) => boolean;
 

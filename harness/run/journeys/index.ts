@@ -10,9 +10,9 @@ import type { Deployment } from '../deploy/index.ts';
 import { load, type OwnClients } from '../load/index.ts';
 import type { Run } from '../run.ts';
 import { heal } from '../settle/start-all-nodes.ts';
-import { type Check, checksOf, evidenceOf, leaveOpen, patienceMsOf, settleChecks, totalsOf } from './checks.ts';
-import { stageInThread } from './in-thread.ts';
-import type { Stage } from './stage.ts';
+import { type Check, checksOf, evidenceOf, leaveOpen, patienceMsOf, settleChecks, totalsOf } from '../stage/checks.ts';
+import { stageInThread } from '../stage/in-thread.ts';
+import type { Stage } from '../stage/index.ts';
 
 /** Writes `run.seen.journeys`. */
 export async function exerciseJourneys(

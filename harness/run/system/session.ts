@@ -11,12 +11,12 @@ import type { Judged, Problem, Tests } from '../../system/messages.ts';
 import type { Deployment } from '../deploy/index.ts';
 import { type AimedFaults, type ArmedFault, openAimedFaults } from '../inject/aimed-faults.ts';
 import { contextFor } from '../inject/index.ts';
-import { type Check, checksOf, evidenceOf, patienceMsOf, settleChecks, totalsOf } from '../journeys/checks.ts';
 import { hasNoRoute, lastRound } from '../journeys/index.ts';
-import { type Stage, statedHorizonMs } from '../journeys/stage.ts';
 import { createRemarks } from '../remarks.ts';
 import type { Run } from '../run.ts';
 import { heal } from '../settle/start-all-nodes.ts';
+import { type Check, checksOf, evidenceOf, patienceMsOf, settleChecks, totalsOf } from '../stage/checks.ts';
+import { type Stage, statedHorizonMs } from '../stage/index.ts';
 import { problemOfFault, problemOfJourneys, reportTest, worstOf } from './verdicts.ts';
 
 /** Without a stated horizon, a fault waits so long for its request in a system in which nothing changes. */

@@ -4,8 +4,8 @@
  */
 import { type Change, changesBetween, withNames } from '../../explore/endings/changes.ts';
 import type { Snapshot } from '../../explore/state/types.ts';
-import type { Copy } from './copy.ts';
-import type { Visit } from './source.ts';
+import type { Copy } from './instance.ts';
+import type { Visit } from './sources/source.ts';
 
 /** A store that was readable has ceased to be. Its rows would look lost. */
 export class Unreadable extends Error {}

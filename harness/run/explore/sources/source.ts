@@ -1,10 +1,10 @@
 /** What can be explored: journeys in code, a command, or the customers that a workload brings. */
-import type { CheckOutcome, Subject } from '../../../core/evidence/journeys.ts';
-import type { StepOutcome } from '../../journeys/definition.ts';
-import type { Workload } from '../../workloads/index.ts';
-import type { Deployment } from '../deploy/index.ts';
-import type { Stage } from '../journeys/stage.ts';
-import type { Run } from '../run.ts';
+import type { CheckOutcome, Subject } from '../../../../core/evidence/journeys.ts';
+import type { StepOutcome } from '../../../journeys/definition.ts';
+import type { Workload } from '../../../workloads/index.ts';
+import type { Deployment } from '../../deploy/index.ts';
+import type { Run } from '../../run.ts';
+import type { Stage } from '../../stage/index.ts';
 
 /** How the customer of one trial behaves. */
 export interface Customer {

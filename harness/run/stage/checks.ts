@@ -8,7 +8,7 @@ import { messageOf } from '../../../core/util/message-of.ts';
 import type { Performance } from '../../journeys/host/performance.ts';
 import type { JourneyOutline } from '../../journeys/messages.ts';
 import type { Run } from '../run.ts';
-import type { Stage } from './stage.ts';
+import type { Stage } from './index.ts';
 
 export interface Check {
   readonly outline: JourneyOutline;

@@ -10,12 +10,12 @@ import { type Comparison, compare } from '../../explore/endings/judge.ts';
 import { digestOf, type Masks } from '../../explore/endings/masks.ts';
 import type { PlannedTrial } from '../../explore/plan.ts';
 import type { SeenSeam } from '../../explore/seams.ts';
-import { patienceMsOf } from '../journeys/checks.ts';
-import type { Copy } from './copy.ts';
+import { patienceMsOf } from '../stage/checks.ts';
+import type { LateChange, Ledger } from './change-log.ts';
+import { type Struck, strike } from './inject.ts';
+import type { Copy } from './instance.ts';
 import type { Learned } from './learn.ts';
-import type { LateChange, Ledger } from './ledger.ts';
-import type { Visit } from './source.ts';
-import { type Struck, strike } from './strike.ts';
+import type { Visit } from './sources/source.ts';
 
 export interface Attempt {
   readonly learned: Learned;

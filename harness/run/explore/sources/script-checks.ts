@@ -2,19 +2,19 @@
  * Asks built-in checkers about all that a copy has done so far. Only violations count, since one trial leaves most of
  * their properties unexercised.
  */
-import type { RunEvidence } from '../../../core/evidence/index.ts';
-import type { CheckOutcome } from '../../../core/evidence/journeys.ts';
-import { withDeadline } from '../../../core/util/deadline.ts';
-import { defined } from '../../../core/util/defined.ts';
-import { messageOf } from '../../../core/util/message-of.ts';
-import type { Deployment } from '../deploy/index.ts';
-import { gather } from '../gather/index.ts';
-import { trafficFilter } from '../gather/traffic.ts';
-import type { Stage } from '../journeys/stage.ts';
-import { checkLimits } from '../judge/index.ts';
-import type { Run } from '../run.ts';
-import { pendingWorkIn } from '../settle/index.ts';
-import { flush } from '../system/verdicts.ts';
+import type { RunEvidence } from '../../../../core/evidence/index.ts';
+import type { CheckOutcome } from '../../../../core/evidence/journeys.ts';
+import { withDeadline } from '../../../../core/util/deadline.ts';
+import { defined } from '../../../../core/util/defined.ts';
+import { messageOf } from '../../../../core/util/message-of.ts';
+import type { Deployment } from '../../deploy/index.ts';
+import { gather } from '../../gather/index.ts';
+import { trafficFilter } from '../../gather/traffic.ts';
+import { checkLimits } from '../../judge/index.ts';
+import type { Run } from '../../run.ts';
+import { pendingWorkIn } from '../../settle/index.ts';
+import type { Stage } from '../../stage/index.ts';
+import { flush } from '../../system/verdicts.ts';
 
 const readingsMax = 5;
 const pauseMs = 500;

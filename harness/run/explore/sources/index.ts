@@ -1,15 +1,15 @@
 /** Chooses what is explored. */
-import { UsageError } from '../../config/index.ts';
-import type { ExploreOptions } from '../../explore/options.ts';
-import { allJourneys } from '../../journeys/workload.ts';
-import { findTarget } from '../../targets/index.ts';
-import { withDefinitions } from '../own-definitions.ts';
-import { type PreparedRun, prepare, scriptedWorkloadOf } from '../prepare/index.ts';
-import type { Registry } from '../registry.ts';
-import { codeSource } from './code-source.ts';
-import { commandSource } from './command-source.ts';
-import type { Order } from './journal.ts';
-import { scriptSource } from './script-source.ts';
+import { UsageError } from '../../../config/index.ts';
+import type { ExploreOptions } from '../../../explore/options.ts';
+import { allJourneys } from '../../../journeys/workload.ts';
+import { findTarget } from '../../../targets/index.ts';
+import { withDefinitions } from '../../own-definitions.ts';
+import { type PreparedRun, prepare, scriptedWorkloadOf } from '../../prepare/index.ts';
+import type { Registry } from '../../registry.ts';
+import type { Order } from '../journal.ts';
+import { codeSource } from './code.ts';
+import { commandSource } from './command.ts';
+import { scriptSource } from './script.ts';
 import type { JourneySource } from './source.ts';
 
 /** Throws a `UsageError` before anything starts. */

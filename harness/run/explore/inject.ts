@@ -2,8 +2,8 @@
 import { occurrencesAt } from '../../explore/aim.ts';
 import type { PlannedFailure } from '../../explore/plan.ts';
 import type { ArmedFault } from '../inject/aimed-faults.ts';
-import type { Copy } from './copy.ts';
-import type { Visit } from './source.ts';
+import type { Copy } from './instance.ts';
+import type { Visit } from './sources/source.ts';
 
 export interface Struck {
   readonly visit: Visit;

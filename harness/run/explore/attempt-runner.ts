@@ -10,12 +10,12 @@ import type { Remark } from '../remarks.ts';
 import type { RunPlace } from '../run.ts';
 import { flush } from '../system/verdicts.ts';
 import { type Handling, mendPools, Spoilt, withoutReset } from './attached.ts';
-import { openCopy } from './copy.ts';
+import { type Attempt, type Bench, findingOf, makeAttempt, type Outcome } from './attempt.ts';
+import { type LateChange, Ledger } from './change-log.ts';
+import { openCopy } from './instance.ts';
 import { type Learned, learn, runClean } from './learn.ts';
-import { type LateChange, Ledger } from './ledger.ts';
 import { reteller } from './retell.ts';
-import type { JourneySource, Visit } from './source.ts';
-import { type Attempt, type Bench, findingOf, makeAttempt, type Outcome } from './trial.ts';
+import type { JourneySource, Visit } from './sources/source.ts';
 
 export interface LaboratoryOptions extends Pick<Bench, 'ages' | 'onSight'>, Pick<Handling, 'renew'> {
   readonly prepared: PreparedRun;

@@ -1,19 +1,19 @@
 /** Explores the journeys that a workload brings. The target's client performs their steps, and checkers judge them. */
-import { idLengths } from '../../../core/evidence/journeys.ts';
-import { type ErrorCode, isDefinite } from '../../../core/history/index.ts';
-import { withDeadline } from '../../../core/util/deadline.ts';
-import { defined } from '../../../core/util/defined.ts';
-import { messageOf } from '../../../core/util/message-of.ts';
-import { Calls, type Endpoint, type Outcome } from '../../client/index.ts';
-import type { ToldStep } from '../../explore/endings/judge.ts';
-import { keepTrying } from '../../journeys/host/attempts.ts';
-import type { Attempted } from '../../journeys/messages.ts';
-import type { Workload } from '../../workloads/index.ts';
-import type { ScriptStep, Scripts } from '../../workloads/scripts.ts';
-import type { Deployment } from '../deploy/index.ts';
-import { openStage, type Stage } from '../journeys/stage.ts';
-import { openClient, runOnce } from '../load/client.ts';
-import type { Run } from '../run.ts';
+import { idLengths } from '../../../../core/evidence/journeys.ts';
+import { type ErrorCode, isDefinite } from '../../../../core/history/index.ts';
+import { withDeadline } from '../../../../core/util/deadline.ts';
+import { defined } from '../../../../core/util/defined.ts';
+import { messageOf } from '../../../../core/util/message-of.ts';
+import { Calls, type Endpoint, type Outcome } from '../../../client/index.ts';
+import type { ToldStep } from '../../../explore/endings/judge.ts';
+import { keepTrying } from '../../../journeys/host/attempts.ts';
+import type { Attempted } from '../../../journeys/messages.ts';
+import type { Workload } from '../../../workloads/index.ts';
+import type { ScriptStep, Scripts } from '../../../workloads/scripts.ts';
+import type { Deployment } from '../../deploy/index.ts';
+import { openClient, runOnce } from '../../load/client.ts';
+import type { Run } from '../../run.ts';
+import { openStage, type Stage } from '../../stage/index.ts';
 import { openChecks } from './script-checks.ts';
 import type { JourneySource, Visit } from './source.ts';
 

@@ -1,10 +1,10 @@
 /** Explores the journeys that `defineJourney` has made. */
-import type { CheckOutcome } from '../../../core/evidence/journeys.ts';
-import { defined } from '../../../core/util/defined.ts';
-import type { JourneyOutline } from '../../journeys/messages.ts';
-import type { Workload } from '../../workloads/index.ts';
-import { askAll, type Check, checksOf, totalsOf } from '../journeys/checks.ts';
-import { stageInThread } from '../journeys/in-thread.ts';
+import type { CheckOutcome } from '../../../../core/evidence/journeys.ts';
+import { defined } from '../../../../core/util/defined.ts';
+import type { JourneyOutline } from '../../../journeys/messages.ts';
+import type { Workload } from '../../../workloads/index.ts';
+import { askAll, type Check, checksOf, totalsOf } from '../../stage/checks.ts';
+import { stageInThread } from '../../stage/in-thread.ts';
 import type { JourneySource } from './source.ts';
 
 export function codeSource(workload: Workload, outlines: readonly JourneyOutline[]): JourneySource {

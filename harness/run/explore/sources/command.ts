@@ -4,17 +4,17 @@
  */
 
 import path from 'node:path';
-import { copyLabel, type TrafficRecord } from '../../../core/evidence/index.ts';
-import { idLengths } from '../../../core/evidence/journeys.ts';
-import { defined } from '../../../core/util/defined.ts';
-import { clients } from '../../../nemesis/index.ts';
-import type { StepOutcome } from '../../journeys/definition.ts';
-import { workloadOf } from '../../journeys/workload.ts';
-import { setUp } from '../journeys/in-thread.ts';
-import { openStage } from '../journeys/stage.ts';
-import type { Run } from '../run.ts';
-import { runFiles } from '../stored/files.ts';
-import { execute } from './execute.ts';
+import { copyLabel, type TrafficRecord } from '../../../../core/evidence/index.ts';
+import { idLengths } from '../../../../core/evidence/journeys.ts';
+import { defined } from '../../../../core/util/defined.ts';
+import { clients } from '../../../../nemesis/index.ts';
+import type { StepOutcome } from '../../../journeys/definition.ts';
+import { workloadOf } from '../../../journeys/workload.ts';
+import type { Run } from '../../run.ts';
+import { setUp } from '../../stage/in-thread.ts';
+import { openStage } from '../../stage/index.ts';
+import { runFiles } from '../../stored/files.ts';
+import { execute } from '../execute.ts';
 import type { Customer, JourneySource, Visit } from './source.ts';
 
 const usualDeadlineMs = 15_000;

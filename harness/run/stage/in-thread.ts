@@ -7,7 +7,7 @@ import { batchingWireOf, type Performer } from '../../journeys/messages.ts';
 import type { Deployment } from '../deploy/index.ts';
 import { runOnce, startThread } from '../load/client.ts';
 import type { Run } from '../run.ts';
-import { openStage, type Stage } from './stage.ts';
+import { openStage, type Stage } from './index.ts';
 
 export async function stageInThread(run: Run, deployment: Deployment): Promise<Stage> {
   let performer: Remote<Performer>;

@@ -9,12 +9,12 @@ import type { Waiting } from '../../journeys/quiet/index.ts';
 import type { Deployment } from '../deploy/index.ts';
 import { exercise } from '../exercise.ts';
 import { type AimedFaults, openAimedFaults } from '../inject/aimed-faults.ts';
-import { patienceMsOf } from '../journeys/checks.ts';
 import type { PreparedRun } from '../prepare/index.ts';
 import { createRemarks } from '../remarks.ts';
 import { openRun, type Run, type RunPlace } from '../run.ts';
 import { heal } from '../settle/start-all-nodes.ts';
-import type { JourneySource, OpenSource } from './source.ts';
+import { patienceMsOf } from '../stage/checks.ts';
+import type { JourneySource, OpenSource } from './sources/source.ts';
 import { openState } from './state.ts';
 
 export interface Copy extends OpenSource {

@@ -1,8 +1,8 @@
 /** Makes attempts one after another on a shared copy, and records each ending under the trial that caused it. */
 import type { PlannedTrial } from '../../explore/plan.ts';
+import type { Attempt, Outcome } from './attempt.ts';
+import type { Laboratory } from './attempt-runner.ts';
 import type { Findings } from './findings.ts';
-import type { Laboratory } from './laboratory.ts';
-import type { Attempt, Outcome } from './trial.ts';
 
 type TrialAttempt = Attempt & { readonly trial: PlannedTrial };
 
