@@ -5,8 +5,8 @@
 import type { SchedulePlan } from '../../nemesis/index.ts';
 import { formatDuration, formatShare, plural, runReporters, verdictMark } from '../../reports/index.ts';
 import { exitCodes, type ResolvedConfig } from '../config/index.ts';
+import type { CountedRun, CountedRunWithReport } from '../run/several/counted-run.ts';
 import type { Repetition } from '../run/several/repeat.ts';
-import type { Trial, TrialWithReport } from '../run/several/trial.ts';
 import type { CommandContext } from './command.ts';
 import { exitCodeAfter } from './interrupted-exit.ts';
 
@@ -18,19 +18,19 @@ export async function runRepeatedly(
 ): Promise<number> {
   const { runTest } = await import('../run/index.ts');
   if (config.repeat === 1) return exitCodeAfter((await runTest(config, registry, io, plan)).exitCode, io.signal);
-  const [{ repeatRun }, { runTrial }] = await Promise.all([
+  const [{ repeatRun }, { runCounted }] = await Promise.all([
     import('../run/several/repeat.ts'),
-    import('../run/several/trial.ts'),
+    import('../run/several/counted-run.ts'),
   ]);
   const repetition = await repeatRun({
     times: config.repeat,
     keepGoing: config.keepGoing,
-    run: () => runTrial(config, registry, io, plan),
+    run: () => runCounted(config, registry, io, plan),
     signal: io.signal,
-    onTrial: async (trial, number) => {
+    onRun: async (result, number) => {
       if (config.json) return;
-      if (config.reporters.includes('list')) await showFailure(trial, config, { io, registry });
-      io.stdout(`run ${number} of ${config.repeat}  ${describeTrial(trial)}\n`);
+      if (config.reporters.includes('list')) await showFailure(result, config, { io, registry });
+      io.stdout(`run ${number} of ${config.repeat}  ${describeRun(result)}\n`);
     },
   });
   io.stdout(
@@ -40,7 +40,7 @@ export async function runRepeatedly(
 }
 
 async function showFailure(
-  { report, exitCode }: TrialWithReport,
+  { report, exitCode }: CountedRunWithReport,
   { reporters, verbose }: ResolvedConfig,
   { io, registry }: Pick<CommandContext, 'io' | 'registry'>,
 ): Promise<void> {
@@ -57,28 +57,28 @@ async function showFailure(
 }
 
 /** `✗ invalid: fencing  41.2 s  runs/…` */
-function describeTrial({ verdict, violated, durationMs, runDirectory, summary }: Trial): string {
+function describeRun({ verdict, violated, durationMs, runDirectory, summary }: CountedRun): string {
   if (verdict === undefined) return `no verdict: ${summary}`;
   const result = violated.length === 0 ? verdict : `${verdict}: ${violated.join(', ')}`;
   return `${verdictMark[verdict]} ${result}  ${formatDuration(durationMs)}  ${runDirectory ?? ''}`;
 }
 
-function describeRate({ trials, failures }: Repetition, { keepGoing, repeat }: ResolvedConfig): string {
-  const rate = `${failures} of ${plural(trials.length, 'run')} failed (${formatShare(failures, trials.length)})`;
-  if (trials.length === repeat) return rate;
+function describeRate({ runs, failures }: Repetition, { keepGoing, repeat }: ResolvedConfig): string {
+  const rate = `${failures} of ${plural(runs.length, 'run')} failed (${formatShare(failures, runs.length)})`;
+  if (runs.length === repeat) return rate;
   return failures > 0 && !keepGoing
     ? `${rate}; stopped after the first failure (--keep-going continues)`
     : `${rate}; interrupted before all ${repeat} runs were done`;
 }
 
-function jsonOf({ trials, failures, exitCode }: Repetition, { seed, repeat }: ResolvedConfig) {
+function jsonOf({ runs, failures, exitCode }: Repetition, { seed, repeat }: ResolvedConfig) {
   return {
     schemaVersion: 1,
     seed,
     repeat,
-    runs: trials,
+    runs,
     failures,
-    failureRate: trials.length === 0 ? null : failures / trials.length,
+    failureRate: runs.length === 0 ? null : failures / runs.length,
     exitCode,
   };
 }

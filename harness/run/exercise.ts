@@ -45,7 +45,7 @@ async function tearDown(run: Run): Promise<void> {
     }
   };
   run.windows.end();
-  for (const stop of run.endings) await attempt(stop);
+  for (const stop of run.cleanUps) await attempt(stop);
   run.stalls.stop();
   if (signal.aborted) run.doubt(`the run was stopped early: ${messageOf(signal.reason)}`);
   if (!run.hasFailed) remarkOnLoad(run);

@@ -119,7 +119,7 @@ export interface Run extends PreparedRun, RunPlace {
   doubt(text: string): void;
   /** Registers a function that the run calls when it is torn down. The function registered last is called first. */
   atEnd(stop: () => void | Promise<void>): void;
-  readonly endings: readonly (() => void | Promise<void>)[];
+  readonly cleanUps: readonly (() => void | Promise<void>)[];
   /**
    * Handles an error of a phase: after an interruption the run continues with its report; otherwise this throws the
    * error again.
@@ -167,7 +167,7 @@ export function openRun(prepared: PreparedRun, place: RunPlace): Run {
   const windows = createWindows(clock.now);
   const remarks = createRemarks(({ text }) => observer.note(text));
   const doubt = (text: string): void => remarks.add({ text, preventsValid: true });
-  const endings: (() => void | Promise<void>)[] = [];
+  const cleanUps: (() => void | Promise<void>)[] = [];
   let hasFailed = false;
   return {
     ...prepared,
@@ -208,8 +208,8 @@ export function openRun(prepared: PreparedRun, place: RunPlace): Run {
       observer.phase(name);
     },
     doubt,
-    atEnd: (stop) => void endings.unshift(stop),
-    endings,
+    atEnd: (stop) => void cleanUps.unshift(stop),
+    cleanUps,
     endEarly(error) {
       try {
         evidence.throwIfLost();

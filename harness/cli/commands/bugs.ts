@@ -86,8 +86,8 @@ export const bugsCommand: Command = {
     const plan = planOf(args, withFittingNemeses(catalogue, registry));
     // All configurations are checked before the first run, so that a mistake in the last one is reported at once.
     const configs = new Map<ScoreRun, ResolvedConfig>();
-    const [{ runTrial }, { prepare }] = await Promise.all([
-      import('../../run/several/trial.ts'),
+    const [{ runCounted }, { prepare }] = await Promise.all([
+      import('../../run/several/counted-run.ts'),
       import('../../run/index.ts'),
     ]);
     for (const planned of plan) {
@@ -110,7 +110,7 @@ export const bugsCommand: Command = {
       run: (planned) => {
         const config = configs.get(planned);
         if (config === undefined) throw new Error('a run of the score has no configuration');
-        return runTrial({ ...config, reporters: [], quiet: true }, registry, io);
+        return runCounted({ ...config, reporters: [], quiet: true }, registry, io);
       },
       signal: io.signal,
       onBegin: ({ bug, seed, flags }, number) => {

@@ -69,7 +69,7 @@ export const compareCommand: Command = {
     const elsewhere = await runInOwnNetworks(configs.values(), context);
     if (elsewhere !== undefined) return elsewhere;
     const printProgress = (text: string): void => (settings.quiet ? undefined : io.stderr(`${text}\n`));
-    const { runTrial } = await import('../../run/several/trial.ts');
+    const { runCounted } = await import('../../run/several/counted-run.ts');
 
     const runs: ComparedRun[] = [];
     let exitCode: number = exitCodes.valid.code;
@@ -84,12 +84,12 @@ export const compareCommand: Command = {
       const config = configs.get(compared);
       if (config === undefined) throw new Error(`${compared.label} has no configuration`);
       printProgress(`[${index + 1}/${plan.length}] ${compared.label}, seed ${config.seed} …`);
-      const trial = await runTrial({ ...config, reporters: ['html'] }, context.registry, io);
-      if (trial.exitCode === exitCodes.leftovers.code) exitCode = trial.exitCode;
+      const result = await runCounted({ ...config, reporters: ['html'] }, context.registry, io);
+      if (result.exitCode === exitCodes.leftovers.code) exitCode = result.exitCode;
       if (io.signal.aborted) break;
-      printProgress(`    ${trial.verdict ?? `no verdict: ${trial.summary}`}`);
-      if (trial.report === undefined) exitCode = trial.exitCode;
-      else runs.push(compareRun(compared.label, trial.report, figureNames));
+      printProgress(`    ${result.verdict ?? `no verdict: ${result.summary}`}`);
+      if (result.report === undefined) exitCode = result.exitCode;
+      else runs.push(compareRun(compared.label, result.report, figureNames));
     }
     if (runs.length > 0) await show(runs, describeCommon(plan, configs), settings, context);
     if (!io.signal.aborted) refuseUnknownFigures(figureNames, runs);

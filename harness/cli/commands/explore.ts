@@ -11,7 +11,7 @@ import type { Arguments, Command, CommandContext, Flag } from '../command.ts';
 import { settingFlags, settingsIn } from '../config-of.ts';
 import { exploreInLanes } from '../explore/lanes.ts';
 import { review } from '../explore/review.ts';
-import { orderOf } from '../explore/settings.ts';
+import { exploreSettingsOf } from '../explore/settings.ts';
 import { exitCodeAfter } from '../interrupted-exit.ts';
 import { runInOwnNetworks } from '../own-networks.ts';
 
@@ -147,13 +147,13 @@ export const exploreCommand: Command = {
         happened: `--lanes is ${String(args['lanes'])}`,
         expected: `1 to ${lanesMax}`,
       });
-    const order = await orderOf(args, context);
-    if (lanes > 1) return exitCodeAfter(await exploreInLanes(order, lanes, context), io.signal);
+    const settings = await exploreSettingsOf(args, context);
+    if (lanes > 1) return exitCodeAfter(await exploreInLanes(settings, lanes, context), io.signal);
     // A lane ends with the command that started it.
-    if (order.options.lane !== undefined) process.once('disconnect', () => process.kill(process.pid, 'SIGTERM'));
+    if (settings.options.lane !== undefined) process.once('disconnect', () => process.kill(process.pid, 'SIGTERM'));
     return (
-      (await runInOwnNetworks([order.config], context)) ??
-      exitCodeAfter((await runExploration(order, registry, io)).exitCode, io.signal)
+      (await runInOwnNetworks([settings.config], context)) ??
+      exitCodeAfter((await runExploration(settings, registry, io)).exitCode, io.signal)
     );
   },
 };

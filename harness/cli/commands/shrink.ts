@@ -90,7 +90,7 @@ export const shrinkCommand: Command = {
     const elsewhere = await runInOwnNetworks([subject.config], context);
     if (elsewhere !== undefined) return elsewhere;
     const runsDirectory = typeof args['runs-directory'] === 'string' ? args['runs-directory'] : defaults.runsDirectory;
-    const { runTrial } = await import('../../run/several/trial.ts');
+    const { runCounted } = await import('../../run/several/counted-run.ts');
     const printProgress = (text: string): void => (args['quiet'] === true ? undefined : io.stderr(`${text}\n`));
 
     const startedAtMs = performance.now();
@@ -134,12 +134,12 @@ export const shrinkCommand: Command = {
           runsDirectory,
           name: `${subject.config.name}-shrink`.slice(-100),
         };
-        const trial = await runTrial({ ...config, quiet: true, verbose: false }, registry, io, candidate.plan);
-        leftBehind ||= trial.exitCode === exitCodes.leftovers.code;
+        const result = await runCounted({ ...config, quiet: true, verbose: false }, registry, io, candidate.plan);
+        leftBehind ||= result.exitCode === exitCodes.leftovers.code;
         if (io.signal.aborted) return undefined;
         runsDone += 1;
-        const failed = trial.violated.includes(subject.checker);
-        printProgress(`    ${failed ? 'fails' : `does not fail: ${trial.verdict ?? trial.summary}`}`);
+        const failed = result.violated.includes(subject.checker);
+        printProgress(`    ${failed ? 'fails' : `does not fail: ${result.verdict ?? result.summary}`}`);
         return failed;
       },
       onTry: (what, candidate) => {

@@ -15,7 +15,7 @@ import { InfrastructureError } from '../../../core/util/infrastructure-error.ts'
 import { exitCodes, type ResolvedConfig, UsageError, worstExitCode } from '../../config/index.ts';
 import { merged } from '../../explore/merge.ts';
 import { whyLeftOut } from '../../explore/options.ts';
-import { type Order, openJournal, readJournal } from '../../run/explore/journal.ts';
+import { type ExploreSettings, openJournal, readJournal } from '../../run/explore/journal.ts';
 import { publish } from '../../run/explore/publish.ts';
 import { commandFor } from '../../run/explore/repeat.ts';
 import { runFiles } from '../../run/stored/files.ts';
@@ -25,8 +25,12 @@ import { type RunClock, startRunClock } from '../../run/time.ts';
 import type { RegistryContext } from '../command.ts';
 
 /** Each lane resumes an exploration that has not begun. Resolves with the exit code. */
-export async function exploreInLanes(order: Order, lanes: number, context: RegistryContext): Promise<number> {
-  const { config, options } = order;
+export async function exploreInLanes(
+  settings: ExploreSettings,
+  lanes: number,
+  context: RegistryContext,
+): Promise<number> {
+  const { config, options } = settings;
   const { io, environment } = context;
   if ((options.command ?? config.attach ?? config.basePort) !== undefined)
     throw new UsageError({
@@ -34,7 +38,7 @@ export async function exploreInLanes(order: Order, lanes: number, context: Regis
       happened: 'a command as the journey, --attach and --base-port allow only one lane',
       advice: '--shard, in several jobs',
     });
-  const whole = begin(order);
+  const whole = begin(settings);
   io.announceRunDirectory(whole.directory);
   const found = new AbortController();
   const folders = Array.from({ length: lanes }, (_, at) => path.join(whole.directory, `lane-${at + 1}`));
@@ -42,7 +46,7 @@ export async function exploreInLanes(order: Order, lanes: number, context: Regis
     folders.map(async (folder, at) => {
       mkdirSync(folder);
       const own = { ...config, runsDirectory: folder, reporters: ['junit'], json: false };
-      openJournal(folder, { ...order, config: own, options: { ...options, lane: { index: at + 1, of: lanes } } });
+      openJournal(folder, { ...settings, config: own, options: { ...options, lane: { index: at + 1, of: lanes } } });
       const main = fileURLToPath(new URL('../main.js', import.meta.url));
       const child = spawn(process.execPath, [main, 'explore', '--resume', folder], {
         stdio: ['ignore', 'ignore', 'pipe', 'ipc'],
@@ -64,7 +68,7 @@ export async function exploreInLanes(order: Order, lanes: number, context: Regis
       'its lines above say why',
     );
   return worstExitCode([
-    await finish(order, whole, runs, context),
+    await finish(settings, whole, runs, context),
     ...codes.filter((code) => code === exitCodes.leftovers.code),
   ]);
 }
@@ -77,19 +81,23 @@ export async function mergeShards(
 ): Promise<number> {
   // `runs/latest` is about to lead elsewhere.
   const runs = given.map((run) => (existsSync(run) ? realpathSync(run) : run));
-  const [first, ...others] = (await Promise.all(runs.map(readJournal))) as [Order, ...Order[]];
+  const [first, ...others] = (await Promise.all(runs.map(readJournal))) as [ExploreSettings, ...ExploreSettings[]];
   const identity = ({
     config: { target, targetOptions, bug },
     options: { command, only, skip, shard },
-  }: Order): unknown => [path.basename(target), targetOptions, bug, command, only, skip, shard?.of];
+  }: ExploreSettings): unknown => [path.basename(target), targetOptions, bug, command, only, skip, shard?.of];
   if (others.some((other) => !isDeepStrictEqual(identity(other), identity(first))))
     throw new UsageError({
       code: 'conflicting-settings',
       happened: 'these runs are no shards of one exploration',
       expected: 'the same target, options and number of shards',
     });
-  const order = { config: { ...first.config, ...output }, options: { ...first.options, shard: undefined }, done: [] };
-  return finish(order, begin(order), runs, context);
+  const settings = {
+    config: { ...first.config, ...output },
+    options: { ...first.options, shard: undefined },
+    done: [],
+  };
+  return finish(settings, begin(settings), runs, context);
 }
 
 interface Whole {
@@ -98,14 +106,14 @@ interface Whole {
   readonly journal: ReturnType<typeof openJournal>;
 }
 
-function begin(order: Order): Whole {
+function begin(settings: ExploreSettings): Whole {
   const clock = startRunClock();
-  const directory = createRunDirectory(order.config.runsDirectory, order.config.name, clock.startedAtIso);
-  return { clock, directory, journal: openJournal(directory, order) };
+  const directory = createRunDirectory(settings.config.runsDirectory, settings.config.name, clock.startedAtIso);
+  return { clock, directory, journal: openJournal(directory, settings) };
 }
 
 async function finish(
-  { config, options }: Order,
+  { config, options }: ExploreSettings,
   whole: Whole,
   runs: readonly string[],
   { io, registry }: RegistryContext,

@@ -6,7 +6,7 @@ import { defined } from '../../../core/util/defined.ts';
 import { defaults, durationSyntax, parseDurationMs, UsageError } from '../../config/index.ts';
 import { usualAcceptFile } from '../../explore/endings/accept-file.ts';
 import type { ExploreOptions } from '../../explore/options.ts';
-import { type Order, readJournal } from '../../run/explore/journal.ts';
+import { type ExploreSettings, readJournal } from '../../run/explore/journal.ts';
 import type { Arguments, RegistryContext } from '../command.ts';
 import { configOf, settingsIn } from '../config-of.ts';
 import { writeTarget } from './write-target.ts';
@@ -29,7 +29,7 @@ const listOf = (given: unknown): string[] => [given ?? []].flat().map(String);
 const wrong = (flag: string, given: unknown, expected: string): UsageError =>
   new UsageError({ code: 'invalid-value', happened: `--${flag} is ${JSON.stringify(given)}`, expected });
 
-export async function orderOf(args: Arguments, context: RegistryContext): Promise<Order> {
+export async function exploreSettingsOf(args: Arguments, context: RegistryContext): Promise<ExploreSettings> {
   const budgetMs = args['budget'] === undefined ? undefined : parseDurationMs(String(args['budget']));
   if (budgetMs === undefined && args['budget'] !== undefined) throw wrong('budget', args['budget'], durationSyntax);
   const settings = { ...args, name: args['name'] ?? 'explore', nemesis: 'none', control: false };

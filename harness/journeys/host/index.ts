@@ -102,7 +102,7 @@ export class JourneyHost implements Host {
     clearTimeout(timer);
     this.#running.delete(journey);
     await Promise.allSettled([...journey.open.values()].map(({ result }) => result));
-    activity.stir();
+    activity.markChanged();
     const ok = ended.thrown === undefined && journey.steps.every(({ outcome }) => outcome === 'ok');
     Object.assign(record, ended, { ok });
     return journey;

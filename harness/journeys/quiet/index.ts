@@ -90,7 +90,7 @@ export class Activity {
   }
 
   /** Something has happened that no proxy saw, such as a restart. */
-  stir(): void {
+  markChanged(): void {
     this.#workAt = this.#changedAt = this.#options.now();
   }
 

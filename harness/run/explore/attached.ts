@@ -4,8 +4,8 @@ import { UsageError } from '../../config/index.ts';
 import { pastBrokenPools } from '../journeys/index.ts';
 import type { RunPlace } from '../run.ts';
 import { execute, success } from './execute.ts';
-import type { Copy } from './instance.ts';
-import type { Order } from './journal.ts';
+import type { Instance } from './instance.ts';
+import type { ExploreSettings } from './journal.ts';
 import type { JourneySource } from './sources/source.ts';
 
 /** Further trials would show the damage of an earlier one. */
@@ -16,13 +16,13 @@ const resetWithinMs = 600_000;
 
 export interface Handling {
   readonly ages: boolean;
-  /** Comes between two copies. `undefined`: there can't be a second. */
+  /** Comes between two instances. `undefined`: there can't be a second. */
   readonly renew: ((place: RunPlace) => Promise<void>) | undefined;
   readonly notices: readonly string[];
 }
 
 export function handlingOf(
-  { config, options: { ages, allowWrites, reset } }: Order,
+  { config, options: { ages, allowWrites, reset } }: ExploreSettings,
   { resetsAfterViolation }: JourneySource,
 ): Handling {
   if (config.attach === undefined) {
@@ -50,13 +50,13 @@ async function runReset(command: string, { directory, signal }: RunPlace): Promi
 }
 
 /** What these customers leave half done must be finished before anything is learned. */
-export async function mendPools(copy: Copy, journeys: readonly string[]): Promise<void> {
-  const { run, stage, settle } = copy;
+export async function mendPools(instance: Instance, journeys: readonly string[]): Promise<void> {
+  const { run, stage, settle } = instance;
   let visits = 0;
   for (const name of journeys)
     await pastBrokenPools(run, () => {
       visits += 1;
-      return copy.visit(name, { retries: true, afterSpared: settle });
+      return instance.visit(name, { retries: true, afterSpared: settle });
     });
   if (visits > journeys.length) await run.clock.sleep(stage.horizonMs, run.signal);
   await settle();

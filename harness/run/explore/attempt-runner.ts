@@ -1,4 +1,4 @@
-/** Owns the copy of the system on which trials are made, and replaces it when a trial has left it unfit. */
+/** Owns the instance of the system on which trials are made, and replaces it when a trial has left it unfit. */
 
 import path from 'node:path';
 import { readStory } from '../../../reports/index.ts';
@@ -11,13 +11,13 @@ import type { RunPlace } from '../run.ts';
 import { flush } from '../system/verdicts.ts';
 import { type Handling, mendPools, Spoilt, withoutReset } from './attached.ts';
 import { type Attempt, type Bench, findingOf, makeAttempt, type Outcome } from './attempt.ts';
-import { type LateChange, Ledger } from './change-log.ts';
-import { openCopy } from './instance.ts';
+import { ChangeLog, type LateChange } from './change-log.ts';
+import { openInstance } from './instance.ts';
 import { type Learned, learn, runClean } from './learn.ts';
 import { reteller } from './retell.ts';
 import type { JourneySource, Visit } from './sources/source.ts';
 
-export interface LaboratoryOptions extends Pick<Bench, 'ages' | 'onSight'>, Pick<Handling, 'renew'> {
+export interface AttemptRunnerOptions extends Pick<Bench, 'ages' | 'onSight'>, Pick<Handling, 'renew'> {
   readonly prepared: PreparedRun;
   readonly place: RunPlace;
   readonly source: JourneySource;
@@ -27,55 +27,55 @@ export interface LaboratoryOptions extends Pick<Bench, 'ages' | 'onSight'>, Pick
 /** A pool may have a broken connection for each of the next few customers. */
 const probes = 4;
 
-export class Laboratory {
+export class AttemptRunner {
   readonly masks: Masks;
-  /** Of the copies that were closed. */
+  /** Of the instances that were closed. */
   readonly remarks: Remark[] = [];
   /** Of all attempts, probes included. Only the explorer adds those without an owner. */
   readonly late: LateChange<Attempt | undefined>[] = [];
   readonly leftovers: string[] = [];
   unread: Snapshot['unread'] = [];
-  readonly #options: LaboratoryOptions;
+  readonly #options: AttemptRunnerOptions;
   readonly #lasting = new Set<string>();
   readonly #held = new Map<Attempt, NonNullable<Visit['recheck']>>();
   #bench: Bench | undefined;
-  #copies = 0;
+  #instances = 0;
 
-  constructor(options: LaboratoryOptions) {
+  constructor(options: AttemptRunnerOptions) {
     this.#options = options;
     this.masks = new Masks(options.rulings.isIgnored);
   }
 
   get resets(): number {
-    return Math.max(0, this.#copies - 1);
+    return Math.max(0, this.#instances - 1);
   }
 
   get canReset(): boolean {
     return this.#options.renew !== undefined;
   }
 
-  /** Starts a copy if there is none. */
+  /** Starts an instance if there is none. */
   async bench(): Promise<Bench> {
     if (this.#bench !== undefined) return this.#bench;
     const { prepared, place, source, rulings, renew } = this.#options;
-    if (this.#copies > 0) {
+    if (this.#instances > 0) {
       if (renew === undefined) throw new Spoilt(withoutReset);
       await renew(place);
     }
-    this.#copies += 1;
-    const directory = path.join(place.directory, `copy-${this.#copies}`);
-    const copy = await openCopy(prepared, { ...place, directory }, source, rulings.isIgnored);
-    const ledger = new Ledger<Attempt>(copy);
-    this.#bench = { ...this.#options, copy, ledger, masks: this.masks, lasting: this.#lasting };
-    if (prepared.config.attach !== undefined) await mendPools(copy, source.journeys);
-    this.unread = (await ledger.open()).filter(({ name }) => !rulings.isIgnored(name));
-    if (this.#copies > 1) for (const name of source.journeys) await runClean(copy, ledger, name, 'cold');
+    this.#instances += 1;
+    const directory = path.join(place.directory, `copy-${this.#instances}`);
+    const instance = await openInstance(prepared, { ...place, directory }, source, rulings.isIgnored);
+    const changeLog = new ChangeLog<Attempt>(instance);
+    this.#bench = { ...this.#options, instance, changeLog, masks: this.masks, lasting: this.#lasting };
+    if (prepared.config.attach !== undefined) await mendPools(instance, source.journeys);
+    this.unread = (await changeLog.open()).filter(({ name }) => !rulings.isIgnored(name));
+    if (this.#instances > 1) for (const name of source.journeys) await runClean(instance, changeLog, name, 'cold');
     return this.#bench;
   }
 
   async learn(): Promise<readonly Learned[]> {
-    const { copy, ledger } = await this.bench();
-    return learn(copy, ledger, this.#options.source.journeys, this.masks);
+    const { instance, changeLog } = await this.bench();
+    return learn(instance, changeLog, this.#options.source.journeys, this.masks);
   }
 
   async attempt(attempt: Attempt): Promise<Outcome> {
@@ -100,7 +100,9 @@ export class Laboratory {
     return false;
   }
 
-  /** The first attempt on this copy whose check held, and does no longer. Only that sees state which is not read. */
+  /**
+   * The first attempt on this instance whose check held, and does no longer. Only that sees state which is not read.
+   */
   async recheck(): Promise<{ readonly attempt: Attempt; readonly message: string } | undefined> {
     for (const [attempt, ask] of this.#held) {
       const outcome = await ask();
@@ -111,8 +113,8 @@ export class Laboratory {
 
   /** Must be read before a reset. */
   async storyOf({ subject }: Outcome): Promise<object> {
-    const { copy } = await this.bench();
-    const { run } = copy;
+    const { instance } = await this.bench();
+    const { run } = instance;
     await flush(run);
     return readStory(
       {
@@ -120,17 +122,17 @@ export class Laboratory {
         runDirectory: run.directory,
         history: run.recorder.operations,
         startedAtIso: run.clock.startedAtIso,
-        retell: reteller(copy),
+        retell: reteller(instance),
       },
       subject,
     );
   }
 
-  /** Has this ending spoilt the copy, whatever the next customer would find? */
+  /** Has this ending spoilt the instance, whatever the next customer would find? */
   isSpoiltBy({ finding }: Outcome): boolean {
     return (
       finding?.kind === 'stuck' ||
-      this.#bench?.copy.isWhole() === false ||
+      this.#bench?.instance.isWhole() === false ||
       (finding?.hasFailedCheck === true && this.#options.source.resetsAfterViolation)
     );
   }
@@ -138,7 +140,7 @@ export class Laboratory {
   /** Is the next customer served as ever? If not, this returns the outcome with that as its ending. */
   async probe(learned: Learned, before: Outcome): Promise<Outcome | undefined> {
     const { clock, signal } = this.#options.place;
-    const until = clock.now() + (await this.bench()).copy.stage.horizonMs * 1e6;
+    const until = clock.now() + (await this.bench()).instance.stage.horizonMs * 1e6;
     for (let made = 1; ; made += 1) {
       const { finding, compared } = await this.attempt({ learned, retries: false });
       if (compared.told === 'success' && (finding === undefined || finding.ruling?.is === 'accepted')) return undefined;
@@ -154,15 +156,15 @@ export class Laboratory {
     }
   }
 
-  /** The next attempt starts a new copy. */
+  /** The next attempt starts a new instance. */
   async close(): Promise<void> {
-    const copy = this.#bench?.copy;
+    const instance = this.#bench?.instance;
     this.#bench = undefined;
     this.#held.clear();
-    if (copy === undefined) return;
-    await copy.close();
+    if (instance === undefined) return;
+    await instance.close();
     // A node that ends is an ending of its trial.
-    this.remarks.push(...copy.run.remarks.all.filter(({ text }) => !text.includes('ended by itself')));
-    this.leftovers.push(...copy.run.seen.leftovers);
+    this.remarks.push(...instance.run.remarks.all.filter(({ text }) => !text.includes('ended by itself')));
+    this.leftovers.push(...instance.run.seen.leftovers);
   }
 }

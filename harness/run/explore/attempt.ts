@@ -11,9 +11,9 @@ import { digestOf, type Masks } from '../../explore/endings/masks.ts';
 import type { PlannedTrial } from '../../explore/plan.ts';
 import type { SeenSeam } from '../../explore/seams.ts';
 import { patienceMsOf } from '../stage/checks.ts';
-import type { LateChange, Ledger } from './change-log.ts';
-import { type Struck, strike } from './inject.ts';
-import type { Copy } from './instance.ts';
+import type { ChangeLog, LateChange } from './change-log.ts';
+import { type Injected, visitUnderFailures } from './inject.ts';
+import type { Instance } from './instance.ts';
 import type { Learned } from './learn.ts';
 import type { Visit } from './sources/source.ts';
 
@@ -32,7 +32,7 @@ export interface Finding
   readonly hasFailedCheck: boolean;
 }
 
-export interface Outcome extends Struck {
+export interface Outcome extends Injected {
   /** Absent: the ending is expected. */
   readonly finding: Finding | undefined;
   /** The user's own code went wrong, so the ending says nothing. */
@@ -44,8 +44,8 @@ export interface Outcome extends Struck {
 }
 
 export interface Bench {
-  readonly copy: Copy;
-  readonly ledger: Ledger<Attempt>;
+  readonly instance: Instance;
+  readonly changeLog: ChangeLog<Attempt>;
   readonly masks: Masks;
   readonly rulings: Rulings;
   readonly ages: boolean;
@@ -60,19 +60,21 @@ const sightMs = 3000;
 const agingsMax = 3;
 
 export async function makeAttempt(bench: Bench, attempt: Attempt): Promise<Outcome> {
-  const { copy, ledger, lasting } = bench;
-  const { clock, signal, stalls } = copy.run;
-  const { activity, horizonMs, standIns } = copy.stage;
+  const { instance, changeLog, lasting } = bench;
+  const { clock, signal, stalls } = instance.run;
+  const { activity, horizonMs, standIns } = instance.stage;
   const { learned, trial, retries, manner } = attempt;
   const [from, earlierMistakes] = [clock.now(), standIns.mistakes.length];
   const age = async (changes: readonly Change[]): Promise<boolean> => {
     const added = changes.filter(({ is }) => is === 'added');
-    const hasAged = bench.ages && manner === undefined && (await copy.state.age(added)) > 0;
-    if (hasAged) activity.stir();
+    const hasAged = bench.ages && manner === undefined && (await instance.state.age(added)) > 0;
+    if (hasAged) activity.markChanged();
     return hasAged;
   };
-  const struck = await strike(copy, learned.name, trial?.planned ?? [], retries, async () => age(await ledger.read()));
-  const { visit } = struck;
+  const injected = await visitUnderFailures(instance, learned.name, trial?.planned ?? [], retries, async () =>
+    age(await changeLog.read()),
+  );
+  const { visit } = injected;
   const stalledNs = stalls.totalNs();
   let restedAt: number | undefined;
   const msSince = (at: number): number => (clock.now() - at - (stalls.totalNs() - stalledNs)) / 1e6;
@@ -81,14 +83,15 @@ export async function makeAttempt(bench: Bench, attempt: Attempt): Promise<Outco
   const hurry = async (): Promise<void> => {
     if (!mayHurry || standIns.pendingWork() !== undefined) return;
     mayHurry = false;
-    await age(await ledger.read());
+    await age(await changeLog.read());
   };
   for (let agings = 0; ; ) {
-    const unsettled = await copy.settle(hurry);
+    const unsettled = await instance.settle(hurry);
     const { changedAt } = activity;
     // Only work counts against the system: not the time that a killed broker takes to start, nor a slow snapshot.
     restedAt ??= clock.now();
-    const busy = unsettled ?? (changedAt - restedAt > patienceMsOf(copy.stage) * 1e6 ? activity.ongoing : undefined);
+    const busy =
+      unsettled ?? (changedAt - restedAt > patienceMsOf(instance.stage) * 1e6 ? activity.ongoing : undefined);
     const calmMs = msSince(changedAt);
     const { changes, ...seen } = await look(bench, attempt, visit, busy);
     // Work that began meanwhile may have left one store read before it, and another after.
@@ -107,13 +110,13 @@ export async function makeAttempt(bench: Bench, attempt: Attempt): Promise<Outco
       }
       if (finding !== undefined) lasting.add(finding.id);
     }
-    ledger.close({ owner: attempt, changes, ids: visit.ids });
-    copy.died.clear();
+    changeLog.close({ owner: attempt, changes, ids: visit.ids });
+    instance.died.clear();
     return {
-      ...struck,
+      ...injected,
       ...seen,
       mistake,
-      seams: copy.seams.seen,
+      seams: instance.seams.seen,
       subject: { ...visit.subject, alone: { from, to: clock.now() } },
     };
   }
@@ -126,7 +129,7 @@ const isOnlyTold = (finding: Finding): boolean =>
 type Look = Pick<Outcome, 'finding' | 'mistake' | 'compared' | 'late'> & { readonly changes: readonly Change[] };
 
 async function look(
-  { copy, ledger, masks, rulings }: Bench,
+  { instance, changeLog, masks, rulings }: Bench,
   attempt: Attempt,
   visit: Visit,
   busy: string | undefined,
@@ -134,20 +137,21 @@ async function look(
   const { learned } = attempt;
   const usual = new Set(learned.states.flat().map(({ text }) => text));
   const [changes, late]: [Change[], LateChange<Attempt>[]] = [[], []];
-  for (const change of await ledger.read(visit.ids)) {
-    const owner = ledger.ownerOf(change);
+  for (const change of await changeLog.read(visit.ids)) {
+    const owner = changeLog.ownerOf(change);
     const [effect] = masks.effectsOf([change]);
     // A journey may well change what the one before it has left.
     if (owner === undefined || (change.is !== 'added' && usual.has(effect?.text ?? ''))) changes.push(change);
     else if (effect !== undefined) late.push({ change, owner });
   }
   const compared = compare(visit.steps, masks.effectsOf(changes), learned, (table) => masks.isWritten(table));
-  const check = visit.mistake === undefined ? await copy.seams.without(() => visit.check?.()) : undefined;
-  const { mayBeBackground, ongoing } = copy.stage.activity;
-  const kind = (mayBeBackground && busy === ongoing) || !copy.isWhole() ? 'review' : 'stuck';
+  const check = visit.mistake === undefined ? await instance.seams.without(() => visit.check?.()) : undefined;
+  const { mayBeBackground, ongoing } = instance.stage.activity;
+  const kind = (mayBeBackground && busy === ongoing) || !instance.isWhole() ? 'review' : 'stuck';
   const restless =
     busy === undefined ? undefined : ({ kind, summary: `the system never comes to rest: ${busy}` } as const);
-  const wrong = worstOf(compared, check, restless, [...copy.died].map(copy.roleOf)) ?? unanswered(attempt, visit);
+  const wrong =
+    worstOf(compared, check, restless, [...instance.died].map(instance.roleOf)) ?? unanswered(attempt, visit);
   const mistake = visit.mistake ?? (check?.is === 'error' ? check.message : undefined);
   return {
     changes,

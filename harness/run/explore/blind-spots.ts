@@ -9,20 +9,20 @@ const listedMax = 5;
 
 export async function describeBlindSpots(
   journeys: readonly Learned[],
-  { copy, rulings }: Bench,
+  { instance, rulings }: Bench,
   unread: Snapshot['unread'],
 ): Promise<readonly Remark[]> {
   const seams = journeys.flatMap((journey) => journey.seams);
   // A service that takes writes and passes nothing on must keep them itself.
   const keepers = [...new Set(seams.flatMap(({ to, record }) => (record?.effect === 'none' ? [] : to)))].filter(
     (role) =>
-      copy.nodesOf(role) > 0 &&
-      !copy.state.stores.includes(role) &&
+      instance.nodesOf(role) > 0 &&
+      !instance.state.stores.includes(role) &&
       !seams.some(({ from }) => from === role) &&
       !rulings.isIgnored(role),
   );
   const isJudged = journeys.every(({ hasCheck }) => hasCheck);
-  const { driver } = copy.run;
+  const { driver } = instance.run;
   const outside = (('attach' in driver && (await driver.calledOutside?.())) || [])
     .filter(({ to }) => !rulings.isIgnored(to))
     .map(({ from, to }) => ({ name: to, reason: `${from} calls it, but it is no node, so these calls never fail` }));

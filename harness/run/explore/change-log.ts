@@ -1,10 +1,10 @@
 /**
- * Keeps the trials of one copy apart without a reset. Each begins at the snapshot with which the last one ended, so no
- * change goes unseen. A change to what an earlier trial has made is *late*, and belongs to that trial.
+ * Keeps the trials of one instance apart without a reset. Each begins at the snapshot with which the last one ended, so
+ * no change goes unseen. A change to what an earlier trial has made is *late*, and belongs to that trial.
  */
 import { type Change, changesBetween, withNames } from '../../explore/endings/changes.ts';
 import type { Snapshot } from '../../explore/state/types.ts';
-import type { Copy } from './instance.ts';
+import type { Instance } from './instance.ts';
 import type { Visit } from './sources/source.ts';
 
 /** A store that was readable has ceased to be. Its rows would look lost. */
@@ -21,8 +21,8 @@ const rereadMs = 250;
 
 const rowOf = ({ table, key }: Change): string => `${table}\n${key}`;
 
-export class Ledger<Owner> {
-  readonly #copy: Copy;
+export class ChangeLog<Owner> {
+  readonly #instance: Instance;
   /** By row, and by id. */
   readonly #rows = new Map<string, Owner>();
   readonly #ids = new Map<string, Owner>();
@@ -31,15 +31,15 @@ export class Ledger<Owner> {
   #before: Snapshot = { tables: [], unread: [] };
   #latest = this.#before;
 
-  constructor(copy: Copy) {
-    this.#copy = copy;
+  constructor(instance: Instance) {
+    this.#instance = instance;
   }
 
   /** Watches the idle state. Resolves with what can't be read. */
   async open(): Promise<Snapshot['unread']> {
-    this.#before = this.#latest = await this.#copy.snapshot();
-    if (this.#copy.state.stores.length === 0) return this.#before.unread;
-    await this.#copy.run.clock.sleep(idleMs);
+    this.#before = this.#latest = await this.#instance.snapshot();
+    if (this.#instance.state.stores.length === 0) return this.#before.unread;
+    await this.#instance.run.clock.sleep(idleMs);
     for (const change of await this.read())
       if (change.is === 'changed')
         for (const column of change.cells.keys()) this.#restless.add(`${rowOf(change)}\n${column}`);
@@ -50,14 +50,14 @@ export class Ledger<Owner> {
   /** Everything since the last `close`. */
   async read(ids: Visit['ids'] = new Map()): Promise<readonly Change[]> {
     for (let left = rereads; ; left -= 1) {
-      const snapshot = await this.#copy.snapshot();
+      const snapshot = await this.#instance.snapshot();
       const lost = snapshot.unread.find(({ name }) => !this.#before.unread.some((known) => known.name === name));
       if (lost === undefined) {
         this.#latest = snapshot;
         break;
       }
       if (left === 0) throw new Unreadable(`${lost.name} can no longer be read: ${lost.reason}`);
-      await this.#copy.run.clock.sleep(rereadMs, this.#copy.run.signal);
+      await this.#instance.run.clock.sleep(rereadMs, this.#instance.run.signal);
     }
     const changes = changesBetween(this.#before, this.#latest).flatMap((change) => {
       const cells = new Map([...change.cells].filter(([column]) => !this.#restless.has(`${rowOf(change)}\n${column}`)));

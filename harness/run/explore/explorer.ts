@@ -7,12 +7,12 @@ import { seamName } from '../../explore/seams.ts';
 import type { RunClock } from '../time.ts';
 import { withoutReset } from './attached.ts';
 import type { Outcome } from './attempt.ts';
-import type { Laboratory } from './attempt-runner.ts';
+import type { AttemptRunner } from './attempt-runner.ts';
 import { describeBlindSpots } from './blind-spots.ts';
 import type { Findings } from './findings.ts';
 import { awaitLateChanges, explainLateChanges } from './late-changes.ts';
 import type { Learned } from './learn.ts';
-import { Attempts, isDisturbed } from './trial-runner.ts';
+import { isDisturbed, TrialRunner } from './trial-runner.ts';
 
 export interface ExplorerOptions extends ExploreOptions {
   readonly failFast: boolean;
@@ -24,9 +24,9 @@ export interface ExplorerOptions extends ExploreOptions {
 const triesMax = 3;
 
 export class Explorer {
-  readonly #lab: Laboratory;
+  readonly #runner: AttemptRunner;
   readonly #findings: Findings;
-  readonly #attempts: Attempts;
+  readonly #trials: TrialRunner;
   readonly #options: ExplorerOptions;
   readonly #learned = new Map<string, Learned>();
   readonly #planned = new Map<string, PlannedTrial>();
@@ -36,10 +36,10 @@ export class Explorer {
   #nodesOf: NodeCount = () => 0;
   #sparesNodes = false;
 
-  constructor(lab: Laboratory, findings: Findings, options: ExplorerOptions) {
-    this.#lab = lab;
+  constructor(runner: AttemptRunner, findings: Findings, options: ExplorerOptions) {
+    this.#runner = runner;
     this.#findings = findings;
-    this.#attempts = new Attempts(lab, findings);
+    this.#trials = new TrialRunner(runner, findings);
     this.#options = options;
   }
 
@@ -52,25 +52,25 @@ export class Explorer {
       const isOver =
         failFast && findings.isInvalid
           ? 'stopped by --fail-fast'
-          : this.#attempts.hasViolation
+          : this.#trials.hasViolation
             ? withoutReset
             : clock.now() / 1e6 > budgetMs && 'the budget was used up';
       if (isOver) findings.skip(trial, isOver);
       else {
         status('trials', this.#queue.length - at);
         findings.conclude(trial, await this.#try(trial));
-        if (failFast || !this.#lab.canReset) await this.#confirm();
+        if (failFast || !this.#runner.canReset) await this.#confirm();
       }
     }
     findings.endTrials();
     if (
       this.#queue.length + findings.endings.length === 0 ||
       (failFast && findings.isInvalid) ||
-      this.#attempts.hasViolation
+      this.#trials.hasViolation
     )
       return;
     status('late effects');
-    const parts = { lab: this.#lab, findings, attempts: this.#attempts };
+    const parts = { runner: this.#runner, findings, attempts: this.#trials };
     await awaitLateChanges(parts, [...this.#learned.values()], clock);
     await this.#confirm();
     await explainLateChanges(parts);
@@ -78,15 +78,15 @@ export class Explorer {
   }
 
   async #plan(): Promise<void> {
-    const bench = await this.#lab.bench();
-    this.#nodesOf = bench.copy.nodesOf;
-    this.#sparesNodes = bench.copy.run.driver.restartsNodes !== undefined && this.#options.crashPoints !== true;
+    const bench = await this.#runner.bench();
+    this.#nodesOf = bench.instance.nodesOf;
+    this.#sparesNodes = bench.instance.run.driver.restartsNodes !== undefined && this.#options.crashPoints !== true;
     if (this.#sparesNodes)
       this.#findings.remark([{ text: 'mistakes that only a crash shows need --crash-points', preventsValid: false }]);
     this.#options.status('learn');
-    const all = await this.#lab.learn();
+    const all = await this.#runner.learn();
     for (const learned of all) this.#learned.set(learned.name, learned);
-    this.#findings.describe(all, this.#lab.masks.names, await describeBlindSpots(all, bench, this.#lab.unread));
+    this.#findings.describe(all, this.#runner.masks.names, await describeBlindSpots(all, bench, this.#runner.unread));
     this.#enqueue(inOrder(all.flatMap(({ name, seams }) => trialsAt(name, seams, this.#nodesOf))));
   }
 
@@ -112,7 +112,7 @@ export class Explorer {
     for (const retries of [false, true]) {
       let outcome: Outcome;
       for (let left = triesMax - 1; ; left -= 1) {
-        outcome = await this.#attempts.make({ learned, trial, retries }, left > 0);
+        outcome = await this.#trials.make({ learned, trial, retries }, left > 0);
         counts.tries += 1;
         if (outcome.missed === undefined) counts.reached += 1;
         if (left === 0 || (outcome.missed === undefined && !isDisturbed(outcome))) break;
@@ -121,7 +121,7 @@ export class Explorer {
         return { ...counts, status: 'skipped', why: `the journey's own code failed: ${outcome.mistake}` };
       if (outcome.missed !== undefined) return { ...counts, status: 'not reached', why: outcome.missed };
       this.#addPairs(trial, learned, outcome);
-      if (!outcome.visit.mayRetry || this.#attempts.hasViolation) break;
+      if (!outcome.visit.mayRetry || this.#trials.hasViolation) break;
     }
     const why = trial.planned[0]?.seam.doubt;
     return why === undefined ? { ...counts, status: 'made' } : { ...counts, status: 'not reached', why };
@@ -135,14 +135,14 @@ export class Explorer {
     const sequel = `${name} ${opened.toSorted().join()}`;
     if (!isPlain || this.#sequels.has(sequel)) return;
     this.#sequels.add(sequel);
-    const [{ kind, seam: struck }] = first.planned as [PlannedTrial['planned'][0]];
+    const [{ kind, seam: injected }] = first.planned as [PlannedTrial['planned'][0]];
     const isOpened = ({ isReduced, planned: [, second] }: PlannedTrial): boolean =>
       isReduced &&
       second !== undefined &&
       opened.includes(seamName(second.seam)) &&
       second.seam.record?.faults.length === 0 &&
       // How many attempts a lasting failure uses up depends on timing.
-      (kind.lasts === undefined || second.seam.name !== struck.name);
+      (kind.lasts === undefined || second.seam.name !== injected.name);
     this.#enqueue(
       inOrder(
         trialsAt(name, seen, this.#nodesOf, first).filter((pair) => isOpened(pair) && !this.#planned.has(pair.name)),
@@ -167,7 +167,7 @@ export class Explorer {
         retries: ending.retries,
         manner: 'watched',
       } as const;
-      const { finding, missed, mistake, late } = await this.#attempts.makeAndProbe(attempt);
+      const { finding, missed, mistake, late } = await this.#trials.makeAndProbe(attempt);
       const isClean = finding !== undefined && (missed ?? mistake) === undefined && late.length === 0;
       this.#findings.confirm(ending.id, isClean && finding.id === ending.id);
       // Three charges may come again as four. That ending has been watched too, and is the second of this trial.

@@ -16,39 +16,39 @@ import { statedHorizonMs } from '../stage/index.ts';
 import { createRunDirectory } from '../stored/run-directory.ts';
 import { startRunClock } from '../time.ts';
 import { handlingOf, Spoilt } from './attached.ts';
-import { Laboratory } from './attempt-runner.ts';
+import { AttemptRunner } from './attempt-runner.ts';
 import { Unreadable } from './change-log.ts';
 import { Explorer } from './explorer.ts';
 import { Findings } from './findings.ts';
-import { type Order, openJournal } from './journal.ts';
+import { type ExploreSettings, openJournal } from './journal.ts';
 import { NotRepeatable } from './learn.ts';
 import { publish } from './publish.ts';
 import { commandFor, testFor } from './repeat.ts';
 import { prepareSource } from './sources/index.ts';
 import { refuseWithoutReaders } from './state.ts';
 
-export async function runExploration(order: Order, registry: Registry, io: RunIo): Promise<RunResult> {
-  const { options, done } = order;
+export async function runExploration(settings: ExploreSettings, registry: Registry, io: RunIo): Promise<RunResult> {
+  const { options, done } = settings;
   const { acceptFile, shard } = options;
   const rulings = readRulings(acceptFile);
-  const { prepared, source } = await prepareSource(order, registry);
-  const config = { ...order.config, ...defined({ kubeContext: prepared.config.kubeContext }) };
+  const { prepared, source } = await prepareSource(settings, registry);
+  const config = { ...settings.config, ...defined({ kubeContext: prepared.config.kubeContext }) };
   await refuseWithoutReaders(prepared.target, rulings.isIgnored);
-  const { ages, renew, notices: ofAttaching } = handlingOf(order, source);
+  const { ages, renew, notices: ofAttaching } = handlingOf(settings, source);
   const clock = startRunClock();
   const directory = createRunDirectory(config.runsDirectory, config.name, clock.startedAtIso);
   io.announceRunDirectory(directory);
-  const journal = openJournal(directory, { ...order, config });
+  const journal = openJournal(directory, { ...settings, config });
   const horizonMs = statedHorizonMs(prepared) ?? defaults.horizonMs;
   // `--resume` leaves out what the journal has. So a trial gets there only after a horizon without late changes.
   const concluded: { readonly trial: Trial; readonly at: number }[] = [];
   const keepThoseBefore = (time: number): void => {
-    const ripe = lab.late.length > 0 ? 0 : concluded.findLastIndex(({ at }) => at < time) + 1;
+    const ripe = runner.late.length > 0 ? 0 : concluded.findLastIndex(({ at }) => at < time) + 1;
     for (const { trial } of concluded.splice(0, ripe)) journal(trial);
   };
   let [phase, left] = ['deploy', 0];
   const observer = io.observe(
-    { ...config, describe: () => progressOf(findings, order, left, clock.now() / 1e6) },
+    { ...config, describe: () => progressOf(findings, settings, left, clock.now() / 1e6) },
     clock.now,
   );
   const findings: Findings = new Findings({
@@ -77,7 +77,7 @@ export async function runExploration(order: Order, registry: Registry, io: RunIo
     note: (text: string) => void ((phase === 'deploy' || config.verbose) && observer.note(text)),
   };
   const place = { directory, clock, signal: io.signal, observer: ofCopies, limits: runLimits };
-  const lab: Laboratory = new Laboratory({
+  const runner: AttemptRunner = new AttemptRunner({
     prepared,
     place,
     source,
@@ -94,11 +94,11 @@ export async function runExploration(order: Order, registry: Registry, io: RunIo
   const run = { ...prepared, clock, directory, observer, again: commandFor(config, options) };
   try {
     observer.phase(phase);
-    await new Explorer(lab, findings, { ...options, failFast: config.failFast, clock, status })
+    await new Explorer(runner, findings, { ...options, failFast: config.failFast, clock, status })
       .explore()
-      .finally(() => lab.close());
+      .finally(() => runner.close());
     if (findings.exploration.doubts.length === 0) keepThoseBefore(clock.now());
-    remarkOnChoice(findings, order, rulings.unused());
+    remarkOnChoice(findings, settings, rulings.unused());
   } catch (error) {
     if (io.signal.aborted) findings.doubt(`it was stopped; go on with: harness explore --resume ${directory}`);
     else if (error instanceof NotRepeatable || error instanceof Unreadable || error instanceof Spoilt)
@@ -116,16 +116,16 @@ export async function runExploration(order: Order, registry: Registry, io: RunIo
     ...prepared.registry.checkers.flatMap((one) =>
       registry.checkers.includes(one) ? [] : `only \`harness test\` asks the checker ${one.name}`,
     ),
-    ...(lab.resets > 0 ? [`the system was started ${lab.resets + 1} times`] : []),
+    ...(runner.resets > 0 ? [`the system was started ${runner.resets + 1} times`] : []),
   ];
-  findings.remark([...lab.remarks, ...notices.map((text) => ({ text, preventsValid: false }))]);
+  findings.remark([...runner.remarks, ...notices.map((text) => ({ text, preventsValid: false }))]);
   // An ending may have come after its trial was first written down.
   for (const trial of findings.exploration.trials) if (trial.endings.length > 0) journal(trial);
-  return publish(run, findings.exploration, io, lab.leftovers);
+  return publish(run, findings.exploration, io, runner.leftovers);
 }
 
 /** A pattern that matches nothing would let a test pass that tries nothing. */
-function remarkOnChoice(findings: Findings, { options }: Order, unused: readonly string[]): void {
+function remarkOnChoice(findings: Findings, { options }: ExploreSettings, unused: readonly string[]): void {
   const { only, skip, shard, lane } = options;
   const { trials } = findings.exploration;
   const isIdle = (pattern: string): boolean => !trials.some(({ name }) => isNamed(name, pattern));
@@ -139,7 +139,12 @@ function remarkOnChoice(findings: Findings, { options }: Order, unused: readonly
   findings.remark(notices.map((text) => ({ text, preventsValid: false })));
 }
 
-function progressOf(findings: Findings, { options, done }: Order, left: number, elapsedMs: number): readonly string[] {
+function progressOf(
+  findings: Findings,
+  { options, done }: ExploreSettings,
+  left: number,
+  elapsedMs: number,
+): readonly string[] {
   const { trials, endings, trialsMs } = findings.exploration;
   if (trials.length === 0) return [];
   const made = trials.filter(({ tries }) => tries > 0).length;

@@ -2,10 +2,10 @@
 import { occurrencesAt } from '../../explore/aim.ts';
 import type { PlannedFailure } from '../../explore/plan.ts';
 import type { ArmedFault } from '../inject/aimed-faults.ts';
-import type { Copy } from './instance.ts';
+import type { Instance } from './instance.ts';
 import type { Visit } from './sources/source.ts';
 
-export interface Struck {
+export interface Injected {
   readonly visit: Visit;
   /** Why a failure had no effect. Absent: all reached their seams. */
   readonly missed?: string;
@@ -22,14 +22,14 @@ const lastsAtMostMs = 5000;
 const pollMs = 10;
 
 /** `hurry` lets timers fire early, for a second failure that waits for a recovery job. */
-export async function strike(
-  copy: Copy,
+export async function visitUnderFailures(
+  instance: Instance,
   journey: string,
   failures: readonly PlannedFailure[],
   retries: boolean,
   hurry: () => Promise<unknown>,
-): Promise<Struck> {
-  const { run, faults, seams, roleOf, stage } = copy;
+): Promise<Injected> {
+  const { run, faults, seams, roleOf, stage } = instance;
   const { clock, signal } = run;
   const msSince = (at: number): number => (clock.now() - at) / 1e6;
   let endedAt: number | undefined;
@@ -73,12 +73,12 @@ export async function strike(
   const onNoAnswer = (): void => {
     hadNoAnswer = true;
   };
-  const visiting = copy.visit(journey, { retries, onNoAnswer, afterSpared: copy.settle }).finally(() => {
+  const visiting = instance.visit(journey, { retries, onNoAnswer, afterSpared: instance.settle }).finally(() => {
     endedAt = clock.now();
   });
   void visiting.then(({ steps }) => steps.some(({ outcome }) => outcome !== 'ok') && onNoAnswer(), onNoAnswer);
   const [visit, misses] = await Promise.all([visiting, guarded]);
-  stage.activity.stir();
+  stage.activity.markChanged();
   const missed = misses.find((why) => why !== undefined);
   return { visit, ...(missed !== undefined && { missed }) };
 }

@@ -1,4 +1,6 @@
-/** One copy of the system under exploration: a run of its own, in a folder of its own. A reset is a new copy. */
+/**
+ * One instance of the system under exploration: a run of its own, in a folder of its own. A reset is a new instance.
+ */
 
 import { mkdirSync } from 'node:fs';
 import { deferred } from '../../../core/util/deferred.ts';
@@ -17,7 +19,7 @@ import { patienceMsOf } from '../stage/checks.ts';
 import type { JourneySource, OpenSource } from './sources/source.ts';
 import { openState } from './state.ts';
 
-export interface Copy extends OpenSource {
+export interface Instance extends OpenSource {
   readonly run: Run;
   readonly faults: AimedFaults;
   readonly seams: SeamWatch;
@@ -36,23 +38,23 @@ export interface Copy extends OpenSource {
 }
 
 /** `isIgnored`: stores and tables that need not be read. */
-export async function openCopy(
+export async function openInstance(
   prepared: PreparedRun,
   place: RunPlace,
   source: JourneySource,
   isIgnored: (name: string) => boolean,
-): Promise<Copy> {
+): Promise<Instance> {
   mkdirSync(place.directory);
   const run = openRun(prepared, place);
-  const [ready, closing] = [deferred<Omit<Copy, 'close'>>(), deferred()];
+  const [ready, closing] = [deferred<Omit<Instance, 'close'>>(), deferred()];
   const ended = exercise(run, async (_run, deployment) => {
     const opened = await source.open(run, deployment);
     ready.resolve(equip(run, deployment, opened, await openState(run, deployment, opened.stage, isIgnored)));
     await closing.promise;
   });
-  const copy = await Promise.race([ready.promise, ended.then(() => Promise.reject(run.signal.reason))]);
+  const instance = await Promise.race([ready.promise, ended.then(() => Promise.reject(run.signal.reason))]);
   return {
-    ...copy,
+    ...instance,
     close() {
       closing.resolve();
       return ended;
@@ -60,7 +62,7 @@ export async function openCopy(
   };
 }
 
-function equip(run: Run, deployment: Deployment, opened: OpenSource, state: StateReader): Omit<Copy, 'close'> {
+function equip(run: Run, deployment: Deployment, opened: OpenSource, state: StateReader): Omit<Instance, 'close'> {
   const { stage, isSparing } = opened;
   const { activity, standIns } = stage;
   const roles = new Map(deployment.nodes.map(({ name, role }) => [name, role]));
@@ -94,7 +96,7 @@ function equip(run: Run, deployment: Deployment, opened: OpenSource, state: Stat
         const remarks = createRemarks(() => undefined);
         isWhole = await heal({ ...run, remarks }, deployment);
         if (!isWhole) return remarks.all.at(-1)?.text.replace('after the load, ', '');
-        activity.stir();
+        activity.markChanged();
       }
       const busy = await activity.untilQuiet(patienceMsOf(stage), run.signal, { hurry });
       run.signal.throwIfAborted();

@@ -9,7 +9,7 @@ import { type ExploreOptions, exploreOptionsSchema } from '../../explore/options
 import { runFiles } from '../stored/files.ts';
 import { locatedConfig, storedConfig } from '../stored/project-paths.ts';
 
-export interface Order {
+export interface ExploreSettings {
   readonly config: ResolvedConfig;
   readonly options: ExploreOptions;
   /** Trials that have held in an exploration that was stopped. */
@@ -23,7 +23,7 @@ const head = z.object({
 });
 
 /** Returns the function that adds a trial. */
-export function openJournal(directory: string, { config, options, done }: Order): (trial: Trial) => void {
+export function openJournal(directory: string, { config, options, done }: ExploreSettings): (trial: Trial) => void {
   const append = (value: object): void =>
     appendFileSync(path.join(directory, runFiles.trials), `${JSON.stringify(value)}\n`);
   for (const value of [{ ...storedConfig(config, directory), options }, ...done]) append(value);
@@ -31,7 +31,7 @@ export function openJournal(directory: string, { config, options, done }: Order)
 }
 
 /** Trials with any other ending are made again, because the accept file may have changed. */
-export async function readJournal(directory: string): Promise<Order> {
+export async function readJournal(directory: string): Promise<ExploreSettings> {
   try {
     const [first, ...trials] = (await readJsonLines(path.join(directory, runFiles.trials), (value) => value as Trial))
       .values;

@@ -2,41 +2,41 @@
 import { linesOf } from '../../explore/endings/masks.ts';
 import type { RunClock } from '../time.ts';
 import type { Attempt } from './attempt.ts';
-import type { Laboratory } from './attempt-runner.ts';
+import type { AttemptRunner } from './attempt-runner.ts';
 import type { LateChange } from './change-log.ts';
 import type { Findings } from './findings.ts';
 import type { Learned } from './learn.ts';
-import type { Attempts } from './trial-runner.ts';
+import type { TrialRunner } from './trial-runner.ts';
 
 interface Parts {
-  readonly lab: Laboratory;
+  readonly runner: AttemptRunner;
   readonly findings: Findings;
-  readonly attempts: Attempts;
+  readonly attempts: TrialRunner;
 }
 
 /** Each journey runs once more without faults, to show that its fault-free state is final too. */
 export async function awaitLateChanges(
-  { lab, findings, attempts }: Parts,
+  { runner, findings, attempts }: Parts,
   journeys: readonly Learned[],
   clock: RunClock,
 ): Promise<void> {
   for (const learned of journeys) {
-    const outcome = await lab.attempt({ learned, retries: false });
+    const outcome = await runner.attempt({ learned, retries: false });
     const previous = attempts.previous;
     const isServed = outcome.compared.told === 'success' && outcome.finding === undefined;
-    if (isServed || (await lab.probe(learned, outcome)) === undefined) continue;
+    if (isServed || (await runner.probe(learned, outcome)) === undefined) continue;
     await attempts.reset();
     if (previous === undefined || (await attempts.makeAndProbe(previous)).finding === undefined)
       findings.doubt(`after the last trial, ${learned.name} no longer worked without faults`);
   }
-  const { copy, ledger } = await lab.bench();
-  await clock.sleep(copy.stage.horizonMs, copy.run.signal);
-  await copy.settle();
-  lab.late.push(...(await ledger.read()).map((change) => ({ change, owner: ledger.ownerOf(change) })));
-  ledger.close();
-  if (copy.died.size > 0) findings.doubt(`${[...copy.died].join(', ')} ended after the last trial`);
-  copy.died.clear();
-  const failed = await lab.recheck();
+  const { instance, changeLog } = await runner.bench();
+  await clock.sleep(instance.stage.horizonMs, instance.run.signal);
+  await instance.settle();
+  runner.late.push(...(await changeLog.read()).map((change) => ({ change, owner: changeLog.ownerOf(change) })));
+  changeLog.close();
+  if (instance.died.size > 0) findings.doubt(`${[...instance.died].join(', ')} ended after the last trial`);
+  instance.died.clear();
+  const failed = await runner.recheck();
   if (failed !== undefined) {
     const { attempt, message } = failed;
     const { trial } = attempt;
@@ -47,18 +47,18 @@ export async function awaitLateChanges(
       );
   }
   const [learned] = journeys;
-  if (learned === undefined || copy.run.workload.scripts === undefined) return;
+  if (learned === undefined || instance.run.workload.scripts === undefined) return;
   // The built-in checkers look at every earlier trial too, also where no store can be read.
-  const { finding } = await lab.attempt({ learned, retries: true });
+  const { finding } = await runner.attempt({ learned, retries: true });
   if (finding?.hasFailedCheck !== true) return;
   findings.doubt(`a late change that no trial explains: ${finding.summary}`);
   await attempts.reset();
 }
 
 /** A trial that looked right too early is made again, and watched. */
-export async function explainLateChanges({ lab, findings, attempts }: Parts): Promise<void> {
+export async function explainLateChanges({ runner, findings, attempts }: Parts): Promise<void> {
   const explained = new Map<Attempt, boolean>();
-  for (const [what, { change, owner }] of distinct(lab)) {
+  for (const [what, { change, owner }] of distinct(runner)) {
     const trial = owner?.trial;
     if (owner !== undefined && trial !== undefined && !explained.has(owner)) {
       if (findings.isInvalid) continue;
@@ -75,7 +75,7 @@ export async function explainLateChanges({ lab, findings, attempts }: Parts): Pr
 }
 
 /** By what has changed. A change that also comes without faults counts as that. */
-function distinct({ late, masks }: Laboratory): ReadonlyMap<string, LateChange<Attempt | undefined>> {
+function distinct({ late, masks }: AttemptRunner): ReadonlyMap<string, LateChange<Attempt | undefined>> {
   const found = new Map<string, LateChange<Attempt | undefined>>();
   for (const one of late) {
     for (const line of linesOf(masks.effectsOf([one.change]))) {

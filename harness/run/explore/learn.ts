@@ -7,8 +7,8 @@ import { differenceOf, type Reference, repeatsRead, stepInWords, withoutPolls } 
 import { linesOf, type Masks, minus } from '../../explore/endings/masks.ts';
 import { type SeenSeam, seamName } from '../../explore/seams.ts';
 import { isBrokenStep } from '../journeys/index.ts';
-import type { Ledger } from './change-log.ts';
-import type { Copy } from './instance.ts';
+import type { ChangeLog } from './change-log.ts';
+import type { Instance } from './instance.ts';
 import type { Visit } from './sources/source.ts';
 import { doubtTurns } from './turns.ts';
 
@@ -36,12 +36,12 @@ const checkPollMs = 200;
 const calmMs = { cold: 1500, plain: 400, paced: 400 };
 
 export async function runClean(
-  copy: Copy,
-  ledger: Ledger<unknown>,
+  instance: Instance,
+  changeLog: ChangeLog<unknown>,
   name: string,
   manner: keyof typeof calmMs,
 ): Promise<CleanRun> {
-  const { run, stage } = copy;
+  const { run, stage } = instance;
   const fail = (why: string): never => {
     throw new NotRepeatable(`${name} fails without faults: ${why}`);
   };
@@ -49,27 +49,27 @@ export async function runClean(
   let [lastStep, pausing] = ['', Promise.resolve()];
   const pause = async (): Promise<void> => {
     await stage.activity.untilQuiet(stage.horizonMs, run.signal, { clientsMayWait: true });
-    earlier.push(await ledger.read());
+    earlier.push(await changeLog.read());
   };
   const beforeStep = (step: string): Promise<void> => {
     if (!repeatsRead(step, lastStep)) pausing = pausing.then(pause);
     lastStep = step;
     return pausing;
   };
-  copy.seams.begin();
-  const visit = await copy.visit(name, {
+  instance.seams.begin();
+  const visit = await instance.visit(name, {
     retries: true,
-    afterSpared: copy.settle,
+    afterSpared: instance.settle,
     ...(manner === 'paced' && { beforeStep }),
   });
-  const busy = await copy.settle();
+  const busy = await instance.settle();
   const broken = visit.steps.find(isBrokenStep);
   const problem = visit.mistake ?? stage.standIns.mistakes[0] ?? (broken && stepInWords(broken));
   if (problem !== undefined) fail(problem);
   if (busy !== undefined) fail(`the system never became quiet: ${busy}`);
-  if (copy.died.size > 0) fail(`${[...copy.died].join(', ')} ended`);
-  for (const until = run.clock.now() + stage.horizonMs * 1e6; ; await copy.settle()) {
-    const outcome = await copy.seams.without(() => visit.check?.());
+  if (instance.died.size > 0) fail(`${[...instance.died].join(', ')} ended`);
+  for (const until = run.clock.now() + stage.horizonMs * 1e6; ; await instance.settle()) {
+    const outcome = await instance.seams.without(() => visit.check?.());
     if (outcome === undefined || outcome.is === 'held') break;
     if (outcome.is === 'error' || run.clock.now() > until) fail(`its check says: ${outcome.message}`);
     await run.clock.sleep(checkPollMs);
@@ -77,32 +77,32 @@ export async function runClean(
   for (let [left, seen] = [5, -1]; left > 0 && seen !== stage.activity.changedAt; left -= 1) {
     seen = stage.activity.changedAt;
     await run.clock.sleep(calmMs[manner] - (run.clock.now() - seen) / 1e6);
-    await copy.settle();
+    await instance.settle();
   }
-  const changes = await ledger.read(visit.ids);
-  ledger.close();
-  return { visit, seams: copy.seams.seen, changes, earlier: earlier.map((state) => withNames(state, visit.ids)) };
+  const changes = await changeLog.read(visit.ids);
+  changeLog.close();
+  return { visit, seams: instance.seams.seen, changes, earlier: earlier.map((state) => withNames(state, visit.ids)) };
 }
 
 export async function learn(
-  copy: Copy,
-  ledger: Ledger<unknown>,
+  instance: Instance,
+  changeLog: ChangeLog<unknown>,
   names: readonly string[],
   masks: Masks,
 ): Promise<readonly Learned[]> {
   const repeat = async (times: number, name: string, manner: keyof typeof calmMs): Promise<CleanRun[]> => {
     const runs: CleanRun[] = [];
-    while (runs.length < times) runs.push(await runClean(copy, ledger, name, manner));
+    while (runs.length < times) runs.push(await runClean(instance, changeLog, name, manner));
     return runs;
   };
   const all: (() => Learned)[] = [];
   for (const name of names) {
-    const warmUp = await runClean(copy, ledger, name, 'cold');
+    const warmUp = await runClean(instance, changeLog, name, 'cold');
     const plain = (await repeat(3, name, 'plain')) as [CleanRun, ...CleanRun[]];
     const steps = withoutPolls(plain[0].visit.steps);
     const paced = steps.length > 1 && plain[0].changes.length > 0 ? await repeat(2, name, 'paced') : [];
     const withDoubt = await doubtTurns(
-      copy,
+      instance,
       plain.map(({ seams }) => seams),
     );
     masks.learn(plain.map(({ changes }) => changes));

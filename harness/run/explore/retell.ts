@@ -2,10 +2,10 @@
 import type { TrafficRecord } from '../../../core/evidence/index.ts';
 import { fanOutNs } from '../../explore/seams.ts';
 import { requestName } from '../../journeys/quiet/background.ts';
-import type { Copy } from './instance.ts';
+import type { Instance } from './instance.ts';
 
 /** For one story. Leaves out background traffic, shows a request to a quorum once, and names it as its seam. */
-export function reteller({ stage, roleOf }: Copy): (record: TrafficRecord) => TrafficRecord | undefined {
+export function reteller({ stage, roleOf }: Instance): (record: TrafficRecord) => TrafficRecord | undefined {
   const firsts = new Map<string, TrafficRecord>();
   return (record) => {
     const { protocol, from, to, path, requestDigest, attempt, status, faults, receivedAt } = record;

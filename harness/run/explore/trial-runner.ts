@@ -1,23 +1,23 @@
-/** Makes attempts one after another on a shared copy, and records each ending under the trial that caused it. */
+/** Makes attempts one after another on a shared instance, and records each ending under the trial that caused it. */
 import type { PlannedTrial } from '../../explore/plan.ts';
 import type { Attempt, Outcome } from './attempt.ts';
-import type { Laboratory } from './attempt-runner.ts';
+import type { AttemptRunner } from './attempt-runner.ts';
 import type { Findings } from './findings.ts';
 
 type TrialAttempt = Attempt & { readonly trial: PlannedTrial };
 
-export class Attempts {
-  readonly #lab: Laboratory;
+export class TrialRunner {
+  readonly #runner: AttemptRunner;
   readonly #findings: Findings;
   #previous: TrialAttempt | undefined;
   #hasViolation = false;
 
-  constructor(lab: Laboratory, findings: Findings) {
-    this.#lab = lab;
+  constructor(runner: AttemptRunner, findings: Findings) {
+    this.#runner = runner;
     this.#findings = findings;
   }
 
-  /** The last one on this copy. */
+  /** The last one on this instance. */
   get previous(): TrialAttempt | undefined {
     return this.#previous;
   }
@@ -31,12 +31,12 @@ export class Attempts {
   async make(attempt: TrialAttempt, mayRepeat: boolean): Promise<Outcome> {
     const previous = this.#previous;
     this.#previous = attempt;
-    const outcome = await this.#lab.attempt(attempt);
+    const outcome = await this.#runner.attempt(attempt);
     const isSurprise =
       outcome.missed !== undefined || (outcome.finding !== undefined && outcome.finding.ruling?.is !== 'accepted');
     const stuck =
-      isSurprise && !this.#lab.isSpoiltBy(outcome) ? await this.#lab.probe(attempt.learned, outcome) : undefined;
-    if (stuck !== undefined && !this.#lab.canReset) {
+      isSurprise && !this.#runner.isSpoiltBy(outcome) ? await this.#runner.probe(attempt.learned, outcome) : undefined;
+    if (stuck !== undefined && !this.#runner.canReset) {
       const suspects = [...new Set([previous?.trial.name ?? [], attempt.trial.name].flat())];
       this.#findings.doubt(`after ${suspects.join(' or ')}, ${stuck.finding?.summary}`);
       await this.#keep(attempt, stuck, true);
@@ -52,8 +52,9 @@ export class Attempts {
   }
 
   async makeAndProbe(attempt: TrialAttempt): Promise<Outcome> {
-    const first = await this.#lab.attempt(attempt);
-    const outcome = (this.#lab.isSpoiltBy(first) ? undefined : await this.#lab.probe(attempt.learned, first)) ?? first;
+    const first = await this.#runner.attempt(attempt);
+    const outcome =
+      (this.#runner.isSpoiltBy(first) ? undefined : await this.#runner.probe(attempt.learned, first)) ?? first;
     await this.#keep(attempt, outcome, true);
     return outcome;
   }
@@ -61,9 +62,9 @@ export class Attempts {
   async #keep(attempt: TrialAttempt, outcome: Outcome, counts: boolean): Promise<void> {
     const { finding, missed, mistake } = outcome;
     if (counts && finding !== undefined && (missed ?? mistake) === undefined)
-      await this.#findings.add(finding, attempt, () => this.#lab.storyOf(outcome));
-    if (!this.#lab.isSpoiltBy(outcome)) return;
-    if (this.#lab.canReset || finding?.kind === 'stuck' || finding?.hasFailedCheck !== true) await this.reset();
+      await this.#findings.add(finding, attempt, () => this.#runner.storyOf(outcome));
+    if (!this.#runner.isSpoiltBy(outcome)) return;
+    if (this.#runner.canReset || finding?.kind === 'stuck' || finding?.hasFailedCheck !== true) await this.reset();
     else if (!this.#hasViolation) {
       this.#hasViolation = true;
       this.#findings.doubt(
@@ -74,7 +75,7 @@ export class Attempts {
 
   async reset(): Promise<void> {
     this.#previous = undefined;
-    await this.#lab.close();
+    await this.#runner.close();
   }
 }
 

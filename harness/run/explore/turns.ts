@@ -1,12 +1,12 @@
 /** A turn is known only by its number, so a trial finds it again only on a link that carries nothing else. */
 import { type SeenSeam, turnName, turnsMax } from '../../explore/seams.ts';
-import type { Copy } from './instance.ts';
+import type { Instance } from './instance.ts';
 
 const idleWatchMs = 2000;
 
 /** `runs`: the seams of fault-free runs. Returns a function that marks the turns at which no trial can hold. */
 export async function doubtTurns(
-  { seams, run }: Copy,
+  { seams, run }: Instance,
   runs: readonly (readonly SeenSeam[])[],
 ): Promise<(seam: SeenSeam) => SeenSeam> {
   seams.begin();

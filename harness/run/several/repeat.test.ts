@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
+import type { CountedRunWithReport } from './counted-run.ts';
 import { repeatRun } from './repeat.ts';
-import type { TrialWithReport } from './trial.ts';
 
-const trial = (exitCode: number): TrialWithReport => ({
+const counted = (exitCode: number): CountedRunWithReport => ({
   exitCode,
   summary: `exit code ${exitCode}`,
   violated: [],
@@ -20,10 +20,10 @@ function repeat(exitCodes: readonly number[], { keepGoing = false, stopAfter = N
       const exitCode = exitCodes[begun] ?? 70;
       begun += 1;
       if (begun > stopAfter) stop.abort();
-      return Promise.resolve(trial(exitCode));
+      return Promise.resolve(counted(exitCode));
     },
     signal: stop.signal,
-    onTrial: ({ exitCode }) => void seen.push(exitCode),
+    onRun: ({ exitCode }) => void seen.push(exitCode),
   });
   return { result, seen };
 }
@@ -52,6 +52,6 @@ describe('a repeated run', () => {
   });
 
   it('is unknown when it was interrupted before the first run ended', async () => {
-    expect(await repeat([1], { stopAfter: 0 }).result).toMatchObject({ trials: [], exitCode: 2 });
+    expect(await repeat([1], { stopAfter: 0 }).result).toMatchObject({ runs: [], exitCode: 2 });
   });
 });

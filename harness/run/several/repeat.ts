@@ -5,39 +5,39 @@
 
 import { defined } from '../../../core/util/defined.ts';
 import { exitCodes, worstExitCode } from '../../config/index.ts';
-import type { Trial, TrialWithReport } from './trial.ts';
+import type { CountedRun, CountedRunWithReport } from './counted-run.ts';
 
 export interface RepeatOptions {
   readonly times: number;
   /** Continue after a failure. */
   readonly keepGoing: boolean;
-  readonly run: () => Promise<TrialWithReport>;
+  readonly run: () => Promise<CountedRunWithReport>;
   /** Once it is aborted, no other run begins, and the interrupted run is not counted. */
   readonly signal: AbortSignal;
-  readonly onTrial: (trial: TrialWithReport, number: number) => void | Promise<void>;
+  readonly onRun: (result: CountedRunWithReport, number: number) => void | Promise<void>;
 }
 
 export interface Repetition {
-  readonly trials: readonly Trial[];
+  readonly runs: readonly CountedRun[];
   /** How many runs had an exit code other than 0. */
   readonly failures: number;
   /** The worst exit code of all runs. */
   readonly exitCode: number;
 }
 
-export async function repeatRun({ times, keepGoing, run, signal, onTrial }: RepeatOptions): Promise<Repetition> {
-  const trials: Trial[] = [];
+export async function repeatRun({ times, keepGoing, run, signal, onRun }: RepeatOptions): Promise<Repetition> {
+  const runs: CountedRun[] = [];
   const codes: number[] = [];
-  while (trials.length < times && !signal.aborted) {
+  while (runs.length < times && !signal.aborted) {
     // The report is not kept: the evidence of a hundred runs would fill the memory.
-    const { report, ...trial } = await run();
+    const { report, ...result } = await run();
     // The verdict of an interrupted run doesn't count. But if it could not clean up, the user must know.
-    if (!signal.aborted || trial.exitCode === exitCodes.leftovers.code) codes.push(trial.exitCode);
+    if (!signal.aborted || result.exitCode === exitCodes.leftovers.code) codes.push(result.exitCode);
     if (signal.aborted) break;
-    trials.push(trial);
-    await onTrial({ ...trial, ...defined({ report }) }, trials.length);
-    if (trial.exitCode !== exitCodes.valid.code && !keepGoing) break;
+    runs.push(result);
+    await onRun({ ...result, ...defined({ report }) }, runs.length);
+    if (result.exitCode !== exitCodes.valid.code && !keepGoing) break;
   }
-  const failures = trials.filter(({ exitCode }) => exitCode !== exitCodes.valid.code).length;
-  return { trials, failures, exitCode: worstExitCode(codes) };
+  const failures = runs.filter(({ exitCode }) => exitCode !== exitCodes.valid.code).length;
+  return { runs, failures, exitCode: worstExitCode(codes) };
 }

@@ -256,7 +256,7 @@ export class TestSession implements Tests {
     // The run keeps each remark once, but each test that meets it must fail.
     const remarks = createRemarks(({ text }) => this.#doubts.push(text.replace(/after the load/, 'after the faults')));
     const isWhole = await heal({ ...this.#run, remarks }, this.#deployment);
-    activity.stir();
+    activity.markChanged();
     const busy = await activity.untilQuiet(patienceMsOf(this.#stage), signal);
     if (signal.aborted) return isWhole;
     if (busy !== undefined) this.#doubts.push(`the system never became quiet: ${busy}`);

@@ -48,7 +48,7 @@ export function commandSource(argv: readonly string[]): JourneySource {
               deadlineMs: run.config.opDeadlineMs ?? usualDeadlineMs,
             }),
           );
-          stage.activity.stir();
+          stage.activity.markChanged();
           const mistake =
             steps.length > 0
               ? undefined

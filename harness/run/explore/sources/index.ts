@@ -6,7 +6,7 @@ import { findTarget } from '../../../targets/index.ts';
 import { withDefinitions } from '../../own-definitions.ts';
 import { type PreparedRun, prepare, scriptedWorkloadOf } from '../../prepare/index.ts';
 import type { Registry } from '../../registry.ts';
-import type { Order } from '../journal.ts';
+import type { ExploreSettings } from '../journal.ts';
 import { codeSource } from './code.ts';
 import { commandSource } from './command.ts';
 import { scriptSource } from './script.ts';
@@ -14,7 +14,7 @@ import type { JourneySource } from './source.ts';
 
 /** Throws a `UsageError` before anything starts. */
 export async function prepareSource(
-  { config, options }: Order,
+  { config, options }: ExploreSettings,
   packaged: Registry,
 ): Promise<{ prepared: PreparedRun; source: JourneySource }> {
   const whole = await sourceOf({ config, options }, packaged);
@@ -29,7 +29,10 @@ export async function prepareSource(
   };
 }
 
-async function sourceOf({ config, options }: Omit<Order, 'done'>, packaged: Registry): Promise<JourneySource> {
+async function sourceOf(
+  { config, options }: Omit<ExploreSettings, 'done'>,
+  packaged: Registry,
+): Promise<JourneySource> {
   if (options.command !== undefined) return commandSource(options.command);
   const registry = await withDefinitions(packaged, config);
   const workload = registry.workloads.find(({ name }) => name === allJourneys);

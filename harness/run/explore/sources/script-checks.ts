@@ -1,6 +1,6 @@
 /**
- * Asks built-in checkers about all that a copy has done so far. Only violations count, since one trial leaves most of
- * their properties unexercised.
+ * Asks built-in checkers about all that an instance has done so far. Only violations count, since one trial leaves most
+ * of their properties unexercised.
  */
 import type { RunEvidence } from '../../../../core/evidence/index.ts';
 import type { CheckOutcome } from '../../../../core/evidence/journeys.ts';

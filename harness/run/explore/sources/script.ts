@@ -58,7 +58,7 @@ export function scriptSource(workload: Workload, scripts: Scripts, target: objec
               deadlineMs: deadlineMs + retryMs,
               onNoAnswer: isSparing ? undefined : onNoAnswer,
             }).result;
-            stage.activity.stir();
+            stage.activity.markChanged();
             mayRetry = step.mayRepeat && last !== undefined && attemptedOf(last).outcome === 'no answer';
             const result = last?.type === 'ok' ? last.value : undefined;
             const told = result === undefined ? undefined : scripts.describe(result);
@@ -88,7 +88,7 @@ async function awaitLeader(run: Run, deployment: Deployment, { activity, horizon
   const { target, clock, signal } = run;
   const until = clock.now() + horizonMs * 1e6;
   while (target.leader && !signal.aborted && clock.now() < until && (await leaderOf(run, deployment)) === undefined) {
-    activity.stir();
+    activity.markChanged();
     await activity.untilQuiet(horizonMs, signal);
   }
 }

@@ -47,6 +47,6 @@ export interface JourneySource {
   readonly workload: Workload;
   /** Its checks look at all that has happened, so one that has failed would fail in every later trial. */
   readonly resetsAfterViolation: boolean;
-  /** Is called for each copy of the system, once that is ready. */
+  /** Is called for each instance of the system, once that is ready. */
   open(run: Run, deployment: Deployment): Promise<OpenSource>;
 }

@@ -3,7 +3,7 @@ import type { RunEvidence } from '../../../../core/evidence/index.ts';
 import type { CheckResult, Evidence, Verdict } from '../../../../core/history/index.ts';
 import { bugs } from '../../../../target-pipeline/bugs/index.ts';
 import { type BugEntry, flagOf, settingKeys } from '../../../config/index.ts';
-import type { TrialWithReport } from '../trial.ts';
+import type { CountedRunWithReport } from '../counted-run.ts';
 import { detectionTimes } from './detection.ts';
 import { planScore } from './plan.ts';
 import { runScore } from './run-score.ts';
@@ -74,18 +74,18 @@ describe('the settings of seeded bugs', () => {
   });
 });
 
-function trial(
+function counted(
   verdict: Verdict,
   violated: readonly string[] = [],
   exitCode = { valid: 0, invalid: 1, unknown: 2 }[verdict],
-): TrialWithReport {
+): CountedRunWithReport {
   return { exitCode, verdict, summary: '', violated, durationMs: 1 };
 }
-const undeployed: TrialWithReport = { exitCode: 4, summary: 'no port', violated: [], durationMs: 1 };
+const undeployed: CountedRunWithReport = { exitCode: 4, summary: 'no port', violated: [], durationMs: 1 };
 
 async function score(
   runs: ReturnType<typeof plan>,
-  trials: readonly TrialWithReport[],
+  results: readonly CountedRunWithReport[],
   stopAt = Number.POSITIVE_INFINITY,
 ) {
   const stop = new AbortController();
@@ -95,7 +95,7 @@ async function score(
     run: () => {
       number += 1;
       if (number === stopAt) stop.abort();
-      return Promise.resolve(trials[number - 1] ?? undeployed);
+      return Promise.resolve(results[number - 1] ?? undeployed);
     },
     signal: stop.signal,
     onBegin: () => undefined,
@@ -107,7 +107,7 @@ describe('the score', () => {
   const one = plan({ names: ['skips'] });
 
   it('succeeds when the named checker finds the bug, and no checker finds a violation in the reference', async () => {
-    expect(await score(one, [trial('invalid', ['fencing', 'saga']), trial('valid')])).toMatchObject({
+    expect(await score(one, [counted('invalid', ['fencing', 'saga']), counted('valid')])).toMatchObject({
       killed: 1,
       survived: 0,
       clean: 1,
@@ -116,7 +116,7 @@ describe('the score', () => {
   });
 
   it('does not count a bug as killed when only another checker found a violation', async () => {
-    expect(await score(one, [trial('invalid', ['saga']), trial('valid')])).toMatchObject({
+    expect(await score(one, [counted('invalid', ['saga']), counted('valid')])).toMatchObject({
       killed: 0,
       survived: 1,
       exitCode: 1,
@@ -124,15 +124,15 @@ describe('the score', () => {
   });
 
   it.each(['valid', 'unknown'] as const)('does not count a bug as killed when the run was %s', async (verdict) => {
-    expect(await score(one, [trial(verdict), trial('valid')])).toMatchObject({ survived: 1, exitCode: 1 });
+    expect(await score(one, [counted(verdict), counted('valid')])).toMatchObject({ survived: 1, exitCode: 1 });
   });
 
   it('fails when a checker finds a violation in the reference, but not when the reference is unknown', async () => {
-    expect(await score(one, [trial('invalid', ['fencing']), trial('invalid', ['saga'])])).toMatchObject({
+    expect(await score(one, [counted('invalid', ['fencing']), counted('invalid', ['saga'])])).toMatchObject({
       falseAlarms: 1,
       exitCode: 1,
     });
-    expect(await score(one, [trial('invalid', ['fencing']), trial('unknown')])).toMatchObject({
+    expect(await score(one, [counted('invalid', ['fencing']), counted('unknown')])).toMatchObject({
       falseAlarms: 0,
       unknown: 1,
       exitCode: 0,
@@ -140,12 +140,12 @@ describe('the score', () => {
   });
 
   it('has the exit code of a run that could not be deployed or cleaned up', async () => {
-    expect(await score(one, [undeployed, trial('valid')])).toMatchObject({ survived: 0, exitCode: 4 });
-    expect((await score(one, [trial('invalid', ['fencing'], 5), trial('valid')])).exitCode).toBe(5);
+    expect(await score(one, [undeployed, counted('valid')])).toMatchObject({ survived: 0, exitCode: 4 });
+    expect((await score(one, [counted('invalid', ['fencing'], 5), counted('valid')])).exitCode).toBe(5);
   });
 
   it('does not count the interrupted run, and is unknown without any run', async () => {
-    expect(await score(one, [trial('valid')], 1)).toMatchObject({ runs: [], exitCode: 2 });
+    expect(await score(one, [counted('valid')], 1)).toMatchObject({ runs: [], exitCode: 2 });
   });
 });
 

@@ -7,7 +7,7 @@
 import type { Verdict } from '../../../../core/history/index.ts';
 import { defined } from '../../../../core/util/defined.ts';
 import { exitCodes, worstExitCode } from '../../../config/index.ts';
-import type { TrialWithReport } from '../trial.ts';
+import type { CountedRunWithReport } from '../counted-run.ts';
 import { detectionTimes } from './detection.ts';
 import type { ScoreRun } from './plan.ts';
 
@@ -33,8 +33,8 @@ export interface ScoredRun {
   readonly runDirectory?: string;
 }
 
-export function scoreRun({ bug, seed, flags }: ScoreRun, trial: TrialWithReport): ScoredRun {
-  const { verdict, summary, exitCode, durationMs, runDirectory, report } = trial;
+export function scoreRun({ bug, seed, flags }: ScoreRun, result: CountedRunWithReport): ScoredRun {
+  const { verdict, summary, exitCode, durationMs, runDirectory, report } = result;
   return {
     ...(bug === undefined ? {} : { bug: bug.name, caughtBy: bug.caughtBy }),
     nemesis: String(flags['nemesis']),
@@ -43,14 +43,14 @@ export function scoreRun({ bug, seed, flags }: ScoreRun, trial: TrialWithReport)
     ...defined({ verdict }),
     summary,
     detectedMs: report === undefined ? {} : detectionTimes(report),
-    outcome: outcomeOf(bug?.caughtBy, trial),
+    outcome: outcomeOf(bug?.caughtBy, result),
     exitCode,
     durationMs,
     ...defined({ runDirectory }),
   };
 }
 
-function outcomeOf(caughtBy: string | undefined, { verdict, violated }: TrialWithReport): ScoredRun['outcome'] {
+function outcomeOf(caughtBy: string | undefined, { verdict, violated }: CountedRunWithReport): ScoredRun['outcome'] {
   if (verdict === undefined) return 'not-run';
   if (caughtBy !== undefined) return violated.includes(caughtBy) ? 'killed' : 'survived';
   return verdict === 'invalid' ? 'false-alarm' : verdict;

@@ -9,7 +9,7 @@ import type { RunIo } from '../io.ts';
 import type { Registry } from '../registry.ts';
 import { runTest } from '../run-test.ts';
 
-export interface Trial {
+export interface CountedRun {
   readonly exitCode: number;
   /** Absent when the target could not be deployed. */
   readonly verdict?: Verdict;
@@ -21,8 +21,8 @@ export interface Trial {
   readonly runDirectory?: string;
 }
 
-/** A trial with the full report of its run, including the evidence. */
-export interface TrialWithReport extends Trial {
+/** With the full report, including the evidence. */
+export interface CountedRunWithReport extends CountedRun {
   readonly report?: ReportInput;
 }
 
@@ -33,12 +33,12 @@ const reportersToStdout: ReadonlySet<string> = new Set(['list', 'json']);
  * Runs once without console output; reports go only to files. A failed deployment is a result too. Any other error is
  * thrown.
  */
-export async function runTrial(
+export async function runCounted(
   config: ResolvedConfig,
   registry: Registry,
   io: RunIo,
   plan?: SchedulePlan,
-): Promise<TrialWithReport> {
+): Promise<CountedRunWithReport> {
   const reporters = config.reporters.filter((name) => !reportersToStdout.has(name));
   const startedAtMs = performance.now();
   try {
