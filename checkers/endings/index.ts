@@ -2,7 +2,13 @@
  * Endings: the verdict of an exploration. It is valid only if every required trial was made, reached its seam, and had
  * an ending that was expected or accepted.
  */
-import { breaksPromise, type Ending, type Exploration, verdictOfEnding } from '../../core/evidence/exploration.ts';
+import {
+  breaksPromise,
+  type Ending,
+  type Exploration,
+  kindsWith,
+  verdictOfEnding,
+} from '../../core/evidence/exploration.ts';
 import type { RunEvidence } from '../../core/evidence/index.ts';
 import type { CheckResult, Evidence } from '../../core/history/index.ts';
 import { counted } from '../../core/util/counted.ts';
@@ -10,7 +16,7 @@ import type { Checker } from '../checker.ts';
 import { collectFindings, groupBy, invalidResult, resultMaker } from '../evidence/index.ts';
 
 const question = "Did each effect of a journey happen once, or not at all and the customer wasn't told otherwise?";
-const clauses = ['doubled', 'lost', 'stuck', 'check', 'rejected'] as const;
+const clauses = [...kindsWith('breaksPromise'), 'rejected'] as const;
 type Clause = (typeof clauses)[number];
 
 export const endings: Checker = {
@@ -35,7 +41,7 @@ function checkEndings({ exploration }: RunEvidence): CheckResult {
   for (const ending of exploration.endings) {
     const found = { summary: sentenceOf(ending, exploration), data: { ending: ending.id, repeat: ending.command } };
     const verdict = verdictOfEnding(ending);
-    if (verdict === 'invalid') findings.violation(breaksPromise(ending) ? (ending.kind as Clause) : 'rejected', found);
+    if (verdict === 'invalid') findings.violation(breaksPromise(ending) ? ending.kind : 'rejected', found);
     else if (verdict === 'unknown') open.push({ ...found, kind: 'context' });
   }
   if (findings.total > 0) return invalidResult(question, findings, examined, open);
@@ -51,7 +57,7 @@ function checkEndings({ exploration }: RunEvidence): CheckResult {
   ];
   if (doubts.length > 0) return result('unknown', `${doubts.join('; ')}.`);
   if (made === 0) return result('unknown', 'No trial was made.');
-  const leftOut = trials.filter(({ why }) => why?.startsWith('left out')).length;
+  const leftOut = trials.filter(({ leftOutBy }) => leftOutBy === 'flag').length;
   const parts = [
     counted`${made} trial[s] had only endings that were expected${examined.endings > 0 ? ' or accepted' : ''}`,
     ...(leftOut > 0 ? [counted`${leftOut} [was|were] left out`] : []),

@@ -28,6 +28,8 @@ export interface Trial {
   readonly status: 'made' | 'not reached' | 'skipped';
   /** Why it was not made. */
   readonly why?: string;
+  /** A flag, or the lack of one, has skipped it; or it belongs to another shard or lane. */
+  readonly leftOutBy?: 'flag' | 'shard';
   /** Ids of its endings that were not expected. A customer who gives up and one who retries may have different ones. */
   readonly endings: readonly string[];
   /** How often the journey ran for it, and how often that reached its seam. */
@@ -35,8 +37,35 @@ export interface Trial {
   readonly reached: number;
 }
 
-/** The first four break the promise. A person must judge the others. `check` includes the built-in checkers. */
-export type EndingKind = 'doubled' | 'lost' | 'stuck' | 'check' | 'half done' | 'died' | 'review';
+export interface EndingTraits {
+  /** Once confirmed, it is `invalid`. A person must judge the others. */
+  readonly breaksPromise?: true;
+  /** What reports call it, if not by its kind. */
+  readonly label?: string;
+  /** No timer can put it right, so a trial doesn't wait for one. */
+  readonly isFinal?: true;
+  /** It doesn't show in the state, so an entry of the accept file must name it. */
+  readonly needsName?: true;
+  /** With the same state and another summary, it is another ending. */
+  readonly differsBySummary?: true;
+}
+
+/** `check` includes the built-in checkers. `harness/explore/endings/judge.ts` has the rules that find them. */
+const kinds = {
+  doubled: { breaksPromise: true, isFinal: true },
+  lost: { breaksPromise: true },
+  stuck: { breaksPromise: true, needsName: true },
+  check: { breaksPromise: true, label: 'check failed', differsBySummary: true },
+  'half done': {},
+  died: { needsName: true, differsBySummary: true },
+  review: { label: 'different' },
+} as const satisfies Record<string, EndingTraits>;
+
+export type EndingKind = keyof typeof kinds;
+export const endingKinds: Readonly<Record<EndingKind, EndingTraits>> = kinds;
+
+export const kindsWith = (trait: keyof EndingTraits): readonly EndingKind[] =>
+  (Object.keys(endingKinds) as EndingKind[]).filter((kind) => endingKinds[kind][trait]);
 
 /** An ending that differs from the fault-free one. Effects are lines such as `payments kind=capture amount=1250`. */
 export interface Ending {
@@ -101,8 +130,7 @@ export interface Exploration {
   readonly acceptFile: string;
 }
 
-export const breaksPromise = ({ kind }: Pick<Ending, 'kind'>): boolean =>
-  kind === 'doubled' || kind === 'lost' || kind === 'stuck' || kind === 'check';
+export const breaksPromise = ({ kind }: Pick<Ending, 'kind'>): boolean => endingKinds[kind].breaksPromise === true;
 
 /** Nothing is invalid on first sight. */
 export function verdictOfEnding(ending: Ending): Verdict {

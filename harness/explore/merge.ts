@@ -1,8 +1,8 @@
 /** Joins the explorations of shards or lanes. A trial that none of them has made keeps the whole from being valid. */
 import type { Ending, Exploration, Trial } from '../../core/evidence/exploration.ts';
+import { defined } from '../../core/util/defined.ts';
 import { maxOf } from '../../core/util/extremes.ts';
 import { groupBy } from '../../core/util/group-by.ts';
-import { otherShard } from './options.ts';
 import { seamName } from './seams.ts';
 
 /** `isOwn`: should one of these parts have made this trial? */
@@ -18,12 +18,14 @@ export function merged(
       ({ name }) => name,
     ),
   ].map(([name, same]): Trial => {
-    const one = same.find(({ why }) => why !== otherShard) ?? (same[0] as Trial);
-    const isOrphan = one.why === otherShard && isOwn(name);
+    const { leftOutBy, ...one } = same.find((trial) => trial.leftOutBy !== 'shard') ?? (same[0] as Trial);
+    const isOrphan = leftOutBy === 'shard' && isOwn(name);
     return {
       ...one,
       endings: [...new Set(same.flatMap(({ endings }) => endings))],
-      ...(isOrphan && { isRequired: true, why: 'the shard or lane that it belongs to did not make it' }),
+      ...(isOrphan
+        ? { isRequired: true, why: 'the shard or lane that it belongs to did not make it' }
+        : defined({ leftOutBy })),
     };
   });
   const position = ({ trial }: Ending): number => trials.findIndex(({ name }) => name === trial);

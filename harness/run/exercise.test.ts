@@ -220,6 +220,7 @@ describe('a run', () => {
   it('continues when a node ends by itself, shows its last output, and starts it again before the final reads', async () => {
     const result = await start(scriptTarget({ a: serves, dies: crashes })).result;
     expect(result.remarks).toContainEqual({
+      kind: 'node-died',
       text: 'dies ended by itself (7)',
       preventsValid: true,
       logLines: expect.arrayContaining([{ node: 'dies', line: 'heap exhausted' }]),

@@ -8,6 +8,11 @@ import type { Evidence } from '../../core/history/index.ts';
 import { defined } from '../../core/util/defined.ts';
 
 export interface Remark {
+  /**
+   * What it is about, for code that must know. Decisions never read `text`. `node-died`: a node has ended by itself,
+   * and no restart policy starts it again.
+   */
+  readonly kind?: 'node-died';
   /** One sentence, without a full stop. */
   readonly text: string;
   /** The run did not go as planned, so it may not have tested the target properly. Its verdict can't be `valid`. */

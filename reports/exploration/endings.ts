@@ -3,6 +3,7 @@ import {
   breaksPromise,
   type Ending,
   type Exploration,
+  endingKinds,
   type Trial,
   verdictOfEnding,
 } from '../../core/evidence/exploration.ts';
@@ -42,7 +43,7 @@ export function showEndings(exploration: Exploration): readonly ShownEnding[] {
         ...(told !== undefined && told.rows.length > 0 && { story: told }),
         letter: letterOf(position),
         verdict: verdictOfEnding(ending),
-        label: `${kindWords[ending.kind] ?? ending.kind}, ${status}`,
+        label: `${endingKinds[ending.kind].label ?? ending.kind}, ${status}`,
         when: `${simplest === undefined ? `In the trial ${ending.trial}` : whenOf(simplest)}${ending.retries ? ', and the customer retries' : ''}`,
         standing,
         trials: trials.filter((trial) => trial.endings.includes(ending.id)),
@@ -50,8 +51,6 @@ export function showEndings(exploration: Exploration): readonly ShownEnding[] {
       };
     });
 }
-
-const kindWords: Partial<Record<Ending['kind'], string>> = { check: 'check failed', review: 'different' };
 
 export const whenOf = ({ failures }: Trial): string => `When ${failures.map(({ inWords }) => inWords).join(', and ')}`;
 

@@ -14,7 +14,7 @@ import type { Exploration } from '../../../core/evidence/exploration.ts';
 import { InfrastructureError } from '../../../core/util/infrastructure-error.ts';
 import { exitCodes, type ResolvedConfig, UsageError, worstExitCode } from '../../config/index.ts';
 import { merged } from '../../explore/merge.ts';
-import { whyLeftOut } from '../../explore/options.ts';
+import { leftOutByName } from '../../explore/selection.ts';
 import { type ExploreSettings, openJournal, readJournal } from '../../run/explore/journal.ts';
 import { publish } from '../../run/explore/publish.ts';
 import { commandFor } from '../../run/explore/repeat.ts';
@@ -119,7 +119,7 @@ async function finish(
   { io, registry }: RegistryContext,
 ): Promise<number> {
   const parts = await Promise.all(runs.map(async (run) => (await readRun(run, registry)).report.evidence.exploration));
-  const exploration = merged(parts as [Exploration], (trial) => whyLeftOut(trial, options) === undefined);
+  const exploration = merged(parts as [Exploration], (trial) => leftOutByName(trial, options) === undefined);
   for (const run of runs) for (const trial of (await readJournal(run)).done) whole.journal(trial);
   return (await publish({ ...whole, config, registry, again: commandFor(config, options) }, exploration, io)).exitCode;
 }

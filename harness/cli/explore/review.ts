@@ -1,6 +1,6 @@
 /** `--review`: asks a person about each open ending, and writes the answers into the accept file. */
 import { createInterface } from 'node:readline';
-import type { Ending, Exploration } from '../../../core/evidence/exploration.ts';
+import { type Ending, type Exploration, endingKinds } from '../../../core/evidence/exploration.ts';
 import { addRuling, readRulings } from '../../explore/endings/accept-file.ts';
 import type { RunIo } from '../../run/io.ts';
 
@@ -72,9 +72,6 @@ function stillOpen(ending: Ending, file: string): Ending | undefined {
   };
   const size = (one: Ending): number => one.with.length + one.without.length;
   const isCured =
-    size(ending) > 0 &&
-    size(rest) === 0 &&
-    ending.told !== 'another answer' &&
-    !['died', 'stuck'].includes(ending.kind);
+    size(ending) > 0 && size(rest) === 0 && ending.told !== 'another answer' && !endingKinds[ending.kind].needsName;
   return ending.acceptance === undefined || isCured || rulingOn(rest) !== undefined ? undefined : rest;
 }

@@ -5,7 +5,7 @@
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { type Document, parseDocument, stringify } from 'yaml';
 import { z } from 'zod';
-import type { Ending } from '../../../core/evidence/exploration.ts';
+import { type Ending, endingKinds, kindsWith } from '../../../core/evidence/exploration.ts';
 import { decodeText } from '../../../core/history/text-file.ts';
 import { messageOf } from '../../../core/util/message-of.ts';
 import { beginsLike } from '../../../nemesis/index.ts';
@@ -17,7 +17,7 @@ const reason = z.string('expected the reason').min(1);
 const entrySchema = z.strictObject({
   journey: z.string().optional(),
   told: z.enum(['success', 'no answer', 'another answer']).optional(),
-  kind: z.enum(['died', 'stuck']).optional(),
+  kind: z.enum(kindsWith('needsName').toSorted()).optional(),
   without: z.array(z.string()).optional(),
   with: z.array(z.string()).optional(),
   because: reason,
@@ -66,8 +66,7 @@ export function readRulings(file: string): Rulings {
   };
 }
 
-/** A dead node or an endless loop doesn't show in the state, so an entry must name them. */
-const hiddenKindOf = ({ kind }: Ruled): Entry['kind'] => (kind === 'died' || kind === 'stuck' ? kind : undefined);
+const hiddenKindOf = ({ kind }: Ruled): Entry['kind'] => (endingKinds[kind].needsName ? kind : undefined);
 
 function matches(entry: Entry, ending: Ruled): boolean {
   const isAbout = (entry.journey ?? ending.journey) === ending.journey && (entry.told ?? ending.told) === ending.told;

@@ -5,7 +5,8 @@ import { temporaryDirectory } from '../../../tests/test-support/whole-run.ts';
 import type { Row, Snapshot } from '../state/types.ts';
 import { acceptanceOf, addRuling, readRulings } from './accept-file.ts';
 import { changesBetween, tablesOfCalls } from './changes.ts';
-import { compare, type ToldStep } from './judge.ts';
+import { compare, type ToldStep } from './compare.ts';
+import { judge } from './judge.ts';
 import { linesOf, Masks } from './masks.ts';
 
 type State = Record<string, Row[]>;
@@ -38,9 +39,13 @@ function endingOf(steps: ToldStep[], state: State) {
   const masks = new Masks((name) => name === 'audit');
   masks.learn([paid, paid, paid].map(changesOf));
   const states = [{}, placed, paid].map((one) => masks.effectsOf(changesOf(one)));
-  return compare(steps, masks.effectsOf(changesOf(state)), { steps: success, states }, (table) =>
-    masks.isWritten(table),
+  const { compared, differences } = compare(
+    steps,
+    masks.effectsOf(changesOf(state)),
+    { steps: success, states },
+    (table) => masks.isWritten(table),
   );
+  return { ...compared, wrong: judge({ ...compared, ...differences }) };
 }
 
 describe('an ending', () => {

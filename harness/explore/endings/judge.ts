@@ -1,141 +1,92 @@
 /**
- * Judges an ending by the fault-free runs of its journey. The promise: each effect happens once, or not at all and the
- * customer wasn't told otherwise. "Told failure, but effects stay" is no violation, since a 5xx tells nothing: after k
- * steps and then no answer, both the state after k steps and that after k + 1 are right.
+ * Names what is wrong with an ending. The promise: each effect happens once, or not at all and the customer wasn't told
+ * otherwise. A new ending is a rule here, and a line in `endingKinds`.
  */
-import type { Ending } from '../../../core/evidence/exploration.ts';
-import { maxOf } from '../../../core/util/extremes.ts';
-import type { StepOutcome } from '../../journeys/definition.ts';
-import { type Effect, linesOf, minus } from './masks.ts';
+import type { Ending, EndingKind } from '../../../core/evidence/exploration.ts';
+import type { Busy } from '../../journeys/quiet/index.ts';
+import { type Comparison, countOf, type Differences, differenceOf, isDurable } from './compare.ts';
+import { type Effect, linesOf } from './masks.ts';
 
-export type ToldStep = StepOutcome & { readonly said?: string };
+export type Wrong = Pick<Ending, 'kind' | 'summary'>;
 
-export interface Reference {
-  /** Without repeated reads. */
-  readonly steps: readonly ToldStep[];
-  /** The effects after 0, 1, … steps. */
-  readonly states: readonly (readonly Effect[])[];
+/** All that is known of an ending. */
+export interface Facts extends Comparison, Differences {
+  /** What the journey's check says. */
+  readonly failedCheck?: string | undefined;
+  /** Why the system never became quiet. */
+  readonly busy?: Busy | undefined;
+  /** Roles whose nodes have ended for good. */
+  readonly died?: readonly string[];
+  /** The step that a customer who retries could not get through. */
+  readonly unanswered?: string | undefined;
 }
 
-export interface Comparison extends Pick<Ending, 'told' | 'steps' | 'same' | 'without' | 'with' | 'ignorable'> {
-  /** Absent: the ending is expected. */
-  readonly wrong?: Pick<Ending, 'kind' | 'summary'>;
+interface Rule {
+  readonly kind: EndingKind;
+  /** Returns the summary if the rule applies. */
+  find(facts: Facts): string | false | undefined;
 }
 
-export const repeatsRead = (name: string, before: string | undefined): boolean =>
-  name === before && /^(?:GET|HEAD) /.test(name);
+/** The first that applies names the ending. */
+const rules: readonly Rule[] = [
+  {
+    kind: 'doubled',
+    find({ doubled: [row], effects, usualCount, failedCheck }) {
+      if (row === undefined) return undefined;
+      const text = `${linesOf([row]).join()} is there ${times(countOf(row, effects))} instead of ${times(usualCount(row))}`;
+      return failedCheck === undefined ? text : `${failedCheck}: ${text}`;
+    },
+  },
+  { kind: 'died', find: ({ died = [] }) => died.length > 0 && `${died.join(', ')} ends, and has no restart policy` },
+  {
+    kind: 'stuck',
+    find: ({ busy, failedCheck }) =>
+      busy?.kind === 'work' && `${restless}${failedCheck === undefined ? `: ${busy.text}` : `, and ${failedCheck}`}`,
+  },
+  { kind: 'review', find: ({ busy }) => busy && `${restless}: ${busy.text}` },
+  {
+    kind: 'lost',
+    find: (facts) =>
+      facts.told === 'success' &&
+      !facts.saysOtherwise &&
+      lacksRecord(facts) &&
+      !mayBeCompensated(facts) &&
+      (facts.failedCheck ?? `the customer was told of success, but ${differenceIn(facts)}`),
+  },
+  { kind: 'check', find: ({ failedCheck }) => failedCheck },
+  {
+    kind: 'review',
+    find: ({ told, steps }) =>
+      told === 'another answer' && `the customer got another answer than without faults: ${steps.at(-1)}`,
+  },
+  { kind: 'half done', find: (facts) => facts.told === 'no answer' && lacksRecord(facts) && differenceIn(facts) },
+  { kind: 'review', find: (facts) => facts.missing.length + facts.extra.length > 0 && differenceIn(facts) },
+  {
+    kind: 'review',
+    find: ({ unanswered }) => unanswered && `${unanswered} still gets no answer after the failure is over`,
+  },
+];
 
-/** A customer who polls makes one step, which ends as its last read does. */
-export const withoutPolls = (steps: readonly ToldStep[]): readonly ToldStep[] =>
-  steps.filter(({ name }, at) => !repeatsRead(name, steps[at + 1]?.name));
+/** `undefined`: the ending is expected. */
+export function judge(facts: Facts): Wrong | undefined {
+  for (const { kind, find } of rules) {
+    const summary = find(facts);
+    if (typeof summary === 'string') return { kind, summary };
+  }
+  return undefined;
+}
 
-export const stepInWords = ({ name, outcome, status, said }: ToldStep): string =>
-  `${name} → ${outcome === 'no answer' ? `no answer${status ? ` (${status})` : ''}` : [status ?? outcome, said].filter(Boolean).join(' ')}`;
-
-const isDurable = ({ kind, is }: Effect): boolean => kind === 'rows' && is === 'added';
-const countOf = (effect: Effect, among: readonly Effect[]): number =>
-  among.filter(({ text }) => text === effect.text).length;
+const restless = 'the system never comes to rest';
 const times = (count: number): string => ['never', 'once', 'twice'][count] ?? `${count} times`;
-const tablesOf = (effects: readonly Effect[]): readonly string[] => [...new Set(effects.map(({ table }) => table))];
+const differenceIn = ({ missing, extra }: Facts): string => differenceOf(missing, extra);
 
-/** `isWritten`: does any journey write this table without faults? */
-export function compare(
-  given: readonly ToldStep[],
-  effects: readonly Effect[],
-  reference: Reference,
-  isWritten: (table: string) => boolean,
-): Comparison {
-  const steps = withoutPolls(given);
-  const { states } = reference;
-  const { told, allowed, saysOtherwise } = whatWasTold(steps, reference);
-  // A row that is too many weighs more than one that is missing, because work that stops halfway leaves no others.
-  const distance = (state: readonly Effect[]): number =>
-    minus(state, effects).length + 2 * minus(effects, state).length;
-  const begun = allowed.filter(
-    (state) =>
-      distance(state) === 0 || tablesOf(effects).every((table) => !isWritten(table) || tablesOf(state).includes(table)),
-  );
-  const nearest = (begun.length > 0 ? begun : allowed).reduce((best, state) =>
-    distance(state) <= distance(best) ? state : best,
-  );
-  const [missing, extra] = [minus(nearest, effects), minus(effects, nearest)];
-  const usual = (effect: Effect): number => maxOf(states.map((state) => countOf(effect, state)));
-  const doubled = extra.filter((one) => isDurable(one) && usual(one) > 0 && countOf(one, effects) > usual(one));
-  const compared: Comparison = {
-    told,
-    steps: steps.map(stepInWords),
-    same: linesOf(minus(effects, extra)),
-    without: linesOf(missing, extra),
-    with: linesOf(extra, missing),
-    ignorable: tablesOf([
-      ...doubled,
-      ...extra.filter(({ table }) => !isWritten(table)),
-      ...[...missing, ...extra].filter(({ kind }) => kind === 'cache'),
-    ]),
-  };
-  const wrong = (kind: Ending['kind'], summary: string): Comparison => ({ ...compared, wrong: { kind, summary } });
-  const [twice] = doubled;
-  if (twice !== undefined)
-    return wrong(
-      'doubled',
-      `${linesOf([twice]).join()} is there ${times(countOf(twice, effects))} instead of ${times(usual(twice))}`,
-    );
-  if (told === 'another answer')
-    return wrong('review', `the customer got another answer than without faults: ${compared.steps.at(-1)}`);
-  if (missing.length + extra.length === 0) return compared;
-  const difference = differenceOf(missing, extra);
-  // What no fault-free run has may be compensation, or the missing effect on its way.
-  const mayBeCompensated = extra.some((effect) => usual(effect) === 0 || effect.kind === 'queue');
+/** A row is missing, and no other has taken its place. */
+function lacksRecord({ missing, extra }: Facts): boolean {
   const inTable = (all: readonly Effect[], { table }: Effect): number =>
     all.filter((one) => one.table === table).length;
-  const lost = missing.filter((effect) => isDurable(effect) && inTable(missing, effect) > inTable(extra, effect));
-  if (told === 'success' && lost.length > 0 && !mayBeCompensated && !saysOtherwise)
-    return wrong('lost', `the customer was told of success, but ${difference}`);
-  return wrong(told === 'no answer' && lost.length > 0 ? 'half done' : 'review', difference);
+  return missing.some((effect) => isDurable(effect) && inTable(missing, effect) > inTable(extra, effect));
 }
 
-function whatWasTold(
-  steps: readonly ToldStep[],
-  { steps: usual, states }: Reference,
-): Pick<Ending, 'told'> & { allowed: Reference['states']; saysOtherwise?: boolean } {
-  const differs = steps.findIndex(
-    ({ name, outcome }, at) => name !== usual[at]?.name || outcome !== usual[at]?.outcome,
-  );
-  if (differs === -1 && steps.length === usual.length)
-    return {
-      told: 'success',
-      allowed: states.slice(-1),
-      saysOtherwise: steps.some(({ said }, at) => said !== usual[at]?.said),
-    };
-  const alike = differs === -1 ? steps.length : differs;
-  const told = steps[alike]?.outcome === 'no answer' ? 'no answer' : 'another answer';
-  // A journey may go on after a step without an answer.
-  return { told, allowed: states.slice(alike, Math.max(alike + 1, steps.length) + 1) };
-}
-
-export function differenceOf(missing: readonly Effect[], extra: readonly Effect[]): string {
-  const [less, more] = [tablesOf(missing), tablesOf(extra)];
-  const parts = [
-    ['something is missing in', less.filter((table) => !more.includes(table))],
-    [
-      'something differs in',
-      less.filter((table) => more.includes(table)).flatMap((table) => placesThatDiffer(table, missing, extra)),
-    ],
-    ['there is more in', more.filter((table) => !less.includes(table))],
-  ] as const;
-  return parts
-    .flatMap(([words, tables]) => (tables.length === 0 ? [] : `${words} ${tables.toSorted().join(', ')}`))
-    .join('; ');
-}
-
-const namedColumnsMax = 3;
-
-/** `orders.state`, if one row has taken the place of another and few columns differ. Otherwise the table. */
-function placesThatDiffer(table: string, ...sides: readonly (readonly Effect[])[]): readonly string[] {
-  const rows = sides.flat().filter((effect) => effect.table === table);
-  const cells = rows.flatMap(({ text }) => text.slice(table.length).match(/[^\s=]+=\S*/g) ?? []);
-  const single = cells.filter((cell) => cells.indexOf(cell) === cells.lastIndexOf(cell));
-  const columns = [...new Set(single.map((cell) => `${table}.${cell.split('=')[0]}`))];
-  const isPair = rows.length === 2 && rows[0]?.is === rows[1]?.is;
-  return isPair && columns.length > 0 && columns.length <= namedColumnsMax ? columns : [table];
-}
+/** What no fault-free run has may be compensation, and a waiting message may be the missing effect on its way. */
+const mayBeCompensated = ({ extra, usualCount }: Facts): boolean =>
+  extra.some((effect) => usualCount(effect) === 0 || effect.kind === 'queue');

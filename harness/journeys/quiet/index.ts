@@ -26,8 +26,21 @@ export interface ActivityOptions {
 export interface Waiting {
   readonly clientsMayWait?: boolean;
   /** Is called while the traffic is quiet, and work is pending all the same. */
-  readonly hurry?: (() => Promise<unknown>) | undefined;
+  readonly whilePending?: (() => Promise<unknown>) | undefined;
 }
+
+/** What keeps a system from being quiet. */
+export interface Busy {
+  /**
+   * `maybe-background`: what keeps coming succeeds and is no customer's, so it may be a heartbeat that is too rare to
+   * have been learned. `node-down`: a node was not ready in time, which a slow machine can cause too.
+   */
+  readonly kind: 'work' | 'maybe-background' | 'node-down';
+  /** Completes "the system never became quiet: …". */
+  readonly text: string;
+}
+
+const work = (text: string | undefined): Busy | undefined => (text === undefined ? undefined : { kind: 'work', text });
 
 const calmNs = 150e6;
 /** Reads that go on for longer after the last change are a poller that has begun late. */
@@ -63,18 +76,16 @@ export class Activity {
     return this.#changedAt;
   }
 
-  /** Completes "the system was still at work: …". */
-  get ongoing(): string {
+  /** For a system that keeps changing. */
+  get ongoing(): Busy {
     const last = this.#lastChange;
-    return last === undefined
-      ? 'requests kept coming'
-      : `${describe(last)} kept coming; if that is no work of a customer, add background: ['${requestName(last)}'] to the target`;
-  }
-
-  /** What keeps coming may be a heartbeat that is too rare to have been learned: it succeeds, and is no customer's. */
-  get mayBeBackground(): boolean {
-    const { journeys, purpose, outcome, status = 0 } = this.#lastChange ?? {};
-    return journeys === undefined && purpose === 'work' && outcome === 'completed' && status < 400;
+    if (last === undefined) return { kind: 'work', text: 'requests kept coming' };
+    const { journeys, purpose, outcome, status = 0 } = last;
+    const mayBeBackground = journeys === undefined && purpose === 'work' && outcome === 'completed' && status < 400;
+    return {
+      kind: mayBeBackground ? 'maybe-background' : 'work',
+      text: `${describe(last)} kept coming; if that is no work of a customer, add background: ['${requestName(last)}'] to the target`,
+    };
   }
 
   /** Must come before anything else. */
@@ -106,20 +117,20 @@ export class Activity {
   async untilQuiet(
     limitMs: number,
     signal: AbortSignal,
-    { clientsMayWait = false, hurry }: Waiting = {},
-  ): Promise<string | undefined> {
+    { clientsMayWait = false, whilePending }: Waiting = {},
+  ): Promise<Busy | undefined> {
     const { now, sleep, pendingWork } = this.#options;
     const until = now() + limitMs * 1e6;
     for (;;) {
       const seen = this.#busyWith(clientsMayWait);
-      const busy = seen ?? (await pendingWork()) ?? this.#busyWith(clientsMayWait);
+      const busy = seen ?? work(await pendingWork()) ?? this.#busyWith(clientsMayWait);
       if (busy === undefined || signal.aborted || now() >= until) return busy;
-      if (seen === undefined) await hurry?.();
+      if (seen === undefined) await whilePending?.();
       await sleep(seen === undefined ? pendingPollMs : pollMs);
     }
   }
 
-  #busyWith(clientsMayWait: boolean): string | undefined {
+  #busyWith(clientsMayWait: boolean): Busy | undefined {
     const { plane, horizonMs } = this.#options;
     const [now, patienceNs] = [this.#options.now(), horizonMs * 1e6];
     const awaitsPoller = this.background.awaitsPoller(this.#workAt, now);
@@ -130,7 +141,7 @@ export class Activity {
       .inFlight()
       .filter(({ edge }) => !clientsMayWait || edge.from !== clients)
       .find((one) => now - one.receivedAt < patienceNs && !this.background.mayInclude(one));
-    return open === undefined ? this.#unfinished.first(now, patienceNs) : `${describe(open)} has no response yet`;
+    return work(open === undefined ? this.#unfinished.first(now, patienceNs) : `${describe(open)} has no response yet`);
   }
 
   #add(record: TrafficRecord): void {

@@ -37,7 +37,7 @@ async function quietAfter(script: Record<number, Sent>, idle: Record<number, Sen
   });
   await activity.watchIdle();
   await sleep(10_010 - ms);
-  return (await activity.untilQuiet(8000, new AbortController().signal)) ?? ms - 10_000;
+  return (await activity.untilQuiet(8000, new AbortController().signal))?.text ?? ms - 10_000;
 }
 
 const write: Sent = { name: 'INSERT orders', effect: 'applied' };

@@ -7,6 +7,7 @@ import { messageOf } from '../../../core/util/message-of.ts';
 import type { NodeExit } from '../../../drivers/index.ts';
 import type { ServiceLife, TargetNode } from '../../targets/index.ts';
 import { excuseCrash } from '../gather/excused-crashes.ts';
+import type { Remark } from '../remarks.ts';
 import type { Run } from '../run.ts';
 import { collectLog, lastLogLines, logBytes } from './logs.ts';
 import { applyRestartPolicies } from './restart-policy.ts';
@@ -62,8 +63,8 @@ export function watchNodeEnds(
   const faults = watchFaults(run);
   let isBeforeLoad = true;
 
-  const doubt = (node: string, text: string): void =>
-    remarks.add({ text, preventsValid: true, logLines: lastLogLines(directory, node) });
+  const doubt = (node: string, text: string, kind?: Remark['kind']): void =>
+    remarks.add({ text, preventsValid: true, logLines: lastLogLines(directory, node), ...(kind && { kind }) });
   const policies = applyRestartPolicies(run, policyOf, (node, exit, error) => {
     restarted.delete(node);
     ends.set(node, exit);
@@ -104,7 +105,7 @@ export function watchNodeEnds(
       if (mayBeJob && !isEffect) jobs.add(node);
       else ends.set(node, exit);
       const advice = mayBeJob ? `; if it is a job, the load must wait for it: ready: { ${roleOf(node)}: 'exit' }` : '';
-      doubt(node, `${node} ended by itself (${exit})${advice}`);
+      doubt(node, `${node} ended by itself (${exit})${advice}`, 'node-died');
     }
   };
   const stopListening = driver.onExit(ended);

@@ -1,17 +1,14 @@
 /** What differs for a system that the run did not start. */
 import path from 'node:path';
-import { UsageError } from '../../config/index.ts';
+import { type ResolvedConfig, UsageError } from '../../config/index.ts';
 import { pastBrokenPools } from '../journeys/index.ts';
 import type { RunPlace } from '../run.ts';
-import { execute, success } from './execute.ts';
+import { execute } from './execute.ts';
+import { Halt } from './halt.ts';
 import type { Instance } from './instance.ts';
 import type { ExploreSettings } from './journal.ts';
 import type { JourneySource } from './sources/source.ts';
 
-/** Further trials would show the damage of an earlier one. */
-export class Spoilt extends Error {}
-
-export const withoutReset = 'a trial has spoilt the system, and no --reset renews it';
 const resetWithinMs = 600_000;
 
 export interface Handling {
@@ -23,7 +20,7 @@ export interface Handling {
 
 export function handlingOf(
   { config, options: { ages, allowWrites, reset } }: ExploreSettings,
-  { resetsAfterViolation }: JourneySource,
+  { checksEverything }: JourneySource,
 ): Handling {
   if (config.attach === undefined) {
     if (reset === undefined) return { ages, renew: () => Promise.resolve(), notices: [] };
@@ -31,8 +28,8 @@ export function handlingOf(
     throw new UsageError({ code: 'conflicting-settings', happened, advice: 'leave out --reset' });
   }
   // Only a repetition without ageing shows that a violation is not due to it, and that needs fresh data.
-  const mayAge = allowWrites && (reset !== undefined || !resetsAfterViolation);
-  const [foreign, flags] = ['the run did not start the system, so it', resetsAfterViolation ? ' with --reset' : ''];
+  const mayAge = allowWrites && (reset !== undefined || !checksEverything);
+  const [foreign, flags] = ['the run did not start the system, so it', checksEverything ? ' with --reset' : ''];
   return {
     ages: ages && mayAge,
     renew: reset === undefined ? undefined : (place) => runReset(reset, place),
@@ -45,19 +42,25 @@ export function handlingOf(
 
 async function runReset(command: string, { directory, signal }: RunPlace): Promise<void> {
   const log = path.join(directory, 'reset.log');
-  const ending = await execute(['sh', '-c', command], { log, signal, deadlineMs: resetWithinMs });
-  if (ending !== success) throw new Spoilt(`--reset ${ending}; its output is in ${log}`);
+  const { isSuccess, how } = await execute(['sh', '-c', command], { log, signal, deadlineMs: resetWithinMs });
+  if (!isSuccess) throw new Halt('needs-reset', `--reset ${how}; its output is in ${log}`);
 }
 
 /** What these customers leave half done must be finished before anything is learned. */
-export async function mendPools(instance: Instance, journeys: readonly string[]): Promise<void> {
-  const { run, stage, settle } = instance;
+export async function mendPools(
+  instance: Instance,
+  config: ResolvedConfig,
+  journeys: readonly string[],
+): Promise<void> {
+  const { clock, signal, settler } = instance.system;
   let visits = 0;
   for (const name of journeys)
-    await pastBrokenPools(run, () => {
+    await pastBrokenPools({ config, clock, signal }, () => {
       visits += 1;
-      return instance.visit(name, { retries: true, afterSpared: settle });
+      return instance.visit(name, { retries: true });
     });
-  if (visits > journeys.length) await run.clock.sleep(stage.horizonMs, run.signal);
-  await settle();
+  if (visits > journeys.length) await settler.outlastTimers(clock.now(), signal);
+  await instance.settle();
+  // Attaching has reset its connections, so these are no crashes without a fault.
+  instance.takeCrashes();
 }

@@ -1,88 +1,82 @@
-/** Owns the instance of the system on which trials are made, and replaces it when a trial has left it unfit. */
+/** Makes attempts on one instance of the system, and replaces that when a trial has left it unfit. */
 
-import path from 'node:path';
-import { readStory } from '../../../reports/index.ts';
-import type { Rulings } from '../../explore/endings/accept-file.ts';
+import { nsOf } from '../../../core/util/nanoseconds.ts';
 import { Masks } from '../../explore/endings/masks.ts';
 import type { Snapshot } from '../../explore/state/types.ts';
-import type { PreparedRun } from '../prepare/index.ts';
 import type { Remark } from '../remarks.ts';
-import type { RunPlace } from '../run.ts';
-import { flush } from '../system/verdicts.ts';
-import { type Handling, mendPools, Spoilt, withoutReset } from './attached.ts';
-import { type Attempt, type Bench, findingOf, makeAttempt, type Outcome } from './attempt.ts';
+import { type Attempt, type AttemptContext, makeAttempt, type Outcome } from './attempt.ts';
 import { ChangeLog, type LateChange } from './change-log.ts';
-import { openInstance } from './instance.ts';
+import { findingOf, isOpen } from './finding.ts';
+import { Halt, withoutReset } from './halt.ts';
+import type { Crash, Instance } from './instance.ts';
 import { type Learned, learn, runClean } from './learn.ts';
-import { reteller } from './retell.ts';
 import type { JourneySource, Visit } from './sources/source.ts';
 
-export interface AttemptRunnerOptions extends Pick<Bench, 'ages' | 'onSight'>, Pick<Handling, 'renew'> {
-  readonly prepared: PreparedRun;
-  readonly place: RunPlace;
-  readonly source: JourneySource;
-  readonly rulings: Rulings;
+export interface AttemptRunnerOptions extends Pick<AttemptContext, 'rulings' | 'ages' | 'onSight'> {
+  readonly source: Pick<JourneySource, 'journeys' | 'checksEverything'>;
+  /** `number` counts from 1. */
+  start(number: number): Promise<Instance>;
+  /** `false`: there can't be a second instance. */
+  readonly canReset: boolean;
 }
 
 /** A pool may have a broken connection for each of the next few customers. */
 const probes = 4;
 
 export class AttemptRunner {
+  readonly options: AttemptRunnerOptions;
   readonly masks: Masks;
-  /** Of the instances that were closed. */
+  /** With those of the instances that were closed. */
   readonly remarks: Remark[] = [];
   /** Of all attempts, probes included. Only the explorer adds those without an owner. */
   readonly late: LateChange<Attempt | undefined>[] = [];
+  /** Those that a fault may have caused. */
+  readonly crashes: Crash[] = [];
   readonly leftovers: string[] = [];
   unread: Snapshot['unread'] = [];
-  readonly #options: AttemptRunnerOptions;
   readonly #lasting = new Set<string>();
   readonly #held = new Map<Attempt, NonNullable<Visit['recheck']>>();
-  #bench: Bench | undefined;
-  #instances = 0;
+  #context: AttemptContext | undefined;
+  #starts = 0;
 
   constructor(options: AttemptRunnerOptions) {
-    this.#options = options;
+    this.options = options;
     this.masks = new Masks(options.rulings.isIgnored);
   }
 
-  get resets(): number {
-    return Math.max(0, this.#instances - 1);
-  }
-
-  get canReset(): boolean {
-    return this.#options.renew !== undefined;
+  get starts(): number {
+    return this.#starts;
   }
 
   /** Starts an instance if there is none. */
-  async bench(): Promise<Bench> {
-    if (this.#bench !== undefined) return this.#bench;
-    const { prepared, place, source, rulings, renew } = this.#options;
-    if (this.#instances > 0) {
-      if (renew === undefined) throw new Spoilt(withoutReset);
-      await renew(place);
-    }
-    this.#instances += 1;
-    const directory = path.join(place.directory, `copy-${this.#instances}`);
-    const instance = await openInstance(prepared, { ...place, directory }, source, rulings.isIgnored);
+  async open(): Promise<AttemptContext> {
+    if (this.#context !== undefined) return this.#context;
+    const { start, canReset, source, rulings } = this.options;
+    if (this.#starts > 0 && !canReset) throw new Halt('needs-reset', withoutReset);
+    this.#starts += 1;
+    const instance = await start(this.#starts);
     const changeLog = new ChangeLog<Attempt>(instance);
-    this.#bench = { ...this.#options, instance, changeLog, masks: this.masks, lasting: this.#lasting };
-    if (prepared.config.attach !== undefined) await mendPools(instance, source.journeys);
+    this.#context = { ...this.options, instance, changeLog, masks: this.masks, lasting: this.#lasting };
     this.unread = (await changeLog.open()).filter(({ name }) => !rulings.isIgnored(name));
-    if (this.#instances > 1) for (const name of source.journeys) await runClean(instance, changeLog, name, 'cold');
-    return this.#bench;
+    if (this.#starts > 1) for (const name of source.journeys) await runClean(instance, changeLog, name, 'cold');
+    this.#doubtCrashes(instance);
+    return this.#context;
   }
 
   async learn(): Promise<readonly Learned[]> {
-    const { instance, changeLog } = await this.bench();
-    return learn(instance, changeLog, this.#options.source.journeys, this.masks);
+    const { instance, changeLog } = await this.open();
+    return learn(instance, changeLog, this.options.source.journeys, this.masks).finally(() =>
+      this.#doubtCrashes(instance),
+    );
   }
 
   async attempt(attempt: Attempt): Promise<Outcome> {
     const isAtTurn = attempt.trial?.planned.some(({ seam }) => seam.view === undefined) === true;
     const isShifted = isAtTurn && !(await this.#reconnect(attempt.learned));
-    const outcome = await makeAttempt(await this.bench(), attempt);
+    const context = await this.open();
+    const outcome = await makeAttempt(context, attempt);
     this.late.push(...outcome.late);
+    this.crashes.push(...context.instance.takeCrashes());
     const { recheck } = outcome.visit;
     if (recheck !== undefined && outcome.finding?.hasFailedCheck !== true && outcome.mistake === undefined)
       this.#held.set(attempt, recheck);
@@ -93,7 +87,7 @@ export class AttemptRunner {
   async #reconnect(learned: Learned): Promise<boolean> {
     for (let left = probes; left > 0; left -= 1) {
       const { finding, compared } = await this.attempt({ learned, retries: false });
-      if (finding !== undefined && finding.ruling?.is !== 'accepted')
+      if (isOpen(finding))
         this.remarks.push({ text: `between two trials, without faults, ${finding.summary}`, preventsValid: true });
       if (compared.told === 'success') return true;
     }
@@ -113,43 +107,31 @@ export class AttemptRunner {
 
   /** Must be read before a reset. */
   async storyOf({ subject }: Outcome): Promise<object> {
-    const { instance } = await this.bench();
-    const { run } = instance;
-    await flush(run);
-    return readStory(
-      {
-        ...run.seen,
-        runDirectory: run.directory,
-        history: run.recorder.operations,
-        startedAtIso: run.clock.startedAtIso,
-        retell: reteller(instance),
-      },
-      subject,
-    );
+    return (await this.open()).instance.system.storyOf(subject);
   }
 
-  /** Has this ending spoilt the instance, whatever the next customer would find? */
-  isSpoiltBy({ finding }: Outcome): boolean {
+  /** Would this ending show in later trials too, whatever the next customer would find? */
+  needsResetAfter({ finding }: Outcome): boolean {
     return (
       finding?.kind === 'stuck' ||
-      this.#bench?.instance.isWhole() === false ||
-      (finding?.hasFailedCheck === true && this.#options.source.resetsAfterViolation)
+      this.#context?.instance.isWhole === false ||
+      (finding?.hasFailedCheck === true && this.options.source.checksEverything)
     );
   }
 
   /** Is the next customer served as ever? If not, this returns the outcome with that as its ending. */
   async probe(learned: Learned, before: Outcome): Promise<Outcome | undefined> {
-    const { clock, signal } = this.#options.place;
-    const until = clock.now() + (await this.bench()).instance.stage.horizonMs * 1e6;
+    const { clock, signal, settler } = (await this.open()).instance.system;
+    const until = clock.now() + nsOf(settler.horizonMs);
     for (let made = 1; ; made += 1) {
       const { finding, compared } = await this.attempt({ learned, retries: false });
-      if (compared.told === 'success' && (finding === undefined || finding.ruling?.is === 'accepted')) return undefined;
+      if (compared.told === 'success' && !isOpen(finding)) return undefined;
       // A circuit breaker may stay open for a while.
       if (made >= probes && clock.now() > until) {
         const summary = `the system does not recover: for later customers, ${finding?.summary ?? compared.steps.at(-1)}`;
         return {
           ...before,
-          finding: findingOf(learned.name, before.compared, { kind: 'stuck', summary }, this.#options.rulings),
+          finding: findingOf(learned.name, before.compared, { kind: 'stuck', summary }, this.options.rulings),
         };
       }
       await clock.sleep(100 * made, signal);
@@ -158,13 +140,27 @@ export class AttemptRunner {
 
   /** The next attempt starts a new instance. */
   async close(): Promise<void> {
-    const instance = this.#bench?.instance;
-    this.#bench = undefined;
+    const instance = this.#context?.instance;
+    this.#context = undefined;
     this.#held.clear();
     if (instance === undefined) return;
-    await instance.close();
-    // A node that ends is an ending of its trial.
-    this.remarks.push(...instance.run.remarks.all.filter(({ text }) => !text.includes('ended by itself')));
-    this.leftovers.push(...instance.run.seen.leftovers);
+    this.takeLateCrashes(instance);
+    const { remarks, leftovers } = await instance.system.close();
+    this.remarks.push(...remarks);
+    this.leftovers.push(...leftovers);
+  }
+
+  /** A node that dies when no attempt is under way is the ending of no trial. */
+  takeLateCrashes(instance: Instance): void {
+    const crashes = instance.takeCrashes();
+    this.crashes.push(...crashes);
+    for (const { node, exit } of crashes.filter(({ how }) => how === 'died'))
+      this.remarks.push({ text: `${node} ended by itself (${exit}) after a trial`, preventsValid: true });
+  }
+
+  /** Must come before the first fault of an instance. */
+  #doubtCrashes(instance: Instance): void {
+    for (const { node, exit } of instance.takeCrashes())
+      this.remarks.push({ text: `${node} ended by itself (${exit}), without a fault`, preventsValid: true });
   }
 }

@@ -2,14 +2,14 @@
 import { seamName } from '../../explore/seams.ts';
 import type { Snapshot } from '../../explore/state/types.ts';
 import type { Remark } from '../remarks.ts';
-import type { Bench } from './attempt.ts';
+import type { AttemptContext } from './attempt.ts';
 import type { Learned } from './learn.ts';
 
 const listedMax = 5;
 
 export async function describeBlindSpots(
   journeys: readonly Learned[],
-  { instance, rulings }: Bench,
+  { instance, rulings }: AttemptContext,
   unread: Snapshot['unread'],
 ): Promise<readonly Remark[]> {
   const seams = journeys.flatMap((journey) => journey.seams);
@@ -17,13 +17,12 @@ export async function describeBlindSpots(
   const keepers = [...new Set(seams.flatMap(({ to, record }) => (record?.effect === 'none' ? [] : to)))].filter(
     (role) =>
       instance.nodesOf(role) > 0 &&
-      !instance.state.stores.includes(role) &&
+      !instance.system.state.stores.includes(role) &&
       !seams.some(({ from }) => from === role) &&
       !rulings.isIgnored(role),
   );
   const isJudged = journeys.every(({ hasCheck }) => hasCheck);
-  const { driver } = instance.run;
-  const outside = (('attach' in driver && (await driver.calledOutside?.())) || [])
+  const outside = (await instance.system.calledOutside())
     .filter(({ to }) => !rulings.isIgnored(to))
     .map(({ from, to }) => ({ name: to, reason: `${from} calls it, but it is no node, so these calls never fail` }));
   const hidden = [

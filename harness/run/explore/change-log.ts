@@ -4,11 +4,9 @@
  */
 import { type Change, changesBetween, withNames } from '../../explore/endings/changes.ts';
 import type { Snapshot } from '../../explore/state/types.ts';
+import { Halt } from './halt.ts';
 import type { Instance } from './instance.ts';
 import type { Visit } from './sources/source.ts';
-
-/** A store that was readable has ceased to be. Its rows would look lost. */
-export class Unreadable extends Error {}
 
 export interface LateChange<Owner> {
   readonly change: Change;
@@ -38,8 +36,8 @@ export class ChangeLog<Owner> {
   /** Watches the idle state. Resolves with what can't be read. */
   async open(): Promise<Snapshot['unread']> {
     this.#before = this.#latest = await this.#instance.snapshot();
-    if (this.#instance.state.stores.length === 0) return this.#before.unread;
-    await this.#instance.run.clock.sleep(idleMs);
+    if (this.#instance.system.state.stores.length === 0) return this.#before.unread;
+    await this.#instance.system.clock.sleep(idleMs);
     for (const change of await this.read())
       if (change.is === 'changed')
         for (const column of change.cells.keys()) this.#restless.add(`${rowOf(change)}\n${column}`);
@@ -56,8 +54,8 @@ export class ChangeLog<Owner> {
         this.#latest = snapshot;
         break;
       }
-      if (left === 0) throw new Unreadable(`${lost.name} can no longer be read: ${lost.reason}`);
-      await this.#instance.run.clock.sleep(rereadMs, this.#instance.run.signal);
+      if (left === 0) throw new Halt('unreadable', `${lost.name} can no longer be read: ${lost.reason}`);
+      await this.#instance.system.clock.sleep(rereadMs, this.#instance.system.signal);
     }
     const changes = changesBetween(this.#before, this.#latest).flatMap((change) => {
       const cells = new Map([...change.cells].filter(([column]) => !this.#restless.has(`${rowOf(change)}\n${column}`)));

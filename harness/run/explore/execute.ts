@@ -10,13 +10,17 @@ export interface Execution {
   readonly variables?: Readonly<Record<string, string>>;
 }
 
-export const success = 'ended with 0';
+export interface Executed {
+  readonly isSuccess: boolean;
+  /** Such as `ended with 3`. */
+  readonly how: string;
+}
 
-/** Resolves with how it ended. Nothing of its process group is left then. */
+/** Nothing of its process group is left when this resolves. */
 export function execute(
   [program = '', ...args]: readonly string[],
   { log: file, signal, deadlineMs, variables }: Execution,
-): Promise<string> {
+): Promise<Executed> {
   const log = openSync(file, 'a');
   const env = { ...process.env, ...variables };
   const child = spawn(program, args, { stdio: ['ignore', log, log], detached: true, env });
@@ -30,10 +34,15 @@ export function execute(
   };
   const timer = setTimeout(kill, deadlineMs);
   signal.addEventListener('abort', kill);
-  return new Promise<string>((resolve) => {
-    child.on('error', ({ message }) => resolve(`could not start (${message}), and so ended`));
+  return new Promise<Executed>((resolve) => {
+    child.on('error', ({ message }) =>
+      resolve({ isSuccess: false, how: `could not start (${message}), and so ended` }),
+    );
     child.on('exit', (code) =>
-      resolve(code === null ? `was ended after ${deadlineMs / 1000} s` : `ended with ${code}`),
+      resolve({
+        isSuccess: code === 0,
+        how: code === null ? `was ended after ${deadlineMs / 1000} s` : `ended with ${code}`,
+      }),
     );
   }).finally(() => {
     clearTimeout(timer);

@@ -1,22 +1,26 @@
 /** The course of an exploration: learn, try single failures, try pairs, wait for late effects, confirm. */
 
 import { breaksPromise, type Ending, type Trial } from '../../../core/evidence/exploration.ts';
-import { type ExploreOptions, whyLeftOut } from '../../explore/options.ts';
+import { msOf } from '../../../core/util/nanoseconds.ts';
+import type { ExploreOptions } from '../../explore/options.ts';
 import { inOrder, type NodeCount, type PlannedTrial, trialsAt } from '../../explore/plan.ts';
 import { seamName } from '../../explore/seams.ts';
-import type { RunClock } from '../time.ts';
-import { withoutReset } from './attached.ts';
+import { type Precaution, select } from '../../explore/selection.ts';
+import type { Clock } from '../stage/settle.ts';
 import type { Outcome } from './attempt.ts';
 import type { AttemptRunner } from './attempt-runner.ts';
 import { describeBlindSpots } from './blind-spots.ts';
+import { controlCrashes } from './crashes.ts';
 import type { Findings } from './findings.ts';
+import { withoutReset } from './halt.ts';
 import { awaitLateChanges, explainLateChanges } from './late-changes.ts';
 import type { Learned } from './learn.ts';
+import { precautionsFor } from './precautions.ts';
 import { isDisturbed, TrialRunner } from './trial-runner.ts';
 
 export interface ExplorerOptions extends ExploreOptions {
   readonly failFast: boolean;
-  readonly clock: RunClock;
+  readonly clock: Clock;
   /** Shows what it is doing. `left`: how many trials are still planned. */
   status(phase: string, left?: number): void;
 }
@@ -34,7 +38,7 @@ export class Explorer {
   /** First failures that open the same seams need their pairs only once. */
   readonly #sequels = new Set<string>();
   #nodesOf: NodeCount = () => 0;
-  #sparesNodes = false;
+  #precautions: readonly Precaution[] = [];
 
   constructor(runner: AttemptRunner, findings: Findings, options: ExplorerOptions) {
     this.#runner = runner;
@@ -43,66 +47,77 @@ export class Explorer {
     this.#options = options;
   }
 
+  /** Closes the system in the end, whatever has happened. */
   async explore(): Promise<void> {
-    const { status, clock, failFast, budgetMs = Number.POSITIVE_INFINITY } = this.#options;
-    const findings = this.#findings;
-    await this.#plan();
-    findings.beginTrials();
-    for (const [at, trial] of this.#queue.entries()) {
-      const isOver =
-        failFast && findings.isInvalid
-          ? 'stopped by --fail-fast'
-          : this.#trials.hasViolation
-            ? withoutReset
-            : clock.now() / 1e6 > budgetMs && 'the budget was used up';
-      if (isOver) findings.skip(trial, isOver);
-      else {
-        status('trials', this.#queue.length - at);
-        findings.conclude(trial, await this.#try(trial));
-        if (failFast || !this.#runner.canReset) await this.#confirm();
-      }
+    const [runner, findings] = [this.#runner, this.#findings];
+    try {
+      await this.#plan();
+      await this.#makeTrials();
+      if (this.#queue.length + findings.endings.length > 0 && !this.#isCutShort) await this.#conclude();
+    } finally {
+      await runner.close().finally(() => findings.remark(runner.remarks));
     }
-    findings.endTrials();
-    if (
-      this.#queue.length + findings.endings.length === 0 ||
-      (failFast && findings.isInvalid) ||
-      this.#trials.hasViolation
-    )
-      return;
-    status('late effects');
-    const parts = { runner: this.#runner, findings, attempts: this.#trials };
-    await awaitLateChanges(parts, [...this.#learned.values()], clock);
-    await this.#confirm();
-    await explainLateChanges(parts);
-    await this.#confirm();
+  }
+
+  get #isCutShort(): string | false {
+    if (this.#options.failFast && this.#findings.isInvalid) return 'stopped by --fail-fast';
+    return this.#trials.hasViolation && withoutReset;
   }
 
   async #plan(): Promise<void> {
-    const bench = await this.#runner.bench();
-    this.#nodesOf = bench.instance.nodesOf;
-    this.#sparesNodes = bench.instance.run.driver.restartsNodes !== undefined && this.#options.crashPoints !== true;
-    if (this.#sparesNodes)
-      this.#findings.remark([{ text: 'mistakes that only a crash shows need --crash-points', preventsValid: false }]);
+    const context = await this.#runner.open();
+    const { instance } = context;
+    this.#nodesOf = instance.nodesOf;
     this.#options.status('learn');
     const all = await this.#runner.learn();
     for (const learned of all) this.#learned.set(learned.name, learned);
-    this.#findings.describe(all, this.#runner.masks.names, await describeBlindSpots(all, bench, this.#runner.unread));
+    this.#findings.describe(all, this.#runner.masks.names, await describeBlindSpots(all, context, this.#runner.unread));
+    this.#precautions = precautionsFor(instance, all, this.#options);
     this.#enqueue(inOrder(all.flatMap(({ name, seams }) => trialsAt(name, seams, this.#nodesOf))));
   }
 
   #enqueue(trials: readonly PlannedTrial[]): void {
-    const { only, budgetMs } = this.#options;
     for (const trial of trials) {
-      const { name, isReduced, planned } = trial;
-      this.#planned.set(name, trial);
-      const isAskedFor = only.some((pattern) => pattern === name || pattern.startsWith(`${name} + `));
-      const isRequired = isAskedFor || (isReduced && planned.length === 1);
-      const isSpared =
-        this.#sparesNodes && !isAskedFor && planned.some(({ kind }) => kind.failure.name === 'crash-point');
-      const ifWanted = isSpared ? 'left out without --crash-points' : whyLeftOut(name, this.#options);
-      const why = isRequired || budgetMs !== undefined ? ifWanted : 'only with --budget';
-      if (this.#findings.plan(trial, isRequired && why === undefined, why)) this.#queue.push(trial);
+      this.#planned.set(trial.name, trial);
+      const selection = select(trial, this.#options, this.#precautions);
+      if (this.#findings.plan(trial, selection)) this.#queue.push(trial);
+      // The user hears of a precaution only if it leaves out a trial that would be made otherwise.
+      else if (select(trial, this.#options, []).why === undefined)
+        for (const { what, flag } of this.#precautions.filter(({ covers }) => trial.planned.some(covers)))
+          this.#findings.notice(`${what} need ${flag}`);
     }
+  }
+
+  /** The queue grows meanwhile, by the pairs that first failures open. */
+  async #makeTrials(): Promise<void> {
+    const { status, clock, failFast, budgetMs = Number.POSITIVE_INFINITY } = this.#options;
+    const findings = this.#findings;
+    findings.beginTrials();
+    for (const [at, trial] of this.#queue.entries()) {
+      const isOver = this.#isCutShort || (msOf(clock.now()) > budgetMs && 'the budget was used up');
+      if (isOver) findings.skip(trial, isOver);
+      else {
+        status('trials', this.#queue.length - at);
+        findings.conclude(trial, await this.#try(trial));
+        if (failFast || !this.#runner.options.canReset) await this.#confirm();
+      }
+    }
+    findings.endTrials();
+  }
+
+  async #conclude(): Promise<void> {
+    const [runner, findings, journeys] = [this.#runner, this.#findings, [...this.#learned.values()]];
+    const parts = { runner, findings, trials: this.#trials };
+    this.#options.status('late effects');
+    await awaitLateChanges(parts, journeys);
+    // An ending that breaks the promise is confirmed next, and the verdict is not valid either way.
+    if (runner.crashes.length > 0 && !findings.endings.some((one) => !one.ruling && breaksPromise(one))) {
+      this.#options.status('control');
+      await controlCrashes(runner, findings, journeys);
+    }
+    await this.#confirm();
+    await explainLateChanges(parts);
+    await this.#confirm();
   }
 
   /** First with a customer who gives up. One who retries differs only if a step had no answer. */
@@ -135,14 +150,14 @@ export class Explorer {
     const sequel = `${name} ${opened.toSorted().join()}`;
     if (!isPlain || this.#sequels.has(sequel)) return;
     this.#sequels.add(sequel);
-    const [{ kind, seam: injected }] = first.planned as [PlannedTrial['planned'][0]];
+    const [{ kind, seam: hit }] = first.planned as [PlannedTrial['planned'][0]];
     const isOpened = ({ isReduced, planned: [, second] }: PlannedTrial): boolean =>
       isReduced &&
       second !== undefined &&
       opened.includes(seamName(second.seam)) &&
       second.seam.record?.faults.length === 0 &&
       // How many attempts a lasting failure uses up depends on timing.
-      (kind.lasts === undefined || second.seam.name !== injected.name);
+      (kind.lasts === undefined || second.seam.name !== hit.name);
     this.#enqueue(
       inOrder(
         trialsAt(name, seen, this.#nodesOf, first).filter((pair) => isOpened(pair) && !this.#planned.has(pair.name)),

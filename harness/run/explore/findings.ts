@@ -10,8 +10,10 @@ import { acceptanceOf } from '../../explore/endings/accept-file.ts';
 import { linesOf } from '../../explore/endings/masks.ts';
 import { failureKinds } from '../../explore/failures.ts';
 import type { PlannedTrial } from '../../explore/plan.ts';
+import type { Selection } from '../../explore/selection.ts';
 import type { Remark } from '../remarks.ts';
-import type { Attempt, Finding } from './attempt.ts';
+import type { Attempt } from './attempt.ts';
+import type { Finding } from './finding.ts';
 import type { Learned } from './learn.ts';
 
 export interface FindingsOptions {
@@ -93,6 +95,10 @@ export class Findings {
     this.remark([{ text, preventsValid: true }]);
   }
 
+  notice(text: string): void {
+    this.remark([{ text, preventsValid: false }]);
+  }
+
   /** The fault-free state of this table was not final, so a difference in it proves nothing. */
   distrust(table: string): void {
     this.#distrusted.add(table);
@@ -107,15 +113,16 @@ export class Findings {
   }
 
   /** Returns whether it is to be made. */
-  plan({ name, journey, failures }: PlannedTrial, isRequired: boolean, whyNot: string | undefined): boolean {
+  plan({ name, journey, failures }: PlannedTrial, selection: Selection): boolean {
+    const isChosen = selection.why === undefined;
     const done = this.#options.done.find((trial) => trial.name === name);
-    const why = whyNot ?? 'the exploration ended early';
-    if (failures.length === 1 || whyNot === undefined)
+    const why = selection.why ?? 'the exploration ended early';
+    if (failures.length === 1 || isChosen)
       this.#trials.set(
         name,
-        done ?? { name, journey, failures, isRequired, status: 'skipped', why, endings: [], tries: 0, reached: 0 },
+        done ?? { name, journey, failures, ...selection, status: 'skipped', why, endings: [], tries: 0, reached: 0 },
       );
-    return whyNot === undefined && done === undefined;
+    return isChosen && done === undefined;
   }
 
   skip({ name }: PlannedTrial, why: string): void {

@@ -1,12 +1,13 @@
 /** `harness explore`, from its settings to its reports. `explorer.ts` tells its course. */
 
+import path from 'node:path';
 import { type Trial, verdictOfEnding } from '../../../core/evidence/exploration.ts';
 import { defined } from '../../../core/util/defined.ts';
 import { messageOf } from '../../../core/util/message-of.ts';
 import { formatDuration } from '../../../reports/index.ts';
 import { defaults } from '../../config/index.ts';
 import { readRulings } from '../../explore/endings/accept-file.ts';
-import { isNamed } from '../../explore/options.ts';
+import { isNamed } from '../../explore/selection.ts';
 import type { RunIo } from '../io.ts';
 import { type RunResult, reportError } from '../judge/report.ts';
 import { partsWithoutEffect } from '../prepare/without-effect.ts';
@@ -15,13 +16,14 @@ import { runLimits } from '../run.ts';
 import { statedHorizonMs } from '../stage/index.ts';
 import { createRunDirectory } from '../stored/run-directory.ts';
 import { startRunClock } from '../time.ts';
-import { handlingOf, Spoilt } from './attached.ts';
+import { handlingOf, mendPools } from './attached.ts';
 import { AttemptRunner } from './attempt-runner.ts';
-import { Unreadable } from './change-log.ts';
+import { deploySystem } from './deployed.ts';
 import { Explorer } from './explorer.ts';
 import { Findings } from './findings.ts';
+import { Halt } from './halt.ts';
+import { Instance } from './instance.ts';
 import { type ExploreSettings, openJournal } from './journal.ts';
-import { NotRepeatable } from './learn.ts';
 import { publish } from './publish.ts';
 import { commandFor, testFor } from './repeat.ts';
 import { prepareSource } from './sources/index.ts';
@@ -71,19 +73,28 @@ export async function runExploration(settings: ExploreSettings, registry: Regist
     },
   });
   // Each trial would print its fault and its phases.
-  const ofCopies = {
+  const ofInstances = {
     ...observer,
     phase: () => undefined,
     note: (text: string) => void ((phase === 'deploy' || config.verbose) && observer.note(text)),
   };
-  const place = { directory, clock, signal: io.signal, observer: ofCopies, limits: runLimits };
+  const place = { directory, clock, signal: io.signal, observer: ofInstances, limits: runLimits };
   const runner: AttemptRunner = new AttemptRunner({
-    prepared,
-    place,
     source,
     rulings,
     ages,
-    renew,
+    canReset: renew !== undefined,
+    async start(number) {
+      if (number > 1) await renew?.(place);
+      const own = { ...place, directory: path.join(directory, `copy-${number}`) };
+      const instance = new Instance(await deploySystem(prepared, own, source, rulings.isIgnored));
+      if (config.attach !== undefined)
+        await mendPools(instance, config, source.journeys).catch(async (error: unknown) => {
+          await instance.system.close();
+          throw error;
+        });
+      return instance;
+    },
     onSight: (...seen) => findings.sight(...seen),
   });
   const status = (next: string, planned = 0): void => {
@@ -94,15 +105,12 @@ export async function runExploration(settings: ExploreSettings, registry: Regist
   const run = { ...prepared, clock, directory, observer, again: commandFor(config, options) };
   try {
     observer.phase(phase);
-    await new Explorer(runner, findings, { ...options, failFast: config.failFast, clock, status })
-      .explore()
-      .finally(() => runner.close());
+    await new Explorer(runner, findings, { ...options, failFast: config.failFast, clock, status }).explore();
     if (findings.exploration.doubts.length === 0) keepThoseBefore(clock.now());
     remarkOnChoice(findings, settings, rulings.unused());
   } catch (error) {
     if (io.signal.aborted) findings.doubt(`it was stopped; go on with: harness explore --resume ${directory}`);
-    else if (error instanceof NotRepeatable || error instanceof Unreadable || error instanceof Spoilt)
-      findings.doubt(messageOf(error));
+    else if (error instanceof Halt) findings.doubt(messageOf(error));
     else {
       await reportError(run, error, io);
       throw error;
@@ -116,9 +124,9 @@ export async function runExploration(settings: ExploreSettings, registry: Regist
     ...prepared.registry.checkers.flatMap((one) =>
       registry.checkers.includes(one) ? [] : `only \`harness test\` asks the checker ${one.name}`,
     ),
-    ...(runner.resets > 0 ? [`the system was started ${runner.resets + 1} times`] : []),
+    ...(runner.starts > 1 ? [`the system was started ${runner.starts} times`] : []),
   ];
-  findings.remark([...runner.remarks, ...notices.map((text) => ({ text, preventsValid: false }))]);
+  for (const text of notices) findings.notice(text);
   // An ending may have come after its trial was first written down.
   for (const trial of findings.exploration.trials) if (trial.endings.length > 0) journal(trial);
   return publish(run, findings.exploration, io, runner.leftovers);
@@ -136,7 +144,7 @@ function remarkOnChoice(findings: Findings, { options }: ExploreSettings, unused
     ...skip.filter(isIdle).map((pattern) => `--skip "${pattern}" matches no trial`),
     ...(isWhole ? unused : []),
   ];
-  findings.remark(notices.map((text) => ({ text, preventsValid: false })));
+  for (const text of notices) findings.notice(text);
 }
 
 function progressOf(

@@ -1,8 +1,11 @@
-/** The first half of a trial: arm, visit, heal. */
+/** The first half of an attempt: arm its failures, let the customer visit, heal. */
+import { msOf } from '../../../core/util/nanoseconds.ts';
+import type { AimedFault } from '../../../nemesis/aimed/index.ts';
 import { occurrencesAt } from '../../explore/aim.ts';
 import type { PlannedFailure } from '../../explore/plan.ts';
-import type { ArmedFault } from '../inject/aimed-faults.ts';
+import { delayMs, everyAttemptMs, pollMs, proofWaitMs, requestWaitMs } from '../stage/patience.ts';
 import type { Instance } from './instance.ts';
+import type { RunningSystem } from './running-system.ts';
 import type { Visit } from './sources/source.ts';
 
 export interface Injected {
@@ -11,74 +14,81 @@ export interface Injected {
   readonly missed?: string;
 }
 
-/** A request is late, or unanswered, for longer than most callers wait, and not as long as the customer does. */
-const waitsMs = 3000;
-/**
- * Behind the response, a failure of every attempt lasts so long: some retries a second apart, or the quick ones of a
- * quorum's client. Before it, until the customer has given up.
- */
-const lastsMs = { usual: 4000, atQuorum: 1500 };
-const lastsAtMostMs = 5000;
-const pollMs = 10;
+/** How far the customer is. */
+interface Progress {
+  hasEnded: boolean;
+  hadNoAnswer: boolean;
+}
 
-/** `hurry` lets timers fire early, for a second failure that waits for a recovery job. */
+const endless = Number.POSITIVE_INFINITY;
+
+/** `age` lets timers fire early, for a second failure that waits for a recovery job. */
 export async function visitUnderFailures(
   instance: Instance,
   journey: string,
   failures: readonly PlannedFailure[],
   retries: boolean,
-  hurry: () => Promise<unknown>,
+  age: () => Promise<unknown>,
 ): Promise<Injected> {
-  const { run, faults, seams, roleOf, stage } = instance;
-  const { clock, signal } = run;
-  const msSince = (at: number): number => (clock.now() - at) / 1e6;
-  let endedAt: number | undefined;
-  let hadNoAnswer = false;
+  const { system, seams, roleOf } = instance;
+  const progress: Progress = { hasEnded: false, hadNoAnswer: false };
   seams.begin();
-
-  const guard = async (
-    { kind, seam }: PlannedFailure,
-    { fault, heal }: ArmedFault,
-    isSecond: boolean,
-  ): Promise<string | undefined> => {
-    const waitWhile = async (condition: () => boolean): Promise<void> => {
-      while (condition() && !signal.aborted) await clock.sleep(pollMs);
-    };
-    const mayCome = (patienceMs: number): boolean =>
-      fault.hits === 0 && (endedAt === undefined || msSince(endedAt) < patienceMs);
-    if (isSecond) {
-      await waitWhile(() => mayCome(300));
-      if (fault.hits === 0) await hurry();
-    }
-    await waitWhile(() => mayCome(2 * seam.atMs + 2000));
-    // A circuit breaker that an earlier trial has opened delays the request.
-    while (mayCome(stage.horizonMs) && !signal.aborted && (await stage.activity.untilQuiet(0, signal)) !== undefined)
-      await clock.sleep(10 * pollMs);
-    const hitAt = clock.now();
-    const { failure, lasts, isLong } = kind;
-    const behindMs = seam.callees.size > 1 ? lastsMs.atQuorum : lastsMs.usual;
-    if (isLong) await waitWhile(() => fault.hits > 0 && msSince(hitAt) < stage.horizonMs);
-    else if (lasts !== undefined)
-      await waitWhile(() => !hadNoAnswer && msSince(hitAt) < (endedAt === undefined ? lastsAtMostMs : behindMs));
-    else if (failure.name === 'hold' || ('how' in failure && failure.how === 'silence'))
-      await waitWhile(() => msSince(hitAt) < waitsMs);
-    else await waitWhile(() => fault.hits > 0 && fault.state !== 'spent' && msSince(hitAt) < lastsAtMostMs);
+  const healed = failures.map(async (planned, at) => {
+    const { fault, heal } = system.arm(planned.kind.failure, occurrencesAt(planned, seams, roleOf));
+    await awaitHit(system, fault, planned, progress, at > 0 ? age : undefined);
+    if (fault.hits > 0) await letLast(system, fault, planned, progress);
     const failed = (await heal()).proofs.find(({ holds }) => !holds);
     return failed && (failed.detail ?? `nothing shows that ${failed.claim}`);
-  };
-
-  const guarded = Promise.all(
-    failures.map((one, at) => guard(one, faults.arm(one.kind.failure, occurrencesAt(one, seams, roleOf)), at > 0)),
-  );
+  });
   const onNoAnswer = (): void => {
-    hadNoAnswer = true;
+    progress.hadNoAnswer = true;
   };
-  const visiting = instance.visit(journey, { retries, onNoAnswer, afterSpared: instance.settle }).finally(() => {
-    endedAt = clock.now();
+  const visiting = instance.visit(journey, { retries, onNoAnswer }).finally(() => {
+    progress.hasEnded = true;
   });
   void visiting.then(({ steps }) => steps.some(({ outcome }) => outcome !== 'ok') && onNoAnswer(), onNoAnswer);
-  const [visit, misses] = await Promise.all([visiting, guarded]);
-  stage.activity.markChanged();
+  const [visit, misses] = await Promise.all([visiting, Promise.all(healed)]);
+  system.settler.activity.markChanged();
   const missed = misses.find((why) => why !== undefined);
   return { visit, ...(missed !== undefined && { missed }) };
+}
+
+async function awaitHit(
+  { settler, clock, signal }: RunningSystem,
+  fault: AimedFault,
+  { seam }: PlannedFailure,
+  progress: Progress,
+  age: (() => Promise<unknown>) | undefined,
+): Promise<void> {
+  const isWaiting = (): boolean => fault.hits === 0 && !signal.aborted;
+  await settler.waitWhile(() => isWaiting() && !progress.hasEnded, endless, signal);
+  const endedAt = clock.now();
+  if (age !== undefined) {
+    await settler.waitWhile(isWaiting, requestWaitMs.beforeAgeing, signal);
+    if (isWaiting()) await age();
+  }
+  await settler.waitWhile(isWaiting, requestWaitMs.inTrial(seam.atMs), signal);
+  // A circuit breaker that an earlier trial has opened delays the request, and the work stays pending meanwhile.
+  const isPending = async (): Promise<boolean> => (await settler.activity.untilQuiet(0, signal)) !== undefined;
+  while (isWaiting() && msOf(clock.now() - endedAt) < settler.horizonMs && (await isPending()))
+    await clock.sleep(10 * pollMs);
+}
+
+function letLast(
+  { settler, clock, signal }: RunningSystem,
+  fault: AimedFault,
+  { kind: { failure, lasts, isLong }, seam }: PlannedFailure,
+  progress: Progress,
+): Promise<void> {
+  const hitAt = clock.now();
+  const goesOn = (ms: number): boolean => {
+    if (isLong) return ms < settler.horizonMs;
+    if (lasts !== undefined) {
+      const behindResponse = seam.callees.size > 1 ? everyAttemptMs.atQuorum : everyAttemptMs.usual;
+      return !progress.hadNoAnswer && ms < (progress.hasEnded ? behindResponse : everyAttemptMs.atMost);
+    }
+    const keepsCallerWaiting = failure.name === 'hold' || ('how' in failure && failure.how === 'silence');
+    return keepsCallerWaiting ? ms < delayMs : fault.state !== 'spent' && ms < proofWaitMs.inTrial;
+  };
+  return settler.waitWhile(() => goesOn(msOf(clock.now() - hitAt)), endless, signal);
 }

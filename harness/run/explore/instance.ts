@@ -1,106 +1,85 @@
 /**
- * One instance of the system under exploration: a run of its own, in a folder of its own. A reset is a new instance.
+ * One start of the system under exploration, with what the explorer keeps track of there. A reset is a new instance.
  */
-
-import { mkdirSync } from 'node:fs';
-import { deferred } from '../../../core/util/deferred.ts';
+import { msOf } from '../../../core/util/nanoseconds.ts';
 import { tablesOfCalls } from '../../explore/endings/changes.ts';
 import { SeamWatch } from '../../explore/seams.ts';
-import type { Snapshot, StateReader } from '../../explore/state/types.ts';
-import type { Waiting } from '../../journeys/quiet/index.ts';
-import type { Deployment } from '../deploy/index.ts';
-import { exercise } from '../exercise.ts';
-import { type AimedFaults, openAimedFaults } from '../inject/aimed-faults.ts';
-import type { PreparedRun } from '../prepare/index.ts';
-import { createRemarks } from '../remarks.ts';
-import { openRun, type Run, type RunPlace } from '../run.ts';
-import { heal } from '../settle/start-all-nodes.ts';
-import { patienceMsOf } from '../stage/checks.ts';
-import type { JourneySource, OpenSource } from './sources/source.ts';
-import { openState } from './state.ts';
+import type { Snapshot } from '../../explore/state/types.ts';
+import type { Busy, Waiting } from '../../journeys/quiet/index.ts';
+import type { NodeEnd, RunningSystem } from './running-system.ts';
+import type { Customer, Visit } from './sources/source.ts';
 
-export interface Instance extends OpenSource {
-  readonly run: Run;
-  readonly faults: AimedFaults;
+/** A node has ended by itself. */
+export interface Crash extends NodeEnd {
+  /** How long it had run, and the journeys that were made in that time. */
+  readonly lifeMs: number;
+  readonly journeys: readonly string[];
+}
+
+export class Instance {
+  readonly system: RunningSystem;
   readonly seams: SeamWatch;
-  readonly state: StateReader;
-  /** Nodes that ended by themselves, and that no policy starts again. The explorer clears it with each report. */
-  readonly died: Set<string>;
-  roleOf(node: string): string;
-  nodesOf(role: string): number;
-  /** With the effects at stand-ins. */
-  snapshot(): Promise<Snapshot>;
-  /** Starts nodes that are down. Resolves once the system is quiet, or with what keeps it from that. */
-  settle(hurry?: Waiting['hurry']): Promise<string | undefined>;
+  readonly #visits: { readonly journey: string; readonly at: number }[] = [];
+  /** So many ends of nodes were followed by healing, and so many were handed to the explorer. */
+  readonly #ends = { healed: 0, taken: 0 };
+  #isWhole = true;
+
+  constructor(system: RunningSystem) {
+    const { plane, settler, clock, isSparing } = system;
+    this.system = system;
+    const { background } = settler.activity;
+    this.seams = new SeamWatch({ plane, background, now: clock.now, roleOf: this.roleOf, isSparing });
+  }
+
+  readonly roleOf = (node: string): string => this.system.nodes.find(({ name }) => name === node)?.role ?? node;
+
+  readonly nodesOf = (role: string): number => this.system.nodes.filter((node) => node.role === role).length;
+
   /** `false`: a node was not ready in time. That may be a slow machine, so it proves nothing. */
-  isWhole(): boolean;
-  close(): Promise<void>;
-}
+  get isWhole(): boolean {
+    return this.#isWhole;
+  }
 
-/** `isIgnored`: stores and tables that need not be read. */
-export async function openInstance(
-  prepared: PreparedRun,
-  place: RunPlace,
-  source: JourneySource,
-  isIgnored: (name: string) => boolean,
-): Promise<Instance> {
-  mkdirSync(place.directory);
-  const run = openRun(prepared, place);
-  const [ready, closing] = [deferred<Omit<Instance, 'close'>>(), deferred()];
-  const ended = exercise(run, async (_run, deployment) => {
-    const opened = await source.open(run, deployment);
-    ready.resolve(equip(run, deployment, opened, await openState(run, deployment, opened.stage, isIgnored)));
-    await closing.promise;
-  });
-  const instance = await Promise.race([ready.promise, ended.then(() => Promise.reject(run.signal.reason))]);
-  return {
-    ...instance,
-    close() {
-      closing.resolve();
-      return ended;
-    },
-  };
-}
+  /** Those that have not been taken yet. */
+  get crashes(): readonly Crash[] {
+    const { ends, startedAt } = this.system;
+    return ends.slice(this.#ends.taken).flatMap((end) => {
+      if (end.how === 'killed') return [];
+      const since = ends.findLast(({ node, at }) => node === end.node && at < end.at)?.at ?? startedAt;
+      const journeys = this.#visits.flatMap(({ journey, at }) => (at >= since && at <= end.at ? journey : []));
+      return { ...end, lifeMs: msOf(end.at - since), journeys };
+    });
+  }
 
-function equip(run: Run, deployment: Deployment, opened: OpenSource, state: StateReader): Omit<Instance, 'close'> {
-  const { stage, isSparing } = opened;
-  const { activity, standIns } = stage;
-  const roles = new Map(deployment.nodes.map(({ name, role }) => [name, role]));
-  const roleOf = (node: string): string => roles.get(node) ?? node;
-  const died = new Set<string>();
-  let [hasEnded, isWhole] = [false, true];
-  // Only the final reads judge such a system, and they tell of pending work themselves.
-  if (state.stores.length === 0 && run.workload.scripts !== undefined) activity.background.forgetSlowPollers();
-  run.driver.onExit((node, { expected }) => {
-    hasEnded = true;
-    if (!expected && !deployment.comesBack(node)) died.add(node);
-  });
-  run.signal.addEventListener('abort', () => void stage.host.interrupt('the run was stopped'));
-  return {
-    ...opened,
-    run,
-    state,
-    died,
-    isWhole: () => isWhole,
-    roleOf,
-    seams: new SeamWatch({ plane: run.links, background: activity.background, now: run.clock.now, roleOf, isSparing }),
-    faults: openAimedFaults(run, deployment, isSparing),
-    nodesOf: (role) => [...roles.values()].filter((one) => one === role).length,
-    async snapshot() {
-      const { tables, unread } = await state.read();
-      return { tables: [...tables, ...tablesOfCalls(standIns.calls)], unread };
-    },
-    async settle(hurry) {
-      if (hasEnded) {
-        hasEnded = false;
-        const remarks = createRemarks(() => undefined);
-        isWhole = await heal({ ...run, remarks }, deployment);
-        if (!isWhole) return remarks.all.at(-1)?.text.replace('after the load, ', '');
-        activity.markChanged();
-      }
-      const busy = await activity.untilQuiet(patienceMsOf(stage), run.signal, { hurry });
-      run.signal.throwIfAborted();
-      return busy;
-    },
-  };
+  takeCrashes(): readonly Crash[] {
+    const { crashes } = this;
+    this.#ends.taken = this.system.ends.length;
+    return crashes;
+  }
+
+  visit(journey: string, customer: Omit<Customer, 'afterSpared'>): Promise<Visit> {
+    this.#visits.push({ journey, at: this.system.clock.now() });
+    return this.system.visit(journey, { ...customer, afterSpared: () => this.settle() });
+  }
+
+  /** With the effects at stand-ins. */
+  async snapshot(): Promise<Snapshot> {
+    const { tables, unread } = await this.system.state.read();
+    return { tables: [...tables, ...tablesOfCalls(this.system.standIns.calls)], unread };
+  }
+
+  /** Starts nodes that are down. Resolves once the system is quiet, or with what keeps it from that. */
+  async settle(waiting?: Waiting): Promise<Busy | undefined> {
+    const { settler, ends, signal } = this.system;
+    // To ask an engine or a cluster about each node would take longer than most trials.
+    if (this.#ends.healed < ends.length) {
+      this.#ends.healed = ends.length;
+      const { isWhole, remarks } = await settler.heal('the faults');
+      this.#isWhole = isWhole;
+      if (!isWhole) return { kind: 'node-down', text: remarks.at(-1)?.text ?? 'a node is down' };
+    }
+    const busy = await settler.untilQuiet(signal, waiting);
+    signal.throwIfAborted();
+    return busy;
+  }
 }

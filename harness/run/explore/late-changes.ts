@@ -1,6 +1,5 @@
 /** A trial ends once its state looks right. This finds what has changed after that, and whose it is. */
 import { linesOf } from '../../explore/endings/masks.ts';
-import type { RunClock } from '../time.ts';
 import type { Attempt } from './attempt.ts';
 import type { AttemptRunner } from './attempt-runner.ts';
 import type { LateChange } from './change-log.ts';
@@ -11,58 +10,57 @@ import type { TrialRunner } from './trial-runner.ts';
 interface Parts {
   readonly runner: AttemptRunner;
   readonly findings: Findings;
-  readonly attempts: TrialRunner;
+  readonly trials: TrialRunner;
 }
 
 /** Each journey runs once more without faults, to show that its fault-free state is final too. */
 export async function awaitLateChanges(
-  { runner, findings, attempts }: Parts,
+  { runner, findings, trials }: Parts,
   journeys: readonly Learned[],
-  clock: RunClock,
 ): Promise<void> {
   for (const learned of journeys) {
     const outcome = await runner.attempt({ learned, retries: false });
-    const previous = attempts.previous;
+    const previous = trials.previous;
     const isServed = outcome.compared.told === 'success' && outcome.finding === undefined;
     if (isServed || (await runner.probe(learned, outcome)) === undefined) continue;
-    await attempts.reset();
-    if (previous === undefined || (await attempts.makeAndProbe(previous)).finding === undefined)
+    await trials.reset();
+    if (previous === undefined || (await trials.makeAndProbe(previous)).finding === undefined)
       findings.doubt(`after the last trial, ${learned.name} no longer worked without faults`);
   }
-  const { instance, changeLog } = await runner.bench();
-  await clock.sleep(instance.stage.horizonMs, instance.run.signal);
+  const { instance, changeLog } = await runner.open();
+  const { settler, clock, signal } = instance.system;
+  await settler.outlastTimers(clock.now(), signal);
   await instance.settle();
   runner.late.push(...(await changeLog.read()).map((change) => ({ change, owner: changeLog.ownerOf(change) })));
   changeLog.close();
-  if (instance.died.size > 0) findings.doubt(`${[...instance.died].join(', ')} ended after the last trial`);
-  instance.died.clear();
+  runner.takeLateCrashes(instance);
   const failed = await runner.recheck();
   if (failed !== undefined) {
     const { attempt, message } = failed;
     const { trial } = attempt;
-    const finding = trial && (await attempts.makeAndProbe({ ...attempt, trial, manner: 'watched' })).finding;
+    const finding = trial && (await trials.makeAndProbe({ ...attempt, trial, manner: 'watched' })).finding;
     if (finding?.hasFailedCheck !== true)
       findings.doubt(
         `the check of ${trial?.name ?? attempt.learned.name} held at first, but not in the end: ${message}`,
       );
   }
   const [learned] = journeys;
-  if (learned === undefined || instance.run.workload.scripts === undefined) return;
-  // The built-in checkers look at every earlier trial too, also where no store can be read.
+  if (learned === undefined || !runner.options.source.checksEverything) return;
+  // Built-in checkers and `checkAll` look at every earlier trial too, also where no store can be read.
   const { finding } = await runner.attempt({ learned, retries: true });
   if (finding?.hasFailedCheck !== true) return;
   findings.doubt(`a late change that no trial explains: ${finding.summary}`);
-  await attempts.reset();
+  await trials.reset();
 }
 
 /** A trial that looked right too early is made again, and watched. */
-export async function explainLateChanges({ runner, findings, attempts }: Parts): Promise<void> {
+export async function explainLateChanges({ runner, findings, trials }: Parts): Promise<void> {
   const explained = new Map<Attempt, boolean>();
   for (const [what, { change, owner }] of distinct(runner)) {
     const trial = owner?.trial;
     if (owner !== undefined && trial !== undefined && !explained.has(owner)) {
       if (findings.isInvalid) continue;
-      const { finding } = await attempts.makeAndProbe({ ...owner, trial, manner: 'watched' });
+      const { finding } = await trials.makeAndProbe({ ...owner, trial, manner: 'watched' });
       explained.set(owner, finding !== undefined);
     }
     if (owner !== undefined && explained.get(owner) === true) continue;

@@ -2,18 +2,19 @@
  * Runs the journeys without faults: once to warm up; three times for their seams, masks and final state; and twice with
  * a pause before each step, for the states in between. A pause leaves no abandoned order behind, as a stop would.
  */
+
+import { msOf } from '../../../core/util/nanoseconds.ts';
 import { type Change, withNames } from '../../explore/endings/changes.ts';
-import { differenceOf, type Reference, repeatsRead, stepInWords, withoutPolls } from '../../explore/endings/judge.ts';
+import { differenceOf, type Reference, repeatsRead, stepInWords, withoutPolls } from '../../explore/endings/compare.ts';
 import { linesOf, type Masks, minus } from '../../explore/endings/masks.ts';
 import { type SeenSeam, seamName } from '../../explore/seams.ts';
 import { isBrokenStep } from '../journeys/index.ts';
+import { learningCalmMs } from '../stage/patience.ts';
 import type { ChangeLog } from './change-log.ts';
+import { Halt } from './halt.ts';
 import type { Instance } from './instance.ts';
 import type { Visit } from './sources/source.ts';
 import { doubtTurns } from './turns.ts';
-
-/** A journey fails or differs without faults, so no trial could be judged. */
-export class NotRepeatable extends Error {}
 
 export interface Learned extends Reference {
   readonly name: string;
@@ -31,24 +32,20 @@ interface CleanRun {
   readonly earlier: readonly (readonly Change[])[];
 }
 
-const checkPollMs = 200;
-/** No reference tells yet when the work is done. And a worker may pause in it, above all while it is cold. */
-const calmMs = { cold: 1500, plain: 400, paced: 400 };
+/** `paced`: with a pause before each step. */
+type Manner = 'cold' | 'plain' | 'paced';
 
 export async function runClean(
   instance: Instance,
   changeLog: ChangeLog<unknown>,
   name: string,
-  manner: keyof typeof calmMs,
+  manner: Manner,
 ): Promise<CleanRun> {
-  const { run, stage } = instance;
-  const fail = (why: string): never => {
-    throw new NotRepeatable(`${name} fails without faults: ${why}`);
-  };
+  const { settler, signal, standIns } = instance.system;
   const earlier: (readonly Change[])[] = [];
   let [lastStep, pausing] = ['', Promise.resolve()];
   const pause = async (): Promise<void> => {
-    await stage.activity.untilQuiet(stage.horizonMs, run.signal, { clientsMayWait: true });
+    await settler.activity.untilQuiet(settler.horizonMs, signal, { clientsMayWait: true });
     earlier.push(await changeLog.read());
   };
   const beforeStep = (step: string): Promise<void> => {
@@ -57,31 +54,42 @@ export async function runClean(
     return pausing;
   };
   instance.seams.begin();
-  const visit = await instance.visit(name, {
-    retries: true,
-    afterSpared: instance.settle,
-    ...(manner === 'paced' && { beforeStep }),
-  });
+  const visit = await instance.visit(name, { retries: true, ...(manner === 'paced' && { beforeStep }) });
   const busy = await instance.settle();
   const broken = visit.steps.find(isBrokenStep);
-  const problem = visit.mistake ?? stage.standIns.mistakes[0] ?? (broken && stepInWords(broken));
-  if (problem !== undefined) fail(problem);
-  if (busy !== undefined) fail(`the system never became quiet: ${busy}`);
-  if (instance.died.size > 0) fail(`${[...instance.died].join(', ')} ended`);
-  for (const until = run.clock.now() + stage.horizonMs * 1e6; ; await instance.settle()) {
-    const outcome = await instance.seams.without(() => visit.check?.());
-    if (outcome === undefined || outcome.is === 'held') break;
-    if (outcome.is === 'error' || run.clock.now() > until) fail(`its check says: ${outcome.message}`);
-    await run.clock.sleep(checkPollMs);
-  }
-  for (let [left, seen] = [5, -1]; left > 0 && seen !== stage.activity.changedAt; left -= 1) {
-    seen = stage.activity.changedAt;
-    await run.clock.sleep(calmMs[manner] - (run.clock.now() - seen) / 1e6);
-    await instance.settle();
-  }
+  const dead = instance.crashes.filter(({ how }) => how === 'died').map(({ node }) => node);
+  const problem =
+    visit.mistake ??
+    standIns.mistakes[0] ??
+    (broken && stepInWords(broken)) ??
+    (busy && `the system never became quiet: ${busy.text}`) ??
+    (dead.length > 0 ? `${dead.join(', ')} ended` : await awaitCheck(instance, visit));
+  if (problem !== undefined) throw new Halt('not-repeatable', `${name} fails without faults: ${problem}`);
+  await awaitCalm(instance, manner === 'cold' ? learningCalmMs.cold : learningCalmMs.warm);
   const changes = await changeLog.read(visit.ids);
   changeLog.close();
   return { visit, seams: instance.seams.seen, changes, earlier: earlier.map((state) => withNames(state, visit.ids)) };
+}
+
+/** Resolves with what is wrong if the journey's check doesn't come to hold. */
+async function awaitCheck(instance: Instance, visit: Visit): Promise<string | undefined> {
+  for (const wait = instance.system.settler.beginWait(); ; await instance.settle()) {
+    const { seen, isHorizonOver, isOverdue } = await wait.look(() =>
+      instance.seams.without(async () => visit.check?.()),
+    );
+    if (seen === undefined || seen.is === 'held') return undefined;
+    if (seen.is === 'error' || isHorizonOver || isOverdue) return `its check says: ${seen.message}`;
+    await wait.pause();
+  }
+}
+
+async function awaitCalm(instance: Instance, calmMs: number): Promise<void> {
+  const { clock, settler } = instance.system;
+  for (let [left, seen] = [learningCalmMs.rounds, -1]; left > 0 && seen !== settler.activity.changedAt; left -= 1) {
+    seen = settler.activity.changedAt;
+    await clock.sleep(calmMs - msOf(clock.now() - seen));
+    await instance.settle();
+  }
 }
 
 export async function learn(
@@ -90,7 +98,7 @@ export async function learn(
   names: readonly string[],
   masks: Masks,
 ): Promise<readonly Learned[]> {
-  const repeat = async (times: number, name: string, manner: keyof typeof calmMs): Promise<CleanRun[]> => {
+  const repeat = async (times: number, name: string, manner: Manner): Promise<CleanRun[]> => {
     const runs: CleanRun[] = [];
     while (runs.length < times) runs.push(await runClean(instance, changeLog, name, manner));
     return runs;
@@ -144,14 +152,18 @@ function refuseDifferences(
   const unique = 'whatever must be unique needs a fresh id: t.id(…), or $SEAMPROOF_ID in a command';
   const odd = [first, ...others].find((run) => toldIn(run) !== toldIn(warmUp));
   if (odd !== undefined)
-    throw new NotRepeatable(`${name} differs without faults: first ${toldIn(warmUp)}, then ${toldIn(odd)}; ${unique}`);
+    throw new Halt(
+      'not-repeatable',
+      `${name} differs without faults: first ${toldIn(warmUp)}, then ${toldIn(odd)}; ${unique}`,
+    );
   const effects = masks.effectsOf(first.changes);
   // The first run may also create what the later ones change, or fill a cache.
   const once = masks
     .effectsOf(warmUp.changes)
     .filter(({ table, kind }) => kind === 'rows' && !effects.some((later) => later.table === table));
   if (once.length > 0)
-    throw new NotRepeatable(
+    throw new Halt(
+      'not-repeatable',
       `the second run of ${name} has other effects than its first: ${differenceOf(once, [])}; ${unique}. What is rightly made only once belongs in \`setup\`, or under \`ignore\` in the accept file`,
     );
   for (const other of others.map(({ changes }) => masks.effectsOf(changes))) {
@@ -160,7 +172,8 @@ function refuseDifferences(
     const [one, another] = [linesOf(missing, extra), linesOf(extra, missing)].map(
       (lines) => lines.slice(0, 3).join(', ') || 'nothing more',
     );
-    throw new NotRepeatable(
+    throw new Halt(
+      'not-repeatable',
       `${name} differs without faults: one run left ${one}, and another ${another}; if its work comes late, let a \`check\` wait for it; if it rightly varies, put the table, or table.column, under \`ignore\` in the accept file`,
     );
   }

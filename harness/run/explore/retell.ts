@@ -1,18 +1,19 @@
 /** Keeps the story of a trial short where services renew leases and write to quorums by HTTP. */
 import type { TrafficRecord } from '../../../core/evidence/index.ts';
 import { fanOutNs } from '../../explore/seams.ts';
-import { requestName } from '../../journeys/quiet/background.ts';
-import type { Instance } from './instance.ts';
+import { type Background, requestName } from '../../journeys/quiet/background.ts';
 
 /** For one story. Leaves out background traffic, shows a request to a quorum once, and names it as its seam. */
-export function reteller({ stage, roleOf }: Instance): (record: TrafficRecord) => TrafficRecord | undefined {
+export function reteller(
+  background: Background,
+  roleOf: (node: string) => string,
+): (record: TrafficRecord) => TrafficRecord | undefined {
   const firsts = new Map<string, TrafficRecord>();
   return (record) => {
     const { protocol, from, to, path, requestDigest, attempt, status, faults, receivedAt } = record;
     if (protocol !== 'http1') return record;
     // A link that is down drops the background too.
-    if (stage.activity.background.includes(record) && faults.every((one) => one === 'request-dropped'))
-      return undefined;
+    if (background.includes(record) && faults.every((one) => one === 'request-dropped')) return undefined;
     const name = requestName(record);
     if (name === record.name) return record;
     const key = [from, roleOf(to), path, requestDigest, attempt, status, faults].join(' ');

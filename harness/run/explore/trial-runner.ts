@@ -2,6 +2,7 @@
 import type { PlannedTrial } from '../../explore/plan.ts';
 import type { Attempt, Outcome } from './attempt.ts';
 import type { AttemptRunner } from './attempt-runner.ts';
+import { isOpen } from './finding.ts';
 import type { Findings } from './findings.ts';
 
 type TrialAttempt = Attempt & { readonly trial: PlannedTrial };
@@ -32,11 +33,12 @@ export class TrialRunner {
     const previous = this.#previous;
     this.#previous = attempt;
     const outcome = await this.#runner.attempt(attempt);
-    const isSurprise =
-      outcome.missed !== undefined || (outcome.finding !== undefined && outcome.finding.ruling?.is !== 'accepted');
+    const isSurprise = outcome.missed !== undefined || isOpen(outcome.finding);
     const stuck =
-      isSurprise && !this.#runner.isSpoiltBy(outcome) ? await this.#runner.probe(attempt.learned, outcome) : undefined;
-    if (stuck !== undefined && !this.#runner.canReset) {
+      isSurprise && !this.#runner.needsResetAfter(outcome)
+        ? await this.#runner.probe(attempt.learned, outcome)
+        : undefined;
+    if (stuck !== undefined && !this.#runner.options.canReset) {
       const suspects = [...new Set([previous?.trial.name ?? [], attempt.trial.name].flat())];
       this.#findings.doubt(`after ${suspects.join(' or ')}, ${stuck.finding?.summary}`);
       await this.#keep(attempt, stuck, true);
@@ -54,7 +56,7 @@ export class TrialRunner {
   async makeAndProbe(attempt: TrialAttempt): Promise<Outcome> {
     const first = await this.#runner.attempt(attempt);
     const outcome =
-      (this.#runner.isSpoiltBy(first) ? undefined : await this.#runner.probe(attempt.learned, first)) ?? first;
+      (this.#runner.needsResetAfter(first) ? undefined : await this.#runner.probe(attempt.learned, first)) ?? first;
     await this.#keep(attempt, outcome, true);
     return outcome;
   }
@@ -63,8 +65,9 @@ export class TrialRunner {
     const { finding, missed, mistake } = outcome;
     if (counts && finding !== undefined && (missed ?? mistake) === undefined)
       await this.#findings.add(finding, attempt, () => this.#runner.storyOf(outcome));
-    if (!this.#runner.isSpoiltBy(outcome)) return;
-    if (this.#runner.canReset || finding?.kind === 'stuck' || finding?.hasFailedCheck !== true) await this.reset();
+    if (!this.#runner.needsResetAfter(outcome)) return;
+    if (this.#runner.options.canReset || finding?.kind === 'stuck' || finding?.hasFailedCheck !== true)
+      await this.reset();
     else if (!this.#hasViolation) {
       this.#hasViolation = true;
       this.#findings.doubt(

@@ -6,11 +6,11 @@ const idleWatchMs = 2000;
 
 /** `runs`: the seams of fault-free runs. Returns a function that marks the turns at which no trial can hold. */
 export async function doubtTurns(
-  { seams, run }: Instance,
+  { seams, system }: Instance,
   runs: readonly (readonly SeenSeam[])[],
 ): Promise<(seam: SeenSeam) => SeenSeam> {
   seams.begin();
-  if (runs.flat().some(({ view }) => view === undefined)) await run.clock.sleep(idleWatchMs, run.signal);
+  if (runs.flat().some(({ view }) => view === undefined)) await system.clock.sleep(idleWatchMs, system.signal);
   const idle = seams.seen;
   return (seam) => {
     const { from, to, view, occurrence } = seam;

@@ -1,7 +1,6 @@
 /** A run whose workload is journeys: each once without faults, then many under faults, then all checks. */
 
 import type { Recorder } from '../../../core/history/index.ts';
-import { maxOf } from '../../../core/util/extremes.ts';
 import { longestDurationMs } from '../../config/duration.ts';
 import type { StepOutcome } from '../../journeys/definition.ts';
 import type { Performance } from '../../journeys/host/performance.ts';
@@ -9,10 +8,11 @@ import type { JourneyOutline } from '../../journeys/messages.ts';
 import type { Deployment } from '../deploy/index.ts';
 import { load, type OwnClients } from '../load/index.ts';
 import type { Run } from '../run.ts';
-import { heal } from '../settle/start-all-nodes.ts';
-import { type Check, checksOf, evidenceOf, leaveOpen, patienceMsOf, settleChecks, totalsOf } from '../stage/checks.ts';
+import { type Check, checksOf, evidenceOf, settleChecks, totalsOf } from '../stage/checks.ts';
 import { stageInThread } from '../stage/in-thread.ts';
 import type { Stage } from '../stage/index.ts';
+import { lastRound } from '../stage/last-round.ts';
+import type { Clock } from '../stage/settle.ts';
 
 /** Writes `run.seen.journeys`. */
 export async function exerciseJourneys(
@@ -34,9 +34,11 @@ export async function exerciseJourneys(
     }
     await remarkOnSpared(run, () => load(run, deployment, clientsOf(run, stage, outlines), stage.activity.background));
     checks = [...checksOf(host.performed.values()), ...totalsOf(outlines)];
-    if (!(await heal(run, deployment))) stage.doubts.push('not all nodes were running');
+    const { isWhole, remarks } = await stage.settler.heal('the load');
+    for (const remark of remarks) run.remarks.add(remark);
+    if (!isWhole) stage.doubts.push('not all nodes were running');
     run.enter('quiesce');
-    await lastRound(run, stage, checks, stage.horizonMs);
+    await lastRound(run, stage, checks, true);
   } finally {
     run.seen.journeys = evidenceOf(stage, host.performed.values(), checks);
   }
@@ -49,7 +51,7 @@ async function dryRun(
   outlines: readonly JourneyOutline[],
   checks: Check[],
 ): Promise<string | undefined> {
-  const { host, activity, performer } = stage;
+  const { host, settler, performer } = stage;
   const hold = async (more: readonly Check[]): Promise<boolean> => {
     checks.push(...more);
     await settleChecks(run, stage, more);
@@ -61,7 +63,7 @@ async function dryRun(
     journey.record.isDryRun = true;
     const problem = problemWithoutFaults(run, journey);
     if (problem !== undefined) return problem;
-    await activity.untilQuiet(patienceMsOf(stage), run.signal);
+    await settler.untilQuiet(run.signal);
     if (!(await hold(checksOf([journey])))) return `\`check\` of ${name} doesn't hold without faults`;
     const unclaimed = await performer('unclaimed', journey.record.alone?.from ?? 0);
     if (unclaimed !== undefined)
@@ -87,7 +89,7 @@ const brokenMax = 30;
  * Attaching has reset the connections between nodes, and a pool may notice that only by failing a request with each.
  */
 export async function pastBrokenPools<Made extends { readonly steps: readonly StepOutcome[] }>(
-  { config, clock, signal }: Run,
+  { config, clock, signal }: Pick<Run, 'config' | 'signal'> & { readonly clock: Clock },
   perform: () => Promise<Made>,
 ): Promise<Made> {
   for (let left = config.attach === undefined ? 0 : brokenMax; ; left -= 1) {
@@ -144,43 +146,4 @@ function clientsOf({ clock }: Run, { host }: Stage, outlines: readonly JourneyOu
       close: () => host.interrupt('the load has ended'),
     },
   };
-}
-
-/** A timer that the last fault has set may still do harm. It gets `afterFaultsMs`. */
-export async function lastRound(
-  run: Run,
-  stage: Stage,
-  checks: readonly Check[],
-  afterFaultsMs: number,
-): Promise<void> {
-  const { clock, signal, seen, observer } = run;
-  const { activity, performer, host } = stage;
-  const untilQuiet = (): Promise<string | undefined> => activity.untilQuiet(patienceMsOf(stage), signal);
-  let busy = await untilQuiet();
-  await settleChecks(run, stage, checks);
-  const leftMs = (maxOf(seen.faults.map(({ healedAt = 0 }) => healedAt)) - clock.now()) / 1e6 + afterFaultsMs;
-  const held = checks.filter(({ outcome }) => outcome.is === 'held');
-  const waits = leftMs > 0 && held.length > 0;
-  if (waits) {
-    observer.note(`waiting ${(leftMs / 1000).toFixed(1)} s for late effects of the last fault (--horizon)`);
-    await clock.sleep(leftMs, signal).catch(() => undefined);
-  }
-  if (held.length === checks.length) busy = await untilQuiet();
-  await settleChecks(
-    run,
-    stage,
-    held.filter(({ askedAt }) => waits || askedAt < activity.changedAt),
-  );
-  if (busy !== undefined && !signal.aborted) run.doubt(`the system never became quiet: ${busy}`);
-
-  const crowded = [...host.performed.values()].find(({ record }) => record.alone === undefined);
-  const unclaimed = crowded && (await performer('unclaimed', crowded.beganAt).catch(() => undefined));
-  if (unclaimed === undefined) return;
-  const reason = `${unclaimed} carries no id that any journey has made or follows`;
-  leaveOpen(
-    checks.filter(({ hasFoundNothing, of }) => hasFoundNothing && of?.record.alone === undefined),
-    reason,
-  );
-  const advice = 'if a lost response hid the id, look it up and follow it in `check`, or count in `checkAll`';
-  run.remarks.add({ text: `${reason}; ${advice}`, preventsValid: checks.every(({ of }) => of !== undefined) });
 }

@@ -23,6 +23,7 @@ function cluster(
     if (failing.healthy === true) throw new Error('order-1 was not ready');
   };
   const allNodesUp = startAllNodes({
+    after: 'the load',
     nodes: Object.keys(states),
     driver,
     healthy,

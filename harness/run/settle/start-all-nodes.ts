@@ -9,7 +9,11 @@ import type { Deployment } from '../deploy/index.ts';
 import type { Remarks } from '../remarks.ts';
 import type { Run } from '../run.ts';
 
+/** Completes "after …". */
+export type Disturbance = 'the load' | 'the faults';
+
 export interface StartAllNodesOptions {
+  readonly after: Disturbance;
   readonly nodes: readonly string[];
   readonly driver: Pick<Driver, 'status' | 'resume' | 'restart'>;
   /** Resolves once every node is ready. */
@@ -23,11 +27,13 @@ export interface StartAllNodesOptions {
 export function heal(
   { driver, remarks, observer, limits, signal, seen }: Run,
   deployment: Deployment,
+  after: Disturbance = 'the load',
 ): Promise<boolean> {
   observer.phase('heal');
   // A target that has used up its time to recover doesn't get that time again.
   const isPatient = (): boolean => !signal.aborted && seen.recovery?.overtime?.isUsedUp !== true;
   return startAllNodes({
+    after,
     nodes: deployment.nodes.map(({ name }) => name),
     driver,
     healthy: () =>
@@ -42,26 +48,26 @@ export function heal(
 
 /** Resolves with `true` when all nodes run and are ready. */
 export async function startAllNodes(options: StartAllNodesOptions): Promise<boolean> {
-  const { nodes, healthy, remarks } = options;
+  const { after, nodes, healthy, remarks } = options;
   const running = await Promise.all(nodes.map((node) => startAgain(node, options)));
   if (running.includes(false)) return false;
   try {
     await healthy();
     return true;
   } catch (error) {
-    remarks.add({ text: `after the load, ${messageOf(error)}`, preventsValid: true });
+    remarks.add({ text: `after ${after}, ${messageOf(error)}`, preventsValid: true });
     return false;
   }
 }
 
-async function startAgain(node: string, { driver, remarks, comesBack }: StartAllNodesOptions): Promise<boolean> {
+async function startAgain(node: string, { after, driver, remarks, comesBack }: StartAllNodesOptions): Promise<boolean> {
   try {
     const { state } = await driver.status(node);
     if (state === 'paused') {
-      remarks.add({ text: `${node} was still paused after the load; the harness resumed it`, preventsValid: true });
+      remarks.add({ text: `${node} was still paused after ${after}; the harness resumed it`, preventsValid: true });
       await driver.resume(node);
     } else if (state !== 'running' && comesBack?.(node) !== true) {
-      remarks.add({ text: `${node} was down after the load; the harness started it again`, preventsValid: true });
+      remarks.add({ text: `${node} was down after ${after}; the harness started it again`, preventsValid: true });
       await driver.restart(node);
     }
     return true;

@@ -5,10 +5,12 @@
 import type { CheckOutcome, JourneysEvidence } from '../../../core/evidence/journeys.ts';
 import { within } from '../../../core/util/deadline.ts';
 import { messageOf } from '../../../core/util/message-of.ts';
+import { nsOf } from '../../../core/util/nanoseconds.ts';
 import type { Performance } from '../../journeys/host/performance.ts';
 import type { JourneyOutline } from '../../journeys/messages.ts';
 import type { Run } from '../run.ts';
 import type { Stage } from './index.ts';
+import { noteAfterMs } from './patience.ts';
 
 export interface Check {
   readonly outline: JourneyOutline;
@@ -19,10 +21,9 @@ export interface Check {
   hasFoundNothing?: boolean;
 }
 
-type Setting = Pick<Run, 'clock' | 'stalls' | 'signal' | 'observer'>;
+type Setting = Pick<Run, 'clock' | 'signal' | 'observer'>;
 
 const atOnce = 16;
-const pauseMs = { first: 50, max: 1000 };
 const notAsked: CheckOutcome = { is: 'error', message: 'the run ended before it was asked' };
 
 export const checksOf = (journeys: Iterable<Performance>): Check[] =>
@@ -33,36 +34,29 @@ export const checksOf = (journeys: Iterable<Performance>): Check[] =>
 export const totalsOf = (outlines: Iterable<JourneyOutline>): Check[] =>
   [...outlines].flatMap((outline) => (outline.hasCheckAll ? { outline, outcome: notAsked, askedAt: 0 } : []));
 
-/** How long a system may stay at work without making a check hold. */
-export const patienceMsOf = ({ horizonMs }: Stage): number => 2 * horizonMs + 10_000;
-
 /** The system should be quiet. */
 export async function settleChecks(run: Setting, stage: Stage, checks: readonly Check[]): Promise<void> {
-  const { clock, stalls, signal, observer } = run;
-  const { activity, horizonMs } = stage;
+  const { signal, observer } = run;
+  const { settler, activity, horizonMs } = stage;
   const failing = (): readonly Check[] => checks.filter(({ outcome }) => outcome.is === 'failed');
   await askAll(run, stage, checks);
-  if (failing().length === 0) return;
-  let hasTold = false;
-  let [progressAt, calmFrom, stalledNs, roundMs] = [clock.now(), 0, stalls.totalNs(), 0];
-  for (let waitMs = pauseMs.first; failing().length > 0; waitMs = Math.min(pauseMs.max, waitMs * 2)) {
-    // Most hold a moment later.
-    if (waitMs === pauseMs.max && !hasTold)
+  const wait = settler.beginWait();
+  const noteAt = run.clock.now() + nsOf(Math.min(noteAfterMs, horizonMs / 2));
+  for (let hasNoted = false; failing().length > 0; ) {
+    if (!hasNoted && run.clock.now() > noteAt) {
+      hasNoted = true;
       observer.note(
         `${failing().length} of ${checks.length} checks fail so far; asking again until ${horizonMs / 1000} s pass without work (--horizon)`,
       );
-    hasTold = waitMs === pauseMs.max;
-    await clock.sleep(Math.max(waitMs, roundMs));
-    const [asked, beganAt] = [failing(), clock.now()];
-    await askAll(run, stage, asked);
-    roundMs = (clock.now() - beganAt) / 1e6;
-    // Nothing passes the proxies while the harness is stalled.
-    if (failing().length < asked.length || stalls.totalNs() > stalledNs) progressAt = calmFrom = clock.now();
-    stalledNs = stalls.totalNs();
-    if (beganAt - Math.max(calmFrom, activity.changedAt) >= horizonMs * 1e6) break;
+    }
+    await wait.pause();
+    const asked = failing();
+    const { isHorizonOver, isOverdue } = await wait.look(() => askAll(run, stage, asked));
+    const hasProgress = failing().length < asked.length;
+    if (hasProgress) wait.markProgress();
+    else if (isHorizonOver) return;
     if (signal.aborted) leaveOpen(failing(), 'the wait was stopped before the horizon');
-    else if (beganAt - progressAt >= patienceMsOf(stage) * 1e6)
-      leaveOpen(failing(), `the system was still at work: ${activity.ongoing}`);
+    else if (isOverdue && !hasProgress) leaveOpen(failing(), `the system was still at work: ${activity.ongoing.text}`);
   }
 }
 

@@ -1,4 +1,4 @@
-/** Connects journeys to a deployed system. The load, and the tests of a started system, begin here. */
+/** Connects journeys to a deployed system. The load, the tests of a started system and the explorer begin here. */
 
 import path from 'node:path';
 import type { StandIns } from '../../../core/contracts/stand-ins.ts';
@@ -16,13 +16,17 @@ import { type FindStore, openStores, type Stores } from '../../journeys/stores/i
 import { mainPortOf, optionValuesOf } from '../../targets/index.ts';
 import { clientCaller } from '../deploy/client-links.ts';
 import type { Deployment } from '../deploy/index.ts';
+import { createRemarks } from '../remarks.ts';
 import type { Run } from '../run.ts';
+import { heal } from '../settle/start-all-nodes.ts';
+import { Settler } from './settle.ts';
 
 export interface Stage {
   readonly host: JourneyHost;
   readonly performer: Remote<Performer>;
   readonly stores: Stores;
   readonly activity: Activity;
+  readonly settler: Settler;
   readonly standIns: StandIns;
   readonly surroundings: Surroundings;
   readonly horizonMs: number;
@@ -63,6 +67,16 @@ export async function openStage(
     horizonMs,
     pendingWork: async () => standIns.pendingWork() ?? (await unrest().catch(messageOf)),
   });
+  const settler = new Settler({
+    ...run,
+    activity,
+    horizonMs,
+    async startNodes(after) {
+      // The run keeps each remark once, but each test and each trial that meets it must hear of it.
+      const remarks = createRemarks(() => undefined);
+      return { isWhole: await heal({ ...run, remarks }, deployment, after), remarks: remarks.all };
+    },
+  });
   const entrances = await openEntrances(run, deployment, expose);
   const routes = new Routes(entrances, target.clientRole);
   const stores = openStores(storeFinder(run, entrances), target.file ?? path.resolve('package.json'));
@@ -82,6 +96,7 @@ export async function openStage(
     stores,
     performer,
     activity,
+    settler,
     standIns,
     surroundings,
     horizonMs,

@@ -27,6 +27,7 @@ import { readSignals } from '../gather/signals.ts';
 import { readTraffic } from '../gather/traffic.ts';
 import { withDefinitions } from '../own-definitions.ts';
 import type { Registry } from '../registry.ts';
+import { migratedExploration } from './earlier-explorations.ts';
 import { findLargeFile, isLongRun, runFiles } from './files.ts';
 import { locatedConfig, storedConfig } from './project-paths.ts';
 import { readSchedule } from './schedule-file.ts';
@@ -122,8 +123,11 @@ export async function readRun(
     const signals = await readStoredSignals(directory);
     const lines = async <T>(name: string) =>
       existsSync(file(name)) ? (await readJsonLines(file(name), (value) => value as T)).values : [];
-    const optional = async (part: 'ledger' | 'journeys' | 'exploration'): Promise<object> =>
-      existsSync(file(runFiles[part])) ? { [part]: await readJson(file(runFiles[part])) } : {};
+    const optional = async (
+      part: 'ledger' | 'journeys' | 'exploration',
+      migrated = (stored: never): unknown => stored,
+    ): Promise<object> =>
+      existsSync(file(runFiles[part])) ? { [part]: migrated((await readJson(file(runFiles[part]))) as never) } : {};
     return {
       config,
       report: {
@@ -139,7 +143,7 @@ export async function readRun(
           faults: (await readJson(file(runFiles.faults))) as readonly FaultRecord[],
           ...(await optional('ledger')),
           ...(await optional('journeys')),
-          ...(await optional('exploration')),
+          ...(await optional('exploration', migratedExploration)),
           ...(controlBug === undefined
             ? {}
             : { control: await readControl(file(runFiles.control), controlBug, registry) }),

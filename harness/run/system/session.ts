@@ -11,18 +11,15 @@ import type { Judged, Problem, Tests } from '../../system/messages.ts';
 import type { Deployment } from '../deploy/index.ts';
 import { type AimedFaults, type ArmedFault, openAimedFaults } from '../inject/aimed-faults.ts';
 import { contextFor } from '../inject/index.ts';
-import { hasNoRoute, lastRound } from '../journeys/index.ts';
-import { createRemarks } from '../remarks.ts';
+import { hasNoRoute } from '../journeys/index.ts';
 import type { Run } from '../run.ts';
-import { heal } from '../settle/start-all-nodes.ts';
-import { type Check, checksOf, evidenceOf, patienceMsOf, settleChecks, totalsOf } from '../stage/checks.ts';
+import { type Check, checksOf, evidenceOf, settleChecks, totalsOf } from '../stage/checks.ts';
 import { type Stage, statedHorizonMs } from '../stage/index.ts';
+import { lastRound } from '../stage/last-round.ts';
+import { requestWaitMs } from '../stage/patience.ts';
+import { healAfterTest } from './heal-faults.ts';
 import { problemOfFault, problemOfJourneys, reportTest, worstOf } from './verdicts.ts';
 
-/** Without a stated horizon, a fault waits so long for its request in a system in which nothing changes. */
-const usualWaitMs = 3000;
-const pollMs = 10;
-const [retryPauseMs, retryRounds] = [1500, 4];
 const removesData = /\b(?:truncate|delete|drop|update|flush\w+|del|unlink)\b/i;
 
 interface Test {
@@ -85,7 +82,8 @@ export class TestSession implements Tests {
     const armed = this.#byId.get(id) as ArmedFault;
     const isWaiting = (): boolean => armed.fault.hits === 0 && this.#faults.armed.has(armed);
     return this.#judged(async () => {
-      await this.#waitWhile(isWaiting, Math.max(usualWaitMs, this.#stage.horizonMs));
+      const { settler, horizonMs } = this.#stage;
+      await settler.waitWhile(isWaiting, Math.max(requestWaitMs.inTest, horizonMs), this.#test.ending.signal);
       if (armed.fault.hits === 0) await armed.heal();
     });
   }
@@ -99,14 +97,13 @@ export class TestSession implements Tests {
   }
 
   async performAlone(outline: JourneyOutline): ReturnType<Tests['performAlone']> {
-    const { host } = this.#stage;
+    const { host, activity } = this.#stage;
     const { journeys, ending } = this.#test;
-    const afterSpared = async (): Promise<unknown> =>
-      this.#faults.armed.size > 0 && this.#stage.activity.untilQuiet(usualWaitMs, ending.signal);
+    const quietIf = async (mustBe: boolean): Promise<unknown> =>
+      mustBe && activity.untilQuiet(requestWaitMs.inTest, ending.signal);
+    const afterSpared = (): Promise<unknown> => quietIf(this.#faults.armed.size > 0);
     // What the test has prepared with a client of its own is no effect of this journey.
-    const performed = (
-      this.#hasOwnWork() ? this.#stage.activity.untilQuiet(usualWaitMs, ending.signal) : Promise.resolve()
-    ).then(() => host.perform(outline, { afterSpared }));
+    const performed = quietIf(this.#hasOwnWork()).then(() => host.perform(outline, { afterSpared }));
     this.#isSettled = false;
     const judged = await this.#judged(async () => {
       const journey = await performed;
@@ -169,7 +166,7 @@ export class TestSession implements Tests {
       !this.#mayTotal ? [] : new Map(all.map(({ outline }) => [outline.handle, outline])).values(),
     );
     const again = [...held, ...totals];
-    if (again.length > 0 && !run.signal.aborted) await lastRound(run, stage, again, statedHorizonMs(run) ?? 0);
+    if (again.length > 0 && !run.signal.aborted) await lastRound(run, stage, again, statedHorizonMs(run) !== undefined);
     run.seen.journeys = evidenceOf(stage, all, [...this.#checks, ...totals]);
     const late = await problemOfJourneys(
       run,
@@ -227,53 +224,22 @@ export class TestSession implements Tests {
     return worstOf([...faults.map(problemOfFault), ...doubts.map((text) => ({ verdict: 'unknown', text }) as const)]);
   }
 
-  /** A fault may be aimed at work that follows the response, so it is healed only once it has had its chance. */
+  /** Resolves with whether all nodes run. */
   async #settle(): Promise<boolean> {
     const { signal } = this.#test.ending;
-    const anyIs = (state: string) => (): boolean => [...this.#faults.armed].some(({ fault }) => fault.state === state);
-    await this.#waitWhile(() => this.#stage.host.isRunning, Number.POSITIVE_INFINITY);
-    await this.#waitWhile(anyIs('waiting'), statedHorizonMs(this.#run) ?? usualWaitMs);
-    await this.#useUpRetries();
-    await this.#waitWhile(anyIs('at work'), Math.max(60_000, this.#stage.horizonMs));
-    await this.#faults.healAll();
+    await healAfterTest(this.#run, this.#stage, this.#faults, signal);
     return this.#recover(signal);
   }
 
-  /** A fault that hits every attempt stays until the attempts cease, also those that follow the response. */
-  async #useUpRetries(): Promise<void> {
-    const { clock } = this.#run;
-    const hits = (): number =>
-      [...this.#faults.armed].reduce((sum, { fault }) => sum + (fault.isEndless ? fault.hits : 0), 0);
-    for (let [round, before] = [0, 0]; round < retryRounds && hits() > before; round += 1) {
-      before = hits();
-      await clock.sleep(retryPauseMs, this.#test.ending.signal).catch(() => undefined);
-    }
-  }
-
-  /** Resolves with whether all nodes run. */
   async #recover(signal: AbortSignal): Promise<boolean> {
-    const { activity } = this.#stage;
-    // The run keeps each remark once, but each test that meets it must fail.
-    const remarks = createRemarks(({ text }) => this.#doubts.push(text.replace(/after the load/, 'after the faults')));
-    const isWhole = await heal({ ...this.#run, remarks }, this.#deployment);
-    activity.markChanged();
-    const busy = await activity.untilQuiet(patienceMsOf(this.#stage), signal);
+    const { settler } = this.#stage;
+    const { isWhole, remarks } = await settler.heal('the faults');
+    this.#doubts.push(...remarks.map(({ text }) => text));
+    const busy = await settler.untilQuiet(signal);
     if (signal.aborted) return isWhole;
-    if (busy !== undefined) this.#doubts.push(`the system never became quiet: ${busy}`);
+    if (busy !== undefined) this.#doubts.push(`the system never became quiet: ${busy.text}`);
     this.#isSettled = true;
     this.#settledAt = this.#run.clock.now();
     return isWhole;
-  }
-
-  /** Gives up once nothing has changed for `calmMs`. */
-  async #waitWhile(condition: () => boolean, calmMs: number): Promise<void> {
-    const { clock } = this.#run;
-    const { signal } = this.#test.ending;
-    const beganAt = clock.now();
-    const msSince = (at: number): number => (clock.now() - at) / 1e6;
-    const hasPatience = (): boolean =>
-      msSince(Math.max(beganAt, this.#stage.activity.changedAt)) < calmMs &&
-      msSince(beganAt) < calmMs + patienceMsOf(this.#stage);
-    while (condition() && !signal.aborted && hasPatience()) await clock.sleep(pollMs);
   }
 }

@@ -11,7 +11,7 @@ export function codeSource(workload: Workload, outlines: readonly JourneyOutline
   return {
     workload,
     journeys: outlines.map(({ name }) => name),
-    resetsAfterViolation: outlines.some(({ hasCheckAll }) => hasCheckAll),
+    checksEverything: outlines.some(({ hasCheckAll }) => hasCheckAll),
     async open(run, deployment) {
       const stage = await stageInThread(run, deployment);
       return {

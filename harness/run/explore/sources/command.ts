@@ -14,7 +14,7 @@ import type { Run } from '../../run.ts';
 import { setUp } from '../../stage/in-thread.ts';
 import { openStage } from '../../stage/index.ts';
 import { runFiles } from '../../stored/files.ts';
-import { execute } from '../execute.ts';
+import { type Executed, execute } from '../execute.ts';
 import type { Customer, JourneySource, Visit } from './source.ts';
 
 const usualDeadlineMs = 15_000;
@@ -25,7 +25,7 @@ export function commandSource(argv: readonly string[]): JourneySource {
   return {
     workload: workloadOf(name, 'A command as the journey.', []),
     journeys: [name],
-    resetsAfterViolation: false,
+    checksEverything: false,
     async open(run, deployment) {
       await setUp(run, deployment);
       const stage = await openStage(run, deployment, () => Promise.reject(new Error('a command has no performer')));
@@ -40,7 +40,7 @@ export function commandSource(argv: readonly string[]): JourneySource {
           const log = path.join(run.directory, runFiles.clientLog);
           // A proxy that the environment names would take the requests to loopback elsewhere.
           const variables = { SEAMPROOF_ID: id, SEAMPROOF_URL: url, no_proxy: '*', NO_PROXY: '*' };
-          const { steps, ending } = await watchSteps(run, customer, () =>
+          const { steps, executed } = await watchSteps(run, customer, () =>
             execute(argv, {
               log,
               variables,
@@ -52,7 +52,7 @@ export function commandSource(argv: readonly string[]): JourneySource {
           const mistake =
             steps.length > 0
               ? undefined
-              : `it ${ending} without a request to a published port or to $SEAMPROOF_URL; its output is in ${log}`;
+              : `it ${executed.how} without a request to a published port or to $SEAMPROOF_URL; its output is in ${log}`;
           return {
             steps,
             mayRetry: false,
@@ -71,8 +71,8 @@ const isStep = (from: string, purpose: string | undefined): boolean => from === 
 async function watchSteps(
   { links }: Run,
   { beforeStep }: Customer,
-  work: () => Promise<string>,
-): Promise<{ steps: readonly StepOutcome[]; ending: string }> {
+  work: () => Promise<Executed>,
+): Promise<{ steps: readonly StepOutcome[]; executed: Executed }> {
   const records: TrafficRecord[] = [];
   const stopListening = links.onTraffic((record) => {
     if (isStep(record.from, record.purpose) && !record.faults.includes(copyLabel)) records.push(record);
@@ -83,14 +83,14 @@ async function watchSteps(
       beforeStep && isStep(edge.from, purpose) ? { label: 'held', does: 'hold', until: beforeStep(name) } : undefined,
   });
   const beganWith = new Set(links.inFlight());
-  const ending = await work();
+  const executed = await work();
   removeRule();
   stopListening();
   // A request that the program has given up gets its record only when the service answers.
   const open = links.inFlight().filter((one) => !beganWith.has(one) && isStep(one.edge.from, one.purpose));
   const earlier = new Set([...beganWith].map(({ receivedAt }) => receivedAt));
   const sent = [...records, ...open].filter(({ receivedAt }) => !earlier.has(receivedAt));
-  return { steps: stepsOf(sent.sort((a, b) => a.receivedAt - b.receivedAt)), ending };
+  return { steps: stepsOf(sent.sort((a, b) => a.receivedAt - b.receivedAt)), executed };
 }
 
 /** The same request after one without an answer is the program's own retry. */

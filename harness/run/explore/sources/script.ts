@@ -5,7 +5,7 @@ import { withDeadline } from '../../../../core/util/deadline.ts';
 import { defined } from '../../../../core/util/defined.ts';
 import { messageOf } from '../../../../core/util/message-of.ts';
 import { Calls, type Endpoint, type Outcome } from '../../../client/index.ts';
-import type { ToldStep } from '../../../explore/endings/judge.ts';
+import type { ToldStep } from '../../../explore/endings/compare.ts';
 import { keepTrying } from '../../../journeys/host/attempts.ts';
 import type { Attempted } from '../../../journeys/messages.ts';
 import type { Workload } from '../../../workloads/index.ts';
@@ -27,7 +27,7 @@ export function scriptSource(workload: Workload, scripts: Scripts, target: objec
   return {
     workload: { ...workload, journeys: [] },
     journeys: Object.keys(all),
-    resetsAfterViolation: true,
+    checksEverything: true,
     async open(run, deployment) {
       const deadlineMs = run.config.opDeadlineMs ?? workload.defaults.opDeadlineMs;
       const send = await openSender(run, deployment, deadlineMs);

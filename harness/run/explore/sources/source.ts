@@ -46,7 +46,7 @@ export interface JourneySource {
   /** For the runs. It must have `journeys`, if only an empty list, so that the proxies look for ids. */
   readonly workload: Workload;
   /** Its checks look at all that has happened, so one that has failed would fail in every later trial. */
-  readonly resetsAfterViolation: boolean;
+  readonly checksEverything: boolean;
   /** Is called for each instance of the system, once that is ready. */
   open(run: Run, deployment: Deployment): Promise<OpenSource>;
 }

@@ -1,0 +1,47 @@
+/** Which of the possible trials are made, and which of them a `valid` needs. */
+import type { Trial } from '../../core/evidence/exploration.ts';
+import { beginsLike } from '../../nemesis/index.ts';
+import { digestOf } from './endings/masks.ts';
+import type { ExploreOptions } from './options.ts';
+import type { PlannedTrial } from './plan.ts';
+
+/** With a `why`, it is not made. */
+export type Selection = Pick<Trial, 'isRequired' | 'why' | 'leftOutBy'>;
+type LeftOut = Required<Pick<Trial, 'why' | 'leftOutBy'>>;
+
+/** Failures that are tried only with a flag. */
+export interface Precaution {
+  readonly flag: string;
+  /** Completes "… need --flag". */
+  readonly what: string;
+  covers(failure: PlannedTrial['planned'][number]): boolean;
+}
+
+/** A whole name means that trial alone, and not also its `#2`. Anything else may stand anywhere in a name. */
+export function isNamed(name: string, pattern: string): boolean {
+  return /^[\w-]+: [\w-]+ \S+>\S+ .*[^*]$/.test(pattern) ? name === pattern : beginsLike(name, `*${pattern}`);
+}
+
+/** A trial that `--only` names in full is always made. */
+export function select(trial: PlannedTrial, options: ExploreOptions, precautions: readonly Precaution[]): Selection {
+  const { name, isReduced, planned } = trial;
+  const isAskedFor = options.only.some((pattern) => pattern === name || pattern.startsWith(`${name} + `));
+  const isDue = isAskedFor || (isReduced && planned.length === 1);
+  if (!isDue && options.budgetMs === undefined) return { isRequired: false, why: 'only with --budget' };
+  const precaution = isAskedFor ? undefined : precautions.find(({ covers }) => planned.some(covers));
+  const leftOut = precaution === undefined ? leftOutByName(name, options) : byFlag(`without ${precaution.flag}`);
+  return { ...leftOut, isRequired: isDue && leftOut === undefined };
+}
+
+/** A pair needs its first failure made, and goes to the shard of that. */
+export function leftOutByName(name: string, { only, skip, shard, lane }: ExploreOptions): LeftOut | undefined {
+  const hash = Number.parseInt(digestOf(name.split(' + ')[0] ?? name), 16);
+  const isOfShard = shard === undefined || hash % shard.of === shard.index - 1;
+  const isOfLane = lane === undefined || Math.floor(hash / (shard?.of ?? 1)) % lane.of === lane.index - 1;
+  if (!isOfShard || !isOfLane) return { leftOutBy: 'shard', why: 'it belongs to another shard' };
+  if (only.length > 0 && !only.some((pattern) => isNamed(name, pattern) || pattern.startsWith(`${name} + `)))
+    return byFlag('by --only');
+  return skip.some((pattern) => isNamed(name, pattern)) ? byFlag('by --skip') : undefined;
+}
+
+const byFlag = (how: string): LeftOut => ({ leftOutBy: 'flag', why: `left out ${how}` });

@@ -1,0 +1,34 @@
+/**
+ * A restart policy hides a service that ends by itself, and during the trials nearly every moment is close to a fault.
+ * So one that ends at every tenth order, or every minute, would pass for a victim of the faults. A control tells them
+ * apart: without faults, the system gets as many customers and as much time as any crash has needed.
+ */
+import { maxOf } from '../../../core/util/extremes.ts';
+import { msOf } from '../../../core/util/nanoseconds.ts';
+import type { AttemptRunner } from './attempt-runner.ts';
+import type { Findings } from './findings.ts';
+import type { Learned } from './learn.ts';
+
+/** A node that ends after a fixed time still takes a varying time to start. */
+const margin = 1.2;
+
+/** The timers of the last fault must have fired. */
+export async function controlCrashes(
+  runner: AttemptRunner,
+  findings: Findings,
+  journeys: readonly Learned[],
+): Promise<void> {
+  const { instance } = await runner.open();
+  const { clock, signal } = instance.system;
+  const [beganAt, suspects] = [clock.now(), [...runner.crashes]];
+  const found = (): AttemptRunner['crashes'][number] | undefined => runner.crashes[suspects.length];
+  for (const learned of journeys) {
+    const visits = maxOf(suspects.map((crash) => crash.journeys.filter((name) => name === learned.name).length));
+    for (let left = visits; left > 0 && !found(); left -= 1) await runner.attempt({ learned, retries: false });
+  }
+  const leftMs = margin * maxOf(suspects.map(({ lifeMs }) => lifeMs)) - msOf(clock.now() - beganAt);
+  if (!found()) await clock.sleep(leftMs, signal);
+  await instance.settle();
+  const crash = found() ?? instance.takeCrashes()[0];
+  if (crash !== undefined) findings.doubt(`${crash.node} ended by itself (${crash.exit}), also without a fault`);
+}

@@ -1,0 +1,91 @@
+/** Starts the real system for an exploration: a run of its own, in a folder of its own. */
+
+import { mkdirSync } from 'node:fs';
+import { deferred } from '../../../core/util/deferred.ts';
+import { readStory } from '../../../reports/index.ts';
+import type { Deployment } from '../deploy/index.ts';
+import { exercise } from '../exercise.ts';
+import { openAimedFaults } from '../inject/aimed-faults.ts';
+import type { PreparedRun } from '../prepare/index.ts';
+import { openRun, type Run, type RunPlace } from '../run.ts';
+import { flush } from '../system/verdicts.ts';
+import { reteller } from './retell.ts';
+import type { NodeEnd, RunningSystem } from './running-system.ts';
+import type { JourneySource } from './sources/source.ts';
+import { openState } from './state.ts';
+
+/** `isIgnored`: stores and tables that need not be read. */
+export async function deploySystem(
+  prepared: PreparedRun,
+  place: RunPlace,
+  source: JourneySource,
+  isIgnored: (name: string) => boolean,
+): Promise<RunningSystem> {
+  mkdirSync(place.directory);
+  const startedAt = place.clock.now();
+  const run = openRun(prepared, place);
+  const [ready, closing] = [deferred<Connected>(), deferred()];
+  const ended = exercise(run, async (_run, deployment) => {
+    ready.resolve(await connect(run, deployment, source, isIgnored));
+    await closing.promise;
+  });
+  return {
+    ...(await Promise.race([ready.promise, ended.then(() => Promise.reject(run.signal.reason))])),
+    startedAt,
+    async close() {
+      closing.resolve();
+      await ended;
+      // The explorer hears of these through `ends`, and makes them endings of their trials.
+      return { remarks: run.remarks.all.filter(({ kind }) => kind !== 'node-died'), leftovers: run.seen.leftovers };
+    },
+  };
+}
+
+type Connected = Omit<RunningSystem, 'startedAt' | 'close'>;
+
+async function connect(
+  run: Run,
+  deployment: Deployment,
+  source: JourneySource,
+  isIgnored: (name: string) => boolean,
+): Promise<Connected> {
+  const { clock, signal, driver } = run;
+  let ends: NodeEnd[] = [];
+  driver.onExit((node, { expected, exit }) => {
+    const how = expected ? 'killed' : deployment.comesBack(node) ? 'crashed' : 'died';
+    ends.push({ node, exit, how, at: clock.now() });
+  });
+  const { stage, isSparing, visit } = await source.open(run, deployment);
+  const state = await openState(run, deployment, stage, isIgnored);
+  const { nodes } = deployment;
+  // A job, such as a migration, may have ended while the idle system was watched. It is no node any more.
+  ends = ends.filter((end) => nodes.some(({ name }) => name === end.node));
+  // Only the final reads judge such a system, and they tell of pending work themselves.
+  if (state.stores.length === 0 && run.workload.scripts !== undefined) stage.activity.background.forgetSlowPollers();
+  signal.addEventListener('abort', () => void stage.host.interrupt('the run was stopped'));
+  return {
+    clock,
+    signal,
+    nodes,
+    ends,
+    state,
+    isSparing,
+    visit,
+    settler: stage.settler,
+    standIns: stage.standIns,
+    plane: run.links,
+    arm: openAimedFaults(run, deployment, isSparing).arm,
+    restartsSlowly: driver.restartsNodes !== undefined,
+    calledOutside: async () => ('attach' in driver && (await driver.calledOutside?.())) || [],
+    async storyOf(subject) {
+      await flush(run);
+      const retell = reteller(
+        stage.activity.background,
+        (node) => nodes.find(({ name }) => name === node)?.role ?? node,
+      );
+      const { directory: runDirectory, recorder } = run;
+      const { startedAtIso } = clock;
+      return readStory({ ...run.seen, runDirectory, history: recorder.operations, startedAtIso, retell }, subject);
+    },
+  };
+}

@@ -1,0 +1,46 @@
+/** How long the load of journeys, the tests of a started system and the explorer wait, and why. */
+
+/** How long a system may stay at work before the wait is given up. A recovery job may need two rounds. */
+export const patienceMsOf = (horizonMs: number): number => 2 * horizonMs + 10_000;
+
+/** Between two questions that cost nothing. */
+export const pollMs = 10;
+
+/** Between two looks at the state, or two rounds of checks. Most come right a moment after the first. */
+export const lookPauseMs = { first: 50, max: 200 };
+
+/** What is still wrong after this time without a change is shown to the user, while the wait goes on. */
+export const noteAfterMs = 3000;
+
+/** How long an aimed fault waits for its request in a system in which nothing changes. */
+export const requestWaitMs = {
+  /** In a test, unless a horizon is stated. */
+  inTest: 3000,
+  /** In a trial, which knows when the request came without faults. */
+  inTrial: (usualMs: number): number => 2 * usualMs + 2000,
+  /** Then the data are aged, since a second failure may be aimed at a recovery job. */
+  beforeAgeing: 300,
+};
+
+/** A fault that has hit may take so long to prove its effect, and a killed node to start again. */
+export const proofWaitMs = { inTest: 60_000, inTrial: 5000 };
+
+/** A request is late, or unanswered, for longer than most callers wait, and not as long as the customer does. */
+export const delayMs = 3000;
+
+/** How long a fault lasts that hits every attempt. */
+export const everyAttemptMs = {
+  /** While the customer waits for the response. */
+  atMost: 5000,
+  /** Behind the response: some retries a second apart, or the quick ones of a quorum's client. */
+  usual: 4000,
+  atQuorum: 1500,
+  /** A test doesn't know its retries, so the fault lasts until a whole pause has had none. */
+  inTest: { pause: 1500, rounds: 4 },
+};
+
+/**
+ * While a journey is learned, no reference tells when its work is done, so it ends after this time without a change. A
+ * worker may pause in its work, above all while it is cold. A system that keeps changing gets only so many rounds.
+ */
+export const learningCalmMs = { cold: 1500, warm: 400, rounds: 5 };
