@@ -2,10 +2,11 @@
  * Replaces writable bind mounts by copies. They are made by a container, in a volume of the run: so they keep their
  * owners, can hold what the user may not read or delete, and end with the run.
  */
-import { realpathSync, type Stats, statSync } from 'node:fs';
+import { type Stats, statSync } from 'node:fs';
 import path from 'node:path';
 import type Docker from 'dockerode';
 import { InfrastructureError } from '../../../core/util/infrastructure-error.ts';
+import { isWithin, real } from '../../../core/util/paths.ts';
 import { readLog } from '../evidence.ts';
 import { escaped, type Model, type Mount, mapValues, unescaped } from './model.ts';
 
@@ -158,18 +159,6 @@ function sourceOf({ type, source = '' }: Mount, mountAsIs: readonly string[]): s
   if (type !== 'bind') return undefined;
   const found = real(unescaped(source));
   return mountAsIs.some((allowed) => isWithin(found, real(allowed))) ? undefined : found;
-}
-
-function isWithin(inner: string, outer: string): boolean {
-  return path.relative(outer, inner).split(path.sep)[0] !== '..';
-}
-
-function real(file: string): string {
-  try {
-    return realpathSync(file);
-  } catch {
-    return path.dirname(file) === file ? file : path.join(real(path.dirname(file)), path.basename(file));
-  }
 }
 
 /** What lies in a folder that the user may not read counts as a file: the engine can read it. */
