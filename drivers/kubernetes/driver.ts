@@ -220,7 +220,7 @@ export class KubernetesDriver implements AttachedDriver {
       this.relayed.set(name, { ...this.#relays.relays.reach(name), names, exposed, published: new Map() });
       for (const verb of wipedBy(pod, services).filter((one) => uses.has(one)))
         remark(
-          `${name} has no volume that outlasts ${uses.get(verb)}, so it is hit only if named, and then loses its data`,
+          `${name} has no volume that outlasts ${uses.get(verb)} and is known to hold its data, so it is hit only if named, and may then lose them`,
         );
       if (uses.has('calls')) this.variables.set(name, await loginVariablesOf(api, pod));
     }

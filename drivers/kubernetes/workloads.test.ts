@@ -98,14 +98,36 @@ it('ships a Role with exactly the rights that it asks for', () => {
   ]);
 });
 
-it.each([
-  ['configMap', 5432, ['kill', 'stop']],
-  ['emptyDir', 5432, ['stop']],
-  ['persistentVolumeClaim', 5432, []],
-  ['emptyDir', 80, []],
-])('knows what wipes a pod with a %s on port %i', (kind, containerPort, verbs) => {
-  const main = { name: 'main', ports: [{ containerPort }], volumeMounts: [{ name: 'data' }] };
-  expect(
-    wipedBy(pod('a', 'ReplicaSet/a', { spec: { containers: [main], volumes: [{ name: 'data', [kind]: {} }] } }), []),
-  ).toEqual(verbs);
+const claim = 'persistentVolumeClaim';
+const pgData = '/var/lib/postgresql/data';
+
+it.each<[port: number, settings: string, volumes: Record<string, string>, verbs: string]>([
+  [80, '', {}, ''],
+  [5432, '', { [pgData]: claim, '/tmp': 'emptyDir' }, ''],
+  [5432, '', { [pgData]: 'emptyDir', '/backups': claim }, 'stop'],
+  [5432, '', { [pgData]: 'hostPath' }, 'stop'],
+  [5432, '', { [pgData]: 'configMap' }, 'kill stop'],
+  [5432, '', { '/dev/shm': 'emptyDir', '/etc/localtime': 'hostPath', '/backups': claim }, 'kill stop'],
+  [5432, '', { '/var/lib/postgresql': claim }, 'kill stop'],
+  [5432, 'PGDATA=/pg/data', { '/pg': claim }, ''],
+  [5432, 'PGDATA=/pg/data', { '/pg': claim, '/pg/data': 'emptyDir' }, 'stop'],
+  [5432, 'PGDATA=/pgdata', { '/pg': claim, [pgData]: claim }, 'kill stop'],
+  [2379, 'etcd --data-dir=/data/etcd', { '/data': 'emptyDir' }, 'stop'],
+  [2379, 'etcd --data-dir etcd', { '/': claim }, 'kill stop'],
+  [6379, 'redis-server', { '/data': claim }, 'kill stop'],
+  [6379, 'redis-server --appendonly yes', { '/data': claim }, ''],
+  [9092, 'KAFKA_LOG_DIRS=/a,/b', { '/a': claim }, 'kill stop'],
+  [7000, '', { '/data': claim }, ''],
+  [7000, '', { '/logs': 'emptyDir' }, 'kill stop'],
+])('knows what wipes a pod with port %i, "%s" and the volumes %j', (containerPort, settings, kinds, verbs) => {
+  const [, name, value = ''] = /^(\w+)=(.*)/.exec(settings) ?? [];
+  const main = {
+    name: 'main',
+    ports: [{ containerPort }],
+    ...(name === undefined ? { command: settings.split(' ') } : { env: [{ name, value }] }),
+    volumeMounts: Object.keys(kinds).map((mountPath) => ({ name: mountPath, mountPath })),
+  };
+  const volumes = Object.entries(kinds).map(([mountPath, kind]) => ({ name: mountPath, [kind]: {} }));
+  const owner = containerPort === 7000 ? 'StatefulSet/a' : 'ReplicaSet/a';
+  expect(wipedBy(pod('a', owner, { spec: { containers: [main], volumes } }), []).join(' ')).toBe(verbs);
 });

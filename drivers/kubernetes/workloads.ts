@@ -4,6 +4,7 @@ import type { FoundRole } from '../../core/contracts/found.ts';
 import { groupBy } from '../../core/util/group-by.ts';
 import { portsOfStores } from '../../core/util/ports.ts';
 import { isStaying, mainContainerOf, ownerOf, type Pod, type Service } from './objects.ts';
+import { volumesWithData } from './store-data.ts';
 
 /** A ReplicaSet has the name of its Deployment and a hash, so no right to read either is needed. */
 function roleOf(pod: Pod): string {
@@ -82,14 +83,14 @@ export function outsiderAt(address: string, nodes: readonly Pod[], services: rea
   return isNode ? undefined : (there[0]?.metadata.name ?? address);
 }
 
-/** What would wipe this pod, if it is a store. A container's own files don't outlive it, nor an emptyDir its pod. */
+/** These end with their pod, or stay behind when its successor gets another machine. */
+const volumesOfOnePod = ['emptyDir', 'ephemeral', 'csi', 'hostPath'];
+
+/** What would wipe this pod, if it is a store. A container's own files don't outlive it. */
 export function wipedBy(pod: Pod, services: readonly Service[]): readonly ('kill' | 'stop')[] {
-  if (ownerOf(pod)?.kind !== 'StatefulSet' && !portsOf(pod, services).some((port) => portsOfStores.has(port)))
-    return [];
-  const kinds = (pod.spec.volumes ?? [])
-    .filter(({ name }) => mainContainerOf(pod).volumeMounts?.some((mount) => mount.name === name))
-    .flatMap((volume) => Object.keys(volume))
-    .filter((key) => !['name', 'configMap', 'secret', 'projected', 'downwardAPI'].includes(key));
+  const ports = portsOf(pod, services);
+  if (ownerOf(pod)?.kind !== 'StatefulSet' && !ports.some((port) => portsOfStores.has(port))) return [];
+  const kinds = volumesWithData(pod, ports);
   if (kinds.length === 0) return ['kill', 'stop'];
-  return kinds.every((kind) => kind === 'emptyDir' || kind === 'ephemeral') ? ['stop'] : [];
+  return kinds.some((kind) => volumesOfOnePod.includes(kind)) ? ['stop'] : [];
 }
