@@ -22,8 +22,11 @@ export function hostNetworking({
     get addresses() {
       return own === undefined ? undefined : { nameOf: own.nameOf };
     },
-    async open(nodes) {
+    async open(nodes, around) {
       if (nodes.some(({ ports }) => ports !== undefined)) {
+        around?.remark?.(
+          "nodes have no networks of their own, so they can reach this machine's servers and Unix sockets",
+        );
         own = await openLoopbackAddresses(nodes);
         return own.bindings;
       }

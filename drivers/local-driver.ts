@@ -305,8 +305,9 @@ class LocalProcesses implements RunDriver {
     return loss ?? { keptSynced: false, lostUnsynced: false };
   }
 
-  #spawn(spec: NodeSpec, command: readonly string[]): Promise<NodeProcess> {
+  async #spawn(spec: NodeSpec, command: readonly string[]): Promise<NodeProcess> {
     refuseMissingProgram(spec);
+    await this.#networking.beforeStart?.();
     return startNodeProcess(this.#inNetwork(spec, command), this.#runDirectory, this.#journal, this.#table);
   }
 

@@ -7,6 +7,7 @@ import { createLocalDriver } from './local-driver.ts';
 import { isInside, obstacleToOwnNetworks } from './networks/enter.ts';
 import { processHolders } from './networks/namespace-holders.ts';
 import { namespaceNetworking } from './networks/namespaces.ts';
+import { openView } from './view/index.ts';
 
 export const local: DriverKind = {
   name: 'local',
@@ -17,7 +18,11 @@ export const local: DriverKind = {
         ? {
             runDirectory,
             journal,
-            networking: namespaceNetworking({ runDirectory, holders: processHolders(journal.runId) }),
+            networking: namespaceNetworking({
+              runDirectory,
+              holders: processHolders(journal.runId),
+              openView: (options) => openView({ ...options, runId: journal.runId }),
+            }),
             ...(breaks.has('disk') || breaks.has('disk-speed') ? { disks: ownDisks(runDirectory) } : {}),
             ...(breaks.has('clock') ? { clocks: ownClocks(runDirectory) } : {}),
           }

@@ -12,9 +12,11 @@ export interface Networking {
   /** Is called once, before any node starts. */
   open(
     nodes: Preparation['nodes'],
-    around?: Pick<Preparation, 'services' | 'outside'>,
+    around?: Pick<Preparation, 'services' | 'outside' | 'remark'>,
     user?: User,
   ): Promise<ReadonlyMap<string, NodeBinding>>;
+  /** Is called before each start of a node. Never rejects. */
+  beforeStart?(): Promise<void>;
   /** The arguments that start a command in the node's network namespace, as this user if there is one. */
   commandIn(node: string, argv: readonly string[], user?: User): readonly string[];
   /** Variables that the node's commands get, unless they set them themselves. */

@@ -7,7 +7,7 @@ import type { Socket } from 'node:net';
 import type { Attaching } from './found.ts';
 import type { Arrival, Callee } from './links.ts';
 import type { Outside } from './outside.ts';
-import type { ServiceHost } from './service-host.ts';
+import type { ServiceFiles, ServiceHost } from './service-host.ts';
 
 export interface NodeSpec {
   readonly name: string;
@@ -155,9 +155,11 @@ export interface Preparation {
   /** Nodes on this machine never run as root. */
   readonly asOrdinaryUser?: boolean;
   /** Present if the nodes are the services of a compose file. */
-  readonly services?: ServicesPreparation;
+  readonly services?: ServicesPreparation | undefined;
   /** Has an effect only where nodes have networks of their own. */
   readonly outside?: Outside;
+  /** Tells the user something that the verdict repeats, until the driver has been disposed. */
+  readonly remark?: ((text: string) => void) | undefined;
 }
 
 export interface ServicesPreparation {
@@ -165,6 +167,9 @@ export interface ServicesPreparation {
   readonly hosts: ReadonlyMap<string, ServiceHost>;
   /** Where the files of the project are. */
   readonly directories: readonly string[];
+  readonly files: ServiceFiles;
+  /** It may be inside the project, but changes there are not the services'. */
+  readonly runsDirectory: string;
 }
 
 /**

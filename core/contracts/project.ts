@@ -3,7 +3,7 @@
 import type { RelayedNode, WatchedDriver } from './driver.ts';
 import type { Arrival } from './links.ts';
 import type { Outside } from './outside.ts';
-import type { ServiceHost } from './service-host.ts';
+import type { ServiceFiles, ServiceHost } from './service-host.ts';
 
 export interface ComposeProject {
   /** Absolute paths, in the order in which compose merges them. */
@@ -20,6 +20,8 @@ export interface ComposeProject {
   variablesOf(options: Readonly<Record<string, string | number | boolean>>): Readonly<Record<string, string>>;
   /** By service. Only for nodes that are processes: with an engine, compose reads this itself. */
   hostsOf?(options: Readonly<Record<string, string | number | boolean>>): ReadonlyMap<string, ServiceHost>;
+  /** Likewise. */
+  filesOf?(options: Readonly<Record<string, string | number | boolean>>): ServiceFiles;
 }
 
 export interface ProjectStart {

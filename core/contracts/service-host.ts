@@ -1,3 +1,5 @@
+/** What a service that runs as a process needs of its machine. */
+
 /** How a service is called, beside its name and its ports. */
 export interface ServiceHost {
   readonly hostname?: string;
@@ -13,4 +15,16 @@ export interface PublishedPort {
   readonly host: string;
   readonly port: number;
   readonly target: number;
+}
+
+/** The files and folders of this machine that the services of a project use, as absolute paths. */
+export interface ServiceFiles {
+  /** The sources of all bind mounts. */
+  readonly mounted: readonly string[];
+  /** The folders in which services run, and the sources that are not mounted read-only. */
+  readonly writable: readonly string[];
+  /** Services write to a view of those, and leave the originals alone. */
+  readonly arePrivate: boolean;
+  /** The user wants services to change these. */
+  readonly asIs: readonly string[];
 }

@@ -19,15 +19,18 @@ export interface NamespaceHolders {
 
 interface HolderSettings {
   readonly hostname: string;
-  /** It also holds a mount namespace, which follows that of the harness and passes nothing back. */
-  readonly ownMounts: boolean;
+  /** The words that enter a mount namespace. The holder's own follows that one, and passes nothing back. */
+  readonly enterMounts: readonly string[];
 }
 
 export function processHolders(runId: string): NamespaceHolders {
   const holders: number[] = [];
   return {
-    async hold(node, _addresses, settings) {
-      const holder = await startHolder(node, runId, settings);
+    async hold(node, _addresses, { hostname, enterMounts }) {
+      const unshare = [...enterMounts, 'unshare', '--net', '--uts', '--mount', '--propagation', 'slave'];
+      // Nodes have no capabilities, but the usual port of their system may be a low one, such as 80.
+      const script = 'cd "$1"; hostname "$2"; echo 0 > /proc/sys/net/ipv4/ip_unprivileged_port_start';
+      const holder = await startHolder(node, runId, unshare, [script, process.cwd(), hostname]);
       holders.push(holder);
       return holder;
     },
@@ -43,14 +46,26 @@ export function processHolders(runId: string): NamespaceHolders {
   };
 }
 
-async function startHolder(node: string, runId: string, { hostname, ownMounts }: HolderSettings): Promise<number> {
-  // Nodes have no capabilities, but the usual port of their system may be a low one, such as 80.
-  const script =
-    'hostname "$1" && echo 0 > /proc/sys/net/ipv4/ip_unprivileged_port_start && echo ready && exec sleep infinity';
-  const mounts = ownMounts ? ['--mount', '--propagation', 'slave'] : [];
+/** `unshare`: the words that make the namespaces. The script runs in them first. Resolves with the process id. */
+export async function startHolder(
+  owner: string,
+  runId: string,
+  unshare: readonly string[],
+  [script, ...given]: readonly string[] = [':'],
+): Promise<number> {
   const holder = spawn(
     'setpriv',
-    ['--pdeathsig', 'KILL', '--', 'unshare', '--net', '--uts', ...mounts, 'sh', '-c', script, 'sh', hostname],
+    [
+      '--pdeathsig',
+      'KILL',
+      '--',
+      ...unshare,
+      'sh',
+      '-ec',
+      `${script}; echo ready; exec sleep infinity`,
+      'sh',
+      ...given,
+    ],
     {
       stdio: ['ignore', 'pipe', 'pipe'],
       env: { ...process.env, [runIdVariable]: runId },
@@ -71,7 +86,7 @@ async function startHolder(node: string, runId: string, { hostname, ownMounts }:
   });
   if (!(await Promise.race([ready, failed])) || holder.pid === undefined) {
     const advice = 'harness doctor, which says what nodes with networks of their own need; or --network shared';
-    throw new InfrastructureError('deploy', `${node} got no network of its own: ${complaint.trim()}`, advice);
+    throw new InfrastructureError('deploy', `${owner} got no network of its own: ${complaint.trim()}`, advice);
   }
   holder.stdout.destroy();
   holder.stderr.destroy();

@@ -9,6 +9,7 @@ import { defined } from '../../core/util/defined.ts';
 import { InfrastructureError } from '../../core/util/infrastructure-error.ts';
 import type { Networking, NodeBinding } from '../networking.ts';
 import { becoming } from '../ordinary-user.ts';
+import type { View, ViewOptions } from '../view/index.ts';
 import { cutter } from './cut.ts';
 import { hostnameOf } from './host-names.ts';
 import { addressesOf, harnessAddress, nodesMax, type Wire, wireOf } from './names.ts';
@@ -27,27 +28,30 @@ const usualPort = 8080;
 export interface NamespaceOptions {
   readonly runDirectory: string;
   readonly holders: NamespaceHolders;
+  /** Absent: the nodes are containers, which have files of their own. */
+  readonly openView?: (options: Omit<ViewOptions, 'runId'>) => Promise<View>;
 }
 
-export function namespaceNetworking({ runDirectory, holders }: NamespaceOptions): Networking {
+export function namespaceNetworking({ runDirectory, holders, openView }: NamespaceOptions): Networking {
   const wires = new Map<string, Wire>();
   /** A process in the network of each node. */
   const insiders = new Map<string, number>();
   let standIns: readonly string[] = [];
   let resolver: Resolver | undefined;
   let services: Services | undefined;
+  let view: View | undefined;
 
   const into = (node: string): readonly string[] => [
     'nsenter',
     `--target=${insiders.get(node) ?? 0}`,
     '--net',
     '--uts',
-    ...(services === undefined ? [] : ['--mount', '--wd']),
+    ...(view === undefined ? [] : ['--mount', '--wd']),
     '--',
   ];
 
   const wire = async (node: string, { device, address, calledFrom }: Wire, host?: ServiceHost): Promise<void> => {
-    const settings = { hostname: hostnameOf(node, host), ownMounts: services !== undefined };
+    const settings = { hostname: hostnameOf(node, host), enterMounts: view?.enter ?? [] };
     const insider = await holders.hold(node, addressesOf(wires), settings);
     insiders.set(node, insider);
     await runTool(
@@ -88,9 +92,12 @@ export function namespaceNetworking({ runDirectory, holders }: NamespaceOptions)
       writeFileSync('/proc/sys/net/ipv4/ip_forward', '1');
       resolver = createResolver(runDirectory, wires, around ?? {});
       await resolver.mount();
+      view = await openView?.({ ...around, runDirectory, insiders: () => insiders.values() });
       const { namesOf } = resolver;
-      if (project !== undefined) services = composeServices({ ...project, runDirectory, wires, user, into, namesOf });
-      await services?.prepare();
+      const mayReach = (socket: string): boolean => view?.mayReach(socket) === true;
+      if (project !== undefined)
+        services = composeServices({ ...project, runDirectory, wires, user, into, namesOf, mayReach });
+      services?.prepare();
       // Waits for all, so that nothing is made any more once a failure has ended the run.
       const wired = await Promise.allSettled(
         [...wires].map(([node, place]) => wire(node, place, project?.hosts.get(node))),
@@ -109,6 +116,7 @@ export function namespaceNetworking({ runDirectory, holders }: NamespaceOptions)
         ]),
       );
     },
+    beforeStart: async () => view?.renew(),
     commandIn(node, argv, user) {
       services?.foldersOf(node)?.refresh();
       return [...into(node), ...(user === undefined ? withoutCapabilities : becoming(user)), ...argv];
@@ -126,6 +134,8 @@ export function namespaceNetworking({ runDirectory, holders }: NamespaceOptions)
       };
     },
     async close() {
+      await view?.close();
+      view = undefined;
       holders.release();
       insiders.clear();
       await services?.close();

@@ -55,6 +55,8 @@ export interface OwnFoldersOptions {
   readonly hostsFile: string;
   /** Real paths that must stay so: programs compare them. Those in `/tmp` are mounted instead of linked. */
   readonly kept: readonly string[];
+  /** Is this socket of the machine meant for the node? */
+  mayReach(socket: string): boolean;
 }
 
 export interface OwnFolders {
@@ -65,7 +67,7 @@ export interface OwnFolders {
   refresh(): void;
 }
 
-export function ownFolders({ directory, user, hostsFile, kept }: OwnFoldersOptions): OwnFolders {
+export function ownFolders({ directory, user, hostsFile, kept, mayReach }: OwnFoldersOptions): OwnFolders {
   const [home, ownTmp] = [path.join(directory, 'home'), path.join(directory, 'tmp')];
   const mounted = readdirSync(tmp, { withFileTypes: true })
     .filter((entry) => entry.isDirectory() && kept.some((one) => `${one}/`.startsWith(`${tmp}/${entry.name}/`)))
@@ -80,8 +82,8 @@ export function ownFolders({ directory, user, hostsFile, kept }: OwnFoldersOptio
     variables: variablesFor(home),
     refresh() {
       for (const entry of readdirSync(tmp, { withFileTypes: true })) {
-        // A socket would lead to a server of the machine, and keep the node's own from starting.
-        if (seen.has(entry.name) || entry.isSocket()) continue;
+        // A link to a socket of the machine would keep the node's own server from starting.
+        if (seen.has(entry.name) || (entry.isSocket() && !mayReach(path.join(tmp, entry.name)))) continue;
         seen.add(entry.name);
         try {
           symlinkSync(path.join(machine, entry.name), path.join(ownTmp, entry.name));

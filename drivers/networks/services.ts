@@ -21,11 +21,12 @@ export interface ServicesOptions extends ServicesPreparation {
   /** The words that start a command in the namespaces of a node. */
   into(node: string): readonly string[];
   namesOf(node: string): HostNames;
+  mayReach(socket: string): boolean;
 }
 
 export interface Services extends Required<Pick<OwnAddresses, 'redirectUnlisted' | 'publish'>> {
   /** Is called before the nodes get their namespaces. */
-  prepare(): Promise<void>;
+  prepare(): void;
   /** Is called once they have them. */
   open(): Promise<void>;
   foldersOf(node: string): OwnFolders | undefined;
@@ -33,15 +34,13 @@ export interface Services extends Required<Pick<OwnAddresses, 'redirectUnlisted'
 }
 
 export function composeServices(options: ServicesOptions): Services {
-  const { runDirectory, wires, directories, user, into, namesOf } = options;
+  const { runDirectory, wires, directories, user, into, namesOf, mayReach } = options;
   const root = path.resolve(runDirectory, 'machines');
   const folders = new Map<string, OwnFolders>();
   const endings: (() => unknown)[] = [];
 
   return {
-    async prepare() {
-      // Nodes must see the disks that the harness mounts later, and must let go of those that it unmounts.
-      await runTool(['mount', '--make-rshared', '/']);
+    prepare() {
       // A callee sends a SYN back with the address of its caller.
       for (const devices of ['all', 'default']) writeFileSync(`/proc/sys/net/ipv4/conf/${devices}/rp_filter`, '0');
     },
@@ -50,7 +49,7 @@ export function composeServices(options: ServicesOptions): Services {
       for (const node of wires.keys()) {
         const hostsFile = hostsFileOf(namesOf(node));
         const directory = path.join(root, node);
-        folders.set(node, ownFolders({ directory, user, hostsFile, kept }));
+        folders.set(node, ownFolders({ directory, user, hostsFile, kept, mayReach }));
       }
       await Promise.all([...folders].map(([node, own]) => runTool([...into(node), ...own.commandToMount])));
     },

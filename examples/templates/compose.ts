@@ -3,7 +3,7 @@ import { compose, defineJourney, defineTarget } from 'seamproof';
 
 export default defineTarget({
   name: 'my-system',
-  ...compose(new URL('compose.yaml', import.meta.url)),
+  ...compose(new URL('compose.yaml', import.meta.url), { privateFiles: true }),
   clientRole: 'api',
   // Often needed too:
   //   horizon: '5s',   // the longest timer of your system; below the default of 25 s, runs wait less

@@ -56,7 +56,7 @@ export async function draftForCompose(
 function adviceWithoutDocker(services: readonly string[]): string {
   if (services.length === 0) return '\nSome services run only in containers here, so the command has --driver docker.';
   const commands = Object.fromEntries(services.map((name) => [name, 'exec …']));
-  return `\nTo run without --driver docker, say how each service starts in its build folder:\n  compose(…, ${inspect({ commands }, { breakLength: Infinity })})`;
+  return `\nTo run without --driver docker, say how each service starts in its build folder:\n  compose(…, ${inspect({ privateFiles: true, commands }, { breakLength: Infinity })})`;
 }
 
 function surveyOf(file: string): ProjectSurvey {

@@ -121,7 +121,7 @@ describe('harness init beside a compose file', () => {
 
   it.runIf(process.platform === 'linux')('says how to do without Docker if only commands are missing', async () => {
     write('api: { build: ., ports: [80] }, mail-worker: { build: . }, db: { image: postgres }');
-    expect(await init()).toContain("{ commands: { api: 'exec …', 'mail-worker': 'exec …' } }");
+    expect(await init()).toContain("{ privateFiles: true, commands: { api: 'exec …', 'mail-worker': 'exec …' } }");
   });
 
   it.each(['cache: { image: bitnami/redis }', 'db: { image: mysql }'])(

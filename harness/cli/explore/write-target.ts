@@ -31,7 +31,7 @@ export function writeTarget(directory: string, runsDirectory: string): string {
   mkdirSync(path.dirname(file), { recursive: true });
   writeFileSync(
     file,
-    `import { compose } from 'seamproof';\n\nexport default { ...compose(${JSON.stringify(compose)}), ...${parts} };\n`,
+    `import { compose } from 'seamproof';\n\nexport default { ...compose(${JSON.stringify(compose)}, { privateFiles: true }), ...${parts} };\n`,
   );
   return file;
 }

@@ -37,6 +37,7 @@ export async function deploy(run: Run): Promise<Deployment> {
     signal: run.signal,
     healthyMs: run.limits.healthyMs,
     runDirectory: directory,
+    runsDirectory: run.config.runsDirectory,
     deployment: deploymentOptions,
     ends,
     lives,

@@ -12,6 +12,8 @@ export interface DeployOptions {
   /** What the ports of nodes can speak. */
   readonly protocols: readonly LinkProtocol[];
   readonly runDirectory: string;
+  /** Where all runs are kept. */
+  readonly runsDirectory: string;
   readonly deployment: DeploymentOptions;
   readonly uses: Attaching['uses'];
   readonly signal: AbortSignal;

@@ -45,7 +45,8 @@ export async function prepareNodes(options: StartOptions, nodes: readonly Target
     files: target.files,
     asOrdinaryUser: target.ports !== undefined,
     outside,
-    ...defined({ services }),
+    services,
+    remark: options.remark,
   });
   const servesHttps = outside.standIns.length > 0 && resolvesOutsideNames(driver);
   const installs = asksForCertificate(target) || (servesHttps && driver.sharesFiles !== true);
@@ -104,9 +105,11 @@ export async function prepareNodes(options: StartOptions, nodes: readonly Target
   };
 }
 
-function servicesOf({ target: { project }, deployment }: StartOptions): Preparation['services'] {
-  const hosts = project?.hostsOf?.(deployment.targetOptions ?? {});
-  return project && hosts && { hosts, directories: project.files.map((file) => path.dirname(file)) };
+function servicesOf({ target: { project }, deployment, runsDirectory }: StartOptions): Preparation['services'] {
+  const { targetOptions = {} } = deployment;
+  const [hosts, files] = [project?.hostsOf?.(targetOptions), project?.filesOf?.(targetOptions)];
+  const directories = project?.files.map((file) => path.dirname(file)) ?? [];
+  return hosts && files && { hosts, files, directories, runsDirectory: path.resolve(runsDirectory) };
 }
 
 function refuseMissingFiles({ name, files }: Target): void {

@@ -12,6 +12,7 @@ import type { OptionValues } from '../option-values.ts';
 import type { Ports } from '../ports.ts';
 import type { NodePlacement, Target, TargetNode } from '../target.ts';
 import { notApplied, portsMax, refuseOtherSystem } from './as-processes.ts';
+import { filesOf } from './files.ts';
 import { hostOf } from './hosts.ts';
 import { withMountedFiles } from './images/image.ts';
 import { imageOf, serverOf } from './images/index.ts';
@@ -33,8 +34,13 @@ export interface ComposeOptions {
   /** Hosts outside the project that its containers may call, such as `api.pay.example`. They reach no others. */
   readonly outside?: readonly string[];
   /**
-   * Sources of bind mounts that containers get as they are, so that they can change your files. Others are copied.
-   * Relative paths start at the compose file.
+   * Services that run as processes write to a private view of their folders and bind mounts, so your files stay as they
+   * are. Containers always get copies. Default: false.
+   */
+  readonly privateFiles?: boolean;
+  /**
+   * Sources of bind mounts that services get as they are, so that they can change your files: no copy for containers,
+   * and no private view for processes. Relative paths start at the compose file.
    */
   readonly mountAsIs?: readonly string[];
 }
@@ -57,6 +63,7 @@ const schema = z.strictObject({
   without: z.array(z.string()).optional(),
   profiles: z.array(z.string().min(1)).optional(),
   outside: z.array(z.hostname('expected the name of a host, such as api.pay.example')).optional(),
+  privateFiles: z.boolean().optional(),
   mountAsIs: z.array(z.string().min(1)).optional(),
 });
 const example = "compose('compose.yaml', { commands: { api: 'node server.js' }, without: ['grafana'] })";
@@ -69,8 +76,9 @@ const example = "compose('compose.yaml', { commands: { api: 'node server.js' }, 
 export function compose(location: Location | readonly Location[], options: ComposeOptions = {}): Parts {
   requireShape('compose', locationSchema, location, example);
   requireShape('compose', schema, options, example);
-  const { commands = {}, without = [], outside = [], mountAsIs = [] } = options;
+  const { commands = {}, without = [], outside = [], privateFiles = false } = options;
   const { files, profiles, variablesOf, directory, defaults, read } = openProject(location, options.profiles);
+  const mountAsIs = (options.mountAsIs ?? []).map((source) => path.resolve(directory, source));
   const { names } = read({});
   const unknown = [...Object.keys(commands), ...without].find((name) => !names.includes(name));
   if (unknown !== undefined) throw new Error(`compose: there is no service ${unknown}, only ${names.join(', ')}`);
@@ -93,9 +101,10 @@ export function compose(location: Location | readonly Location[], options: Compo
       profiles,
       without,
       outside,
-      mountAsIs: mountAsIs.map((source) => path.resolve(directory, source)),
+      mountAsIs,
       variablesOf,
       hostsOf: (values) => new Map(servicesWith(values).map(({ name, given }) => [name, hostOf(given)])),
+      filesOf: (values) => ({ ...filesOf(servicesWith(values)), arePrivate: privateFiles, asIs: mountAsIs }),
     },
     services: (values) => ({
       lives: new Map(servicesWith(values).map((service) => [service.name, lifeOf(service)])),

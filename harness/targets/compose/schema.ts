@@ -31,11 +31,21 @@ const port = z.union([
 const volume = z.preprocess(
   (given) => {
     if (typeof given !== 'string') return given;
-    const [source = '', target] = given.split(':');
+    const [source = '', target, mode = ''] = given.split(':');
     if (target === undefined) return { target: source };
-    return { type: /^[./~]/.test(source) ? 'bind' : 'volume', source, target };
+    return {
+      type: /^[./~]/.test(source) ? 'bind' : 'volume',
+      source,
+      target,
+      read_only: mode.split(',').includes('ro'),
+    };
   },
-  z.looseObject({ type: z.string().default('volume'), source: z.string().default(''), target: z.string() }),
+  z.looseObject({
+    type: z.string().default('volume'),
+    source: z.string().default(''),
+    target: z.string(),
+    read_only: flag.optional(),
+  }),
 );
 /** A config or a secret. */
 const grant = z.preprocess(

@@ -12,6 +12,7 @@ export interface Mount {
   readonly key: 'volumes' | 'configs' | 'secrets';
   /** A file or folder of this machine. `undefined`: the engine provides it, as it does a named volume. */
   readonly source: string | undefined;
+  readonly isWritable?: boolean;
 }
 
 export interface Service {
@@ -139,12 +140,14 @@ function portsIn(service: string, text: string): readonly number[] {
 
 function mountsOf(given: GivenService, file: GivenFile, directory: string): Service['mounts'] {
   const mounts = new Map<string, Mount>();
-  const add = (key: Mount['key'], target: string, source: string | undefined): void =>
+  const add = (key: Mount['key'], target: string, source: string | undefined, isWritable = false): void =>
     void mounts.set(path.posix.resolve(key === 'secrets' ? '/run/secrets' : '/', target), {
       key,
+      isWritable,
       source: source === undefined ? undefined : path.resolve(directory, source.replace(/^~(?=\/|$)/, homedir)),
     });
-  for (const { type, source, target } of given.volumes) add('volumes', target, type === 'bind' ? source : undefined);
+  for (const { type, source, target, read_only: isReadOnly } of given.volumes)
+    add('volumes', target, type === 'bind' ? source : undefined, isReadOnly !== true);
   for (const key of ['configs', 'secrets'] as const)
     for (const { source, target = source } of given[key]) add(key, target, file[key]?.[source]?.file);
   return mounts;

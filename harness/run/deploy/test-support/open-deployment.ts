@@ -45,6 +45,7 @@ export async function openDeployment(target: Target, { basePort, lives = new Map
     remark: (text) => remarks.add({ text, preventsValid: false }),
     mistake: (text) => remarks.add({ text, preventsValid: true }),
     keepEvidence: (write) => write(),
+    runsDirectory: runDirectory,
     protocols: [],
     atEnd: onTestFinished,
     uses: new Map(),

@@ -1,0 +1,118 @@
+/**
+ * What nodes that are processes see of this machine's files. A network namespace doesn't keep them from its servers,
+ * because a Unix socket is a file. So all nodes of a run share one mount namespace, the view, in which those sockets
+ * are hidden, and in which the services of a compose file may have the project to themselves.
+ */
+import { existsSync, lstatSync, readdirSync } from 'node:fs';
+import { rm } from 'node:fs/promises';
+import path from 'node:path';
+import type { Preparation, ServicesPreparation } from '../../core/contracts/driver.ts';
+import { isWithin, real } from '../../core/util/paths.ts';
+import { runTool } from '../networks/tools.ts';
+import { watchFiles } from './changed-files.ts';
+import { coverSockets } from './covers.ts';
+import { openMountNamespace } from './mount-namespace.ts';
+import { mountOverlays, type Place } from './overlays.ts';
+
+export interface ViewOptions extends Pick<Preparation, 'services' | 'remark'> {
+  readonly runId: string;
+  readonly runDirectory: string;
+  /** A process in the network of each node. */
+  insiders(): Iterable<number>;
+}
+
+export interface View {
+  /** The words that start a command in it. A mount namespace made from there follows it. */
+  readonly enter: readonly string[];
+  /** Is a socket of the machine at this real path meant for the nodes? */
+  mayReach(socket: string): boolean;
+  /** Hides at once what has appeared lately. */
+  renew(): Promise<void>;
+  /** Is called once the nodes have ended. */
+  close(): Promise<void>;
+}
+
+/** Where servers put their sockets. With an overlay, even a socket that appears later is never reached. */
+const runFolder = '/run';
+
+/** The C library asks these for the names of users, without which PostgreSQL doesn't start. */
+const userDatabases = ['/run/systemd/userdb', '/var/lib/sss/pipes/nss'];
+
+/** A service may mount these, but they are nobody's project. */
+const isOfSystem = (file: string): boolean =>
+  file === '/' || ['/dev', '/proc', '/sys'].some((folder) => isWithin(file, folder));
+
+export async function openView(options: ViewOptions): Promise<View> {
+  const { runId, services, remark = () => undefined } = options;
+  const runDirectory = real(path.resolve(options.runDirectory));
+  const layers = path.join(runDirectory, 'layers');
+  const { writable, asIs, mounted } = filesOf(services);
+  const isPrivate = services?.files.arePrivate === true;
+  const mayReach = (socket: string): boolean =>
+    mounted.includes(socket) || mounted.includes(path.dirname(socket)) || isWithin(socket, runDirectory);
+  const placed = (kind: Place['kind'], files: readonly string[]): readonly Place[] =>
+    files.filter(existsSync).map((file) => ({ path: file, kind }));
+  const places = [
+    ...placed('socketless', [real(runFolder)]),
+    ...placed(
+      'original',
+      [process.cwd()].filter((folder) => !writable.some((one) => isWithin(folder, one))),
+    ),
+    ...placed(isPrivate ? 'private' : 'original', writable),
+    ...placed('original', [runDirectory, ...asIs, ...mounted.flatMap(socketsAt)]),
+  ];
+
+  // Nodes must see the disks that the harness mounts later, and must let go of those that it unmounts.
+  await runTool(['mount', '--make-rshared', '/']);
+  const namespace = await openMountNamespace(runId);
+  const release = async (): Promise<void> => {
+    namespace.close();
+    await rm(layers, { recursive: true, force: true }).catch(() => undefined);
+  };
+  try {
+    await mountOverlays(namespace, places, layers);
+    await namespace.run('mount --make-rshared /');
+    const runs = [real(services?.runsDirectory ?? runDirectory)].filter((folder) => !writable.includes(folder));
+    const changes = await watchFiles(isPrivate ? [] : writable, [...runs, runDirectory, ...asIs]);
+    const insiders = (): readonly number[] => [process.pid, ...options.insiders()];
+    const covers = await coverSockets({ namespace, insiders, mayReach, remark });
+    return {
+      enter: namespace.enter,
+      mayReach,
+      renew: covers.renew,
+      async close() {
+        await covers.close();
+        await release();
+        const changed = await changes();
+        if (changed !== undefined) remark(changed);
+      },
+    };
+  } catch (error) {
+    await release();
+    throw error;
+  }
+}
+
+/** As real paths. */
+function filesOf(
+  services: ServicesPreparation | undefined,
+): Record<'writable' | 'asIs' | 'mounted', readonly string[]> {
+  const mounted = [...userDatabases, ...(services?.files.mounted ?? [])].map(real);
+  // A folder such as /run/postgresql is mounted for its socket, which is a new one after each start of its server.
+  const asIs = [...(services?.files.asIs ?? []).map(real), ...mounted.filter((one) => path.dirname(one) === runFolder)];
+  const writable = (services?.files.writable ?? [])
+    .map(real)
+    .filter((file) => !isOfSystem(file) && file !== runFolder && !asIs.some((one) => isWithin(file, one)));
+  return { writable, asIs, mounted };
+}
+
+/** The file if it is a socket, or the sockets directly in the folder. */
+function socketsAt(source: string): readonly string[] {
+  try {
+    if (lstatSync(source).isSocket()) return [source];
+    const entries = readdirSync(source, { withFileTypes: true });
+    return entries.flatMap((entry) => (entry.isSocket() ? [path.join(source, entry.name)] : []));
+  } catch {
+    return [];
+  }
+}

@@ -1,0 +1,111 @@
+/**
+ * Finds the Unix sockets of this machine's servers without searching its disks. The kernel lists them for each network
+ * namespace, under the name that the server gave to `bind`. For a server in a container, that is a path in the
+ * container. Abstract sockets need no care: they belong to one network namespace.
+ */
+import { readdir, readFile, readlink, stat } from 'node:fs/promises';
+import path from 'node:path';
+import { groupBy } from '../../core/util/group-by.ts';
+import { real } from '../../core/util/paths.ts';
+import { type Mount, parseMounts, translate } from './mount-table.ts';
+
+export interface Listed {
+  readonly inode: string;
+  readonly name: string;
+  /** It listens, or takes datagrams. */
+  readonly serves: boolean;
+}
+
+export interface ServerSocket {
+  readonly name: string;
+  /** Where it may be, as real paths of the harness. */
+  readonly paths: readonly string[];
+  /** Its server has the machine's own network, so it is in no container. */
+  readonly isOfMachine: boolean;
+}
+
+/** Parses `/proc/net/unix`. Leaves out sockets that are no files. */
+export function parseSockets(table: string): readonly Listed[] {
+  return [...table.matchAll(/^\w+: \w+ \w+ (\w+) (\w+) \w+ +(\d+) ([^@\n].*)$/gm)].map(
+    ([, flags, type, inode = '', name = '']) => ({ inode, name, serves: flags === '00010000' || type === '0002' }),
+  );
+}
+
+/** Processes end at any time, and some files of other users are closed. */
+const read = (pid: number, file: string): Promise<string> => readFile(`/proc/${pid}/${file}`, 'utf8').catch(() => '');
+
+/** Identifies a network namespace. Unlike `ns/net`, everybody may ask for it. */
+const networkOf = async (pid: number): Promise<number | undefined> =>
+  (await stat(`/proc/${pid}/net/unix`).catch(() => undefined))?.ino;
+
+export const mountsOf = async (pid: number): Promise<readonly Mount[]> => parseMounts(await read(pid, 'mountinfo'));
+
+/** The paths of the sockets that were bound in the networks of these processes. */
+export async function socketsOf(pids: readonly number[]): Promise<ReadonlySet<string>> {
+  const ours = await mountsOf(process.pid);
+  const paths = await Promise.all(
+    pids.map(async (pid) => {
+      const [table, theirs] = await Promise.all([read(pid, 'net/unix'), mountsOf(pid)]);
+      return parseSockets(table).flatMap(({ name }) => translate(real(name), theirs, ours));
+    }),
+  );
+  return new Set(paths.flat());
+}
+
+/**
+ * Returns a function that lists the servers in all networks but those of the processes `own`. It is called often, so it
+ * looks closely only at new processes and new sockets.
+ */
+export function serverFinder(): (own: readonly number[]) => Promise<readonly ServerSocket[]> {
+  let networks = new Map<number, number | undefined>();
+  let known = new Map<string, ServerSocket>();
+  return async (own) => {
+    const pids = (await readdir('/proc')).map(Number).filter(Number.isInteger);
+    pids.sort((a, b) => a - b);
+    networks = new Map(
+      await Promise.all(pids.map(async (pid) => [pid, networks.get(pid) ?? (await networkOf(pid))] as const)),
+    );
+    const ofRun = await Promise.all(own.map(networkOf));
+    const groups = [...groupBy(pids, (pid) => networks.get(pid))];
+    const found = new Map<string, ServerSocket>();
+    for (const [index, [network, members]] of groups.entries()) {
+      if (network === undefined || ofRun.includes(network)) continue;
+      let locate: Locate | undefined;
+      for (const { inode, name, serves } of await tableOf(network, members)) {
+        if (!serves) continue;
+        const key = `${inode} ${name}`;
+        if (!known.has(key)) locate ??= await locatorFor(members);
+        found.set(key, known.get(key) ?? { name, paths: locate?.(name) ?? [], isOfMachine: index === 0 });
+      }
+    }
+    known = found;
+    return [...found.values()];
+  };
+}
+
+/** A process may have ended since it was first seen, or have moved to another network. */
+async function tableOf(network: number, members: readonly number[]): Promise<readonly Listed[]> {
+  for (const pid of members) {
+    const table = await read(pid, 'net/unix');
+    if (table !== '' && (await networkOf(pid)) === network) return parseSockets(table);
+  }
+  return [];
+}
+
+type Locate = (name: string) => readonly string[];
+
+/** The table doesn't say which process has a socket, so this tries the mounts and the working directory of each. */
+async function locatorFor(pids: readonly number[]): Promise<Locate> {
+  const [tables, directories] = [new Set<string>(), new Set([process.cwd()])];
+  for (const pid of pids) {
+    tables.add(await read(pid, 'mountinfo'));
+    directories.add(await readlink(`/proc/${pid}/cwd`).catch(() => '/'));
+  }
+  const [ours, theirs] = [await mountsOf(process.pid), [...tables].map(parseMounts)];
+  return (name) => {
+    const given = new Set([...directories].map((directory) => path.resolve(directory, name)));
+    const files = [...new Set([...given].flatMap((file) => [file, real(file)]))];
+    const elsewhere = theirs.flatMap((mounts) => files.flatMap((file) => translate(file, mounts, ours)));
+    return [...new Set([...files, ...elsewhere])];
+  };
+}
