@@ -42,7 +42,7 @@ describe('a harness that is killed during the load', () => {
     ['alone', (pid: number) => process.kill(pid, 'SIGKILL')],
     ['together with its process group', (pid: number) => process.kill(-pid, 'SIGKILL')],
   ])('%s: its nodes end, and those of another run go on', async (_, kill) => {
-    const harness = startHarness(directory.path, `${test} --time 10m`, {}, 'ignore', true);
+    const harness = startHarness(directory.path, `${test} --time 10m`);
     await harness.seen(/clean-before/);
     const run = latestRun();
     onTestFinished(async () => {

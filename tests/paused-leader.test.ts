@@ -23,11 +23,13 @@ afterAll(() => directory.remove());
 // fencing token on its disk.
 describe('pause-leader against the reference pipeline, with a restart of every replica before the stale writes arrive', () => {
   let run: FinishedRun;
+  // At the usual rate, a slow machine serves too few operations before the fault for a baseline of the signals. The
+  // window for that baseline grows with `--time`.
   beforeAll(async () => {
     run = await runExpecting(
       'valid',
       directory.path,
-      'test --nemesis pause-leader:restartReplicas=true --time 20 --seed 11 --json',
+      'test --nemesis pause-leader:restartReplicas=true --rate 5 --time 30 --seed 11 --json',
     );
   }, 240_000);
 

@@ -60,16 +60,25 @@ function explainFailure(line: string, output: { readonly stdout: string; readonl
   });
 }
 
-/**
- * `stdin`: a file descriptor to read from. `ownGroup`: the harness gets a process group of its own, as a shell gives to
- * each job.
- */
+/** The terminal's signals don't reach a process in another session. */
+function forwardEndingSignals(child: ChildProcess): void {
+  const forward = (signal: NodeJS.Signals): void => {
+    child.kill('SIGTERM');
+    // The last listener to go restores the default action, which ends this process.
+    if (process.listenerCount(signal) === 0) process.kill(process.pid, signal);
+  };
+  for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP']) {
+    process.once(signal, forward);
+    child.once('exit', () => process.off(signal, forward));
+  }
+}
+
+/** `stdin`: a file descriptor to read from. */
 export function startHarness(
   directory: string,
   line: string,
   environment: Readonly<Record<string, string>> = {},
   stdin: 'ignore' | number = 'ignore',
-  ownGroup = false,
 ): RunningHarness {
   const inherited = Object.entries(process.env).filter(
     ([name]) => !/^(SEAMPROOF_|NO_COLOR$|FORCE_COLOR$|CI$)/.test(name),
@@ -78,8 +87,11 @@ export function startHarness(
     cwd: directory,
     env: { ...Object.fromEntries(inherited), ...environment },
     stdio: [stdin, 'pipe', 'pipe'],
-    detached: ownGroup,
+    // Linux may share the CPU between sessions first (autogroup), and each node has its own. In ours, the harness would
+    // divide one share with all tests. Every request passes through it, so its target would time out without a fault.
+    detached: true,
   });
+  forwardEndingSignals(child);
   const output = { stdout: '', stderr: '' };
   explainFailure(line, output);
   const watchers = new Set<() => void>();
