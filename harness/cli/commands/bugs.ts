@@ -3,6 +3,7 @@
  * the bug must find. It also runs the pipeline without a bug, where no checker may find a violation.
  */
 import { randomInt } from 'node:crypto';
+import { defined } from '../../../core/util/defined.ts';
 import { runReporters } from '../../../reports/index.ts';
 import {
   type BugEntry,
@@ -19,6 +20,7 @@ import { exitCodeAfter } from '../interrupted-exit.ts';
 import { runInOwnNetworks } from '../own-networks.ts';
 import { withFittingNemeses } from '../score/fitting.ts';
 import { describeOutcome, describeScore, labelOf } from '../score/words.ts';
+import { shardOf } from '../shard.ts';
 import { wholeNumber } from '../whole-number.ts';
 
 const mostSeeds = 1000;
@@ -54,6 +56,13 @@ export const bugsCommand: Command = {
     },
     { name: 'bugs-only', group: 'Runs', kind: 'switch', description: 'Only run the pipeline with bugs' },
     { name: 'reference-only', group: 'Runs', kind: 'switch', description: 'Only run the pipeline without bugs' },
+    {
+      name: 'shard',
+      group: 'Runs',
+      kind: 'value',
+      placeholder: 'n/count',
+      description: 'One part of the runs, such as 2/4',
+    },
     { name: 'json', group: 'Results', kind: 'switch', description: 'Print the result as one JSON object' },
     { name: 'quiet', group: 'Results', kind: 'switch', description: 'Do not show progress' },
     {
@@ -158,6 +167,7 @@ function planOf(args: Arguments, catalogue: Catalogue): readonly ScoreRun[] {
     ...(typeof args['time'] === 'string' ? { time: args['time'] } : {}),
     withBugs: args['reference-only'] !== true,
     withReference: args['bugs-only'] !== true,
+    ...defined({ shard: shardOf(args['shard']) }),
   });
 }
 

@@ -9,6 +9,7 @@ import type { ExploreOptions } from '../../explore/options.ts';
 import { type ExploreSettings, readJournal } from '../../run/explore/journal.ts';
 import type { Arguments, RegistryContext } from '../command.ts';
 import { configOf, settingsIn } from '../config-of.ts';
+import { shardOf } from '../shard.ts';
 import { writeTarget } from './write-target.ts';
 
 const withResume = [
@@ -70,11 +71,4 @@ export async function exploreSettingsOf(args: Arguments, context: RegistryContex
     allowWrites: args['allow-writes'] === true,
   };
   return { config: given, options, done: [] };
-}
-
-function shardOf(given: unknown): ExploreOptions['shard'] {
-  if (given === undefined) return undefined;
-  const [index = 0, of = 0] = /^(\d{1,4})\/(\d{1,4})$/.exec(String(given))?.slice(1).map(Number) ?? [];
-  if (index < 1 || index > of) throw wrong('shard', given, 'which of how many, such as 2/4');
-  return { index, of };
 }

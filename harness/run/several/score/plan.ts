@@ -23,6 +23,8 @@ export interface ScorePlanOptions {
   readonly time?: string;
   readonly withBugs: boolean;
   readonly withReference: boolean;
+  /** Keeps one of so many parts of the runs. `index` counts from 1. */
+  readonly shard?: { readonly index: number; readonly of: number };
 }
 
 /** Long enough for several faults of any nemesis. */
@@ -39,6 +41,7 @@ export function planScore({
   time,
   withBugs,
   withReference,
+  shard = { index: 1, of: 1 },
 }: ScorePlanOptions): readonly ScoreRun[] {
   const bugs = names.length === 0 ? catalogue.bugs : catalogue.bugs.filter(({ name }) => names.includes(name));
   const timeFor = (nemesis: string, usual: string): { readonly time?: string } => {
@@ -56,10 +59,11 @@ export function planScore({
   for (const setup of [...ofNemeses, ...ofBugs.map(({ flags: { bug: _, 'fail-fast': __, ...setup } }) => setup)]) {
     setups.set(JSON.stringify([setup.nemesis, setup.workload]), setup);
   }
-  return seeds.flatMap((seed): readonly ScoreRun[] => [
+  const runs = seeds.flatMap((seed): readonly ScoreRun[] => [
     ...(withBugs ? ofBugs.map((run) => ({ ...run, seed })) : []),
     ...(withReference ? [...setups.values()].map((flags) => ({ flags, seed })) : []),
   ]);
+  return runs.filter((_, position) => position % shard.of === shard.index - 1);
 }
 
 function flagsOf(

@@ -41,6 +41,12 @@ describe('the runs of a score', () => {
     );
   });
 
+  it('are each in exactly one shard', () => {
+    const shards = [1, 2, 3].map((index) => plan({ shard: { index, of: 3 } }));
+    expect(shards.map((runs) => runs.length)).toEqual([3, 2, 2]);
+    expect(shards.flat()).toEqual(expect.arrayContaining([...plan()]));
+  });
+
   it('are only the named bugs, and the reference under their nemeses', () => {
     const runs = plan({ names: ['stale'] });
     expect(runs.flatMap(({ bug: one }) => one?.name ?? [])).toEqual(['stale']);
