@@ -26,7 +26,7 @@ export function hasSshHosts(): boolean {
   if (process.platform !== 'linux' || process.getuid?.() !== 0)
     return lacking(tests, 'run them as root on Linux, for network namespaces');
   const programs = ['/usr/sbin/sshd', '/usr/bin/ssh-keygen', '/usr/bin/unshare', '/bin/csh'];
-  return programs.every((file) => existsSync(file)) || lacking(tests, 'node scripts/install-sshd.mjs');
+  return programs.every((file) => existsSync(file)) || lacking(tests, 'apt-get install openssh-server iproute2 csh');
 }
 
 export async function startSshHosts(directory: string, count: number): Promise<SshHosts> {

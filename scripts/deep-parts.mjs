@@ -1,0 +1,91 @@
+// The parts of `npm run test:deep`. Each should take at most 20 minutes on two cores: split one that has grown longer.
+// Try it: npm run test:deep -- --list
+import { execFileSync } from 'node:child_process';
+import { existsSync, readdirSync, readFileSync } from 'node:fs';
+import path from 'node:path';
+
+export const root = path.resolve(import.meta.dirname, '..');
+const vitest = [process.execPath, 'node_modules/vitest/vitest.mjs'];
+
+/** A test file belongs to the first part whose pattern matches its path. The last pattern matches all. */
+const patterns = {
+  'explore/tests': /explore/,
+  stores: /^tests\/(stores|postgresql|redis|etcd|database)/,
+  protocols: /^tests\/(protocols\/|grpc)/,
+  package: /^tests\/(package|packed|tutorial)/,
+  'drivers/compose': /^tests\/docker-(compose|stand-ins)/,
+  'drivers/docker': /^tests\/docker/,
+  'drivers/ssh': /^tests\/ssh/,
+  kubernetes: /^tests\/kubernetes/,
+  reference: /^tests\/(paused-leader|retry-storm|seeded-bugs)/,
+  runs: /^tests\/(?!without-nodes\/)/,
+  'checkers/linearizable': /^checkers\/linearizable\//,
+  'checkers/others': /^checkers\//,
+  units: /^/,
+};
+
+/** `harness bugs` makes about 120 runs, of a minute each. */
+const bugShards = 10;
+/** How many shared cases of each collection make a part. */
+const casesInPart = { explore: 5, runs: 13 };
+
+const sharedCases = path.resolve(root, process.env.SEAMPROOF_CASES ?? '../shared/cases');
+
+function casesOf(collection, names) {
+  const runner = path.join(sharedCases, collection, 'all.sh');
+  return existsSync(runner)
+    ? { command: ['bash', runner, root, ...names] }
+    : { skipped: [`Skipped the cases of ${collection}: put them in ../shared/cases, or set SEAMPROOF_CASES`] };
+}
+
+/** For each kind of part: what runs the tests, bugs, examples or cases that `given` names. */
+export const kinds = {
+  tests: (given) => ({ command: [...vitest, 'run', ...given] }),
+  bugs: (given) => ({ command: [process.execPath, 'dist/harness/cli/main.js', 'bugs', ...given] }),
+  examples: (given) => ({
+    command: ['examples/run-all', '--all', '--install', '--seed', process.env.TEST_SEED, ...given],
+  }),
+  cases: (given) => casesOf('runs', given),
+};
+
+const part = (name, kind, contents, how = kinds[kind](contents)) => ({ name, kind, contents, ...how });
+
+function testParts() {
+  const listed = execFileSync(vitest[0], [vitest[1], 'list', '--filesOnly', '--json'], { cwd: root, encoding: 'utf8' });
+  const files = JSON.parse(listed).map(({ file }) => path.relative(root, file));
+  const ownerOf = (file) => Object.keys(patterns).find((name) => patterns[name].test(file));
+  return Object.keys(patterns).map((name) => {
+    const own = files.filter((file) => ownerOf(file) === name).sort();
+    // Vitest would run all files.
+    if (own.length === 0) throw new Error(`No test file belongs to the part ${name}. Correct its pattern.`);
+    return part(name, 'tests', own);
+  });
+}
+
+function caseParts(collection, prefix) {
+  const listed = readFileSync(path.join(root, 'tests/shared-cases.txt'), 'utf8');
+  const names = listed.match(new RegExp(`(?<=^${collection}/)\\S+`, 'gm')) ?? [];
+  const size = casesInPart[collection];
+  return Array.from({ length: Math.ceil(names.length / size) }, (_, index) => {
+    const own = names.slice(index * size, (index + 1) * size);
+    return part(`${prefix}${index + 1}`, 'cases', own, casesOf(collection, own));
+  });
+}
+
+/** In the order in which they run. */
+export function allParts() {
+  const [explore, ...tests] = testParts();
+  const examples = readdirSync(path.join(root, 'examples')).filter((name) =>
+    existsSync(path.join(root, 'examples', name, 'setups.json')),
+  );
+  return [
+    explore,
+    ...caseParts('explore', 'explore/cases-'),
+    ...tests,
+    ...Array.from({ length: bugShards }, (_, index) =>
+      part(`bugs/${index + 1}`, 'bugs', ['--shard', `${index + 1}/${bugShards}`, '--seed', process.env.TEST_SEED]),
+    ),
+    ...examples.map((name) => part(`examples/${name}`, 'examples', [name])),
+    ...caseParts('runs', 'cases/'),
+  ];
+}

@@ -1,0 +1,96 @@
+#!/usr/bin/env bash
+# Installs the programs that tests need, as root on Debian. What is there already is left alone. A test that still lacks
+# a program says so.
+# Try it: scripts/install-programs.sh         for .ci/run
+#         scripts/install-programs.sh deep    for npm run test:deep, which puts /opt/seamproof-tests/bin on its PATH
+set -euo pipefail
+cd "$(dirname "$0")/.."
+
+# Outside of any home, because nodes run as nobody.
+readonly prefix=/opt/seamproof-tests
+
+# Debian's packages, after the programs of which one shows that they are there.
+readonly programs=(
+  'chromium chromium-browser google-chrome: chromium fonts-liberation'
+  'promtool: prometheus'
+  'python3: python3'
+  'postgres: postgresql'
+  'redis-server: redis-server'
+  'rabbitmq-server: rabbitmq-server'
+  'mariadbd: mariadb-server'
+  'nats-server: nats-server'
+  'etcd: etcd-server'
+  'faketime: faketime'
+  'nft: iproute2 nftables hostname util-linux'
+  'sshd: openssh-server'
+  'csh: csh'
+  'docker dockerd: docker.io iptables curl'
+  'debootstrap: debootstrap'
+  'go micromamba: golang-go'
+)
+readonly deep_programs=('java: default-jre-headless' 'mvn: maven')
+readonly deep_libraries=(python3-venv python3-pika python3-psycopg python3-psycopg2 python3-pymysql)
+readonly deep_modules=(confluent-kafka nats-py pymongo)
+
+has_one_of() {
+  local program
+  for program in "$@"; do
+    if command -v "$program" || ls /usr/lib/postgresql/*/bin/"$program"; then return 0; fi
+  done >/dev/null 2>&1
+  return 1
+}
+
+packages_for_missing() {
+  local entry
+  for entry in "$@"; do
+    # shellcheck disable=SC2086 # several programs are several words
+    has_one_of ${entry%:*} || echo "${entry#*:}"
+  done
+}
+
+missing_packages() {
+  local package
+  for package in "$@"; do
+    [ "$(dpkg-query --show --showformat '${db:Status-Status}' "$package" 2>/dev/null)" = installed ] || echo "$package"
+  done
+}
+
+# All in one call, because each call of apt reads its lists and runs its triggers again.
+from_debian() {
+  [ "$#" -gt 0 ] || return 0
+  # Packages would start their servers as services. Tests start them themselves.
+  if [ ! -e /usr/sbin/policy-rc.d ]; then
+    trap 'rm -f /usr/sbin/policy-rc.d' EXIT
+    printf '#!/bin/sh\nexit 101\n' >/usr/sbin/policy-rc.d && chmod +x /usr/sbin/policy-rc.d
+  fi
+  apt-get update -qq
+  DEBIAN_FRONTEND=noninteractive apt-get install -y -qq --no-install-recommends "$@" >/dev/null
+}
+
+# For a program that Debian lacks. Only it is linked, because its environment has an OpenSSL and a Perl of its own.
+from_conda_forge() {
+  local package="$1" program="$2"
+  if [ -x "$prefix/bin/$program" ] || ! has_one_of micromamba; then return 0; fi
+  micromamba create --quiet --yes --prefix "$prefix/$package" --channel conda-forge "$package"
+  ln -s "$prefix/$package/bin/$program" "$prefix/bin/$program"
+}
+
+if [ "$(id -u)" -ne 0 ] || ! has_one_of apt-get; then
+  echo 'Nothing is installed, because that needs root and Debian.'
+  exit 0
+fi
+umask 022
+
+if [ "${1:-}" != deep ]; then
+  # shellcheck disable=SC2046 # several packages are several words
+  from_debian $(packages_for_missing "${programs[@]}")
+  exit 0
+fi
+
+# shellcheck disable=SC2046 # several packages are several words
+from_debian $(packages_for_missing "${programs[@]}" "${deep_programs[@]}") $(missing_packages "${deep_libraries[@]}")
+[ -x "$prefix/bin/pip" ] || /usr/bin/python3 -m venv --system-site-packages "$prefix"
+"$prefix/bin/pip" install --quiet --disable-pip-version-check "${deep_modules[@]}"
+from_conda_forge mongodb mongod
+from_conda_forge mysql-server mysqld
+[ -d examples/kafka/installed ] || (cd examples/kafka && sh -c "$(node -p "require('./setups.json').fetch")")
