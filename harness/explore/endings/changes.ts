@@ -2,7 +2,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { StandInCall } from '../../../core/contracts/stand-ins.ts';
 import { masked } from '../../../proxy/index.ts';
-import type { Row, Snapshot, Table } from '../state/types.ts';
+import type { Row, Snapshot, Table } from '../../stores/state.ts';
 
 export interface Change {
   readonly table: string;

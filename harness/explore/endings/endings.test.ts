@@ -2,7 +2,7 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
 import { temporaryDirectory } from '../../../tests/test-support/whole-run.ts';
-import type { Row, Snapshot } from '../state/types.ts';
+import type { Row, Snapshot } from '../../stores/state.ts';
 import { acceptanceOf, addRuling, readRulings } from './accept-file.ts';
 import { changesBetween, tablesOfCalls } from './changes.ts';
 import { compare, type ToldStep } from './compare.ts';

@@ -2,7 +2,7 @@
 
 import { nsOf } from '../../../core/util/nanoseconds.ts';
 import { Masks } from '../../explore/endings/masks.ts';
-import type { Snapshot } from '../../explore/state/types.ts';
+import type { Snapshot } from '../../stores/state.ts';
 import type { Remark } from '../remarks.ts';
 import { type Attempt, type AttemptContext, makeAttempt, type Outcome } from './attempt.ts';
 import { ChangeLog, type LateChange } from './change-log.ts';

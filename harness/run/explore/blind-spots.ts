@@ -1,6 +1,6 @@
 /** Says what an exploration can't see. Unread state keeps it from being valid, unless checks judge every journey. */
 import { seamName } from '../../explore/seams.ts';
-import type { Snapshot } from '../../explore/state/types.ts';
+import type { Snapshot } from '../../stores/state.ts';
 import type { Remark } from '../remarks.ts';
 import type { AttemptContext } from './attempt.ts';
 import type { Learned } from './learn.ts';

@@ -3,7 +3,7 @@
  * no change goes unseen. A change to what an earlier trial has made is *late*, and belongs to that trial.
  */
 import { type Change, changesBetween, withNames } from '../../explore/endings/changes.ts';
-import type { Snapshot } from '../../explore/state/types.ts';
+import type { Snapshot } from '../../stores/state.ts';
 import { Halt } from './halt.ts';
 import type { Instance } from './instance.ts';
 import type { Visit } from './sources/source.ts';

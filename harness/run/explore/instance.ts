@@ -4,8 +4,8 @@
 import { msOf } from '../../../core/util/nanoseconds.ts';
 import { tablesOfCalls } from '../../explore/endings/changes.ts';
 import { SeamWatch } from '../../explore/seams.ts';
-import type { Snapshot } from '../../explore/state/types.ts';
 import type { Busy, Waiting } from '../../journeys/quiet/index.ts';
+import type { Snapshot } from '../../stores/state.ts';
 import type { NodeEnd, RunningSystem } from './running-system.ts';
 import type { Customer, Visit } from './sources/source.ts';
 

@@ -2,7 +2,7 @@
 import type { FaultPlane } from '../../../core/contracts/links.ts';
 import type { StandIns } from '../../../core/contracts/stand-ins.ts';
 import type { Subject } from '../../../core/evidence/journeys.ts';
-import type { StateReader } from '../../explore/state/types.ts';
+import type { StateReader } from '../../stores/state.ts';
 import type { AimedFaults } from '../inject/aimed-faults.ts';
 import type { Remark } from '../remarks.ts';
 import type { Clock, Settler } from '../stage/settle.ts';

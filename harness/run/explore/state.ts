@@ -2,11 +2,11 @@
 import path from 'node:path';
 import { missingLibraries } from '../../client/index.ts';
 import { UsageError } from '../../config/index.ts';
-import { brokerReader } from '../../explore/state/brokers.ts';
-import { openStore, storeKinds, together } from '../../explore/state/index.ts';
-import type { StateReader } from '../../explore/state/types.ts';
-import { engines } from '../../journeys/stores/engines.ts';
-import type { Engine } from '../../journeys/stores/login.ts';
+import { brokerReader } from '../../explore/brokers.ts';
+import { engines } from '../../stores/kind.ts';
+import type { Engine } from '../../stores/login.ts';
+import { openStore, storeKinds, together } from '../../stores/readers.ts';
+import type { StateReader } from '../../stores/state.ts';
 import { mainPortOf, type Target } from '../../targets/index.ts';
 import type { Deployment } from '../deploy/index.ts';
 import type { Run } from '../run.ts';

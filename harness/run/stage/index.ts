@@ -12,7 +12,7 @@ import { watchPublished } from '../../journeys/host/published.ts';
 import { type Entrance, Routes } from '../../journeys/host/routes.ts';
 import type { Performer, Surroundings } from '../../journeys/messages.ts';
 import { Activity } from '../../journeys/quiet/index.ts';
-import { type FindStore, openStores, type Stores } from '../../journeys/stores/index.ts';
+import { type FindStore, openStores, type Stores } from '../../stores/index.ts';
 import { mainPortOf, optionValuesOf } from '../../targets/index.ts';
 import { clientCaller } from '../deploy/client-links.ts';
 import type { Deployment } from '../deploy/index.ts';

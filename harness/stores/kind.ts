@@ -3,7 +3,7 @@ import type { Redis } from 'ioredis';
 import type * as mongodb from 'mongodb';
 import type * as mysql from 'mysql2';
 import type pg from 'pg';
-import { defined } from '../../../core/util/defined.ts';
+import { defined } from '../../core/util/defined.ts';
 import type { Engine, Login } from './login.ts';
 
 export interface Pool {

@@ -1,6 +1,6 @@
 /** Reads and ages all collections of MongoDB. */
 import type { Collection, MongoClient } from 'mongodb';
-import { anyTime, type Row, rowsMax, type Snapshot, type StoreReader, type Table } from './types.ts';
+import { anyTime, type Row, rowsMax, type Snapshot, type StoreReader, type Table } from '../state.ts';
 
 const hourMs = 3_600_000;
 

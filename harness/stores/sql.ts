@@ -1,6 +1,6 @@
 /** Reads and ages all tables of a SQL server. */
-import { groupBy } from '../../../core/util/group-by.ts';
-import { anyTime, type Row, rowsMax, type Snapshot, type StoreReader, type Table } from './types.ts';
+import { groupBy } from '../../core/util/group-by.ts';
+import { anyTime, type Row, rowsMax, type Snapshot, type StoreReader, type Table } from './state.ts';
 
 export type Query = (text: string, values?: readonly unknown[]) => Promise<readonly Row[]>;
 

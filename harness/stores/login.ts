@@ -1,5 +1,5 @@
 /** Finds out what a store speaks and how to log in: from a URL, or from the variables of the official images. */
-import type { StoreQuery } from '../messages.ts';
+import type { StoreQuery } from '../journeys/messages.ts';
 
 export type Engine = 'postgres' | 'mysql' | 'redis' | 'mongodb';
 

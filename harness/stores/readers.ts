@@ -1,14 +1,14 @@
 /** One reader for each kind of store. */
 
 import type { MongoClient } from 'mongodb';
-import { within } from '../../../core/util/deadline.ts';
-import { messageOf } from '../../../core/util/message-of.ts';
-import type { Stores } from '../../journeys/stores/index.ts';
-import type { Engine } from '../../journeys/stores/login.ts';
-import { documentReader } from './documents.ts';
-import { keyValueReader } from './key-values.ts';
+import { within } from '../../core/util/deadline.ts';
+import { messageOf } from '../../core/util/message-of.ts';
+import type { Stores } from './index.ts';
+import type { Engine } from './login.ts';
+import { documentReader } from './mongodb/reader.ts';
+import { keyValueReader } from './redis/reader.ts';
 import { mysqlDialect, postgresDialect, type Query, sqlReader } from './sql.ts';
-import type { Row, StoreReader } from './types.ts';
+import type { Row, StoreReader } from './state.ts';
 
 export interface StorePlace {
   readonly stores: Stores;

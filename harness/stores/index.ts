@@ -1,9 +1,9 @@
 /** Reads the databases of a running system directly, past the proxies. */
-import { within } from '../../../core/util/deadline.ts';
-import { importLibrary } from '../../client/libraries.ts';
-import { hostAndPortOf } from '../../client/places.ts';
-import type { StoreQuery } from '../messages.ts';
-import { engines, type Pool } from './engines.ts';
+import { within } from '../../core/util/deadline.ts';
+import { importLibrary } from '../client/libraries.ts';
+import { hostAndPortOf } from '../client/places.ts';
+import type { StoreQuery } from '../journeys/messages.ts';
+import { engines, type Pool } from './kind.ts';
 import { loginIn, loginOf, type StoreService } from './login.ts';
 
 type Named = Pick<StoreQuery, 'kind' | 'store'>;

@@ -1,6 +1,6 @@
 /** Reads all keys of Redis. Keys that differ only in their ids are one table. */
 import { masked } from '../../../proxy/index.ts';
-import { type Row, rowsMax, type StoreReader, type Table } from './types.ts';
+import { type Row, rowsMax, type StoreReader, type Table } from '../state.ts';
 
 type Command = (database: string, name: string, ...args: readonly unknown[]) => Promise<unknown>;
 

@@ -2,12 +2,12 @@
  * The state of brokers, from what the proxies saw: which topics got a message, and which deliveries were never
  * acknowledged, because they wait or are dead letters. That needs no login and no library, and is the same for all.
  */
-import type { FaultPlane } from '../../../core/contracts/links.ts';
-import type { TrafficRecord } from '../../../core/evidence/index.ts';
-import { groupBy } from '../../../core/util/group-by.ts';
-import { masked } from '../../../proxy/index.ts';
-import { watchPublished } from '../../journeys/host/published.ts';
-import type { StoreReader, Table } from './types.ts';
+import type { FaultPlane } from '../../core/contracts/links.ts';
+import type { TrafficRecord } from '../../core/evidence/index.ts';
+import { groupBy } from '../../core/util/group-by.ts';
+import { masked } from '../../proxy/index.ts';
+import { watchPublished } from '../journeys/host/published.ts';
+import type { StoreReader, Table } from '../stores/state.ts';
 
 export interface BrokerReader extends StoreReader {
   /** The roles that were seen to be brokers. */
