@@ -3,18 +3,14 @@ import { within } from '../../core/util/deadline.ts';
 import { importLibrary } from '../client/libraries.ts';
 import { hostAndPortOf } from '../client/places.ts';
 import type { StoreQuery } from '../journeys/messages.ts';
-import { engines, type Pool } from './kind.ts';
-import { loginIn, loginOf, type StoreService } from './login.ts';
+import type { OtherLogin, Pool, StoreService } from './kind.ts';
+import { type Access, accessIn, accessTo } from './login.ts';
 
 type Named = Pick<StoreQuery, 'kind' | 'store'>;
 
-interface OtherLogin {
-  readonly database?: string;
-  readonly asRoot?: boolean;
-}
-
 export interface Stores {
-  query(query: StoreQuery, login?: OtherLogin): Promise<unknown>;
+  query(query: StoreQuery): Promise<unknown>;
+  mayRemoveData(query: StoreQuery): boolean;
   pool(store: Named, login?: OtherLogin): Promise<Pool>;
   close(): Promise<void>;
 }
@@ -27,15 +23,17 @@ const closingMs = 1000;
 /** Libraries are looked for beside `file`. */
 export function openStores(find: FindStore, file: string): Stores {
   const pools = new Map<string, Promise<Pool>>();
-  const open = async ({ kind, store }: Named, { asRoot, ...other }: OtherLogin): Promise<Pool> => {
+  const accessOf = ({ kind, store }: Named, asRoot?: boolean): Access & { readonly url: string } => {
     const url = store.includes('://') ? new URL(store) : undefined;
     const service = find(url?.hostname ?? store);
     if (url?.port && service.port !== undefined && Number(url.port) !== service.port)
       throw new Error(`only the main port of ${url.hostname} can be read, which is ${service.port}`);
-    const login = url === undefined ? loginOf(kind, store, service, asRoot) : loginIn(kind, url);
-    const engine = engines[login.engine];
-    const loaded = (await importLibrary(engine.library, file)) as { readonly default: never };
-    return engine.open(loaded.default, { ...login, ...other, ...hostAndPortOf(service.url) });
+    return { ...(url === undefined ? accessTo(kind, store, service, asRoot) : accessIn(kind, url)), url: service.url };
+  };
+  const open = async (named: Named, { asRoot, ...other }: OtherLogin): Promise<Pool> => {
+    const { kind, login, url } = accessOf(named, asRoot);
+    const loaded = (await importLibrary(kind.library, file)) as { readonly default: never };
+    return kind.connect(loaded.default, { ...login, ...other, ...hostAndPortOf(url) });
   };
   const pool: Stores['pool'] = (named, login = {}) => {
     const name = JSON.stringify([named.kind, named.store, login]);
@@ -45,11 +43,12 @@ export function openStores(find: FindStore, file: string): Stores {
   };
   return {
     pool,
-    async query(query, login) {
+    async query(query) {
       if (typeof query.store !== 'string' || typeof query.text !== 'string' || !Array.isArray(query.values))
         throw new TypeError("expected a service first, as in t.sql('db', 'select … where id = $1', [id])");
-      return (await pool(query, login)).query(query.text, query.values);
+      return (await pool(query)).query(query.text, query.values);
     },
+    mayRemoveData: (query) => accessOf(query).kind.mayRemoveData(query.text),
     async close() {
       await Promise.allSettled(
         [...pools.values()].map((opened) =>

@@ -1,10 +1,45 @@
-/** One pool for each kind of store, from the library that the user has installed. Each replaces broken connections. */
-import type { Redis } from 'ioredis';
-import type * as mongodb from 'mongodb';
-import type * as mysql from 'mysql2';
-import type pg from 'pg';
-import { defined } from '../../core/util/defined.ts';
-import type { Engine, Login } from './login.ts';
+/** All that the harness knows of one kind of store. Each kind is a folder, and a line in `kinds.ts`. */
+import type { StoreQuery } from '../journeys/messages.ts';
+import type { StoreReader } from './state.ts';
+
+export interface StoreKind {
+  /** Of its protocol. */
+  readonly name: string;
+  readonly usualPort: number;
+  /** The npm package that the user installs for it. */
+  readonly library: string;
+  /** The function with which checks read it: `t.sql`, for example. */
+  readonly queriedBy: StoreQuery['kind'];
+  /** Of its URLs, with the colon. */
+  readonly schemes: readonly string[];
+  /** The variables of its official image, for a service whose port says nothing. */
+  readonly variables?: RegExp;
+  /** The names of its tables always begin with that of the store, as in `cache/order:*`. */
+  readonly namesItsStore?: true;
+  /** From the variables and the command of the official image. */
+  loginOf(service: StoreService, asRoot: boolean): Login;
+  /** `loaded`: the default export of the library. The pool replaces broken connections. */
+  connect(loaded: never, address: Login & { readonly host: string; readonly port: number }): Pool;
+  /** May this query of a test change or remove what is there? */
+  mayRemoveData(text: string): boolean;
+  openReader(place: StorePlace): Promise<StoreReader> | StoreReader;
+}
+
+export interface Login {
+  readonly user: string | undefined;
+  readonly password: string | undefined;
+  readonly database: string | undefined;
+  /** MongoDB: the database that knows the user. */
+  readonly authSource?: string | undefined;
+}
+
+/** What the target says of a service. */
+export interface StoreService {
+  readonly environment: Readonly<Record<string, string>>;
+  readonly command: readonly string[];
+  readonly port: number | undefined;
+  readonly protocol: string | undefined;
+}
 
 export interface Pool {
   query(text: string, values: readonly unknown[]): Promise<unknown>;
@@ -13,64 +48,23 @@ export interface Pool {
   readonly client?: unknown;
 }
 
-type Place = Login & { readonly host: string; readonly port: number };
+export interface OtherLogin {
+  readonly database?: string;
+  readonly asRoot?: boolean;
+}
+
+/** One store of a running system, for its reader. */
+export interface StorePlace {
+  readonly store: string;
+  /** For the names of its tables, where another store may have the same. */
+  readonly prefix: string;
+  pool(login?: OtherLogin): Promise<Pool>;
+  isIgnored(name: string): boolean;
+}
 
 /** The system under test needs the server's connections too. */
-const poolSize = 4;
-const connectMs = 5000;
-const ignore = (): void => undefined;
+export const poolSize = 4;
 
-export const engines: Readonly<Record<Engine, { library: string; open(loaded: never, place: Place): Pool }>> = {
-  postgres: {
-    library: 'pg',
-    open(loaded: typeof pg, { host, port, user, password, database }) {
-      const login = { host, port, user, password, database, ssl: false };
-      const pool = new loaded.Pool({ ...login, max: poolSize }).on('error', ignore);
-      return {
-        query: async (text, values) => [await pool.query(text, [...values])].flat().at(-1)?.rows,
-        close: () => pool.end(),
-      };
-    },
-  },
-  mysql: {
-    library: 'mysql2',
-    open(loaded: typeof mysql, { host, port, user, password, database }) {
-      const login = { host, port, ...defined({ user, password, database }) };
-      const pool = loaded.createPool({ ...login, connectionLimit: poolSize, supportBigNumbers: true }).promise();
-      return { query: async (text, values) => (await pool.query(text, [...values]))[0], close: () => pool.end() };
-    },
-  },
-  redis: {
-    library: 'ioredis',
-    open(Client: typeof Redis, { host, port, user: username, password, database = '0' }) {
-      const login = { host, port, ...defined({ username, password }), db: Number(database) };
-      const client = new Client({ ...login, maxRetriesPerRequest: 5 }).on('error', ignore);
-      return {
-        // The library converts replies, such as that of HGETALL, only for commands in lower case.
-        query: (command, values) => client.call(command.toLowerCase(), ...values.map(String)),
-        close: () => client.disconnect(),
-      };
-    },
-  },
-  mongodb: {
-    library: 'mongodb',
-    open({ MongoClient, BSON }: typeof mongodb, { host, port, user, password = '', database, authSource = 'admin' }) {
-      const client = new MongoClient(`mongodb://${host.includes(':') ? `[${host}]` : host}:${port}`, {
-        ...(user === undefined ? {} : { auth: { username: user, password }, authSource }),
-        directConnection: true,
-        maxPoolSize: poolSize,
-        serverSelectionTimeoutMS: connectMs,
-      });
-      return {
-        async query(name, [filter]) {
-          const [, named = database, collection = name] = /^([^.]+)\.(.+)$/.exec(name) ?? [];
-          if (named === undefined) throw new Error(`which database has ${name}? Name it: 'shop.${name}'`);
-          const query = BSON.EJSON.deserialize(BSON.EJSON.serialize(filter)) as mongodb.Document;
-          return BSON.EJSON.serialize(await client.db(named).collection(collection).find(query).toArray());
-        },
-        close: () => client.close(),
-        client,
-      };
-    },
-  },
-};
+/** The value of the first of these variables that has one. */
+export const firstOf = ({ environment }: StoreService, ...names: readonly string[]): string | undefined =>
+  names.map((name) => environment[name]).find(Boolean);

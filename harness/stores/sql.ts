@@ -1,5 +1,7 @@
 /** Reads and ages all tables of a SQL server. */
 import { groupBy } from '../../core/util/group-by.ts';
+import { maskValues, type Dialect as Syntax, scriptOf } from '../../proxy/sql/index.ts';
+import type { OtherLogin, StorePlace } from './kind.ts';
 import { anyTime, type Row, rowsMax, type Snapshot, type StoreReader, type Table } from './state.ts';
 
 export type Query = (text: string, values?: readonly unknown[]) => Promise<readonly Row[]>;
@@ -15,27 +17,20 @@ export interface Dialect {
   parameter(position: number): string;
 }
 
-export const postgresDialect: Dialect = {
-  relations: 'select count(*), max(oid) from pg_class',
-  columns: `select nspname as space, relname as relation, attname as name, format_type(atttypid, null) as type,
-      coalesce(attnum = any(indkey), false) as is_key, nspname = 'public' as is_usual
-    from pg_class join pg_namespace on pg_namespace.oid = relnamespace
-      join pg_attribute on attrelid = pg_class.oid and attnum > 0 and not attisdropped
-      left join pg_index on indrelid = pg_class.oid and indisprimary
-    where relkind in ('r', 'p') and not relispartition and nspname !~ '^(pg_|information_schema$)'`,
-  quoted: (name) => `"${name.replaceAll('"', '""')}"`,
-  parameter: (position) => `$${position}`,
-};
+export const queryOf =
+  ({ pool }: StorePlace, login?: OtherLogin): Query =>
+  async (text, values = []) =>
+    (await pool(login)).query(text, values) as Promise<Row[]>;
 
-export const mysqlDialect: Dialect = {
-  relations: 'select count(table_name) from information_schema.tables',
-  columns: `select table_schema as space, table_name as relation, column_name as name, data_type as type,
-      column_key = 'PRI' as is_key, table_schema = database() as is_usual
-    from information_schema.columns where table_schema not in ('mysql', 'sys', 'information_schema', 'performance_schema')
-      and (table_schema, table_name) not in (select table_schema, table_name from information_schema.views)`,
-  quoted: (name) => `\`${name.replaceAll('`', '``')}\``,
-  parameter: () => '?',
-};
+const removing = /\b(?:truncate|delete|drop|update)\b/i;
+
+/** Not for the words of a SELECT, such as FOR UPDATE, nor for those in values. The body of a DO is a value too. */
+export function mayRemoveRows(sql: string, syntax: Syntax): boolean {
+  const roles = scriptOf(sql, syntax).statements.map(({ role }) => role);
+  return (
+    roles.some((role) => role !== 'read') && removing.test(roles.includes('opaque') ? sql : maskValues(sql, syntax))
+  );
+}
 
 const isTimestamp = ({ type }: Row): boolean => /^(?:timestamp|datetime)/.test(String(type));
 

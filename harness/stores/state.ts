@@ -37,3 +37,18 @@ export interface StoreReader {
   /** Takes an hour from the timestamps of these rows. Resolves with how many rows it changed. */
   age(rows: readonly { readonly table: string; readonly key: string }[]): Promise<number>;
 }
+
+export const unreadable = (name: string, reason: string): StoreReader => ({
+  read: () => Promise.resolve({ tables: [], unread: [{ name, reason }] }),
+  age: () => Promise.resolve(0),
+});
+
+export function together(readers: readonly StoreReader[]): StoreReader {
+  return {
+    async read() {
+      const all = await Promise.all(readers.map(({ read }) => read()));
+      return { tables: all.flatMap(({ tables }) => tables), unread: all.flatMap(({ unread }) => unread) };
+    },
+    age: async (rows) => (await Promise.all(readers.map(({ age }) => age(rows)))).reduce((sum, one) => sum + one, 0),
+  };
+}

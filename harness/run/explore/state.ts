@@ -3,10 +3,10 @@ import path from 'node:path';
 import { missingLibraries } from '../../client/index.ts';
 import { UsageError } from '../../config/index.ts';
 import { brokerReader } from '../../explore/brokers.ts';
-import { engines } from '../../stores/kind.ts';
-import type { Engine } from '../../stores/login.ts';
-import { openStore, storeKinds, together } from '../../stores/readers.ts';
-import type { StateReader } from '../../stores/state.ts';
+import type { StoreKind, StorePlace } from '../../stores/kind.ts';
+import { kindAtPort } from '../../stores/login.ts';
+import { openReader } from '../../stores/reader.ts';
+import { type StateReader, together } from '../../stores/state.ts';
 import { mainPortOf, type Target } from '../../targets/index.ts';
 import type { Deployment } from '../deploy/index.ts';
 import type { Run } from '../run.ts';
@@ -17,13 +17,10 @@ type IsIgnored = (name: string) => boolean;
 function storesOf(
   { ports = {} }: Pick<Target, 'ports'>,
   isIgnored: IsIgnored,
-): readonly { store: string; engine: Engine }[] {
+): readonly { store: string; kind: StoreKind }[] {
   return Object.keys(ports).flatMap((store) => {
-    const { port, protocol } = mainPortOf(ports[store]) ?? {};
-    const engine = (Object.keys(storeKinds) as Engine[]).find(
-      (one) => one === protocol || storeKinds[one].port === port,
-    );
-    return engine === undefined || isIgnored(store) ? [] : { store, engine };
+    const kind = kindAtPort(mainPortOf(ports[store]) ?? {});
+    return kind === undefined || isIgnored(store) ? [] : { store, kind };
   });
 }
 
@@ -32,7 +29,7 @@ export function missingReaders(
   target: Pick<Target, 'ports' | 'file'>,
   isIgnored: IsIgnored,
 ): Promise<readonly string[]> {
-  const libraries = new Set(storesOf(target, isIgnored).map(({ engine }) => engines[engine].library));
+  const libraries = new Set(storesOf(target, isIgnored).map(({ kind }) => kind.library));
   return missingLibraries([...libraries], target.file ?? path.resolve('package.json'));
 }
 
@@ -50,11 +47,12 @@ export async function openState(
   isIgnored: IsIgnored,
 ): Promise<StateReader> {
   const found = storesOf(target, isIgnored).filter(({ store }) => nodes.some(({ role }) => role === store));
-  const areSeveral = found.filter(({ engine }) => engine !== 'redis').length > 1;
+  const areSeveral = found.filter(({ kind }) => !kind.namesItsStore).length > 1;
   const readers = await Promise.all(
-    found.map(({ store, engine }) =>
-      openStore(engine, { stores, store, prefix: areSeveral ? `${store}/` : '', isIgnored }),
-    ),
+    found.map(({ store, kind }) => {
+      const pool: StorePlace['pool'] = (login) => stores.pool({ kind: kind.queriedBy, store }, login);
+      return openReader(kind, { pool, store, prefix: areSeveral ? `${store}/` : '', isIgnored });
+    }),
   );
   const queues = brokerReader(
     {

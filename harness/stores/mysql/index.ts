@@ -1,0 +1,44 @@
+/** MySQL and MariaDB. */
+import type * as mysql2 from 'mysql2';
+import { defined } from '../../../core/util/defined.ts';
+import { mysqlDialect } from '../../../proxy/sql/index.ts';
+import { firstOf, poolSize, type StoreKind } from '../kind.ts';
+import { type Dialect, mayRemoveRows, queryOf, sqlReader } from '../sql.ts';
+import { together, unreadable } from '../state.ts';
+
+const dialect: Dialect = {
+  relations: 'select count(table_name) from information_schema.tables',
+  columns: `select table_schema as space, table_name as relation, column_name as name, data_type as type,
+      column_key = 'PRI' as is_key, table_schema = database() as is_usual
+    from information_schema.columns where table_schema not in ('mysql', 'sys', 'information_schema', 'performance_schema')
+      and (table_schema, table_name) not in (select table_schema, table_name from information_schema.views)`,
+  quoted: (name) => `\`${name.replaceAll('`', '``')}\``,
+  parameter: () => '?',
+};
+
+export const mysql: StoreKind = {
+  name: 'mysql',
+  usualPort: 3306,
+  library: 'mysql2',
+  queriedBy: 'sql',
+  schemes: ['mysql:', 'mariadb:'],
+  variables: /^(?:MYSQL|MARIADB)_/,
+  loginOf(service, asRoot) {
+    const either = (suffix: string): string | undefined => firstOf(service, `MARIADB_${suffix}`, `MYSQL_${suffix}`);
+    const user = (asRoot ? undefined : either('USER')) ?? 'root';
+    return { user, password: either(user === 'root' ? 'ROOT_PASSWORD' : 'PASSWORD'), database: either('DATABASE') };
+  },
+  connect(loaded: typeof mysql2, { host, port, user, password, database }) {
+    const login = { host, port, ...defined({ user, password, database }) };
+    const pool = loaded.createPool({ ...login, connectionLimit: poolSize, supportBigNumbers: true }).promise();
+    return { query: async (text, values) => (await pool.query(text, [...values]))[0], close: () => pool.end() };
+  },
+  mayRemoveData: (text) => mayRemoveRows(text, mysqlDialect),
+  async openReader(place) {
+    // Only root sees the databases of all services.
+    const asRoot = await queryOf(place, { asRoot: true })('select 1').then(Boolean, () => false);
+    const reader = sqlReader(queryOf(place, { asRoot }), dialect, place.prefix, place.isIgnored);
+    const reason = "root can't log in with the service's variables, and other users see only their own databases";
+    return asRoot ? reader : together([reader, unreadable(`${place.store}/other-databases`, reason)]);
+  },
+};

@@ -1,0 +1,49 @@
+import type pg from 'pg';
+import { postgresDialect } from '../../../proxy/sql/index.ts';
+import { firstOf, poolSize, type StoreKind } from '../kind.ts';
+import { type Dialect, mayRemoveRows, queryOf, sqlReader } from '../sql.ts';
+import { together } from '../state.ts';
+
+const dialect: Dialect = {
+  relations: 'select count(*), max(oid) from pg_class',
+  columns: `select nspname as space, relname as relation, attname as name, format_type(atttypid, null) as type,
+      coalesce(attnum = any(indkey), false) as is_key, nspname = 'public' as is_usual
+    from pg_class join pg_namespace on pg_namespace.oid = relnamespace
+      join pg_attribute on attrelid = pg_class.oid and attnum > 0 and not attisdropped
+      left join pg_index on indrelid = pg_class.oid and indisprimary
+    where relkind in ('r', 'p') and not relispartition and nspname !~ '^(pg_|information_schema$)'`,
+  quoted: (name) => `"${name.replaceAll('"', '""')}"`,
+  parameter: (position) => `$${position}`,
+};
+
+const databases =
+  'select datname, datname = current_database() as is_usual from pg_database where datallowconn and not datistemplate';
+
+export const postgres: StoreKind = {
+  name: 'postgres',
+  usualPort: 5432,
+  library: 'pg',
+  queriedBy: 'sql',
+  schemes: ['postgres:', 'postgresql:'],
+  variables: /^POSTGRES_/,
+  loginOf(service) {
+    const user = firstOf(service, 'POSTGRES_USER') ?? 'postgres';
+    return { user, password: firstOf(service, 'POSTGRES_PASSWORD'), database: firstOf(service, 'POSTGRES_DB') ?? user };
+  },
+  connect(loaded: typeof pg, { host, port, user, password, database }) {
+    const login = { host, port, user, password, database, ssl: false };
+    const pool = new loaded.Pool({ ...login, max: poolSize }).on('error', () => undefined);
+    return {
+      query: async (text, values) => [await pool.query(text, [...values])].flat().at(-1)?.rows,
+      close: () => pool.end(),
+    };
+  },
+  mayRemoveData: (text) => mayRemoveRows(text, postgresDialect),
+  async openReader(place) {
+    const readers = (await queryOf(place)(databases)).map(({ datname, is_usual }) => {
+      const prefix = `${place.prefix}${is_usual ? '' : `${datname}.`}`;
+      return sqlReader(queryOf(place, { database: String(datname) }), dialect, prefix, place.isIgnored);
+    });
+    return together(readers);
+  },
+};
