@@ -133,8 +133,7 @@ function firstOfKeys({ key }: TransactionTable, operations: readonly number[]): 
 /** Why no level can be said to hold. */
 function doubtOf(table: TransactionTable, committed: Uint8Array, notes: readonly string[]): string | undefined {
   if (notes.length > table.problems.length) return notes[table.problems.length];
-  if (table.problems.some(({ message }) => message.includes('were judged')))
-    return 'only a part of the operations was judged';
+  if (table.mixesModels) return 'only a part of the operations was judged';
   return haveMet(table, committed)
     ? undefined
     : 'no two transactions used the same key, so nothing was put to the test';

@@ -269,7 +269,7 @@ describe('a client that claims too much', () => {
       const { history } = await run(limit(1, writes), client);
       expect(history[1]).toMatchObject({
         type: 'info',
-        error: { code: 'unexpected-response', message: 'the client threw: Error: bug' },
+        error: { code: 'unexpected-response', message: 'the client threw: Error: bug', thrownWhile: 'connected' },
       });
     }
   });

@@ -1,6 +1,6 @@
 /**
  * How the history records an error that a client's function threw and that the harness doesn't know. Its code is that
- * of a response that makes no sense, so the message tells the two apart, for readers and for the run.
+ * of a response that makes no sense, so `thrownWhile` tells the two apart for the run, and the message for readers.
  */
 import type { OperationError } from '../../core/history/index.ts';
 
@@ -13,11 +13,10 @@ const beginnings = {
 export type ThrownWhile = keyof typeof beginnings;
 
 export function thrownError(state: ThrownWhile, message: string) {
-  return { code: 'unexpected-response', message: `${beginnings[state]}${message}` } as const;
+  return { code: 'unexpected-response', message: `${beginnings[state]}${message}`, thrownWhile: state } as const;
 }
 
 /** `undefined`: it is another kind of error. */
 export function thrownWhile(error: OperationError | undefined): ThrownWhile | undefined {
-  if (error?.code !== 'unexpected-response') return undefined;
-  return (['connected', 'disconnected'] as const).find((state) => error.message.startsWith(beginnings[state]));
+  return (error as Partial<ReturnType<typeof thrownError>> | undefined)?.thrownWhile;
 }

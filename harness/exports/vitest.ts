@@ -68,7 +68,8 @@ export function seamproof<Target = unknown>(
         await use(systemFor(() => isOver));
         isOver = true;
         const [error] = task.result?.state === 'fail' ? (task.result.errors?.slice(-1) ?? []) : [];
-        const { report, problem } = await harness('endTest', error?.message);
+        const failure = error && { message: error.message, isCutOff: signal.aborted };
+        const { report, problem } = await harness('endTest', failure);
         if (report !== undefined) await attach(report, { task, annotate });
         throwIfWrong({ problem });
       } finally {

@@ -26,10 +26,9 @@ const removing = /\b(?:truncate|delete|drop|update)\b/i;
 
 /** Not for the words of a SELECT, such as FOR UPDATE, nor for those in values. The body of a DO is a value too. */
 export function mayRemoveRows(sql: string, syntax: Syntax): boolean {
-  const roles = scriptOf(sql, syntax).statements.map(({ role }) => role);
-  return (
-    roles.some((role) => role !== 'read') && removing.test(roles.includes('opaque') ? sql : maskValues(sql, syntax))
-  );
+  const { statements } = scriptOf(sql, syntax);
+  if (statements.every(({ role, isUncertain }) => role === 'read' && !isUncertain)) return false;
+  return removing.test(statements.some(({ role }) => role === 'opaque') ? sql : maskValues(sql, syntax));
 }
 
 const isTimestamp = ({ type }: Row): boolean => /^(?:timestamp|datetime)/.test(String(type));

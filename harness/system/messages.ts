@@ -53,6 +53,13 @@ export interface Launcher {
   stop(): Promise<Judged>;
 }
 
+/** Why the runner has failed a test. */
+export interface RunnerFailure {
+  readonly message: string;
+  /** It ran out of time, or was cancelled. That shows nothing of the system. */
+  readonly isCutOff: boolean;
+}
+
 export interface Tests {
   /** Returns the id of the fault. */
   aim(request: NamedRequest, failure: Failure): string;
@@ -63,6 +70,6 @@ export interface Tests {
   queryOfTest(query: StoreQuery): Promise<unknown>;
   /** Since the test began. */
   calls(): readonly StandInCall[];
-  /** `failure`: why the runner has failed the test. A test that fails gets a report. */
-  endTest(failure: string | undefined): Promise<Judged & { readonly report: string | undefined }>;
+  /** A test that fails gets a report. */
+  endTest(failure: RunnerFailure | undefined): Promise<Judged & { readonly report: string | undefined }>;
 }

@@ -16,7 +16,6 @@ export class TransactionRecorder {
   /** Earlier transactions that were open when their client began another one. */
   readonly #overlapped = new Map<number, number[]>();
   #hasInvocations: boolean | undefined;
-  #mixed = false;
 
   constructor(model?: TransactionModel) {
     this.table.model = model;
@@ -99,8 +98,8 @@ export class TransactionRecorder {
     const nature = table.model === 'list-append' ? LIST : REGISTER;
     if (staged.natures === nature) return;
     staged.keepOnly(nature);
-    if (this.#mixed) return;
-    this.#mixed = true;
+    if (table.mixesModels) return;
+    table.mixesModels = true;
     table.problems.push({
       line: place,
       message: `the history has operations on lists (append) and on registers (w); only those of the model ${table.model} were judged`,

@@ -75,6 +75,8 @@ export class TransactionTable {
    * Some client began a transaction before its previous one had ended, so the order of its transactions is not known.
    */
   clientsOverlap = false;
+  /** It has operations on lists and on registers, and only those of `model` were kept. */
+  mixesModels = false;
   readonly problems: InputProblem[] = [];
   /** The line of a last entry that breaks off and was left out. */
   tornLine: number | undefined;

@@ -7,7 +7,7 @@ import { clients } from '../../../nemesis/index.ts';
 import { isInHarness } from '../../../nemesis/select-links.ts';
 import type { Performance } from '../../journeys/host/performance.ts';
 import type { JourneyOutline, StoreQuery } from '../../journeys/messages.ts';
-import type { Judged, Problem, Tests } from '../../system/messages.ts';
+import type { Judged, Problem, RunnerFailure, Tests } from '../../system/messages.ts';
 import type { Deployment } from '../deploy/index.ts';
 import { type AimedFaults, type ArmedFault, openAimedFaults } from '../inject/aimed-faults.ts';
 import { contextFor } from '../inject/index.ts';
@@ -19,8 +19,6 @@ import { lastRound } from '../stage/last-round.ts';
 import { requestWaitMs } from '../stage/patience.ts';
 import { healAfterTest } from './heal-faults.ts';
 import { problemOfFault, problemOfJourneys, reportTest, worstOf } from './verdicts.ts';
-
-const removesData = /\b(?:truncate|delete|drop|update|flush\w+|del|unlink)\b/i;
 
 interface Test {
   readonly number: number;
@@ -123,16 +121,18 @@ export class TestSession implements Tests {
   }
 
   /** Checks that held must not be blamed on the system once a test has cleared what they look for. */
-  queryOfTest(query: StoreQuery): Promise<unknown> {
-    if (removesData.test(query.text)) [this.#retired, this.#mayTotal] = [this.#checks.length, false];
-    return this.#stage.stores.query(query);
+  async queryOfTest(query: StoreQuery): Promise<unknown> {
+    const { stores } = this.#stage;
+    const result = await stores.query(query);
+    if (stores.mayRemoveData(query)) [this.#retired, this.#mayTotal] = [this.#checks.length, false];
+    return result;
   }
 
   calls(): readonly StandInCall[] {
     return this.#stage.standIns.calls.filter(({ at }) => at >= this.#test.beganAt);
   }
 
-  async endTest(failure: string | undefined): ReturnType<Tests['endTest']> {
+  async endTest(failure: RunnerFailure | undefined): ReturnType<Tests['endTest']> {
     const test = this.#test;
     if (this.#underWay.size > 0 && failure === undefined)
       this.#doubts.push('the test ended before a call of its system; is an await missing?');
@@ -142,11 +142,10 @@ export class TestSession implements Tests {
     await Promise.allSettled(this.#underWay);
     if (!this.#isSettled) await this.#recover(this.#run.signal);
     const problem = this.#news();
-    const isUnknown = failure?.startsWith('Test timed out') === true;
     const ofRunner: Problem | undefined =
       failure === undefined
         ? undefined
-        : (worstOf(test.told) ?? { verdict: isUnknown ? 'unknown' : 'invalid', text: failure });
+        : (worstOf(test.told) ?? { verdict: failure.isCutOff ? 'unknown' : 'invalid', text: failure.message });
     const shown = problem ?? ofRunner;
     this.#mayTotal &&= shown === undefined && test.told.length === 0;
     const report =
