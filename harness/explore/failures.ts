@@ -1,12 +1,15 @@
 /**
  * The failures that are tried, in their order, and the seams at which each is among the *reduced* ones. Most others end
  * like one of those: a read inside a transaction like its next write, a kill before a request like a kill after the
- * one before it.
+ * one before it. A new failure is a row here.
  */
 import type { Failure } from '../../nemesis/aimed/index.ts';
+import { clients } from '../../nemesis/index.ts';
+import type { SeamTrait } from './seam-kinds.ts';
+import type { SeenSeam } from './seams.ts';
 
-/** `client` and `call` are writes by HTTP, of the customer and between services. `inner`: inside a transaction. */
-export type SeamKind = 'call' | 'commit' | 'publish' | 'ack' | 'delivery' | 'client' | 'turn' | 'read' | 'inner';
+/** How many nodes a role has. Clients and stand-ins have none. */
+export type NodeCount = (role: string) => number;
 
 export interface Ends {
   /** Such as `POST /charges (api → payments)`. */
@@ -18,9 +21,13 @@ export interface Ends {
 export interface FailureKind {
   readonly name: string;
   readonly failure: Failure;
-  readonly reduced: readonly SeamKind[];
+  readonly reduced: readonly SeamTrait[];
+  /** Where it is reduced too, but comes after all others, because it is slow. */
+  readonly reducedLast?: readonly SeamTrait[];
   /** Where it makes sense besides. */
-  readonly also: readonly SeamKind[];
+  readonly also: readonly SeamTrait[];
+  /** What it needs of a request that can be read. Absent: nothing. */
+  isPossible?(seam: SeenSeam, nodesOf: NodeCount): boolean;
   /** It hits every later attempt too, or all of the link. So one failure can use up all retries. */
   readonly lasts?: 'request' | 'link';
   /** It lasts a whole horizon, so that what expires meanwhile does. */
@@ -28,16 +35,24 @@ export interface FailureKind {
   inWords(ends: Ends): string;
 }
 
-/** Replicas would hide the death of one node. */
-const kill = (node: 'caller' | 'callee', when: 'before' | 'after', wholeRole = false): Failure => ({
-  name: 'crash-point',
-  does: 'kill',
-  node,
-  when,
-  durationMs: 0,
-  wholeRole,
+type Row = Pick<FailureKind, 'failure' | 'isPossible'>;
+
+/** `wholeRole`: replicas would hide the death of one node. */
+const kill = (node: 'caller' | 'callee', when: 'before' | 'after', wholeRole = false): Row => ({
+  failure: { name: 'crash-point', does: 'kill', node, when, durationMs: 0, wholeRole },
+  isPossible: ({ from, to }, nodesOf) => nodesOf(node === 'caller' ? from : to) > (wholeRole ? 1 : 0),
 });
-const writes = ['call', 'commit', 'publish'] as const;
+
+/** Only HTTP has statuses. An error for a client or a stand-in would test only the harness. */
+const error = (status?: number): Row => ({
+  failure: { name: 'error', ...(status !== undefined && { status }) },
+  isPossible: ({ from, view }, nodesOf) =>
+    nodesOf(from) > 0 &&
+    (view?.protocol === 'http1' || (status === undefined && view?.offers?.includes('fail') === true)),
+});
+
+const commits = ['commit', 'quorum'] as const;
+const writes = ['call', ...commits, 'publish'] as const;
 
 export const failureKinds: readonly FailureKind[] = [
   {
@@ -50,8 +65,9 @@ export const failureKinds: readonly FailureKind[] = [
   {
     name: 'lost-request',
     failure: { name: 'lost-request' },
-    reduced: ['commit', 'publish', 'ack', 'delivery', 'read'],
-    also: ['call', 'client', 'inner'],
+    // The code that handles a failed write is often not the code that handles a failed COMMIT.
+    reduced: ['commit', 'inner-write', 'publish', 'ack', 'delivery', 'read'],
+    also: ['call', 'client', 'inner', 'quorum'],
     inWords: ({ request }) => `${request} is lost`,
   },
   {
@@ -59,18 +75,21 @@ export const failureKinds: readonly FailureKind[] = [
     failure: { name: 'duplicate' },
     reduced: ['call'],
     also: ['client'],
+    // Without a key, no sender would repeat it. But providers do repeat webhooks.
+    isPossible: ({ from, view }, nodesOf) =>
+      view?.protocol === 'http1' && (view.idempotencyKey !== undefined || (from !== clients && nodesOf(from) === 0)),
     inWords: ({ request }) => `${request} arrives twice`,
   },
   {
     name: 'error',
-    failure: { name: 'error' },
+    ...error(),
     reduced: ['call'],
-    also: ['commit', 'publish', 'read', 'inner'],
+    also: [...commits, 'publish', 'read', 'inner'],
     inWords: ({ request }) => `${request} gets a transient error`,
   },
   {
     name: 'error-after',
-    failure: { name: 'error', status: 504 },
+    ...error(504),
     reduced: ['call'],
     also: [],
     inWords: ({ request }) => `${request} takes effect and gets 504`,
@@ -79,7 +98,7 @@ export const failureKinds: readonly FailureKind[] = [
     name: 'lost-responses',
     failure: { name: 'lost-response' },
     reduced: ['call'],
-    also: ['commit', 'publish'],
+    also: [...commits, 'publish'],
     lasts: 'request',
     inWords: ({ request }) => `every response to ${request} is lost for a while`,
   },
@@ -87,41 +106,44 @@ export const failureKinds: readonly FailureKind[] = [
     name: 'link-down',
     failure: { name: 'link-down' },
     reduced: ['call', 'publish'],
+    // The client of a quorum repeats a lost write at once, so there the loss must last. So does a broker for its
+    // consumer, which may give a message up after some deliveries.
+    reducedLast: ['quorum', 'for-message'],
     also: ['commit', 'read'],
     lasts: 'link',
     inWords: ({ request }) => `the link is down for a while, from ${request} on`,
   },
   {
     name: 'kill-caller',
-    failure: kill('caller', 'after'),
+    ...kill('caller', 'after'),
     reduced: writes,
     also: ['read', 'inner'],
     inWords: ({ request, from }) => `${from} is killed after ${request}`,
   },
   {
     name: 'kill-callee',
-    failure: kill('callee', 'after'),
+    ...kill('callee', 'after'),
     reduced: ['client'],
     also: writes,
     inWords: ({ request, to }) => `${to} is killed before it answers ${request}`,
   },
   {
     name: 'kill-role',
-    failure: kill('callee', 'after', true),
+    ...kill('callee', 'after', true),
     reduced: ['call', 'client'],
-    also: ['commit', 'publish'],
+    also: [...commits, 'publish'],
     inWords: ({ request, to }) => `all nodes of ${to} are killed before one answers ${request}`,
   },
   {
     name: 'late',
     failure: { name: 'hold' },
     reduced: ['call'],
-    also: ['commit', 'publish', 'ack', 'delivery', 'client'],
+    also: [...commits, 'publish', 'ack', 'delivery', 'client'],
     inWords: ({ request }) => `${request} arrives late`,
   },
   {
     name: 'error-429',
-    failure: { name: 'error', status: 429 },
+    ...error(429),
     reduced: ['call'],
     also: [],
     inWords: ({ request }) => `${request} gets 429`,
@@ -129,7 +151,8 @@ export const failureKinds: readonly FailureKind[] = [
   {
     name: 'closed',
     failure: { name: 'lost-response', how: 'close' },
-    reduced: ['turn'],
+    // Outside a transaction, drivers such as lib/pq take an orderly close for a stale connection, and send again.
+    reduced: ['turn', 'autocommit'],
     also: [...writes, 'client'],
     inWords: ({ request }) => `the response to ${request} is lost by an orderly close`,
   },
@@ -142,7 +165,7 @@ export const failureKinds: readonly FailureKind[] = [
   },
   {
     name: 'kill-before',
-    failure: kill('caller', 'before'),
+    ...kill('caller', 'before'),
     reduced: [],
     also: [...writes, 'ack', 'delivery'],
     inWords: ({ request, from }) => `${from} is killed before ${request}`,
@@ -159,7 +182,7 @@ export const failureKinds: readonly FailureKind[] = [
   // A broker takes long to start again, so it comes last.
   {
     name: 'kill-broker',
-    failure: kill('callee', 'before'),
+    ...kill('callee', 'before'),
     reduced: ['delivery'],
     also: [],
     inWords: ({ request, to }) => `${to} is killed before ${request} arrives`,

@@ -2,8 +2,9 @@
 
 import { breaksPromise, type Ending, type Trial } from '../../../core/evidence/exploration.ts';
 import { msOf } from '../../../core/util/nanoseconds.ts';
+import type { NodeCount } from '../../explore/failures.ts';
 import type { ExploreOptions } from '../../explore/options.ts';
-import { inOrder, type NodeCount, type PlannedTrial, trialsAt } from '../../explore/plan.ts';
+import { inOrder, type PlannedTrial, trialsAt } from '../../explore/plan.ts';
 import { seamName } from '../../explore/seams.ts';
 import { type Precaution, select } from '../../explore/selection.ts';
 import type { Clock } from '../stage/settle.ts';
