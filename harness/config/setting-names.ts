@@ -2,7 +2,7 @@
 import type { SettingKey } from './settings.ts';
 
 /** `readQuorum` → `read-quorum`. */
-export function flagOf(key: SettingKey): string {
+export function flagOf(key: string): string {
   return key.replaceAll(/[A-Z]/g, (letter) => `-${letter.toLowerCase()}`);
 }
 

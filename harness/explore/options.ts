@@ -22,6 +22,8 @@ export const exploreOptionsSchema = z.strictObject({
   reset: z.string().optional(),
   /** It kills nodes also where each restart takes longer than the last. */
   crashPoints: z.boolean().optional(),
+  /** It kills stores and brokers that the run did not start. */
+  killStores: z.boolean().optional(),
 });
 
 export type ExploreOptions = z.infer<typeof exploreOptionsSchema>;

@@ -3,7 +3,7 @@ import type { Trial } from '../../core/evidence/exploration.ts';
 import { beginsLike } from '../../nemesis/index.ts';
 import { digestOf } from './endings/masks.ts';
 import type { ExploreOptions } from './options.ts';
-import type { PlannedTrial } from './plan.ts';
+import type { PlannedFailure, PlannedTrial } from './plan.ts';
 
 /** With a `why`, it is not made. */
 export type Selection = Pick<Trial, 'isRequired' | 'why' | 'leftOutBy'>;
@@ -12,9 +12,9 @@ type LeftOut = Required<Pick<Trial, 'why' | 'leftOutBy'>>;
 /** Failures that are tried only with a flag. */
 export interface Precaution {
   readonly flag: string;
-  /** Completes "… need --flag". */
-  readonly what: string;
-  covers(failure: PlannedTrial['planned'][number]): boolean;
+  covers(failure: PlannedFailure): boolean;
+  /** Tells the user that this failure was left out. */
+  notice(failure: PlannedFailure): string;
 }
 
 /** A whole name means that trial alone, and not also its `#2`. Anything else may stand anywhere in a name. */

@@ -21,5 +21,5 @@ it.each([
   ['redis', 'cache', 'get', false],
   ['mongo', 'documents', 'shop.update', false],
 ] as const)('%s at %s: "%s" may remove data: %s', (kind, store, text, expected) => {
-  expect(stores.mayRemoveData({ kind, store, text, values: [] })).toBe(expected);
+  expect(stores.mayRemoveData({ kind, store, text, values: [{}] })).toBe(expected);
 });

@@ -1,11 +1,19 @@
 /** The harness as functions, for any test runner. Every target imports this file, so it loads the rest when asked. */
 
 import path from 'node:path';
+import { flagOf } from '../config/setting-names.ts';
 import type { Harness } from './launch.ts';
 import type { Elsewhere, RunReport } from './messages.ts';
 import { throwIfWrong } from './problem.ts';
 import { settingsOf, settingsToStart } from './settings.ts';
-import { type ExploreOptions, notForExplore, type RunOptions, type StartOptions, type System } from './types.ts';
+import {
+  type ExploreOptions,
+  notForExplore,
+  ofExplore,
+  type RunOptions,
+  type StartOptions,
+  type System,
+} from './types.ts';
 
 /** Starts a target, and resolves once it is ready and set up. A relative path begins at the working directory. */
 export async function start<Target = unknown>(
@@ -31,21 +39,10 @@ export async function run(options: RunOptions = {}): Promise<RunReport> {
 
 /** `harness explore`. Resolves like `run`. */
 export async function explore(options: ExploreOptions = {}): Promise<RunReport> {
-  const { command, budget, only, skip, lanes, shard, ageing, allowWrites, reset, crashPoints, acceptFile, ...rest } =
-    options;
-  const flags = {
-    command,
-    budget,
-    only,
-    skip,
-    lanes,
-    shard,
-    ageing,
-    'allow-writes': allowWrites,
-    reset,
-    'crash-points': crashPoints,
-    'accept-file': acceptFile,
-  };
+  const isOwn = (key: string): boolean => ofExplore.some((own) => own === key);
+  const given = Object.entries(options);
+  const flags = Object.fromEntries(given.flatMap(([key, value]) => (isOwn(key) ? [[flagOf(key), value]] : [])));
+  const rest = Object.fromEntries(given.filter(([key]) => !isOwn(key)));
   const settings = settingsOf('explore', rest, notForExplore);
   return await reportOf((harness) => harness('explore', settings, flags));
 }

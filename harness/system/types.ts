@@ -51,6 +51,22 @@ export const notForExplore = [
   'keepGoing',
 ] as const;
 
+/** The options of `explore` that are no settings of a run. Each is a flag of the same name. */
+export const ofExplore = [
+  'command',
+  'budget',
+  'only',
+  'skip',
+  'lanes',
+  'shard',
+  'ageing',
+  'allowWrites',
+  'reset',
+  'killStores',
+  'crashPoints',
+  'acceptFile',
+] as const satisfies readonly (keyof ExploreOptions)[];
+
 /** The flags of `harness explore`. */
 export interface ExploreOptions extends Omit<RunOptions, (typeof notForExplore)[number]> {
   /** A program and its arguments, as the journey. */
@@ -67,10 +83,12 @@ export interface ExploreOptions extends Omit<RunOptions, (typeof notForExplore)[
   readonly shard?: `${number}/${number}`;
   /** Sets timestamps back, so that recovery jobs come sooner. Default: on. */
   readonly ageing?: boolean;
-  /** Explores although the run didn't start the databases. */
+  /** With `attach`: sets timestamps back, although the run didn't start the databases. */
   readonly allowWrites?: boolean;
   /** With `attach`: a shell command that gives the system fresh data, after a trial has spoilt it. */
   readonly reset?: string;
+  /** With `attach`: also kills stores and brokers, which may lose data that were there before. */
+  readonly killStores?: boolean;
   /** On Kubernetes: also the trials that kill. */
   readonly crashPoints?: boolean;
   /** The file of accepted endings. Default: `explore.accepted.yaml`. */

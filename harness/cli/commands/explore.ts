@@ -100,6 +100,12 @@ const own: readonly Flag[] = [
     description: 'With --attach: a shell command that gives the system fresh data, after a trial has spoilt it',
   },
   {
+    name: 'kill-stores',
+    group,
+    kind: 'switch',
+    description: 'With --attach: also kill stores and brokers, which may lose data that were there before',
+  },
+  {
     name: 'crash-points',
     group,
     kind: 'switch',

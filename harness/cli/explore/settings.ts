@@ -68,6 +68,7 @@ export async function exploreSettingsOf(args: Arguments, context: RegistryContex
     skip: listOf(args['skip']),
     ages: args['ageing'] !== false,
     crashPoints: args['crash-points'] === true,
+    killStores: args['kill-stores'] === true,
     allowWrites: args['allow-writes'] === true,
   };
   return { config: given, options, done: [] };

@@ -75,6 +75,7 @@ async function connect(
     standIns: stage.standIns,
     plane: run.links,
     arm: openAimedFaults(run, deployment, isSparing).arm,
+    isAttached: run.config.attach !== undefined,
     restartsSlowly: driver.restartsNodes !== undefined,
     calledOutside: async () => ('attach' in driver && (await driver.calledOutside?.())) || [],
     async storyOf(subject) {

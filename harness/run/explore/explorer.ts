@@ -73,7 +73,11 @@ export class Explorer {
     const all = await this.#runner.learn();
     for (const learned of all) this.#learned.set(learned.name, learned);
     this.#findings.describe(all, this.#runner.masks.names, await describeBlindSpots(all, context, this.#runner.unread));
-    this.#precautions = precautionsFor(instance, all, this.#options);
+    this.#precautions = precautionsFor(
+      instance.system,
+      all.flatMap(({ seams }) => seams),
+      this.#options,
+    );
     this.#enqueue(inOrder(all.flatMap(({ name, seams }) => trialsAt(name, seams, this.#nodesOf))));
   }
 
@@ -84,8 +88,8 @@ export class Explorer {
       if (this.#findings.plan(trial, selection)) this.#queue.push(trial);
       // The user hears of a precaution only if it leaves out a trial that would be made otherwise.
       else if (select(trial, this.#options, []).why === undefined)
-        for (const { what, flag } of this.#precautions.filter(({ covers }) => trial.planned.some(covers)))
-          this.#findings.notice(`${what} need ${flag}`);
+        for (const { covers, notice } of this.#precautions)
+          for (const failure of trial.planned.filter(covers)) this.#findings.notice(notice(failure));
     }
   }
 

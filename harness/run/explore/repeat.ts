@@ -1,6 +1,6 @@
 /** Writes the command and the test that repeat an exploration, or one trial of it. */
 import { inspect } from 'node:util';
-import { defaults, type ResolvedConfig } from '../../config/index.ts';
+import { defaults, flagOf, type ResolvedConfig } from '../../config/index.ts';
 import { commandOf, partsOf, quoted } from '../../config/replay-command.ts';
 import { usualAcceptFile } from '../../explore/endings/accept-file.ts';
 import type { ExploreOptions } from '../../explore/options.ts';
@@ -12,8 +12,21 @@ function settingsOf(config: ResolvedConfig, { hasNoTargetFile }: ExploreOptions)
   return partsOf(withRelativePaths(config), []).filter(([key, value]) => value !== undefined && !without.includes(key));
 }
 
+/**
+ * The options that shape each trial, under their names in `explore()`, unless they have their defaults. That is all
+ * which don't choose trials, so a new option is repeated without a change here.
+ */
+function shapingOptionsOf(options: ExploreOptions): Readonly<Record<string, string | boolean>> {
+  const { command, hasNoTargetFile, budgetMs, only, skip, shard, lane, ages, acceptFile, ...others } = options;
+  return {
+    ...(acceptFile !== usualAcceptFile && { acceptFile }),
+    ...(!ages && { ageing: false }),
+    ...Object.fromEntries(Object.entries(others).filter(([, value]) => value !== undefined && value !== false)),
+  };
+}
+
 export function commandFor(config: ResolvedConfig, options: ExploreOptions, trial?: string): string {
-  const { acceptFile, ages, allowWrites, reset, crashPoints, command, only, skip, budgetMs, shard } = options;
+  const { command, only, skip, budgetMs, shard } = options;
   const chosen = [
     ...only.flatMap((pattern) => ['--only', pattern]),
     ...skip.flatMap((pattern) => ['--skip', pattern]),
@@ -22,11 +35,9 @@ export function commandFor(config: ResolvedConfig, options: ExploreOptions, tria
     ...(shard === undefined ? [] : ['--shard', `${shard.index}/${shard.of}`]),
   ];
   const words = [
-    ...(acceptFile === usualAcceptFile ? [] : ['--accept-file', acceptFile]),
-    ...(ages ? [] : ['--no-ageing']),
-    ...(allowWrites ? ['--allow-writes'] : []),
-    ...(reset === undefined ? [] : ['--reset', reset]),
-    ...(crashPoints ? ['--crash-points'] : []),
+    ...Object.entries(shapingOptionsOf(options)).flatMap(([key, value]) =>
+      typeof value === 'string' ? [`--${flagOf(key)}`, value] : `--${value ? '' : 'no-'}${flagOf(key)}`,
+    ),
     ...(trial === undefined ? chosen : ['--only', trial]),
     ...(command === undefined ? [] : ['--', ...command]),
   ];
@@ -35,9 +46,9 @@ export function commandFor(config: ResolvedConfig, options: ExploreOptions, tria
 
 export function testFor(config: ResolvedConfig, options: ExploreOptions, journey: string, only: string): string {
   const code = (value: unknown): string => inspect(value, { breakLength: Number.POSITIVE_INFINITY });
-  const { command, acceptFile, hasNoTargetFile } = options;
+  const { command, hasNoTargetFile } = options;
   const { target = defaults.target, ...settings } = Object.fromEntries(settingsOf(config, options));
-  const own = { ...settings, ...(acceptFile !== usualAcceptFile && { acceptFile }), only };
+  const own = { ...settings, ...shapingOptionsOf(options), only };
   if (!hasNoTargetFile) return `seamproof(${code(target)}).explore(${code(command ?? journey)}, ${code(own)});`;
   return [
     `test(${code(only)}, { timeout: 300_000 }, async () => {`,

@@ -29,6 +29,8 @@ export interface RunningSystem extends Pick<OpenSource, 'isSparing' | 'visit'>, 
   readonly startedAt: number;
   /** Since it was ready. The list grows. */
   readonly ends: readonly NodeEnd[];
+  /** It ran before the exploration, and may have data of its own. */
+  readonly isAttached: boolean;
   /** Something else starts a killed node again, and takes longer each time. */
   readonly restartsSlowly: boolean;
   /** Hosts that nodes have called past the proxies. */
