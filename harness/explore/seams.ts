@@ -27,7 +27,7 @@ export interface SeenSeam extends Seam {
 export const seamName = ({ from, to, request }: Seam): string => `${from}>${to} ${request}`;
 
 export interface SeamWatchOptions {
-  readonly plane: FaultPlane;
+  readonly plane: Pick<FaultPlane, 'addRule' | 'onTraffic'>;
   readonly background: Background;
   readonly now: () => number;
   readonly roleOf: (node: string) => string;

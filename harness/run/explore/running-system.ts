@@ -21,7 +21,7 @@ export interface RunningSystem extends Pick<OpenSource, 'isSparing' | 'visit'>, 
   readonly clock: Clock;
   readonly signal: AbortSignal;
   readonly settler: Settler;
-  readonly plane: FaultPlane;
+  readonly plane: Pick<FaultPlane, 'addRule' | 'onTraffic'>;
   readonly nodes: readonly { readonly name: string; readonly role: string }[];
   readonly standIns: Pick<StandIns, 'calls' | 'mistakes' | 'pendingWork'>;
   readonly state: StateReader;

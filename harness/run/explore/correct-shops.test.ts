@@ -1,0 +1,29 @@
+import fc from 'fast-check';
+import { describe, expect, it } from 'vitest';
+import { deep } from '../../../tests/test-support/cases.ts';
+import { readRulings } from '../../explore/endings/accept-file.ts';
+import { correctShops } from './test-support/blueprints.ts';
+import { exploreSimulated } from './test-support/index.ts';
+
+const numRuns = deep ? 500 : 100;
+
+describe('a generated shop that is correct', () => {
+  it('is valid once its team has ruled on bookkeeping and compensation', async () => {
+    const isValid = fc.asyncProperty(correctShops, async (shop) => {
+      const { verdict, summary } = await exploreSimulated(shop);
+      expect(verdict, summary).toBe('valid');
+    });
+    await fc.assert(isValid, { numRuns });
+  });
+
+  // The judge can't tell a log of attempts from a table of payments.
+  const withoutLog = correctShops.filter(({ noise }) => !noise.includes('attempt log'));
+
+  it('is never invalid without an accept file', async () => {
+    const isNotInvalid = fc.asyncProperty(withoutLog, async (shop) => {
+      const { verdict, summary } = await exploreSimulated(shop, { rulings: readRulings('') });
+      expect(verdict, summary).not.toBe('invalid');
+    });
+    await fc.assert(isNotInvalid, { numRuns });
+  });
+});

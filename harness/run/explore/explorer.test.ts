@@ -1,0 +1,114 @@
+/** The course of an exploration, on simulated shops. */
+import { describe, expect, it } from 'vitest';
+import { breaksPromise } from '../../../core/evidence/exploration.ts';
+import { readRulings } from '../../explore/endings/accept-file.ts';
+import type { RunningSystem } from './running-system.ts';
+import { plainShop } from './test-support/blueprints.ts';
+import { type Explored, exploreSimulated } from './test-support/index.ts';
+
+const lostCharge = 'order: lost-response api>pay.example POST /charges';
+const madeIn = ({ trials }: Explored) => trials.flatMap(({ name, status }) => (status === 'made' ? name : []));
+
+describe('the explorer', () => {
+  it('blames a late charge on the trial that caused it, not on the one in which it came', async () => {
+    const found = await exploreSimulated({ ...plainShop, mistake: 'late retry' }, { only: ['lost-response '] });
+    expect([found.verdict, found.endings]).toMatchObject(['invalid', [{ kind: 'doubled', trial: lostCharge }]]);
+  });
+
+  it('blames a system that serves nobody any more on the trial that broke it', async () => {
+    const found = await exploreSimulated({ ...plainShop, mistake: 'broken for good' }, { only: ['lost-response '] });
+    expect([found.verdict, found.endings]).toMatchObject(['invalid', [{ kind: 'stuck', trial: lostCharge }]]);
+  });
+
+  it('does not take a node that is slow to start for a system that is stuck', async () => {
+    const found = await exploreSimulated({ ...plainShop, handOver: 'outbox', startMs: 25_000 }, { only: ['kill-'] });
+    expect(found.verdict, found.summary).toBe('valid');
+  });
+
+  it('tries a customer who retries', async () => {
+    const shop = { ...plainShop, mistake: 'no unique order', hasRetry: true } as const;
+    const { endings } = await exploreSimulated(shop, { only: ['order: lost-response client>api POST /orders'] });
+    expect(endings).toMatchObject([{ kind: 'doubled', retries: true, isConfirmed: true }]);
+  });
+
+  it('tries second failures only within a budget', async () => {
+    const pair = `${lostCharge} + error api>pay.example POST /charges #2`;
+    expect(madeIn(await exploreSimulated(plainShop))).not.toContain(pair);
+    const found = await exploreSimulated(plainShop, { budgetMs: 600_000, only: ['order: lost-response api>pay*'] });
+    expect([found.verdict, madeIn(found)]).toEqual(['valid', expect.arrayContaining([pair])]);
+  });
+
+  it('sees a recovery beyond the horizon only by ageing', async () => {
+    const only = ['order: kill-caller api>db COMMIT'];
+    expect((await exploreSimulated(plainShop, { only })).verdict).toBe('valid');
+    expect(await exploreSimulated(plainShop, { only, ages: false })).toMatchObject({
+      verdict: 'unknown',
+      endings: [{ told: 'no answer' }],
+    });
+  });
+
+  it('leaves compensation to a person', async () => {
+    const found = await exploreSimulated({ ...plainShop, handOver: 'saga' }, { rulings: readRulings('') });
+    expect([found.verdict, found.endings.some(breaksPromise)]).toEqual(['unknown', false]);
+  });
+
+  it('is not valid if the budget ends before the reduced trials', async () => {
+    const { verdict, summary } = await exploreSimulated(plainShop, { budgetMs: 12_000 });
+    expect([verdict, summary]).toEqual(['unknown', expect.stringContaining('the budget was used up')]);
+  });
+});
+
+describe('a service with a restart policy', () => {
+  it('may end when a write fails', async () => {
+    let ends: RunningSystem['ends'] = [];
+    const system = (simulated: RunningSystem) => {
+      ends = simulated.ends;
+      return simulated;
+    };
+    const { verdict } = await exploreSimulated({ ...plainShop, noise: ['crash'] }, { system });
+    expect([verdict, ends]).toEqual(['valid', expect.arrayContaining([expect.objectContaining({ how: 'crashed' })])]);
+  });
+
+  it('may not end over and over, even if that happens only among the trials', async () => {
+    const { verdict, doubts } = await exploreSimulated({ ...plainShop, mistake: 'ends every few orders' });
+    expect([verdict, doubts]).toEqual(['unknown', ['api-1 ended by itself (1), also without a fault']]);
+  });
+
+  it('may not end once before the first fault', async () => {
+    const system = (simulated: RunningSystem) => ({
+      ...simulated,
+      ends: [{ node: 'api-1', exit: '3', how: 'crashed', at: 0 } as const],
+    });
+    const { verdict, doubts } = await exploreSimulated(plainShop, { system, skip: ['kill'] });
+    expect([verdict, doubts]).toEqual(['unknown', ['api-1 ended by itself (3), without a fault']]);
+  });
+});
+
+describe('of a system that the run did not start', () => {
+  async function killed(killStores: boolean, stores: string[]) {
+    let ends: RunningSystem['ends'] = [];
+    const system = (simulated: RunningSystem) => {
+      ends = simulated.ends;
+      return { ...simulated, isAttached: true, state: { ...simulated.state, stores } };
+    };
+    const options = { system, killStores, budgetMs: 600_000, only: ['kill-'], skip: [' + '] };
+    const found = await exploreSimulated({ ...plainShop, handOver: 'outbox' }, options);
+    return { nodes: [...new Set(ends.map(({ node }) => node))].sort(), ...found };
+  }
+
+  it('only services are killed, and the user is told', async () => {
+    expect(await killed(false, ['db', 'broker'])).toMatchObject({
+      verdict: 'valid',
+      nodes: ['api-1', 'worker-1'],
+      notices: ['broker', 'db'].map((role) => expect.stringMatching(`^${role} is not killed.*--kill-stores`)),
+    });
+  });
+
+  it('no store is killed that the harness does not know', async () => {
+    expect((await killed(false, [])).nodes).toEqual(['api-1', 'worker-1']);
+  });
+
+  it('stores and brokers are killed with --kill-stores', async () => {
+    expect((await killed(true, ['db', 'broker'])).nodes).toEqual(['api-1', 'broker-1', 'db-1', 'worker-1']);
+  });
+});

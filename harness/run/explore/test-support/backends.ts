@@ -1,0 +1,161 @@
+/** What the simulated services call: a database, a cache, a broker, and the stand-in of a payment provider. */
+import type { StandInCall } from '../../../../core/contracts/stand-ins.ts';
+import { idLengths } from '../../../../core/evidence/journeys.ts';
+import type { Time } from '../../../../nemesis/test-support/virtual-time.ts';
+import { anyTime, type StoreReader, type Table } from '../../../stores/state.ts';
+import type { Network, Request, Response } from './network.ts';
+import type { Nodes, Process } from './nodes.ts';
+
+/** `at` is a timestamp. */
+export type Rows = Map<string, { at?: number; [column: string]: unknown }>;
+/** Returns whether it has changed a row. */
+export type Write = (rows: Rows) => boolean;
+/** Its name, such as `INSERT orders`, ends with its table. */
+export type Statement = readonly [name: string, write: Write];
+
+/** The client libraries of one process. Each call rejects if it gets no response, or an error. */
+export interface Clients {
+  /** `order`: the id that the request carries. Without one, it is a poll. */
+  select<Value>(table: string, read: (rows: Rows) => Value, order?: string): Promise<Value>;
+  write(order: string | undefined, statement: Statement): Promise<unknown>;
+  /** It ends at the first statement that changes no row. */
+  transaction(order: string, statements: readonly Statement[]): Promise<unknown>;
+  post(order: string, path: string, idempotencyKey: string): Promise<unknown>;
+  publish(order: string): Promise<unknown>;
+}
+
+export interface Backends extends StoreReader {
+  readonly calls: readonly StandInCall[];
+  clientsOf(process: Process): Clients;
+  /** The broker delivers each message to this node until it is acknowledged. */
+  consume(node: string, handle: (process: Process, order: string, ack: () => Promise<unknown>) => Promise<void>): void;
+}
+
+const [db, broker, provider] = ['db-1', 'broker-1', 'pay.example'];
+const timeOutMs = 2000;
+const redeliveryMs = 400;
+const hourMs = 3_600_000;
+
+export const carrying = (order: string | undefined): Pick<Request, 'journeys'> =>
+  order === undefined ? {} : { journeys: [order.slice(0, idLengths.key)] };
+
+const done = (isApplied: boolean): Response => ({ status: 200, effect: isApplied ? 'applied' : 'none' });
+
+export function createBackends(time: Time, network: Network, nodes: Nodes): Backends {
+  const tables = new Map<string, Rows>();
+  const rowsOf = (name: string): Rows => {
+    const table = name.split(' ').at(-1) ?? '';
+    return tables.get(table) ?? (tables.set(table, new Map()).get(table) as Rows);
+  };
+  const apply = ([name, write]: Statement): boolean => write(rowsOf(name));
+  const calls: StandInCall[] = [];
+  let [serial, deliver] = [0, (_order: string): void => undefined];
+
+  const call = <Value>(process: Process, request: Omit<Request<Value>, 'from'>): Promise<Value> =>
+    process
+      .during(() => time.within(timeOutMs, network.send(Object.assign(request, { from: process.node }))))
+      .then((got) =>
+        got?.status === 200 ? (got.value as Value) : Promise.reject(new Error(`${request.name} failed`)),
+      );
+  const at = <Value>(to: string, protocol: string, serve: () => Response<Value>) => ({
+    to,
+    protocol,
+    serve: () => nodes.runOn(to, serve),
+  });
+  const sql = <Value>(serve: () => Response<Value>) => ({ ...at(db, 'postgres', serve), offers: ['fail'] as const });
+
+  const clientsOf = (process: Process): Clients => ({
+    select: (table, read, order) =>
+      call(process, {
+        name: `SELECT ${table}`,
+        shape: order ? 'one' : 'all',
+        ...carrying(order),
+        ...sql(() => ({ status: 200, effect: 'none', value: read(rowsOf(table)) })),
+      }),
+    write: (order, statement) =>
+      call(process, { name: statement[0], mayWrite: true, ...carrying(order), ...sql(() => done(apply(statement))) }),
+    async transaction(order, statements) {
+      const connection = ++serial;
+      const shared = { connection, transaction: `t${connection}`, mayWrite: true, ...carrying(order) };
+      const close = (): unknown => network.connections.delete(connection);
+      network.connections.add(connection);
+      process.ended.catch(close);
+      try {
+        for (const [name] of statements)
+          await call(process, { name, ...shared, ...sql(() => ({ status: 200, effect: 'pending' })) });
+        await call(process, { name: 'COMMIT', ...shared, ...sql(() => done(statements.every(apply))) });
+      } finally {
+        close();
+      }
+    },
+    post: (order, path, idempotencyKey) =>
+      call(process, {
+        name: `POST ${path}`,
+        to: provider,
+        protocol: 'http1',
+        mayWrite: true,
+        idempotencyKey,
+        ...carrying(order),
+        async serve() {
+          const id = `${path} ${idempotencyKey}`;
+          const isEffect = !calls.some((earlier) => earlier.id === id);
+          const request = { method: 'POST', path, headers: {}, body: JSON.stringify({ order, cents: 1900 }) };
+          calls.push({ ...request, standIn: provider, id, isEffect, status: 200, responseBody: '', at: 0 });
+          return done(true);
+        },
+      }),
+    publish: (order) =>
+      call(process, {
+        name: 'publish orders',
+        mayWrite: true,
+        published: [{ topic: 'orders' }],
+        ...carrying(order),
+        ...at(broker, 'amqp', () => {
+          deliver(order);
+          return done(true);
+        }),
+      }),
+  });
+
+  return {
+    calls,
+    clientsOf,
+    consume(node, handle) {
+      const deliverUntilAcknowledged = async (order: string): Promise<void> => {
+        const message = { messages: [`m${++serial}`], isOneWay: true, ...carrying(order) };
+        let isAcknowledged = false;
+        const acknowledged = (): Response => {
+          isAcknowledged = true;
+          return done(true);
+        };
+        const once = async (process: Process): Promise<void> => {
+          await nodes.runOn(broker, () => undefined);
+          await call(process, {
+            name: 'deliver orders',
+            purpose: 'delivery',
+            ...message,
+            ...at(broker, 'amqp', () => done(false)),
+          });
+          const ack = { name: 'ack orders', purpose: 'ack', ...message, ...at(broker, 'amqp', acknowledged) } as const;
+          await handle(process, order, () => call(process, ack));
+        };
+        for (let waitMs = 5; !isAcknowledged && nodes.isStarted; waitMs = redeliveryMs) {
+          await time.sleep(waitMs);
+          await nodes.runOn(node, once).catch(() => undefined);
+        }
+      };
+      deliver = (order) => void deliverUntilAcknowledged(order);
+    },
+    read: async () => ({ tables: [...tables].map(([name, rows]) => tableOf(name, rows)), unread: [] }),
+    async age(aged) {
+      const rows = aged.flatMap(({ table, key }) => tables.get(table)?.get(key) ?? []).filter((row) => 'at' in row);
+      for (const row of rows) row.at = (row.at ?? 0) - hourMs;
+      return rows.length;
+    },
+  };
+}
+
+function tableOf(name: string, rows: Rows): Table {
+  const plain = [...rows].map(([key, row]) => [key, { ...row, ...('at' in row && { at: anyTime }) }] as const);
+  return { name, kind: name === 'cache' ? 'cache' : 'rows', rows: new Map(plain) };
+}

@@ -1,0 +1,89 @@
+/**
+ * Describes shops that are correct by construction, and shops that lack one safeguard. A new rule of the judge adds its
+ * part or its mistake here, and the behaviour in `shop.ts`.
+ */
+import fc from 'fast-check';
+import type { EndingKind } from '../../../../core/evidence/exploration.ts';
+
+/**
+ * How an order that is stored comes to its effect, whatever fails:
+ *
+ * - `sweeper`: before the response. A worker finishes orders that stay pending.
+ * - `saga`: the same, but an order that fails or stays pending is cancelled, and its charge refunded.
+ * - `outbox`: after the response, through an outbox, a broker and a consumer.
+ * - `timer`: after the response, with retries on a timer. A service that starts goes on with pending orders.
+ */
+export const handOvers = ['sweeper', 'saga', 'outbox', 'timer'] as const;
+type HandOver = (typeof handOvers)[number];
+
+/** What a correct shop does besides. `crash`: it ends when a write fails, and relies on its restart policy. */
+export const noises = ['heartbeat', 'cache', 'counter', 'attempt log', 'cart', 'crash'] as const;
+
+interface MistakeRow {
+  readonly in: readonly HandOver[];
+  /** The explorer must find an ending of one of these kinds. Empty: it must have a doubt instead. */
+  readonly endsAs: readonly EndingKind[];
+  /** Without this, the safeguard may never be needed. */
+  readonly needs?: Partial<Pick<Blueprint, 'hasRetry'>>;
+}
+
+const rows = {
+  'no unique order': { in: handOvers, endsAs: ['doubled'], needs: { hasRetry: true } },
+  'fresh key': { in: handOvers, endsAs: ['doubled'] },
+  'late retry': { in: ['sweeper'], endsAs: ['doubled'] },
+  'swallowed error': { in: ['sweeper', 'outbox', 'timer'], endsAs: ['lost'] },
+  'no outbox': { in: ['outbox'], endsAs: ['lost'] },
+  'ack first': { in: ['outbox'], endsAs: ['lost'] },
+  'no recovery': { in: ['sweeper', 'saga', 'timer'], endsAs: ['half done', 'review'] },
+  'no refund': { in: ['saga'], endsAs: ['review'] },
+  'endless retry': { in: ['timer'], endsAs: ['stuck'] },
+  'broken for good': { in: ['sweeper'], endsAs: ['stuck'] },
+  'no restart policy': { in: ['sweeper', 'timer'], endsAs: ['died'] },
+  'ends every few orders': { in: handOvers, endsAs: [] },
+  'ends every few seconds': { in: handOvers, endsAs: [] },
+} as const satisfies Record<string, MistakeRow>;
+
+export type Mistake = keyof typeof rows;
+export const mistakes: Readonly<Record<Mistake, MistakeRow>> = rows;
+
+export interface Blueprint {
+  readonly handOver: HandOver;
+  /** What must happen once for each order: a call of the provider, or a row. A saga always charges. */
+  readonly effect: 'charge' | 'invoice';
+  readonly noise: readonly (typeof noises)[number][];
+  readonly mistake?: Mistake;
+  /** The customer may repeat the step that orders. */
+  readonly hasRetry: boolean;
+  /** When a worker takes a pending order for abandoned. Beyond the horizon, only ageing shows the recovery. */
+  readonly abandonedAfterMs: number;
+  readonly latencyMs: number;
+  readonly startMs: number;
+}
+
+export const horizonMs = 4000;
+
+export const plainShop: Blueprint = {
+  handOver: 'sweeper',
+  effect: 'charge',
+  noise: [],
+  hasRetry: false,
+  abandonedAfterMs: 600_000,
+  latencyMs: 1,
+  startMs: 300,
+};
+
+const shops = (among: readonly HandOver[]): fc.Arbitrary<Blueprint> =>
+  fc.record({
+    handOver: fc.constantFrom(...among),
+    effect: fc.constantFrom('charge', 'invoice'),
+    noise: fc.subarray([...noises], { maxLength: 3 }),
+    hasRetry: fc.boolean(),
+    abandonedAfterMs: fc.constantFrom(600_000, 3000),
+    latencyMs: fc.constantFrom(1, 5, 30),
+    startMs: fc.constantFrom(50, 300, 2000),
+  });
+
+export const correctShops = shops(handOvers);
+
+export const shopsWith = (mistake: Mistake): fc.Arbitrary<Blueprint> =>
+  shops(mistakes[mistake].in).map((shop) => ({ ...shop, ...mistakes[mistake].needs, mistake }));

@@ -1,0 +1,87 @@
+/**
+ * Explores a simulated shop on virtual time, in milliseconds. All is real but the system: learner, planner, faults,
+ * judge and the checker that gives the verdict.
+ *
+ * Try it: npx vitest run --project unit harness/run/explore
+ */
+import { endings } from '../../../../checkers/endings/index.ts';
+import type { Exploration } from '../../../../core/evidence/exploration.ts';
+import { noEvidence } from '../../../../core/evidence/run.ts';
+import type { CheckResult } from '../../../../core/history/index.ts';
+import { nsOf } from '../../../../core/util/nanoseconds.ts';
+import { createTime } from '../../../../nemesis/test-support/virtual-time.ts';
+import type { Rulings } from '../../../explore/endings/accept-file.ts';
+import type { ExploreOptions } from '../../../explore/options.ts';
+import { checkLimits } from '../../judge/index.ts';
+import type { Clock } from '../../stage/settle.ts';
+import { AttemptRunner } from '../attempt-runner.ts';
+import { Explorer } from '../explorer.ts';
+import { Findings } from '../findings.ts';
+import { Halt } from '../halt.ts';
+import { Instance } from '../instance.ts';
+import type { RunningSystem } from '../running-system.ts';
+import { type Blueprint, horizonMs } from './blueprints.ts';
+import { simulateSystem } from './system.ts';
+
+export interface Simulation extends Partial<ExploreOptions> {
+  readonly rulings?: Rulings;
+  readonly failFast?: boolean;
+  /** Changes what the explorer sees of each instance. */
+  readonly system?: (simulated: RunningSystem) => RunningSystem;
+}
+
+export type Explored = Exploration & Pick<CheckResult, 'verdict' | 'summary'>;
+
+/**
+ * What the shop's team has ruled: its log and its cache are bookkeeping, and a cancelled order that is refunded is
+ * right.
+ */
+export const teamRulings: Rulings = {
+  isIgnored: (name) => name === 'attempts' || name === 'cache',
+  rulingOn({ told, kind, with: more }) {
+    const isCompensated =
+      more.some((line) => line.includes('state=cancelled')) && more.some((line) => line.includes('/refunds'));
+    return told === 'no answer' && kind !== 'doubled' && isCompensated
+      ? { is: 'accepted', because: 'a saga' }
+      : undefined;
+  },
+  unused: () => [],
+};
+
+/** The harness's timers are late, as on a busy machine. That also spares the simulation most of its polls. */
+const timerMs = 50;
+
+export async function exploreSimulated(shop: Blueprint, simulation: Simulation = {}): Promise<Explored> {
+  const { rulings = teamRulings, system = (simulated) => simulated, failFast = false, ...given } = simulation;
+  const usual = { hasNoTargetFile: false, only: [], skip: [], acceptFile: '', ages: true, allowWrites: false };
+  const options: ExploreOptions = { ...usual, ...given };
+  const time = createTime();
+  const clock: Clock = {
+    now: () => nsOf(time.nowMs()),
+    sleep: (ms, signal) => time.sleep(Math.max(ms, timerMs), signal),
+  };
+  const findings = new Findings({
+    fixed: { horizonMs, acceptFile: options.acceptFile },
+    done: [],
+    repeat: ({ name }) => ({ command: name, test: name }),
+    nowMs: time.nowMs,
+    note: () => undefined,
+    onConcluded: () => undefined,
+  });
+  const runner = new AttemptRunner({
+    rulings,
+    ages: options.ages,
+    canReset: true,
+    source: { journeys: ['order'], checksEverything: false },
+    start: async () => new Instance(system(await simulateSystem(shop, time, clock))),
+    onSight: (...seen) => findings.sight(...seen),
+  });
+  const explorer = new Explorer(runner, findings, { ...options, failFast, clock, status: () => undefined });
+  await time.run(explorer.explore()).catch((error: unknown) => {
+    if (!(error instanceof Halt)) throw error;
+    findings.doubt(error.message);
+  });
+  const { exploration } = findings;
+  const { verdict, summary } = await endings.check({ ...noEvidence, workload: 'order', exploration }, checkLimits);
+  return { ...exploration, verdict, summary };
+}

@@ -1,0 +1,214 @@
+/**
+ * The services of a simulated shop, put together from a blueprint. Each `has` is a mistake, which takes a safeguard
+ * away.
+ */
+import type { Time } from '../../../../nemesis/test-support/virtual-time.ts';
+import type { Clients, Rows, Statement } from './backends.ts';
+import type { Blueprint, Mistake } from './blueprints.ts';
+import type { Process } from './nodes.ts';
+
+/** One process of the role `api` or `worker`. */
+export class Service {
+  readonly #shop: Blueprint;
+  readonly #process: Process;
+  readonly #clients: Clients;
+  readonly #time: Time;
+  readonly #fresh: () => number;
+  #orders = 0;
+  #isBroken = false;
+
+  /** `fresh` never returns the same number twice. */
+  constructor(shop: Blueprint, process: Process, clients: Clients, time: Time, fresh: () => number) {
+    this.#shop = shop;
+    this.#process = process;
+    this.#clients = clients;
+    this.#time = time;
+    this.#fresh = fresh;
+  }
+
+  startApi(): void {
+    if (this.#has('ends every few seconds')) void this.#process.sleep(8000).then(this.#process.exit);
+    if (this.#shop.handOver === 'timer' && !this.#has('no recovery'))
+      void this.#untilDone(async () => {
+        for (const order of await this.#pending(0)) await this.#fulfil(order);
+      });
+  }
+
+  startWorker(): void {
+    const { handOver, noise, abandonedAfterMs } = this.#shop;
+    if (noise.includes('heartbeat')) {
+      const beat: Statement = ['UPDATE workers', (rows) => put(rows, 'worker', { beat: this.#fresh() })];
+      this.#every(450, () => this.#clients.write(undefined, beat));
+    }
+    if (handOver === 'outbox') this.#every(500, () => this.#relay());
+    else if (handOver !== 'timer' && !this.#has('no recovery'))
+      this.#every(500, async () => {
+        for (const order of await this.#pending(abandonedAfterMs))
+          await (handOver === 'saga' ? this.#cancel(order) : this.#fulfil(order));
+      });
+  }
+
+  /** `POST /carts`. Resolves with the status. */
+  async addToCart(order: string): Promise<number> {
+    await this.#clients.write(order, ['INSERT carts', (rows) => !rows.has(order) && put(rows, order, { order })]);
+    return 201;
+  }
+
+  /** `POST /orders`. */
+  async order(order: string): Promise<number> {
+    if (this.#isBroken) return 503;
+    if (this.#has('ends every few orders') && ++this.#orders === 8)
+      void this.#process.sleep(20).then(this.#process.exit);
+    const { handOver, noise } = this.#shop;
+    const storing = this.#retrying(() => this.#store(order));
+    // Whether the order is stored is unknown after an error, so the timer must look for it.
+    if (handOver === 'timer')
+      void storing.catch(() => undefined).then(() => this.#untilDone(() => this.#fulfilIfPending(order)));
+    await storing;
+    if (handOver === 'sweeper') await this.#retrying(() => this.#fulfil(order));
+    if (handOver === 'saga' && !(await this.#payOrCancel(order))) return 503;
+    if (this.#has('no outbox')) await this.#clients.publish(order).catch(() => undefined);
+    if (noise.includes('cache'))
+      await this.#clients.write(order, ['SET cache', (rows) => put(rows, order, { order })]).catch(() => undefined);
+    return 201;
+  }
+
+  async consume(order: string, ack: () => Promise<unknown>): Promise<void> {
+    if (this.#has('ack first')) await ack();
+    await this.#causeEffect(order);
+    if (!this.#has('ack first')) await ack();
+  }
+
+  #has(mistake: Mistake): boolean {
+    return this.#shop.mistake === mistake;
+  }
+
+  #store(order: string): Promise<unknown> {
+    const { handOver, noise } = this.#shop;
+    const key = this.#has('no unique order') ? String(this.#fresh()) : order;
+    const row = {
+      id: this.#fresh(),
+      order,
+      at: this.#time.nowMs(),
+      ...(handOver !== 'outbox' && { state: 'pending' }),
+    };
+    const statements: Statement[] = [['INSERT orders', (rows) => !rows.has(key) && put(rows, key, row)]];
+    if (handOver === 'outbox' && !this.#has('no outbox'))
+      statements.push(['INSERT outbox', (rows) => put(rows, order, { order })]);
+    if (noise.includes('counter'))
+      statements.push([
+        'UPDATE totals',
+        (rows) => put(rows, 'all', { orders: Number(rows.get('all')?.['orders'] ?? 0) + 1 }),
+      ]);
+    return this.#clients
+      .transaction(order, statements)
+      .catch((error) => (noise.includes('crash') ? this.#process.exit() : Promise.reject(error)));
+  }
+
+  async #relay(): Promise<void> {
+    for (const order of await this.#clients.select('outbox', (rows) => [...rows.keys()])) {
+      await this.#clients.publish(order);
+      await this.#clients.write(order, ['DELETE outbox', (rows) => rows.delete(order)]);
+    }
+  }
+
+  async #causeEffect(order: string): Promise<void> {
+    if (this.#shop.noise.includes('attempt log'))
+      await this.#clients.write(order, ['INSERT attempts', (rows) => put(rows, String(this.#fresh()), { order })]);
+    const key = this.#has('fresh key') ? String(this.#fresh()) : order;
+    await this.#effect(order, key).catch((error: unknown) => this.#effectFailed(order, error));
+  }
+
+  #effect(order: string, key: string): Promise<unknown> {
+    const { effect, handOver } = this.#shop;
+    if (effect === 'charge' || handOver === 'saga') return this.#clients.post(order, '/charges', key);
+    return this.#clients.write(order, ['INSERT invoices', (rows) => !rows.has(key) && put(rows, key, { order })]);
+  }
+
+  async #effectFailed(order: string, error: unknown): Promise<void> {
+    if (this.#has('swallowed error')) return;
+    if (this.#has('no restart policy')) await this.#process.exit();
+    this.#isBroken ||= this.#has('broken for good');
+    // It comes when the state has looked right for a while.
+    if (this.#has('late retry'))
+      void this.#process
+        .sleep(3000)
+        .then(() => this.#effect(order, `${order} again`))
+        .catch(() => undefined);
+    if (this.#has('endless retry')) this.#every(140, () => this.#clients.post(order, '/status', order));
+    throw error;
+  }
+
+  async #fulfil(order: string): Promise<void> {
+    await this.#causeEffect(order);
+    await this.#move(order, 'pending', 'done');
+  }
+
+  async #fulfilIfPending(order: string): Promise<void> {
+    if ((await this.#stateOf(order)) === 'pending') await this.#fulfil(order);
+  }
+
+  /** Resolves with whether it is paid. */
+  async #payOrCancel(order: string): Promise<boolean> {
+    await this.#retrying(() => this.#fulfilIfPending(order)).catch(() => this.#cancel(order));
+    return (await this.#retrying(() => this.#stateOf(order))) === 'done';
+  }
+
+  /** The order stays pending until the refund is made, so the worker repeats both after a failure. */
+  async #cancel(order: string): Promise<void> {
+    await this.#move(order, 'pending', 'cancelling');
+    if ((await this.#stateOf(order)) !== 'cancelling') return;
+    if (!this.#has('no refund')) await this.#clients.post(order, '/refunds', order);
+    await this.#move(order, 'cancelling', 'cancelled');
+  }
+
+  #move(order: string, from: string, to: string): Promise<unknown> {
+    const move = (rows: Rows): boolean => {
+      const moved = [...rows.values()].filter((row) => row['order'] === order && row['state'] === from);
+      for (const row of moved) row['state'] = to;
+      return moved.length > 0;
+    };
+    return this.#clients.write(order, ['UPDATE orders', move]);
+  }
+
+  #stateOf(order: string): Promise<unknown> {
+    return this.#clients.select(
+      'orders',
+      (rows) => [...rows.values()].findLast((row) => row['order'] === order)?.['state'],
+      order,
+    );
+  }
+
+  #pending(ageMs: number): Promise<string[]> {
+    const isOpen = ({ state, at = 0 }: { state?: unknown; at?: number }): boolean =>
+      (state === 'pending' || state === 'cancelling') && at <= this.#time.nowMs() - ageMs;
+    return this.#clients.select('orders', (rows) =>
+      [...rows.values()].filter(isOpen).map((row) => String(row['order'])),
+    );
+  }
+
+  async #retrying<Value>(work: () => Promise<Value>): Promise<Value> {
+    const again = (): Promise<Value> => this.#process.sleep(100).then(work);
+    return work().catch(again).catch(again);
+  }
+
+  async #untilDone(work: () => Promise<void>): Promise<void> {
+    await work().catch(() => this.#process.sleep(1500).then(() => this.#untilDone(work)));
+  }
+
+  #every(periodMs: number, work: () => Promise<unknown>): void {
+    const loop = async (): Promise<never> => {
+      for (;;)
+        await this.#process
+          .sleep(periodMs)
+          .then(work)
+          .catch(() => undefined);
+    };
+    void loop();
+  }
+}
+
+function put(rows: Rows, key: string, row: NonNullable<ReturnType<Rows['get']>>): true {
+  rows.set(key, row);
+  return true;
+}

@@ -1,0 +1,167 @@
+/** A simulated shop as a `RunningSystem`. Its faults, its quiet and its horizon are those of a real run. */
+import { idLengths } from '../../../../core/evidence/journeys.ts';
+import { AimedFault } from '../../../../nemesis/aimed/index.ts';
+import { clients, type NemesisContext } from '../../../../nemesis/index.ts';
+import type { Time } from '../../../../nemesis/test-support/virtual-time.ts';
+import { brokerReader } from '../../../explore/brokers.ts';
+import type { ToldStep } from '../../../explore/endings/compare.ts';
+import { Activity } from '../../../journeys/quiet/index.ts';
+import { together } from '../../../stores/state.ts';
+import { createRemarks } from '../../remarks.ts';
+import { startAllNodes } from '../../settle/start-all-nodes.ts';
+import { type Clock, Settler } from '../../stage/settle.ts';
+import type { RunningSystem } from '../running-system.ts';
+import type { Customer, Visit } from '../sources/source.ts';
+import { carrying, createBackends } from './backends.ts';
+import { type Blueprint, horizonMs } from './blueprints.ts';
+import { createNetwork, type Network } from './network.ts';
+import { type Nodes, type Process, startNodes } from './nodes.ts';
+import { Service } from './shop.ts';
+
+const roleOf = (node: string): string => node.replace(/-1$/, '');
+const customerMs = { deadline: 5000, retries: 15_000, pause: 400 };
+
+export async function simulateSystem(shop: Blueprint, time: Time, clock: Clock): Promise<RunningSystem> {
+  const startedAt = clock.now();
+  const network = createNetwork(time, shop.latencyMs);
+  const { plane } = network;
+  const services = new Map<Process, Service>();
+  let serial = 0;
+  const nodes = startNodes(time, ['api', 'worker', 'db', 'broker'], {
+    startMs: shop.startMs,
+    hasRestartPolicy: shop.mistake !== 'no restart policy',
+    onStart(process) {
+      const service = new Service(shop, process, backends.clientsOf(process), time, () => ++serial);
+      services.set(process, service);
+      if (process.node === 'api-1') service.startApi();
+      if (process.node === 'worker-1') service.startWorker();
+    },
+    onEnd: (node) => queues.nodeEnded(node),
+  });
+  const serviceOf = (process: Process): Service => services.get(process) as Service;
+  const backends = createBackends(time, network, nodes);
+  const queues = brokerReader(plane, roleOf);
+  backends.consume('worker-1', (process, order, ack) => serviceOf(process).consume(order, ack));
+  await nodes.untilReady();
+
+  const pendingWork = (): undefined => undefined;
+  const activity = new Activity({
+    ...clock,
+    plane,
+    roleOf,
+    horizonMs,
+    declared: [],
+    pendingWork: async () => pendingWork(),
+  });
+  await activity.watchIdle();
+  const settler = new Settler({
+    clock,
+    activity,
+    horizonMs,
+    stalls: { totalNs: () => 0 },
+    async startNodes(after) {
+      const remarks = createRemarks(() => undefined);
+      const options = { after, remarks, driver: nodes.driver, healthy: nodes.untilReady };
+      return {
+        isWhole: await startAllNodes({ ...options, nodes: nodes.all.map(({ name }) => name) }),
+        remarks: remarks.all,
+      };
+    },
+  });
+  return {
+    clock,
+    settler,
+    startedAt,
+    plane,
+    signal: new AbortController().signal,
+    nodes: nodes.all,
+    ends: nodes.ends,
+    standIns: { calls: backends.calls, mistakes: [], pendingWork },
+    state: { ...together([backends, queues]), stores: ['db', 'broker'] },
+    isAttached: false,
+    restartsSlowly: false,
+    isSparing: () => false,
+    arm: armOn(network, nodes, clock),
+    visit(_journey, customer) {
+      const order = `q${String(++serial).padStart(idLengths.key - 1, '0')}`.padEnd(idLengths.id, '0');
+      const send = (name: string, handle: (service: Service) => Promise<number>): Promise<number | undefined> => {
+        const serve = async () => {
+          const status = await nodes.runOn('api-1', (process) => handle(serviceOf(process)).catch(() => 503));
+          return { status, effect: status < 300 ? 'applied' : 'unknown' } as const;
+        };
+        const request = {
+          name,
+          from: clients,
+          to: 'api-1',
+          protocol: 'http1',
+          mayWrite: true,
+          ...carrying(order),
+          serve,
+        };
+        return time.within(customerMs.deadline, network.send(request)).then((response) => response?.status);
+      };
+      return visit(shop, order, customer, time, send);
+    },
+    calledOutside: async () => [],
+    storyOf: async () => ({}),
+    async close() {
+      nodes.stop();
+      return { remarks: [], leftovers: [] };
+    },
+  };
+}
+
+function armOn({ plane }: Network, { driver }: Nodes, clock: Clock): RunningSystem['arm'] {
+  // An aimed fault uses nothing else of its context.
+  const context = { ...clock, plane, driver, note: () => undefined } as unknown as NemesisContext;
+  return (failure, occurrences) => {
+    const { isConnected } = plane;
+    const fault = new AimedFault({
+      failure,
+      occurrences,
+      isConnected,
+      isSuspended: () => false,
+      replicasOf: (node) => [node],
+    });
+    const [id, healing] = [failure.name, new AbortController()];
+    const healed = fault.inject({ id, nemesis: id, atMs: 0, options: {} }, context, healing.signal);
+    const heal = (): typeof healed => {
+      healing.abort(id);
+      return healed;
+    };
+    return { id, fault, heal };
+  };
+}
+
+/** The customer stops at the first step that fails. */
+async function visit(
+  { noise, hasRetry }: Blueprint,
+  order: string,
+  { retries, beforeStep, onNoAnswer }: Customer,
+  time: Time,
+  send: (name: string, handle: (service: Service) => Promise<number>) => Promise<number | undefined>,
+): Promise<Visit> {
+  const steps: ToldStep[] = [];
+  const step = async (name: string, handle: (service: Service) => Promise<number>): Promise<boolean> => {
+    await beforeStep?.(name);
+    const until = time.nowMs() + (retries && hasRetry ? customerMs.retries : 0);
+    for (let attempts = 1; ; attempts += 1) {
+      const status = await send(name, handle);
+      const isOk = status === 201;
+      if (!isOk) onNoAnswer?.();
+      if (isOk || time.nowMs() >= until) {
+        steps.push({ name, attempts, outcome: isOk ? 'ok' : 'no answer', ...(status && { status }) });
+        return isOk;
+      }
+      await time.sleep(customerMs.pause);
+    }
+  };
+  const hasCart = !noise.includes('cart') || (await step('POST /carts', (api) => api.addToCart(order)));
+  const hasOrdered = hasCart && (await step('POST /orders', (api) => api.order(order)));
+  return {
+    steps,
+    mayRetry: hasRetry && !hasOrdered,
+    subject: { title: 'order', words: [] },
+    ids: new Map([['id', order]]),
+  };
+}

@@ -1,0 +1,37 @@
+import { expect, it } from 'vitest';
+import type { Exploration } from '../../../core/evidence/exploration.ts';
+import { merged } from '../../explore/merge.ts';
+import { migratedExploration } from './earlier-explorations.ts';
+
+/** As the first release of `explore` has stored a shard. */
+const stored = (...whys: (string | undefined)[]): Exploration => ({
+  ...{
+    horizonMs: 0,
+    trialsMs: 0,
+    acceptFile: '',
+    failures: [],
+    journeys: [],
+    endings: [],
+    masks: [],
+    doubts: [],
+    notices: [],
+  },
+  trials: whys.map((why, at) => ({
+    ...{ name: `trial ${at}`, journey: 'order', failures: [], endings: [], tries: 0, reached: 0 },
+    ...(why === undefined ? { status: 'made', isRequired: true } : { status: 'skipped', isRequired: false, why }),
+  })),
+});
+const other = 'it belongs to another shard';
+
+it('tells why the trials of an earlier exploration were left out', () => {
+  const { trials } = migratedExploration(stored('left out by --skip', other, 'only with --budget', undefined));
+  expect(trials.map(({ leftOutBy }) => leftOutBy)).toEqual(['flag', 'shard', undefined, undefined]);
+});
+
+it('still demands a trial that none of the earlier shards has made', () => {
+  const shards = [migratedExploration(stored(other, other)), migratedExploration(stored(undefined, other))] as const;
+  expect(merged(shards, () => true).trials).toMatchObject([
+    { status: 'made' },
+    { status: 'skipped', isRequired: true },
+  ]);
+});
