@@ -12,6 +12,8 @@ type LeftOut = Required<Pick<Trial, 'why' | 'leftOutBy'>>;
 /** Failures that are tried only with a flag. */
 export interface Precaution {
   readonly flag: string;
+  /** It only saves time, so a trial that `--only` names in full needs no flag. */
+  readonly isHarmless?: true;
   covers(failure: PlannedFailure): boolean;
   /** Tells the user that this failure was left out. */
   notice(failure: PlannedFailure): string;
@@ -22,13 +24,13 @@ export function isNamed(name: string, pattern: string): boolean {
   return /^[\w-]+: [\w-]+ \S+>\S+ .*[^*]$/.test(pattern) ? name === pattern : beginsLike(name, `*${pattern}`);
 }
 
-/** A trial that `--only` names in full is always made. */
+/** A trial that `--only` names in full is made even if it is not reduced. */
 export function select(trial: PlannedTrial, options: ExploreOptions, precautions: readonly Precaution[]): Selection {
   const { name, isReduced, planned } = trial;
   const isAskedFor = options.only.some((pattern) => pattern === name || pattern.startsWith(`${name} + `));
   const isDue = isAskedFor || (isReduced && planned.length === 1);
   if (!isDue && options.budgetMs === undefined) return { isRequired: false, why: 'only with --budget' };
-  const precaution = isAskedFor ? undefined : precautions.find(({ covers }) => planned.some(covers));
+  const precaution = precautions.find(({ covers, isHarmless }) => !(isHarmless && isAskedFor) && planned.some(covers));
   const leftOut = precaution === undefined ? leftOutByName(name, options) : byFlag(`without ${precaution.flag}`);
   return { ...leftOut, isRequired: isDue && leftOut === undefined };
 }

@@ -76,7 +76,8 @@ export class AttemptRunner {
     const context = await this.open();
     const outcome = await makeAttempt(context, attempt);
     this.late.push(...outcome.late);
-    this.crashes.push(...context.instance.takeCrashes());
+    if (attempt.trial === undefined) this.takeLateCrashes(context.instance);
+    else this.crashes.push(...context.instance.takeCrashes());
     const { recheck } = outcome.visit;
     if (recheck !== undefined && outcome.finding?.hasFailedCheck !== true && outcome.mistake === undefined)
       this.#held.set(attempt, recheck);
@@ -150,7 +151,7 @@ export class AttemptRunner {
     this.leftovers.push(...leftovers);
   }
 
-  /** A node that dies when no attempt is under way is the ending of no trial. */
+  /** A node that dies between two trials is the ending of neither. */
   takeLateCrashes(instance: Instance): void {
     const crashes = instance.takeCrashes();
     this.crashes.push(...crashes);

@@ -2,7 +2,7 @@
 import { describe, expect, it } from 'vitest';
 import { breaksPromise } from '../../../core/evidence/exploration.ts';
 import { readRulings } from '../../explore/endings/accept-file.ts';
-import type { RunningSystem } from './running-system.ts';
+import type { NodeEnd, RunningSystem } from './running-system.ts';
 import { plainShop } from './test-support/blueprints.ts';
 import { type Explored, exploreSimulated } from './test-support/index.ts';
 
@@ -18,6 +18,21 @@ describe('the explorer', () => {
   it('blames a system that serves nobody any more on the trial that broke it', async () => {
     const found = await exploreSimulated({ ...plainShop, mistake: 'broken for good' }, { only: ['lost-response '] });
     expect([found.verdict, found.endings]).toMatchObject(['invalid', [{ kind: 'stuck', trial: lostCharge }]]);
+  });
+
+  it('is not valid if a node dies once while a customer without faults is served', async () => {
+    const system = (simulated: RunningSystem): RunningSystem => {
+      const ends: NodeEnd[] = [];
+      let visits = 0;
+      const visit: RunningSystem['visit'] = (...given) => {
+        // Four to learn, the trial, and then the one before the wait for late effects.
+        if (++visits === 6) ends.push({ node: 'worker-1', exit: '1', how: 'died', at: simulated.clock.now() });
+        return simulated.visit(...given);
+      };
+      return { ...simulated, ends, visit };
+    };
+    const { verdict, doubts } = await exploreSimulated(plainShop, { system, only: [lostCharge] });
+    expect([verdict, doubts]).toEqual(['unknown', ['worker-1 ended by itself (1) after a trial']]);
   });
 
   it('does not take a node that is slow to start for a system that is stuck', async () => {
@@ -85,13 +100,13 @@ describe('a service with a restart policy', () => {
 });
 
 describe('of a system that the run did not start', () => {
-  async function killed(killStores: boolean, stores: string[]) {
+  async function killed(killStores: boolean, stores: string[], only = ['kill-']) {
     let ends: RunningSystem['ends'] = [];
     const system = (simulated: RunningSystem) => {
       ends = simulated.ends;
       return { ...simulated, isAttached: true, state: { ...simulated.state, stores } };
     };
-    const options = { system, killStores, budgetMs: 600_000, only: ['kill-'], skip: [' + '] };
+    const options = { system, killStores, budgetMs: 600_000, only, skip: [' + '] };
     const found = await exploreSimulated({ ...plainShop, handOver: 'outbox' }, options);
     return { nodes: [...new Set(ends.map(({ node }) => node))].sort(), ...found };
   }
@@ -106,6 +121,11 @@ describe('of a system that the run did not start', () => {
 
   it('no store is killed that the harness does not know', async () => {
     expect((await killed(false, [])).nodes).toEqual(['api-1', 'worker-1']);
+  });
+
+  it('no store is killed for a trial that is named in full', async () => {
+    const { nodes, verdict } = await killed(false, ['db'], ['order: kill-callee api>db COMMIT']);
+    expect([nodes, verdict]).toEqual([[], 'unknown']);
   });
 
   it('stores and brokers are killed with --kill-stores', async () => {

@@ -42,10 +42,14 @@ export async function runExploration(settings: ExploreSettings, registry: Regist
   io.announceRunDirectory(directory);
   const journal = openJournal(directory, { ...settings, config });
   const horizonMs = statedHorizonMs(prepared) ?? defaults.horizonMs;
-  // `--resume` leaves out what the journal has. So a trial gets there only after a horizon without late changes.
+  // `--resume` leaves out what the journal has. So a trial gets there only after a horizon without late changes,
+  // and after a crash only once the control has passed.
   const concluded: { readonly trial: Trial; readonly at: number }[] = [];
-  const keepThoseBefore = (time: number): void => {
-    const ripe = runner.late.length > 0 ? 0 : concluded.findLastIndex(({ at }) => at < time) + 1;
+  const keepThoseBefore = (time: number, hasPassed = false): void => {
+    const ripe =
+      runner.late.length > 0 || (runner.crashes.length > 0 && !hasPassed)
+        ? 0
+        : concluded.findLastIndex(({ at }) => at < time) + 1;
     for (const { trial } of concluded.splice(0, ripe)) journal(trial);
   };
   let [phase, left] = ['deploy', 0];
@@ -106,7 +110,7 @@ export async function runExploration(settings: ExploreSettings, registry: Regist
   try {
     observer.phase(phase);
     await new Explorer(runner, findings, { ...options, failFast: config.failFast, clock, status }).explore();
-    if (findings.exploration.doubts.length === 0) keepThoseBefore(clock.now());
+    if (findings.exploration.doubts.length === 0) keepThoseBefore(clock.now(), true);
     remarkOnChoice(findings, settings, rulings.unused());
   } catch (error) {
     if (io.signal.aborted) findings.doubt(`it was stopped; go on with: harness explore --resume ${directory}`);

@@ -15,6 +15,7 @@ export function precautionsFor(
   if (restartsSlowly && crashPoints !== true)
     precautions.push({
       flag: '--crash-points',
+      isHarmless: true,
       notice: () => 'mistakes that only a crash shows need --crash-points',
       covers: (failure) => killedBy(failure) !== undefined,
     });
