@@ -42,7 +42,7 @@ runs:
       with:
         path: ${{ steps.paths.outputs.runs }}/trend.jsonl
         key: trend-${{ inputs.name }}-${{ github.run_id }}-${{ github.run_attempt }}
-    # data/ has the disks of the nodes. They are large, and no command reads them.
+    # The disks and the logs of the nodes have their secrets in clear, and so has the log of a client if the run is killed.
     - uses: actions/upload-artifact@v6
       if: ${{ !cancelled() }}
       with:
@@ -50,4 +50,6 @@ runs:
         path: |
           ${{ steps.paths.outputs.runs }}/${{ inputs.name }}
           !${{ steps.paths.outputs.runs }}/${{ inputs.name }}/**/data/**
+          !${{ steps.paths.outputs.runs }}/${{ inputs.name }}/**/logs/**
+          !${{ steps.paths.outputs.runs }}/${{ inputs.name }}/**/*.log
           ${{ steps.paths.outputs.runs }}/trend.jsonl

@@ -18,9 +18,9 @@ const label = 'fault';
 const engines = [
   {
     protocol: http1,
-    request: 'POST /orders/17/cancel?password=a HTTP/1.1\r\nhost: a.example\r\ncontent-length: 0\r\n\r\n',
+    request: 'POST /orders/17/cancel?why=a HTTP/1.1\r\nhost: a.example\r\ncontent-length: 0\r\n\r\n',
     response: 'HTTP/1.1 200 OK\r\ncontent-length: 4\r\n\r\ndone',
-    record: { name: 'POST /orders/:id/cancel', ids: ['17'], effect: 'applied', path: '/orders/17/cancel?password=…' },
+    record: { name: 'POST /orders/:id/cancel', ids: ['17'], effect: 'applied', path: '/orders/17/cancel?why=a' },
   },
   { protocol: lines, request: 'cancel 17\n', response: 'ok done\n', record: { name: 'cancel', effect: 'none' } },
 ];

@@ -111,8 +111,6 @@ type Result = Pick<UnnumberedRecord, 'requestBytes' | 'responseBytes' | 'endedAt
   readonly told?: RequestFacts | undefined;
 };
 
-const secretInQuery = /([?&][\w.-]{0,30}(?:password|passwd|pwd|secret|api[_-]?key|access[_-]?token)=)[^&]*/gi;
-
 /** The properties are assigned in the order that they have in the file. */
 export function trafficRecord(request: RequestView, result: Result): UnnumberedRecord {
   const { edge, method, path, kind, key, step, idempotencyKey, fenceScope, fencingToken, attempt, round } = request;
@@ -124,7 +122,7 @@ export function trafficRecord(request: RequestView, result: Result): UnnumberedR
   if (protocol !== undefined) record.protocol = protocol;
   if (connection !== undefined) record.connection = connection;
   record.method = method;
-  record.path = path.includes('?') ? path.replace(secretInQuery, '$1…') : path;
+  record.path = path;
   record.name = told?.name ?? request.name ?? method;
   record.purpose = told?.purpose ?? request.purpose ?? 'work';
   record.effect = result.effect;

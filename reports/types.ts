@@ -48,6 +48,8 @@ export interface ReportInput {
   readonly verdict: RunVerdict;
   readonly run: RunSummary;
   readonly evidence: RunEvidence;
+  /** Masks the secrets in what a reporter takes from the logs of the nodes. The rest is masked already. */
+  readonly mask?: <Data>(data: Data) => Data;
 }
 
 /** Where a reporter may write. `stdout` and `stderr` add no line breaks. */

@@ -54,7 +54,7 @@ export interface TrafficRecord extends RequestFacts {
   readonly protocol?: string;
   readonly connection?: number;
   readonly method: string;
-  /** Path with query, as sent, but without passwords. */
+  /** Path with query, as sent. In the file, its secrets are masked. */
   readonly path: string;
   /**
    * What the request means to the target. Its `classify` decides that, for example by the path: `replica-write`,

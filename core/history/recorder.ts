@@ -38,11 +38,13 @@ export interface RecorderOptions {
   readonly path?: string;
   /** Nanoseconds since the run began, monotonic. */
   readonly now: () => number;
+  /** What the file gets in place of an operation, for example without its secrets. Absent: the operation. */
+  readonly inFile?: (operation: Operation) => Operation;
 }
 
 /** Begins a history, which is kept in memory and, with `path`, written to a file. */
 export function createRecorder(options: RecorderOptions): Recorder {
-  const { path, now } = options;
+  const { path, now, inFile } = options;
   const file = path === undefined ? undefined : openJsonLines(path);
   const operations: Operation[] = [];
   const open = new Map<number, Operation>();
@@ -73,7 +75,7 @@ export function createRecorder(options: RecorderOptions): Recorder {
     const time = now();
     check(entry, time);
     const operation = operationOf(entry, operations.length, time);
-    file?.append(operation);
+    file?.append(inFile?.(operation) ?? operation);
     operations.push(operation);
     lastTime = time;
     const { process, type } = operation;

@@ -62,7 +62,7 @@ function flagsOf(settings: UserConfig): Arguments {
 /** Errors get the words that the command has for them. */
 function explained<Result>(work: () => Promise<Result>): Promise<Result> {
   const done = work().catch((error: unknown) => {
-    throw new Error(describeFailure(error, { verbose: true, runDirectory }).text.trim());
+    throw new Error(terminal.masked(describeFailure(error, { verbose: true, runDirectory }).text.trim()));
   });
   underWay = done.catch(() => undefined);
   return done;

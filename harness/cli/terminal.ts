@@ -1,7 +1,8 @@
 /**
  * Wraps stdout and stderr, and finds out whether a run may redraw lines and use colour. All text of a command leaves
- * the process here, so this is where users' text is escaped.
+ * the process here, so this is where users' text is escaped, and where secrets are masked.
  */
+import { Secrets } from '../../core/secrets/index.ts';
 import { escapeOutput, wantsColour } from '../../reports/index.ts';
 import type { RunIo } from '../run/io.ts';
 
@@ -11,7 +12,9 @@ interface OutputStream {
   on(event: 'error', listener: (error: NodeJS.ErrnoException) => void): unknown;
 }
 
-export interface Terminal extends Pick<RunIo, 'stdout' | 'stderr' | 'isTty' | 'colour'> {
+export interface Terminal extends Pick<RunIo, 'stdout' | 'stderr' | 'isTty' | 'colour' | 'maskWith'> {
+  /** For text that leaves the process by another way. */
+  masked(text: string): string;
   /** Resolves when all output has left the process. */
   drain(): Promise<void>;
 }
@@ -35,11 +38,23 @@ export function openTerminal(
   }
   const inCi = !['', '0', 'false', undefined].includes(environment['CI']);
   const isTty = stderr.isTTY === true && !inCi && environment['TERM'] !== 'dumb';
+  let ofRun: Secrets | undefined;
+  const masked = (text: string): string => {
+    const secrets = ofRun ?? new Secrets();
+    if (ofRun === undefined) secrets.learn(environment);
+    return secrets.shown(text);
+  };
   return {
-    stdout: (text) => void stdout.write(escapeOutput(text)),
+    masked,
+    maskWith(secrets) {
+      ofRun = secrets;
+    },
+    // JSON is masked before it is text, in which a mask could swallow a quote. Other commands print no secrets.
+    stdout: (text) =>
+      void stdout.write(escapeOutput(ofRun === undefined || text.startsWith('{') ? text : masked(text))),
     stderr: (text) => {
       const erase = isTty && text.startsWith(eraseLine) ? eraseLine : '';
-      stderr.write(erase + escapeOutput(text.slice(erase.length)));
+      stderr.write(erase + escapeOutput(masked(text.slice(erase.length))));
     },
     isTty,
     colour: wantsColour(environment, stdout.isTTY === true),

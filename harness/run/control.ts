@@ -39,7 +39,7 @@ export async function exerciseControl(run: Run): Promise<void> {
   await exercise(control);
   const evidence = await gather(control);
   const { faults, traffic } = evidence;
-  writeFileSync(path.join(directory, runFiles.faults), `${JSON.stringify(faults, undefined, 2)}\n`);
+  writeFileSync(path.join(directory, runFiles.faults), `${JSON.stringify(run.secrets.stored(faults), undefined, 2)}\n`);
   seen.control = { bug, traffic, faults };
   seen.faults = seen.faults.map((fault) =>
     controlsOf(run).reduce((compared, { compare }) => compare(compared, evidence), fault),

@@ -7,6 +7,7 @@ import { gunzipSync } from 'node:zlib';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import type { RunWindow } from '../../core/evidence/index.ts';
 import type { Operation } from '../../core/history/index.ts';
+import { Secrets } from '../../core/secrets/index.ts';
 import { startRecording } from '../../nemesis/fault-recorder.ts';
 import type { Nemesis } from '../../nemesis/index.ts';
 import { waitFor } from '../../nemesis/wait.ts';
@@ -96,6 +97,7 @@ function start(
   const prepared = {
     config,
     target,
+    secrets: new Secrets(),
     workload,
     registry: { ...registry, nemeses: [nemesis] },
     breaks: new Set<never>(),

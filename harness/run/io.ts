@@ -1,5 +1,7 @@
 /** How a run communicates with the command that started it. Results go to `stdout`, progress and logs to `stderr`. */
+
 import type { Operation } from '../../core/history/index.ts';
+import type { Secrets } from '../../core/secrets/index.ts';
 
 /** Shows the user what the run is doing. */
 export interface RunObserver {
@@ -42,6 +44,8 @@ export interface RunIo {
    * directory.
    */
   readonly announceRunDirectory: (directory: string) => void;
+  /** Called before a run prints anything. From then on, `stdout` and `stderr` mask its secrets too. */
+  readonly maskWith?: (secrets: Secrets) => void;
   /** Called once for each run. */
   readonly observe: (settings: ObserverSettings, nowNs: () => number) => RunObserver;
 }

@@ -55,6 +55,7 @@ export async function carryOut(prepared: PreparedRun, io: RunIo, use?: Use): Pro
 /** Creates the run's directory, and writes the planned faults into it. */
 function begin(prepared: PreparedRun, io: RunIo): Run {
   const { config, plan } = prepared;
+  io.maskWith?.(prepared.secrets);
   const clock = startRunClock();
   const directory = createRunDirectory(config.runsDirectory, config.name, clock.startedAtIso);
   io.announceRunDirectory(directory);

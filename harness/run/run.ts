@@ -28,6 +28,7 @@ import { collectUnreadLinks, type UnreadLinks } from './load/unread-links.ts';
 import type { PreparedRun } from './prepare/index.ts';
 import { entryNamed } from './registry.ts';
 import { createRemarks, type Remarks } from './remarks.ts';
+import { storedOperation, storedRequest } from './secrets.ts';
 import type { Patience } from './settle/quiesce.ts';
 import { largeFileName, runFiles } from './stored/files.ts';
 import { createWindows, type RunClock, type Stalls, type Windows, watchStalls } from './time.ts';
@@ -130,7 +131,7 @@ export interface Run extends PreparedRun, RunPlace {
 }
 
 export function openRun(prepared: PreparedRun, place: RunPlace): Run {
-  const { config, registry, target } = prepared;
+  const { config, registry, target, secrets } = prepared;
   const { directory, clock, observer } = place;
   const file = (name: string): string => path.join(directory, name);
   const evidence = watchEvidence(place.signal);
@@ -156,7 +157,7 @@ export function openRun(prepared: PreparedRun, place: RunPlace): Run {
     now: clock.now,
     classify: target.classify ?? (() => ({})),
     ...defined({ headerNames: target.headerNames, idPrefix: prepared.workload.journeys && idPrefix }),
-    onRecord: (record) => evidence.keep(() => traffic.append(record)),
+    onRecord: (record) => evidence.keep(() => traffic.append(storedRequest(record, secrets))),
     onConnection: (record) => {
       clientBytes += clientBytesOf(record);
       unreadLinks.add(record);
@@ -179,7 +180,11 @@ export function openRun(prepared: PreparedRun, place: RunPlace): Run {
     guardian,
     idPrefix,
     links,
-    recorder: createRecorder({ path: file(runFiles.history), now: clock.now }),
+    recorder: createRecorder({
+      path: file(runFiles.history),
+      now: clock.now,
+      inFile: (operation) => storedOperation(operation, secrets),
+    }),
     traffic,
     connections,
     clientBytes: () => clientBytes,

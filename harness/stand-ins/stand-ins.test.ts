@@ -5,7 +5,6 @@ import { text } from 'node:stream/consumers';
 import { connect as connectTls } from 'node:tls';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { issueCertificate } from '../../proxy/index.ts';
-import { withoutCredentials } from './credentials.ts';
 import { type StandIn, type StandInHandler, standIn } from './definition.ts';
 import { type StandInsOptions, startStandIns } from './start.ts';
 import { claimStrayError } from './stray-errors.ts';
@@ -185,30 +184,4 @@ it('a webhook is pending work, and is repeated until it gets 2xx; a wrong one is
   await expect.poll(pendingWork).toBeUndefined();
   expect(received).toEqual([1, 2, 3].map(() => ['POST', 'application/json', '[1]', '1 webhook']));
   expect(mistakes).toEqual([expect.stringContaining('an object belongs in `json`')]);
-});
-
-it.each([
-  '/charges?amount=5&api_key=#&idempotency_key=k',
-  'client_secret=#&author=me',
-  '{"login":{"password": "#"},"accessToken":"#","amount":"5"}',
-  '<login><transactionKey>#</transactionKey></login>',
-  'Content-Disposition: form-data; name="token"\r\n\r\n#\r\n--',
-])('credentials are masked in %j', (template) => {
-  const callWith = (secret: string) => {
-    const body = template.replaceAll('#', secret);
-    const headers = { authorization: secret, 'x-api-key': secret, cookie: secret, 'idempotency-key': 'k' };
-    return {
-      standIn: '',
-      method: '',
-      id: '',
-      status: 200,
-      isEffect: true,
-      at: 0,
-      headers,
-      path: body,
-      body,
-      responseBody: body,
-    };
-  };
-  expect(withoutCredentials(callWith('live'))).toEqual(callWith('***'));
 });

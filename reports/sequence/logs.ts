@@ -12,7 +12,7 @@ const linesOfNodeMax = 50;
 const charactersMax = 500;
 
 export async function findLogLines(
-  { runDirectory, startedAtIso = '' }: StorySources,
+  { runDirectory, startedAtIso = '', mask = (line) => line }: StorySources,
   subject: Subject,
 ): Promise<{ readonly lines: readonly LogLine[]; readonly omitted: number }> {
   const directory = path.join(runDirectory, 'logs');
@@ -33,7 +33,7 @@ export async function findLogLines(
       else
         lines.push({
           node: path.basename(file, '.log'),
-          line: clip(line.trimEnd(), charactersMax),
+          line: clip(mask(line.trimEnd()), charactersMax),
           ...defined({ at }),
         });
     });

@@ -51,14 +51,14 @@ function subjectIn({ data }: Evidence): Subject | undefined {
 }
 
 async function storyOf(
-  { run, evidence }: ReportInput,
+  { run, evidence, mask }: ReportInput,
   { traffic = [] }: Evidence,
   subject: Subject | undefined,
 ): Promise<SubjectStory | undefined> {
   if (subject === undefined) return undefined;
   const { runDirectory, startedAtIso } = run;
   try {
-    const story = await readStory({ ...evidence, runDirectory, startedAtIso, cited: traffic }, subject);
+    const story = await readStory({ ...evidence, runDirectory, startedAtIso, cited: traffic, mask }, subject);
     return story.rows.length === 0 ? undefined : story;
   } catch (thrown) {
     // The verdict must still be reported.

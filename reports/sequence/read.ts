@@ -55,11 +55,12 @@ export async function readStory(sources: StorySources, subject: Subject): Promis
         weight: weights.write,
       });
   }
-  return {
+  const story = {
     title: subject.title,
     ...defined({ gist: gistOf(records, repeated, matters, roleOf) }),
     rows: fold(rows.sort((a, b) => a.at - b.at)),
     logLines,
     omitted: omitted + logs.omitted,
   };
+  return sources.mask?.(story) ?? story;
 }

@@ -1,9 +1,11 @@
 /** Finds the requests that belong to a subject, and its calls of stand-ins. */
+
 import { createHash } from 'node:crypto';
 import path from 'node:path';
 import type { TrafficRecord } from '../../core/evidence/index.ts';
 import type { Subject } from '../../core/evidence/journeys.ts';
 import type { StandInCall } from '../../core/evidence/stand-ins.ts';
+import { hasMask } from '../../core/secrets/index.ts';
 import { groupBy } from '../../core/util/group-by.ts';
 import { matchByTime } from './by-time.ts';
 import { hasFailed, isHit } from './fate.ts';
@@ -152,6 +154,8 @@ export function isRecordOf(call: StandInCall, record: TrafficRecord): boolean {
   if (to !== call.standIn || method !== call.method || call.at < receivedAt || call.at > endedAt) return false;
   if (record.path.split('?')[0] !== call.path.split('?')[0]) return false;
   if (record.idempotencyKey !== undefined && !Object.values(call.headers).includes(record.idempotencyKey)) return false;
+  // The digest is that of the body as it was sent.
+  if (hasMask(call.body)) return true;
   return createHash('sha256')
     .update(call.body)
     .digest('hex')

@@ -13,6 +13,8 @@ export interface StorySources {
   readonly startedAtIso?: string;
   /** Ids of requests that a checker names. They belong to the story, and are not folded. */
   readonly cited?: readonly number[];
+  /** Masks secrets, which the logs have in clear. */
+  readonly mask?: (<Data>(data: Data) => Data) | undefined;
   /** Changes how a request of the subject is shown. `undefined` leaves it out. */
   readonly retell?: (record: TrafficRecord) => TrafficRecord | undefined;
 }

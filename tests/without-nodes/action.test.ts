@@ -64,9 +64,14 @@ it.each([
   );
 });
 
-it('is part of the package, and keeps what the reporters write, without the data of the nodes', () => {
+it('is part of the package, and keeps what the reporters write, without the data and the logs of the nodes, at any depth', () => {
   const { files } = JSON.parse(readFileSync(path.join(root, 'package.json'), 'utf8'));
   expect(files).toEqual(expect.arrayContaining(['action.yml', 'scripts/shell-words.mjs']));
   expect(action.match(/outputs\.runs }}\/trend\.jsonl/g)).toHaveLength(3);
-  expect(action).toMatch(/^ +!.*\/data\/\*\*$/m);
+  const guide = readFileSync(path.join(root, 'docs/guides/ci.md'), 'utf8');
+  for (const pattern of ['**/data/**', '**/logs/**', '**/*.log']) {
+    expect(action).toContain(`inputs.name }}/${pattern}\n`);
+    for (const line of [` !runs/${pattern}\n`, `- runs/${pattern}${pattern.endsWith('**') ? '/*' : ''}\n`])
+      expect(guide).toContain(line);
+  }
 });

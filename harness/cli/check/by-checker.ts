@@ -1,7 +1,9 @@
 /** `harness check --checker`: finds the checker, also among the user's own, and prints its result. */
+
 import path from 'node:path';
 import type { Checker } from '../../../checkers/index.ts';
 import { type CheckResult, shortText } from '../../../core/history/index.ts';
+import { isNumbered, Secrets } from '../../../core/secrets/index.ts';
 import { defined } from '../../../core/util/defined.ts';
 import { escapeLine, formatCounts, painter, verdictMark, verdictTone } from '../../../reports/index.ts';
 import { checkerNamed } from '../../check/options.ts';
@@ -9,7 +11,10 @@ import type { CheckerCheck } from '../../check/protocol.ts';
 import type { CheckSettings } from '../../check/settings.ts';
 import { definitionFilesIn, exitCodeForVerdict } from '../../config/index.ts';
 import { withDefinitions } from '../../run/own-definitions.ts';
+import { secretsOf } from '../../run/secrets.ts';
+import { runFiles } from '../../run/stored/files.ts';
 import { readRun } from '../../run/stored/saved-run.ts';
+import { readOriginals } from '../../run/stored/unmasked.ts';
 import type { Arguments, LightContext } from '../command.ts';
 import { registryFor } from '../config-of.ts';
 import type { CheckFlags } from './options.ts';
@@ -28,7 +33,9 @@ export async function checkRun(
   context: LightContext,
 ): Promise<CheckerCheck> {
   const registry = await context.loadRegistry();
-  const { config, report } = await readRun(path.dirname(historyFile), registry);
+  const directory = path.dirname(historyFile);
+  const secrets = new Secrets([], readOriginals(directory));
+  const { config, report } = await readRun(directory, registry, secrets);
   const given = definitionFilesIn({ flags: args, environment: {} })?.map((file) =>
     path.resolve(context.workingDirectory, file),
   );
@@ -37,8 +44,27 @@ export async function checkRun(
   const { checkers } = ofFlag.some((checker) => checker.name === name)
     ? { checkers: ofFlag }
     : await withDefinitions(registry, config);
-  return { kind: 'checker', notes: [], result: await checkerNamed(name, checkers).check(report.evidence, settings) };
+  const checker = checkerNamed(name, checkers);
+  // The signals are judged with their masks during the run too.
+  const { signals, target, ...recorded } = report.evidence;
+  const lost = new Set<string>();
+  const evidence = {
+    ...secrets.revealed(recorded, (mask) => lost.add(mask)),
+    ...secrets.revealed(defined({ target })),
+    signals,
+  };
+  const result = [...lost].some(isNumbered) ? withoutOriginals(checker) : await checker.check(evidence, settings);
+  return { kind: 'checker', notes: [], result: secretsOf(config, {}, secrets.originals).stored(result) };
 }
+
+/** A value that is masked by its name in one place may stand in clear in another, where the checker would miss it. */
+const withoutOriginals = ({ question }: Checker): CheckResult => ({
+  verdict: 'unknown',
+  question,
+  summary: `Secrets in the evidence are masked, and the run has no ${runFiles.originals} with their values`,
+  examined: {},
+  evidence: [],
+});
 
 export function describeByChecker(
   file: string,

@@ -6,7 +6,7 @@ import path from 'node:path';
 import { runReporters } from '../../../reports/index.ts';
 import { defaults, exitCodes, resolveReporters } from '../../config/index.ts';
 import { isCutOff, judgeCutOff } from '../../run/judge/cut-off.ts';
-import { readRun } from '../../run/stored/saved-run.ts';
+import { forReports, readRun } from '../../run/stored/saved-run.ts';
 import type { Command } from '../command.ts';
 
 export const reportCommand: Command = {
@@ -38,7 +38,9 @@ export const reportCommand: Command = {
     const [directory = '', ...others] = [args['run']].flat().map((run) => path.resolve(workingDirectory, String(run)));
     if (others.length > 0)
       return (await import('../explore/lanes.ts')).mergeShards([directory, ...others], { reporters }, context);
-    const { report } = await (isCutOff(directory) ? judgeCutOff(directory, registry) : readRun(directory, registry));
+    const { report } = isCutOff(directory)
+      ? await judgeCutOff(directory, registry)
+      : forReports(await readRun(directory, registry));
     const { runDirectory } = report.run;
     const failures = await runReporters(registry.reporters, reporters, report, {
       runDirectory,

@@ -3,6 +3,7 @@
 import path from 'node:path';
 import { formatDuration, plural } from '../../../reports/index.ts';
 import { defaults, durationSyntax, exitCodes, parseDurationMs, replayCommand, UsageError } from '../../config/index.ts';
+import { secretsOf } from '../../run/secrets.ts';
 import {
   type Candidate,
   candidateConfig,
@@ -110,7 +111,7 @@ export const shrinkCommand: Command = {
       reproduction,
       runs: runsDone,
       tookMs: performance.now() - startedAtMs,
-      command: commandFor(best),
+      command: secretsOf(subject.config).shown(commandFor(best)),
     });
     const scheduleFile = path.join(shrunkDirectory(subject.directory), 'schedule.json');
     const commandFor = (best: Candidate): string =>

@@ -81,7 +81,10 @@ export async function mergeShards(
 ): Promise<number> {
   // `runs/latest` is about to lead elsewhere.
   const runs = given.map((run) => (existsSync(run) ? realpathSync(run) : run));
-  const [first, ...others] = (await Promise.all(runs.map(readJournal))) as [ExploreSettings, ...ExploreSettings[]];
+  const [first, ...others] = (await Promise.all(runs.map((run) => readJournal(run)))) as [
+    ExploreSettings,
+    ...ExploreSettings[],
+  ];
   const identity = ({
     config: { target, targetOptions, bug },
     options: { command, only, skip, shard },

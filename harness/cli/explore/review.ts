@@ -1,6 +1,8 @@
 /** `--review`: asks a person about each open ending, and writes the answers into the accept file. */
+
 import { createInterface } from 'node:readline';
 import { type Ending, type Exploration, endingKinds } from '../../../core/evidence/exploration.ts';
+import { hasMask } from '../../../core/secrets/index.ts';
 import { addRuling, readRulings } from '../../explore/endings/accept-file.ts';
 import type { RunIo } from '../../run/io.ts';
 
@@ -73,5 +75,7 @@ function stillOpen(ending: Ending, file: string): Ending | undefined {
   const size = (one: Ending): number => one.with.length + one.without.length;
   const isCured =
     size(ending) > 0 && size(rest) === 0 && ending.told !== 'another answer' && !endingKinds[ending.kind].needsName;
-  return ending.acceptance === undefined || isCured || rulingOn(rest) !== undefined ? undefined : rest;
+  // Its entry may have a secret in clear, which the stored ending no longer has.
+  const isRuled = ending.ruling !== undefined && [...ending.with, ...ending.without].some(hasMask);
+  return ending.acceptance === undefined || isCured || isRuled || rulingOn(rest) !== undefined ? undefined : rest;
 }

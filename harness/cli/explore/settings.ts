@@ -45,7 +45,10 @@ export async function exploreSettingsOf(args: Arguments, context: RegistryContex
         code: 'conflicting-settings',
         happened: `--resume goes on with the settings of its run, so it takes no ${extra === 'command' ? extra : `--${extra}`}`,
       });
-    const { config, options, done } = await readJournal(path.resolve(context.workingDirectory, String(args['resume'])));
+    const { config, options, done } = await readJournal(
+      path.resolve(context.workingDirectory, String(args['resume'])),
+      'resumed',
+    );
     const { quiet, verbose, json, reporters } = given;
     const output = options.lane === undefined ? { quiet, verbose, json, reporters } : {};
     return { config: { ...config, ...output }, options: { ...options, ...defined({ budgetMs }) }, done };

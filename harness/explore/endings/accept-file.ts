@@ -2,11 +2,13 @@
  * The file in which people rule on endings. It holds differences from the fault-free state, and of each row only the
  * columns that they care to name. So refactoring and new columns leave it alone.
  */
+
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { type Document, parseDocument, stringify } from 'yaml';
 import { z } from 'zod';
 import { type Ending, endingKinds, kindsWith } from '../../../core/evidence/exploration.ts';
 import { decodeText } from '../../../core/history/text-file.ts';
+import { asWildcards, Secrets } from '../../../core/secrets/index.ts';
 import { messageOf } from '../../../core/util/message-of.ts';
 import { beginsLike } from '../../../nemesis/index.ts';
 import { UsageError } from '../../config/index.ts';
@@ -39,8 +41,8 @@ export interface Rulings {
   unused(): readonly string[];
 }
 
-/** A file that doesn't exist has no entries. */
-export function readRulings(file: string): Rulings {
+/** A file that doesn't exist has no entries. An entry may have a secret in clear, or as `secrets` show it. */
+export function readRulings(file: string, secrets = new Secrets()): Rulings {
   const { ignore, accept, reject } = open(file).content;
   const ignored = Object.keys(ignore ?? {});
   const used = new Set<Entry | string>();
@@ -51,10 +53,11 @@ export function readRulings(file: string): Rulings {
   };
   return {
     isIgnored: (name) =>
-      first(ignored, (pattern) => ['.', '/'].some((next) => beginsLike(name + next, pattern + next))) !== undefined,
+      first(ignored, (pattern) => ['.', '/'].some((next) => beginsLike(name + next, asWildcards(pattern) + next))) !==
+      undefined,
     rulingOn(ending) {
-      const rejected = first(reject ?? [], (entry) => matches(entry, ending));
-      const entry = rejected ?? first(accept ?? [], (one) => matches(one, ending));
+      const rejected = first(reject ?? [], (entry) => matches(entry, ending, secrets));
+      const entry = rejected ?? first(accept ?? [], (one) => matches(one, ending, secrets));
       return entry && { is: rejected ? 'rejected' : 'accepted', because: entry.because };
     },
     unused: () =>
@@ -68,23 +71,26 @@ export function readRulings(file: string): Rulings {
 
 const hiddenKindOf = ({ kind }: Ruled): Entry['kind'] => (endingKinds[kind].needsName ? kind : undefined);
 
-function matches(entry: Entry, ending: Ruled): boolean {
+function matches(entry: Entry, ending: Ruled, secrets: Secrets): boolean {
   const isAbout = (entry.journey ?? ending.journey) === ending.journey && (entry.told ?? ending.told) === ending.told;
   return (
     isAbout &&
     entry.kind === hiddenKindOf(ending) &&
-    pairUp(entry.with ?? [], ending.with) &&
-    pairUp(entry.without ?? [], ending.without)
+    pairUp(entry.with ?? [], ending.with, secrets) &&
+    pairUp(entry.without ?? [], ending.without, secrets)
   );
 }
 
 /** One line for each pattern, and none left over. */
-function pairUp(patterns: readonly string[], lines: readonly string[]): boolean {
-  const left = lines.map((line) => line.split(' '));
+function pairUp(patterns: readonly string[], lines: readonly string[], secrets: Secrets): boolean {
+  const left = lines.map((line) => [line, secrets.shown(line)].map((form) => form.split(' ')));
   const specificFirst = patterns.map((pattern) => pattern.trim().split(/\s+/)).sort((a, b) => b.length - a.length);
   const verbOf = (words: readonly string[]): string => words.filter((word) => !word.includes('=')).join();
   for (const words of specificFirst) {
-    const at = left.findIndex((line) => verbOf(line) === verbOf(words) && words.every((word) => line.includes(word)));
+    const at = left.findIndex(
+      (forms) =>
+        forms.some((line) => verbOf(line) === verbOf(words)) && words.every((word) => forms.flat().includes(word)),
+    );
     if (at === -1) return false;
     left.splice(at, 1);
   }

@@ -36,6 +36,7 @@ export async function deploy(run: Run): Promise<Deployment> {
     uses: usesOf(run),
     signal: run.signal,
     healthyMs: run.limits.healthyMs,
+    secrets: run.secrets,
     runDirectory: directory,
     runsDirectory: run.config.runsDirectory,
     deployment: deploymentOptions,
@@ -49,6 +50,7 @@ export async function deploy(run: Run): Promise<Deployment> {
     keepEvidence: (write) => run.evidence.keep(write),
     atEnd: run.atEnd,
   });
+  for (const variables of ('attach' in driver && driver.variables?.values()) || []) run.secrets.learn(variables);
   const seeNodes = (): void => {
     seen.nodes = deployment.nodes.map(({ name, role }) => ({ name, role }));
     seen.replicas = deployment.replicas;
@@ -74,7 +76,7 @@ function usesOf({ workload, target, plan, registry }: Run): Attaching['uses'] {
   return uses;
 }
 
-function scrape({ target, clock, evidence, signals }: Run, { addresses }: Deployment): () => Promise<void> {
+function scrape({ target, clock, evidence, signals, secrets }: Run, { addresses }: Deployment): () => Promise<void> {
   const { metricsPath } = target;
   if (metricsPath === undefined) return () => Promise.resolve();
   return startScraping({
@@ -82,6 +84,6 @@ function scrape({ target, clock, evidence, signals }: Run, { addresses }: Deploy
     intervalMs: scrapeIntervalMs,
     timeoutMs: scrapeTimeoutMs,
     now: clock.now,
-    onSample: (sample) => evidence.keep(() => signals.append(sample)),
+    onSample: (sample) => evidence.keep(() => signals.append(secrets.storedValues(sample))),
   });
 }

@@ -1,5 +1,7 @@
 /** What deployment gets from its run. */
+
 import type { Attaching } from '../../../core/contracts/found.ts';
+import type { Secrets } from '../../../core/secrets/index.ts';
 import type { AttachedDriver, ProjectDriver, RunDriver } from '../../../drivers/index.ts';
 import type { LinkProtocol, ProxyPlane } from '../../../proxy/index.ts';
 import type { DeploymentOptions, ServiceLife, Target } from '../../targets/index.ts';
@@ -11,6 +13,7 @@ export interface DeployOptions {
   readonly plane: ProxyPlane;
   /** What the ports of nodes can speak. */
   readonly protocols: readonly LinkProtocol[];
+  readonly secrets: Secrets;
   readonly runDirectory: string;
   /** Where all runs are kept. */
   readonly runsDirectory: string;

@@ -5,7 +5,7 @@ import type { Outside } from '../../../core/contracts/outside.ts';
 import { openJsonLines } from '../../../core/history/index.ts';
 import { defined } from '../../../core/util/defined.ts';
 import type { OpenLink, RunCertificate } from '../../../proxy/index.ts';
-import { isOutsideName, type StartedStandIns, startStandIns, withoutCredentials } from '../../stand-ins/index.ts';
+import { isOutsideName, type StartedStandIns, startStandIns } from '../../stand-ins/index.ts';
 import { mainPortOf, type TargetNode } from '../../targets/index.ts';
 import { runFiles } from '../stored/files.ts';
 import { clientLinkTo } from './client-links.ts';
@@ -40,7 +40,7 @@ export async function deployStandIns(options: DeployOptions, around: Surrounding
     urlsOf: webhookLinks(options, around),
     now,
     onCall(call) {
-      keepEvidence(() => file?.append(withoutCredentials(call)));
+      keepEvidence(() => file?.append(options.secrets.shown(call, 'strict')));
       const { standIn, isEffect, ignoredKeyHeader: header } = call;
       if (isEffect && header !== undefined)
         remark(

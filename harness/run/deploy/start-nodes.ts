@@ -172,7 +172,7 @@ function trustingStandIns(specOf: SpecOf, sharedCa: string, { onOwnTrust }: Outs
 function commandsIn(
   places: ReadonlyMap<string, NodePlace>,
   peers: Peers,
-  { target, driver }: StartOptions,
+  { target, driver, secrets }: StartOptions,
   hasCertificate: boolean,
 ): SpecOf {
   return (node, command) => {
@@ -193,6 +193,8 @@ function commandsIn(
       ...(hasCertificate ? { tls: tlsFilesIn(place.dataDirectory) } : {}),
     };
     const given = command(placement);
-    return given === undefined ? undefined : { ...node, port: place.port, ...given };
+    if (given === undefined) return undefined;
+    secrets.learn({ ...given.env, [node.role]: given.argv.join(' ') });
+    return { ...node, port: place.port, ...given };
   };
 }

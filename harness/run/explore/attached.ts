@@ -1,8 +1,10 @@
 /** What differs for a system that the run did not start. */
+
 import path from 'node:path';
 import { type ResolvedConfig, UsageError } from '../../config/index.ts';
 import { pastBrokenPools } from '../journeys/index.ts';
 import type { RunPlace } from '../run.ts';
+import { runFiles } from '../stored/files.ts';
 import { execute } from './execute.ts';
 import { Halt } from './halt.ts';
 import type { Instance } from './instance.ts';
@@ -41,7 +43,7 @@ export function handlingOf(
 }
 
 async function runReset(command: string, { directory, signal }: RunPlace): Promise<void> {
-  const log = path.join(directory, 'reset.log');
+  const log = path.join(directory, runFiles.resetLog);
   const { isSuccess, how } = await execute(['sh', '-c', command], { log, signal, deadlineMs: resetWithinMs });
   if (!isSuccess) throw new Halt('needs-reset', `--reset ${how}; its output is in ${log}`);
 }

@@ -86,7 +86,10 @@ async function connect(
       );
       const { directory: runDirectory, recorder } = run;
       const { startedAtIso } = clock;
-      return readStory({ ...run.seen, runDirectory, history: recorder.operations, startedAtIso, retell }, subject);
+      return readStory(
+        { ...run.seen, runDirectory, history: recorder.operations, startedAtIso, retell, mask: run.secrets.shown },
+        subject,
+      );
     },
   };
 }

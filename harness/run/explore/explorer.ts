@@ -1,6 +1,7 @@
 /** The course of an exploration: learn, try single failures, try pairs, wait for late effects, confirm. */
 
 import { breaksPromise, type Ending, type Trial } from '../../../core/evidence/exploration.ts';
+import type { Secrets } from '../../../core/secrets/index.ts';
 import { msOf } from '../../../core/util/nanoseconds.ts';
 import type { NodeCount } from '../../explore/failures.ts';
 import type { ExploreOptions } from '../../explore/options.ts';
@@ -22,6 +23,7 @@ import { isDisturbed, TrialRunner } from './trial-runner.ts';
 export interface ExplorerOptions extends ExploreOptions {
   readonly failFast: boolean;
   readonly clock: Clock;
+  readonly secrets?: Secrets;
   /** Shows what it is doing. `left`: how many trials are still planned. */
   status(phase: string, left?: number): void;
 }
@@ -81,13 +83,21 @@ export class Explorer {
     this.#enqueue(inOrder(all.flatMap(({ name, seams }) => trialsAt(name, seams, this.#nodesOf))));
   }
 
+  /** A trial has the name that reports show, because `--only`, `--resume` and shards find it by that. */
+  #masked<Names>(names: Names): Names {
+    return this.#options.secrets?.storedValues(names) ?? names;
+  }
+
   #enqueue(trials: readonly PlannedTrial[]): void {
-    for (const trial of trials) {
+    const { only, skip } = this.#options;
+    const options = { ...this.#options, ...this.#masked({ only, skip }) };
+    for (const given of trials) {
+      const trial = { ...given, name: this.#masked(given.name) };
       this.#planned.set(trial.name, trial);
-      const selection = select(trial, this.#options, this.#precautions);
+      const selection = select(trial, options, this.#precautions);
       if (this.#findings.plan(trial, selection)) this.#queue.push(trial);
       // The user hears of a precaution only if it leaves out a trial that would be made otherwise.
-      else if (select(trial, this.#options, []).why === undefined)
+      else if (select(trial, options, []).why === undefined)
         for (const { covers, notice } of this.#precautions)
           for (const failure of trial.planned.filter(covers)) this.#findings.notice(notice(failure));
     }
@@ -165,7 +175,9 @@ export class Explorer {
       (kind.lasts === undefined || second.seam.name !== hit.name);
     this.#enqueue(
       inOrder(
-        trialsAt(name, seen, this.#nodesOf, first).filter((pair) => isOpened(pair) && !this.#planned.has(pair.name)),
+        trialsAt(name, seen, this.#nodesOf, first).filter(
+          (pair) => isOpened(pair) && !this.#planned.has(this.#masked(pair.name)),
+        ),
       ),
     );
   }

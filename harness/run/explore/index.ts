@@ -32,15 +32,17 @@ import { refuseWithoutReaders } from './state.ts';
 export async function runExploration(settings: ExploreSettings, registry: Registry, io: RunIo): Promise<RunResult> {
   const { options, done } = settings;
   const { acceptFile, shard } = options;
-  const rulings = readRulings(acceptFile);
   const { prepared, source } = await prepareSource(settings, registry);
+  const { secrets } = prepared;
+  io.maskWith?.(secrets);
+  const rulings = readRulings(acceptFile, secrets);
   const config = { ...settings.config, ...defined({ kubeContext: prepared.config.kubeContext }) };
   await refuseWithoutReaders(prepared.target, rulings.isIgnored);
   const { ages, renew, notices: ofAttaching } = handlingOf(settings, source);
   const clock = startRunClock();
   const directory = createRunDirectory(config.runsDirectory, config.name, clock.startedAtIso);
   io.announceRunDirectory(directory);
-  const journal = openJournal(directory, { ...settings, config });
+  const journal = openJournal(directory, { ...settings, config }, secrets);
   const horizonMs = statedHorizonMs(prepared) ?? defaults.horizonMs;
   // `--resume` leaves out what the journal has. So a trial gets there only after a horizon without late changes,
   // and after a crash only once the control has passed.
@@ -109,9 +111,9 @@ export async function runExploration(settings: ExploreSettings, registry: Regist
   const run = { ...prepared, clock, directory, observer, again: commandFor(config, options) };
   try {
     observer.phase(phase);
-    await new Explorer(runner, findings, { ...options, failFast: config.failFast, clock, status }).explore();
+    await new Explorer(runner, findings, { ...options, failFast: config.failFast, clock, status, secrets }).explore();
     if (findings.exploration.doubts.length === 0) keepThoseBefore(clock.now(), true);
-    remarkOnChoice(findings, settings, rulings.unused());
+    remarkOnChoice(findings, secrets.storedValues(settings), rulings.unused());
   } catch (error) {
     if (io.signal.aborted) findings.doubt(`it was stopped; go on with: harness explore --resume ${directory}`);
     else if (error instanceof Halt) findings.doubt(messageOf(error));

@@ -14,7 +14,7 @@ export async function gather(run: Run): Promise<RunEvidence> {
   return {
     ...setup,
     history: recorder.operations,
-    traffic: await readTraffic(traffic.path, registry, setup),
+    traffic: await readTraffic(traffic.path, registry, setup, { secrets: run.secrets }),
     ...(await readNodeLogs(directory, target)),
     faults,
     windows: windows.all,

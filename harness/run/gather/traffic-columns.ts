@@ -67,6 +67,11 @@ class StoredRequest {
     this.block = block;
     this.row = row;
   }
+
+  toJSON(): object {
+    const entries = names.map((name) => [name, Reflect.get(this, name)] as const);
+    return Object.fromEntries(entries.filter(([, value]) => value !== undefined));
+  }
 }
 
 for (const [column, name] of numberNames.entries()) {

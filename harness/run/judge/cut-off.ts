@@ -21,7 +21,8 @@ import type { Registry } from '../registry.ts';
 import { courseChecker } from '../remarks.ts';
 import { runFiles } from '../stored/files.ts';
 import { locatedConfig, storedConfig } from '../stored/project-paths.ts';
-import { type FinishedRun, readStoredSignals } from '../stored/saved-run.ts';
+import { type FinishedRun, forReports, readStoredSignals } from '../stored/saved-run.ts';
+import { maskedSettings } from '../stored/unmasked.ts';
 import { checkLimits } from './index.ts';
 import { countOperations } from './summary.ts';
 
@@ -34,14 +35,17 @@ const beginning = z.object({
   target: z.looseObject({}),
 });
 
-export function writeBeginning(directory: string, { config, target }: PreparedRun, startedAtIso: string): void {
+export function writeBeginning(
+  directory: string,
+  { config, target, secrets }: PreparedRun,
+  startedAtIso: string,
+): void {
   const { file: _, ...described } = target;
   const begun = {
     schemaVersion: 1,
-    ...storedConfig(config, directory),
+    ...maskedSettings(directory, storedConfig(config, directory), secrets),
     startedAtIso,
-    argv: process.argv.slice(2),
-    target: described,
+    ...secrets.shown({ argv: process.argv.slice(2), target: JSON.parse(JSON.stringify(described)) as object }),
   };
   writeFileSync(path.join(directory, runFiles.begun), `${JSON.stringify(begun, undefined, 2)}\n`);
 }
@@ -83,7 +87,7 @@ export async function judgeCutOff(directory: string, registry: Registry): Promis
   };
   const verdict = await composeVerdict(evidence, [courseChecker([remark]), ...registry.checkers], checkLimits);
   const durationNs = operations.at(-1)?.time ?? 0;
-  return {
+  return forReports({
     config,
     report: {
       verdict,
@@ -111,7 +115,7 @@ export async function judgeCutOff(directory: string, registry: Registry): Promis
         exitCode: exitCodeForVerdict(verdict.verdict, { allowUnknown: config.allowUnknown }),
       },
     },
-  };
+  });
 }
 
 /**

@@ -7,7 +7,10 @@ import { messageOf } from '../../../core/util/message-of.ts';
 import { type ReporterEntry, type ReportInput, reportAborted, runReporters } from '../../../reports/index.ts';
 import type { RunIo } from '../io.ts';
 import type { Run } from '../run.ts';
+import { maskedResults, secretsOf } from '../secrets.ts';
+import { maskProgramLogs } from '../stored/program-logs.ts';
 import { saveRun } from '../stored/saved-run.ts';
+import { keepOriginals } from '../stored/unmasked.ts';
 import type { Judgement } from './index.ts';
 import { type Identity, identify, summarize } from './summary.ts';
 
@@ -25,12 +28,14 @@ export async function report(run: Run, evidence: RunEvidence, judgement: Judgeme
 
 export async function writeReports(
   run: Identity,
-  input: ReportInput,
+  results: ReportInput,
   io: RunIo,
   leftovers: readonly string[],
 ): Promise<RunResult> {
-  const { config, registry, directory: runDirectory } = run;
-  await saveRun({ config, report: input });
+  const { config, registry, directory: runDirectory, secrets = secretsOf(config) } = run;
+  const input = maskedResults(results, secrets);
+  await maskProgramLogs(runDirectory, secrets);
+  await saveRun({ config, report: input }, secrets);
   const { colour, stdout, stderr } = io;
   const summary: ReporterEntry = {
     name: 'summary',
@@ -47,6 +52,8 @@ export async function writeReports(
     reporters: config.reporters,
     runsDirectory: path.resolve(config.runsDirectory),
   });
+  // Only now, because reports quote logs. An exploration has its quotes stored, and no checker is asked about it again.
+  if (input.evidence.exploration === undefined) keepOriginals(runDirectory, secrets);
   for (const leftover of leftovers) stderr(`not cleaned up: ${leftover}; try \`harness recover\`\n`);
   return { exitCode: input.run.exitCode, runDirectory, report: input };
 }
@@ -57,9 +64,11 @@ export async function reportError(
   thrown: unknown,
   { colour, stdout, stderr }: RunIo,
 ): Promise<void> {
-  const { config, registry, directory: runDirectory, observer } = run;
+  const { config, registry, directory: runDirectory, observer, secrets = secretsOf(config) } = run;
   const advice = thrown instanceof InfrastructureError && thrown.advice !== undefined ? `\nTry: ${thrown.advice}` : '';
   observer.stop();
-  const aborted = { ...identify(run), error: `${messageOf(thrown)}${advice}` };
+  const aborted = secrets.shown({ ...identify(run), error: `${messageOf(thrown)}${advice}` });
+  // The error that ended the run must not be replaced, and it may be that of a full disk.
+  await maskProgramLogs(runDirectory, secrets).catch(() => undefined);
   await reportAborted(registry.reporters, config.reporters, aborted, { runDirectory, colour, stdout, stderr });
 }

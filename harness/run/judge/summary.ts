@@ -22,7 +22,8 @@ export function summarize(run: Run, { thresholds, exitCode }: Judgement): RunSum
   };
 }
 
-export type Identity = Pick<Run, 'config' | 'registry' | 'clock' | 'directory' | 'again'>;
+export type Identity = Pick<Run, 'config' | 'registry' | 'clock' | 'directory' | 'again'> &
+  Partial<Pick<Run, 'secrets'>>;
 
 /** The part of the summary that a run without a verdict has too. */
 export function identify({

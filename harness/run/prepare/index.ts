@@ -8,6 +8,7 @@ import { asFound, findTarget, requestsFor, rolesNotFound, type Target } from '..
 import { limitedTo, missingIn, type Workload } from '../../workloads/index.ts';
 import { withDefinitions } from '../own-definitions.ts';
 import { entryNamed, type Registry } from '../registry.ts';
+import { secretsOf } from '../secrets.ts';
 import { controlBugOf } from './control-bug.ts';
 import { partsToBreak } from './parts-to-break.ts';
 import type { PreparedRun } from './prepared-run.ts';
@@ -39,6 +40,7 @@ export async function prepare(config: ResolvedConfig, packaged: Registry, given?
     target,
     found,
     absentRoles: found && rolesNotFound(described, found, config),
+    secrets: secretsOf(config, target),
     workload,
     plan,
     breaks: partsToBreak(plan.faults, config, target, registry),

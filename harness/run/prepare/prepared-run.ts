@@ -1,4 +1,5 @@
 import type { FoundSystem } from '../../../core/contracts/found.ts';
+import type { Secrets } from '../../../core/secrets/index.ts';
 import type { MachinePart } from '../../../drivers/index.ts';
 import type { SchedulePlan } from '../../../nemesis/index.ts';
 import type { ResolvedConfig } from '../../config/index.ts';
@@ -15,6 +16,7 @@ export interface PreparedRun {
   readonly found?: FoundSystem | undefined;
   /** Roles that the user described, and that `found` lacks. */
   readonly absentRoles?: readonly string[] | undefined;
+  readonly secrets: Secrets;
   readonly workload: Workload;
   readonly plan: SchedulePlan;
   /** The command that repeats the run, if that is not `harness test`. */

@@ -16,6 +16,8 @@ export const runFiles = {
   restarts: 'restarts.jsonl',
   /** What a client of the target's own printed. */
   clientLog: 'client.log',
+  /** What the command of `--reset` printed. */
+  resetLog: 'reset.log',
   /**
    * Written before the run begins. `begun` has what `run` has after it, so that a run that was killed can be judged.
    */
@@ -32,6 +34,9 @@ export const runFiles = {
   verdict: 'verdict.json',
   /** The structured log lines of the nodes, as the target parsed them. */
   events: 'events.jsonl',
+  /** What is masked in the other files. The name of a node can't begin with a dot. */
+  settings: 'data/.settings.json',
+  originals: 'data/.masked.json',
   /** With `--control`: the directory of the second run, with which this one is compared. */
   control: controlDirectoryName,
 } as const;

@@ -19,18 +19,22 @@ import type {
 import { requestKinds } from '../../../core/evidence/index.ts';
 import { nodesByName } from '../../../core/evidence/nodes-by-name.ts';
 import { type RunVerdict, readHistory, readJsonLines } from '../../../core/history/index.ts';
+import type { Secrets } from '../../../core/secrets/index.ts';
 import { defined } from '../../../core/util/defined.ts';
 import type { SchedulePlan } from '../../../nemesis/index.ts';
 import type { ReportInput, RunSummary } from '../../../reports/index.ts';
 import { isTargetFile, type ResolvedConfig, resolvedConfigSchema, targetName, UsageError } from '../../config/index.ts';
+import { compose, type Target } from '../../targets/index.ts';
 import { readSignals } from '../gather/signals.ts';
 import { readTraffic } from '../gather/traffic.ts';
 import { withDefinitions } from '../own-definitions.ts';
 import type { Registry } from '../registry.ts';
+import { maskedResults, secretsOf } from '../secrets.ts';
 import { migratedExploration } from './earlier-explorations.ts';
 import { findLargeFile, isLongRun, runFiles } from './files.ts';
 import { locatedConfig, storedConfig } from './project-paths.ts';
 import { readSchedule } from './schedule-file.ts';
+import { maskedSettings, readOriginals, realSettings } from './unmasked.ts';
 
 export interface FinishedRun {
   readonly config: ResolvedConfig;
@@ -71,8 +75,8 @@ const runHeader = z.looseObject({
   evidence: z.looseObject({}),
 });
 
-/** Writes the files that need the results of the whole run. */
-export async function saveRun({ config, report }: FinishedRun): Promise<void> {
+/** Writes the files that need the results of the whole run. `report` is masked already, by `secrets`. */
+export async function saveRun({ config, report }: FinishedRun, secrets = secretsOf(config)): Promise<void> {
   const { verdict, run, evidence } = report;
   const { windows, nodes, replicas, attached, target, workload, initial, nemeses, control, recovery, revision } =
     evidence;
@@ -94,11 +98,9 @@ export async function saveRun({ config, report }: FinishedRun): Promise<void> {
   for (const part of ['journeys', 'exploration'] as const)
     if (evidence[part] !== undefined) await writeFile(file(runFiles[part]), asJson(evidence[part], 0));
   await writeFile(file(runFiles.events), evidence.logs.map((record) => `${JSON.stringify(record)}\n`).join(''));
+  const settings = maskedSettings(run.runDirectory, storedConfig(config, run.runDirectory), secrets);
   // Must be written last: this file marks the run as finished.
-  await writeFile(
-    file(runFiles.run),
-    asJson({ schemaVersion: 1, ...storedConfig(config, run.runDirectory), summary: run, evidence: header }),
-  );
+  await writeFile(file(runFiles.run), asJson({ schemaVersion: 1, ...settings, summary: run, evidence: header }));
 }
 
 function asJson(value: unknown, indent = 2): string {
@@ -107,11 +109,12 @@ function asJson(value: unknown, indent = 2): string {
 
 /**
  * Reads a finished run, also through a link such as `runs/latest`. Throws a `UsageError` when there is none, or one of
- * another version.
+ * another version. Its secrets stay masked, except for those in the traffic that `secrets` can reveal.
  */
 export async function readRun(
   given: string,
   registry: Pick<Registry, 'checkers' | 'conventions'>,
+  secrets?: Secrets,
 ): Promise<FinishedRun> {
   const directory = await finishedRunDirectory(given);
   const file = (name: string) => path.join(directory, name);
@@ -119,7 +122,7 @@ export async function readRun(
     const { summary, evidence, ...stored } = runHeader.parse(await readJson(file(runFiles.run)));
     const config = locatedConfig(stored, directory);
     const { controlBug, ...header } = evidence as unknown as EvidenceHeader;
-    const traffic = await readStoredTraffic(directory, registry, header);
+    const traffic = await readStoredTraffic(directory, registry, header, secrets);
     const signals = await readStoredSignals(directory);
     const lines = async <T>(name: string) =>
       existsSync(file(name)) ? (await readJsonLines(file(name), (value) => value as T)).values : [];
@@ -151,6 +154,23 @@ export async function readRun(
       },
     };
   });
+}
+
+/** Reports quote the logs of the nodes, which are not masked, and neither are the runs of earlier versions. */
+export function forReports({ config, report }: FinishedRun): FinishedRun {
+  const { project } = (report.evidence.target ?? {}) as Pick<Partial<Target>, 'project'>;
+  const secrets = secretsOf(config, servicesIn(project), readOriginals(report.run.runDirectory));
+  return { config, report: maskedResults(report, secrets) };
+}
+
+/** Without running the target's own code. Its files may have changed since the run, or be on another machine. */
+function servicesIn(project: Target['project']): Partial<Target> {
+  try {
+    const { services } = compose(project?.files ?? [], defined({ profiles: project?.profiles }));
+    return { ...defined({ project }), services: () => services({}) };
+  } catch {
+    return {};
+  }
 }
 
 /**
@@ -199,7 +219,7 @@ export async function readRunSetup(
     });
   }
   return unlessUnreadable(directory, async () => {
-    const stored = runHeader.parse(await readJson(file(runFiles.run)));
+    const stored = realSettings(directory, runHeader.parse(await readJson(file(runFiles.run))));
     const config = locatedConfig({ ...stored, config: { ...stored.config, ...instead } }, directory);
     refuseMissingFiles(config, instead);
     const registry = await withDefinitions(packaged, config);
@@ -279,16 +299,18 @@ async function readStoredTraffic(
   directory: string,
   { checkers, conventions }: Pick<Registry, 'checkers' | 'conventions'>,
   run: RunOutline,
+  secrets?: Secrets,
 ): Promise<readonly TrafficRecord[]> {
   const file = findLargeFile(directory, runFiles.traffic);
   if (file === undefined) return [];
-  return readTraffic(file, { checkers }, run, (record) => {
+  const complete = (record: TrafficRecord): TrafficRecord => {
     const step =
       record.kind === requestKinds.effect
         ? (record.step ?? conventions.stepOf(record.path, record.idempotencyKey))
         : undefined;
     return step === undefined ? record : { ...record, step };
-  });
+  };
+  return readTraffic(file, { checkers }, run, { complete, secrets });
 }
 
 export async function readStoredSignals(directory: string): Promise<readonly SignalSample[]> {

@@ -71,7 +71,7 @@ export async function startSystem(
       const others = Object.entries(report.verdict.checkers).flatMap(([name, { verdict, summary }]) =>
         verdict === 'valid' || askedByTests.includes(name) ? [] : { verdict, text: `${name}: ${summary}` },
       );
-      const problem = worstOf([last, ...others]);
+      const problem = prepared.secrets.shown(worstOf([last, ...others]));
       return {
         problem: problem && {
           ...problem,

@@ -151,7 +151,7 @@ export class TestSession implements Tests {
     const report =
       shown && (await reportTest(this.#run, { ...test, problem: shown, journeys: this.#evidenceOf(test.journeys) }));
     this.#test = this.#beginTest(test.number + 1);
-    return { problem, report };
+    return { problem: this.#run.secrets.shown(problem), report };
   }
 
   /** Writes `run.seen.journeys`. */
@@ -209,7 +209,7 @@ export class TestSession implements Tests {
     const found = await working.finally(() => this.#underWay.delete(working));
     const problem = ending.signal.aborted ? undefined : worstOf([found ?? undefined, this.#news()]);
     if (problem !== undefined) told.push(problem);
-    return { problem };
+    return { problem: this.#run.secrets.shown(problem) };
   }
 
   #news(): Problem | undefined {

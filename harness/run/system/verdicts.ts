@@ -1,4 +1,5 @@
 /** Judges a part of a run while it goes on, for the test that it belongs to. */
+
 import { rename } from 'node:fs/promises';
 import path from 'node:path';
 import { composeVerdict } from '../../../checkers/index.ts';
@@ -14,6 +15,7 @@ import { gather } from '../gather/index.ts';
 import { checkLimits } from '../judge/index.ts';
 import { summarize } from '../judge/summary.ts';
 import type { Run } from '../run.ts';
+import { maskedResults } from '../secrets.ts';
 
 export function worstOf(found: readonly (Problem | undefined)[]): Problem | undefined {
   const problems = found.filter((problem) => problem !== undefined);
@@ -42,7 +44,7 @@ export async function problemOfJourneys(run: Run, journeys: JourneysEvidence): P
   const { subject, stack } = evidence[0].data as { subject?: Subject; stack?: string };
   await flush(run);
   const sources = { ...run.seen, runDirectory: run.directory, history, startedAtIso: run.clock.startedAtIso };
-  const story = subject && `\n${storyText(await readStory(sources, subject))}`;
+  const story = subject && `\n${storyText(await readStory({ ...sources, mask: run.secrets.shown }, subject))}`;
   return { verdict, text: [summary, stack, story].filter(Boolean).join('\n') };
 }
 
@@ -85,7 +87,8 @@ export async function reportTest(
   const exitCode = exitCodeForVerdict(verdict.verdict, { allowUnknown: false });
   const input = { verdict, evidence, run: summarize(run, { verdict, thresholds: [], exitCode }) };
   const out = { runDirectory, colour: false, stdout: observer.note, stderr: observer.note };
-  if ((await runReporters(registry.reporters, ['html'], input, out)).length > 0) return undefined;
+  if ((await runReporters(registry.reporters, ['html'], maskedResults(input, run.secrets), out)).length > 0)
+    return undefined;
   const file = path.resolve(runDirectory, `test-${number}.html`);
   await rename(path.join(runDirectory, 'report.html'), file);
   return file;

@@ -1,8 +1,10 @@
 /** Deploys a target as processes of this machine, until the test ends. */
+
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { onTestFinished } from 'vitest';
+import { Secrets } from '../../../../core/secrets/index.ts';
 import { defined } from '../../../../core/util/defined.ts';
 import { openJournal } from '../../../../drivers/index.ts';
 import { createLocalDriver } from '../../../../drivers/local-driver.ts';
@@ -46,6 +48,7 @@ export async function openDeployment(target: Target, { basePort, lives = new Map
     mistake: (text) => remarks.add({ text, preventsValid: true }),
     keepEvidence: (write) => write(),
     runsDirectory: runDirectory,
+    secrets: new Secrets(),
     protocols: [],
     atEnd: onTestFinished,
     uses: new Map(),

@@ -1,0 +1,51 @@
+/** Tells by their names which variables, columns, fields, headers and parameters hold secrets. */
+
+/** What a name says of its value. Tokens and keys are often no credentials: fencing tokens, the keys of a store. */
+type Kind = 'credential' | 'token' | 'key' | 'other';
+
+/** Every secret name has one of these in it. A pattern without groups, for a search that ignores case. */
+export const secretStems = 'pass|pwd|secret|token|key|auth|cookie|credential|sig|assertion';
+
+const credential =
+  /passw|passphrase|secret|credential|signature|cookie|authorization|(?:\b(?:pass|pwd|sig|auth|assertion|authentication)|requirepass|masterauth|(?:api|access|private|signing|encryption|license|master|auth|subscription) ?keys?)$/;
+const evidence = /idempoten|fenc|dedup|routing|partition|public|(?:lock|lease|cache|sort|shard|object) key/;
+/** `PASSWORD_FILE` and `token_type` are about a secret, and are none. */
+const aboutOne =
+  / (?:file|path|dir|url|uri|endpoint|host|port|method|type|name|header|user|id|ttl|at|in|count|length|enabled|required|status|state)$/;
+
+function kindOf(name: string): Kind {
+  const words = name
+    .replace(/%5[bd]/gi, ' ')
+    .replace(/(?<=[a-z])(?=[A-Z])|[^A-Za-z]+/g, ' ')
+    .trim()
+    .toLowerCase();
+  if (evidence.test(words) || aboutOne.test(words)) return 'other';
+  if (credential.test(words)) return 'credential';
+  return words.includes('token') ? 'token' : words.endsWith('key') ? 'key' : 'other';
+}
+
+/** Nothing, a switch, a mask, or a placeholder such as `$1`, `${KEY}`, and the `*` and `$order` of an effect. */
+const noValue = /^(?:|true|false|on|off|yes|no|none|null|undefined|[*?]|\*\*\*.*|\$\w+|\$\{\w+\})$/is;
+const counter = /^[+-]?\d{1,19}$/;
+/** As providers generate them. A UUID, or a key such as `order-17`, is none. */
+const generated = /^(?=.*[a-z])(?=.*[A-Z])[\w+/=-]{20,}$|^[\da-f]{32,}$/;
+const namesMax = 10_000;
+
+/** Is this value a secret under this name? */
+export type NameRule = (name: string, value: string) => boolean;
+
+/** `isStrict`: every token and key counts, whatever it looks like. */
+export function nameRule(isStrict: boolean): NameRule {
+  // It is asked about each property of each request.
+  const kinds = new Map<string, Kind>();
+  return (name, value) => {
+    let kind = kinds.get(name);
+    if (kind === undefined) {
+      kind = kindOf(name);
+      if (kinds.size < namesMax) kinds.set(name, kind);
+    }
+    if (kind === 'other') return false;
+    const fits = isStrict || kind === 'credential' || (kind === 'token' ? !counter.test(value) : generated.test(value));
+    return fits && !noValue.test(value);
+  };
+}

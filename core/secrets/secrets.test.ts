@@ -1,0 +1,142 @@
+import { describe, expect, it } from 'vitest';
+import { Secrets } from './index.ts';
+
+function knowing(variables: Record<string, string>, publicNames: readonly string[] = []): Secrets {
+  const secrets = new Secrets(publicNames);
+  secrets.learn(variables);
+  return secrets;
+}
+
+describe('by name', () => {
+  it.each([
+    '/charges?amount=5&api_key=#&idempotency_key=k',
+    'client_secret=#&author=me',
+    'user%5Bpassword%5D=#&user%5Bname%5D=me',
+    '{"login":{"password": "#"},"accessToken":"#","amount":"5"}',
+    String.raw`{"body":"{\"password\":\"#\",\"a\":1}"}`,
+    '{"token":"#',
+    "{ password: '#', user: 'me' }",
+    '<login><s:Password>#</s:Password></login>',
+    'Content-Disposition: form-data; name="token"\r\n\r\n#\r\n--',
+    'orders api_token=# email=a@b.example password_hash=# is there twice',
+    "select * from users where `api_token` = '#' and name = 'me'",
+    "INSERT INTO users (name, api_token, note) VALUES (lower('a,b'), '#', 'c'), ('d', '#', 'e')",
+    'cannot reach postgres://shop:#@db/shop, nor redis://:#@cache',
+    'redis-server --requirepass # --port 1',
+    "curl -u me:# -H 'Authorization: Bearer #' -H 'X-Api-Key: #' --password=# a.example",
+    'DB_PASSWORD=# ./order.sh',
+  ])('masks %j, and only once', (template) => {
+    const [clear, masked] = [template.replaceAll('#', 'live'), template.replaceAll('#', '***')];
+    expect(new Secrets().shown([clear, masked])).toEqual([masked, masked]);
+  });
+
+  it.each([
+    'locks token=17 fencing_token=a1 idempotency_key=k key=r-1 token_type=bearer author=me authorized_amount=5',
+    'users password=* api_token=$order auth=off',
+    'reset-password: lost-response api>auth POST /token #2',
+    'authorization: lost-request api>cache SET token:*',
+    'UPDATE users SET password = $1 WHERE token = ?',
+    '{"key":"0b9f2a52-3c1d-4e7a-9b1e-5f6a7c8d9e0f","token":17}',
+    'harness test --ssh-key ~/.ssh/id --nemesis lost-response:key=stock http://api:8080/a@b',
+  ])('leaves %j alone', (text) => {
+    expect(new Secrets().shown(text)).toBe(text);
+  });
+
+  it('masks properties, and the word after a flag', () => {
+    const given = {
+      rows: [{ password: 'a', key: 'r-1' }],
+      argv: ['--token', 'b', '-u', 'me:c', '--auth', '--time', '5'],
+    };
+    expect(new Secrets().shown(given)).toEqual({
+      rows: [{ password: '***', key: 'r-1' }],
+      argv: ['--token', '***', '-u', 'me:***', '--auth', '--time', '5'],
+    });
+  });
+
+  it('takes every key and token of a call to an outside service for a credential, except idempotency keys', () => {
+    const call = (secret: string) => ({
+      path: `/maps?key=${secret}&token=${secret}`,
+      headers: { cookie: secret, 'x-shop-key': secret, 'idempotency-key': 'k' },
+      body: `<transactionKey>${secret}</transactionKey>`,
+    });
+    expect(new Secrets().shown(call('17'), 'strict')).toEqual(call('***'));
+  });
+
+  it('ends on a megabyte that nearly matches everywhere', () => {
+    for (const piece of ['token', 'key=', 'a://b:', '--pass ', '(key', "key:'\\"])
+      expect(new Secrets().shown(piece.repeat(200_000))).toBeTypeOf('string');
+  });
+});
+
+describe('by value', () => {
+  const key = 'sk_51 "Hx"/9&<live>+abcdefghijklmnopqrstuvwxyz';
+  const secrets = knowing({ STRIPE_KEY: key });
+
+  it.each([
+    key,
+    JSON.stringify(key).slice(1, -1),
+    encodeURIComponent(key),
+    new URLSearchParams({ a: key }).toString().slice(2),
+    'sk_51 &quot;Hx&quot;/9&amp;&lt;live&gt;+abcdefghijklmnopqrstuvwxyz',
+  ])('masks %j with the name of its variable', (form) => {
+    expect(secrets.shown(`(${form})`)).toBe('(***STRIPE_KEY***)');
+  });
+
+  it.each(['', 'a:', 'ab:', 'abc:'])('masks it in Base64 behind %j', (user) => {
+    expect(secrets.shown(btoa(`${user}${key}:`))).toMatch(/^.{0,6}\*\*\*STRIPE_KEY\*\*\*.{0,5}$/);
+  });
+
+  it('masks its beginning where a text was cut, but not another value that begins alike', () => {
+    const cut = key.slice(0, 20);
+    expect(secrets.shown([`a ${cut}`, `${cut}… b`, `${cut}other`])).toEqual([
+      'a ***STRIPE_KEY***',
+      '***STRIPE_KEY***… b',
+      `${cut}other`,
+    ]);
+  });
+
+  it('learns the passwords in URLs and command lines', () => {
+    const known = knowing({
+      DATABASE_URL: 'mysql://root:p%40ss-1234@db/shop',
+      cache: 'redis --requirepass Hunter2000',
+    });
+    expect(known.shown('p@ss-1234 Hunter2000 db/shop')).toBe('***DATABASE_URL-2*** ***cache*** db/shop');
+  });
+
+  it('leaves ordinary words, numbers, paths and the names of nodes alone', () => {
+    const values = ['postgres', 'test', '1', '12345678', 'order-service', '/run/secrets/db-1', 'shop-db-1'];
+    const known = knowing(Object.fromEntries(values.map((value, at) => [`SECRET_${at}`, value])), ['shop-db-1']);
+    known.learn({ DB_PASSWORD: 'postgres_pw_2024', AUTH_HOST: 'auth-1.internal', PWD: '/Shop2024' });
+    const texts = [...values, 'auth-1.internal', '/Shop2024'];
+    expect(known.shown(texts)).toEqual(texts);
+  });
+});
+
+describe('in evidence', () => {
+  const records = ['/a?token=one', '/a?token=two', '/b?token=one', '/Sk_live_1234', '/Sk_live_123'].map((path) => ({
+    path,
+    fencingToken: 7,
+    idempotencyKey: 'k',
+  }));
+
+  it('keeps different secrets apart, and equal ones equal', () => {
+    expect(
+      knowing({ KEY: 'Sk_live_1234' })
+        .stored(records)
+        .map(({ path }) => path),
+    ).toEqual(['/a?token=***1***', '/a?token=***2***', '/b?token=***1***', '/***KEY***', '/***4***']);
+  });
+
+  it('gives the real values back, also to another process that has the originals', () => {
+    const secrets = knowing({ KEY: 'Sk_live_1234' });
+    const given = { records, Sk_live_1234: 'cookie: a=1; token=b' };
+    const stored = secrets.stored(given);
+    expect(JSON.stringify(stored)).not.toMatch(/Sk_live|=one|=b/);
+    expect(new Secrets([], secrets.originals).revealed(stored)).toEqual(given);
+  });
+
+  it("masks no lock's token in a history by its name", () => {
+    const value = [{ token: 'abc' }, 'abc', 'Sk_live_1234'];
+    expect(knowing({ KEY: 'Sk_live_1234' }).storedValues(value)).toEqual([{ token: 'abc' }, 'abc', '***KEY***']);
+  });
+});

@@ -1,0 +1,64 @@
+/**
+ * Keeps what was masked in a run's settings and evidence, so that `replay`, `--resume` and `check` get the real values.
+ * It lies in `data/`, which has the nodes' secrets anyway, and which CI doesn't upload.
+ */
+import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import path from 'node:path';
+import { hasMask, type Secrets } from '../../../core/secrets/index.ts';
+import { type ResolvedConfig, UsageError } from '../../config/index.ts';
+import { secretsOf } from '../secrets.ts';
+import { runFiles } from './files.ts';
+
+function keep(file: string, value: unknown): void {
+  mkdirSync(path.dirname(file), { recursive: true });
+  writeFileSync(file, JSON.stringify(value), { mode: 0o600 });
+}
+
+const kept = (file: string): unknown => (existsSync(file) ? JSON.parse(readFileSync(file, 'utf8')) : undefined);
+
+export function keepOriginals(directory: string, { originals }: Secrets): void {
+  if (originals.size > 0) keep(path.join(directory, runFiles.originals), [...originals]);
+}
+
+/** Empty if nothing was masked, or the run came without its `data/`. */
+export function readOriginals(directory: string): readonly (readonly [string, string])[] {
+  return (kept(path.join(directory, runFiles.originals)) ?? []) as [string, string][];
+}
+
+interface Settings {
+  readonly config: ResolvedConfig;
+}
+
+export function maskedSettings<Given extends Settings>(
+  directory: string,
+  settings: Given,
+  secrets = secretsOf(settings.config),
+): Given {
+  const masked = secrets.shown(settings);
+  const file = path.join(directory, runFiles.settings);
+  // The first are the whole: an exploration has options besides the configuration that it stores at its end.
+  if (masked !== settings && !existsSync(file)) keep(file, settings);
+  return masked;
+}
+
+/** For running again. Without `data/`, a masked option of the target is taken from the variable of its name. */
+export function realSettings<Given extends Settings>(directory: string, stored: Given): Given {
+  const real = kept(path.join(directory, runFiles.settings)) as Given | undefined;
+  if (real !== undefined) return { ...stored, ...real };
+  const options = Object.entries(stored.config.targetOptions).map(
+    ([name, value]) => [name, hasMask(String(value)) ? (process.env[name] ?? value) : value] as const,
+  );
+  const settings = { ...stored, config: { ...stored.config, targetOptions: Object.fromEntries(options) } };
+  const { command, reset } = (stored as { options?: { command?: unknown; reset?: unknown } }).options ?? {};
+  if (!hasMask(JSON.stringify([settings.config, command, reset]))) return settings;
+  const [missing] = options.find(([, value]) => hasMask(String(value))) ?? [];
+  throw new UsageError({
+    code: 'run-unreadable',
+    happened: `the settings of the run in ${directory} have a secret, which is masked`,
+    expected: `its ${runFiles.settings}, which CI doesn't upload`,
+    advice:
+      missing === undefined
+        ? 'the command that its report shows, with the secret in place of ***'
+        : `set the variable ${missing} to the value of that option`,
+  });
+}
