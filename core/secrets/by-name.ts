@@ -28,6 +28,7 @@ const places = [
   [String.raw`(?<!\S)(?:-u|--user) ["']?[^\s:]{1,200}:`, bare],
 ].map(([before, secret]) => new RegExp(`(?<before>${before})(?<secret>${secret})`, 'gi'));
 
+const listLengthMax = 1000;
 const separator = /[ =:<]/;
 const stem = new RegExp(secretStems, 'i');
 const withoutName = /bearer|:\/\/|-u |--user /i;
@@ -46,7 +47,11 @@ export function maskByName(text: string, isSecret: NameRule, replace: Replace): 
   if (!mayNameSecret(text, isSecret)) return text;
   const masked = (whole: string, ...rest: readonly unknown[]): string => {
     const { before = '', name: found = 'password', secret = '' } = rest.at(-1) as Record<string, string | undefined>;
-    return isSecret(found, secret) ? before + replace(secret) : whole;
+    if (isSecret(found, secret)) return before + replace(secret);
+    // In `auth=basic,password=a`, a harmless value has taken the next ones with it.
+    return secret.length < listLengthMax && /,\w+=/.test(secret)
+      ? before + maskByName(secret, isSecret, replace)
+      : whole;
   };
   return places.reduce((rest, place) => rest.replace(place, masked), maskInserted(text, isSecret, replace));
 }

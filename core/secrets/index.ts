@@ -58,7 +58,8 @@ export class Secrets {
   learn(variables: Readonly<Record<string, unknown>>): void {
     for (const [name, value] of Object.entries(variables)) {
       if (typeof value !== 'string' || name === 'PWD') continue;
-      if (this.#strict(name, value)) this.#add(name, value);
+      // The secret of a webhook's URL is its path.
+      if (this.#strict(name, value)) this.#add(name, /^https?:\/\/[^/]+\/(.{16,})$/.exec(value)?.[1] ?? value);
       maskByName(value, this.#usual, (secret) => {
         for (const form of [secret, decoded(secret)]) this.#add(name, form);
         return plainMask;

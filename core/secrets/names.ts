@@ -26,7 +26,12 @@ function kindOf(name: string): Kind {
 
 /** Nothing, a switch, a mask, or a placeholder such as `$1`, `${KEY}`, and the `*` and `$order` of an effect. */
 const noValue = /^(?:|true|false|on|off|yes|no|none|null|undefined|[*?]|\*\*\*.*|\$\w+|\$\{\w+\})$/is;
-const counter = /^[+-]?\d{1,19}$/;
+const counter = /^-?\d{1,19}(?:\.\d+)?$/;
+/** How far a number has moved, in an effect. An entry of the accept file with a mask there would accept any amount. */
+const difference = /^[+-]\d{1,9}(?:\.\d+)?$/;
+/** Under names such as `auth`, settings choose a method. */
+const method =
+  /^(?:basic|bearer|digest|jwt|oauth2?|oidc|session|cookie|token|fencing|trust|md5|scram[\w-]*|v\d)(?:,\w+=|$)/i;
 /** As providers generate them. A UUID, or a key such as `order-17`, is none. */
 const generated = /^(?=.*[a-z])(?=.*[A-Z])[\w+/=-]{20,}$|^[\da-f]{32,}$/;
 const namesMax = 10_000;
@@ -46,6 +51,7 @@ export function nameRule(isStrict: boolean): NameRule {
     }
     if (kind === 'other') return false;
     const fits = isStrict || kind === 'credential' || (kind === 'token' ? !counter.test(value) : generated.test(value));
-    return fits && !noValue.test(value);
+    const isMethod = method.test(value) && !/pass|pwd|secret/i.test(name);
+    return fits && !noValue.test(value) && !difference.test(value) && !isMethod;
   };
 }

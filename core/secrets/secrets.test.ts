@@ -7,6 +7,11 @@ function knowing(variables: Record<string, string>, publicNames: readonly string
   return secrets;
 }
 
+it("masks the path of a secret variable's URL", () => {
+  const secrets = knowing({ HOOK_SECRET: 'https://hooks.example/services/T0/B0/XyZ123abc' });
+  expect(secrets.shown('POST /services/T0/B0/XyZ123abc')).toBe('POST /***HOOK_SECRET***');
+});
+
 describe('by name', () => {
   it.each([
     '/charges?amount=5&api_key=#&idempotency_key=k',
@@ -25,6 +30,7 @@ describe('by name', () => {
     'redis-server --requirepass # --port 1',
     "curl -u me:# -H 'Authorization: Bearer #' -H 'X-Api-Key: #' --password=# a.example",
     'DB_PASSWORD=# ./order.sh',
+    '--target-option auth=basic,password=#',
   ])('masks %j, and only once', (template) => {
     const [clear, masked] = [template.replaceAll('#', 'live'), template.replaceAll('#', '***')];
     expect(new Secrets().shown([clear, masked])).toEqual([masked, masked]);
@@ -32,6 +38,8 @@ describe('by name', () => {
 
   it.each([
     'locks token=17 fencing_token=a1 idempotency_key=k key=r-1 token_type=bearer author=me authorized_amount=5',
+    'wallets changed token_balance=-1.5 failed_password_attempts=+1 signatures=+2',
+    'harness test --target-option auth=basic,tokens=fencing,signature=v2',
     'users password=* api_token=$order auth=off',
     'reset-password: lost-response api>auth POST /token #2',
     'authorization: lost-request api>cache SET token:*',
