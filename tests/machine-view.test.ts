@@ -135,7 +135,7 @@ describe.runIf(isPossible).each(users)('services that $user starts', ({ as }) =>
     expect(await stop()).not.toContain('your files');
     const originals = [`${project}/data/orders`, file, `${project}/kept/log`].map((one) => readFileSync(one, 'utf8'));
     expect(originals).toEqual(['mine', 'mine', 'mine+test']);
-    expect([`${outside}/new`, `${project}/runs/latest/layers`].filter(existsSync)).toEqual([]);
+    expect([`${outside}/new`, `${project}/runs/latest/data/.layers`].filter(existsSync)).toEqual([]);
   });
 });
 

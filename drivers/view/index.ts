@@ -45,7 +45,8 @@ const isOfSystem = (file: string): boolean =>
 export async function openView(options: ViewOptions): Promise<View> {
   const { runId, services, remark = () => undefined } = options;
   const runDirectory = real(path.resolve(options.runDirectory));
-  const layers = path.join(runDirectory, 'layers');
+  // They have what nodes write, and stay if the harness is killed. CI uploads nothing of `data`.
+  const layers = path.join(runDirectory, 'data', '.layers');
   const { writable, asIs, mounted } = filesOf(services);
   const isPrivate = services?.files.arePrivate === true;
   const mayReach = (socket: string): boolean =>
