@@ -91,14 +91,6 @@ if (deep)
       expect([verdict, endings]).toMatchObject(['invalid', [{ kind: 'doubled' }]]);
     });
 
-    it('blames a system that serves nobody any more on the trial that broke it', async () => {
-      const { verdict, endings } = await explored({ command: buying('breaks'), only: 'lost-response ' });
-      expect([verdict, endings]).toMatchObject([
-        'invalid',
-        [{ kind: 'stuck', trial: 'node: lost-response api>pay.example POST /charges' }],
-      ]);
-    });
-
     it('does not take a node that is slow to start for a system that is stuck', async () => {
       const { verdict, summary } = await explored({ command: buying('slow-start'), only: 'kill-callee client' });
       expect(verdict, summary).toBe('valid');

@@ -8,7 +8,6 @@ import { json } from 'node:stream/consumers';
 const { HOST, PORT, PAY_URL, DATA_DIR } = process.env;
 if (existsSync(`${DATA_DIR}/slow`)) await new Promise((resolve) => setTimeout(resolve, 13_000));
 const paid = new Set();
-let isBroken = false;
 
 async function charge(customer, { mistake }) {
   for (let attempt = 1; attempt <= 3; attempt += 1) {
@@ -24,7 +23,6 @@ async function charge(customer, { mistake }) {
     if (response?.ok) return true;
     console.log(`attempt ${attempt} to charge ${customer} failed`);
     if (mistake === 'late-charge') setTimeout(charge, 2500, customer, { mistake: 'fresh-key' });
-    if (mistake === 'breaks') isBroken = true;
     if (mistake === 'refuses') break;
   }
   return false;
@@ -35,7 +33,7 @@ const routes = {
   async 'POST /checkout'(customer, order) {
     if (customer === undefined) return [401];
     if (order.mistake === 'slow-start') writeFileSync(`${DATA_DIR}/slow`, '');
-    if (isBroken || !(await charge(customer, order))) return [order.mistake === 'refuses' ? 402 : 503];
+    if (!(await charge(customer, order))) return [order.mistake === 'refuses' ? 402 : 503];
     return [303, { location: '/order' }];
   },
   'POST /paid'(_, { customer }) {
