@@ -28,8 +28,26 @@ const harmless = wordsIn(`
   connection_id current_database current_schema current_schemas current_setting current_user currval database
   format_type found_rows last_insert_id lastval pg_backend_pid pg_is_in_recovery pg_sleep pg_table_is_visible
   pg_typeof row_count schema set_config sleep to_regclass to_regtype user version
+  regexp_count regexp_instr regexp_like regexp_match regexp_matches regexp_replace regexp_split_to_array
+  regexp_split_to_table regexp_substr
+  pg_get_constraintdef pg_get_expr pg_get_functiondef pg_get_indexdef pg_get_keywords pg_get_serial_sequence
+  pg_get_triggerdef pg_get_userbyid pg_get_viewdef
 `);
-const harmlessFamilies = /^(?:JSONB?|REGEXP|PG_GET)_/;
+/** What follows `json_` or `jsonb_` in a built-in. Applications give their own functions that prefix too. */
+const ofJson = wordsIn(`
+  agg array array_append array_elements array_elements_text array_insert array_length arrayagg build_array build_object
+  contains contains_path depth each each_text exists extract extract_path extract_path_text insert keys length
+  merge_patch merge_preserve object object_agg object_keys objectagg overlaps path_exists path_match path_query
+  path_query_array path_query_first populate_record populate_recordset pretty query quote remove replace search set
+  strip_nulls table to_record to_recordset type typeof unquote valid value
+`);
+
+/** A function in a schema of the user's is the user's, whatever its name is. */
+function isBuiltIn(tokens: readonly Token[], at: number): boolean {
+  if (tokens[at - 1]?.word === '.' && tokens[at - 2]?.word !== 'PG_CATALOG') return false;
+  const word = tokens[at]?.word ?? '';
+  return harmless.has(word) || ofJson.has(/^JSONB?_(.+)/.exec(word)?.[1] ?? '');
+}
 
 /** After these a name with a bracket is an alias, a table or a type, with its columns or its size. */
 const beforeOthers = wordsIn('as ) : with recursive');
@@ -37,11 +55,10 @@ const beforeOthers = wordsIn('as ) : with recursive');
 /** The name of the first function that may change data. `tables` are the places of names that are no functions. */
 export function firstUnknownCall(tokens: readonly Token[], tables: ReadonlySet<number>): string | undefined {
   return tokens.find(
-    ({ word, name }, at) =>
+    ({ name }, at) =>
       name !== undefined &&
       tokens[at + 1]?.word === '(' &&
-      !harmless.has(word) &&
-      !harmlessFamilies.test(word) &&
+      !isBuiltIn(tokens, at) &&
       !beforeOthers.has(tokens[at - 1]?.word ?? '') &&
       !tables.has(at),
   )?.name;
