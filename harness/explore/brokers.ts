@@ -12,13 +12,27 @@ import type { StoreReader, Table } from '../stores/state.ts';
 export interface BrokerReader extends StoreReader {
   /** The roles that were seen to be brokers. */
   readonly brokers: ReadonlySet<string>;
+  /** The topics to which background traffic publishes. Their store can't tell that from work. */
+  readonly ofBackground: ReadonlySet<string>;
   /** What it still has after a restart, it delivers again. The rest is lost, and must not look as if it waited. */
   nodeEnded(node: string): void;
 }
 
 const replyAddress = /^(?:_INBOX|amq\.gen|amq\.rabbitmq\.reply-to)/;
 
-export function brokerReader(work: Pick<FaultPlane, 'onTraffic'>, roleOf: (node: string) => string): BrokerReader {
+export function brokerReader(
+  plane: Pick<FaultPlane, 'onTraffic'>,
+  roleOf: (node: string) => string,
+  isBackground: (record: TrafficRecord) => boolean,
+): BrokerReader {
+  const work: typeof plane = {
+    onTraffic: (listener) => plane.onTraffic((record) => void (isBackground(record) || listener(record))),
+  };
+  const ofBackground = new Set<string>();
+  plane.onTraffic((record) => {
+    if (record.published !== undefined && isBackground(record))
+      for (const { topic } of record.published) ofBackground.add(nameOf(record.to, topic));
+  });
   const published = watchPublished(work);
   const waiting = new Map<string, TrafficRecord>();
   const [brokers, acknowledging] = [new Set<string>(), new Set<string>()];
@@ -41,6 +55,7 @@ export function brokerReader(work: Pick<FaultPlane, 'onTraffic'>, roleOf: (node:
     }));
   return {
     brokers,
+    ofBackground,
     nodeEnded(node) {
       for (const [message, { to }] of waiting) if (to === node) waiting.delete(message);
     },

@@ -22,6 +22,8 @@ export interface StoreKind {
   connect(loaded: never, address: Login & { readonly host: string; readonly port: number }): Pool;
   /** May this query of a test change or remove what is there? */
   mayRemoveData(text: string): boolean;
+  /** The same for two services if one only passes requests on to the other, as PgBouncer does. */
+  serverOf?(place: StorePlace): Promise<string>;
   openReader(place: StorePlace): Promise<StoreReader> | StoreReader;
 }
 

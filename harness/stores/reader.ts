@@ -15,6 +15,7 @@ export async function openReader(kind: StoreKind, place: StorePlace): Promise<St
     const reader = await kind.openReader(place);
     await within(readMs, reader.read());
     return {
+      ...reader,
       read: () => within(readMs, reader.read()).catch((error) => failed(error).read()),
       age: (rows) => within(ageMs, reader.age(rows)).catch(() => 0),
     };

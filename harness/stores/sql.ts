@@ -6,15 +6,33 @@ import { anyTime, type Row, rowsMax, type Snapshot, type StoreReader, type Table
 
 export type Query = (text: string, values?: readonly unknown[]) => Promise<readonly Row[]>;
 
+export interface Column {
+  readonly space: string;
+  readonly relation: string;
+  readonly name: string;
+  /** Its schema is the default. */
+  readonly is_usual: unknown;
+  /** It belongs to the primary key or, without one, to a unique index. */
+  readonly is_key: unknown;
+  /** By its type, and by the base type of a domain. `time` has dates too. */
+  readonly meaning: 'number' | 'money' | 'timestamp' | 'time' | 'bytes' | 'other';
+}
+
 export interface Dialect {
-  /**
-   * Returns `space`, `relation`, `name`, `type`, `is_key` and `is_usual` (its schema is the default) of each column.
-   */
+  /** Returns each `Column`. */
   readonly columns: string;
   /** Its result changes when a table is made. */
   readonly relations: string;
   quoted(name: string): string;
-  parameter(position: number): string;
+  /** The value of a key as text. In JavaScript, a date would get a time zone. */
+  keyText(column: Column): string;
+  /** A constant that equals this text of a key. */
+  keyConstant(column: Column, text: string): string;
+  /**
+   * Runs an UPDATE of this table so that the application can't notice it: no trigger fires, and no reader of the
+   * database's log gets it. Resolves with how many rows it changed, and rejects if it would be noticed.
+   */
+  updateUnseen(query: Query, table: Column, update: string): Promise<number>;
 }
 
 export const queryOf =
@@ -31,79 +49,113 @@ export function mayRemoveRows(sql: string, syntax: Syntax): boolean {
   return removing.test(statements.some(({ role }) => role === 'opaque') ? sql : maskValues(sql, syntax));
 }
 
-const isTimestamp = ({ type }: Row): boolean => /^(?:timestamp|datetime)/.test(String(type));
-
 export function sqlReader(
   query: Query,
-  { relations, columns, quoted, parameter }: Dialect,
+  dialect: Dialect,
   prefix: string,
   isIgnored: (name: string) => boolean,
 ): StoreReader {
-  let schema: ReadonlyMap<string, readonly Row[]> = new Map();
+  let schema: ReadonlyMap<string, readonly Column[]> = new Map();
   let listed = '';
-  const pathOf = ([first]: readonly Row[]): string =>
-    [first?.['space'], first?.['relation']].map(String).map(quoted).join('.');
-  const keysOf = (all: readonly Row[]): readonly string[] =>
-    all.flatMap(({ name, is_key }) => (is_key ? String(name) : []));
-  // Not the date of a booking. A column without a zone can be 14 hours off.
-  const earlier = (time: string): string =>
-    `case when ${time} between now() - interval '15' hour and now() + interval '15' hour then ${time} - interval '1' hour else ${time} end`;
-  const readTable = async (name: string, all: readonly Row[]): Promise<Table | Snapshot['unread'][number]> => {
-    const found = await query(`select * from ${pathOf(all)} limit ${rowsMax + 1}`);
-    if (found.length > rowsMax) return { name, reason: `it has more than ${rowsMax} rows` };
-    const keys = keysOf(all);
-    const rows = new Map<string, Row>();
-    const equals = new Map<string, number>();
-    for (const given of found) {
-      const row = Object.fromEntries(
-        all.map((column) => [column['name'], plainValue(given[String(column['name'])], String(column['type']))]),
-      );
-      const key = JSON.stringify(keys.length === 0 ? row : keys.map((column) => given[column]));
-      equals.set(key, (equals.get(key) ?? 0) + 1);
-      rows.set(keys.length === 0 ? `${key} ${equals.get(key)}` : key, row);
-    }
-    return { name, kind: 'rows', rows };
-  };
+  const unaged = new Set<string>();
   return {
+    unaged: () => [...unaged],
     async read() {
       // MySQL takes much longer to list its columns than to read small tables.
-      const now = JSON.stringify(await query(relations));
+      const now = JSON.stringify(await query(dialect.relations));
       if (now !== listed)
-        schema = groupBy(await query(columns), ({ space, relation, is_usual }) =>
+        schema = groupBy((await query(dialect.columns)) as unknown as Column[], ({ space, relation, is_usual }) =>
           `${prefix}${is_usual ? '' : `${space}.`}${relation}`.replace(/\s/g, '_'),
         );
       listed = now;
       const read = await Promise.all(
-        [...schema].flatMap(([name, all]) => (isIgnored(name) ? [] : readTable(name, all))),
+        [...schema].flatMap(([name, columns]) => (isIgnored(name) ? [] : readTable(query, dialect, name, columns))),
       );
       return { tables: read.filter((one) => 'rows' in one), unread: read.filter((one) => 'reason' in one) };
     },
     async age(rows) {
       let aged = 0;
       for (const { table, key } of rows) {
-        const all = schema.get(table) ?? [];
-        const times = all
-          .filter((column) => isTimestamp(column) && !column['is_key'])
-          .map(({ name }) => quoted(String(name)));
-        const where = keysOf(all).map((column, at) => `${quoted(column)} = ${parameter(at + 1)}`);
-        if (times.length === 0 || where.length === 0) continue;
-        const update = `update ${pathOf(all)} set ${times.map((time) => `${time} = ${earlier(time)}`).join()} where ${where.join(' and ')}`;
-        // A constraint or a trigger may forbid it. The trial then waits instead.
-        aged += await query(update, JSON.parse(key)).then(
-          () => 1,
-          () => 0,
-        );
+        // A constraint may forbid it too. The trial then waits instead.
+        aged += await ageRow(query, dialect, schema.get(table) ?? [], key).catch(() => {
+          unaged.add(table);
+          return 0;
+        });
       }
       return aged;
     },
   };
 }
 
-function plainValue(value: unknown, type: string): unknown {
+export const pathOf = ({ quoted }: Pick<Dialect, 'quoted'>, { space, relation }: Column): string =>
+  `${quoted(space)}.${quoted(relation)}`;
+
+const keysOf = (columns: readonly Column[]): readonly Column[] => columns.filter(({ is_key }) => is_key);
+
+async function readTable(
+  query: Query,
+  dialect: Dialect,
+  name: string,
+  columns: readonly Column[],
+): Promise<Table | Snapshot['unread'][number]> {
+  const keys = keysOf(columns);
+  // By name, because `*` leaves out invisible columns. Money would come with the symbols of a locale.
+  const selected = [
+    ...columns.map((one) =>
+      one.meaning === 'money' ? `cast(${dialect.quoted(one.name)} as numeric)` : dialect.quoted(one.name),
+    ),
+    ...keys.map(dialect.keyText),
+  ];
+  const list = selected.map((value, at) => `${value} as c${at}`).join();
+  const found = await query(`select ${list} from ${pathOf(dialect, columns[0] as Column)} limit ${rowsMax + 1}`);
+  if (found.length > rowsMax) return { name, reason: `it has more than ${rowsMax} rows` };
+  const rows = new Map<string, Row>();
+  const equals = new Map<string, number>();
+  for (const given of found) {
+    const row = Object.fromEntries(columns.map((column, at) => [column.name, plainValue(given[`c${at}`], column)]));
+    const texts = keys.map((_, at) => given[`c${columns.length + at}`]);
+    if (keys.length > 0 && !texts.includes(null)) rows.set(JSON.stringify(texts), row);
+    else {
+      const content = JSON.stringify(row);
+      equals.set(content, (equals.get(content) ?? 0) + 1);
+      rows.set(`${content} ${equals.get(content)}`, row);
+    }
+  }
+  return { name, kind: 'rows', rows, ...(keys.length === 0 && { isKeyless: true }) };
+}
+
+function plainValue(value: unknown, { meaning }: Column): unknown {
   if (value === null) return null;
-  if (/^(?:time|date)/.test(type)) return anyTime;
+  if (meaning === 'time' || meaning === 'timestamp') return anyTime;
   if (Buffer.isBuffer(value)) return value.toString('hex');
-  return /^(?:bigint|numeric|decimal)$/.test(type) && Math.abs(Number(value)) <= Number.MAX_SAFE_INTEGER
-    ? Number(value)
-    : value;
+  // With more digits, a number would be rounded. It stays text then, which is subtracted exactly too.
+  const isNumber =
+    (meaning === 'number' || meaning === 'money') && /^-?[\d.]{1,15}$/.test(withoutLastZeros(String(value)));
+  return isNumber ? Number(value) : value;
+}
+
+const withoutLastZeros = (text: string): string => text.replace(/(\.\d*?)0+$/, '$1');
+
+async function ageRow(query: Query, dialect: Dialect, columns: readonly Column[], key: string): Promise<number> {
+  const { quoted, keyConstant } = dialect;
+  const times = columns.flatMap(({ meaning, is_key, name }) =>
+    meaning === 'timestamp' && !is_key ? quoted(name) : [],
+  );
+  const [table] = keysOf(columns);
+  if (times.length === 0 || table === undefined || !key.startsWith('[')) return 0;
+  // Not the date of a booking. A column without a zone can be 14 hours off.
+  const isRecent = (time: string): string =>
+    `${time} between now() - interval '15' hour and now() + interval '15' hour`;
+  const earlier = (time: string): string =>
+    `${time} = case when ${isRecent(time)} then ${time} - interval '1' hour else ${time} end`;
+  const texts = JSON.parse(key) as string[];
+  const isTheRow = keysOf(columns).map(
+    (column, at) => `${quoted(column.name)} = ${keyConstant(column, texts[at] ?? '')}`,
+  );
+  const where = [...isTheRow, `(${times.map(isRecent).join(' or ')})`].join(' and ');
+  return dialect.updateUnseen(
+    query,
+    table,
+    `update ${pathOf(dialect, table)} set ${times.map(earlier).join()} where ${where}`,
+  );
 }

@@ -18,6 +18,7 @@ export interface Table {
   readonly kind: 'rows' | 'cache' | 'queue' | 'topic';
   /** By primary key. Without one, by content and a number among equals. */
   readonly rows: ReadonlyMap<string, Row>;
+  readonly isKeyless?: true;
 }
 
 export interface Snapshot {
@@ -36,6 +37,8 @@ export interface StoreReader {
   read(): Promise<Snapshot>;
   /** Takes an hour from the timestamps of these rows. Resolves with how many rows it changed. */
   age(rows: readonly { readonly table: string; readonly key: string }[]): Promise<number>;
+  /** The tables that were not aged, because the application would have noticed. */
+  unaged?(): readonly string[];
 }
 
 export const unreadable = (name: string, reason: string): StoreReader => ({
@@ -50,5 +53,6 @@ export function together(readers: readonly StoreReader[]): StoreReader {
       return { tables: all.flatMap(({ tables }) => tables), unread: all.flatMap(({ unread }) => unread) };
     },
     age: async (rows) => (await Promise.all(readers.map(({ age }) => age(rows)))).reduce((sum, one) => sum + one, 0),
+    unaged: () => readers.flatMap(({ unaged }) => unaged?.() ?? []),
   };
 }

@@ -3,6 +3,7 @@ import { isDeepStrictEqual } from 'node:util';
 import type { StandInCall } from '../../../core/contracts/stand-ins.ts';
 import { masked } from '../../../proxy/index.ts';
 import type { Row, Snapshot, Table } from '../../stores/state.ts';
+import { differenceOf } from './numbers.ts';
 
 export interface Change {
   readonly table: string;
@@ -19,26 +20,52 @@ const fresh =
 const yearS = 366 * 86_400;
 
 export function changesBetween(before: Snapshot, after: Snapshot): readonly Change[] {
-  const byName = ({ tables }: Snapshot): Map<string, Table> => new Map(tables.map((table) => [table.name, table]));
   const [old, now] = [byName(before), byName(after)];
-  const changes: Change[] = [];
-  for (const [table, { kind }] of new Map([...old, ...now])) {
-    const [was, is] = [old.get(table)?.rows, now.get(table)?.rows];
-    if (kind === 'topic') {
-      if (is?.size !== was?.size) changes.push({ table, kind, key: '', is: 'added', cells: new Map() });
-      continue;
-    }
-    for (const [key, row] of is ?? []) {
-      const earlier = was?.get(key);
-      if (earlier === undefined) changes.push({ table, kind, key, is: 'added', cells: cellsOf({}, row) });
-      else if (!isDeepStrictEqual(earlier, row))
-        changes.push({ table, kind, key, is: 'changed', cells: cellsOf(earlier, row) });
-    }
-    // Keys of a cache go by themselves.
-    for (const [key, row] of kind === 'cache' ? [] : (was ?? []))
-      if (is?.has(key) !== true) changes.push({ table, kind, key, is: 'removed', cells: cellsOf({}, row) });
+  return [...new Map([...old, ...now]).values()]
+    .flatMap((table) =>
+      changesOf(table, old.get(table.name)?.rows ?? new Map(), now.get(table.name)?.rows ?? new Map()),
+    )
+    .filter(({ is, cells }) => is !== 'changed' || cells.size > 0);
+}
+
+/** A stream of Redis is there twice: as the store has it, and as the traffic shows it. */
+function byName({ tables }: Snapshot): ReadonlyMap<string, Table> {
+  const named = new Map<string, Table>();
+  for (const table of tables) {
+    const other = named.get(table.name);
+    named.set(
+      table.name,
+      other?.kind === table.kind ? { ...table, rows: new Map([...other.rows, ...table.rows]) } : table,
+    );
   }
-  return changes.filter(({ is, cells }) => is !== 'changed' || cells.size > 0);
+  return named;
+}
+
+function changesOf({ name: table, kind, isKeyless }: Table, was: Table['rows'], is: Table['rows']): readonly Change[] {
+  if (kind === 'topic')
+    return [...is.keys()].some((key) => !was.has(key)) ? [{ table, kind, key: '', is: 'added', cells: new Map() }] : [];
+  // Keys of a cache go by themselves.
+  const gone = new Map(kind === 'cache' ? [] : [...was].filter(([key]) => !is.has(key)));
+  const changes: Change[] = [];
+  for (const [key, row] of is) {
+    const earlier = was.get(key) ?? (isKeyless ? takeEarlierForm(gone, row) : undefined);
+    if (earlier === undefined) changes.push({ table, kind, key, is: 'added', cells: cellsOf({}, row) });
+    else if (!isDeepStrictEqual(earlier, row))
+      changes.push({ table, kind, key, is: 'changed', cells: cellsOf(earlier, row) });
+  }
+  for (const [key, row] of gone) changes.push({ table, kind, key, is: 'removed', cells: cellsOf({}, row) });
+  return changes;
+}
+
+/** Without a key, a balance that has moved looks like one row less and one more. They differ only in numbers. */
+function takeEarlierForm(gone: Map<string, Row>, row: Row): Row | undefined {
+  const differing = (other: Row): readonly string[] =>
+    Object.keys(row).filter((column) => !isDeepStrictEqual(row[column], other[column]));
+  const [nearest] = [...gone]
+    .filter(([, other]) => differing(other).every((column) => differenceOf(other[column], row[column]) !== undefined))
+    .sort(([, a], [, b]) => differing(a).length - differing(b).length);
+  if (nearest !== undefined) gone.delete(nearest[0]);
+  return nearest?.[1];
 }
 
 function cellsOf(before: Row, after: Row): ReadonlyMap<string, string> {
@@ -46,12 +73,7 @@ function cellsOf(before: Row, after: Row): ReadonlyMap<string, string> {
   const cells = new Map<string, string>();
   for (const column of new Set([...now.keys(), ...old.keys()])) {
     const [was, is = null] = [old.get(column), now.get(column)];
-    if (was === is) continue;
-    const difference = typeof was === 'number' && typeof is === 'number' ? Number((is - was).toFixed(6)) : undefined;
-    cells.set(
-      column,
-      difference === undefined ? String(is).replace(fresh, '*') : `${difference > 0 ? '+' : ''}${difference}`,
-    );
+    if (was !== is) cells.set(column, differenceOf(was, is) ?? String(is).replace(fresh, '*'));
   }
   return cells;
 }

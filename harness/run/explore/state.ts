@@ -1,5 +1,6 @@
 /** Finds the stores of a target by the protocol or the number of their main ports. Brokers show in the traffic. */
 import path from 'node:path';
+import { within } from '../../../core/util/deadline.ts';
 import { missingLibraries } from '../../client/index.ts';
 import { UsageError } from '../../config/index.ts';
 import { brokerReader } from '../../explore/brokers.ts';
@@ -14,10 +15,14 @@ import type { Stage } from '../stage/index.ts';
 
 type IsIgnored = (name: string) => boolean;
 
-function storesOf(
-  { ports = {} }: Pick<Target, 'ports'>,
-  isIgnored: IsIgnored,
-): readonly { store: string; kind: StoreKind }[] {
+interface FoundStore {
+  readonly store: string;
+  readonly kind: StoreKind;
+}
+
+const askMs = 5000;
+
+function storesOf({ ports = {} }: Pick<Target, 'ports'>, isIgnored: IsIgnored): readonly FoundStore[] {
   return Object.keys(ports).flatMap((store) => {
     const kind = kindAtPort(mainPortOf(ports[store]) ?? {});
     return kind === undefined || isIgnored(store) ? [] : { store, kind };
@@ -46,26 +51,44 @@ export async function openState(
   { stores, activity }: Stage,
   isIgnored: IsIgnored,
 ): Promise<StateReader> {
-  const found = storesOf(target, isIgnored).filter(({ store }) => nodes.some(({ role }) => role === store));
+  const placeOf = ({ store, kind }: FoundStore, prefix = ''): StorePlace => ({
+    store,
+    prefix,
+    isIgnored,
+    pool: (login) => stores.pool({ kind: kind.queriedBy, store }, login),
+  });
+  const running = storesOf(target, isIgnored).filter(({ store }) => nodes.some(({ role }) => role === store));
+  const hasCalled = (store: string): boolean => nodes.some(({ name, role }) => role === store && links.hasCalled(name));
+  const found = await withoutPoolers(running, placeOf, hasCalled);
   const areSeveral = found.filter(({ kind }) => !kind.namesItsStore).length > 1;
   const readers = await Promise.all(
-    found.map(({ store, kind }) => {
-      const pool: StorePlace['pool'] = (login) => stores.pool({ kind: kind.queriedBy, store }, login);
-      return openReader(kind, { pool, store, prefix: areSeveral ? `${store}/` : '', isIgnored });
-    }),
+    found.map((one) => openReader(one.kind, placeOf(one, areSeveral ? `${one.store}/` : ''))),
   );
-  const queues = brokerReader(
-    {
-      onTraffic: (listener) =>
-        links.onTraffic((record) => void (activity.background.includes(record) || listener(record))),
-    },
-    (node) => nodes.find(({ name }) => name === node)?.role ?? node,
-  );
+  const roleOf = (node: string): string => nodes.find(({ name }) => name === node)?.role ?? node;
+  const queues = brokerReader(links, roleOf, (record) => activity.background.includes(record));
   driver.onExit(queues.nodeEnded);
+  const stored = together(readers);
+  const read: StateReader['read'] = async () => {
+    const { tables, unread } = await stored.read();
+    return { unread, tables: tables.filter(({ kind, name }) => kind !== 'topic' || !queues.ofBackground.has(name)) };
+  };
   return {
-    ...together([...readers, queues]),
+    ...together([{ ...stored, read }, queues]),
     get stores() {
       return [...found.map(({ store }) => store), ...queues.brokers];
     },
   };
+}
+
+/** Through a pooler, each row would be read twice, and the harness's own reads would pass a proxy and become seams. */
+async function withoutPoolers(
+  all: readonly FoundStore[],
+  placeOf: (store: FoundStore) => StorePlace,
+  hasCalled: (store: string) => boolean,
+): Promise<readonly FoundStore[]> {
+  const serverOf = async (one: FoundStore): Promise<string | undefined> => one.kind.serverOf?.(placeOf(one));
+  const servers = await Promise.all(all.map((one) => within(askMs, serverOf(one)).catch(() => undefined)));
+  const isRead = (server: string | undefined): boolean =>
+    server !== undefined && all.some(({ store }, at) => servers[at] === server && !hasCalled(store));
+  return all.filter(({ store }, at) => !(hasCalled(store) && isRead(servers[at])));
 }

@@ -3,18 +3,9 @@ import type * as mysql2 from 'mysql2';
 import { defined } from '../../../core/util/defined.ts';
 import { mysqlDialect } from '../../../proxy/sql/index.ts';
 import { firstOf, poolSize, type StoreKind } from '../kind.ts';
-import { type Dialect, mayRemoveRows, queryOf, sqlReader } from '../sql.ts';
+import { mayRemoveRows, queryOf, sqlReader } from '../sql.ts';
 import { together, unreadable } from '../state.ts';
-
-const dialect: Dialect = {
-  relations: 'select count(table_name) from information_schema.tables',
-  columns: `select table_schema as space, table_name as relation, column_name as name, data_type as type,
-      column_key = 'PRI' as is_key, table_schema = database() as is_usual
-    from information_schema.columns where table_schema not in ('mysql', 'sys', 'information_schema', 'performance_schema')
-      and (table_schema, table_name) not in (select table_schema, table_name from information_schema.views)`,
-  quoted: (name) => `\`${name.replaceAll('`', '``')}\``,
-  parameter: () => '?',
-};
+import { dialect } from './dialect.ts';
 
 export const mysql: StoreKind = {
   name: 'mysql',

@@ -1,20 +1,9 @@
 import type pg from 'pg';
 import { postgresDialect } from '../../../proxy/sql/index.ts';
 import { firstOf, poolSize, type StoreKind } from '../kind.ts';
-import { type Dialect, mayRemoveRows, queryOf, sqlReader } from '../sql.ts';
+import { mayRemoveRows, queryOf, sqlReader } from '../sql.ts';
 import { together } from '../state.ts';
-
-const dialect: Dialect = {
-  relations: 'select count(*), max(oid) from pg_class',
-  columns: `select nspname as space, relname as relation, attname as name, format_type(atttypid, null) as type,
-      coalesce(attnum = any(indkey), false) as is_key, nspname = 'public' as is_usual
-    from pg_class join pg_namespace on pg_namespace.oid = relnamespace
-      join pg_attribute on attrelid = pg_class.oid and attnum > 0 and not attisdropped
-      left join pg_index on indrelid = pg_class.oid and indisprimary
-    where relkind in ('r', 'p') and not relispartition and nspname !~ '^(pg_|information_schema$)'`,
-  quoted: (name) => `"${name.replaceAll('"', '""')}"`,
-  parameter: (position) => `$${position}`,
-};
+import { dialect } from './dialect.ts';
 
 const databases =
   'select datname, datname = current_database() as is_usual from pg_database where datallowconn and not datistemplate';
@@ -39,6 +28,8 @@ export const postgres: StoreKind = {
     };
   },
   mayRemoveData: (text) => mayRemoveRows(text, postgresDialect),
+  serverOf: async (place) =>
+    JSON.stringify(await queryOf(place)('select extract(epoch from pg_postmaster_start_time())::text')),
   async openReader(place) {
     const readers = (await queryOf(place)(databases)).map(({ datname, is_usual }) => {
       const prefix = `${place.prefix}${is_usual ? '' : `${datname}.`}`;

@@ -40,7 +40,7 @@ export async function simulateSystem(shop: Blueprint, time: Time, clock: Clock):
   });
   const serviceOf = (process: Process): Service => services.get(process) as Service;
   const backends = createBackends(time, network, nodes);
-  const queues = brokerReader(plane, roleOf);
+  const queues = brokerReader(plane, roleOf, () => false);
   backends.consume('worker-1', (process, order, ack) => serviceOf(process).consume(order, ack));
   await nodes.untilReady();
 
@@ -102,6 +102,7 @@ export async function simulateSystem(shop: Blueprint, time: Time, clock: Clock):
       };
       return visit(shop, order, customer, time, send);
     },
+    silentNodes: () => [],
     calledOutside: async () => [],
     storyOf: async () => ({}),
     async close() {

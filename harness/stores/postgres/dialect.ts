@@ -1,0 +1,45 @@
+/** How the reader of SQL tables speaks to PostgreSQL. */
+import { type Dialect, pathOf } from '../sql.ts';
+
+const quoted = (name: string): string => `"${name.replaceAll('"', '""')}"`;
+
+/**
+ * `always`: a trigger or a rule that fires for a replica too, or a reader of the log. The table's partitions count,
+ * since they may have triggers of their own.
+ */
+const watchers = `
+  with tables as (select $1::regclass as oid union select relid from pg_partition_tree($1::regclass)),
+    reactions as (select tgenabled as mode from pg_trigger where tgrelid in (table tables) and not tgisinternal
+      union all select ev_enabled from pg_rewrite where ev_class in (table tables))
+  select exists (select from reactions where mode = 'O') as usual,
+    exists (select from reactions where mode in ('A', 'R')) or exists (select from pg_replication_slots
+      where database = current_database() and (plugin <> 'pgoutput' or exists (
+        select from pg_publication_tables where format('%I.%I', schemaname, tablename)::regclass in (table tables)))) as always`;
+
+export const dialect: Dialect = {
+  relations: 'select count(*), max(oid) from pg_class',
+  // A domain has the category and the output function of its base type.
+  columns: `select nspname as space, relname as relation, attname as name, nspname = 'public' as is_usual,
+      coalesce(attnum = any(key.columns), false) as is_key,
+      case when typoutput = 'cash_out'::regproc then 'money' when typcategory = 'N' then 'number'
+        when typoutput in ('timestamp_out'::regproc, 'timestamptz_out'::regproc) then 'timestamp'
+        when typcategory = 'D' then 'time' else 'other' end as meaning
+    from pg_class join pg_namespace on pg_namespace.oid = relnamespace
+      join pg_attribute on attrelid = pg_class.oid and attnum > 0 and not attisdropped
+      join pg_type on pg_type.oid = atttypid
+      left join lateral (select (indkey::int2[])[0:indnkeyatts - 1] as columns from pg_index
+        where indrelid = pg_class.oid and indisunique and indisvalid and indpred is null and indexprs is null
+        order by indisprimary desc, indexrelid limit 1) as key on true
+    where relkind in ('r', 'p') and not relispartition and nspname !~ '^(pg_|information_schema$)'
+    order by pg_class.oid, attnum`,
+  quoted,
+  keyText: ({ name }) => `${quoted(name)}::text`,
+  keyConstant: (_column, text) => `E'${text.replace(/['\\]/g, '$&$&')}'`,
+  async updateUnseen(query, table, update) {
+    const [{ usual, always } = {}] = await query(watchers, [pathOf(dialect, table)]);
+    if (always) throw new Error(`${table.relation} is watched`);
+    // Statements of one query are one transaction. Only a superuser may pass for a replica.
+    return (await query(`${usual ? 'set local session_replication_role = replica; ' : ''}${update} returning 1`))
+      .length;
+  },
+};
