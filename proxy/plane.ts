@@ -85,7 +85,7 @@ export interface ProxyPlane extends FaultPlane {
   inFlight(): readonly RequestView[];
   /** Is the caller of the connection with this number still connected? */
   isConnected(connection: number): boolean;
-  /** Has this node connected to another so far? */
+  /** Has this node connected to another since it last started? */
   hasCalled(node: string): boolean;
   /** This node's process ended. Callers are refused until it accepts connections again. */
   nodeEnded(node: string): void;
@@ -286,7 +286,10 @@ export function createProxyPlane(options: ProxyPlaneOptions): ProxyPlane {
     },
 
     nodeEnded(node) {
-      for (const { edge, callee } of routes.values()) if (edge.to === node) void callee.doubt();
+      for (const route of routes.values()) {
+        if (route.edge.to === node) void route.callee.doubt();
+        if (route.edge.from === node) route.forgetUse();
+      }
     },
 
     async close() {

@@ -44,6 +44,11 @@ export class Route {
     return this.#wasUsed;
   }
 
+  /** Its caller has ended, so the next process of that node has not connected yet. */
+  forgetUse(): void {
+    this.#wasUsed = false;
+  }
+
   admit(caller: Socket): void {
     this.#entrance.admit(caller);
   }

@@ -10,9 +10,10 @@ import { defined } from '../../core/util/defined.ts';
 export interface Remark {
   /**
    * What it is about, for code that must know. Decisions never read `text`. `node-died`: a node has ended by itself,
-   * and no restart policy starts it again.
+   * and no restart policy starts it again. `node-silent`: one counted as ready without a sign of life.
    */
-  readonly kind?: 'node-died';
+  readonly kind?: 'node-died' | 'node-silent';
+  readonly node?: string;
   /** One sentence, without a full stop. */
   readonly text: string;
   /** The run did not go as planned, so it may not have tested the target properly. Its verdict can't be `valid`. */

@@ -21,10 +21,12 @@ export class Masks {
   /** By `table.column`. */
   readonly #masks = new Map<string, 'digits' | 'all'>();
   readonly #written = new Set<string>();
+  /** Tables and columns that vary without faults. */
+  readonly #suspected = new Set<string>();
   readonly #isIgnored: (name: string) => boolean;
 
   constructor(isIgnored: (name: string) => boolean) {
-    this.#isIgnored = isIgnored;
+    this.#isIgnored = (name) => this.#suspected.has(name) || isIgnored(name);
   }
 
   get names(): readonly string[] {
@@ -60,6 +62,34 @@ export class Masks {
     }
   }
 
+  /**
+   * Leaves out what still differs among these runs of one journey: columns if that is enough, otherwise their table.
+   * Returns their names. That may be bookkeeping or two workers that race, so a person must be asked.
+   */
+  suspect(runs: readonly (readonly Change[])[]): readonly string[] {
+    const names = [...new Set(runs.flat().map(({ table }) => table))].flatMap((table) => {
+      const ofTable = runs.map((changes) => changes.filter((change) => change.table === table));
+      const variesIn = (isKept: (column: string) => boolean): boolean =>
+        this.differ(ofTable.map((changes) => changes.map((change) => withColumns(change, isKept))));
+      if (!variesIn(() => true)) return [];
+      const columns = new Set(ofTable.flat().flatMap(({ cells }) => [...cells.keys()]));
+      const varying = [...columns].filter((column) => variesIn((other) => other === column));
+      return variesIn((column) => !varying.includes(column)) ? table : varying.map((column) => `${table}.${column}`);
+    });
+    for (const name of names) this.#suspected.add(name);
+    return names;
+  }
+
+  /** Do these runs have different effects? */
+  differ(runs: readonly (readonly Change[])[]): boolean {
+    const textOf = (changes: readonly Change[]): string =>
+      this.effectsOf(changes)
+        .map(({ text }) => text)
+        .sort()
+        .join('\n');
+    return new Set(runs.map(textOf)).size > 1;
+  }
+
   effectsOf(changes: readonly Change[]): readonly Effect[] {
     return changes.flatMap(({ table, kind, is, cells }) => {
       const kept = [...cells].filter(([column]) => !this.#isIgnored(`${table}.${column}`));
@@ -83,6 +113,11 @@ export class Masks {
       : value;
   }
 }
+
+const withColumns = (change: Change, isKept: (column: string) => boolean): Change => ({
+  ...change,
+  cells: new Map([...change.cells].filter(([column]) => isKept(column))),
+});
 
 /** What `all` has more often than `others`. */
 export function minus(all: readonly Effect[], others: readonly Effect[]): readonly Effect[] {

@@ -8,6 +8,7 @@ import type { Run } from '../run.ts';
 import { type Deployment, deploy as start } from './deployment.ts';
 import { refuseEarlierViolations } from './earlier-state.ts';
 import { watchNodeEnds } from './node-ends.ts';
+import type { DeployOptions } from './options.ts';
 import { preflight } from './preflight.ts';
 
 export type { Deployment } from './deployment.ts';
@@ -20,7 +21,7 @@ export async function deploy(run: Run): Promise<Deployment> {
   const { target, driver, links, directory, deploymentOptions, clock, observer, recorder, activeFaults, seen } = run;
   observer.watch({ operations: recorder.operations, activeFaults });
   run.enter('deploy');
-  const remark = (text: string): void => run.remarks.add({ text, preventsValid: false });
+  const remark: DeployOptions['remark'] = (text, about) => run.remarks.add({ text, preventsValid: false, ...about });
   const services = target.services?.(optionValuesOf(target, deploymentOptions.targetOptions));
   const notApplied = 'prepare' in driver ? (services?.checkAsProcesses() ?? []) : [];
   if (notApplied.length > 0)
@@ -37,6 +38,7 @@ export async function deploy(run: Run): Promise<Deployment> {
     signal: run.signal,
     healthyMs: run.limits.healthyMs,
     secrets: run.secrets,
+    awaitsSilent: run.awaitsSilent,
     runDirectory: directory,
     runsDirectory: run.config.runsDirectory,
     deployment: deploymentOptions,

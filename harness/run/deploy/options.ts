@@ -5,6 +5,7 @@ import type { Secrets } from '../../../core/secrets/index.ts';
 import type { AttachedDriver, ProjectDriver, RunDriver } from '../../../drivers/index.ts';
 import type { LinkProtocol, ProxyPlane } from '../../../proxy/index.ts';
 import type { DeploymentOptions, ServiceLife, Target } from '../../targets/index.ts';
+import type { Remark } from '../remarks.ts';
 import type { NodeEnds } from './node-ends.ts';
 
 export interface DeployOptions {
@@ -22,6 +23,8 @@ export interface DeployOptions {
   readonly signal: AbortSignal;
   /** How long nodes have to become ready when others wait for them. */
   readonly healthyMs: number;
+  /** See `PreparedRun`. */
+  readonly awaitsSilent?: boolean | undefined;
   readonly ends: NodeEnds;
   /** By role. Empty unless the nodes are the services of a compose file. */
   readonly lives: ReadonlyMap<string, ServiceLife>;
@@ -30,7 +33,7 @@ export interface DeployOptions {
   readonly sleep: (ms: number, signal: AbortSignal) => Promise<void>;
   readonly note: (message: string) => void;
   /** A note that the verdict repeats. */
-  readonly remark: (text: string) => void;
+  readonly remark: (text: string, about?: Pick<Remark, 'kind' | 'node'>) => void;
   /** A remark on a mistake in the test, which makes the verdict `unknown`. */
   readonly mistake: (text: string) => void;
   /** Ends the run if `write` throws. */

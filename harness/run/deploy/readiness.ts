@@ -70,7 +70,7 @@ export function createReadiness(options: DeployOptions, urls: ReadonlyMap<string
 
   const byWaiting = (name: string, { state }: NodeStatus, patienceMs = withoutSignMs): string | undefined => {
     // Later the load goes on anyway; and containers that ran before the run have had their time.
-    if (!ends.isBeforeLoad || 'attach' in driver) return undefined;
+    if (!(ends.isBeforeLoad || options.awaitsSilent) || 'attach' in driver) return undefined;
     if (state !== 'running') return 'it is down';
     const [progress, nowMs] = [progressOf(name), options.now() / 1e6];
     progress.runsSinceMs ??= nowMs;
@@ -78,10 +78,12 @@ export function createReadiness(options: DeployOptions, urls: ReadonlyMap<string
       progress.connectedAtMs ??= nowMs;
       return nowMs - progress.connectedAtMs < afterConnectionMs ? 'it has just connected' : undefined;
     }
-    const limitMs = Math.min(patienceMs, options.healthyMs / 2);
+    // It must end before the wait for all nodes does.
+    const limitMs = options.awaitsSilent ? 0.9 * options.healthyMs : Math.min(patienceMs, options.healthyMs / 2);
     if (nowMs - progress.runsSinceMs < limitMs) return 'it lists no port, and has not connected to another service';
     remark(
       `${name} lists no port and connected to no service, so it counted as ready after ${limitMs / 1000} s; list its port (\`expose\` in a compose file), or give \`ready\` a pattern of its log`,
+      { kind: 'node-silent', node: name },
     );
     return undefined;
   };

@@ -9,7 +9,7 @@ import { ChangeLog, type LateChange } from './change-log.ts';
 import { findingOf, isOpen } from './finding.ts';
 import { Halt, withoutReset } from './halt.ts';
 import type { Crash, Instance } from './instance.ts';
-import { type Learned, learn, runClean } from './learn.ts';
+import { type Learned, type Learning, learn, runClean } from './learn.ts';
 import type { JourneySource, Visit } from './sources/source.ts';
 
 export interface AttemptRunnerOptions extends Pick<AttemptContext, 'rulings' | 'ages' | 'onSight'> {
@@ -38,6 +38,8 @@ export class AttemptRunner {
   readonly #held = new Map<Attempt, NonNullable<Visit['recheck']>>();
   #context: AttemptContext | undefined;
   #starts = 0;
+  /** Those that were learned. */
+  #journeys: readonly string[] = [];
 
   constructor(options: AttemptRunnerOptions) {
     this.options = options;
@@ -51,23 +53,25 @@ export class AttemptRunner {
   /** Starts an instance if there is none. */
   async open(): Promise<AttemptContext> {
     if (this.#context !== undefined) return this.#context;
-    const { start, canReset, source, rulings } = this.options;
+    const { start, canReset, rulings } = this.options;
     if (this.#starts > 0 && !canReset) throw new Halt('needs-reset', withoutReset);
     this.#starts += 1;
     const instance = await start(this.#starts);
     const changeLog = new ChangeLog<Attempt>(instance);
     this.#context = { ...this.options, instance, changeLog, masks: this.masks, lasting: this.#lasting };
     this.unread = (await changeLog.open()).filter(({ name }) => !rulings.isIgnored(name));
-    if (this.#starts > 1) for (const name of source.journeys) await runClean(instance, changeLog, name, 'cold');
+    for (const name of this.#journeys) await runClean(instance, changeLog, name, 'cold');
     this.#doubtCrashes(instance);
     return this.#context;
   }
 
-  async learn(): Promise<readonly Learned[]> {
+  async learn(): Promise<Learning> {
     const { instance, changeLog } = await this.open();
-    return learn(instance, changeLog, this.options.source.journeys, this.masks).finally(() =>
+    const learning = await learn(instance, changeLog, this.options.source.journeys, this.masks).finally(() =>
       this.#doubtCrashes(instance),
     );
+    this.#journeys = learning.journeys.map(({ name }) => name);
+    return learning;
   }
 
   async attempt(attempt: Attempt): Promise<Outcome> {
@@ -146,6 +150,11 @@ export class AttemptRunner {
     this.#held.clear();
     if (instance === undefined) return;
     this.takeLateCrashes(instance);
+    for (const table of instance.system.state.unaged?.() ?? [])
+      this.remarks.push({
+        text: `${table} could not be aged, perhaps because a trigger would have fired, so the horizon must cover the jobs that recover it`,
+        preventsValid: false,
+      });
     const { remarks, leftovers } = await instance.system.close();
     this.remarks.push(...remarks);
     this.leftovers.push(...leftovers);

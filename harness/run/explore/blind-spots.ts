@@ -34,6 +34,12 @@ export async function describeBlindSpots(
     text: `the state of ${name} is not read: ${reason}; ${isJudged ? 'only checks judge it' : `judge it with a \`check\`, or add to the accept file: ignore: { ${name}: why }`}`,
     preventsValid: !isJudged,
   }));
+  for (const role of new Set(instance.system.silentNodes().map(instance.roleOf)))
+    if (!rulings.isIgnored(role))
+      remarks.push({
+        text: `${role} has shown no sign of life, so its work may be missing from all trials; if it is slow to start, raise \`readyWithinMs\` of the target; if it has no part in the journeys, add to the accept file: ignore: { ${role}: why }`,
+        preventsValid: true,
+      });
   const notice = (text: string): void => void remarks.push({ text, preventsValid: false });
   for (const link of new Set(seams.flatMap(({ from, to, view }) => (view ? [] : `${from} → ${to}`))))
     notice(`the requests of ${link} can't be read, so it is explored by turns, and only responses are lost there`);

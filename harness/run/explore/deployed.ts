@@ -77,6 +77,10 @@ async function connect(
     arm: openAimedFaults(run, deployment, isSparing).arm,
     isAttached: run.config.attach !== undefined,
     restartsSlowly: driver.restartsNodes !== undefined,
+    silentNodes: () =>
+      run.remarks.all.flatMap(({ kind, node = '' }) =>
+        kind === 'node-silent' && nodes.some(({ name }) => name === node) && !run.links.hasCalled(node) ? node : [],
+      ),
     calledOutside: async () => ('attach' in driver && (await driver.calledOutside?.())) || [],
     async storyOf(subject) {
       await flush(run);

@@ -35,6 +35,13 @@ describe('the explorer', () => {
     expect([verdict, doubts]).toEqual(['unknown', ['worker-1 ended by itself (1) after a trial']]);
   });
 
+  it('tells a system that never comes to rest from one that serves nobody', async () => {
+    const shop = { ...plainShop, handOver: 'timer', mistake: 'endless retry' } as const;
+    expect((await exploreSimulated(shop, { only: [lostCharge] })).endings).toMatchObject([
+      { kind: 'stuck', summary: expect.stringMatching(/^the system never comes to rest: .*POST \/status/) },
+    ]);
+  });
+
   it('does not take a node that is slow to start for a system that is stuck', async () => {
     const found = await exploreSimulated({ ...plainShop, handOver: 'outbox', startMs: 25_000 }, { only: ['kill-'] });
     expect(found.verdict, found.summary).toBe('valid');
@@ -70,6 +77,60 @@ describe('the explorer', () => {
   it('is not valid if the budget ends before the reduced trials', async () => {
     const { verdict, summary } = await exploreSimulated(plainShop, { budgetMs: 12_000 });
     expect([verdict, summary]).toEqual(['unknown', expect.stringContaining('the budget was used up')]);
+  });
+});
+
+describe('learning', () => {
+  const rulings = readRulings('');
+
+  it('asks about a column that varies, and finds a mistake beside it all the same', async () => {
+    const shop = { ...plainShop, noise: ['pooled column'] } as const;
+    expect(await exploreSimulated(shop, { rulings })).toMatchObject({
+      verdict: 'unknown',
+      endings: [],
+      doubts: [expect.stringMatching(/^orders\.backend varies/)],
+    });
+    expect((await exploreSimulated({ ...shop, mistake: 'fresh key' }, { rulings })).verdict).toBe('invalid');
+  });
+
+  it('refuses a journey whose later runs add nothing', async () => {
+    const system = (simulated: RunningSystem): RunningSystem => {
+      let first: ReturnType<RunningSystem['visit']> | undefined;
+      return {
+        ...simulated,
+        visit: async (...given) => {
+          first ??= simulated.visit(...given);
+          return first;
+        },
+      };
+    };
+    expect(await exploreSimulated(plainShop, { system })).toMatchObject({
+      trials: [],
+      doubts: [expect.stringContaining('needs a fresh id')],
+    });
+  });
+
+  it('asks about a number that only the first run has moved', async () => {
+    const system = (simulated: RunningSystem): RunningSystem => {
+      const read: RunningSystem['state']['read'] = async () => {
+        const { tables, unread } = await simulated.state.read();
+        const left = simulated.standIns.calls.length > 0 ? 0 : 1;
+        return { unread, tables: [...tables, { name: 'vouchers', kind: 'rows', rows: new Map([['1', { left }]]) }] };
+      };
+      return { ...simulated, state: { ...simulated.state, read } };
+    };
+    expect(await exploreSimulated(plainShop, { system, only: [lostCharge] })).toMatchObject({
+      verdict: 'unknown',
+      doubts: [expect.stringMatching(/^only the first run of order changes vouchers/)],
+    });
+  });
+
+  it('is not valid while a service has shown no sign of life', async () => {
+    const system = (simulated: RunningSystem) => ({ ...simulated, silentNodes: () => ['worker-1'] });
+    expect(await exploreSimulated(plainShop, { system, only: [lostCharge] })).toMatchObject({
+      verdict: 'unknown',
+      doubts: [expect.stringMatching(/^worker has shown no sign of life.*readyWithinMs/)],
+    });
   });
 });
 

@@ -72,9 +72,12 @@ export class Explorer {
     const { instance } = context;
     this.#nodesOf = instance.nodesOf;
     this.#options.status('learn');
-    const all = await this.#runner.learn();
+    const { journeys: all, doubts } = await this.#runner.learn();
     for (const learned of all) this.#learned.set(learned.name, learned);
-    this.#findings.describe(all, this.#runner.masks.names, await describeBlindSpots(all, context, this.#runner.unread));
+    this.#findings.describe(all, this.#runner.masks.names, [
+      ...doubts.map((text) => ({ text, preventsValid: true })),
+      ...(await describeBlindSpots(all, context, this.#runner.unread)),
+    ]);
     this.#precautions = precautionsFor(
       instance.system,
       all.flatMap(({ seams }) => seams),

@@ -4,9 +4,9 @@
  */
 
 import { msOf } from '../../../core/util/nanoseconds.ts';
-import { type Change, withNames } from '../../explore/endings/changes.ts';
-import { differenceOf, type Reference, repeatsRead, stepInWords, withoutPolls } from '../../explore/endings/compare.ts';
-import { linesOf, type Masks, minus } from '../../explore/endings/masks.ts';
+import { type Change, tablesOfCalls, withNames } from '../../explore/endings/changes.ts';
+import { type Reference, repeatsRead, stepInWords, withoutPolls } from '../../explore/endings/compare.ts';
+import type { Masks } from '../../explore/endings/masks.ts';
 import { type SeenSeam, seamName } from '../../explore/seams.ts';
 import { isBrokenStep } from '../journeys/index.ts';
 import { learningCalmMs } from '../stage/patience.ts';
@@ -15,6 +15,7 @@ import { Halt } from './halt.ts';
 import type { Instance } from './instance.ts';
 import type { Visit } from './sources/source.ts';
 import { doubtTurns } from './turns.ts';
+import { type CleanRun, type FaultFreeRuns, questionsAbout, whyUnrepeatable } from './variation.ts';
 
 export interface Learned extends Reference {
   readonly name: string;
@@ -22,14 +23,6 @@ export interface Learned extends Reference {
   /** Those that only some runs had. */
   readonly unsteady: readonly SeenSeam[];
   readonly hasCheck: boolean;
-}
-
-interface CleanRun {
-  readonly visit: Visit;
-  readonly seams: readonly SeenSeam[];
-  readonly changes: readonly Change[];
-  /** Before each step, if it was paced. */
-  readonly earlier: readonly (readonly Change[])[];
 }
 
 /** `paced`: with a pause before each step. */
@@ -92,89 +85,102 @@ async function awaitCalm(instance: Instance, calmMs: number): Promise<void> {
   }
 }
 
+export interface Learning {
+  readonly journeys: readonly Learned[];
+  /** Why journeys were dropped, and questions about what varies. */
+  readonly doubts: readonly string[];
+}
+
+interface JourneyRuns extends FaultFreeRuns {
+  readonly paced: readonly CleanRun[];
+  withDoubt(seam: SeenSeam): SeenSeam;
+}
+
+/** A journey that fails or varies is dropped. Throws a `Halt` if none is left. */
 export async function learn(
   instance: Instance,
   changeLog: ChangeLog<unknown>,
   names: readonly string[],
   masks: Masks,
-): Promise<readonly Learned[]> {
-  const repeat = async (times: number, name: string, manner: Manner): Promise<CleanRun[]> => {
+): Promise<Learning> {
+  const all: JourneyRuns[] = [];
+  const doubts: string[] = [];
+  for (const name of names) {
+    try {
+      all.push(await runWithoutFaults(instance, changeLog, name, masks));
+    } catch (error) {
+      if (!(error instanceof Halt) || error.kind !== 'not-repeatable') throw error;
+      doubts.push(error.message);
+      if (name !== names.at(-1) || all.length > 0) await forgetLastRun(instance, changeLog, doubts);
+    }
+  }
+  // Masks are shared, so effects can be made only once all journeys have run.
+  const outside = tablesOfCalls(instance.system.standIns.calls).map(({ name }) => name);
+  const steady = all.filter((runs) => {
+    const problem = whyUnrepeatable(runs, masks, outside);
+    if (problem !== undefined) doubts.push(problem);
+    return problem === undefined;
+  });
+  if (steady.length === 0) throw new Halt('not-repeatable', doubts.join('; '));
+  doubts.push(...steady.flatMap((runs) => questionsAbout(runs, masks)));
+  return { doubts, journeys: steady.map((runs) => learnedFrom(runs, masks)) };
+}
+
+/**
+ * What a dropped journey has left must not count as the next one's. Throws if the others could not be judged either.
+ */
+async function forgetLastRun(
+  instance: Instance,
+  changeLog: ChangeLog<unknown>,
+  doubts: readonly string[],
+): Promise<void> {
+  const isFit = instance.system.standIns.mistakes.length + instance.crashes.length === 0 && !(await instance.settle());
+  if (!isFit) throw new Halt('not-repeatable', doubts.join('; '));
+  await awaitCalm(instance, learningCalmMs.cold);
+  await changeLog.read();
+  changeLog.close();
+}
+
+async function runWithoutFaults(
+  instance: Instance,
+  changeLog: ChangeLog<unknown>,
+  name: string,
+  masks: Masks,
+): Promise<JourneyRuns> {
+  const repeat = async (times: number, manner: Manner): Promise<CleanRun[]> => {
     const runs: CleanRun[] = [];
     while (runs.length < times) runs.push(await runClean(instance, changeLog, name, manner));
     return runs;
   };
-  const all: (() => Learned)[] = [];
-  for (const name of names) {
-    const warmUp = await runClean(instance, changeLog, name, 'cold');
-    const plain = (await repeat(3, name, 'plain')) as [CleanRun, ...CleanRun[]];
-    const steps = withoutPolls(plain[0].visit.steps);
-    const paced = steps.length > 1 && plain[0].changes.length > 0 ? await repeat(2, name, 'paced') : [];
-    const withDoubt = await doubtTurns(
-      instance,
-      plain.map(({ seams }) => seams),
+  const warmUp = await runClean(instance, changeLog, name, 'cold');
+  const plain = (await repeat(3, 'plain')) as [CleanRun, ...CleanRun[]];
+  const steps = withoutPolls(plain[0].visit.steps);
+  const paced = steps.length > 1 && plain[0].changes.length > 0 ? await repeat(2, 'paced') : [];
+  const withDoubt = await doubtTurns(
+    instance,
+    plain.map(({ seams }) => seams),
+  );
+  masks.learn(plain.map(({ changes }) => changes));
+  for (const at of steps.keys())
+    masks.learn(
+      paced.map(({ earlier }) => earlier[at] ?? []),
+      'only new columns',
     );
-    masks.learn(plain.map(({ changes }) => changes));
-    for (const at of steps.keys())
-      masks.learn(
-        paced.map(({ earlier }) => earlier[at] ?? []),
-        'only new columns',
-      );
-    // Masks are shared, so effects can be made only once all journeys have run.
-    all.push(() => {
-      refuseDifferences(name, warmUp, plain, masks);
-      const seams = [...new Map(plain.flatMap((run) => run.seams).map((seam) => [seamName(seam), seam])).values()];
-      const isSteady = (seam: SeenSeam): boolean =>
-        plain.every((run) => run.seams.some((one) => seamName(one) === seamName(seam)));
-      const states = [...steps.map((_, at) => paced[0]?.earlier[at] ?? []), plain[0].changes];
-      return {
-        name,
-        steps,
-        states: states.map((state) => masks.effectsOf(state)),
-        seams: seams.filter(isSteady).map(withDoubt),
-        unsteady: seams.filter((seam) => !isSteady(seam)),
-        hasCheck: warmUp.visit.check !== undefined,
-      };
-    });
-  }
-  return all.map((finish) => finish());
+  return { name, warmUp, plain, paced, withDoubt };
 }
 
-function refuseDifferences(
-  name: string,
-  warmUp: CleanRun,
-  [first, ...others]: readonly [CleanRun, ...CleanRun[]],
-  masks: Masks,
-): void {
-  const toldIn = ({ visit }: CleanRun): string =>
-    withoutPolls(visit.steps)
-      .map(({ name: step, outcome }) => `${step} → ${outcome}`)
-      .join(', ');
-  const unique = 'whatever must be unique needs a fresh id: t.id(…), or $SEAMPROOF_ID in a command';
-  const odd = [first, ...others].find((run) => toldIn(run) !== toldIn(warmUp));
-  if (odd !== undefined)
-    throw new Halt(
-      'not-repeatable',
-      `${name} differs without faults: first ${toldIn(warmUp)}, then ${toldIn(odd)}; ${unique}`,
-    );
-  const effects = masks.effectsOf(first.changes);
-  // The first run may also create what the later ones change, or fill a cache.
-  const once = masks
-    .effectsOf(warmUp.changes)
-    .filter(({ table, kind }) => kind === 'rows' && !effects.some((later) => later.table === table));
-  if (once.length > 0)
-    throw new Halt(
-      'not-repeatable',
-      `the second run of ${name} has other effects than its first: ${differenceOf(once, [])}; ${unique}. What is rightly made only once belongs in \`setup\`, or under \`ignore\` in the accept file`,
-    );
-  for (const other of others.map(({ changes }) => masks.effectsOf(changes))) {
-    const [missing, extra] = [minus(effects, other), minus(other, effects)];
-    if (missing.length + extra.length === 0) continue;
-    const [one, another] = [linesOf(missing, extra), linesOf(extra, missing)].map(
-      (lines) => lines.slice(0, 3).join(', ') || 'nothing more',
-    );
-    throw new Halt(
-      'not-repeatable',
-      `${name} differs without faults: one run left ${one}, and another ${another}; if its work comes late, let a \`check\` wait for it; if it rightly varies, put the table, or table.column, under \`ignore\` in the accept file`,
-    );
-  }
+function learnedFrom({ name, warmUp, plain, paced, withDoubt }: JourneyRuns, masks: Masks): Learned {
+  const steps = withoutPolls(plain[0].visit.steps);
+  const seams = [...new Map(plain.flatMap((run) => run.seams).map((seam) => [seamName(seam), seam])).values()];
+  const isSteady = (seam: SeenSeam): boolean =>
+    plain.every((run) => run.seams.some((one) => seamName(one) === seamName(seam)));
+  const states = [...steps.map((_, at) => paced[0]?.earlier[at] ?? []), plain[0].changes];
+  return {
+    name,
+    steps,
+    states: states.map((state) => masks.effectsOf(state)),
+    seams: seams.filter(isSteady).map(withDoubt),
+    unsteady: seams.filter((seam) => !isSteady(seam)),
+    hasCheck: warmUp.visit.check !== undefined,
+  };
 }

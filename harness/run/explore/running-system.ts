@@ -33,6 +33,8 @@ export interface RunningSystem extends Pick<OpenSource, 'isSparing' | 'visit'>, 
   readonly isAttached: boolean;
   /** Something else starts a killed node again, and takes longer each time. */
   readonly restartsSlowly: boolean;
+  /** Nodes that have shown no sign of life: no port, no health check, no connection. */
+  silentNodes(): readonly string[];
   /** Hosts that nodes have called past the proxies. */
   calledOutside(): Promise<readonly { readonly from: string; readonly to: string }[]>;
   /** A `SubjectStory` of the reports. */

@@ -21,6 +21,11 @@ export interface PreparedRun {
   readonly plan: SchedulePlan;
   /** The command that repeats the run, if that is not `harness test`. */
   readonly again?: string;
+  /**
+   * A service without a port gets all the time that nodes have to connect to another, also after a restart. Without a
+   * load that goes on, a worker that is still starting would look like one that has nothing to do.
+   */
+  readonly awaitsSilent?: true;
   /** Parts of the nodes' machines that the driver must let faults break, because the target can't. */
   readonly breaks: ReadonlySet<MachinePart>;
 }

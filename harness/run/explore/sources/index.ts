@@ -25,7 +25,12 @@ export async function prepareSource(
   const source = { ...whole, journeys: chosenFrom(whole.journeys, options) };
   return {
     source,
-    prepared: { ...prepared, workload: whole.workload, config: { ...prepared.config, workload: whole.workload.name } },
+    prepared: {
+      ...prepared,
+      awaitsSilent: true,
+      workload: whole.workload,
+      config: { ...prepared.config, workload: whole.workload.name },
+    },
   };
 }
 

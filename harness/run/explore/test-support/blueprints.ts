@@ -16,8 +16,20 @@ import type { EndingKind } from '../../../../core/evidence/exploration.ts';
 export const handOvers = ['sweeper', 'saga', 'outbox', 'timer'] as const;
 type HandOver = (typeof handOvers)[number];
 
-/** What a correct shop does besides. `crash`: it ends when a write fails, and relies on its restart policy. */
-export const noises = ['heartbeat', 'cache', 'counter', 'attempt log', 'cart', 'crash'] as const;
+/**
+ * What a correct shop does besides. `crash`: it ends when a write fails, and relies on its restart policy. `first use`:
+ * only the first order changes a row. `pooled column`: an order names one of two connections.
+ */
+export const noises = [
+  'heartbeat',
+  'cache',
+  'counter',
+  'attempt log',
+  'cart',
+  'crash',
+  'first use',
+  'pooled column',
+] as const;
 
 interface MistakeRow {
   readonly in: readonly HandOver[];

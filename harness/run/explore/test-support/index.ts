@@ -37,7 +37,7 @@ export type Explored = Exploration & Pick<CheckResult, 'verdict' | 'summary'>;
  * right.
  */
 export const teamRulings: Rulings = {
-  isIgnored: (name) => name === 'attempts' || name === 'cache',
+  isIgnored: (name) => ['attempts', 'cache', 'orders.backend'].includes(name),
   rulingOn({ told, kind, with: more }) {
     const isCompensated =
       more.some((line) => line.includes('state=cancelled')) && more.some((line) => line.includes('/refunds'));

@@ -15,6 +15,7 @@ export class Service {
   readonly #time: Time;
   readonly #fresh: () => number;
   #orders = 0;
+  #connections = 0;
   #isBroken = false;
 
   /** `fresh` never returns the same number twice. */
@@ -27,6 +28,10 @@ export class Service {
   }
 
   startApi(): void {
+    if (this.#shop.noise.includes('first use'))
+      void this.#clients
+        .write(undefined, ['INSERT channels', (rows) => !rows.has('main') && put(rows, 'main', { health: 'untried' })])
+        .catch(() => undefined);
     if (this.#has('ends every few seconds')) void this.#process.sleep(8000).then(this.#process.exit);
     if (this.#shop.handOver === 'timer' && !this.#has('no recovery'))
       void this.#untilDone(async () => {
@@ -91,6 +96,7 @@ export class Service {
       order,
       at: this.#time.nowMs(),
       ...(handOver !== 'outbox' && { state: 'pending' }),
+      ...(noise.includes('pooled column') && { backend: this.#connections++ % 2 }),
     };
     const statements: Statement[] = [['INSERT orders', (rows) => !rows.has(key) && put(rows, key, row)]];
     if (handOver === 'outbox' && !this.#has('no outbox'))
@@ -100,6 +106,8 @@ export class Service {
         'UPDATE totals',
         (rows) => put(rows, 'all', { orders: Number(rows.get('all')?.['orders'] ?? 0) + 1 }),
       ]);
+    if (noise.includes('first use'))
+      statements.push(['UPDATE channels', (rows) => put(rows, 'main', { health: 'good' })]);
     return this.#clients
       .transaction(order, statements)
       .catch((error) => (noise.includes('crash') ? this.#process.exit() : Promise.reject(error)));

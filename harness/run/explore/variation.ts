@@ -1,0 +1,80 @@
+/**
+ * What differs among the fault-free runs of a journey. Real applications have caches, counters and things that they
+ * make once, so most of it is a question for the user, and no reason to refuse the journey.
+ */
+import type { Change } from '../../explore/endings/changes.ts';
+import { withoutPolls } from '../../explore/endings/compare.ts';
+import type { Effect, Masks } from '../../explore/endings/masks.ts';
+import type { SeenSeam } from '../../explore/seams.ts';
+import type { Visit } from './sources/source.ts';
+
+export interface CleanRun {
+  readonly visit: Visit;
+  readonly seams: readonly SeenSeam[];
+  readonly changes: readonly Change[];
+  /** Before each step, if it was paced. */
+  readonly earlier: readonly (readonly Change[])[];
+}
+
+export interface FaultFreeRuns {
+  readonly name: string;
+  readonly warmUp: CleanRun;
+  readonly plain: readonly [CleanRun, ...CleanRun[]];
+}
+
+const freshId = 'whatever must be unique needs a fresh id: t.id(…), or $SEAMPROOF_ID in a command';
+const ignoring = (name: string): string => `add to the accept file: ignore: { ${JSON.stringify(name)}: why }`;
+
+/** Why no trial of the journey could be judged. `outside`: the tables of the stand-ins. */
+export function whyUnrepeatable(runs: FaultFreeRuns, masks: Masks, outside: readonly string[]): string | undefined {
+  const { name, warmUp, plain } = runs;
+  const odd = plain.find((run) => toldIn(run) !== toldIn(warmUp));
+  if (odd !== undefined) {
+    const advice = refusalsIn(odd) > refusalsIn(warmUp) ? `; ${freshId}` : '';
+    return `${name} differs without faults: first ${toldIn(warmUp)}, then ${toldIn(odd)}${advice}`;
+  }
+  const once = madeOnce(runs, masks);
+  if (once.length > 0 && !masks.effectsOf(plain[0].changes).some(({ kind }) => kind === 'rows'))
+    return `the second run of ${name} has other effects than its first: it changes nothing in ${once.join(', ')}; ${freshId}`;
+  const called = outside.find((table) =>
+    masks.differ(plain.map(({ changes }) => changes.filter((change) => change.table === table))),
+  );
+  return (
+    called &&
+    `${name} differs without faults in its calls of ${called}; if they come late, let a \`check\` wait for them`
+  );
+}
+
+/** Also tells the masks to leave out what varies. */
+export function questionsAbout(runs: FaultFreeRuns, masks: Masks): readonly string[] {
+  const { name, plain } = runs;
+  const varying = masks.suspect(plain.map(({ changes }) => changes));
+  return [
+    ...varying.map(
+      (what) =>
+        `${what} varies among the runs of ${name} without faults, so it is not compared; if its work comes late, let a \`check\` wait for it; if it is only bookkeeping, ${ignoring(what)}`,
+    ),
+    ...madeOnce(runs, masks).map(
+      (table) =>
+        `only the first run of ${name} changes ${table}; if each should, it lacks a fresh id; if not, do that in \`setup\`, or ${ignoring(table)}`,
+    ),
+  ];
+}
+
+/**
+ * The tables in which only the first run has added or removed a row, or moved a number. It may also create what later
+ * runs change, set a column to the value that it keeps, or fill a cache. None of that counts.
+ */
+function madeOnce({ warmUp, plain: [first] }: FaultFreeRuns, masks: Masks): readonly string[] {
+  const later = new Set(first.changes.map(({ table }) => table));
+  const counts = ({ kind, is, text }: Effect): boolean => kind === 'rows' && (is !== 'changed' || /=[+-]\d/.test(text));
+  const tables = masks.effectsOf(warmUp.changes).flatMap((effect) => (counts(effect) ? effect.table : []));
+  return [...new Set(tables)].filter((table) => !later.has(table));
+}
+
+const toldIn = ({ visit }: CleanRun): string =>
+  withoutPolls(visit.steps)
+    .map(({ name, outcome }) => `${name} → ${outcome}`)
+    .join(', ');
+
+const refusalsIn = ({ visit }: CleanRun): number => visit.steps.filter(({ outcome }) => outcome === 'refused').length;
