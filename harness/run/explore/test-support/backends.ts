@@ -148,7 +148,7 @@ export function createBackends(time: Time, network: Network, nodes: Nodes): Back
     },
     read: async () => ({ tables: [...tables].map(([name, rows]) => tableOf(name, rows)), unread: [] }),
     async age(aged) {
-      const rows = aged.flatMap(({ table, key }) => tables.get(table)?.get(key) ?? []).filter((row) => 'at' in row);
+      const rows = aged.flatMap(({ table, key }) => [tables.get(table)?.get(key) ?? {}]).filter((row) => 'at' in row);
       for (const row of rows) row.at = (row.at ?? 0) - hourMs;
       return rows.length;
     },
