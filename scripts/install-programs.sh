@@ -28,7 +28,7 @@ readonly programs=(
   'debootstrap: debootstrap'
   'go micromamba: golang-go'
 )
-readonly deep_programs=('java: default-jre-headless' 'mvn: maven')
+readonly deep_programs=('java: default-jre-headless' 'mvn: maven' 'pgbouncer: pgbouncer')
 readonly deep_libraries=(python3-venv python3-pika python3-psycopg python3-psycopg2 python3-pymysql)
 readonly deep_modules=(confluent-kafka nats-py pymongo)
 

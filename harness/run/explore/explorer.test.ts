@@ -121,7 +121,7 @@ describe('learning', () => {
     };
     expect(await exploreSimulated(plainShop, { system, only: [lostCharge] })).toMatchObject({
       verdict: 'unknown',
-      doubts: [expect.stringMatching(/^only the first run of order changes vouchers/)],
+      doubts: [expect.stringMatching(/^only the first run of order changes vouchers\.left/)],
     });
   });
 

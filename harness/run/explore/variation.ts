@@ -4,7 +4,7 @@
  */
 import type { Change } from '../../explore/endings/changes.ts';
 import { withoutPolls } from '../../explore/endings/compare.ts';
-import type { Effect, Masks } from '../../explore/endings/masks.ts';
+import type { Masks } from '../../explore/endings/masks.ts';
 import type { SeenSeam } from '../../explore/seams.ts';
 import type { Visit } from './sources/source.ts';
 
@@ -55,21 +55,25 @@ export function questionsAbout(runs: FaultFreeRuns, masks: Masks): readonly stri
         `${what} varies among the runs of ${name} without faults, so it is not compared; if its work comes late, let a \`check\` wait for it; if it is only bookkeeping, ${ignoring(what)}`,
     ),
     ...madeOnce(runs, masks).map(
-      (table) =>
-        `only the first run of ${name} changes ${table}; if each should, it lacks a fresh id; if not, do that in \`setup\`, or ${ignoring(table)}`,
+      (what) =>
+        `only the first run of ${name} changes ${what}; if each should, it lacks a fresh id; if not, do that in \`setup\`, or ${ignoring(what)}`,
     ),
   ];
 }
 
 /**
- * The tables in which only the first run has added or removed a row, or moved a number. It may also create what later
- * runs change, set a column to the value that it keeps, or fill a cache. None of that counts.
+ * The tables in which only the first run has added or removed a row, and the numbers that only it has moved. It may
+ * also create what later runs change, set a column to the value that it keeps, or fill a cache. None of that counts.
  */
 function madeOnce({ warmUp, plain: [first] }: FaultFreeRuns, masks: Masks): readonly string[] {
   const later = new Set(first.changes.map(({ table }) => table));
-  const counts = ({ kind, is, text }: Effect): boolean => kind === 'rows' && (is !== 'changed' || /=[+-]\d/.test(text));
-  const tables = masks.effectsOf(warmUp.changes).flatMap((effect) => (counts(effect) ? effect.table : []));
-  return [...new Set(tables)].filter((table) => !later.has(table));
+  const names = masks
+    .effectsOf(warmUp.changes)
+    .filter(({ kind, table }) => kind === 'rows' && !later.has(table))
+    .flatMap(({ is, table, text }) =>
+      is === 'changed' ? (text.match(/\S+(?==[+-]\d)/g) ?? []).map((column) => `${table}.${column}`) : table,
+    );
+  return [...new Set(names)];
 }
 
 const toldIn = ({ visit }: CleanRun): string =>
