@@ -111,9 +111,9 @@ export class SeamWatch {
 
   #count(edge: EdgeName, name: string, view?: RequestView, isPoll = false): SeenSeam {
     const { roleOf, now } = this.#options;
-    const link = { from: roleOf(edge.from), to: roleOf(edge.to) };
+    const [from, to] = [roleOf(edge.from), roleOf(edge.to)];
     const shown = isPoll ? `${name} (poll)` : name;
-    const key = seamName({ ...link, request: shown });
+    const key = seamName({ from, to, request: shown });
     const earlier = this.#byName.get(key) ?? [];
     this.#byName.set(key, earlier);
     const isCopyOf = ({ view: first, callees }: SeenSeam): boolean =>
@@ -126,7 +126,8 @@ export class SeamWatch {
     const request = occurrence === 1 ? shown : `${shown} #${occurrence}`;
     const atMs = (now() - this.#beganAt) / 1e6;
     const seam = earlier.find(isCopyOf) ?? {
-      ...link,
+      from,
+      to,
       request,
       name,
       occurrence,

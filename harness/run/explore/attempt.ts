@@ -70,13 +70,13 @@ export async function makeAttempt(context: AttemptContext, attempt: Attempt): Pr
     const mistake =
       standIns.mistakes[earlierMistakes] ?? visit.mistake ?? (check?.is === 'error' ? check.message : undefined);
     const look: Look = {
-      ...waited,
       finding,
       isBusy: busy !== undefined,
       hasMistake: mistake !== undefined,
       isWatched: manner === 'watched',
       mayAge: ageings < ageingsMax,
       isKnownToLast: finding !== undefined && lasting.has(finding.id),
+      ...waited,
     };
     let next = nextStep(look);
     if (next === 'age') {
@@ -143,7 +143,7 @@ async function read({ instance, changeLog, masks }: AttemptContext, learned: Lea
   }
   const comparison = compare(visit.steps, masks.effectsOf(changes), learned, (table) => masks.isWritten(table));
   const check = visit.mistake === undefined ? await instance.seams.without(() => visit.check?.()) : undefined;
-  return { ...comparison, changes, late, check };
+  return { changes, late, check, ...comparison };
 }
 
 function findingIn(
@@ -154,12 +154,12 @@ function findingIn(
   busy: Busy | undefined,
 ): Finding | undefined {
   const wrong = judge({
-    ...compared,
-    ...differences,
     failedCheck: check?.is === 'failed' ? check.message : undefined,
     busy: busy && (instance.isWhole ? busy : { ...busy, kind: 'node-down' }),
     died: instance.crashes.flatMap(({ node, how }) => (how === 'died' ? instance.roleOf(node) : [])),
     unanswered: unansweredStep(attempt, visit),
+    ...compared,
+    ...differences,
   });
   return wrong && findingOf(attempt.learned.name, compared, wrong, rulings, check?.is === 'failed');
 }

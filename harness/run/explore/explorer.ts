@@ -166,7 +166,7 @@ export class Explorer {
     const known = new Set([...seams, ...unsteady].map(seamName));
     const opened = seen.map(seamName).filter((seam) => !known.has(seam));
     const sequel = `${name} ${opened.toSorted().join()}`;
-    if (!isPlain || this.#sequels.has(sequel)) return;
+    if (!isPlain || opened.length === 0 || this.#sequels.has(sequel)) return;
     this.#sequels.add(sequel);
     const [{ kind, seam: hit }] = first.planned as [PlannedTrial['planned'][0]];
     const isOpened = ({ isReduced, planned: [, second] }: PlannedTrial): boolean =>

@@ -62,7 +62,7 @@ export function createBackends(time: Time, network: Network, nodes: Nodes): Back
     protocol,
     serve: () => nodes.runOn(to, serve),
   });
-  const sql = <Value>(serve: () => Response<Value>) => ({ ...at(db, 'postgres', serve), offers: ['fail'] as const });
+  const sql = <Value>(serve: () => Response<Value>) => ({ offers: ['fail'] as const, ...at(db, 'postgres', serve) });
 
   const clientsOf = (process: Process): Clients => ({
     select: (table, read, order) =>
@@ -100,7 +100,7 @@ export function createBackends(time: Time, network: Network, nodes: Nodes): Back
           const id = `${path} ${idempotencyKey}`;
           const isEffect = !calls.some((earlier) => earlier.id === id);
           const request = { method: 'POST', path, headers: {}, body: JSON.stringify({ order, cents: 1900 }) };
-          calls.push({ ...request, standIn: provider, id, isEffect, status: 200, responseBody: '', at: 0 });
+          calls.push({ standIn: provider, id, isEffect, status: 200, responseBody: '', at: 0, ...request });
           return done(true);
         },
       }),
@@ -156,6 +156,6 @@ export function createBackends(time: Time, network: Network, nodes: Nodes): Back
 }
 
 function tableOf(name: string, rows: Rows): Table {
-  const plain = [...rows].map(([key, row]) => [key, { ...row, ...('at' in row && { at: anyTime }) }] as const);
+  const plain = [...rows].map(([key, row]) => [key, 'at' in row ? { ...row, at: anyTime } : { ...row }] as const);
   return { name, kind: name === 'cache' ? 'cache' : 'rows', rows: new Map(plain) };
 }
