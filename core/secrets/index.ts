@@ -6,7 +6,6 @@
  *     secrets.learn({ STRIPE_KEY: 'sk_test_51Hx9' });
  *     secrets.shown('password=a note=sk_test_51Hx9'); // password=*** note=***STRIPE_KEY***
  */
-import { createHmac, randomBytes } from 'node:crypto';
 import { maskByName, mayNameSecret } from './by-name.ts';
 import { isDistinctive, KnownValues } from './by-value.ts';
 import { type NameRule, nameRule } from './names.ts';
@@ -33,7 +32,7 @@ export class Secrets {
   /** The masks that `stored` has given out, and the same the other way round. */
   readonly #masks = new Map<string, string>();
   readonly #originals: Map<string, string>;
-  readonly #salt = randomBytes(16);
+  #salt: Buffer | undefined;
   readonly #publicNames: readonly string[];
 
   /**
@@ -108,8 +107,7 @@ export class Secrets {
     const earlier = this.#masks.get(secret);
     if (earlier !== undefined) return earlier;
     const named = this.#named.get(secret);
-    if (named === undefined && this.#masks.size >= rememberedMax)
-      return maskOf(createHmac('sha256', this.#salt).update(secret).digest('hex').slice(0, 16));
+    if (named === undefined && this.#masks.size >= rememberedMax) return maskOf(this.#digestOf(secret));
     const mask = named === undefined || this.#originals.has(named) ? maskOf(this.#masks.size + 1) : named;
     // A slice of a string keeps all of it in memory; a clone doesn't.
     const original = structuredClone(secret);
@@ -121,6 +119,13 @@ export class Secrets {
 
   readonly #storeValues = (text: string): string => this.#known.mask(text, this.#storedMask);
   readonly #store = masking(this.#usual, this.#storedMask, this.#storeValues);
+
+  #digestOf(secret: string): string {
+    // Only now, since the terminal needs this file, and `--help` would take longer to start.
+    const { createHmac, randomBytes } = process.getBuiltinModule('node:crypto');
+    this.#salt ??= randomBytes(16);
+    return createHmac('sha256', this.#salt).update(secret).digest('hex').slice(0, 16);
+  }
 
   #add(variable: string, value: string): void {
     if (!isDistinctive(value) || this.#named.has(value) || this.#publicNames.some((name) => name.includes(value)))

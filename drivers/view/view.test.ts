@@ -19,9 +19,9 @@ it("reads the kernel's table of sockets, without those that are no files", () =>
 });
 
 it("finds a container's file under each of its paths on the machine", () => {
-  const ours = parseMounts('1 0 8:1 / / rw\n2 1 8:2 / /home rw\n3 1 8:2 /me/my\\040db /srv/db rw\n');
+  const ours = parseMounts('1 0 8:1 / / rw\n2 1 8:2 / /opt rw\n3 1 8:2 /me/my\\040db /srv/db rw\n');
   const theirs = parseMounts('4 0 0:50 / / rw\n5 4 0:51 / /sockets rw\n6 5 8:2 /me/my\\040db /sockets rw\n');
-  expect(translate('/sockets/pg', theirs, ours)).toEqual(['/home/me/my db/pg', '/srv/db/pg']);
+  expect(translate('/sockets/pg', theirs, ours)).toEqual(['/opt/me/my db/pg', '/srv/db/pg']);
   expect(translate('/sockets-2/pg', theirs, ours)).toEqual([]);
 });
 
