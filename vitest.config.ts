@@ -9,6 +9,8 @@ if (!deep) delete process.env['NODE_EXTRA_CA_CERTS'];
 const never = ['node_modules/**', 'dist/**', 'runs/**', ...(deep ? [] : ['**/*.deep.test.ts'])];
 const built = ['tests/test-support/build-once.ts'];
 const browser = ['reports/**/browser.test.ts'];
+/** It lies beside its code, but starts nodes and waits for them, as the files of `tests/` do. */
+const wholeRuns = 'harness/run/exercise.test.ts';
 
 /**
  * Real runs, by how many can share two cores. The projects run one after the other. A file that no list names is a
@@ -26,7 +28,7 @@ const runs = {
 /** Runs with a few nodes and little load, which mostly wait. */
 const light = {
   maxWorkers: 3,
-  include: ['tests/*.test.ts', 'tests/protocols/**/*.test.ts'],
+  include: ['tests/*.test.ts', 'tests/protocols/**/*.test.ts', wholeRuns],
   exclude: [...never, ...Object.values(runs).flatMap(({ include }) => include)],
 };
 
@@ -43,7 +45,7 @@ export default defineConfig({
       {
         name: 'unit',
         include: ['**/*.test.ts'],
-        exclude: [...never, 'tests/**', ...browser],
+        exclude: [...never, 'tests/**', wholeRuns, ...browser],
         // All files share processes, because starting one for each of several hundred files would take longer than the
         // tests. So each test must undo its changes to global state.
         isolate: false,
