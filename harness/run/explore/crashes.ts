@@ -1,7 +1,7 @@
 /**
  * A restart policy hides a service that ends by itself, and during the trials nearly every moment is close to a fault.
  * So one that ends at every tenth order, or every minute, would pass for a victim of the faults. A control tells them
- * apart: without faults, the system gets as many customers and as much time as any crash has needed.
+ * apart: without faults, the system gets at least as many customers and as much time as any crash has needed.
  */
 import { maxOf } from '../../../core/util/extremes.ts';
 import { msOf } from '../../../core/util/nanoseconds.ts';
@@ -19,15 +19,19 @@ export async function controlCrashes(
   journeys: readonly Learned[],
 ): Promise<void> {
   const { instance } = await runner.open();
-  const { clock, signal } = instance.system;
+  const { clock } = instance.system;
   const [beganAt, suspects] = [clock.now(), [...runner.crashes]];
   const found = (): AttemptRunner['crashes'][number] | undefined => runner.crashes[suspects.length];
-  for (const learned of journeys) {
-    const visits = maxOf(suspects.map((crash) => crash.journeys.filter((name) => name === learned.name).length));
-    for (let left = visits; left > 0 && !found(); left -= 1) await runner.attempt({ learned, retries: false });
+  const lifeMs = margin * maxOf(suspects.map((crash) => crash.lifeMs));
+  const visitsOf = ({ name }: Learned): number =>
+    maxOf(suspects.map((crash) => crash.journeys.filter((journey) => journey === name).length));
+  // Customers keep coming, because retries between services may have counted towards a crash too.
+  for (let round = 0; !found(); round += 1) {
+    const hasTimeLeft = msOf(clock.now() - beganAt) < lifeMs;
+    const due = journeys.filter((learned) => hasTimeLeft || round < visitsOf(learned));
+    if (due.length === 0) break;
+    for (const learned of due) await runner.attempt({ learned, retries: false });
   }
-  const leftMs = margin * maxOf(suspects.map(({ lifeMs }) => lifeMs)) - msOf(clock.now() - beganAt);
-  if (!found()) await clock.sleep(leftMs, signal);
   await instance.settle();
   const crash = found() ?? instance.takeCrashes()[0];
   if (crash !== undefined) findings.doubt(`${crash.node} ended by itself (${crash.exit}), also without a fault`);

@@ -150,6 +150,12 @@ describe('a service with a restart policy', () => {
     expect([verdict, doubts]).toEqual(['unknown', ['api-1 ended by itself (1), also without a fault']]);
   });
 
+  it('may not do so if the retries of customers count, and faults end it too', async () => {
+    const noise = ['attempt log', 'crash'] as const;
+    const shop = { ...plainShop, handOver: 'outbox', noise, hasRetry: true, startMs: 50 } as const;
+    expect((await exploreSimulated({ ...shop, mistake: 'ends every few orders' })).verdict).toBe('unknown');
+  });
+
   it('may not end once before the first fault', async () => {
     const system = (simulated: RunningSystem) => ({
       ...simulated,

@@ -1,6 +1,7 @@
 /**
  * One start of the system under exploration, with what the explorer keeps track of there. A reset is a new instance.
  */
+import { maxOf } from '../../../core/util/extremes.ts';
 import { msOf } from '../../../core/util/nanoseconds.ts';
 import { tablesOfCalls } from '../../explore/endings/changes.ts';
 import { SeamWatch } from '../../explore/seams.ts';
@@ -11,7 +12,7 @@ import type { Customer, Visit } from './sources/source.ts';
 
 /** A node has ended by itself. */
 export interface Crash extends NodeEnd {
-  /** How long it had run, and the journeys that were made in that time. */
+  /** How long it had run, and the journeys that were made in that time: once for each attempt of a step. */
   readonly lifeMs: number;
   readonly journeys: readonly string[];
 }
@@ -19,7 +20,7 @@ export interface Crash extends NodeEnd {
 export class Instance {
   readonly system: RunningSystem;
   readonly seams: SeamWatch;
-  readonly #visits: { readonly journey: string; readonly at: number }[] = [];
+  readonly #visits: { readonly journey: string; readonly from: number; to: number; attempts: number }[] = [];
   /** So many ends of nodes were followed by healing, and so many were handed to the explorer. */
   readonly #ends = { healed: 0, taken: 0 };
   #isWhole = true;
@@ -46,7 +47,9 @@ export class Instance {
     return ends.slice(this.#ends.taken).flatMap((end) => {
       if (end.how === 'killed') return [];
       const since = ends.findLast(({ node, at }) => node === end.node && at < end.at)?.at ?? startedAt;
-      const journeys = this.#visits.flatMap(({ journey, at }) => (at >= since && at <= end.at ? journey : []));
+      const journeys = this.#visits.flatMap(({ journey, from, to, attempts }) =>
+        to >= since && from <= end.at ? Array<string>(attempts).fill(journey) : [],
+      );
       return { ...end, lifeMs: msOf(end.at - since), journeys };
     });
   }
@@ -57,9 +60,14 @@ export class Instance {
     return crashes;
   }
 
-  visit(journey: string, customer: Omit<Customer, 'afterSpared'>): Promise<Visit> {
-    this.#visits.push({ journey, at: this.system.clock.now() });
-    return this.system.visit(journey, { ...customer, afterSpared: () => this.settle() });
+  async visit(journey: string, customer: Omit<Customer, 'afterSpared'>): Promise<Visit> {
+    const { clock } = this.system;
+    const made = { journey, from: clock.now(), to: Number.POSITIVE_INFINITY, attempts: 1 };
+    this.#visits.push(made);
+    const visit = await this.system.visit(journey, { ...customer, afterSpared: () => this.settle() });
+    made.to = clock.now();
+    made.attempts = maxOf([1, ...visit.steps.map(({ attempts }) => attempts)]);
+    return visit;
   }
 
   /** With the effects at stand-ins. */
