@@ -17,7 +17,7 @@ const nobody = 65_534;
 const isRoot = process.getuid?.() === 0;
 const patience = { timeout: 60_000 };
 
-/** Nodes may write to it, whoever starts them. */
+/** Nodes may write to it, under any user. */
 function own(file: string): string {
   if (isRoot) chownSync(file, nobody, nobody);
   return file;

@@ -37,7 +37,7 @@ export async function coverSockets({ namespace, insiders, mayReach, remark }: Co
   const mounted = (await mountsOf(process.pid)).flatMap(({ root, point }) => (root === '/' ? [] : [point]));
   const failed = new Set<string>();
 
-  /** Through an overlay, a socket is another inode, on which nobody listens. */
+  /** Through an overlay, a socket is another inode, on which no server listens. */
   const isExposed = async (file: string): Promise<boolean> => {
     const seen = await statOf(namespace.pathOf(file));
     if (seen?.isSocket() !== true || real(file) !== file || mayReach(file) || failed.has(file)) return false;

@@ -38,7 +38,7 @@ const runFolder = '/run';
 /** The C library asks these for the names of users, without which PostgreSQL doesn't start. */
 const userDatabases = ['/run/systemd/userdb', '/var/lib/sss/pipes/nss'];
 
-/** A service may mount these, but they are nobody's project. */
+/** A service may mount these, but they hold no files of a project. */
 const isOfSystem = (file: string): boolean =>
   file === '/' || ['/dev', '/proc', '/sys'].some((folder) => isWithin(file, folder));
 

@@ -39,7 +39,7 @@ function killedBy({ kind: { failure }, seam }: PlannedFailure): string | undefin
 
 /**
  * The harness doesn't know every store, and `ignore` hides some. So a role counts as one unless it was seen to be a
- * service: it passes work on to another role, and whoever calls it speaks HTTP.
+ * service: it passes work on to another role, and all its callers speak HTTP.
  */
 function mayKeepData(role: string, seams: readonly SeenSeam[]): boolean {
   const passesWorkOn = seams.some(({ from, to }) => from === role && to !== role);
