@@ -1,4 +1,4 @@
-/** One request to a stand-in, whole. Each is a line of `stand-ins.jsonl`. */
+/** One request to a stand-in, whole, or a mail (see `mails.ts`). Each is a line of `stand-ins.jsonl`. */
 export interface StandInCall {
   /** The outside name, such as `pay.example`. Links and traffic records call the stand-in so too. */
   readonly standIn: string;
@@ -10,6 +10,7 @@ export interface StandInCall {
   readonly body: string;
   /** The `id` that the handler got. */
   readonly id: string;
+  /** Of a mail: 250, or 0 if all of it was sent and the connection ended before a reply. */
   readonly status: number;
   readonly responseBody: string;
   /** It is no GET or HEAD, and its handler ran and answered 2xx. */

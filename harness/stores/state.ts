@@ -13,9 +13,9 @@ export interface Table {
   readonly name: string;
   /**
    * A `topic` counts once however many messages it got, since brokers promise no more than at least once. Only `rows`
-   * can be doubled or lost. A `cache` has keys that expire, and a `queue` a row for each waiting message.
+   * and `mail` can be doubled or lost. A `cache` has keys that expire, and a `queue` a row for each waiting message.
    */
-  readonly kind: 'rows' | 'cache' | 'queue' | 'topic';
+  readonly kind: 'rows' | 'mail' | 'cache' | 'queue' | 'topic';
   /** By primary key. Without one, by content and a number among equals. */
   readonly rows: ReadonlyMap<string, Row>;
   readonly isKeyless?: true;

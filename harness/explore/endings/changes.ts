@@ -1,8 +1,10 @@
 /** The difference between two snapshots, with the values taken out that are new in every journey. */
 import { isDeepStrictEqual } from 'node:util';
 import type { StandInCall } from '../../../core/contracts/stand-ins.ts';
+import { mailMethod } from '../../../core/evidence/mails.ts';
 import { masked } from '../../../proxy/index.ts';
 import type { Row, Snapshot, Table } from '../../stores/state.ts';
+import { tablesOfMails } from './mails.ts';
 import { differenceOf } from './numbers.ts';
 
 export interface Change {
@@ -102,11 +104,11 @@ function parsed(text: string): unknown {
   }
 }
 
-/** The effects at stand-ins, as one table for each path. */
+/** The effects at stand-ins, as one table for each path, and the mails. */
 export function tablesOfCalls(calls: readonly StandInCall[]): readonly Table[] {
   const tables = new Map<string, Map<string, Row>>();
   for (const { isEffect, standIn, method, path, headers, body, id } of calls) {
-    if (!isEffect) continue;
+    if (!isEffect || method === mailMethod) continue;
     const name = standIn + masked(path.split('?')[0] ?? '', '/').text;
     const isForm = headers['content-type']?.includes('urlencoded') === true;
     const content = isForm ? Object.fromEntries(new URLSearchParams(body)) : parsed(body);
@@ -115,7 +117,7 @@ export function tablesOfCalls(calls: readonly StandInCall[]): readonly Table[] {
     const key = method === 'PUT' || method === 'DELETE' ? `${method} ${path} ${body}` : id;
     tables.set(name, (tables.get(name) ?? new Map<string, Row>()).set(key, row));
   }
-  return [...tables].map(([name, rows]) => ({ name, kind: 'rows', rows }));
+  return [...[...tables].map(([name, rows]): Table => ({ name, kind: 'rows', rows })), ...tablesOfMails(calls)];
 }
 
 /** `ids`: values by their names. */

@@ -43,7 +43,8 @@ export const withoutPolls = (steps: readonly ToldStep[]): readonly ToldStep[] =>
 export const stepInWords = ({ name, outcome, status, said }: ToldStep): string =>
   `${name} → ${outcome === 'no answer' ? `no answer${status ? ` (${status})` : ''}` : [status ?? outcome, said].filter(Boolean).join(' ')}`;
 
-export const isDurable = ({ kind, is }: Effect): boolean => kind === 'rows' && is === 'added';
+export const isRecord = ({ kind }: Effect): boolean => kind === 'rows' || kind === 'mail';
+export const isDurable = (effect: Effect): boolean => isRecord(effect) && effect.is === 'added';
 export const countOf = (effect: Effect, among: readonly Effect[]): number =>
   among.filter(({ text }) => text === effect.text).length;
 const tablesOf = (effects: readonly Effect[]): readonly string[] => [...new Set(effects.map(({ table }) => table))];
@@ -78,7 +79,7 @@ export function compare(
     without: linesOf(missing, extra),
     with: linesOf(extra, missing),
     ignorable: tablesOf([
-      ...doubled,
+      ...doubled.filter(({ kind }) => kind !== 'mail'),
       ...extra.filter(({ table }) => !isWritten(table)),
       ...[...missing, ...extra].filter(({ kind }) => kind === 'cache'),
     ]),

@@ -19,6 +19,8 @@ export interface Facts extends Comparison, Differences {
   readonly died?: readonly string[];
   /** The step that a customer who retries could not get through. */
   readonly unanswered?: string | undefined;
+  /** A sender of mail may not know whether it has sent one, so it is right to send it again. */
+  readonly mayRepeatMail?: boolean;
 }
 
 interface Rule {
@@ -31,7 +33,8 @@ interface Rule {
 const rules: readonly Rule[] = [
   {
     kind: 'doubled',
-    find({ doubled: [row], effects, usualCount, failedCheck }) {
+    find({ doubled, effects, usualCount, failedCheck, mayRepeatMail }) {
+      const row = doubled.find(({ kind }) => !(kind === 'mail' && mayRepeatMail));
       if (row === undefined) return undefined;
       const text = `${linesOf([row]).join()} is there ${times(countOf(row, effects))} instead of ${times(usualCount(row))}`;
       return failedCheck === undefined ? text : `${failedCheck}: ${text}`;
@@ -60,6 +63,14 @@ const rules: readonly Rule[] = [
       told === 'another answer' && `the customer got another answer than without faults: ${steps.at(-1)}`,
   },
   { kind: 'half done', find: (facts) => facts.told === 'no answer' && lacksRecord(facts) && differenceIn(facts) },
+  {
+    kind: 'review',
+    // The first rule has taken all else that is doubled.
+    find: ({ doubled, extra, missing }) =>
+      doubled.length > 0 &&
+      doubled.length === extra.length + missing.length &&
+      `a mail is sent again, because its sender can't know that it arrived: ${linesOf(doubled)[0]}`,
+  },
   { kind: 'review', find: (facts) => facts.missing.length + facts.extra.length > 0 && differenceIn(facts) },
   {
     kind: 'review',

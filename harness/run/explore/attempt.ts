@@ -4,6 +4,7 @@ import type { Rulings } from '../../explore/endings/accept-file.ts';
 import type { Change } from '../../explore/endings/changes.ts';
 import { type Comparison, compare, type Differences } from '../../explore/endings/compare.ts';
 import { judge } from '../../explore/endings/judge.ts';
+import { leaveSenderInDoubt } from '../../explore/endings/mails.ts';
 import type { Masks } from '../../explore/endings/masks.ts';
 import type { PlannedTrial } from '../../explore/plan.ts';
 import type { SeenSeam } from '../../explore/seams.ts';
@@ -158,6 +159,8 @@ function findingIn(
     busy: busy && (instance.isWhole ? busy : { ...busy, kind: 'node-down' }),
     died: instance.crashes.flatMap(({ node, how }) => (how === 'died' ? instance.roleOf(node) : [])),
     unanswered: unansweredStep(attempt, visit),
+    mayRepeatMail:
+      instance.crashes.length > 0 || leaveSenderInDoubt(attempt.trial?.planned ?? [], attempt.learned.seams),
     ...compared,
     ...differences,
   });

@@ -13,8 +13,9 @@ export async function describeBlindSpots(
   unread: Snapshot['unread'],
 ): Promise<readonly Remark[]> {
   const seams = journeys.flatMap((journey) => journey.seams);
-  // A service that takes writes and passes nothing on must keep them itself.
-  const keepers = [...new Set(seams.flatMap(({ to, record }) => (record?.effect === 'none' ? [] : to)))].filter(
+  // A service that takes writes and passes nothing on must keep them itself. Mails are read on their link.
+  const writes = seams.filter(({ record }) => record?.effect !== 'none' && record?.protocol !== 'smtp');
+  const keepers = [...new Set(writes.map(({ to }) => to))].filter(
     (role) =>
       instance.nodesOf(role) > 0 &&
       !instance.system.state.stores.includes(role) &&

@@ -3,7 +3,7 @@
  * make once, so most of it is a question for the user, and no reason to refuse the journey.
  */
 import type { Change } from '../../explore/endings/changes.ts';
-import { withoutPolls } from '../../explore/endings/compare.ts';
+import { isRecord, withoutPolls } from '../../explore/endings/compare.ts';
 import type { Masks } from '../../explore/endings/masks.ts';
 import type { SeenSeam } from '../../explore/seams.ts';
 import type { Visit } from './sources/source.ts';
@@ -34,7 +34,7 @@ export function whyUnrepeatable(runs: FaultFreeRuns, masks: Masks, outside: read
     return `${name} differs without faults: first ${toldIn(warmUp)}, then ${toldIn(odd)}${advice}`;
   }
   const once = madeOnce(runs, masks);
-  if (once.length > 0 && !masks.effectsOf(plain[0].changes).some(({ kind }) => kind === 'rows'))
+  if (once.length > 0 && !masks.effectsOf(plain[0].changes).some(isRecord))
     return `the second run of ${name} has other effects than its first: it changes nothing in ${once.join(', ')}; ${freshId}`;
   const called = outside.find((table) =>
     masks.differ(plain.map(({ changes }) => changes.filter((change) => change.table === table))),
@@ -69,7 +69,7 @@ function madeOnce({ warmUp, plain: [first] }: FaultFreeRuns, masks: Masks): read
   const later = new Set(first.changes.map(({ table }) => table));
   const names = masks
     .effectsOf(warmUp.changes)
-    .filter(({ kind, table }) => kind === 'rows' && !later.has(table))
+    .filter((effect) => isRecord(effect) && !later.has(effect.table))
     .flatMap(({ is, table, text }) =>
       is === 'changed' ? (text.match(/\S+(?==[+-]\d)/g) ?? []).map((column) => `${table}.${column}`) : table,
     );

@@ -1,0 +1,32 @@
+/** Mails as outside effects. SMTP has no idempotency keys, so no sender can promise more than at least once. */
+import { isMail, mailOf } from '../../../core/evidence/mails.ts';
+import type { StandInCall } from '../../../core/evidence/stand-ins.ts';
+import type { Row, Table } from '../../stores/state.ts';
+import type { PlannedFailure } from '../plan.ts';
+import type { SeenSeam } from '../seams.ts';
+
+/** One table for each mail server, with a row for each recipient. */
+export function tablesOfMails(calls: readonly StandInCall[]): readonly Table[] {
+  const tables = new Map<string, Map<string, Row>>();
+  for (const call of calls.filter(isMail)) {
+    const { server, to: recipients, subject } = mailOf(call);
+    const rows = tables.get(server) ?? new Map<string, Row>();
+    tables.set(server, rows);
+    // It may or may not have been accepted. As a row of its own kind, it proves neither a loss nor a success.
+    const doubt = call.status === 0 && { reply: 'unseen' };
+    for (const to of recipients) rows.set(`${call.id} ${to}`, { to, subject, ...doubt });
+  }
+  return [...tables].map(([server, rows]) => ({ name: `${server}/mails`, kind: 'mail', rows }));
+}
+
+/**
+ * Can these failures leave a sender in doubt whether it has sent a mail? A kill can, and so can a failure of any of its
+ * own requests: of the mail, or of the write that notes it as sent. A repeated request *to* the sender can't.
+ * `seams`: those of the journey without faults.
+ */
+export function leaveSenderInDoubt(failures: readonly PlannedFailure[], seams: readonly SeenSeam[]): boolean {
+  const senders = seams.flatMap(({ from, view }) => (view?.protocol === 'smtp' ? from : []));
+  // Then nothing shows where a second mail has come from.
+  if (failures.length === 0 || senders.length === 0) return true;
+  return failures.some(({ kind, seam }) => kind.failure.name === 'crash-point' || senders.includes(seam.from));
+}
