@@ -12,15 +12,17 @@ import { requestKinds } from '../core/evidence/index.ts';
 import type { PlannedFault, TargetProbe } from './nemesis.ts';
 
 export type SelectableRequest = Pick<RequestView, 'edge' | 'kind' | 'key' | 'command'> &
-  Partial<Pick<RequestView, 'method' | 'path' | 'name' | 'purpose' | 'mayWrite' | 'otherKinds' | 'offers'>>;
+  Partial<Pick<RequestView, 'method' | 'path' | 'name' | 'alias' | 'purpose' | 'mayWrite' | 'otherKinds' | 'offers'>>;
 
 const unsafeMethods: readonly unknown[] = ['POST', 'PUT', 'PATCH', 'DELETE'];
 /** `kind` may name one of these, so that a fault can be aimed at HTTP requests without `classify`. */
 const httpMethods: ReadonlySet<unknown> = new Set(['GET', 'HEAD', ...unsafeMethods]);
 
-/** Not a call of gRPC, which is a POST even if it only reads, and not the DELETE of SQL. */
-const isUnsafeHttp = ({ method, command, path = '' }: SelectableRequest): boolean =>
-  unsafeMethods.includes(method) && (command === undefined || (command === method && path.startsWith('/')));
+/** Not a call of gRPC, which is a POST even if it only reads, not a query of GraphQL, and not the DELETE of SQL. */
+const isUnsafeHttp = ({ method, command, alias, mayWrite, path = '' }: SelectableRequest): boolean =>
+  unsafeMethods.includes(method) &&
+  (alias === undefined || mayWrite === true) &&
+  (command === undefined || (command === method && path.startsWith('/')));
 
 /** Only if `classify` has given it no kind. */
 const isOtherWrite = ({ kind, command, mayWrite, purpose = 'work', path = '' }: SelectableRequest): boolean =>
@@ -127,7 +129,7 @@ export function selectLinks(
       covers(request.edge) &&
       isOfKind(request) &&
       (request.key ?? '').startsWith(prefix) &&
-      beginsLike(request.name ?? '', name),
+      (beginsLike(request.name ?? '', name) || beginsLike(request.alias ?? '', name)),
     covers,
   };
 }

@@ -1,15 +1,20 @@
 /** The name and the effect of a request in HTTP, of whichever version. */
 import type { RequestMeaning } from '../core/contracts/links.ts';
-import type { Effect } from '../core/evidence/index.ts';
+import type { Effect, GraphqlAnswer } from '../core/evidence/index.ts';
+import type { GraphqlRequest } from './graphql/index.ts';
 import { masked } from './masked.ts';
 
 /** RFC 9110, 9.2.1 */
 const safeMethods: ReadonlySet<string> = new Set(['GET', 'HEAD', 'OPTIONS', 'TRACE']);
 const probe = /\/(?:health\w*|(?:live|ready)(?:z|ness)?|readiness|ping|metrics)$/;
 
-export function meaningOfHttp({ method, path }: { readonly method: string; readonly path: string }): RequestMeaning {
+export function meaningOfHttp(
+  { method, path }: { readonly method: string; readonly path: string },
+  graphql?: GraphqlRequest,
+): RequestMeaning {
   const query = path.indexOf('?');
   const { text, ids } = masked(query === -1 ? path : path.slice(0, query), '/');
+  if (graphql !== undefined) return { name: graphql.name, alias: `${method} ${text}`, mayWrite: graphql.mayWrite, ids };
   const mayWrite = !safeMethods.has(method);
   return { name: `${method} ${text}`, purpose: !mayWrite && probe.test(text) ? 'idle' : 'work', mayWrite, ids };
 }
@@ -18,7 +23,7 @@ export function meaningOfHttp({ method, path }: { readonly method: string; reado
  * A server's error may come after the effect, and a redirect
  * often does.
  */
-export function effectOfHttp({ mayWrite }: RequestMeaning, status: number): Effect {
-  if (mayWrite !== true || (status >= 400 && status < 500)) return 'none';
-  return status >= 200 && status < 300 ? 'applied' : 'unknown';
+export function effectOfHttp({ mayWrite }: RequestMeaning, status: number, answer?: GraphqlAnswer): Effect {
+  if (mayWrite !== true || (status >= 400 && status < 500) || answer?.outcome === 'refused') return 'none';
+  return status >= 200 && status < 300 && answer?.outcome !== 'no answer' ? 'applied' : 'unknown';
 }

@@ -83,6 +83,7 @@ function copyDetails(to: Draft<RequestFacts>, asked: RequestFacts, told: Request
   const transaction = told?.transaction ?? asked.transaction;
   const ids = told?.ids === undefined ? asked.ids : [...new Set([...(asked.ids ?? []), ...told.ids])];
   const messages = told?.messages ?? asked.messages;
+  if (asked.alias !== undefined) to.alias = asked.alias;
   if (shape !== undefined) to.shape = shape;
   if (durability !== undefined) to.durability = durability;
   if (transaction !== undefined) to.transaction = transaction;
@@ -102,6 +103,7 @@ type Result = Pick<UnnumberedRecord, 'requestBytes' | 'responseBytes' | 'endedAt
     | 'responseDigest'
     | 'status'
     | 'problem'
+    | 'answer'
     | 'forwardedAt'
     | 'respondedAt'
     | 'journeys']?: UnnumberedRecord[Name] | undefined;
@@ -139,6 +141,7 @@ export function trafficRecord(request: RequestView, result: Result): UnnumberedR
   if (responseDigest !== undefined) record.responseDigest = responseDigest;
   if (status !== undefined) record.status = status;
   if (problem !== undefined) record.problem = problem;
+  if (result.answer !== undefined) record.answer = result.answer;
   record.requestBytes = result.requestBytes;
   record.responseBytes = result.responseBytes;
   record.receivedAt = request.receivedAt;

@@ -211,9 +211,9 @@ export type Classify = (
 ) => { readonly kind?: string; readonly key?: string; readonly step?: string };
 
 /**
- * A proxy calls `decide` once the head of a request is complete, so that requests without a fault can stream. The first
- * rule that returns an action decides. A held request is read to its end, and delivered on release even if its caller
- * has gone by then.
+ * A proxy calls `decide` once the head of a request is complete, so that requests without a fault can stream. Only what
+ * may be GraphQL waits for its body. The first rule that returns an action decides. A held request is read to its end,
+ * and delivered on release even if its caller has gone by then.
  */
 export interface FaultRule {
   readonly id: string;

@@ -20,6 +20,8 @@ export interface PlacedFailure {
 export interface Trial {
   /** The same in every run: `place: lost-response api>payments POST /charges`. */
   readonly name: string;
+  /** Its name if operations of GraphQL go by their names in HTTP, as in `POST /graphql #2`. */
+  readonly alias?: string;
   readonly journey: string;
   /** One, or a second at a seam that only the first opens. */
   readonly failures: readonly PlacedFailure[];

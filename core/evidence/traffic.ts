@@ -14,6 +14,8 @@ export type Effect = 'none' | 'pending' | 'applied' | 'unknown';
 export interface RequestFacts {
   /** Without values: `INSERT orders`, `COMMIT(UPDATE orders, INSERT outbox)`, `POST /orders/:id/cancel`. */
   readonly name?: string;
+  /** Only of an operation of GraphQL: its name in HTTP, such as `POST /graphql`. Whatever aims by name takes both. */
+  readonly alias?: string;
   /** A digest of the request without its values. It tells different statements with one name apart. */
   readonly shape?: string;
   readonly purpose?: Purpose;
@@ -26,6 +28,14 @@ export interface RequestFacts {
   readonly ids?: readonly string[];
   /** The messages that it delivers or acknowledges, each with the same text in every delivery and acknowledgement. */
   readonly messages?: readonly string[];
+}
+
+/** What the body of a 2xx response says of an operation of GraphQL. */
+export interface GraphqlAnswer {
+  /** `no answer`: errors without data. */
+  readonly outcome: 'ok' | 'refused' | 'no answer';
+  /** The types of the root fields, such as `Order`. */
+  readonly result?: string;
 }
 
 export interface PublishedMessage {
@@ -93,6 +103,7 @@ export interface TrafficRecord extends RequestFacts {
   readonly status?: number;
   /** The `type` of a problem document in the response, without its prefix, when there was one. */
   readonly problem?: string;
+  readonly answer?: GraphqlAnswer;
   readonly requestBytes: number;
   readonly responseBytes: number;
   /** When the first byte of the request reached the proxy. */

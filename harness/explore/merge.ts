@@ -8,7 +8,7 @@ import { seamName } from './seams.ts';
 /** `isOwn`: should one of these parts have made this trial? */
 export function merged(
   [first, ...others]: readonly [Exploration, ...Exploration[]],
-  isOwn: (trial: string) => boolean,
+  isOwn: (trial: Trial) => boolean,
 ): Exploration {
   const parts = [first, ...others];
   const all = <Item>(of: (part: Exploration) => readonly Item[]): Item[] => [...new Set(parts.flatMap(of))];
@@ -17,9 +17,9 @@ export function merged(
       all((part) => part.trials),
       ({ name }) => name,
     ),
-  ].map(([name, same]): Trial => {
+  ].map(([, same]): Trial => {
     const { leftOutBy, ...one } = same.find((trial) => trial.leftOutBy !== 'shard') ?? (same[0] as Trial);
-    const isOrphan = leftOutBy === 'shard' && isOwn(name);
+    const isOrphan = leftOutBy === 'shard' && isOwn(one);
     return {
       ...one,
       endings: [...new Set(same.flatMap(({ endings }) => endings))],

@@ -1,5 +1,5 @@
 /** Makes trials of seams. The order is by failure, not by seam, which finds the first mistake three times sooner. */
-import type { Trial } from '../../core/evidence/exploration.ts';
+import type { Seam, Trial } from '../../core/evidence/exploration.ts';
 import { type FailureKind, failureKinds, type NodeCount } from './failures.ts';
 import { type SeamTrait, seamKinds, traitsOf } from './seam-kinds.ts';
 import { type SeenSeam, seamName } from './seams.ts';
@@ -9,7 +9,7 @@ export interface PlannedFailure {
   readonly seam: SeenSeam;
 }
 
-export interface PlannedTrial extends Pick<Trial, 'name' | 'journey' | 'failures'> {
+export interface PlannedTrial extends Pick<Trial, 'name' | 'alias' | 'journey' | 'failures'> {
   readonly planned: readonly PlannedFailure[];
   readonly isReduced: boolean;
   /** Lower ones come first. */
@@ -37,8 +37,13 @@ export function trialsAt(
       const { from, to, request } = seam;
       const inWords = kind.inWords({ from, to, request: `${request} (${from} → ${to})` });
       const position = isAmong(kind.reducedLast) ? failureKinds.length : failureKinds.indexOf(kind);
+      const nameOf = (before: string | undefined, at: Seam): string =>
+        `${before === undefined ? `${journey}:` : `${before} +`} ${kind.name} ${seamName(at)}`;
+      const name = nameOf(first?.name, seam);
+      const alias = nameOf(first?.alias ?? first?.name, { from, to, request: aliasOf(seam, seams) });
       return {
-        name: `${first === undefined ? `${journey}:` : `${first.name} +`} ${kind.name} ${seamName(seam)}`,
+        name,
+        ...(alias !== name && { alias }),
         journey,
         failures: [...(first?.failures ?? []), { failure: kind.name, seam: { from, to, request }, inWords }],
         planned: [...(first?.planned ?? []), { kind, seam }],
@@ -47,6 +52,13 @@ export function trialsAt(
       };
     });
   });
+}
+
+function aliasOf(seam: SeenSeam, all: readonly SeenSeam[]): string {
+  const { from, to, view, name, request } = seam;
+  if (view?.alias === undefined || name !== view.name) return request;
+  const alike = all.filter((one) => one.from === from && one.to === to && one.view?.alias === view.alias);
+  return alike[0] === seam ? view.alias : `${view.alias} #${alike.indexOf(seam) + 1}`;
 }
 
 /** What an earlier journey has too probably runs the same code, so it waits until all that is new was tried. */

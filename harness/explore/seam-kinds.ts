@@ -47,8 +47,9 @@ function kindOf(seam: SeenSeam, all: readonly SeenSeam[]): SeamKind {
     const statements = all.filter((other) => other.record?.transaction === transaction);
     return statements[0] === seam && statements.every((other) => other.record?.effect === 'none') ? 'read' : 'inner';
   }
+  const isGraphql = record.alias !== undefined;
   // Nothing tells the writes of gRPC from its reads. And a write that is refused may still be recorded.
-  const isCall = protocol.startsWith('http') && (view?.mayWrite === true || record.method === 'POST');
+  const isCall = protocol.startsWith('http') && (view?.mayWrite === true || (record.method === 'POST' && !isGraphql));
   if (effect === 'none' && !isCall) return 'read';
   if (from === clients) return 'client';
   if (callees.size > 1) return kind === undefined || kind === requestKinds.replicaWrite ? 'quorum' : 'read';

@@ -92,6 +92,8 @@ export interface StepOutcome {
   readonly outcome: 'ok' | 'refused' | 'no answer';
   /** Of the last response, if there was one. */
   readonly status?: number;
+  /** Of an operation of GraphQL: the `__typename` of each root field, or else the names of its fields. */
+  readonly result?: string;
   readonly attempts: number;
 }
 

@@ -57,6 +57,8 @@ export interface Attempted {
   readonly outcome: StepOutcome['outcome'];
   readonly error?: { readonly code: ErrorCode; readonly message: string };
   readonly response?: HttpResponse;
+  /** See `GraphqlAnswer`. */
+  readonly result?: string;
 }
 
 export interface StepOrder {

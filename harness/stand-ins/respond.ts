@@ -1,9 +1,11 @@
 /** Runs the user's code for each request to one stand-in, and records what came of it. */
+
 import { randomBytes } from 'node:crypto';
 import { validateHeaderValue } from 'node:http';
 import type { StandInCall } from '../../core/contracts/stand-ins.ts';
 import { defined } from '../../core/util/defined.ts';
 import { messageOf } from '../../core/util/message-of.ts';
+import { answerIn, graphqlIn } from '../../proxy/index.ts';
 import type { StandIn, StandInContext } from './definition.ts';
 import { keyHeaderIn, oncePerKey } from './idempotency.ts';
 import { type RouteMatch, routerOf } from './routes.ts';
@@ -23,6 +25,13 @@ export interface RespondOptions extends Pick<ServerOptions, 'mistake'> {
 type Handled = WholeResponse & { readonly id?: string };
 
 const isRead = ({ method }: WholeRequest): boolean => method === 'GET' || method === 'HEAD';
+
+/** A query of GraphQL is a POST too, and a mutation that fails gets 200 too. */
+function isWrite(request: WholeRequest, response: WholeResponse): boolean {
+  const graphql = graphqlIn(request, request.body);
+  if (graphql === undefined) return !isRead(request);
+  return graphql.mayWrite && (answerIn(response.body, graphql)?.outcome ?? 'ok') === 'ok';
+}
 
 export function responderOf({ idempotency, routes }: StandIn, options: RespondOptions): ServerOptions['respond'] {
   const { name, limited, webhookAfter, now, record } = options;
@@ -82,7 +91,7 @@ export function responderOf({ idempotency, routes }: StandIn, options: RespondOp
       id: response.id ?? id,
       status: response.status,
       responseBody: response.body.toString(),
-      isEffect: !isRead(request) && response.id === id && response.status < 300,
+      isEffect: response.id === id && response.status < 300 && isWrite(request, response),
       ...defined({ ignoredKeyHeader: idempotency === undefined ? keyHeaderIn(request) : undefined }),
       at,
     });

@@ -15,8 +15,8 @@ export interface NamedRequest extends EdgeName {
 /** Throws if an end of the link doesn't exist. */
 export function occurrencesOf({ from, to, name, nth = 1, times = 1 }: NamedRequest, target: TargetProbe): Occurrences {
   const [callers, callees] = [callersNamed('link: from', from, target), callersNamed('link: to', to, target)];
-  const isNamed = ({ name: seen = '' }: RequestView): boolean =>
-    name instanceof RegExp ? seen.search(name) !== -1 : beginsLike(seen, name ?? '');
+  const isNamed = ({ name: own = '', alias = own }: RequestView): boolean =>
+    [own, alias].some((seen) => (name instanceof RegExp ? seen.search(name) !== -1 : beginsLike(seen, name ?? '')));
   // A poller's COMMIT of nothing would use up a fault that is meant for the customer's.
   const isChatter = ({ purpose, mayWrite }: Partial<RequestView>): boolean => purpose === 'idle' && mayWrite === true;
   const effects = watchEffects({ matches: isNamed, namesKind: true, isChatter });

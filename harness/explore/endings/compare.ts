@@ -5,6 +5,7 @@
 import type { Ending } from '../../../core/evidence/exploration.ts';
 import { maxOf } from '../../../core/util/extremes.ts';
 import type { StepOutcome } from '../../journeys/definition.ts';
+import { isRead } from '../../journeys/is-read.ts';
 import { type Effect, linesOf, minus } from './masks.ts';
 
 export type ToldStep = StepOutcome & { readonly said?: string };
@@ -29,19 +30,20 @@ export interface Differences {
   readonly doubled: readonly Effect[];
   /** The statuses were the usual ones, but a body was not. */
   readonly saysOtherwise: boolean;
+  /** The other answer is an error type of GraphQL, with which the journey ends. Like a 5xx, it promises nothing. */
+  readonly endsInErrorType?: boolean;
   /** How often a fault-free state has it at most. */
   usualCount(effect: Effect): number;
 }
 
-export const repeatsRead = (name: string, before: string | undefined): boolean =>
-  name === before && /^(?:GET|HEAD) /.test(name);
+export const repeatsRead = (name: string, before: string | undefined): boolean => name === before && isRead(name);
 
 /** A customer who polls makes one step, which ends as its last read does. */
 export const withoutPolls = (steps: readonly ToldStep[]): readonly ToldStep[] =>
   steps.filter(({ name }, at) => !repeatsRead(name, steps[at + 1]?.name));
 
-export const stepInWords = ({ name, outcome, status, said }: ToldStep): string =>
-  `${name} → ${outcome === 'no answer' ? `no answer${status ? ` (${status})` : ''}` : [status ?? outcome, said].filter(Boolean).join(' ')}`;
+export const stepInWords = ({ name, outcome, status, result, said }: ToldStep): string =>
+  `${name} → ${outcome === 'no answer' ? `no answer${status ? ` (${status})` : ''}` : [status ?? outcome, result, said].filter(Boolean).join(' ')}`;
 
 export const isRecord = ({ kind }: Effect): boolean => kind === 'rows' || kind === 'mail';
 export const isDurable = (effect: Effect): boolean => isRecord(effect) && effect.is === 'added';
@@ -58,7 +60,7 @@ export function compare(
 ): { readonly compared: Comparison; readonly differences: Differences } {
   const steps = withoutPolls(given);
   const { states } = reference;
-  const { told, allowed, saysOtherwise = false } = whatWasTold(steps, reference);
+  const { told, allowed, saysOtherwise = false, endsInErrorType = false } = whatWasTold(steps, reference);
   // A row that is too many weighs more than one that is missing, because work that stops halfway leaves no others.
   const distance = (state: readonly Effect[]): number =>
     minus(state, effects).length + 2 * minus(effects, state).length;
@@ -84,15 +86,19 @@ export function compare(
       ...[...missing, ...extra].filter(({ kind }) => kind === 'cache'),
     ]),
   };
-  return { compared, differences: { effects, missing, extra, doubled, saysOtherwise, usualCount: usual } };
+  return {
+    compared,
+    differences: { effects, missing, extra, doubled, saysOtherwise, endsInErrorType, usualCount: usual },
+  };
 }
 
 function whatWasTold(
   steps: readonly ToldStep[],
   { steps: usual, states }: Reference,
-): Pick<Ending, 'told'> & { allowed: Reference['states']; saysOtherwise?: boolean } {
+): Pick<Ending, 'told'> & { allowed: Reference['states']; saysOtherwise?: boolean; endsInErrorType?: boolean } {
   const differs = steps.findIndex(
-    ({ name, outcome }, at) => name !== usual[at]?.name || outcome !== usual[at]?.outcome,
+    ({ name, outcome, result }, at) =>
+      name !== usual[at]?.name || outcome !== usual[at]?.outcome || result !== usual[at]?.result,
   );
   if (differs === -1 && steps.length === usual.length)
     return {
@@ -102,8 +108,9 @@ function whatWasTold(
     };
   const alike = differs === -1 ? steps.length : differs;
   const told = steps[alike]?.outcome === 'no answer' ? 'no answer' : 'another answer';
+  const endsInErrorType = alike === steps.length - 1 && /^\w*Error$/.test(steps[alike]?.result ?? '');
   // A journey may go on after a step without an answer.
-  return { told, allowed: states.slice(alike, Math.max(alike + 1, steps.length) + 1) };
+  return { told, endsInErrorType, allowed: states.slice(alike, Math.max(alike + 1, steps.length) + 1) };
 }
 
 export function differenceOf(missing: readonly Effect[], extra: readonly Effect[]): string {

@@ -33,6 +33,7 @@ const step = (name: string, outcome: ToldStep['outcome'] = 'ok', said = ''): Tol
   said,
 });
 const success = [step('place'), step('pay')];
+const ofType = (result: string): ToldStep[] => [step('place'), { ...step('pay'), result }];
 const silence = [step('place'), step('pay', 'no answer')];
 
 function endingOf(steps: ToldStep[], state: State) {
@@ -53,6 +54,11 @@ describe('an ending', () => {
     ['as without faults', success, paid, undefined],
     ['no answer, and nothing of that step', silence, placed, undefined],
     ['no answer, and all of that step', silence, paid, undefined],
+    ['another type of result, and nothing of that step', ofType('PaymentQueued'), placed, 'review'],
+    ['an error type, and nothing of that step', ofType('PaymentError'), placed, undefined],
+    ['an error type, and all of that step', ofType('PaymentError'), paid, undefined],
+    ['an error type, and half of that step', ofType('PaymentError'), { ...placed, payments: [capture] }, 'review'],
+    ['an error type, and a further step', [...ofType('PaymentError'), step('ship')], paid, 'review'],
     ['a row in an ignored table', success, { ...paid, audit: [{}] }, undefined],
     ['two captures', success, { ...paid, payments: [capture, capture] }, 'doubled'],
     ['two captures without an answer', silence, { ...placed, payments: [capture, capture] }, 'doubled'],

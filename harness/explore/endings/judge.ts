@@ -59,8 +59,10 @@ const rules: readonly Rule[] = [
   { kind: 'check', find: ({ failedCheck }) => failedCheck },
   {
     kind: 'review',
-    find: ({ told, steps }) =>
-      told === 'another answer' && `the customer got another answer than without faults: ${steps.at(-1)}`,
+    find: ({ told, steps, endsInErrorType }) =>
+      told === 'another answer' &&
+      !endsInErrorType &&
+      `the customer got another answer than without faults: ${steps.at(-1)}`,
   },
   { kind: 'half done', find: (facts) => facts.told === 'no answer' && lacksRecord(facts) && differenceIn(facts) },
   {

@@ -4,7 +4,7 @@ import { brotliDecompressSync, unzipSync } from 'node:zlib';
 import { Cookie, CookieJar } from 'tough-cookie';
 import { Agent, type Dispatcher } from 'undici';
 import { messageOf } from '../../../core/util/message-of.ts';
-import { masked } from '../../../proxy/index.ts';
+import { answerIn, firstErrorIn, type GraphqlRequest, masked } from '../../../proxy/index.ts';
 import type { Attempted, HttpRequest, HttpResponse } from '../messages.ts';
 
 /** One customer's browser. */
@@ -138,6 +138,15 @@ function judged(response: HttpResponse, mayRefuse: boolean): Attempted {
     return { outcome: 'refused', error: { code: status === 429 ? 'overloaded' : 'refused', message }, response };
   const code = status >= 500 ? 'server-error' : status === 408 ? 'timeout' : 'indeterminate';
   return { outcome: 'no answer', error: { code, message }, response };
+}
+
+/** GraphQL reports most failures with the status 200. */
+export function judgedAsGraphql(attempted: Attempted, request: GraphqlRequest): Attempted {
+  const { response } = attempted;
+  const answer = response !== undefined && response.status < 300 ? answerIn(response.body, request) : undefined;
+  if (response === undefined || answer === undefined || answer.outcome === 'ok') return { ...attempted, ...answer };
+  const message = `${response.status} with errors: ${firstErrorIn(response.body).slice(0, excerptBytes).replace(/\s+/g, ' ')}`;
+  return { ...answer, response, error: { code: answer.outcome === 'refused' ? 'refused' : 'server-error', message } };
 }
 
 const outcomeField = /"(state|status|ok|success|result|errors?)"\s*:\s*(?:"([^"\d]{1,30})"|(true|false|\[\s*[{"]))/g;

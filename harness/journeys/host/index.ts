@@ -4,12 +4,12 @@ import { idLengths, type JourneyRecord } from '../../../core/evidence/journeys.t
 import type { Recorder } from '../../../core/history/index.ts';
 import type { Remote } from '../../../core/util/channel.ts';
 import { messageOf } from '../../../core/util/message-of.ts';
-import { masked } from '../../../proxy/index.ts';
+import { graphqlIn, masked } from '../../../proxy/index.ts';
 import type { Stores } from '../../stores/index.ts';
 import type { Attempted, Host, HttpRequest, JourneyOutline, Performer, StepOrder, StoreQuery } from '../messages.ts';
 import type { Activity } from '../quiet/index.ts';
 import { keepTrying } from './attempts.ts';
-import { HttpClient } from './http.ts';
+import { HttpClient, judgedAsGraphql } from './http.ts';
 import { type Performance, type RecordStep, stepRecorder } from './performance.ts';
 import type { Routes } from './routes.ts';
 
@@ -129,11 +129,17 @@ export class JourneyHost implements Host {
 
   fetch(order: StepOrder, request: HttpRequest): Promise<Attempted> {
     const journey = this.#current(order.key);
-    const { pathname } = this.#options.routes.resolve(request.url, journey.position);
-    const name = `${request.method} ${masked(pathname, '/').text}`;
+    const { pathname, search } = this.#options.routes.resolve(request.url, journey.position);
+    const graphql = graphqlIn(
+      { method: request.method, path: pathname + search, headers: request.headers },
+      request.body,
+    );
+    const name = graphql?.name ?? `${request.method} ${masked(pathname, '/').text}`;
     const way = journey.spared > 0 && this.#running.get(journey)?.isUnderLoad ? 'direct' : 'proxied';
     Object.assign(request.headers, { [journeyHeader]: order.key.padEnd(idLengths.id, '0') });
-    return this.#take(journey, order, { name, f: name }, this.#sender(journey, request, way));
+    const send = this.#sender(journey, request, way);
+    const attempt: Attempt = graphql ? async (signal) => judgedAsGraphql(await send(signal), graphql) : send;
+    return this.#take(journey, order, { name, f: name }, attempt);
   }
 
   step(order: StepOrder, name: string): Promise<Attempted> {

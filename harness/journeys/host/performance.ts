@@ -48,12 +48,12 @@ export function stepRecorder(recorder: Pick<Recorder, 'append'>): RecordStep {
       recorder.append({ process, type: 'info', f, key, value: { attempts: 1 }, error });
       throw thrown;
     });
-    const { outcome, error, attempts, response } = ended;
+    const { outcome, error, attempts, response, result } = ended;
     const value = response === undefined ? { attempts } : { status: response.status, attempts };
     const type = error === undefined ? 'ok' : isDefinite(error.code) ? 'fail' : 'info';
     recorder.append({ process, type, f, key, value, ...defined({ error }) });
     if (type !== 'info') free.push(process);
-    steps[at] = { name, outcome, ...value };
+    steps[at] = result ? { name, outcome, result, ...value } : { name, outcome, ...value };
     if (alone !== undefined && response !== undefined) said.set(at, saidBy(response));
     return ended;
   };

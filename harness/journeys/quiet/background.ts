@@ -114,7 +114,9 @@ export class Background {
   }
 
   #isDeclared(request: SeenRequest): boolean {
-    return this.#declared.some((pattern) => beginsLike(requestName(request), pattern));
+    return this.#declared.some(
+      (pattern) => beginsLike(requestName(request), pattern) || beginsLike(request.alias ?? '', pattern),
+    );
   }
 
   #signatureOf(request: SeenRequest): string {

@@ -95,7 +95,11 @@ export class Explorer {
     const { only, skip } = this.#options;
     const options = { ...this.#options, ...this.#masked({ only, skip }) };
     for (const given of trials) {
-      const trial = { ...given, name: this.#masked(given.name) };
+      const trial = {
+        ...given,
+        name: this.#masked(given.name),
+        ...(given.alias && { alias: this.#masked(given.alias) }),
+      };
       this.#planned.set(trial.name, trial);
       const selection = select(trial, options, this.#precautions);
       if (this.#findings.plan(trial, selection)) this.#queue.push(trial);

@@ -113,14 +113,25 @@ export class Findings {
   }
 
   /** Returns whether it is to be made. */
-  plan({ name, journey, failures }: PlannedTrial, selection: Selection): boolean {
+  plan({ name, alias, journey, failures }: PlannedTrial, selection: Selection): boolean {
     const isChosen = selection.why === undefined;
     const done = this.#options.done.find((trial) => trial.name === name);
     const why = selection.why ?? 'the exploration ended early';
     if (failures.length === 1 || isChosen)
       this.#trials.set(
         name,
-        done ?? { name, journey, failures, ...selection, status: 'skipped', why, endings: [], tries: 0, reached: 0 },
+        done ?? {
+          name,
+          ...(alias && { alias }),
+          journey,
+          failures,
+          ...selection,
+          status: 'skipped',
+          why,
+          endings: [],
+          tries: 0,
+          reached: 0,
+        },
       );
     return isChosen && done === undefined;
   }

@@ -142,7 +142,7 @@ export async function runExploration(settings: ExploreSettings, registry: Regist
 function remarkOnChoice(findings: Findings, { options }: ExploreSettings, unused: readonly string[]): void {
   const { only, skip, shard, lane } = options;
   const { trials } = findings.exploration;
-  const isIdle = (pattern: string): boolean => !trials.some(({ name }) => isNamed(name, pattern));
+  const isIdle = (pattern: string): boolean => !trials.some((trial) => isNamed(trial, pattern));
   for (const pattern of only.filter(isIdle))
     findings.doubt(`no trial is named like "${pattern}"; the request may have another name now`);
   const isWhole = only.length + skip.length === 0 && (shard ?? lane) === undefined;

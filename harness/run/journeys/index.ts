@@ -4,6 +4,7 @@ import type { Recorder } from '../../../core/history/index.ts';
 import { longestDurationMs } from '../../config/duration.ts';
 import type { StepOutcome } from '../../journeys/definition.ts';
 import type { Performance } from '../../journeys/host/performance.ts';
+import { isRead } from '../../journeys/is-read.ts';
 import type { JourneyOutline } from '../../journeys/messages.ts';
 import type { Deployment } from '../deploy/index.ts';
 import { load, type OwnClients } from '../load/index.ts';
@@ -74,9 +75,7 @@ async function dryRun(
         remark(`without any fault, ${step.name} of ${name} was refused${step.status ? ` with ${step.status}` : ''}`);
     if (!outline.hasCheck && !outline.hasCheckAll) remark(`${name} has no \`check\`, so its effects are not judged`);
   }
-  const writes = [...host.performed.values()]
-    .flatMap(({ steps }) => steps)
-    .filter(({ name }) => !/^(?:GET|HEAD) /.test(name));
+  const writes = [...host.performed.values()].flatMap(({ steps }) => steps).filter(({ name }) => !isRead(name));
   if (writes.length > 0 && writes.every(({ outcome }) => outcome === 'refused'))
     return 'every step that writes is refused without faults';
   return (await hold(totalsOf(outlines))) ? stage.standIns.mistakes[0] : "`checkAll` doesn't hold without faults";

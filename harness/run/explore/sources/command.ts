@@ -95,19 +95,27 @@ async function watchSteps(
 
 /** The same request after one without an answer is the program's own retry. */
 function stepsOf(
-  requests: readonly Partial<Pick<TrafficRecord, 'name' | 'path' | 'status' | 'outcome'>>[],
+  requests: readonly Partial<Pick<TrafficRecord, 'name' | 'path' | 'status' | 'outcome' | 'answer'>>[],
 ): readonly StepOutcome[] {
   const steps: StepOutcome[] = [];
-  for (const [at, { name = '', path: sentTo, status: seen, outcome: end }] of requests.entries()) {
+  for (const [at, { name = '', path: sentTo, status: seen, outcome: end, answer: body }] of requests.entries()) {
     const status = end === 'completed' ? seen : undefined;
+    const answer = end === 'completed' ? body : undefined;
     const last = steps.at(-1);
     const retried =
       last?.outcome === 'no answer' && last.name === name && requests[at - 1]?.path === sentTo
         ? steps.pop()
         : undefined;
-    const isRefusal = status !== undefined && status < 500 && status !== 408 && retried === undefined;
-    const outcome = end === 'completed' && (status ?? 0) < 400 ? 'ok' : isRefusal ? 'refused' : 'no answer';
-    steps.push({ name, outcome, attempts: (retried?.attempts ?? 0) + 1, ...defined({ status }) });
+    const isRefusal = status !== undefined && status < 500 && status !== 408;
+    const told =
+      answer?.outcome ?? (end === 'completed' && (status ?? 0) < 400 ? 'ok' : isRefusal ? 'refused' : 'no answer');
+    const outcome = told === 'refused' && retried !== undefined ? 'no answer' : told;
+    steps.push({
+      name,
+      outcome,
+      attempts: (retried?.attempts ?? 0) + 1,
+      ...defined({ status, result: answer?.result || undefined }),
+    });
   }
   return steps;
 }

@@ -43,7 +43,8 @@ export async function failPick(
   const isDue = (): boolean =>
     kind.lasts !== undefined || aimed.hits < callees.length * (1 + Math.floor((context.now() - startedAt) / roundNs));
   const isPicked = (seen: RequestView): boolean =>
-    requestName(seen) === request && (poll !== undefined || (seen.purpose !== 'idle' && seen.purpose !== 'setup'));
+    (requestName(seen) === request || seen.alias === request) &&
+    (poll !== undefined || (seen.purpose !== 'idle' && seen.purpose !== 'setup'));
   const occurrences: Occurrences = {
     description: `${from}->${to} ${request}`,
     covers: (edge) => callers.includes(edge.from) && callees.includes(edge.to) && isDue(),

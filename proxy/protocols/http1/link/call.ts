@@ -5,6 +5,7 @@
 
 import type { FaultAction, InjectedResponse, RequestView } from '../../../../core/contracts/links.ts';
 import type { TrafficRecord } from '../../../../core/evidence/index.ts';
+import type { GraphqlRequest } from '../../../graphql/index.ts';
 import { effectOfHttp } from '../../../http-meaning.ts';
 import type { JourneySearch } from '../../../journey-search.ts';
 import type { UnnumberedRecord } from '../../../protocol.ts';
@@ -55,6 +56,7 @@ export function startCall(
   framing: BodyFraming,
   action: FaultAction | undefined,
   journeys: JourneySearch | undefined,
+  graphql?: GraphqlRequest,
 ): ProxiedCall {
   return {
     request,
@@ -62,7 +64,7 @@ export function startCall(
     action,
     requestBody: createBodyReader(framing),
     requestDigest: new BodyDigest(),
-    response: new ResponseReader(request.method),
+    response: new ResponseReader(request.method, graphql),
     requestArrival: awaitArrival(),
     outbound: new Backlog(),
     inbound: new Backlog(),
@@ -91,13 +93,17 @@ export function recordOf(call: ProxiedCall, outcome: TrafficRecord['outcome'], e
   const responseDigest = response.digest();
   const status = call.injected?.status ?? response.status;
   const problem = response.problem();
+  const answer = response.answer();
   return trafficRecord(request, {
     requestDigest,
     responseDigest,
     status,
     problem,
+    answer,
     effect:
-      response.status === undefined ? effectOf(request, undefined, call.begun) : effectOfHttp(request, response.status),
+      response.status === undefined
+        ? effectOf(request, undefined, call.begun)
+        : effectOfHttp(request, response.status, answer),
     requestBytes: call.requestBytes,
     responseBytes: call.responseBytes,
     forwardedAt,

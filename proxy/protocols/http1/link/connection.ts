@@ -16,6 +16,7 @@ import { settled } from '../../../bytes/healing.ts';
 import { joinBytes } from '../../../bytes/join.ts';
 import { lossOf } from '../../../choice.ts';
 import type { Dial } from '../../../dial.ts';
+import type { GraphqlRequest } from '../../../graphql/index.ts';
 import { JourneySearch } from '../../../journey-search.ts';
 import type { CallerConnection, Directions, UnnumberedRecord } from '../../../protocol.ts';
 import { Timers } from '../../../timers.ts';
@@ -46,7 +47,7 @@ export interface ConnectionContext {
   readonly idPrefix: string | undefined;
   /** Nanoseconds since the run began. */
   now(): number;
-  view(head: RequestHead, receivedAt: number): RequestView;
+  view(head: RequestHead, receivedAt: number, graphql: GraphqlRequest | undefined): RequestView;
   decide(request: RequestView): FaultAction | undefined;
   decideBytes(direction: Direction, bytes: number): ByteAction | undefined;
   record(record: UnnumberedRecord): void;
@@ -70,6 +71,8 @@ const trustIdleNs = 1_000_000_000;
  * is recorded.
  */
 const refusalGraceMs = 25;
+/** A body that may be GraphQL and takes longer than this is a stream, whose caller may be waiting for the callee. */
+const bodyWaitMs = 500;
 
 export class Connection implements CallerConnection {
   readonly #caller: CallerLink;
@@ -79,6 +82,8 @@ export class Connection implements CallerConnection {
   #link: CalleeLink;
   #call: ProxiedCall | undefined;
   readonly #unread: Intake;
+  /** Runs while the next request waits for its body. */
+  #bodyWait: NodeJS.Timeout | undefined;
   #mode: 'calls' | 'raw' | 'closing' | 'disposed' = 'calls';
   /** Directions that a fault has ended. What is sent there gets lost. */
   readonly #ended = new Set<Direction>();
@@ -146,15 +151,18 @@ export class Connection implements CallerConnection {
     this.#regulate();
   }
 
-  #nextCall(): void {
-    const next = this.#unread.next();
+  #nextCall(mayWait = !this.#caller.ended): void {
+    const next = this.#unread.next(mayWait);
+    if (next.state === 'undecided') this.#bodyWait ??= setTimeout(() => this.#stopWaiting(), bodyWaitMs);
     if (next.state === 'malformed') this.#becomeRaw();
     if (next.state !== 'complete') return;
-    const { head, bytes, end, receivedAt } = next;
-    const request = this.#context.view(head, receivedAt);
+    clearTimeout(this.#bodyWait);
+    this.#bodyWait = undefined;
+    const { head, graphql, bytes, end, receivedAt } = next;
+    const request = this.#context.view(head, receivedAt, graphql);
     const { idPrefix } = this.#context;
     const journeys = idPrefix === undefined ? undefined : new JourneySearch(idPrefix).addHead(request);
-    const call = startCall(request, head.body, this.#context.decide(request), journeys);
+    const call = startCall(request, head.body, this.#context.decide(request), journeys, graphql);
     this.#call = call;
     const delayed = requestBarrier(
       call.action,
@@ -171,6 +179,10 @@ export class Connection implements CallerConnection {
       call.requestBody.state !== 'complete' && request.headers['expect']?.toLowerCase() === '100-continue';
     if (waitsForConsent && takesBody(call.action)) this.#caller.write(continueBytes);
     if (this.#caller.ended && this.#call === call) this.#onCallerLeft(call);
+  }
+
+  #stopWaiting(): void {
+    if (this.#mode === 'calls') this.#nextCall(false);
   }
 
   /** `bytes` begins with bytes of this request. `from` is the index after its head, or 0 if the head came earlier. */
@@ -191,7 +203,8 @@ export class Connection implements CallerConnection {
 
   #onCallerEnd(): void {
     if (this.#mode === 'disposed' || this.#mode === 'raw') return;
-    if (this.#mode === 'closing' || this.#call === undefined) this.#closeBoth();
+    if (this.#mode === 'calls' && this.#bodyWait !== undefined) this.#stopWaiting();
+    else if (this.#mode === 'closing' || this.#call === undefined) this.#closeBoth();
     else this.#onCallerLeft(this.#call);
   }
 
@@ -460,6 +473,7 @@ export class Connection implements CallerConnection {
   #dispose(): void {
     if (this.#mode === 'disposed') return;
     this.#mode = 'disposed';
+    clearTimeout(this.#bodyWait);
     this.#timers.clear();
     this.#link.discard();
     this.#link.socket.destroy();

@@ -14,7 +14,7 @@ export function accept(caller: Socket, link: Link): CallerConnection {
     directions,
     idPrefix: link.idPrefix,
     now,
-    view: (head, receivedAt) => viewRequest(viewpoint, head, meaningOfHttp(head), receivedAt),
+    view: (head, receivedAt, graphql) => viewRequest(viewpoint, head, meaningOfHttp(head, graphql), receivedAt),
     decide,
     decideBytes,
     record,

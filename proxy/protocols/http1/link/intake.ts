@@ -2,14 +2,18 @@
  * Keeps the bytes from the caller that belong to no request in progress: part of a head, or requests that the caller
  * sent ahead.
  */
+import type { GraphqlRequest } from '../../../graphql/index.ts';
 import { Backlog } from './backlog.ts';
 import { type RequestHead, readRequestHead } from './framing/head.ts';
+import { graphqlAt } from './graphql.ts';
 
 export type NextRequest =
-  | { readonly state: 'incomplete' | 'malformed' }
+  /** `undecided`: the head is complete, but the request may be GraphQL, which only its whole body can name. */
+  | { readonly state: 'incomplete' | 'malformed' | 'undecided' }
   | {
       readonly state: 'complete';
       readonly head: RequestHead;
+      readonly graphql: GraphqlRequest | undefined;
       /** The head and all bytes received after it. `end` is the index of the first byte after the head. */
       readonly bytes: Buffer;
       readonly end: number;
@@ -51,16 +55,22 @@ export class Intake {
   }
 
   /** Takes all bytes if they begin with a complete head. Otherwise takes nothing. */
-  next(): NextRequest {
+  next(mayWait = true): NextRequest {
     const bytes = this.#unread.takeJoined();
     const read = readRequestHead(bytes);
     if (read.state === 'complete') {
+      const graphql = graphqlAt(read.head, bytes, read.end);
+      if (graphql === 'undecided' && mayWait) {
+        this.#unread.push(bytes);
+        return { state: graphql };
+      }
       const first = this.#arrivals.findLastIndex(({ position }) => position <= this.#position);
       this.#arrivals = this.#arrivals.slice(first);
       this.#position += bytes.length;
       return {
         state: 'complete',
         head: read.head,
+        graphql: graphql === 'undecided' ? undefined : graphql,
         bytes,
         end: read.end,
         receivedAt: this.#arrivals[0]?.at ?? this.#now(),

@@ -2,7 +2,10 @@
  * Follows one response from its first byte to its last: interim heads (100, 103), the final head, the body. It only
  * reads along. The proxy passes on the bytes even if this reader does not understand them.
  */
+import type { GraphqlAnswer } from '../../../../../core/evidence/index.ts';
+import type { GraphqlRequest } from '../../../../graphql/index.ts';
 import { BodyDigest } from '../digest.ts';
+import { AnswerReader } from '../graphql.ts';
 import { ProblemReader } from '../problem.ts';
 import { createBodyReader } from './body.ts';
 import type { BodyReader } from './body-reader.ts';
@@ -14,13 +17,16 @@ export class ResponseReader {
   readonly #method: string;
   readonly #digest = new BodyDigest();
   #problem: ProblemReader | undefined;
+  readonly #graphql: GraphqlRequest | undefined;
+  #answer: AnswerReader | undefined;
   #partialHead: Buffer | undefined;
   #body: BodyReader | undefined;
   #state: ResponseState = 'head';
   #status: number | undefined;
 
   /** `method` is the method of the request. */
-  constructor(method: string) {
+  constructor(method: string, graphql?: GraphqlRequest) {
+    this.#graphql = graphql;
     this.#method = method;
   }
 
@@ -45,6 +51,10 @@ export class ResponseReader {
 
   problem(): string | undefined {
     return this.#state === 'complete' ? this.#problem?.type() : undefined;
+  }
+
+  answer(): GraphqlAnswer | undefined {
+    return this.#state === 'complete' ? this.#answer?.answer() : undefined;
   }
 
   /** Returns the index after the last byte of `bytes` that belongs to this response. */
@@ -86,6 +96,8 @@ export class ResponseReader {
         this.#partialHead = undefined;
         this.#status = status;
         if (isProblem(headers['content-type'])) this.#problem = new ProblemReader();
+        if (this.#graphql !== undefined && status < 300)
+          this.#answer = new AnswerReader(this.#graphql, headers['content-encoding']);
         this.#body = createBodyReader(body);
         this.#state = 'body';
         return known.length - rest.length - offset;
@@ -99,6 +111,7 @@ export class ResponseReader {
     const end = body.read(bytes, from, (part) => {
       this.#digest.add(part);
       this.#problem?.add(part);
+      this.#answer?.add(part);
     });
     if (body.state !== 'open') this.#state = body.state;
     return end;
