@@ -26,7 +26,7 @@ async function open(kind: StoreKind, port: number, setUp: readonly string[]) {
   const pool = (login?: OtherLogin) => stores.pool({ kind: kind.queriedBy, store: 'db' }, login);
   const run = async (text: string, ...values: unknown[]) => (await pool()).query(text, values);
   for (const statement of setUp) await run(statement);
-  const reader = await kind.openReader({ pool, store: 'db', prefix: '', isIgnored: () => false });
+  const reader = await kind.openReader({ pool, store: 'db', prefix: '', horizonMs: 60_000, isIgnored: () => false });
   async function changesOf(work: () => Promise<unknown>) {
     const before = await reader.read();
     await work();
@@ -35,7 +35,7 @@ async function open(kind: StoreKind, port: number, setUp: readonly string[]) {
   const effectsOf = async (text: string, ...values: unknown[]) =>
     new Masks(() => false).effectsOf(await changesOf(() => run(text, ...values))).map((effect) => effect.text);
   const age = async (insert: string) => reader.age(await changesOf(() => run(insert)));
-  return { run, effectsOf, age, unaged: reader.unaged };
+  return { ...reader, run, changesOf, effectsOf, age };
 }
 
 describe.runIf(findPostgresql() !== undefined)('PostgreSQL', () => {
@@ -110,4 +110,23 @@ it.runIf(hasRedis())('Redis shows scores, and a stream that a script writes', as
   const script = "redis.call('xadd', KEYS[1], 'maxlen', 0, '*', 'a', 1)";
   for (const _ of [1, 2]) expect(await effectsOf('eval', script, 1, 'events')).toEqual(['db/events']);
   expect(await effectsOf('ping')).toEqual([]);
+});
+
+it.runIf(hasRedis())('Redis tells records from keys that expire, and leaves out those that expire soon', async () => {
+  const port = await freePort();
+  await serveRedis(port);
+  const { run, changesOf, notCompared } = await open(redis, port, []);
+  const changes = await changesOf(async () => {
+    await run('eval', "redis.call('hset', 'order:1', 'a', 1); redis.call('set', 'raw\\255', 1)", 0);
+    await run('set', 'order:2', 'paid', 'ex', 3600);
+    await run('set', 'lock:1', 'held', 'ex', 59);
+  });
+  expect(changes.map(({ kind, table }) => `${kind} ${table}`).sort()).toEqual([
+    'cache db/order:*',
+    'rows db/order:*',
+    expect.stringMatching(/^rows db.(raw|\*)/),
+  ]);
+  expect(notCompared?.()).toMatchObject([{ name: 'db/lock:*' }]);
+  await run('expire', 'order:2', 59);
+  expect(await changesOf(() => run('expire', 'order:2', 3600))).toEqual([]);
 });

@@ -60,6 +60,8 @@ export interface StorePlace {
   readonly store: string;
   /** For the names of its tables, where another store may have the same. */
   readonly prefix: string;
+  /** What expires sooner is not compared. */
+  readonly horizonMs: number;
   pool(login?: OtherLogin): Promise<Pool>;
   isIgnored(name: string): boolean;
 }

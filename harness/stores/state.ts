@@ -9,11 +9,15 @@ export const anyTime = '*';
 export const rowsMax = 50_000;
 
 export interface Table {
-  /** Without spaces, and the same in every run: `orders`, `billing.invoices`, `cache/order:*`, `broker/paid-orders`. */
+  /**
+   * Without spaces, and the same in every run: `orders`, `billing.invoices`, `cache/order:*`, `broker/paid-orders`.
+   * Tables of different kinds may share it.
+   */
   readonly name: string;
   /**
    * A `topic` counts once however many messages it got, since brokers promise no more than at least once. Only `rows`
-   * and `mail` can be doubled or lost. A `cache` has keys that expire, and a `queue` a row for each waiting message.
+   * and `mail` can be doubled or lost. A `cache` has keys that expire after the horizon, and a `queue` a row for each
+   * waiting message.
    */
   readonly kind: 'rows' | 'mail' | 'cache' | 'queue' | 'topic';
   /** By primary key. Without one, by content and a number among equals. */
@@ -39,6 +43,8 @@ export interface StoreReader {
   age(rows: readonly { readonly table: string; readonly key: string }[]): Promise<number>;
   /** The tables that were not aged, because the application would have noticed. */
   unaged?(): readonly string[];
+  /** The tables of which `read` has so far left out something on purpose. */
+  notCompared?(): readonly { readonly name: string; readonly why: string }[];
 }
 
 export const unreadable = (name: string, reason: string): StoreReader => ({
@@ -54,5 +60,6 @@ export function together(readers: readonly StoreReader[]): StoreReader {
     },
     age: async (rows) => (await Promise.all(readers.map(({ age }) => age(rows)))).reduce((sum, one) => sum + one, 0),
     unaged: () => readers.flatMap(({ unaged }) => unaged?.() ?? []),
+    notCompared: () => readers.flatMap(({ notCompared }) => notCompared?.() ?? []),
   };
 }

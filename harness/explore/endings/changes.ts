@@ -22,23 +22,19 @@ const fresh =
 const yearS = 366 * 86_400;
 
 export function changesBetween(before: Snapshot, after: Snapshot): readonly Change[] {
-  const [old, now] = [byName(before), byName(after)];
-  return [...new Map([...old, ...now]).values()]
-    .flatMap((table) =>
-      changesOf(table, old.get(table.name)?.rows ?? new Map(), now.get(table.name)?.rows ?? new Map()),
-    )
+  const [old, now] = [byId(before), byId(after)];
+  return [...new Map([...old, ...now])]
+    .flatMap(([id, table]) => changesOf(table, old.get(id)?.rows ?? new Map(), now.get(id)?.rows ?? new Map()))
     .filter(({ is, cells }) => is !== 'changed' || cells.size > 0);
 }
 
 /** A stream of Redis is there twice: as the store has it, and as the traffic shows it. */
-function byName({ tables }: Snapshot): ReadonlyMap<string, Table> {
+function byId({ tables }: Snapshot): ReadonlyMap<string, Table> {
   const named = new Map<string, Table>();
   for (const table of tables) {
-    const other = named.get(table.name);
-    named.set(
-      table.name,
-      other?.kind === table.kind ? { ...table, rows: new Map([...other.rows, ...table.rows]) } : table,
-    );
+    const id = `${table.kind} ${table.name}`;
+    const other = named.get(id);
+    named.set(id, other === undefined ? table : { ...table, rows: new Map([...other.rows, ...table.rows]) });
   }
   return named;
 }

@@ -51,6 +51,14 @@ export const countOf = (effect: Effect, among: readonly Effect[]): number =>
   among.filter(({ text }) => text === effect.text).length;
 const tablesOf = (effects: readonly Effect[]): readonly string[] => [...new Set(effects.map(({ table }) => table))];
 
+/** A cache may lose a key at any time. Beside another key of its table, the missing one shows what differs. */
+function missingOf(state: readonly Effect[], effects: readonly Effect[]): readonly Effect[] {
+  const differing = tablesOf(minus(effects, state));
+  return minus(state, effects).filter(
+    ({ kind, is, table }) => kind !== 'cache' || is !== 'added' || differing.includes(table),
+  );
+}
+
 /** `isWritten`: does any journey write this table without faults? */
 export function compare(
   given: readonly ToldStep[],
@@ -63,7 +71,7 @@ export function compare(
   const { told, allowed, saysOtherwise = false, endsInErrorType = false } = whatWasTold(steps, reference);
   // A row that is too many weighs more than one that is missing, because work that stops halfway leaves no others.
   const distance = (state: readonly Effect[]): number =>
-    minus(state, effects).length + 2 * minus(effects, state).length;
+    missingOf(state, effects).length + 2 * minus(effects, state).length;
   const begun = allowed.filter(
     (state) =>
       distance(state) === 0 || tablesOf(effects).every((table) => !isWritten(table) || tablesOf(state).includes(table)),
@@ -71,7 +79,7 @@ export function compare(
   const nearest = (begun.length > 0 ? begun : allowed).reduce((best, state) =>
     distance(state) <= distance(best) ? state : best,
   );
-  const [missing, extra] = [minus(nearest, effects), minus(effects, nearest)];
+  const [missing, extra] = [missingOf(nearest, effects), minus(effects, nearest)];
   const usual = (effect: Effect): number => maxOf(states.map((state) => countOf(effect, state)));
   const doubled = extra.filter((one) => isDurable(one) && usual(one) > 0 && countOf(one, effects) > usual(one));
   const compared: Comparison = {

@@ -77,7 +77,7 @@ describe('an ending', () => {
     ['a refusal', [step('place'), step('pay', 'refused')], placed, 'review'],
     ['a column that differs', success, { ...paid, ...placed }, 'review'],
     ['stock that is taken twice', success, { ...paid, stock: [{ left: 7 }] }, 'review'],
-    ['a cache without its key', success, { ...paid, cache: [] }, 'review'],
+    ['a cache without its key', success, { ...paid, cache: [] }, undefined],
     ['a cache with two', success, { ...paid, cache: [{}, {}] }, 'review'],
   ])('with %s', (_, steps, state, kind) => expect(endingOf(steps, state).wrong?.kind).toBe(kind));
 

@@ -48,13 +48,14 @@ export async function refuseWithoutReaders(target: Target, isIgnored: IsIgnored)
 export async function openState(
   { target, links, driver }: Run,
   { nodes }: Deployment,
-  { stores, activity }: Stage,
+  { stores, activity, horizonMs }: Stage,
   isIgnored: IsIgnored,
 ): Promise<StateReader> {
   const placeOf = ({ store, kind }: FoundStore, prefix = ''): StorePlace => ({
     store,
     prefix,
     isIgnored,
+    horizonMs,
     pool: (login) => stores.pool({ kind: kind.queriedBy, store }, login),
   });
   const running = storesOf(target, isIgnored).filter(({ store }) => nodes.some(({ role }) => role === store));
@@ -72,8 +73,13 @@ export async function openState(
     const { tables, unread } = await stored.read();
     return { unread, tables: tables.filter(({ kind, name }) => kind !== 'topic' || !queues.ofBackground.has(name)) };
   };
+  const notCompared: StateReader['notCompared'] = () =>
+    [...queues.ofBackground].map((name) => ({ name, why: 'messages of background traffic' }));
   return {
-    ...together([{ ...stored, read }, queues]),
+    ...together([
+      { ...stored, read },
+      { ...queues, notCompared },
+    ]),
     get stores() {
       return [...found.map(({ store }) => store), ...queues.brokers];
     },

@@ -22,13 +22,9 @@ export const redis: StoreKind = {
       // The library converts replies, such as that of HGETALL, only for commands in lower case.
       query: (command, values) => client.call(command.toLowerCase(), ...values.map(String)),
       close: () => client.disconnect(),
+      client,
     };
   },
   mayRemoveData: (command) => /^(?:flush\w+|del|unlink)$/i.test(command),
-  openReader: ({ pool, store, isIgnored }) =>
-    keyValueReader(
-      store,
-      async (database, text, ...values) => (await pool({ database })).query(text, values),
-      isIgnored,
-    ),
+  openReader: keyValueReader,
 };
