@@ -128,6 +128,7 @@ export function trafficRecord(request: RequestView, result: Result): UnnumberedR
   record.name = told?.name ?? request.name ?? method;
   record.purpose = told?.purpose ?? request.purpose ?? 'work';
   record.effect = result.effect;
+  if (told?.isEmpty) record.isEmpty = true;
   copyDetails(record, request, told);
   if (kind !== undefined) record.kind = kind;
   if (key !== undefined) record.key = key;

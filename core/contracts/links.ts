@@ -130,6 +130,8 @@ interface LoseResponse {
   isHealed?(): boolean;
   /** Default: a reset. */
   readonly loss?: Loss;
+  /** The request waits for this first. HTTP/1 doesn't. */
+  readonly heldUntil?: Promise<void> | undefined;
   /**
    * Decides once the response shows how the request ended, while the response waits. `pass` lets it go on as touched
    * by the fault, and `undefined` as untouched. `seen` is `undefined` if the response is too long to wait for.

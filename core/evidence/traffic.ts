@@ -20,6 +20,8 @@ export interface RequestFacts {
   readonly shape?: string;
   readonly purpose?: Purpose;
   readonly effect?: Effect;
+  /** A query or a script has returned nothing: no rows, only nulls, or 0. A function may have written all the same. */
+  readonly isEmpty?: true;
   /** As the caller asked for it: `w=1`, `acks=all`. */
   readonly durability?: string;
   /** The same for all requests of a transaction, its COMMIT included, and for no others of the run. */

@@ -110,6 +110,8 @@ export function delayOf(
       return orHealed(wait(action.transferMs(direction, bytes)), action.until);
     case 'hold':
       return isFirst && (direction === 'request' || isOneWay) ? settled(action.until) : undefined;
+    case 'lose-response':
+      return isFirst && direction === 'request' ? action.heldUntil : undefined;
     case 'delay': {
       const milliseconds = direction === 'request' ? action.requestMs : action.responseMs;
       return isFirst && milliseconds > 0 ? orHealed(wait(milliseconds), action.until) : undefined;

@@ -27,6 +27,8 @@ export class Ledger {
   /** Absent outside a transaction. */
   #transaction: string | undefined;
   #pending = noChanges;
+  /** A statement has changed or returned something: in the transaction, and in the current request. */
+  readonly #found = { transaction: false, request: false };
   #savepoints: readonly { readonly name: string | undefined; readonly pending: Changes }[] = [];
 
   // Of the current request.
@@ -66,11 +68,15 @@ export class Ledger {
     this.#hadPending = this.hasPending;
     this.#hasCommit = false;
     this.#purpose = -1;
+    this.#found.request = false;
+    this.#found.transaction &&= this.isOpen;
   }
 
-  /** The statement succeeded, and changed or returned so many rows. */
-  did(statement: Statement, rows: number): void {
+  /** The statement succeeded, and changed or returned so many rows. `isBlank`: they have only nulls, or 0. */
+  did(statement: Statement, rows: number, isBlank = false): void {
     const { role, savepoint } = statement;
+    if (role === 'commit' ? this.#found.transaction : rows > 0 && !isBlank)
+      this.#found.request = this.#found.transaction = true;
     const ends = role === 'commit' || role === 'rollback';
     const isIdle = ends ? !this.hasPending : statement.isPoll === true && rows === 0 && statement.isUncertain !== true;
     this.#purpose = Math.max(this.#purpose, purposes.indexOf(isIdle ? 'idle' : statement.purpose));
@@ -131,6 +137,7 @@ export class Ledger {
       return summary;
     }
     const { names } = this.#committed;
+    if (!this.#found.request && (summary.effect === 'none' || summary.effect === 'unknown')) summary.isEmpty = true;
     if (this.#hasCommit) summary.name = names.length === 0 ? 'COMMIT' : `COMMIT(${names.join(', ')})`;
     // In MySQL even a BEGIN or a SET may commit earlier writes.
     const purpose = this.#hadPending && this.#committed.change !== change.none ? 'work' : purposes[this.#purpose];

@@ -14,9 +14,16 @@ export class Outcome {
   #completed = 0;
   #problem: string | undefined;
   #hasFailed = false;
+  /** A row of the current statement has a value. */
+  #hasValues = false;
 
   constructor(ledger: Ledger) {
     this.#ledger = ledger;
+  }
+
+  /** `start` is the beginning of a DataRow's body, which has `bytes` in all. */
+  returned(start: Buffer, bytes: number): void {
+    this.#hasValues ||= !isBlank(start, bytes);
   }
 
   /** `tag` is absent if the statement was empty, or has more rows than the caller asked for. */
@@ -27,7 +34,9 @@ export class Outcome {
     if (tag === 'ROLLBACK' && expected?.role === 'commit') this.#problem ??= tag;
     // Its writes wait for a COMMIT PREPARED, on any connection.
     if (tag === 'PREPARE TRANSACTION') this.#ledger.doubt();
-    this.#ledger.did(statement, tag === undefined ? 1 : Number(tag.slice(tag.lastIndexOf(' ') + 1)));
+    const rows = tag === undefined ? 1 : Number(tag.slice(tag.lastIndexOf(' ') + 1));
+    this.#ledger.did(statement, rows, statement.role === 'read' && !this.#hasValues);
+    this.#hasValues = false;
     this.#completed += 1;
   }
 
@@ -49,7 +58,7 @@ export class Outcome {
     else ledger.commit();
     const summary = ledger.summary(this.#problem);
     this.#problem = undefined;
-    this.#hasFailed = false;
+    this.#hasFailed = this.#hasValues = false;
     return summary;
   }
 
@@ -61,6 +70,13 @@ export class Outcome {
     }
     return request.statements[this.#completed];
   }
+}
+
+/** A function that claims a job returns one row also if there is none: with nulls, 0 or false. */
+function isBlank(start: Buffer, bytes: number): boolean {
+  if (start.length < 6) return false;
+  const [columns, firstLength] = [start.readUInt16BE(0), start.readInt32BE(2)];
+  return firstLength === -1 ? bytes === 2 + 4 * columns : bytes === 7 && /[0f]/.test(start.toString('latin1', 6));
 }
 
 /** The tag wins where the two disagree: the reader may have missed a statement, or seen only `EXECUTE name`. */

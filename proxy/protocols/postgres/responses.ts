@@ -3,12 +3,12 @@ import type { Part } from '../../messages/index.ts';
 import type { Ledger } from '../../sql/index.ts';
 import { Outcome } from './outcome.ts';
 import type { Requests } from './requests.ts';
-import { Scanner, type Visitor } from './scanner.ts';
+import { headerBytes, Scanner, type Visitor } from './scanner.ts';
 
 /** In an error, each field has a letter before it; this one is its SQLSTATE. */
 const codeField = 'C';
 const idle = 'I'.charCodeAt(0);
-const read = { C: 64, E: 2048, Z: 1 };
+const read = { C: 64, D: 7, E: 2048, Z: 1 };
 
 export class Responses {
   readonly #requests: Requests;
@@ -42,12 +42,13 @@ export class Responses {
     const visitor: Visitor = {
       types: '123ACDEGHIKNRSTVWZcdnstv',
       read,
-      began: (type, body) => {
+      began: (type, body, _at, size) => {
         if (!this.#hasStarted) return;
         const request = awaited[0];
         if (type === 'E') outcome.failed(request, codeIn(body));
         else if (type === 'Z') this.#isInTransaction = body[0] !== idle;
         else if (request === undefined) return;
+        else if (type === 'D') outcome.returned(body, size - headerBytes);
         else if (type === 'C') outcome.completed(request, body.toString('latin1', 0, body.length - 1));
         else if (type === 'I' || type === 's') outcome.completed(request);
       },

@@ -1,4 +1,5 @@
 /** Finds the commands of a caller. */
+import { createHash } from 'node:crypto';
 import type { Part, RequestHead } from '../../messages/index.ts';
 import { argumentBytesMax, headOf, silencesResponses, wordsOf } from './command.ts';
 import { numberIn, readLine } from './line.ts';
@@ -6,6 +7,7 @@ import type { Meanings } from './meaning.ts';
 
 /** A command is kept until its key has arrived, but not if that needs more than this. */
 const keptBytesMax = 64 * 1024;
+const shapeLength = 16;
 const array = '*';
 const value = '$';
 const lineEndBytes = 2;
@@ -24,6 +26,8 @@ interface Opening {
   readonly end: number;
   /** Further arguments. */
   readonly argumentsLeft: number;
+  /** Its first argument in full, if that has arrived. */
+  readonly first?: Buffer | undefined;
 }
 
 export class Commands {
@@ -87,7 +91,7 @@ export class Commands {
           continue;
         }
         const head = headOf(words);
-        const request = Object.assign(head, this.#meanings.of(head));
+        const request = Object.assign(head, this.#meanings.of(head), scriptOf(head.method, opening));
         this.#lastId += 1;
         this.awaited.push({ id: this.#lastId, method: request.method, request });
         begins = { request };
@@ -118,6 +122,7 @@ function openingAt(bytes: Buffer, at: number): Opening | 'incomplete' | 'malform
   const words: string[] = [];
   let end = first.end;
   let wanted = 1;
+  let argument: Buffer | undefined;
   while (words.length < Math.min(count, wanted)) {
     const line = end > bytes.length ? 'incomplete' : readLine(bytes, end);
     const length = typeof line === 'string' || !line.text.startsWith(value) ? undefined : numberIn(line);
@@ -129,7 +134,15 @@ function openingAt(bytes: Buffer, at: number): Opening | 'incomplete' | 'malform
     }
     words.push(bytes.toString('utf8', line.end, line.end + Math.min(length, argumentBytesMax)));
     end = line.end + length + lineEndBytes;
+    if (words.length === 2 && end <= bytes.length) argument = bytes.subarray(line.end, line.end + length);
     wanted = wordsOf(words[0] ?? '');
   }
-  return { words, end, argumentsLeft: Math.max(count, 0) - words.length };
+  return { words, end, argumentsLeft: Math.max(count, 0) - words.length, first: argument };
+}
+
+/** A client sends a script's text once, and then its SHA-1. Both have the same shape. */
+function scriptOf(method: string, { words, first }: Opening): Pick<RequestHead, 'shape'> | undefined {
+  if (method.startsWith('EVALSHA')) return { shape: (words[1] ?? '').toLowerCase().slice(0, shapeLength) };
+  if (first === undefined || !/^(?:EVAL|FCALL)/.test(method)) return undefined;
+  return { shape: createHash('sha1').update(first).digest('hex').slice(0, shapeLength) };
 }

@@ -46,6 +46,27 @@ describe('the meaning of commands', () => {
     expect(found([[command, reply]])).toMatchObject([{ name, purpose, effect }]);
   });
 
+  it.each([
+    ['EVALSHA a1 1 jobs', '*4\r\n:0\r\n:0\r\n:0\r\n:1798', true],
+    ['EVALSHA a1 1 jobs', ':0', true],
+    ['LRANGE jobs 0 -1', '*0', true],
+    ['EVALSHA a1 1 jobs', '*2\r\n*1\r\n$4\r\njob7\r\n:0', undefined],
+    ['EVALSHA a1 1 jobs', ':2', undefined],
+    ['HSET workers beat 1', ':0', undefined],
+  ])('%s with the reply %j is empty: %s', (command, reply, isEmpty) => {
+    expect(found([[command, reply]])[0]?.isEmpty).toBe(isEmpty);
+  });
+
+  it('tells scripts apart, whether they come as text or as its SHA-1', () => {
+    const scripts = [
+      'EVAL return(1) 1 n',
+      'EVALSHA 930269f31393d0be681588b6ab08dccee7d6bb67 1 n',
+      'EVAL return(2) 1 n',
+    ];
+    const [text, digest, other] = found(scripts.map((command) => [command, ':1'])).map(({ shape }) => shape);
+    expect([text === digest, text === other]).toEqual([true, false]);
+  });
+
   it('has the key of a stream that is read', () => {
     expect(found(single.slice(-2)).map(({ key }) => key)).toEqual(['paid', 'paid']);
   });

@@ -65,11 +65,19 @@ export class Meanings {
 }
 
 /** `first` is the first line of the reply. */
-export function answerTo(request: RequestHead, first: string, failure: ResponseSummary | undefined): ResponseSummary {
-  const isEmpty = nothing.has(first);
-  const effect = effectOf(request, first, isEmpty || failure !== undefined);
+export function answerTo(
+  request: RequestHead,
+  first: string,
+  hasText: boolean,
+  failure: ResponseSummary | undefined,
+): ResponseSummary {
+  const isNothing = nothing.has(first);
+  const effect = effectOf(request, first, isNothing || failure !== undefined);
   if (failure !== undefined) return { ...failure, effect };
-  return isEmpty && polls.test(request.method) ? { status: 200, effect, purpose: 'idle' } : { status: 200, effect };
+  if (isNothing && polls.test(request.method)) return { status: 200, effect, purpose: 'idle' };
+  // A script that finds no job may still reply with numbers, such as when to ask again.
+  const isEmpty = !hasText && !/^:[^0]/.test(first) && (request.mayWrite !== true || opaque.test(request.method));
+  return isEmpty ? { status: 200, effect, isEmpty } : { status: 200, effect };
 }
 
 function effectOf({ method, name, mayWrite, transaction }: RequestHead, first: string, isNothing: boolean): Effect {

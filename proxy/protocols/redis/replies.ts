@@ -30,6 +30,8 @@ export class Replies {
   /** The server sends this by itself. It answers nothing. */
   #isPush = false;
   #firstLine = '';
+  /** Some element of the response is a text. */
+  #hasText = false;
   /** Absent unless the command failed. */
   #answer: ResponseSummary | undefined;
   /** What has arrived of an error that has a length before it. Absent: this response is none. */
@@ -48,7 +50,7 @@ export class Replies {
       const awaited = this.#isPush ? undefined : this.#commands.awaited[0];
       const ending =
         isLast && awaited !== undefined
-          ? { isLast, answer: answerTo(awaited.request, this.#firstLine, this.#answer) }
+          ? { isLast, answer: answerTo(awaited.request, this.#firstLine, this.#hasText, this.#answer) }
           : {};
       if (at > from)
         parts.push({
@@ -107,10 +109,12 @@ export class Replies {
     if (isFirst) {
       this.#elementsLeft = 1;
       this.#firstLine = line.text;
+      this.#hasText = false;
       this.#isPush = type === push && !(awaited !== undefined && startsStream(awaited));
       this.#answer = undefined;
       this.#problem = undefined;
     }
+    this.#hasText ||= /^(?:\+|[$=][1-9])/.test(line.text);
     if (simple.includes(type) && type !== '') {
       this.#elementsLeft -= 1;
       if (isFirst && type === '-') this.#answer = failure(line.text.slice(1));
