@@ -34,6 +34,8 @@ export interface Trial {
   readonly leftOutBy?: 'flag' | 'shard';
   /** Ids of its endings that were not expected. A customer who gives up and one who retries may have different ones. */
   readonly endings: readonly string[];
+  /** It held only once its rows were aged. So a real customer waits for a recovery job. */
+  readonly isAged?: true;
   /** How often the journey ran for it, and how often that reached its seam. */
   readonly tries: number;
   readonly reached: number;
@@ -109,6 +111,8 @@ export interface ExploredJourney {
   readonly seams: readonly Seam[];
   /** Its effects without faults. */
   readonly effects: readonly string[];
+  /** Those that it has only in passing, such as a job that is running. */
+  readonly passing?: readonly string[];
 }
 
 export interface Exploration {
@@ -122,6 +126,8 @@ export interface Exploration {
   readonly endings: readonly Ending[];
   /** Columns whose values are not compared: `orders.id`. */
   readonly masks: readonly string[];
+  /** What else is not compared: a column, a table, or the files of a service. `why` is a clause. */
+  readonly notCompared?: readonly { readonly name: string; readonly why: string }[];
   /** Sentences without a full stop. A doubt keeps the verdict from being valid. */
   readonly doubts: readonly string[];
   readonly notices: readonly string[];

@@ -40,6 +40,7 @@ export function merged(
   ].map(([name, same]) => ({
     name,
     effects: same[0]?.effects ?? [],
+    ...defined({ passing: same[0]?.passing }),
     seams: [...new Map(same.flatMap(({ seams }) => seams).map((seam) => [seamName(seam), seam])).values()],
   }));
   return {
@@ -51,6 +52,7 @@ export function merged(
     trials,
     endings: bestFirst.filter((ending) => bestFirst.find(({ id }) => id === ending.id) === ending),
     masks: all((part) => part.masks).sort(),
+    notCompared: [...new Map(all((part) => part.notCompared ?? []).map((one) => [one.name, one])).values()],
     doubts: all((part) => part.doubts),
     notices: all((part) => part.notices),
     trialsMs: maxOf(parts.map(({ trialsMs }) => trialsMs)),

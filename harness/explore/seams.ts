@@ -5,7 +5,7 @@
 import type { EdgeName, FaultPlane, RequestView } from '../../core/contracts/links.ts';
 import type { Seam } from '../../core/evidence/exploration.ts';
 import type { TrafficRecord } from '../../core/evidence/index.ts';
-import { type Background, requestName } from '../journeys/quiet/background.ts';
+import { type Background, requestName, withOneNameForScripts } from '../journeys/quiet/background.ts';
 
 export interface SeenSeam extends Seam {
   /** Without the occurrence. */
@@ -113,7 +113,7 @@ export class SeamWatch {
     const { roleOf, now } = this.#options;
     const [from, to] = [roleOf(edge.from), roleOf(edge.to)];
     const shown = isPoll ? `${name} (poll)` : name;
-    const key = seamName({ from, to, request: shown });
+    const key = seamName({ from, to, request: withOneNameForScripts(shown) });
     const earlier = this.#byName.get(key) ?? [];
     this.#byName.set(key, earlier);
     const isCopyOf = ({ view: first, callees }: SeenSeam): boolean =>

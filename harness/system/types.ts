@@ -63,6 +63,7 @@ export const ofExplore = [
   'allowWrites',
   'reset',
   'killStores',
+  'compareLibraries',
   'crashPoints',
   'acceptFile',
 ] as const satisfies readonly (keyof ExploreOptions)[];
@@ -89,6 +90,8 @@ export interface ExploreOptions extends Omit<RunOptions, (typeof notForExplore)[
   readonly reset?: string;
   /** With `attach`: also kills stores and brokers, which may lose data that were there before. */
   readonly killStores?: boolean;
+  /** Compares all data of well-known job queues, and not only the state of their jobs. */
+  readonly compareLibraries?: boolean;
   /** On Kubernetes: also the trials that kill. */
   readonly crashPoints?: boolean;
   /** The file of accepted endings. Default: `explore.accepted.yaml`. */

@@ -16,7 +16,7 @@ import type { ExplorationView } from './view.ts';
 const largeHeadlineMax = 170;
 
 export function explorationContent(view: ExplorationView, { verdict: { verdict }, run }: ReportInput): PageContent {
-  const { headline, figures, worst, doubts, notices, masks, endings, reviewCommand } = view;
+  const { headline, figures, worst, doubts, notices, notCompared, endings, reviewCommand } = view;
   const cause =
     worst === undefined ? headline : headline.slice(0, headline.indexOf(worst.when) + worst.when.length + 1);
   const title = html`${prose(cause)}${worst && html`<span class="consequence is-${worst.verdict}">${prose(headline.slice(cause.length))}</span>`}`;
@@ -24,10 +24,7 @@ export function explorationContent(view: ExplorationView, { verdict: { verdict }
 <h1${headline.length > largeHeadlineMax ? html` class="lead"` : undefined}>${title}</h1>
 ${worst && html`${outcome(worst)}<p class="small under">${worst.standing} <a href="#ending-${worst.letter}">How it happened, and how to repeat it</a></p>`}
 ${doubts.length === 0 ? undefined : html`<ul class="doubts small under">${doubts.map((text) => html`<li class="is-unknown">${mark('unknown')} ${prose(text)}</li>`)}</ul>`}`;
-  const notes = [
-    ...notices,
-    ...(masks.length === 0 ? [] : [`columns whose values are not compared: ${masks.join(', ')}`]),
-  ];
+  const notes = [...notices, ...notCompared.map((text) => `not compared: ${text}`)];
   const sections = [
     {
       id: 'trials',

@@ -14,12 +14,17 @@ ${tables.map(journeyFigure)}
 }
 
 function journeyFigure(whole: Table): Markup {
-  const { journey, figures, effects } = whole;
+  const { journey, figures, effects, passing } = whole;
   const short = shortened(whole);
   return html`<h3 class="apart">${journey} <span class="small quiet">${figures}</span></h3>
 ${grid(short)}${pairList(short)}
 ${short.omitted === '' ? undefined : html`<details><summary>The whole table, with ${short.omitted}</summary>${grid(whole)}${pairList(whole)}</details>`}
-${effects.length === 0 ? undefined : html`<details><summary>What ${journey} leaves without faults</summary><pre class="difference">${effects.map((effect) => html`<span>${effect}</span>`)}</pre></details>`}`;
+${effectList(`What ${journey} leaves without faults`, effects)}${effectList('What exists only in passing', passing)}`;
+}
+
+function effectList(title: string, effects: readonly string[]): Markup | undefined {
+  if (effects.length === 0) return undefined;
+  return html`<details><summary>${title}</summary><pre class="difference">${effects.map((effect) => html`<span>${effect}</span>`)}</pre></details>`;
 }
 
 function grid({ journey, columns, rows }: Table): Markup | undefined {

@@ -29,6 +29,7 @@ export interface Table {
   readonly journey: string;
   /** Without faults. */
   readonly effects: readonly string[];
+  readonly passing: readonly string[];
   /** `18 seams, 31 trials made`, or `29 of 31` if required ones were not. */
   readonly figures: string;
   readonly columns: Exploration['failures'];
@@ -53,6 +54,8 @@ export function cellsOf({ trials }: Exploration, all: readonly ShownEnding[]): r
       return { trial, endings, state: trial.status, verdict: open, meaning, sign: notes.get(meaning) ?? '' };
     }
     const state = trial.endings.length === 0 ? 'held' : states[verdict];
+    if (state === 'held' && trial.isAged)
+      return { trial, endings, state, verdict, meaning: 'held after ageing', sign: `${verdictMark[verdict]}~` };
     const letters = endings.filter((ending) => ending.verdict === verdict).map(({ letter }) => letter);
     return { trial, endings, state, verdict, meaning: state, sign: verdictMark[verdict] + letters.join(',') };
   });
@@ -83,7 +86,7 @@ export const linkOf = ({ from, to }: Seam): string => `${from} → ${to}`;
 const seamKey = ({ from, to, request }: Seam): string => JSON.stringify([from, to, request]);
 
 export function tablesOf({ journeys, failures }: Exploration, cells: readonly Cell[]): readonly Table[] {
-  return journeys.map(({ name, seams, effects }) => {
+  return journeys.map(({ name, seams, effects, passing = [] }) => {
     const own = cells.filter(({ trial }) => trial.journey === name);
     const rows = new Map(seams.map((seam) => [seamKey(seam), { seam, cells: new Map<string, Cell>() }]));
     for (const cell of own) {
@@ -95,6 +98,7 @@ export function tablesOf({ journeys, failures }: Exploration, cells: readonly Ce
     return {
       journey: name,
       effects,
+      passing,
       figures: `${plural(seams.length, 'seam')}, ${made < due ? `${formatCount(made)} of ` : ''}${plural(due, 'trial')} made`,
       columns: failures.filter((failure) => [...rows.values()].some((row) => row.cells.has(failure.name))),
       rows: [...rows.values()],

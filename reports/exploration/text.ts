@@ -37,9 +37,7 @@ export function explorationParagraphs(view: ExplorationView, style: TextStyle): 
     [
       ...view.doubts.flatMap((text) => hanging(`${paint('doubt', verdictMark.unknown)} `, 2, text)),
       ...view.notices.flatMap((text) => hanging(quiet('Note: '), 6, text, quiet)),
-      ...(view.masks.length === 0
-        ? []
-        : hanging(quiet('Not compared: '), 14, `${view.masks.join(', ')} (different in every run)`, quiet)),
+      ...view.notCompared.flatMap((text) => hanging(quiet('Not compared: '), 14, text, quiet)),
     ],
   ].filter((lines) => lines.length > 0);
 }

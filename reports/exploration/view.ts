@@ -7,7 +7,7 @@ import type { ReportInput } from '../types.ts';
 import { type ShownEnding, sentenceOf, showEndings } from './endings.ts';
 import { type Cell, cellsOf, states, type Table, tablesOf } from './table.ts';
 
-export interface ExplorationView extends Pick<Exploration, 'acceptFile' | 'masks'> {
+export interface ExplorationView extends Pick<Exploration, 'acceptFile'> {
   /** Without a full stop. */
   readonly headline: string;
   /** `2 endings broken, 1 to review. 31 trials at 11 seams in 1 min 42 s.` */
@@ -20,6 +20,8 @@ export interface ExplorationView extends Pick<Exploration, 'acceptFile' | 'masks
   /** A doubt keeps the verdict from being valid. Both lack a full stop, since they may end with a command. */
   readonly doubts: readonly string[];
   readonly notices: readonly string[];
+  /** Such as `orders.id, orders.at (different in every run)`. */
+  readonly notCompared: readonly string[];
   /** `undefined`: no ending is open to a ruling. */
   readonly reviewCommand: string | undefined;
 }
@@ -27,7 +29,7 @@ export interface ExplorationView extends Pick<Exploration, 'acceptFile' | 'masks
 /** `undefined` for a run that is no exploration. */
 export function explorationIn({ evidence: { exploration }, verdict, run }: ReportInput): ExplorationView | undefined {
   if (exploration === undefined) return undefined;
-  const { acceptFile, masks, trials, shards } = exploration;
+  const { acceptFile, masks, notCompared = [], trials, shards } = exploration;
   const endings = showEndings(exploration);
   const cells = cellsOf(exploration, endings);
   const worst = endings.find((ending) => ending.verdict !== 'valid');
@@ -45,6 +47,8 @@ export function explorationIn({ evidence: { exploration }, verdict, run }: Repor
       : made === 0
         ? ['No trial was made', ...doubts.slice(0, 1)].join(': ')
         : [`${plural(made, 'trial')} found nothing`, ...doubts.slice(0, 1)].join(', but ');
+  const aged = trials.filter(({ isAged }) => isAged).length;
+  const leftOut = [...notCompared, ...masks.map((name) => ({ name, why: 'different in every run' }))];
   const isPart = shards !== undefined && shards.made.length < shards.of;
   return {
     headline: worst === undefined ? headlineWithoutEnding : headlineOf(worst),
@@ -56,10 +60,15 @@ export function explorationIn({ evidence: { exploration }, verdict, run }: Repor
     doubts,
     notices: [
       ...(isPart ? [`this is only shard ${shards.made.join(', ')} of ${shards.of}`] : []),
+      ...(aged === 0
+        ? []
+        : [`${plural(aged, 'trial')} held only after ageing, so a customer would wait for a recovery job`]),
       ...new Set([...exploration.notices, ...run.remarks]),
     ],
     acceptFile,
-    masks,
+    notCompared: [...groupBy(leftOut, ({ why }) => why)].map(
+      ([why, some]) => `${some.map(({ name }) => name).join(', ')} (${why})`,
+    ),
     reviewCommand: endings.some(({ ruling, acceptance }) => ruling === undefined && acceptance !== undefined)
       ? `npx harness explore --review --resume ${shellWord(shortPath(run.runDirectory))}`
       : undefined,

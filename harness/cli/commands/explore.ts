@@ -87,6 +87,12 @@ const own: readonly Flag[] = [
     defaultText: 'on',
   },
   {
+    name: 'compare-libraries',
+    group,
+    kind: 'switch',
+    description: 'Compare all data of well-known job queues, and not only the state of their jobs',
+  },
+  {
     name: 'allow-writes',
     group,
     kind: 'switch',

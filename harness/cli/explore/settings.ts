@@ -72,6 +72,7 @@ export async function exploreSettingsOf(args: Arguments, context: RegistryContex
     ages: args['ageing'] !== false,
     crashPoints: args['crash-points'] === true,
     killStores: args['kill-stores'] === true,
+    compareLibraries: args['compare-libraries'] === true,
     allowWrites: args['allow-writes'] === true,
   };
   return { config: given, options, done: [] };

@@ -15,6 +15,8 @@ export interface Reference {
   readonly steps: readonly ToldStep[];
   /** The effects after 0, 1, … steps. */
   readonly states: readonly (readonly Effect[])[];
+  /** Of up to two runs: the effects after each write, and at the end. */
+  readonly paths: readonly (readonly (readonly Effect[])[])[];
 }
 
 /** As it is stored and shown. */

@@ -4,8 +4,9 @@
  */
 import { createHash } from 'node:crypto';
 import type { Change } from './changes.ts';
+import { libraryOf, withoutLibraryData } from './libraries.ts';
 
-export interface Effect extends Pick<Change, 'table' | 'kind' | 'is'> {
+export interface Effect extends Pick<Change, 'table' | 'kind' | 'is' | 'key'> {
   /** `payments kind=capture amount=1250`, `stock changed available=-1`. Equal effects have equal texts. */
   readonly text: string;
 }
@@ -23,9 +24,13 @@ export class Masks {
   readonly #written = new Set<string>();
   /** Tables and columns that vary without faults. */
   readonly #suspected = new Set<string>();
+  /** Those whose bookkeeping was left out. */
+  readonly libraries = new Set<string>();
   readonly #isIgnored: (name: string) => boolean;
+  readonly #comparesLibraries: boolean;
 
-  constructor(isIgnored: (name: string) => boolean) {
+  constructor(isIgnored: (name: string) => boolean, comparesLibraries = false) {
+    this.#comparesLibraries = comparesLibraries;
     this.#isIgnored = (name) => this.#suspected.has(name) || isIgnored(name);
   }
 
@@ -38,11 +43,27 @@ export class Masks {
     return this.#written.has(table);
   }
 
-  /** `runs`: what the same journey has changed, up to the same point. */
-  learn(runs: readonly (readonly Change[])[], which?: 'only new columns'): void {
+  isOfLibrary(name: string): boolean {
+    return !this.#comparesLibraries && libraryOf(name) !== undefined;
+  }
+
+  /** `runs`: what the same journey has changed in the end. */
+  learn(runs: readonly (readonly Change[])[]): void {
+    this.#learn(runs, (values) => values);
+  }
+
+  /** `runs`: all that it has changed at some moment. Two runs can differ by chance, so they overrule nothing. */
+  learnPassing(runs: readonly (readonly Change[])[]): void {
+    const known = new Set(this.#written);
+    const isNew = ({ table }: Change, column: string): boolean => !known.has(`${table}.${column}`);
+    const news = runs.map((all) => all.map((change) => withColumns(change, (column) => isNew(change, column))));
+    this.#learn(news, (values) => [...new Set(values)]);
+  }
+
+  #learn(runs: readonly (readonly Change[])[], counted: (values: string[]) => string[]): void {
     const columns = new Map<string, string[][]>();
     for (const [at, changes] of runs.entries()) {
-      for (const { table, cells } of changes) {
+      for (const { table, cells } of this.compared(changes)) {
         this.#written.add(table);
         for (const [column, value] of cells) {
           const byRun = columns.get(`${table}.${column}`) ?? runs.map((): string[] => []);
@@ -52,11 +73,9 @@ export class Masks {
       }
     }
     for (const [name, byRun] of columns) {
-      // Two runs can differ by chance, so they don't overrule three that had a value.
-      if (which !== undefined && this.#written.has(name)) continue;
       this.#written.add(name);
       const variants = (shown: (value: string) => string): number =>
-        new Set(byRun.map((values) => values.map(shown).sort().join('\n'))).size;
+        new Set(byRun.map((values) => counted(values.map(shown)).sort().join('\n'))).size;
       if (variants(String) < runs.length || byRun.some((values) => values.length === 0)) continue;
       this.#masks.set(name, variants(withoutDigits) === 1 ? (this.#masks.get(name) ?? 'digits') : 'all');
     }
@@ -67,7 +86,7 @@ export class Masks {
    * Returns their names. That may be bookkeeping or two workers that race, so a person must be asked.
    */
   suspect(runs: readonly (readonly Change[])[]): readonly string[] {
-    const names = [...new Set(runs.flat().map(({ table }) => table))].flatMap((table) => {
+    const names = [...new Set(this.compared(runs.flat()).map(({ table }) => table))].flatMap((table) => {
       const ofTable = runs.map((changes) => changes.filter((change) => change.table === table));
       const variesIn = (isKept: (column: string) => boolean): boolean =>
         this.differ(ofTable.map((changes) => changes.map((change) => withColumns(change, isKept))));
@@ -90,21 +109,36 @@ export class Masks {
     return new Set(runs.map(textOf)).size > 1;
   }
 
-  effectsOf(changes: readonly Change[]): readonly Effect[] {
-    return changes.flatMap(({ table, kind, is, cells }) => {
-      const kept = [...cells].filter(([column]) => !this.#isIgnored(`${table}.${column}`));
-      if (this.#isIgnored(table) || (is === 'changed' && kept.length === 0)) return [];
-      const words = kept
-        .sort(([a], [b]) => (a < b ? -1 : 1))
-        .map(([column, value]) => `${column}=${this.#shown(table, column, value)}`);
-      return { table, kind, is, text: [table, ...(is === 'added' ? [] : [is]), ...words].join(' ') };
+  /** Without what is ignored, suspected, or the bookkeeping of a library. */
+  compared(changes: readonly Change[]): readonly Change[] {
+    return changes.flatMap((given) => {
+      const library = this.#comparesLibraries ? undefined : libraryOf(given.table);
+      if (library !== undefined) this.libraries.add(library);
+      const change = library === undefined ? given : withoutLibraryData(given);
+      if (this.#isIgnored(given.table) || change === undefined) return [];
+      const kept = withColumns(change, (column) => !this.#isIgnored(`${change.table}.${column}`));
+      return kept.is === 'changed' && kept.cells.size === 0 ? [] : kept;
     });
   }
 
-  #shown(table: string, column: string, given: string): string {
+  effectsOf(changes: readonly Change[]): readonly Effect[] {
+    const newKeys = new Set(changes.flatMap(({ is, key }) => (is === 'added' ? simpleKeyIn(key) : [])));
+    const effects = this.compared(changes).map(({ table, kind, is, key, cells }) => {
+      const words = [...cells]
+        .sort(([a], [b]) => (a < b ? -1 : 1))
+        .map(([column, value]) => `${column}=${this.#shown(table, column, value, newKeys)}`);
+      return { table, kind, is, key, text: [table, ...(is === 'added' ? [] : [is]), ...words].join(' ') };
+    });
+    const isRepeated = (effect: Effect, at: number): boolean =>
+      effect.kind === 'topic' && effects.findIndex(({ text }) => text === effect.text) < at;
+    return effects.filter((effect, at) => !isRepeated(effect, at));
+  }
+
+  /** `newKeys`: of the rows that were added with it. A value that equals one is that row's id. */
+  #shown(table: string, column: string, given: string, newKeys: ReadonlySet<string>): string {
     const name = `${table}.${column}`;
-    const isGuessed =
-      !this.#written.has(name) && (idColumn.test(column) || /\s/.test(given) || given.length > valueLengthMax);
+    const isId = newKeys.has(given) || idColumn.test(column);
+    const isGuessed = !this.#written.has(name) && (isId || /\s/.test(given) || given.length > valueLengthMax);
     const mask = this.#masks.get(name);
     if (mask === 'all' || isGuessed) return '*';
     const value = (mask === 'digits' ? withoutDigits(given) : given).replace(/\s/g, '_');
@@ -113,6 +147,9 @@ export class Masks {
       : value;
   }
 }
+
+/** The value of a key of one column. */
+const simpleKeyIn = (key: string): readonly string[] => /^\["([^"]+)"\]$/.exec(key)?.slice(1) ?? [];
 
 const withColumns = (change: Change, isKept: (column: string) => boolean): Change => ({
   ...change,

@@ -1,9 +1,10 @@
 /**
- * Tells work from background traffic. What the idle system sends is background, with the effect that it had then: a
- * `DELETE outbox` is a poll until it deletes a row. Reads that recur are its pollers.
+ * Tells work from background traffic. What the idle system sends is background, with the response that it got then: a
+ * `DELETE outbox` is a poll until it deletes a row, and a script until it returns a job. What recurs and finds nothing
+ * is a poller.
  */
 import type { RequestView } from '../../../core/contracts/links.ts';
-import type { TrafficRecord } from '../../../core/evidence/index.ts';
+import type { RequestFacts, TrafficRecord } from '../../../core/evidence/index.ts';
 import { beginsLike, clients } from '../../../nemesis/index.ts';
 import { masked } from '../../../proxy/index.ts';
 
@@ -20,7 +21,7 @@ interface Recurring {
 /** Requests that follow each other more closely are one round, such as a write to each replica. */
 const roundNs = 20e6;
 /** A long poll is answered as soon as there is work, so the harness need not wait for the next. */
-const longPollNs = 200e6;
+export const longPollNs = 200e6;
 const slowNs = 1e9;
 
 export const edgeOf = (request: SeenRequest): RequestView['edge'] => ('from' in request ? request : request.edge);
@@ -30,6 +31,9 @@ export function requestName({ protocol, kind, key, name, method }: SeenRequest):
   const object = protocol === 'http1' && key !== undefined ? masked(key, '/', '*').text : '*';
   return kind === undefined || object === '*' ? (name ?? method) : `${kind} ${object}`;
 }
+
+/** A client of Redis sends a script as text on each new connection, and by its digest from then on. */
+export const withOneNameForScripts = (name: string): string => name.replace(/^EVALSHA/, 'EVAL');
 
 /** May it have changed anything? */
 export const isChange = ({ effect = 'none', purpose }: TrafficRecord): boolean =>
@@ -57,14 +61,23 @@ export class Background {
   /** `waiting`: what is in flight in the idle system. */
   stopLearning(waiting: readonly RequestView[]): void {
     this.#isLearning = false;
-    for (const request of waiting) this.#signatures.add(this.#signatureOf(request));
+    for (const request of waiting) this.#signatures.add(this.signatureOf(request));
     // A change that came once was the tail of the start.
-    for (const [key, { count }] of this.#seen) if (count === 1 && !key.endsWith(' none')) this.#seen.delete(key);
+    for (const [key, { count }] of this.#seen) if (count === 1 && !/ (?:none|empty)$/.test(key)) this.#seen.delete(key);
+  }
+
+  /** Takes these for background from now on. They come too rarely to be waited for. */
+  adopt(requests: readonly SeenRequest[]): void {
+    for (const request of requests) {
+      this.#signatures.add(this.signatureOf(request));
+      if ('outcome' in request && !this.isUsual(request))
+        this.#seen.set(this.keyOf(request), { count: 1, lastAt: 0, longestGap: 0, isPoller: false });
+    }
   }
 
   /** The harness causes such a read itself, again and again. */
   addOwn(record: TrafficRecord): void {
-    if (!isChange(record)) this.#signatures.add(this.#signatureOf(record));
+    if (!isChange(record)) this.#signatures.add(this.signatureOf(record));
   }
 
   /** They stay background, but the harness no longer waits for them. */
@@ -78,7 +91,7 @@ export class Background {
     // Of idle requests, those that name a table or a queue are polls. The others are heartbeats.
     const isPoll = purpose !== 'idle' || /^(?!GET |HEAD |POST |Heartbeat )\S+ \S/.test(name);
     if (purpose === 'setup' || !isPoll || record.outcome !== 'completed') return;
-    const key = this.#keyOf(record);
+    const key = this.keyOf(record);
     const known = this.#seen.get(key);
     if (known !== undefined) {
       if (this.#isLearning && receivedAt - known.lastAt > roundNs) {
@@ -87,23 +100,28 @@ export class Background {
       }
       if (!this.#isLearning || known.count > 1) known.lastAt = receivedAt;
     } else if (this.#isLearning) {
-      const isPoller = !isChange(record) && endedAt - receivedAt < longPollNs;
+      const isPoller = (!isChange(record) || record.isEmpty === true) && endedAt - receivedAt < longPollNs;
       this.#seen.set(key, { count: 1, lastAt: receivedAt, longestGap: 0, isPoller });
-      this.#signatures.add(this.#signatureOf(record));
+      this.#signatures.add(this.signatureOf(record));
     }
   }
 
   /** Before its response: does the idle system send such a request too? */
   mayInclude(request: SeenRequest): boolean {
     if (request.purpose === 'idle' || request.purpose === 'setup' || this.#isDeclared(request)) return true;
-    return edgeOf(request).from !== clients && this.#signatures.has(this.#signatureOf(request));
+    return edgeOf(request).from !== clients && this.#signatures.has(this.signatureOf(request));
   }
 
   includes(record: TrafficRecord): boolean {
     if (this.#isLearning || record.purpose === 'idle' || record.purpose === 'setup') return true;
     if (this.#isDeclared(record)) return true;
     if (record.journeys !== undefined || !this.mayInclude(record)) return false;
-    return !isChange(record) || this.#seen.has(this.#keyOf(record));
+    return !isChange(record) || this.isUsual(record);
+  }
+
+  /** Does the idle system get such a response too? */
+  isUsual(record: SeenRequest & RequestFacts): boolean {
+    return this.#seen.has(this.keyOf(record));
   }
 
   /** Has a poller not come round empty since then? One that is long overdue has stopped. */
@@ -119,12 +137,16 @@ export class Background {
     );
   }
 
-  #signatureOf(request: SeenRequest): string {
+  /** Its link, and its text or script without values. */
+  signatureOf(request: SeenRequest): string {
     const { from, to } = edgeOf(request);
-    return `${this.#roleOf(from)} → ${this.#roleOf(to)} ${requestName(request)}\n${request.shape ?? ''}`;
+    const name = withOneNameForScripts(requestName(request));
+    return `${this.#roleOf(from)} → ${this.#roleOf(to)} ${name}\n${request.shape ?? ''}`;
   }
 
-  #keyOf(record: TrafficRecord): string {
-    return `${this.#signatureOf(record)} ${record.purpose === 'delivery' ? 'delivery' : (record.effect ?? 'none')}`;
+  /** With the kind of its response. */
+  keyOf(record: SeenRequest & RequestFacts): string {
+    const { purpose, isEmpty, effect = 'none' } = record;
+    return `${this.signatureOf(record)} ${purpose === 'delivery' ? purpose : isEmpty ? 'empty' : effect}`;
   }
 }

@@ -7,7 +7,7 @@
 import type { TrafficRecord } from '../../../core/evidence/index.ts';
 import { clients } from '../../../nemesis/index.ts';
 import type { ProxyPlane } from '../../../proxy/index.ts';
-import { Background, edgeOf, isChange, requestName, type SeenRequest } from './background.ts';
+import { Background, edgeOf, isChange, longPollNs, requestName, type SeenRequest } from './background.ts';
 import { Unfinished } from './unfinished.ts';
 
 export interface ActivityOptions {
@@ -140,6 +140,7 @@ export class Activity {
     const open = plane
       .inFlight()
       .filter(({ edge }) => !clientsMayWait || edge.from !== clients)
+      .filter(({ isPoll, receivedAt }) => isPoll !== true || now - receivedAt < longPollNs)
       .find((one) => now - one.receivedAt < patienceNs && !this.background.mayInclude(one));
     return work(open === undefined ? this.#unfinished.first(now, patienceNs) : `${describe(open)} has no response yet`);
   }

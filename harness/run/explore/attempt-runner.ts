@@ -1,5 +1,6 @@
 /** Makes attempts on one instance of the system, and replaces that when a trial has left it unfit. */
 
+import type { Exploration } from '../../../core/evidence/exploration.ts';
 import { nsOf } from '../../../core/util/nanoseconds.ts';
 import { Masks } from '../../explore/endings/masks.ts';
 import type { Snapshot } from '../../stores/state.ts';
@@ -8,8 +9,10 @@ import { type Attempt, type AttemptContext, makeAttempt, type Outcome } from './
 import { ChangeLog, type LateChange } from './change-log.ts';
 import { findingOf, isOpen } from './finding.ts';
 import { Halt, withoutReset } from './halt.ts';
+import { IdleChanges } from './idle-changes.ts';
 import type { Crash, Instance } from './instance.ts';
-import { type Learned, type Learning, learn, runClean } from './learn.ts';
+import { type Learned, type Learning, learn } from './learn/index.ts';
+import { RestartControl } from './restarts.ts';
 import type { JourneySource, Visit } from './sources/source.ts';
 
 export interface AttemptRunnerOptions extends Pick<AttemptContext, 'rulings' | 'ages' | 'onSight'> {
@@ -18,6 +21,7 @@ export interface AttemptRunnerOptions extends Pick<AttemptContext, 'rulings' | '
   start(number: number): Promise<Instance>;
   /** `false`: there can't be a second instance. */
   readonly canReset: boolean;
+  readonly comparesLibraries?: boolean | undefined;
 }
 
 /** A pool may have a broken connection for each of the next few customers. */
@@ -34,20 +38,35 @@ export class AttemptRunner {
   readonly crashes: Crash[] = [];
   readonly leftovers: string[] = [];
   unread: Snapshot['unread'] = [];
+  readonly idle = new IdleChanges();
+  readonly #restarts = new RestartControl();
+  /** What the readers have left out, and why. */
+  readonly #leftUnread = new Map<string, string>();
   readonly #lasting = new Set<string>();
   readonly #held = new Map<Attempt, NonNullable<Visit['recheck']>>();
   #context: AttemptContext | undefined;
   #starts = 0;
-  /** Those that were learned. */
-  #journeys: readonly string[] = [];
+  #learning: Learning | undefined;
 
   constructor(options: AttemptRunnerOptions) {
     this.options = options;
-    this.masks = new Masks(options.rulings.isIgnored);
+    this.masks = new Masks(options.rulings.isIgnored, options.comparesLibraries);
   }
 
   get starts(): number {
     return this.#starts;
+  }
+
+  /** Beyond the masks, and what the user has ignored. */
+  get notCompared(): NonNullable<Exploration['notCompared']> {
+    const { libraries } = this.masks;
+    const isListed = (name: string): boolean => this.options.rulings.isIgnored(name) || this.masks.isOfLibrary(name);
+    return [
+      ...[...libraries].map((name) => ({ name: `the data of ${name}`, why: 'only the state of its jobs counts' })),
+      ...[...new Map([...this.#leftUnread, ...this.idle.reasons])].flatMap(([name, why]) =>
+        isListed(name) ? [] : { name, why },
+      ),
+    ];
   }
 
   /** Starts an instance if there is none. */
@@ -57,35 +76,51 @@ export class AttemptRunner {
     if (this.#starts > 0 && !canReset) throw new Halt('needs-reset', withoutReset);
     this.#starts += 1;
     const instance = await start(this.#starts);
-    const changeLog = new ChangeLog<Attempt>(instance);
-    this.#context = { ...this.options, instance, changeLog, masks: this.masks, lasting: this.#lasting };
+    const isUsual = (table: string): boolean =>
+      this.#learning?.journeys.some(({ states }) => states.flat().some((effect) => effect.table === table)) === true;
+    const changeLog = new ChangeLog<Attempt>(instance, this.idle);
+    this.#context = { ...this.options, instance, changeLog, masks: this.masks, lasting: this.#lasting, isUsual };
     this.unread = (await changeLog.open()).filter(({ name }) => !rulings.isIgnored(name));
-    for (const name of this.#journeys) await runClean(instance, changeLog, name, 'cold');
+    await this.#learning?.warmUp(this.#context);
     this.#doubtCrashes(instance);
     return this.#context;
   }
 
   async learn(): Promise<Learning> {
-    const { instance, changeLog } = await this.open();
-    const learning = await learn(instance, changeLog, this.options.source.journeys, this.masks).finally(() =>
-      this.#doubtCrashes(instance),
+    const context = await this.open();
+    this.#learning = await learn(context, this.options.source.journeys).finally(() =>
+      this.#doubtCrashes(context.instance),
     );
-    this.#journeys = learning.journeys.map(({ name }) => name);
-    return learning;
+    return this.#learning;
   }
 
   async attempt(attempt: Attempt): Promise<Outcome> {
     const isAtTurn = attempt.trial?.planned.some(({ seam }) => seam.view === undefined) === true;
     const isShifted = isAtTurn && !(await this.#reconnect(attempt.learned));
     const context = await this.open();
+    const earlierEnds = context.instance.system.ends.length;
     const outcome = await makeAttempt(context, attempt);
     this.late.push(...outcome.late);
     if (attempt.trial === undefined) this.takeLateCrashes(context.instance);
     else this.crashes.push(...context.instance.takeCrashes());
+    if (await this.#learnsFromRestart(context, outcome, earlierEnds)) return this.attempt(attempt);
     const { recheck } = outcome.visit;
     if (recheck !== undefined && outcome.finding?.hasFailedCheck !== true && outcome.mistake === undefined)
       this.#held.set(attempt, recheck);
     return isShifted ? { ...outcome, missed: 'no customer before it was served, so its turns may be others' } : outcome;
+  }
+
+  /** Resolves with whether a restart explains some of this ending. */
+  async #learnsFromRestart(context: AttemptContext, outcome: Outcome, earlierEnds: number): Promise<boolean> {
+    if (!isOpen(outcome.finding) || this.needsResetAfter(outcome)) return false;
+    const ends = context.instance.system.ends.slice(earlierEnds);
+    let hasLearned = false;
+    for (const node of this.#restarts.suspects(context, ends, outcome.changes)) {
+      const control = await this.#restarts.run(context, node, outcome.changes);
+      this.late.push(...control.others.map((change) => ({ change, owner: context.changeLog.ownerOf(change) })));
+      hasLearned ||= control.hasLearned;
+    }
+    return hasLearned;
   }
 
   /** The handshake after a broken connection would shift the turns of a trial, so another customer goes first. */
@@ -150,6 +185,7 @@ export class AttemptRunner {
     this.#held.clear();
     if (instance === undefined) return;
     this.takeLateCrashes(instance);
+    for (const { name, why } of instance.system.state.notCompared?.() ?? []) this.#leftUnread.set(name, why);
     for (const table of instance.system.state.unaged?.() ?? [])
       this.remarks.push({
         text: `${table} could not be aged, perhaps because a trigger would have fired, so the horizon must cover the jobs that recover it`,

@@ -14,7 +14,7 @@ import type { ChangeLog, LateChange } from './change-log.ts';
 import { type Finding, findingOf } from './finding.ts';
 import { type Injected, visitUnderFailures } from './inject.ts';
 import type { Instance } from './instance.ts';
-import type { Learned } from './learn.ts';
+import type { Learned } from './learn/index.ts';
 import { type Look, nextStep } from './next-step.ts';
 import type { Visit } from './sources/source.ts';
 
@@ -33,6 +33,9 @@ export interface Outcome extends Injected {
   /** The user's own code went wrong, so the ending says nothing. */
   readonly mistake: string | undefined;
   readonly compared: Comparison;
+  readonly changes: readonly Change[];
+  /** The state was unexpected until its rows were aged. */
+  readonly hasAged: boolean;
   readonly seams: readonly SeenSeam[];
   readonly late: readonly LateChange<Attempt>[];
   readonly subject: Subject;
@@ -44,6 +47,8 @@ export interface AttemptContext {
   readonly masks: Masks;
   readonly rulings: Rulings;
   readonly ages: boolean;
+  /** Does a step of some journey leave a change in this table, without faults? */
+  isUsual(table: string): boolean;
   /** Ids of endings that have stayed for a horizon. They are not waited for again. */
   readonly lasting: Set<string>;
   /** Is called with an ending that has stayed for some seconds, while the wait goes on. */
@@ -59,7 +64,7 @@ export async function makeAttempt(context: AttemptContext, attempt: Attempt): Pr
   const { learned, trial, retries, manner } = attempt;
   const [from, earlierMistakes] = [clock.now(), standIns.mistakes.length];
   const ageing = ageingOf(context, attempt);
-  const injected = await visitUnderFailures(instance, learned.name, trial?.planned ?? [], retries, ageing.ofNewRows);
+  const injected = await visitUnderFailures(instance, learned, trial?.planned ?? [], retries, ageing.ofNewRows);
   const { visit } = injected;
   const wait = settler.beginWait();
   for (let ageings = 0; ; ) {
@@ -75,8 +80,9 @@ export async function makeAttempt(context: AttemptContext, attempt: Attempt): Pr
       isBusy: busy !== undefined,
       hasMistake: mistake !== undefined,
       isWatched: manner === 'watched',
-      mayAge: ageings < ageingsMax,
-      isKnownToLast: finding !== undefined && lasting.has(finding.id),
+      // Until its usual pause is over, the state may be a passing one.
+      mayAge: ageings < ageingsMax && waited.calmMs >= learned.pauseMs,
+      isKnownToLast: finding !== undefined && lasting.has(finding.id) && waited.calmMs >= learned.pauseMs,
       ...waited,
     };
     let next = nextStep(look);
@@ -85,20 +91,23 @@ export async function makeAttempt(context: AttemptContext, attempt: Attempt): Pr
       next = (await ageing.of(changes)) ? 'look again' : nextStep({ ...look, mayAge: false });
     }
     if (next === 'wait') {
-      if (finding !== undefined && waited.calmMs > noteAfterMs) context.onSight(finding, attempt);
+      if (finding !== undefined && waited.calmMs > Math.max(noteAfterMs, learned.pauseMs))
+        context.onSight(finding, attempt);
       await wait.pause();
       signal.throwIfAborted();
     } else if (next !== 'look again') {
       if (next === 'lasted' && finding !== undefined) lasting.add(finding.id);
       changeLog.close({ owner: attempt, changes, ids: visit.ids });
       const subject = { ...visit.subject, alone: { from, to: clock.now() } };
-      return { ...injected, finding, mistake, compared, late, subject, seams: instance.seams.seen };
+      const { hasAged } = ageing;
+      return { ...injected, finding, mistake, compared, changes, hasAged, late, subject, seams: instance.seams.seen };
     }
   }
 }
 
 /** Sets the timestamps of the attempt's new rows back, so that recovery jobs come sooner. */
 interface Ageing {
+  readonly hasAged: boolean;
   /** Resolves with whether there was anything to age. */
   of(changes: readonly Change[]): Promise<boolean>;
   ofNewRows(): Promise<boolean>;
@@ -108,14 +117,19 @@ interface Ageing {
 
 function ageingOf({ instance, changeLog, ages }: AttemptContext, { trial, manner }: Attempt): Ageing {
   const { state, settler, standIns } = instance.system;
+  let hasEverAged = false;
   const of = async (changes: readonly Change[]): Promise<boolean> => {
     const hasAged = ages && manner === undefined && (await state.age(changes.filter(({ is }) => is === 'added'))) > 0;
     if (hasAged) settler.activity.markChanged();
+    hasEverAged ||= hasAged;
     return hasAged;
   };
   const ofNewRows = async (): Promise<boolean> => of(await changeLog.read());
   let isDue = trial !== undefined;
   return {
+    get hasAged() {
+      return hasEverAged;
+    },
     of,
     ofNewRows,
     async once() {
@@ -126,13 +140,16 @@ function ageingOf({ instance, changeLog, ages }: AttemptContext, { trial, manner
   };
 }
 
-interface Reading extends Pick<Outcome, 'compared' | 'late'> {
-  readonly changes: readonly Change[];
+interface Reading extends Pick<Outcome, 'compared' | 'changes' | 'late'> {
   readonly differences: Differences;
   readonly check: CheckOutcome | undefined;
 }
 
-async function read({ instance, changeLog, masks }: AttemptContext, learned: Learned, visit: Visit): Promise<Reading> {
+async function read(
+  { instance, changeLog, masks, isUsual }: AttemptContext,
+  learned: Learned,
+  visit: Visit,
+): Promise<Reading> {
   const usual = new Set(learned.states.flat().map(({ text }) => text));
   const [changes, late]: [Change[], LateChange<Attempt>[]] = [[], []];
   for (const change of await changeLog.read(visit.ids)) {
@@ -142,7 +159,7 @@ async function read({ instance, changeLog, masks }: AttemptContext, learned: Lea
     if (owner === undefined || (change.is !== 'added' && usual.has(effect?.text ?? ''))) changes.push(change);
     else if (effect !== undefined) late.push({ change, owner });
   }
-  const comparison = compare(visit.steps, masks.effectsOf(changes), learned, (table) => masks.isWritten(table));
+  const comparison = compare(visit.steps, masks.effectsOf(changes), learned, isUsual);
   const check = visit.mistake === undefined ? await instance.seams.without(() => visit.check?.()) : undefined;
   return { changes, late, check, ...comparison };
 }

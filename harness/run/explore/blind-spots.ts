@@ -3,7 +3,7 @@ import { seamName } from '../../explore/seams.ts';
 import type { Snapshot } from '../../stores/state.ts';
 import type { Remark } from '../remarks.ts';
 import type { AttemptContext } from './attempt.ts';
-import type { Learned } from './learn.ts';
+import type { Learned } from './learn/index.ts';
 
 const listedMax = 5;
 

@@ -5,6 +5,7 @@
 import { type Change, changesBetween, withNames } from '../../explore/endings/changes.ts';
 import type { Snapshot } from '../../stores/state.ts';
 import { Halt } from './halt.ts';
+import { type IdleChanges, rowOf } from './idle-changes.ts';
 import type { Instance } from './instance.ts';
 import type { Visit } from './sources/source.ts';
 
@@ -17,19 +18,17 @@ const idleMs = 1000;
 const rereads = 20;
 const rereadMs = 250;
 
-const rowOf = ({ table, key }: Change): string => `${table}\n${key}`;
-
 export class ChangeLog<Owner> {
+  readonly idle: IdleChanges;
   readonly #instance: Instance;
   /** By row, and by id. */
   readonly #rows = new Map<string, Owner>();
   readonly #ids = new Map<string, Owner>();
-  /** Cells that change in the idle system, such as a heartbeat's. */
-  readonly #restless = new Set<string>();
   #before: Snapshot = { tables: [], unread: [] };
   #latest = this.#before;
 
-  constructor(instance: Instance) {
+  constructor(instance: Instance, idle: IdleChanges) {
+    this.idle = idle;
     this.#instance = instance;
   }
 
@@ -39,8 +38,7 @@ export class ChangeLog<Owner> {
     if (this.#instance.system.state.stores.length === 0) return this.#before.unread;
     await this.#instance.system.clock.sleep(idleMs);
     for (const change of await this.read())
-      if (change.is === 'changed')
-        for (const column of change.cells.keys()) this.#restless.add(`${rowOf(change)}\n${column}`);
+      if (change.is === 'changed') this.idle.learn(change, 'it changes with no customer');
     this.close();
     return this.#before.unread;
   }
@@ -57,11 +55,7 @@ export class ChangeLog<Owner> {
       if (left === 0) throw new Halt('unreadable', `${lost.name} can no longer be read: ${lost.reason}`);
       await this.#instance.system.clock.sleep(rereadMs, this.#instance.system.signal);
     }
-    const changes = changesBetween(this.#before, this.#latest).flatMap((change) => {
-      const cells = new Map([...change.cells].filter(([column]) => !this.#restless.has(`${rowOf(change)}\n${column}`)));
-      return change.is === 'changed' && cells.size === 0 ? [] : { ...change, cells };
-    });
-    return withNames(changes, ids);
+    return withNames(this.idle.without(changesBetween(this.#before, this.#latest)), ids);
   }
 
   /** Its own ids have been replaced by their names, so any id in it is an earlier visit's. */

@@ -7,7 +7,7 @@ import { maxOf } from '../../../core/util/extremes.ts';
 import { msOf } from '../../../core/util/nanoseconds.ts';
 import type { AttemptRunner } from './attempt-runner.ts';
 import type { Findings } from './findings.ts';
-import type { Learned } from './learn.ts';
+import type { Learned } from './learn/index.ts';
 
 /** A node that ends after a fixed time still takes a varying time to start. */
 const margin = 1.2;

@@ -77,6 +77,7 @@ async function connect(
     arm: openAimedFaults(run, deployment, isSparing).arm,
     isAttached: run.config.attach !== undefined,
     restartsSlowly: driver.restartsNodes !== undefined,
+    kill: (node) => driver.kill(node),
     silentNodes: () =>
       run.remarks.all.flatMap(({ kind, node = '' }) =>
         kind === 'node-silent' && nodes.some(({ name }) => name === node) && !run.links.hasCalled(node) ? node : [],

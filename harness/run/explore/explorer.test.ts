@@ -3,7 +3,7 @@ import { describe, expect, it } from 'vitest';
 import { breaksPromise } from '../../../core/evidence/exploration.ts';
 import { readRulings } from '../../explore/endings/accept-file.ts';
 import type { NodeEnd, RunningSystem } from './running-system.ts';
-import { plainShop } from './test-support/blueprints.ts';
+import { type Blueprint, plainShop } from './test-support/blueprints.ts';
 import { type Explored, exploreSimulated } from './test-support/index.ts';
 
 const lostCharge = 'order: lost-response api>pay.example POST /charges';
@@ -25,8 +25,8 @@ describe('the explorer', () => {
       const ends: NodeEnd[] = [];
       let visits = 0;
       const visit: RunningSystem['visit'] = (...given) => {
-        // Four to learn, the trial, and then the one before the wait for late effects.
-        if (++visits === 6) ends.push({ node: 'worker-1', exit: '1', how: 'died', at: simulated.clock.now() });
+        // Six to learn, the trial, and then the one before the wait for late effects.
+        if (++visits === 8) ends.push({ node: 'worker-1', exit: '1', how: 'died', at: simulated.clock.now() });
         return simulated.visit(...given);
       };
       return { ...simulated, ends, visit };
@@ -62,7 +62,8 @@ describe('the explorer', () => {
 
   it('sees a recovery beyond the horizon only by ageing', async () => {
     const only = ['order: kill-caller api>db COMMIT'];
-    expect((await exploreSimulated(plainShop, { only })).verdict).toBe('valid');
+    const { verdict, trials } = await exploreSimulated(plainShop, { only });
+    expect([verdict, trials.filter(({ isAged }) => isAged).map(({ name }) => name)]).toEqual(['valid', only]);
     expect(await exploreSimulated(plainShop, { only, ages: false })).toMatchObject({
       verdict: 'unknown',
       endings: [{ told: 'no answer' }],
@@ -91,6 +92,59 @@ describe('learning', () => {
       doubts: [expect.stringMatching(/^orders\.backend varies/)],
     });
     expect((await exploreSimulated({ ...shop, mistake: 'fresh key' }, { rulings })).verdict).toBe('invalid');
+  });
+
+  const outbox = { ...plainShop, handOver: 'outbox' } as const;
+  const requestsIn = ({ journeys }: Explored) => journeys.flatMap(({ seams }) => seams.map(({ request }) => request));
+
+  it('waits for a slow poller, whenever that comes, and finds a mistake behind it', async () => {
+    for (const startMs of [50, 900, 1700, 2500]) {
+      const shop = { ...outbox, noise: ['slow relay'], startMs } as const;
+      const found = await exploreSimulated(shop, { rulings, only: ['lost-response '] });
+      expect([found.verdict, found.journeys[0]?.effects], found.summary).toEqual([
+        'valid',
+        expect.arrayContaining([expect.stringMatching(/^pay\.example\/charges/)]),
+      ]);
+      expect((await exploreSimulated({ ...shop, mistake: 'ack first' }, { failFast: true })).verdict).toBe('invalid');
+    }
+  });
+
+  it('takes a function for a poll while it finds nothing, and for a seam when it claims a job', async () => {
+    const found = await exploreSimulated({ ...outbox, noise: ['claim'] }, { rulings });
+    expect([found.verdict, madeIn(found)], found.summary).toEqual([
+      'valid',
+      expect.arrayContaining(['order: lost-response worker>db SELECT claim_outbox (poll)']),
+    ]);
+  });
+
+  it('takes a heartbeat for background that comes only once or twice in a horizon', async () => {
+    const found = await exploreSimulated({ ...plainShop, noise: ['rare heartbeat'] }, { rulings });
+    expect([found.verdict, requestsIn(found).join()], found.summary).toEqual([
+      'valid',
+      expect.not.stringContaining('leases'),
+    ]);
+  });
+
+  it('asks about a table that grows with no customer', async () => {
+    expect(await exploreSimulated({ ...plainShop, noise: ['statistics'] }, { rulings })).toMatchObject({
+      verdict: 'unknown',
+      endings: [],
+      doubts: [expect.stringMatching(/^statistics changes with no customer/)],
+    });
+  });
+
+  it('does not blame a trial for what each start of a service changes', async () => {
+    expect(await exploreSimulated({ ...plainShop, noise: ['registration'] }, { rulings })).toMatchObject({
+      verdict: 'valid',
+      notCompared: [{ name: 'instances', why: 'a start of api changes it' }],
+    });
+  });
+
+  it('sees the rows that exist only in passing', async () => {
+    const passingIn = async (shop: Blueprint) =>
+      (await exploreSimulated(shop, { only: ['none'] })).journeys[0]?.passing;
+    expect(await passingIn(outbox)).toEqual(['outbox order=$id', 'broker/unacknowledged-by-worker']);
+    expect(await passingIn(plainShop)).toEqual(['orders order=$id state=pending']);
   });
 
   it('refuses a journey whose later runs add nothing', async () => {

@@ -1,6 +1,6 @@
 /** The course of an exploration: learn, try single failures, try pairs, wait for late effects, confirm. */
 
-import { breaksPromise, type Ending, type Trial } from '../../../core/evidence/exploration.ts';
+import { breaksPromise, type Ending } from '../../../core/evidence/exploration.ts';
 import type { Secrets } from '../../../core/secrets/index.ts';
 import { msOf } from '../../../core/util/nanoseconds.ts';
 import type { NodeCount } from '../../explore/failures.ts';
@@ -13,10 +13,10 @@ import type { Outcome } from './attempt.ts';
 import type { AttemptRunner } from './attempt-runner.ts';
 import { describeBlindSpots } from './blind-spots.ts';
 import { controlCrashes } from './crashes.ts';
-import type { Findings } from './findings.ts';
+import type { Findings, TrialResult } from './findings.ts';
 import { withoutReset } from './halt.ts';
 import { awaitLateChanges, explainLateChanges } from './late-changes.ts';
-import type { Learned } from './learn.ts';
+import type { Learned } from './learn/index.ts';
 import { precautionsFor } from './precautions.ts';
 import { isDisturbed, TrialRunner } from './trial-runner.ts';
 
@@ -58,7 +58,10 @@ export class Explorer {
       await this.#makeTrials();
       if (this.#queue.length + findings.endings.length > 0 && !this.#isCutShort) await this.#conclude();
     } finally {
-      await runner.close().finally(() => findings.remark(runner.remarks));
+      await runner.close().finally(() => {
+        findings.remark(runner.remarks);
+        findings.leaveOut(runner.notCompared);
+      });
     }
   }
 
@@ -143,9 +146,9 @@ export class Explorer {
   }
 
   /** First with a customer who gives up. One who retries differs only if a step had no answer. */
-  async #try(trial: PlannedTrial): Promise<Pick<Trial, 'status' | 'why' | 'tries' | 'reached'>> {
+  async #try(trial: PlannedTrial): Promise<TrialResult> {
     const learned = this.#learned.get(trial.journey) as Learned;
-    const counts = { tries: 0, reached: 0 };
+    const counts: { tries: number; reached: number; isAged?: true } = { tries: 0, reached: 0 };
     for (const retries of [false, true]) {
       let outcome: Outcome;
       for (let left = triesMax - 1; ; left -= 1) {
@@ -157,6 +160,7 @@ export class Explorer {
       if (outcome.mistake !== undefined)
         return { ...counts, status: 'skipped', why: `the journey's own code failed: ${outcome.mistake}` };
       if (outcome.missed !== undefined) return { ...counts, status: 'not reached', why: outcome.missed };
+      if (outcome.hasAged && outcome.finding === undefined) counts.isAged = true;
       this.#addPairs(trial, learned, outcome);
       if (!outcome.visit.mayRetry || this.#trials.hasViolation) break;
     }

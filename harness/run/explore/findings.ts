@@ -7,14 +7,14 @@ import {
   verdictOfEnding,
 } from '../../../core/evidence/exploration.ts';
 import { acceptanceOf } from '../../explore/endings/accept-file.ts';
-import { linesOf } from '../../explore/endings/masks.ts';
+import { linesOf, minus } from '../../explore/endings/masks.ts';
 import { failureKinds } from '../../explore/failures.ts';
 import type { PlannedTrial } from '../../explore/plan.ts';
 import type { Selection } from '../../explore/selection.ts';
 import type { Remark } from '../remarks.ts';
 import type { Attempt } from './attempt.ts';
 import type { Finding } from './finding.ts';
-import type { Learned } from './learn.ts';
+import type { Learned } from './learn/index.ts';
 
 export interface FindingsOptions {
   readonly fixed: Pick<Exploration, 'horizonMs' | 'acceptFile' | 'shards'>;
@@ -27,6 +27,8 @@ export interface FindingsOptions {
   onConcluded(trial: Trial): void;
 }
 
+export type TrialResult = Pick<Trial, 'status' | 'why' | 'tries' | 'reached' | 'isAged'>;
+
 export class Findings {
   readonly #options: FindingsOptions;
   readonly #trials = new Map<string, Trial>();
@@ -35,7 +37,7 @@ export class Findings {
   readonly #sighted = new Map<string, number>();
   readonly #remarks: Remark[] = [];
   readonly #distrusted = new Set<string>();
-  #learned: Pick<Exploration, 'journeys' | 'masks'> = { journeys: [], masks: [] };
+  #learned: Pick<Exploration, 'journeys' | 'masks' | 'notCompared'> = { journeys: [], masks: [] };
   #beganMs: number | undefined;
   #endedMs: number | undefined;
 
@@ -77,14 +79,19 @@ export class Findings {
   }
 
   describe(all: readonly Learned[], masks: readonly string[], remarks: readonly Remark[]): void {
-    const journeys = all.map(({ name, seams, states }) => ({
+    const journeys = all.map(({ name, seams, states, paths }) => ({
       name,
       seams: seams.map(({ from, to, request }) => ({ from, to, request })),
       effects: linesOf(states.at(-1) ?? []),
+      passing: [...new Set(paths.flat().flatMap((state) => linesOf(minus(state, states.at(-1) ?? []))))],
     }));
     this.#learned = { journeys, masks };
     this.remark(remarks);
     for (const { text, preventsValid } of remarks) if (preventsValid) this.#options.note(text);
+  }
+
+  leaveOut(notCompared: NonNullable<Exploration['notCompared']>): void {
+    this.#learned = { ...this.#learned, notCompared };
   }
 
   remark(remarks: readonly Remark[]): void {
@@ -143,7 +150,7 @@ export class Findings {
     else this.#trials.set(name, { ...trial, why, isRequired: trial.isRequired && !this.isInvalid });
   }
 
-  conclude({ name }: PlannedTrial, result: Pick<Trial, 'status' | 'why' | 'tries' | 'reached'>): void {
+  conclude({ name }: PlannedTrial, result: TrialResult): void {
     const { why: _, ...planned } = this.#trials.get(name) as Trial;
     this.#trials.set(name, { ...planned, ...result });
     this.#options.onConcluded({ ...planned, ...result });

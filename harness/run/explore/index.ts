@@ -90,6 +90,7 @@ export async function runExploration(settings: ExploreSettings, registry: Regist
     rulings,
     ages,
     canReset: renew !== undefined,
+    comparesLibraries: options.compareLibraries,
     async start(number) {
       if (number > 1) await renew?.(place);
       const own = { ...place, directory: path.join(directory, `copy-${number}`) };

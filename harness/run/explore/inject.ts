@@ -5,6 +5,7 @@ import { occurrencesAt } from '../../explore/aim.ts';
 import type { PlannedFailure } from '../../explore/plan.ts';
 import { delayMs, everyAttemptMs, pollMs, proofWaitMs, requestWaitMs } from '../stage/patience.ts';
 import type { Instance } from './instance.ts';
+import type { Learned } from './learn/index.ts';
 import type { RunningSystem } from './running-system.ts';
 import type { Visit } from './sources/source.ts';
 
@@ -25,7 +26,7 @@ const endless = Number.POSITIVE_INFINITY;
 /** `age` lets timers fire early, for a second failure that waits for a recovery job. */
 export async function visitUnderFailures(
   instance: Instance,
-  journey: string,
+  { name, pauseMs }: Pick<Learned, 'name' | 'pauseMs'>,
   failures: readonly PlannedFailure[],
   retries: boolean,
   age: () => Promise<unknown>,
@@ -35,7 +36,7 @@ export async function visitUnderFailures(
   seams.begin();
   const healed = failures.map(async (planned, at) => {
     const { fault, heal } = system.arm(planned.kind.failure, occurrencesAt(planned, seams, roleOf));
-    await awaitHit(system, fault, planned, progress, at > 0 ? age : undefined);
+    await awaitHit(system, fault, planned.seam.atMs, pauseMs, progress, at > 0 ? age : undefined);
     if (fault.hits > 0) await letLast(system, fault, planned, progress);
     const failed = (await heal()).proofs.find(({ holds }) => !holds);
     return failed && (failed.detail ?? `nothing shows that ${failed.claim}`);
@@ -43,7 +44,7 @@ export async function visitUnderFailures(
   const onNoAnswer = (): void => {
     progress.hadNoAnswer = true;
   };
-  const visiting = instance.visit(journey, { retries, onNoAnswer }).finally(() => {
+  const visiting = instance.visit(name, { retries, onNoAnswer }).finally(() => {
     progress.hasEnded = true;
   });
   void visiting.then(({ steps }) => steps.some(({ outcome }) => outcome !== 'ok') && onNoAnswer(), onNoAnswer);
@@ -56,7 +57,8 @@ export async function visitUnderFailures(
 async function awaitHit(
   { settler, clock, signal }: RunningSystem,
   fault: AimedFault,
-  { seam }: PlannedFailure,
+  usualMs: number,
+  pauseMs: number,
   progress: Progress,
   age: (() => Promise<unknown>) | undefined,
 ): Promise<void> {
@@ -64,10 +66,10 @@ async function awaitHit(
   await settler.waitWhile(() => isWaiting() && !progress.hasEnded, endless, signal);
   const endedAt = clock.now();
   if (age !== undefined) {
-    await settler.waitWhile(isWaiting, requestWaitMs.beforeAgeing, signal);
+    await settler.waitWhile(isWaiting, requestWaitMs.beforeAgeing + pauseMs, signal);
     if (isWaiting()) await age();
   }
-  await settler.waitWhile(isWaiting, requestWaitMs.inTrial(seam.atMs), signal);
+  await settler.waitWhile(isWaiting, Math.max(requestWaitMs.inTrial(usualMs), pauseMs), signal);
   // A circuit breaker that an earlier trial has opened delays the request, and the work stays pending meanwhile.
   const isPending = async (): Promise<boolean> => (await settler.activity.untilQuiet(0, signal)) !== undefined;
   while (isWaiting() && msOf(clock.now() - endedAt) < settler.horizonMs && (await isPending()))

@@ -4,7 +4,8 @@ import type { Attempt } from './attempt.ts';
 import type { AttemptRunner } from './attempt-runner.ts';
 import type { LateChange } from './change-log.ts';
 import type { Findings } from './findings.ts';
-import type { Learned } from './learn.ts';
+import { anyJourneyId } from './idle-changes.ts';
+import type { Learned } from './learn/index.ts';
 import type { TrialRunner } from './trial-runner.ts';
 
 interface Parts {
@@ -66,7 +67,7 @@ export async function explainLateChanges({ runner, findings, trials }: Parts): P
     if (owner !== undefined && explained.get(owner) === true) continue;
     const whose = owner === undefined ? '' : `; it belongs to ${trial?.name ?? `${owner.learned.name} without faults`}`;
     findings.doubt(
-      `a late change that no trial explains: ${what}${whose}; if it is due anyway, let a \`check\` wait for it, or put ${change.table} under \`ignore\``,
+      `a late change that no trial explains: ${what}${whose}; if it is due anyway, raise \`horizon\`, or put ${change.table} under \`ignore\``,
     );
     if (trial === undefined) findings.distrust(change.table);
   }
@@ -77,7 +78,7 @@ function distinct({ late, masks }: AttemptRunner): ReadonlyMap<string, LateChang
   const found = new Map<string, LateChange<Attempt | undefined>>();
   for (const one of late) {
     for (const line of linesOf(masks.effectsOf([one.change]))) {
-      const what = line.replace(/\bq[\da-z]{15}\b/g, '*');
+      const what = line.replace(anyJourneyId, '*');
       if (!found.has(what) || one.owner?.trial === undefined) found.set(what, one);
     }
   }

@@ -1,7 +1,8 @@
 /** All that the explorer needs of a system. `deployed.ts` makes it of real nodes, and tests simulate it. */
-import type { FaultPlane } from '../../../core/contracts/links.ts';
+
 import type { StandIns } from '../../../core/contracts/stand-ins.ts';
 import type { Subject } from '../../../core/evidence/journeys.ts';
+import type { ProxyPlane } from '../../../proxy/index.ts';
 import type { StateReader } from '../../stores/state.ts';
 import type { AimedFaults } from '../inject/aimed-faults.ts';
 import type { Remark } from '../remarks.ts';
@@ -21,7 +22,7 @@ export interface RunningSystem extends Pick<OpenSource, 'isSparing' | 'visit'>, 
   readonly clock: Clock;
   readonly signal: AbortSignal;
   readonly settler: Settler;
-  readonly plane: Pick<FaultPlane, 'addRule' | 'onTraffic'>;
+  readonly plane: Pick<ProxyPlane, 'addRule' | 'onTraffic' | 'inFlight'>;
   readonly nodes: readonly { readonly name: string; readonly role: string }[];
   readonly standIns: Pick<StandIns, 'calls' | 'mistakes' | 'pendingWork'>;
   readonly state: StateReader;
@@ -33,6 +34,8 @@ export interface RunningSystem extends Pick<OpenSource, 'isSparing' | 'visit'>, 
   readonly isAttached: boolean;
   /** Something else starts a killed node again, and takes longer each time. */
   readonly restartsSlowly: boolean;
+  /** The next wait for quiet starts it again. */
+  kill(node: string): Promise<unknown>;
   /** Nodes that have shown no sign of life: no port, no health check, no connection. */
   silentNodes(): readonly string[];
   /** Hosts that nodes have called past the proxies. */

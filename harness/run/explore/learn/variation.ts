@@ -2,28 +2,20 @@
  * What differs among the fault-free runs of a journey. Real applications have caches, counters and things that they
  * make once, so most of it is a question for the user, and no reason to refuse the journey.
  */
-import type { Change } from '../../explore/endings/changes.ts';
-import { isRecord, withoutPolls } from '../../explore/endings/compare.ts';
-import type { Masks } from '../../explore/endings/masks.ts';
-import type { SeenSeam } from '../../explore/seams.ts';
-import type { Visit } from './sources/source.ts';
-
-export interface CleanRun {
-  readonly visit: Visit;
-  readonly seams: readonly SeenSeam[];
-  readonly changes: readonly Change[];
-  /** Before each step, if it was paced. */
-  readonly earlier: readonly (readonly Change[])[];
-}
+import { isRecord, withoutPolls } from '../../../explore/endings/compare.ts';
+import type { Masks } from '../../../explore/endings/masks.ts';
+import type { CleanRun } from './clean-run.ts';
 
 export interface FaultFreeRuns {
   readonly name: string;
   readonly warmUp: CleanRun;
   readonly plain: readonly [CleanRun, ...CleanRun[]];
+  /** Then the warm-up may have met the late work of another journey's. */
+  readonly hasLateWork: boolean;
 }
 
 const freshId = 'whatever must be unique needs a fresh id: t.id(…), or $SEAMPROOF_ID in a command';
-const ignoring = (name: string): string => `add to the accept file: ignore: { ${JSON.stringify(name)}: why }`;
+export const ignoring = (name: string): string => `add to the accept file: ignore: { ${JSON.stringify(name)}: why }`;
 
 /** Why no trial of the journey could be judged. `outside`: the tables of the stand-ins. */
 export function whyUnrepeatable(runs: FaultFreeRuns, masks: Masks, outside: readonly string[]): string | undefined {
@@ -41,7 +33,7 @@ export function whyUnrepeatable(runs: FaultFreeRuns, masks: Masks, outside: read
   );
   return (
     called &&
-    `${name} differs without faults in its calls of ${called}; if they come late, let a \`check\` wait for them`
+    `${name} differs without faults in its calls of ${called}; if they can come later than the horizon, raise \`horizon\``
   );
 }
 
@@ -52,7 +44,7 @@ export function questionsAbout(runs: FaultFreeRuns, masks: Masks): readonly stri
   return [
     ...varying.map(
       (what) =>
-        `${what} varies among the runs of ${name} without faults, so it is not compared; if its work comes late, let a \`check\` wait for it; if it is only bookkeeping, ${ignoring(what)}`,
+        `${what} varies among the runs of ${name} without faults, so it is not compared; if it is only bookkeeping, ${ignoring(what)}`,
     ),
     ...madeOnce(runs, masks).map(
       (what) =>
@@ -65,18 +57,19 @@ export function questionsAbout(runs: FaultFreeRuns, masks: Masks): readonly stri
  * The tables in which only the first run has added or removed a row, and the numbers that only it has moved. It may
  * also create what later runs change, set a column to the value that it keeps, or fill a cache. None of that counts.
  */
-function madeOnce({ warmUp, plain: [first] }: FaultFreeRuns, masks: Masks): readonly string[] {
+function madeOnce({ warmUp, plain: [first], hasLateWork }: FaultFreeRuns, masks: Masks): readonly string[] {
   const later = new Set(first.changes.map(({ table }) => table));
   const names = masks
     .effectsOf(warmUp.changes)
-    .filter((effect) => isRecord(effect) && !later.has(effect.table))
+    .filter(isRecord)
+    .filter(({ table }) => !later.has(table) && !(hasLateWork && masks.isWritten(table)))
     .flatMap(({ is, table, text }) =>
       is === 'changed' ? (text.match(/\S+(?==[+-]\d)/g) ?? []).map((column) => `${table}.${column}`) : table,
     );
   return [...new Set(names)];
 }
 
-const toldIn = ({ visit }: CleanRun): string =>
+export const toldIn = ({ visit }: CleanRun): string =>
   withoutPolls(visit.steps)
     .map(({ name, outcome }) => `${name} → ${outcome}`)
     .join(', ');

@@ -17,6 +17,8 @@ export type Statement = readonly [name: string, write: Write];
 export interface Clients {
   /** `order`: the id that the request carries. Without one, it is a poll. */
   select<Value>(table: string, read: (rows: Rows) => Value, order?: string): Promise<Value>;
+  /** Calls a function of the database that returns the keys of a table. */
+  claim(table: string): Promise<readonly string[]>;
   write(order: string | undefined, statement: Statement): Promise<unknown>;
   /** It ends at the first statement that changes no row. */
   transaction(order: string, statements: readonly Statement[]): Promise<unknown>;
@@ -71,6 +73,15 @@ export function createBackends(time: Time, network: Network, nodes: Nodes): Back
         shape: order ? 'one' : 'all',
         ...carrying(order),
         ...sql(() => ({ status: 200, effect: 'none', value: read(rowsOf(table)) })),
+      }),
+    claim: (table) =>
+      call(process, {
+        name: `SELECT claim_${table}`,
+        mayWrite: true,
+        ...sql(() => {
+          const value = [...rowsOf(table).keys()];
+          return { status: 200, effect: 'unknown', value, ...(value.length === 0 && { isEmpty: true }) };
+        }),
       }),
     write: (order, statement) =>
       call(process, { name: statement[0], mayWrite: true, ...carrying(order), ...sql(() => done(apply(statement))) }),

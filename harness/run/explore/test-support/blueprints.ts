@@ -18,7 +18,10 @@ type HandOver = (typeof handOvers)[number];
 
 /**
  * What a correct shop does besides. `crash`: it ends when a write fails, and relies on its restart policy. `first use`:
- * only the first order changes a row. `pooled column`: an order names one of two connections.
+ * only the first order changes a row. `pooled column`: an order names one of two connections. `rare heartbeat`: it
+ * comes once or twice in a horizon. `statistics`: a worker adds a row now and then. `registration`: each start adds
+ * one. `slow relay`: the outbox is polled once in a horizon. `claim`: by a function, whose response doesn't tell if it
+ * wrote.
  */
 export const noises = [
   'heartbeat',
@@ -29,6 +32,11 @@ export const noises = [
   'crash',
   'first use',
   'pooled column',
+  'rare heartbeat',
+  'statistics',
+  'registration',
+  'slow relay',
+  'claim',
 ] as const;
 
 interface MistakeRow {

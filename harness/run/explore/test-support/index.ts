@@ -37,7 +37,7 @@ export type Explored = Exploration & Pick<CheckResult, 'verdict' | 'summary'>;
  * right.
  */
 export const teamRulings: Rulings = {
-  isIgnored: (name) => ['attempts', 'cache', 'orders.backend'].includes(name),
+  isIgnored: (name) => ['attempts', 'cache', 'orders.backend', 'statistics'].includes(name),
   rulingOn({ told, kind, with: more }) {
     const isCompensated =
       more.some((line) => line.includes('state=cancelled')) && more.some((line) => line.includes('/refunds'));
@@ -73,6 +73,7 @@ export async function exploreSimulated(shop: Blueprint, simulation: Simulation =
     ages: options.ages,
     canReset: true,
     source: { journeys: ['order'], checksEverything: false },
+    comparesLibraries: options.compareLibraries,
     start: async () => new Instance(system(await simulateSystem(shop, time, clock))),
     onSight: (...seen) => findings.sight(...seen),
   });

@@ -9,6 +9,7 @@ import type { ProxyPlane } from '../../../../proxy/index.ts';
 export interface Response<Value = unknown> {
   readonly status: number;
   readonly effect: Effect;
+  readonly isEmpty?: true;
   readonly value?: Value;
 }
 
@@ -71,6 +72,7 @@ export function createNetwork(time: Time, latencyMs: number): Network {
       faults,
       forwardedAt,
       effect,
+      isEmpty: sent?.isEmpty,
       status,
       endedAt,
     };

@@ -28,6 +28,12 @@ export class Service {
   }
 
   startApi(): void {
+    if (this.#shop.noise.includes('registration')) {
+      const { pid } = this.#process;
+      void this.#untilDone(async () => {
+        await this.#clients.write(undefined, ['INSERT instances', (rows) => put(rows, String(pid), { pid })]);
+      });
+    }
     if (this.#shop.noise.includes('first use'))
       void this.#clients
         .write(undefined, ['INSERT channels', (rows) => !rows.has('main') && put(rows, 'main', { health: 'untried' })])
@@ -45,7 +51,17 @@ export class Service {
       const beat: Statement = ['UPDATE workers', (rows) => put(rows, 'worker', { beat: this.#fresh() })];
       this.#every(450, () => this.#clients.write(undefined, beat));
     }
-    if (handOver === 'outbox') this.#every(500, () => this.#relay());
+    if (noise.includes('rare heartbeat')) {
+      const renew = (): Promise<unknown> =>
+        this.#clients.write(undefined, ['UPDATE leases', (rows) => put(rows, 'lease', {})]);
+      void renew().catch(() => undefined);
+      this.#every(2700, renew);
+    }
+    if (noise.includes('statistics')) {
+      const sample: Statement = ['INSERT statistics', (rows) => put(rows, String(this.#fresh()), { load: 1 })];
+      this.#every(1900, () => this.#clients.write(undefined, sample));
+    }
+    if (handOver === 'outbox') this.#every(noise.includes('slow relay') ? 3400 : 500, () => this.#relay());
     else if (handOver !== 'timer' && !this.#has('no recovery'))
       this.#every(500, async () => {
         for (const order of await this.#pending(abandonedAfterMs))
@@ -114,7 +130,10 @@ export class Service {
   }
 
   async #relay(): Promise<void> {
-    for (const order of await this.#clients.select('outbox', (rows) => [...rows.keys()])) {
+    const orders = this.#shop.noise.includes('claim')
+      ? this.#clients.claim('outbox')
+      : this.#clients.select('outbox', (rows) => [...rows.keys()]);
+    for (const order of await orders) {
       await this.#clients.publish(order);
       await this.#clients.write(order, ['DELETE outbox', (rows) => rows.delete(order)]);
     }

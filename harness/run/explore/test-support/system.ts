@@ -102,6 +102,7 @@ export async function simulateSystem(shop: Blueprint, time: Time, clock: Clock):
       };
       return visit(shop, order, customer, time, send);
     },
+    kill: (node) => nodes.driver.kill(node),
     silentNodes: () => [],
     calledOutside: async () => [],
     storyOf: async () => ({}),

@@ -1,0 +1,58 @@
+/** What a system changes with no customer: heartbeats, statistics, the registration of a worker that has started. */
+import { idLengths } from '../../../core/evidence/journeys.ts';
+import type { Change } from '../../explore/endings/changes.ts';
+
+export const anyJourneyId = new RegExp(`q[\\da-z]{${idLengths.id - 1}}`, 'g');
+
+/** Also by its name, as in `$order`. */
+export const carriesId = ({ key, cells }: Change): boolean =>
+  [key, ...cells.values()].some((text) => text.search(anyJourneyId) !== -1 || /\$[a-z]/i.test(text));
+
+export const rowOf = ({ table, key }: Change): string => `${table}\n${key}`;
+
+/** The elements of an array are one column, since a history grows by one each time. */
+export const columnOf = (path: string): string => path.replace(/(?<=\.)\d+(?=\.|$)/g, '*');
+
+export class IdleChanges {
+  /** By `table` or `table.column`: why it is not compared. */
+  readonly reasons = new Map<string, string>();
+  /** By row and column. */
+  readonly #cells = new Set<string>();
+  /** In all rows, by table and column. */
+  readonly #columns = new Set<string>();
+  /** Rows come and go there by themselves. Those are remembered, for their later changes. */
+  readonly #tables = new Set<string>();
+  readonly #rows = new Set<string>();
+
+  /** Returns the names of what is now left out. */
+  learn(change: Change, why: string, scope: 'its row' | 'all rows' = 'its row'): readonly string[] {
+    const { table, is, cells } = change;
+    const columns = is === 'changed' ? [...new Set([...cells.keys()].map(columnOf))] : [];
+    if (is !== 'changed') {
+      this.#tables.add(table);
+      this.#rows.add(rowOf(change));
+    }
+    for (const column of columns)
+      if (scope === 'its row') this.#cells.add(`${rowOf(change)}\n${column}`);
+      else this.#columns.add(`${table}\n${column}`);
+    const names = is === 'changed' ? columns.map((column) => `${table}.${column.replace(/\.\*.*/, '')}`) : [table];
+    for (const name of names) this.reasons.set(name, this.reasons.get(name) ?? why);
+    return names;
+  }
+
+  /** A row with a journey's id is always compared. */
+  without(changes: readonly Change[]): readonly Change[] {
+    return changes.flatMap((change) => {
+      const { table, is } = change;
+      const row = rowOf(change);
+      if (this.#tables.has(table) && !carriesId(change) && (is !== 'changed' || this.#rows.has(row))) {
+        this.#rows.add(row);
+        return [];
+      }
+      const isIdle = (column: string): boolean =>
+        this.#cells.has(`${row}\n${column}`) || (is === 'changed' && this.#columns.has(`${table}\n${column}`));
+      const cells = new Map([...change.cells].filter(([path]) => !isIdle(columnOf(path))));
+      return is === 'changed' && cells.size === 0 ? [] : { ...change, cells };
+    });
+  }
+}

@@ -1,0 +1,115 @@
+/** One run of a journey without faults, until its work is done. */
+import { msOf } from '../../../../core/util/nanoseconds.ts';
+import { type Change, withNames } from '../../../explore/endings/changes.ts';
+import { repeatsRead, stepInWords } from '../../../explore/endings/compare.ts';
+import type { Masks } from '../../../explore/endings/masks.ts';
+import type { SeenSeam } from '../../../explore/seams.ts';
+import { isBrokenStep } from '../../journeys/index.ts';
+import { learningCalmMs } from '../../stage/patience.ts';
+import type { ChangeLog } from '../change-log.ts';
+import { Halt } from '../halt.ts';
+import type { Instance } from '../instance.ts';
+import type { Visit } from '../sources/source.ts';
+import type { Lateness } from './lateness.ts';
+import { lookAfterEachWrite } from './path.ts';
+
+export interface Study {
+  readonly instance: Instance;
+  readonly changeLog: ChangeLog<unknown>;
+  readonly masks: Masks;
+}
+
+/**
+ * `paced`: with a pause before each step, which leaves no abandoned order behind, as a stop would. `traced`: paced, and
+ * with a look after each write.
+ */
+export type Manner = 'cold' | 'plain' | 'paced' | 'traced';
+
+export interface CleanRun {
+  readonly visit: Visit;
+  readonly seams: readonly SeenSeam[];
+  readonly changes: readonly Change[];
+  /** Before each step, if it was paced. */
+  readonly earlier: readonly (readonly Change[])[];
+  /** After each write, if it was traced. */
+  readonly path: readonly (readonly Change[])[];
+}
+
+export async function runClean(study: Study, name: string, manner: Manner, lateness?: Lateness): Promise<CleanRun> {
+  const { instance, changeLog, masks } = study;
+  const { settler, signal } = instance.system;
+  const [earlier, path]: [(readonly Change[])[], (readonly Change[])[]] = [[], []];
+  let [lastStep, pausing] = ['', Promise.resolve()];
+  const pause = async (): Promise<void> => {
+    await settler.activity.untilQuiet(settler.horizonMs, signal, { clientsMayWait: true });
+    earlier.push(await changeLog.read());
+  };
+  const beforeStep = (step: string): Promise<void> => {
+    if (!repeatsRead(step, lastStep)) pausing = pausing.then(pause);
+    lastStep = step;
+    return pausing;
+  };
+  const isPaced = manner === 'paced' || manner === 'traced';
+  const look = async (): Promise<void> => void path.push(await changeLog.read());
+  const stopLooking = manner === 'traced' ? lookAfterEachWrite(instance, look) : undefined;
+  instance.seams.begin();
+  let visit: Visit;
+  try {
+    visit = await instance.visit(name, { retries: true, ...(isPaced && { beforeStep }) });
+    const problem = await problemOf(instance, visit, manner);
+    if (problem !== undefined) throw new Halt('not-repeatable', `${name} fails without faults: ${problem}`);
+    await lateness?.untilComplete(settler, async () => masks.compared(await changeLog.read()));
+    await awaitCalm(instance, manner === 'cold' ? learningCalmMs.cold : learningCalmMs.warm);
+  } finally {
+    await stopLooking?.();
+  }
+  const changes = await changeLog.read(visit.ids);
+  changeLog.close();
+  const named = (state: readonly Change[]): readonly Change[] => withNames(state, visit.ids);
+  return { visit, seams: instance.seams.seen, changes, earlier: earlier.map(named), path: path.map(named) };
+}
+
+async function problemOf(instance: Instance, visit: Visit, manner: Manner): Promise<string | undefined> {
+  const unsettled = await instance.settle();
+  // A heartbeat or a long poll may begin with the first customer. The horizon after the warm-ups learns it.
+  const busy = manner === 'cold' && unsettled?.kind !== 'node-down' ? undefined : unsettled;
+  const broken = visit.steps.find(isBrokenStep);
+  const dead = instance.crashes.filter(({ how }) => how === 'died').map(({ node }) => node);
+  return (
+    visit.mistake ??
+    instance.system.standIns.mistakes[0] ??
+    (broken && stepInWords(broken)) ??
+    (busy && `the system never became quiet: ${busy.text}`) ??
+    (dead.length > 0 ? `${dead.join(', ')} ended` : await awaitCheck(instance, visit))
+  );
+}
+
+/** Resolves with what is wrong if the journey's check doesn't come to hold. */
+async function awaitCheck(instance: Instance, visit: Visit): Promise<string | undefined> {
+  for (const wait = instance.system.settler.beginWait(); ; await instance.settle()) {
+    const { seen, isHorizonOver, isOverdue } = await wait.look(() =>
+      instance.seams.without(async () => visit.check?.()),
+    );
+    if (seen === undefined || seen.is === 'held') return undefined;
+    if (seen.is === 'error' || isHorizonOver || isOverdue) return `its check says: ${seen.message}`;
+    await wait.pause();
+  }
+}
+
+async function awaitCalm(instance: Instance, calmMs: number): Promise<void> {
+  const { clock, settler } = instance.system;
+  for (let [left, seen] = [learningCalmMs.rounds, -1]; left > 0 && seen !== settler.activity.changedAt; left -= 1) {
+    seen = settler.activity.changedAt;
+    await clock.sleep(calmMs - msOf(clock.now() - seen));
+    if ((await instance.settle()) !== undefined) return;
+  }
+}
+
+/** What a failed run has left must not count as the next one's. Resolves with whether the system is fit to go on. */
+export async function forgetLastRun({ instance, changeLog }: Study): Promise<boolean> {
+  if (instance.system.standIns.mistakes.length + instance.crashes.length > 0 || (await instance.settle())) return false;
+  await awaitCalm(instance, learningCalmMs.cold);
+  await changeLog.read();
+  changeLog.close();
+  return true;
+}

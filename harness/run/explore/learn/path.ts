@@ -1,0 +1,38 @@
+/**
+ * Looks at the state after each commit, write and outside call of a journey, while the proxy holds its response. That
+ * shows what exists only in passing, such as a job that is running, and what each transaction commits.
+ */
+import type { RequestView, SeenResponse } from '../../../../core/contracts/links.ts';
+import type { Instance } from '../instance.ts';
+
+/** Returns a function that ends this, and resolves when the last look is over. */
+export function lookAfterEachWrite(instance: Instance, look: () => Promise<void>): () => Promise<void> {
+  const { plane, settler, state } = instance.system;
+  const { background } = settler.activity;
+  let looking: Promise<void> | undefined;
+  const keepsState = (node: string): boolean =>
+    state.stores.includes(instance.roleOf(node)) || instance.nodesOf(instance.roleOf(node)) === 0;
+  const choose = (request: RequestView, seen: SeenResponse | undefined): Promise<undefined> | undefined => {
+    const hasWritten = seen?.effect === 'applied' || seen?.effect === 'unknown';
+    if (!hasWritten || background.isUsual({ ...request, ...seen })) return undefined;
+    const mine = (looking ?? Promise.resolve()).then(look).catch(() => undefined);
+    looking = mine;
+    return mine.then(() => {
+      if (looking === mine) looking = undefined;
+      return undefined;
+    });
+  };
+  const remove = plane.addRule({
+    id: 'path',
+    does: 'lose-response',
+    decide(request) {
+      if (request.mayWrite !== true || request.isOneWay === true || !keepsState(request.edge.to)) return undefined;
+      // Without `heldUntil`, a worker could claim a job before the look has seen it wait.
+      return { label: 'looked', does: 'lose-response', heldUntil: looking, choose: (seen) => choose(request, seen) };
+    },
+  });
+  return async () => {
+    remove();
+    await looking;
+  };
+}

@@ -1,0 +1,103 @@
+/**
+ * Watches the system for one horizon after the warm-ups. That shows its slow pollers and heartbeats, what they change,
+ * and whether work of a journey comes late. Such work makes the horizon begin again.
+ */
+import type { TrafficRecord } from '../../../../core/evidence/index.ts';
+import { groupBy } from '../../../../core/util/group-by.ts';
+import { msOf } from '../../../../core/util/nanoseconds.ts';
+import type { Change } from '../../../explore/endings/changes.ts';
+import { isRecord } from '../../../explore/endings/compare.ts';
+import { isChange, longPollNs, type SeenRequest } from '../../../journeys/quiet/background.ts';
+import { sortRare } from '../../../journeys/quiet/rare.ts';
+import { patienceMsOf } from '../../stage/patience.ts';
+import { carriesId, columnOf, rowOf } from '../idle-changes.ts';
+import type { CleanRun, Study } from './clean-run.ts';
+import { ignoring } from './variation.ts';
+
+export interface Watched {
+  /** The background that was found, for later instances. */
+  readonly background: readonly SeenRequest[];
+  /** Some work of a journey waits for a timer or a slow poller. */
+  readonly hasLateWork: boolean;
+  readonly questions: readonly string[];
+}
+
+interface Look {
+  /** When the look before it began. */
+  readonly from: number;
+  readonly changes: readonly Change[];
+}
+
+const looksInHorizon = 8;
+/** Late work may well move one number twice. What changes more often, with no work going on, does so by itself. */
+const idleChangesLeast = 3;
+
+export async function watchHorizon(study: Study, warmUps: readonly CleanRun[]): Promise<Watched> {
+  const { instance, changeLog, masks } = study;
+  const { plane, settler, clock, signal } = instance.system;
+  const { activity, horizonMs } = settler;
+  const { background } = activity;
+  const records: TrafficRecord[] = [];
+  const stop = plane.onTraffic((record) => {
+    const isKnown = background.includes(record) && (isChange(record) || background.isUsual(record));
+    if (!isKnown && record.purpose !== 'setup' && record.outcome === 'completed') records.push(record);
+  });
+  const looks: Look[] = [];
+  const beganAt = activity.changedAt;
+  let [ownAt, workAt, from] = [beganAt, beganAt, clock.now()];
+  const sort = (): ReturnType<typeof sortRare> => sortRare(records, (one) => background.keyOf(one), clock.now());
+  const leftMs = (): number => horizonMs - msOf(clock.now() - workAt);
+  while (leftMs() > 0 && msOf(clock.now() - beganAt) < horizonMs + patienceMsOf(horizonMs)) {
+    await clock.sleep(Math.min(leftMs(), horizonMs / looksInHorizon), signal);
+    const at = clock.now();
+    const changes = await changeLog.read();
+    changeLog.close();
+    looks.push({ from, changes });
+    from = at;
+    // The traffic doesn't show work on a link that can't be read.
+    if (changes.some((change) => change.is === 'added' && carriesId(change))) ownAt = at;
+    workAt = Math.max(ownAt, sort().workAt);
+  }
+  stop();
+  const blocking = plane.inFlight().filter(({ receivedAt }) => clock.now() - receivedAt > longPollNs);
+  const found = [...sort().background, ...blocking];
+  background.adopt(found);
+  const idle = leftMs() > 0 ? [] : looks.filter((look) => look.from > workAt);
+  const questions = learnIdleChanges(study, idle, new Set(warmUps.flatMap(({ changes }) => changes.map(rowOf))));
+  const late = changeLog.idle.without(looks.flatMap(({ changes }) => changes));
+  // A slow poller may have come early by chance. Not every protocol tells whether a read has found something.
+  const mayHaveFound = (record: TrafficRecord): boolean =>
+    background.mayInclude(record) && (isChange(record) ? !background.isUsual(record) : record.isEmpty !== true);
+  const hasFoundWork = warmUps
+    .flatMap(({ seams }) => seams)
+    .some(({ record, isPoll }) => !isPoll && record !== undefined && mayHaveFound(record));
+  await instance.settle();
+  const hasLateWork =
+    hasFoundWork || masks.effectsOf(late).length > 0 || records.some((one) => one.journeys && isChange(one));
+  return { background: found, hasLateWork, questions };
+}
+
+/** `touched`: the rows that the warm-ups have changed. Returns a question for each that may be a journey's too. */
+function learnIdleChanges(
+  { changeLog, masks }: Study,
+  looks: readonly Look[],
+  touched: ReadonlySet<string>,
+): readonly string[] {
+  const pieces = looks.flatMap(({ changes }) => changes.flatMap(byColumn));
+  const placeOf = (piece: Change): string =>
+    piece.is === 'changed' ? `${rowOf(piece)}\n${columnOf([...piece.cells.keys()].join())}` : piece.table;
+  const asked = [...groupBy(pieces, placeOf).values()].flatMap((same) => {
+    const [first] = same as [Change];
+    const isSteady = first.is === 'changed' && same.length >= idleChangesLeast;
+    if (!isSteady && same.some((piece) => touched.has(rowOf(piece)) && piece.is !== 'added')) return [];
+    const names = same.flatMap((piece) => changeLog.idle.learn(piece, 'it changes with no customer'));
+    return isSteady || !masks.effectsOf([first]).some(isRecord) ? [] : names;
+  });
+  return [...new Set(asked)].map(
+    (name) =>
+      `${name} changes with no customer, so only rows with a journey's id are compared there; if it is only bookkeeping, ${ignoring(name)}`,
+  );
+}
+
+const byColumn = (change: Change): readonly Change[] =>
+  change.is === 'changed' ? [...change.cells].map((cell) => ({ ...change, cells: new Map([cell]) })) : [change];
