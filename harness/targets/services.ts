@@ -29,7 +29,12 @@ export interface Services {
   /** By role. The logins of databases are found here. */
   readonly settings?: ReadonlyMap<
     string,
-    { readonly environment: Readonly<Record<string, string>>; readonly command: readonly string[] }
+    {
+      readonly environment: Readonly<Record<string, string>>;
+      readonly command: readonly string[];
+      /** It has a volume that it may write to. */
+      readonly keepsFiles?: boolean;
+    }
   >;
   /**
    * Is called before the services start as processes. Returns what is not applied then, such as `volumes of api`.

@@ -43,7 +43,7 @@ function endingOf(steps: ToldStep[], state: State) {
   const { compared, differences } = compare(
     steps,
     masks.effectsOf(changesOf(state)),
-    { steps: success, states },
+    { steps: success, states, paths: [] },
     (table) => masks.isWritten(table),
   );
   return { ...compared, wrong: judge({ ...compared, ...differences }) };

@@ -30,7 +30,7 @@ function endingOf(calls: readonly Call[], mayRepeatMail: boolean, usual = [charg
   const masks = new Masks(() => false);
   masks.learn([usual, usual, usual].map(changesOf));
   const steps = [{ name: 'signup', outcome: 'ok', attempts: 1 }] as const;
-  const reference = { steps, states: [[], masks.effectsOf(changesOf(usual))] };
+  const reference = { steps, states: [[], masks.effectsOf(changesOf(usual))], paths: [] };
   const { compared, differences } = compare(steps, masks.effectsOf(changesOf(calls)), reference, () => true);
   return { ...compared, ...judge({ ...compared, ...differences, mayRepeatMail }) };
 }

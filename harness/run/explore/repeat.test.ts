@@ -23,6 +23,7 @@ const full: Required<ExploreOptions> = {
   reset: "./reset.sh 'all'",
   crashPoints: true,
   killStores: true,
+  compareLibraries: true,
 };
 
 /** Runs the printed test, and returns the options that it explores with. */
@@ -43,7 +44,7 @@ describe('a trial is repeated with all options that shape it', () => {
     const command = commandFor(config, full, trial);
     expect(command).toBe(
       "npx harness explore --horizon 2s --accept-file ours.yaml --no-ageing --allow-writes --reset './reset.sh '\\''all'\\''' " +
-        `--crash-points --kill-stores --only '${trial}' -- ./order.sh`,
+        `--crash-points --kill-stores --compare-libraries --only '${trial}' -- ./order.sh`,
     );
     const flags = [...command.matchAll(/ --(?:no-)?(\w\S*)/g)].map(([, name]) => name);
     expect(exploreCommand.flags.map(({ name }) => name)).toEqual(expect.arrayContaining(flags));
@@ -64,6 +65,7 @@ describe('a trial is repeated with all options that shape it', () => {
       reset: full.reset,
       crashPoints: true,
       killStores: true,
+      compareLibraries: true,
     });
     expect(ofExplore).toEqual(expect.arrayContaining(Object.keys(own)));
   });

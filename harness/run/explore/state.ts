@@ -8,7 +8,7 @@ import type { StoreKind, StorePlace } from '../../stores/kind.ts';
 import { kindAtPort } from '../../stores/login.ts';
 import { openReader } from '../../stores/reader.ts';
 import { type StateReader, together } from '../../stores/state.ts';
-import { mainPortOf, type Target } from '../../targets/index.ts';
+import { mainPortOf, optionValuesOf, type Target } from '../../targets/index.ts';
 import type { Deployment } from '../deploy/index.ts';
 import type { Run } from '../run.ts';
 import type { Stage } from '../stage/index.ts';
@@ -46,7 +46,7 @@ export async function refuseWithoutReaders(target: Target, isIgnored: IsIgnored)
 }
 
 export async function openState(
-  { target, links, driver }: Run,
+  { target, config, links, driver }: Run,
   { nodes }: Deployment,
   { stores, activity, horizonMs }: Stage,
   isIgnored: IsIgnored,
@@ -73,8 +73,14 @@ export async function openState(
     const { tables, unread } = await stored.read();
     return { unread, tables: tables.filter(({ kind, name }) => kind !== 'topic' || !queues.ofBackground.has(name)) };
   };
-  const notCompared: StateReader['notCompared'] = () =>
-    [...queues.ofBackground].map((name) => ({ name, why: 'messages of background traffic' }));
+  const settings = target.services?.(optionValuesOf(target, config.targetOptions)).settings ?? [];
+  const isStore = (role: string): boolean => running.some(({ store }) => store === role) || queues.brokers.has(role);
+  const notCompared: StateReader['notCompared'] = () => [
+    ...[...queues.ofBackground].map((name) => ({ name, why: 'messages of background traffic' })),
+    ...[...settings].flatMap(([role, { keepsFiles }]) =>
+      keepsFiles && !isStore(role) ? { name: `the files of ${role}`, why: 'volumes are not read' } : [],
+    ),
+  ];
   return {
     ...together([
       { ...stored, read },

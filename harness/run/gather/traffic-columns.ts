@@ -19,6 +19,7 @@ const columns: Readonly<Record<keyof TrafficRecord, 'number' | 'value'>> = {
   shape: 'value',
   purpose: 'value',
   effect: 'value',
+  isEmpty: 'value',
   durability: 'value',
   transaction: 'value',
   ids: 'value',

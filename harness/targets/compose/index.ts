@@ -108,7 +108,12 @@ export function compose(location: Location | readonly Location[], options: Compo
     },
     services: (values) => ({
       lives: new Map(servicesWith(values).map((service) => [service.name, lifeOf(service)])),
-      settings: new Map(servicesWith(values).map(({ name, environment, command }) => [name, { environment, command }])),
+      settings: new Map(
+        servicesWith(values).map(({ name, environment, command, given }) => {
+          const keepsFiles = given.volumes.some(({ type, read_only }) => type === 'volume' && read_only !== true);
+          return [name, { environment, command, keepsFiles }];
+        }),
+      ),
       checkAsProcesses() {
         refuseOtherSystem(servicesWith(values));
         return notApplied(servicesWith(values));

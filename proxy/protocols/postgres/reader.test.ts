@@ -262,3 +262,27 @@ test('a request to cancel another one passes as bytes', () => {
     isOpaque: false,
   });
 });
+
+test.each([
+  ['no row', [], true],
+  ['a row of nulls', [Buffer.from([0, 2]), int(0xffff_ffff), int(0xffff_ffff)], true],
+  ['a count of 0', [Buffer.from([0, 1]), int(1), Buffer.from('0')], true],
+  ['a count of 2', [Buffer.from([0, 1]), int(1), Buffer.from('2')], undefined],
+  ['a null and a value', [Buffer.from([0, 2]), int(0xffff_ffff), int(1), Buffer.from('7')], undefined],
+  ['void', [Buffer.from([0, 1]), int(0)], undefined],
+])('a function that returns %s, and its COMMIT, are empty or not', (_, row, isEmpty) => {
+  const reader = new PostgresReader(1);
+  const inTransaction = message('Z', Buffer.from('T'));
+  const ask = (request: Buffer, ...response: Buffer[]) => {
+    reader.fromCaller(request);
+    return reader.fromCallee(Buffer.concat(response))?.at(-1)?.answer;
+  };
+  ask(startup, ready);
+  ask(query('begin'), done('BEGIN'), inTransaction);
+  const rows = row.length === 0 ? [] : [message('D', ...row)];
+  const answers = [
+    ask(query('select * from claim_job()'), ...rows, done(`SELECT ${rows.length}`), inTransaction),
+    ask(query('commit'), done('COMMIT'), ready),
+  ];
+  expect(answers.map((answer) => [answer?.effect, answer?.isEmpty])).toEqual(Array(2).fill(['unknown', isEmpty]));
+});
