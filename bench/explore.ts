@@ -3,6 +3,8 @@
  * second, and the share of them that reach their seam. Beside it, one run of `random-pair` on each mistake: a pair
  * counts as a trial, and findings come only when the load has ended. It needs what examples/order-service needs.
  *
+ * The rows `seeded` compare a trial beside a million rows in 300 tables with one on the same tables without rows.
+ *
  * Try it: npm run bench:explore, or only the rows with a text in their name: npm run bench:explore -- OUTBOX
  */
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
@@ -25,9 +27,9 @@ const runsDirectory = mkdtempSync(path.join(tmpdir(), 'seamproof-explore-'));
 const loadSeconds = 60;
 const rounded = (value: number): number => Number(value.toPrecision(3));
 
-async function byExploring(targetOption: string): Promise<Measured> {
+async function byExploring(targetOption: string, explored = target): Promise<Measured> {
   const { verdict, runDirectory } = await explore({
-    target,
+    target: explored,
     runsDirectory,
     targetOption,
     skip: 'kill-broker',
@@ -77,7 +79,12 @@ for (const mistake of ['PAYMENT_KEYS=off', 'OUTBOX=off', 'EVENT_IDS=off']) {
   cases.set(`explore, ${mistake}`, () => byExploring(mistake));
   cases.set(`random-pair, ${mistake}`, () => byRandomPairs(mistake));
 }
+const seeded = new URL('explore/target.ts', import.meta.url);
+const [empty, large] = ['seeded, no rows', 'seeded, a million rows'];
+cases.set(empty, () => byExploring('ROWS=0', seeded));
+cases.set(large, () => byExploring('ROWS=3334', seeded));
 
+const trialMs = new Map<string, number>();
 const rows: Record<string, object> = {};
 try {
   const chosen = [...cases].filter(([name]) => name.includes(process.argv[2] ?? ''));
@@ -86,6 +93,7 @@ try {
     console.error(`${name} …`);
     const began = performance.now();
     const { verdict, trials, reached, trialsMs, foundAfterMs } = await measure();
+    if (trialsMs !== undefined) trialMs.set(name, trialsMs / trials);
     rows[name] = {
       verdict,
       'first finding, s': foundAfterMs === undefined ? 'none' : rounded(foundAfterMs / 1000),
@@ -97,5 +105,7 @@ try {
   }
 } finally {
   console.table(rows);
+  const ratio = Number(trialMs.get(large)) / Number(trialMs.get(empty));
+  if (!Number.isNaN(ratio)) console.log(`With a million rows, a trial takes ${rounded(ratio)} times as long.`);
   rmSync(runsDirectory, { recursive: true });
 }

@@ -1,51 +1,14 @@
 /** What the explorer sees of a change in a real store, and what the application sees of ageing. */
-import path from 'node:path';
 import { describe, expect, it, onTestFinished } from 'vitest';
-import { changesBetween } from '../harness/explore/endings/changes.ts';
-import { Masks } from '../harness/explore/endings/masks.ts';
-import { openStores } from '../harness/stores/index.ts';
-import type { OtherLogin, StoreKind } from '../harness/stores/kind.ts';
 import { mysql } from '../harness/stores/mysql/index.ts';
-import { postgres } from '../harness/stores/postgres/index.ts';
 import { redis } from '../harness/stores/redis/index.ts';
 import { hasMariadb, startMysql } from './protocols/mysql/server.ts';
-import {
-  createDatabase,
-  findPostgresql,
-  freePort,
-  postgresDirectory,
-  serveDatabase,
-} from './test-support/postgresql.ts';
+import { findPostgresql, freePort } from './test-support/postgresql.ts';
 import { hasRedis, serveRedis } from './test-support/redis.ts';
+import { open, openPostgres, textsOf } from './test-support/store-readers.ts';
 import { temporaryDirectory } from './test-support/whole-run.ts';
 
-async function open(kind: StoreKind, port: number, setUp: readonly string[]) {
-  const service = { environment: { MYSQL_DATABASE: 'shop' }, command: [], port, protocol: kind.name };
-  const stores = openStores(() => ({ ...service, url: `http://127.0.0.1:${port}` }), import.meta.filename);
-  onTestFinished(() => stores.close());
-  const pool = (login?: OtherLogin) => stores.pool({ kind: kind.queriedBy, store: 'db' }, login);
-  const run = async (text: string, ...values: unknown[]) => (await pool()).query(text, values);
-  for (const statement of setUp) await run(statement);
-  const reader = await kind.openReader({ pool, store: 'db', prefix: '', horizonMs: 60_000, isIgnored: () => false });
-  async function changesOf(work: () => Promise<unknown>) {
-    const before = await reader.read();
-    await work();
-    return changesBetween(before, await reader.read());
-  }
-  const effectsOf = async (text: string, ...values: unknown[]) =>
-    new Masks(() => false).effectsOf(await changesOf(() => run(text, ...values))).map((effect) => effect.text);
-  const age = async (insert: string) => reader.age(await changesOf(() => run(insert)));
-  return { ...reader, run, changesOf, effectsOf, age };
-}
-
 describe.runIf(findPostgresql() !== undefined)('PostgreSQL', () => {
-  async function openPostgres(...setUp: string[]) {
-    const [port, data] = [await freePort(), path.join(await postgresDirectory(), 'data')];
-    await createDatabase(data);
-    await serveDatabase(data, port);
-    return open(postgres, port, setUp);
-  }
-
   it('shows how far a number has moved, whatever its type and its key', async () => {
     const types = { a: 'money', b: 'amount', c: 'text', d: 'numeric', e: 'jsonb' };
     const { effectsOf } = await openPostgres(
@@ -76,6 +39,23 @@ describe.runIf(findPostgresql() !== undefined)('PostgreSQL', () => {
     expect(await age("insert into orders values (current_date, 'watched', now())")).toBe(0);
     expect(unaged?.()).toEqual(['orders']);
     expect(await run(seen)).toEqual([{ aged: 1, fired: 0 }]);
+  });
+
+  it('shows times as offsets, whatever its zone is and however often they were aged', async () => {
+    const { run, reader, changesOf, effectsOf } = await openPostgres(
+      "set timezone = 'Asia/Tokyo'; create table plans (id int primary key, made timestamp, ends timestamp, due date, held timestamptz)",
+    );
+    const changes = await changesOf(async () => {
+      const insert =
+        "insert into plans values (1, now(), now() + '7 days', (now() at time zone 'UTC')::date + 7, now() + '2 h')";
+      const added = await changesOf(() => run(`set timezone = 'Asia/Tokyo'; ${insert}`));
+      expect([await reader.age(added), await reader.age(added)]).toEqual([1, 1]);
+      await run("update plans set held = held + '2 h'");
+    });
+    expect(textsOf(changes)).toEqual(['plans due=+7d ends=+7d held=+4h id=* made=*']);
+    expect(await effectsOf("update plans set ends = ends + '1 month', made = now()")).toEqual([
+      'plans changed ends=+30d',
+    ]);
   });
 });
 

@@ -4,7 +4,8 @@ import { messageOf } from '../../core/util/message-of.ts';
 import type { StoreKind, StorePlace } from './kind.ts';
 import { type StoreReader, unreadable } from './state.ts';
 
-const readMs = 30_000;
+/** The first read copies large tables. */
+const [firstReadMs, readMs] = [120_000, 30_000];
 /** A service may hold the lock of a row for ever. */
 const ageMs = 3000;
 
@@ -13,7 +14,7 @@ export async function openReader(kind: StoreKind, place: StorePlace): Promise<St
   const failed = (error: unknown): StoreReader => unreadable(place.store, messageOf(error));
   try {
     const reader = await kind.openReader(place);
-    await within(readMs, reader.read());
+    await within(firstReadMs, reader.read());
     return {
       ...reader,
       read: () => within(readMs, reader.read()).catch((error) => failed(error).read()),

@@ -1,8 +1,9 @@
-/** Reads and ages all tables of a SQL server. */
+/** What the readers of SQL servers share: rows from the values of columns, and ageing. */
 import { groupBy } from '../../core/util/group-by.ts';
 import { maskValues, type Dialect as Syntax, scriptOf } from '../../proxy/sql/index.ts';
 import type { OtherLogin, StorePlace } from './kind.ts';
-import { anyTime, type Row, rowsMax, type Snapshot, type StoreReader, type Table } from './state.ts';
+import type { Row, StoreReader, Table } from './state.ts';
+import { typedTime } from './times.ts';
 
 export type Query = (text: string, values?: readonly unknown[]) => Promise<readonly Row[]>;
 
@@ -19,13 +20,9 @@ export interface Column {
 }
 
 export interface Dialect {
-  /** Returns each `Column`. */
-  readonly columns: string;
-  /** Its result changes when a table is made. */
-  readonly relations: string;
   quoted(name: string): string;
-  /** The value of a key as text. In JavaScript, a date would get a time zone. */
-  keyText(column: Column): string;
+  /** The value of a key or a time as text. In JavaScript, a date would get a time zone. */
+  textOf(column: Column): string;
   /** A constant that equals this text of a key. */
   keyConstant(column: Column, text: string): string;
   /**
@@ -49,35 +46,36 @@ export function mayRemoveRows(sql: string, syntax: Syntax): boolean {
   return removing.test(statements.some(({ role }) => role === 'opaque') ? sql : maskValues(sql, syntax));
 }
 
-export function sqlReader(
+/** By the names of their tables. */
+export const schemaOf = <One extends Column>(
+  columns: readonly One[],
+  prefix: string,
+): ReadonlyMap<string, readonly One[]> =>
+  groupBy(columns, ({ space, relation, is_usual }) =>
+    `${prefix}${is_usual ? '' : `${space}.`}${relation}`.replace(/\s/g, '_'),
+  );
+
+const batchSize = 50;
+
+/** Joins many small SELECTs with the same columns into few queries. */
+export const inBatches = (selects: readonly string[]): readonly string[] =>
+  Array.from({ length: Math.ceil(selects.length / batchSize) }, (_, at) =>
+    selects.slice(at * batchSize, (at + 1) * batchSize).join(' union all '),
+  );
+
+export function ageingOf(
   query: Query,
   dialect: Dialect,
-  prefix: string,
-  isIgnored: (name: string) => boolean,
-): StoreReader {
-  let schema: ReadonlyMap<string, readonly Column[]> = new Map();
-  let listed = '';
+  columnsOf: (table: string) => readonly Column[],
+): Omit<StoreReader, 'read'> {
   const unaged = new Set<string>();
   return {
     unaged: () => [...unaged],
-    async read() {
-      // MySQL takes much longer to list its columns than to read small tables.
-      const now = JSON.stringify(await query(dialect.relations));
-      if (now !== listed)
-        schema = groupBy((await query(dialect.columns)) as unknown as Column[], ({ space, relation, is_usual }) =>
-          `${prefix}${is_usual ? '' : `${space}.`}${relation}`.replace(/\s/g, '_'),
-        );
-      listed = now;
-      const read = await Promise.all(
-        [...schema].flatMap(([name, columns]) => (isIgnored(name) ? [] : readTable(query, dialect, name, columns))),
-      );
-      return { tables: read.filter((one) => 'rows' in one), unread: read.filter((one) => 'reason' in one) };
-    },
     async age(rows) {
       let aged = 0;
       for (const { table, key } of rows) {
         // A constraint may forbid it too. The trial then waits instead.
-        aged += await ageRow(query, dialect, schema.get(table) ?? [], key).catch(() => {
+        aged += await ageRow(query, dialect, columnsOf(table), key).catch(() => {
           unaged.add(table);
           return 0;
         });
@@ -92,41 +90,42 @@ export const pathOf = ({ quoted }: Pick<Dialect, 'quoted'>, { space, relation }:
 
 const keysOf = (columns: readonly Column[]): readonly Column[] => columns.filter(({ is_key }) => is_key);
 
-async function readTable(
-  query: Query,
-  dialect: Dialect,
-  name: string,
-  columns: readonly Column[],
-): Promise<Table | Snapshot['unread'][number]> {
-  const keys = keysOf(columns);
-  // By name, because `*` leaves out invisible columns. Money would come with the symbols of a locale.
-  const selected = [
-    ...columns.map((one) =>
-      one.meaning === 'money' ? `cast(${dialect.quoted(one.name)} as numeric)` : dialect.quoted(one.name),
-    ),
-    ...keys.map(dialect.keyText),
-  ];
-  const list = selected.map((value, at) => `${value} as c${at}`).join();
-  const found = await query(`select ${list} from ${pathOf(dialect, columns[0] as Column)} limit ${rowsMax + 1}`);
-  if (found.length > rowsMax) return { name, reason: `it has more than ${rowsMax} rows` };
+const isTime = ({ meaning }: Column): boolean => meaning === 'time' || meaning === 'timestamp';
+
+export const shapeOf = (name: string, columns: readonly Column[]): Omit<Table, 'rows'> => ({
+  name,
+  kind: 'rows',
+  ...(keysOf(columns).length === 0 && { isKeyless: true }),
+});
+
+/** By name, because `*` leaves out invisible columns. Money would come with the symbols of a locale. */
+export function selectedOf({ quoted, textOf }: Dialect, columns: readonly Column[]): readonly string[] {
+  const expressionOf = (one: Column): string =>
+    one.meaning === 'money' ? `cast(${quoted(one.name)} as numeric)` : isTime(one) ? textOf(one) : quoted(one.name);
+  return [...columns.map(expressionOf), ...keysOf(columns).map(textOf)];
+}
+
+/** `found`: for each row, the values of `selectedOf`. */
+export function rowsOf(columns: readonly Column[], found: readonly (readonly unknown[])[]): Table['rows'] {
   const rows = new Map<string, Row>();
   const equals = new Map<string, number>();
-  for (const given of found) {
-    const row = Object.fromEntries(columns.map((column, at) => [column.name, plainValue(given[`c${at}`], column)]));
-    const texts = keys.map((_, at) => given[`c${columns.length + at}`]);
-    if (keys.length > 0 && !texts.includes(null)) rows.set(JSON.stringify(texts), row);
+  for (const values of found) {
+    const row = Object.fromEntries(columns.map((column, at) => [column.name, plainValue(values[at], column)]));
+    const texts = values.slice(columns.length);
+    if (texts.length > 0 && !texts.includes(null)) rows.set(JSON.stringify(texts), row);
     else {
       const content = JSON.stringify(row);
       equals.set(content, (equals.get(content) ?? 0) + 1);
       rows.set(`${content} ${equals.get(content)}`, row);
     }
   }
-  return { name, kind: 'rows', rows, ...(keys.length === 0 && { isKeyless: true }) };
+  return rows;
 }
 
-function plainValue(value: unknown, { meaning }: Column): unknown {
+function plainValue(value: unknown, column: Column): unknown {
+  const { meaning } = column;
   if (value === null) return null;
-  if (meaning === 'time' || meaning === 'timestamp') return anyTime;
+  if (isTime(column)) return typedTime(String(value));
   if (Buffer.isBuffer(value)) return value.toString('hex');
   // With more digits, a number would be rounded. It stays text then, which is subtracted exactly too.
   const isNumber =

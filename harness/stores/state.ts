@@ -1,10 +1,10 @@
 /** The durable state of a system, in one form for every kind of store. */
 
-/** Plain JSON, nested where the store nests. Numbers are numbers, also those that a driver gives as strings. */
+/**
+ * Plain JSON, nested where the store nests. Numbers are numbers, also those that a driver gives as strings. `times.ts`
+ * has the form of times.
+ */
 export type Row = Readonly<Record<string, unknown>>;
-
-/** Stands for every value of a type of dates or times. So neither the clock nor ageing makes a difference. */
-export const anyTime = '*';
 
 export const rowsMax = 50_000;
 
@@ -23,12 +23,29 @@ export interface Table {
   /** By primary key. Without one, by content and a number among equals. */
   readonly rows: ReadonlyMap<string, Row>;
   readonly isKeyless?: true;
+  /** If it has these, it may be huge, and `rows` is computed when it is first used. Prefer `differingRows`. */
+  readonly pages?: Pages;
 }
+
+export interface Pages {
+  /** Each has the texts of some rows, joined by `rowSeparator`. Most are the same in two snapshots. */
+  readonly texts: readonly (string | undefined)[];
+  rowsOf(texts: readonly string[]): Table['rows'];
+}
+
+export const rowSeparator = '\0';
+
+/** By column: the time that the harness has left in a row, and how far it has set it back in all. */
+export type Ageing = ReadonlyMap<string, { readonly toMs: number; readonly byMs: number }>;
 
 export interface Snapshot {
   readonly tables: readonly Table[];
   /** Stores and tables that exist but could not be read, by the name that `ignore` of the accept file takes. */
-  readonly unread: readonly { readonly name: string; readonly reason: string }[];
+  readonly unread: readonly { readonly name: string; readonly reason: string; readonly isTooLarge?: true }[];
+  /** When it was taken, in milliseconds since 1970. */
+  readonly atMs?: number;
+  /** By table and key, on two lines. */
+  readonly aged?: ReadonlyMap<string, Ageing>;
 }
 
 export interface StateReader extends StoreReader {
@@ -52,11 +69,38 @@ export const unreadable = (name: string, reason: string): StoreReader => ({
   age: () => Promise.resolve(0),
 });
 
+/** Unlike other reasons, this one may begin in the middle of a run, and lasts. */
+export const tooLarge = (name: string, reason: string): Snapshot['unread'][number] => ({
+  name,
+  reason: `${reason}, so start with less data in it if you can`,
+  isTooLarge: true,
+});
+
+/** The rows of one table in two snapshots. Those that are equal in both may be left out. */
+export function differingRows(was: Table | undefined, is: Table | undefined): readonly [Table['rows'], Table['rows']] {
+  if (was === is) return [new Map(), new Map()];
+  if (was?.pages === undefined || is?.pages === undefined) return [was?.rows ?? new Map(), is?.rows ?? new Map()];
+  const [old, now] = [was.pages.texts, is.pages.texts];
+  const surplus = new Map<string, number>();
+  const count = (page: string | undefined, by: number): void => {
+    for (const text of page?.split(rowSeparator) ?? []) surplus.set(text, (surplus.get(text) ?? 0) + by);
+  };
+  for (let at = 0; at < Math.max(old.length, now.length); at += 1) {
+    if (old[at] === now[at]) continue;
+    count(old[at], -1);
+    count(now[at], 1);
+  }
+  const textsOf = (sign: number): readonly string[] =>
+    [...surplus].flatMap(([text, times]) => Array<string>(Math.max(0, sign * times)).fill(text));
+  return [was.pages.rowsOf(textsOf(-1)), is.pages.rowsOf(textsOf(1))];
+}
+
 export function together(readers: readonly StoreReader[]): StoreReader {
   return {
     async read() {
       const all = await Promise.all(readers.map(({ read }) => read()));
-      return { tables: all.flatMap(({ tables }) => tables), unread: all.flatMap(({ unread }) => unread) };
+      const [tables, unread] = [all.flatMap((one) => one.tables), all.flatMap((one) => one.unread)];
+      return { tables, unread, atMs: Date.now() };
     },
     age: async (rows) => (await Promise.all(readers.map(({ age }) => age(rows)))).reduce((sum, one) => sum + one, 0),
     unaged: () => readers.flatMap(({ unaged }) => unaged?.() ?? []),

@@ -81,6 +81,9 @@ function matches(entry: Entry, ending: Ruled, secrets: Secrets): boolean {
   );
 }
 
+/** `*` stands for any time, also for one that is shown as an offset. */
+const fits = (pattern: string, word: string): boolean => [word, word.replace(/=[+-]\d+[mhd]$/, '=*')].includes(pattern);
+
 /** One line for each pattern, and none left over. */
 function pairUp(patterns: readonly string[], lines: readonly string[], secrets: Secrets): boolean {
   const left = lines.map((line) => [line, secrets.shown(line)].map((form) => form.split(' ')));
@@ -89,7 +92,8 @@ function pairUp(patterns: readonly string[], lines: readonly string[], secrets: 
   for (const words of specificFirst) {
     const at = left.findIndex(
       (forms) =>
-        forms.some((line) => verbOf(line) === verbOf(words)) && words.every((word) => forms.flat().includes(word)),
+        forms.some((line) => verbOf(line) === verbOf(words)) &&
+        words.every((word) => forms.flat().some((one) => fits(word, one))),
     );
     if (at === -1) return false;
     left.splice(at, 1);

@@ -3,28 +3,44 @@ import { isDeepStrictEqual } from 'node:util';
 import type { StandInCall } from '../../../core/contracts/stand-ins.ts';
 import { mailMethod } from '../../../core/evidence/mails.ts';
 import { masked } from '../../../proxy/index.ts';
-import type { Row, Snapshot, Table } from '../../stores/state.ts';
+import { withoutAgeing } from '../../stores/ageing.ts';
+import { differingRows, type Row, type Snapshot, type Table } from '../../stores/state.ts';
+import { anyTime, isTypedTime } from '../../stores/times.ts';
 import { tablesOfMails } from './mails.ts';
 import { differenceOf } from './numbers.ts';
+import { hasSlid, offsetOf, type Period, stepBetween, timeOf } from './offsets.ts';
 
 export interface Change {
   readonly table: string;
   readonly kind: Table['kind'];
   readonly key: string;
   readonly is: 'added' | 'changed' | 'removed';
-  /** By column, with dots for what is nested. Of a changed row only those that differ, and numbers as differences. */
+  /**
+   * By column, with dots for what is nested. Of a changed row only those that differ, numbers as differences, and times
+   * as offsets.
+   */
   readonly cells: ReadonlyMap<string, string>;
 }
 
 const depthMax = 4;
 const fresh =
   /[\da-f]{8}(?:-[\da-f]{4}){3}-[\da-f]{12}|s0[\da-f]{14}|[\da-f]{24,}|\d{4}-\d\d-\d\d(?:[T ][\d:.]+(?:Z|[+-][\d:]+)?)?/gi;
-const yearS = 366 * 86_400;
 
 export function changesBetween(before: Snapshot, after: Snapshot): readonly Change[] {
   const [old, now] = [byId(before), byId(after)];
+  const toMs = after.atMs ?? Date.now();
+  const period = { fromMs: before.atMs ?? toMs, toMs };
+  const unread = new Set(
+    [...before.unread, ...after.unread].flatMap(({ name, isTooLarge }) => (isTooLarge ? name : [])),
+  );
   return [...new Map([...old, ...now])]
-    .flatMap(([id, table]) => changesOf(table, old.get(id)?.rows ?? new Map(), now.get(id)?.rows ?? new Map()))
+    .filter(([, { name }]) => !unread.has(name))
+    .flatMap(([id, table]) => {
+      const [was, is] = differingRows(old.get(id), now.get(id));
+      return changesOf(table, was, is, (key, earlier, row) =>
+        cellsOf(withoutAgeing(before, table.name, key, earlier), withoutAgeing(after, table.name, key, row), period),
+      );
+    })
     .filter(({ is, cells }) => is !== 'changed' || cells.size > 0);
 }
 
@@ -39,7 +55,12 @@ function byId({ tables }: Snapshot): ReadonlyMap<string, Table> {
   return named;
 }
 
-function changesOf({ name: table, kind, isKeyless }: Table, was: Table['rows'], is: Table['rows']): readonly Change[] {
+function changesOf(
+  { name: table, kind, isKeyless }: Table,
+  was: Table['rows'],
+  is: Table['rows'],
+  cellsAt: (key: string, earlier: Row, row: Row) => Change['cells'],
+): readonly Change[] {
   if (kind === 'topic')
     return [...is.keys()].some((key) => !was.has(key)) ? [{ table, kind, key: '', is: 'added', cells: new Map() }] : [];
   // Keys of a cache go by themselves.
@@ -47,50 +68,61 @@ function changesOf({ name: table, kind, isKeyless }: Table, was: Table['rows'], 
   const changes: Change[] = [];
   for (const [key, row] of is) {
     const earlier = was.get(key) ?? (isKeyless ? takeEarlierForm(gone, row) : undefined);
-    if (earlier === undefined) changes.push({ table, kind, key, is: 'added', cells: cellsOf({}, row) });
+    if (earlier === undefined) changes.push({ table, kind, key, is: 'added', cells: cellsAt(key, {}, row) });
     else if (!isDeepStrictEqual(earlier, row))
-      changes.push({ table, kind, key, is: 'changed', cells: cellsOf(earlier, row) });
+      changes.push({ table, kind, key, is: 'changed', cells: cellsAt(key, earlier, row) });
   }
-  for (const [key, row] of gone) changes.push({ table, kind, key, is: 'removed', cells: cellsOf({}, row) });
+  for (const [key, row] of gone) changes.push({ table, kind, key, is: 'removed', cells: cellsAt(key, {}, row) });
   return changes;
 }
 
-/** Without a key, a balance that has moved looks like one row less and one more. They differ only in numbers. */
+/**
+ * Without a key, a balance that has moved looks like one row less and one more. They differ only in numbers and times.
+ */
 function takeEarlierForm(gone: Map<string, Row>, row: Row): Row | undefined {
   const differing = (other: Row): readonly string[] =>
     Object.keys(row).filter((column) => !isDeepStrictEqual(row[column], other[column]));
+  const hasMoved = (was: unknown, is: unknown): boolean =>
+    differenceOf(was, is) !== undefined || (isTypedTime(was) && isTypedTime(is));
   const [nearest] = [...gone]
-    .filter(([, other]) => differing(other).every((column) => differenceOf(other[column], row[column]) !== undefined))
+    .filter(([, other]) => differing(other).every((column) => hasMoved(other[column], row[column])))
     .sort(([, a], [, b]) => differing(a).length - differing(b).length);
   if (nearest !== undefined) gone.delete(nearest[0]);
   return nearest?.[1];
 }
 
-function cellsOf(before: Row, after: Row): ReadonlyMap<string, string> {
+function cellsOf(before: Row, after: Row, period: Period): ReadonlyMap<string, string> {
   const [old, now] = [new Map(leavesOf(before, '', 0)), new Map(leavesOf(after, '', 0))];
   const cells = new Map<string, string>();
   for (const column of new Set([...now.keys(), ...old.keys()])) {
     const [was, is = null] = [old.get(column), now.get(column)];
-    if (was !== is) cells.set(column, differenceOf(was, is) ?? String(is).replace(fresh, '*'));
+    const cell = was === is ? undefined : cellOf(was, is, column, period);
+    if (cell !== undefined) cells.set(column, cell);
   }
   return cells;
+}
+
+/** `undefined`: no change that counts. */
+function cellOf(was: unknown, is: unknown, column: string, period: Period): string | undefined {
+  const step = stepBetween(was, is, column, period);
+  if (step !== undefined) return step;
+  const [old, now] = [timeOf(was, column, period), timeOf(is, column, period)];
+  if (now === undefined) return differenceOf(was, is) ?? String(is).replace(fresh, '*');
+  if (old === undefined || !hasSlid(old, now, period)) return offsetOf(now, period);
+  // Accept files know a time in text that was touched as `*`.
+  return isTypedTime(is) || Number.isFinite(Number(is)) ? undefined : anyTime;
 }
 
 /** Without nulls. JSON in a string is opened, or one id in it would mask all of it. */
 function leavesOf(given: unknown, path: string, depth: number): readonly [string, unknown][] {
   const value = typeof given === 'string' && /^[[{]/.test(given) ? (parsed(given) ?? given) : given;
   if (value === null || value === undefined) return [];
-  if (typeof value !== 'object')
-    return [[path, isTime(Number(value)) && !/amount|balance|cents|stock/i.test(path) ? '*' : value]];
-  if (depth === depthMax) return [[path, JSON.stringify(value)]];
+  if (typeof value !== 'object') return [[path, value]];
+  if (depth === depthMax) return [[path, JSON.stringify(value, (_, inner) => (isTypedTime(inner) ? anyTime : inner))]];
   return Object.entries(value).flatMap(([name, inner]) =>
     leavesOf(inner, `${path}${path && '.'}${name.replace(fresh, '*').replace(/[\s=]/g, '_')}`, depth + 1),
   );
 }
-
-/** Seconds since 1970, or a finer unit. Runs within one second would not show that it varies. */
-const isTime = (value: number): boolean =>
-  [1, 1e3, 1e6, 1e9].some((unit) => Math.abs(value / unit - Date.now() / 1000) < yearS);
 
 function parsed(text: string): unknown {
   try {

@@ -161,6 +161,13 @@ describe('the accept file', () => {
     expect(others.filter((other) => rulingOn({ ...ending, ...other }))).toEqual([]);
   });
 
+  it('takes `*` for any time, and an offset only for itself', () => {
+    const extended = { ...ending, without: [], with: ['plans changed ends=+60d'] };
+    const accepts = (word: string) =>
+      rulingsIn(`accept: [{ with: [plans changed ${word}], because: x }]`).rulingOn(extended) !== undefined;
+    expect(['ends=*', 'ends=+60d', 'ends=+30d'].map(accepts)).toEqual([true, true, false]);
+  });
+
   it('takes the lines that a report prints', () =>
     expect(rulingsIn(acceptanceOf(ending)).rulingOn(ending)?.is).toBe('accepted'));
 

@@ -6,6 +6,7 @@ import { Masks } from '../../explore/endings/masks.ts';
 import type { Snapshot } from '../../stores/state.ts';
 import type { Remark } from '../remarks.ts';
 import { type Attempt, type AttemptContext, makeAttempt, type Outcome } from './attempt.ts';
+import { unreadRemark } from './blind-spots.ts';
 import { ChangeLog, type LateChange } from './change-log.ts';
 import { findingOf, isOpen } from './finding.ts';
 import { Halt, withoutReset } from './halt.ts';
@@ -43,6 +44,8 @@ export class AttemptRunner {
   /** What the readers have left out, and why. */
   readonly #leftUnread = new Map<string, string>();
   readonly #lasting = new Set<string>();
+  /** Every journey that was tried has a `check`. */
+  #isJudged = true;
   readonly #held = new Map<Attempt, NonNullable<Visit['recheck']>>();
   #context: AttemptContext | undefined;
   #starts = 0;
@@ -95,6 +98,7 @@ export class AttemptRunner {
   }
 
   async attempt(attempt: Attempt): Promise<Outcome> {
+    this.#isJudged &&= attempt.learned.hasCheck;
     const isAtTurn = attempt.trial?.planned.some(({ seam }) => seam.view === undefined) === true;
     const isShifted = isAtTurn && !(await this.#reconnect(attempt.learned));
     const context = await this.open();
@@ -180,12 +184,15 @@ export class AttemptRunner {
 
   /** The next attempt starts a new instance. */
   async close(): Promise<void> {
-    const instance = this.#context?.instance;
+    const { instance, changeLog } = this.#context ?? {};
     this.#context = undefined;
     this.#held.clear();
     if (instance === undefined) return;
     this.takeLateCrashes(instance);
     for (const { name, why } of instance.system.state.notCompared?.() ?? []) this.#leftUnread.set(name, why);
+    for (const one of changeLog?.unread ?? [])
+      if (one.isTooLarge && !this.unread.some(({ name }) => name === one.name))
+        this.remarks.push(unreadRemark(one, this.#isJudged));
     for (const table of instance.system.state.unaged?.() ?? [])
       this.remarks.push({
         text: `${table} could not be aged, perhaps because a trigger would have fired, so the horizon must cover the jobs that recover it`,

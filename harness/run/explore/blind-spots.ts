@@ -31,10 +31,7 @@ export async function describeBlindSpots(
     ...outside,
     ...keepers.map((name) => ({ name, reason: 'it is no store that the harness knows' })),
   ];
-  const remarks: Remark[] = hidden.map(({ name, reason }) => ({
-    text: `the state of ${name} is not read: ${reason}; ${isJudged ? 'only checks judge it' : `judge it with a \`check\`, or add to the accept file: ignore: { ${name}: why }`}`,
-    preventsValid: !isJudged,
-  }));
+  const remarks: Remark[] = hidden.map((one) => unreadRemark(one, isJudged));
   for (const role of new Set(instance.system.silentNodes().map(instance.roleOf)))
     if (!rulings.isIgnored(role))
       remarks.push({
@@ -60,3 +57,9 @@ export async function describeBlindSpots(
   }
   return remarks;
 }
+
+/** `isJudged`: every journey has a `check`. */
+export const unreadRemark = ({ name, reason }: Snapshot['unread'][number], isJudged: boolean): Remark => ({
+  text: `the state of ${name} is not read: ${reason}; ${isJudged ? 'only checks judge it' : `judge it with a \`check\`, or add to the accept file: ignore: { ${name}: why }`}`,
+  preventsValid: !isJudged,
+});

@@ -43,11 +43,18 @@ export class ChangeLog<Owner> {
     return this.#before.unread;
   }
 
+  /** With large tables that have changed since `open`. */
+  get unread(): Snapshot['unread'] {
+    return this.#latest.unread;
+  }
+
   /** Everything since the last `close`. */
   async read(ids: Visit['ids'] = new Map()): Promise<readonly Change[]> {
     for (let left = rereads; ; left -= 1) {
       const snapshot = await this.#instance.snapshot();
-      const lost = snapshot.unread.find(({ name }) => !this.#before.unread.some((known) => known.name === name));
+      const lost = snapshot.unread.find(
+        ({ name, isTooLarge }) => !isTooLarge && !this.#before.unread.some((known) => known.name === name),
+      );
       if (lost === undefined) {
         this.#latest = snapshot;
         break;

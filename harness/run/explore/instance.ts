@@ -72,8 +72,8 @@ export class Instance {
 
   /** With the effects at stand-ins. */
   async snapshot(): Promise<Snapshot> {
-    const { tables, unread } = await this.system.state.read();
-    return { tables: [...tables, ...tablesOfCalls(this.system.standIns.calls)], unread };
+    const { tables, ...rest } = await this.system.state.read();
+    return { ...rest, tables: [...tables, ...tablesOfCalls(this.system.standIns.calls)] };
   }
 
   /** Starts nodes that are down. Resolves once the system is quiet, or with what keeps it from that. */

@@ -4,6 +4,7 @@ import { within } from '../../../core/util/deadline.ts';
 import { missingLibraries } from '../../client/index.ts';
 import { UsageError } from '../../config/index.ts';
 import { brokerReader } from '../../explore/brokers.ts';
+import { rememberingAgeing } from '../../stores/ageing.ts';
 import type { StoreKind, StorePlace } from '../../stores/kind.ts';
 import { kindAtPort } from '../../stores/login.ts';
 import { openReader } from '../../stores/reader.ts';
@@ -81,11 +82,12 @@ export async function openState(
       keepsFiles && !isStore(role) ? { name: `the files of ${role}`, why: 'volumes are not read' } : [],
     ),
   ];
+  const all = together([
+    { ...stored, read },
+    { ...queues, notCompared },
+  ]);
   return {
-    ...together([
-      { ...stored, read },
-      { ...queues, notCompared },
-    ]),
+    ...rememberingAgeing(all),
     get stores() {
       return [...found.map(({ store }) => store), ...queues.brokers];
     },

@@ -35,6 +35,6 @@ export const mongodb: StoreKind = {
   },
   // A query only finds documents.
   mayRemoveData: () => false,
-  openReader: ({ pool, prefix, isIgnored }) =>
-    documentReader(async () => (await pool()).client as driver.MongoClient, prefix, isIgnored),
+  openReader: async ({ pool, prefix, isIgnored }) =>
+    documentReader((await pool()).client as driver.MongoClient, prefix, isIgnored),
 };

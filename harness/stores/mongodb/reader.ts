@@ -1,40 +1,72 @@
 /** Reads and ages all collections of MongoDB. */
 import type { Collection, MongoClient } from 'mongodb';
-import { anyTime, type Row, rowsMax, type Snapshot, type StoreReader, type Table } from '../state.ts';
+import { type Row, rowsMax, type StoreReader, type Table } from '../state.ts';
+import { stampedRowsMax, tableCache } from '../table-cache.ts';
+import { hourMs, typedTime } from '../times.ts';
+import { openStamps } from './stamps.ts';
 
-const hourMs = 3_600_000;
+/** To read so few takes no longer than to ask whether they have changed. */
+const fewDocuments = 200;
 
 function plain(this: Record<string, unknown>, key: string, value: unknown): unknown {
-  return this[key] instanceof Date ? anyTime : value;
+  return this[key] instanceof Date ? typedTime(String(value)) : value;
 }
 
-export function documentReader(
-  connect: () => Promise<MongoClient>,
+/** `isPlain`: no time series, whose documents lie in another collection. */
+type Listed = ReadonlyMap<string, { readonly collection: Collection; readonly isPlain: boolean }>;
+
+async function collectionsOf(client: MongoClient, prefix: string): Promise<Listed> {
+  const found = new Map();
+  for (const { name: database } of (await client.db().admin().listDatabases({ nameOnly: true })).databases) {
+    if (['admin', 'config', 'local'].includes(database)) continue;
+    const db = client.db(database);
+    for await (const { name, type } of db.listCollections({ type: { $ne: 'view' } }, { nameOnly: true }))
+      if (!name.startsWith('system.'))
+        found.set(`${prefix}${database}.${name}`.replace(/\s/g, '_'), {
+          collection: db.collection(name),
+          isPlain: type === 'collection',
+        });
+  }
+  return found;
+}
+
+export async function documentReader(
+  client: MongoClient,
   prefix: string,
   isIgnored: (name: string) => boolean,
-): StoreReader {
+): Promise<StoreReader> {
   const latest = new Map<string, { readonly collection: Collection; readonly documents: ReadonlyMap<string, Row> }>();
+  const [look, stampsOf] = [tableCache(), await openStamps(client)];
+  async function read(name: string, collection: Collection): Promise<Table | undefined> {
+    const found = await collection
+      .find()
+      .limit(rowsMax + 1)
+      .toArray();
+    if (found.length > rowsMax) return undefined;
+    const documents = new Map(found.map((document) => [JSON.stringify(document._id), document]));
+    latest.set(name, { collection, documents });
+    return { name, kind: 'rows', rows: new Map(JSON.parse(JSON.stringify([...documents], plain))) };
+  }
   return {
     async read() {
-      const client = await connect();
-      const [tables, unread]: [Table[], Snapshot['unread'][number][]] = [[], []];
-      for (const { name: database } of (await client.db().admin().listDatabases({ nameOnly: true })).databases) {
-        if (['admin', 'config', 'local'].includes(database)) continue;
-        for await (const listed of client.db(database).listCollections({ type: { $ne: 'view' } }, { nameOnly: true })) {
-          const name = `${prefix}${database}.${listed.name}`.replace(/\s/g, '_');
-          if (isIgnored(name) || listed.name.startsWith('system.')) continue;
-          const collection = client.db(database).collection(listed.name);
-          const found = await collection
-            .find()
-            .limit(rowsMax + 1)
-            .toArray();
-          const documents = new Map(found.map((document) => [JSON.stringify(document._id), document]));
-          latest.set(name, { collection, documents });
-          if (found.length > rowsMax) unread.push({ name, reason: `it has more than ${rowsMax} documents` });
-          else tables.push({ name, kind: 'rows', rows: new Map(JSON.parse(JSON.stringify([...documents], plain))) });
-        }
-      }
-      return { tables, unread };
+      const listed = await collectionsOf(client, prefix);
+      const collectionOf = (name: string): Collection => listed.get(name)?.collection as Collection;
+      const sizeOf = async (name: string): Promise<number> =>
+        listed.get(name)?.isPlain
+          ? (latest.get(name)?.documents.size ?? collectionOf(name).estimatedDocumentCount())
+          : 0;
+      return look({
+        names: [...listed.keys()].filter((name) => !isIgnored(name)),
+        read: (name) => read(name, collectionOf(name)),
+        async stampsOf(names) {
+          const sizes = await Promise.all(names.map(sizeOf));
+          const large = names.filter(
+            (_, at) => Number(sizes[at]) > fewDocuments && Number(sizes[at]) <= stampedRowsMax,
+          );
+          const stamps = await stampsOf(large.map(collectionOf));
+          return new Map(large.map((name, at) => [name, stamps[at]]));
+        },
+      });
     },
     async age(rows) {
       let aged = 0;

@@ -8,18 +8,18 @@ const watchers = `select 1 from information_schema.triggers
     where event_object_schema = ? and event_object_table = ? and event_manipulation = 'UPDATE'
   union all select 1 from information_schema.processlist where command like 'Binlog Dump%'`;
 
+/** Returns each `Column`. Without a primary key, a unique index of columns that can't be null counts as PRI. */
+export const columnsQuery = `select table_schema as space, table_name as relation, column_name as name,
+    column_key = 'PRI' as is_key, table_schema = database() as is_usual,
+    case when data_type in ('bigint', 'decimal') then 'number' when data_type in ('timestamp', 'datetime') then 'timestamp'
+      when data_type in ('date', 'time') then 'time' when data_type like '%binary' then 'bytes' else 'other' end as meaning
+  from information_schema.columns where table_schema not in ('mysql', 'sys', 'information_schema', 'performance_schema')
+    and (table_schema, table_name) not in (select table_schema, table_name from information_schema.views)
+    and (table_schema, table_name) not in (select table_schema, table_name from information_schema.tables where table_type = 'SEQUENCE')`;
+
 export const dialect: Dialect = {
-  relations: 'select count(table_name) from information_schema.tables',
-  // Without a primary key, a unique index of columns that can't be null counts as PRI.
-  columns: `select table_schema as space, table_name as relation, column_name as name,
-      column_key = 'PRI' as is_key, table_schema = database() as is_usual,
-      case when data_type in ('bigint', 'decimal') then 'number' when data_type in ('timestamp', 'datetime') then 'timestamp'
-        when data_type in ('date', 'time') then 'time' when data_type like '%binary' then 'bytes' else 'other' end as meaning
-    from information_schema.columns where table_schema not in ('mysql', 'sys', 'information_schema', 'performance_schema')
-      and (table_schema, table_name) not in (select table_schema, table_name from information_schema.views)
-      and (table_schema, table_name) not in (select table_schema, table_name from information_schema.tables where table_type = 'SEQUENCE')`,
   quoted,
-  keyText: ({ name, meaning }) => (meaning === 'bytes' ? `hex(${quoted(name)})` : `cast(${quoted(name)} as char)`),
+  textOf: ({ name, meaning }) => (meaning === 'bytes' ? `hex(${quoted(name)})` : `cast(${quoted(name)} as char)`),
   // In hexadecimal, since the meaning of a backslash depends on the server's mode.
   keyConstant: ({ meaning }, text) =>
     meaning === 'bytes' ? `x'${text}'` : `_utf8mb4 x'${Buffer.from(text).toString('hex')}'`,

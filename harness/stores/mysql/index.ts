@@ -3,9 +3,9 @@ import type * as mysql2 from 'mysql2';
 import { defined } from '../../../core/util/defined.ts';
 import { mysqlDialect } from '../../../proxy/sql/index.ts';
 import { firstOf, poolSize, type StoreKind } from '../kind.ts';
-import { mayRemoveRows, queryOf, sqlReader } from '../sql.ts';
+import { mayRemoveRows, queryOf } from '../sql.ts';
 import { together, unreadable } from '../state.ts';
-import { dialect } from './dialect.ts';
+import { mysqlReader } from './reader.ts';
 
 export const mysql: StoreKind = {
   name: 'mysql',
@@ -28,7 +28,7 @@ export const mysql: StoreKind = {
   async openReader(place) {
     // Only root sees the databases of all services.
     const asRoot = await queryOf(place, { asRoot: true })('select 1').then(Boolean, () => false);
-    const reader = sqlReader(queryOf(place, { asRoot }), dialect, place.prefix, place.isIgnored);
+    const reader = mysqlReader(queryOf(place, { asRoot }), place);
     const reason = "root can't log in with the service's variables, and other users see only their own databases";
     return asRoot ? reader : together([reader, unreadable(`${place.store}/other-databases`, reason)]);
   },

@@ -1,9 +1,9 @@
 import type pg from 'pg';
 import { postgresDialect } from '../../../proxy/sql/index.ts';
 import { firstOf, poolSize, type StoreKind } from '../kind.ts';
-import { mayRemoveRows, queryOf, sqlReader } from '../sql.ts';
+import { mayRemoveRows, queryOf } from '../sql.ts';
 import { together } from '../state.ts';
-import { dialect } from './dialect.ts';
+import { postgresReader } from './reader.ts';
 
 const databases =
   'select datname, datname = current_database() as is_usual from pg_database where datallowconn and not datistemplate';
@@ -25,6 +25,7 @@ export const postgres: StoreKind = {
     return {
       query: async (text, values) => [await pool.query(text, [...values])].flat().at(-1)?.rows,
       close: () => pool.end(),
+      client: pool,
     };
   },
   mayRemoveData: (text) => mayRemoveRows(text, postgresDialect),
@@ -33,8 +34,8 @@ export const postgres: StoreKind = {
   async openReader(place) {
     const readers = (await queryOf(place)(databases)).map(({ datname, is_usual }) => {
       const prefix = `${place.prefix}${is_usual ? '' : `${datname}.`}`;
-      return sqlReader(queryOf(place, { database: String(datname) }), dialect, prefix, place.isIgnored);
+      return postgresReader({ ...place, prefix }, String(datname));
     });
-    return together(readers);
+    return together(await Promise.all(readers));
   },
 };

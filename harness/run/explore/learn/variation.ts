@@ -64,7 +64,7 @@ function madeOnce({ warmUp, plain: [first], hasLateWork }: FaultFreeRuns, masks:
     .filter(isRecord)
     .filter(({ table }) => !later.has(table) && !(hasLateWork && masks.isWritten(table)))
     .flatMap(({ is, table, text }) =>
-      is === 'changed' ? (text.match(/\S+(?==[+-]\d)/g) ?? []).map((column) => `${table}.${column}`) : table,
+      is === 'changed' ? (text.match(/\S+(?==[+-][\d.]+(?: |$))/g) ?? []).map((column) => `${table}.${column}`) : table,
     );
   return [...new Set(names)];
 }

@@ -2,7 +2,8 @@
 import type { StandInCall } from '../../../../core/contracts/stand-ins.ts';
 import { idLengths } from '../../../../core/evidence/journeys.ts';
 import type { Time } from '../../../../nemesis/test-support/virtual-time.ts';
-import { anyTime, type StoreReader, type Table } from '../../../stores/state.ts';
+import type { StoreReader, Table } from '../../../stores/state.ts';
+import { anyTime } from '../../../stores/times.ts';
 import type { Network, Request, Response } from './network.ts';
 import type { Nodes, Process } from './nodes.ts';
 

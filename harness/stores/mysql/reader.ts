@@ -1,0 +1,51 @@
+/** Reads the tables of MySQL and MariaDB whose checksums have changed. */
+import type { StorePlace } from '../kind.ts';
+import { ageingOf, type Column, inBatches, pathOf, type Query, rowsOf, schemaOf, selectedOf, shapeOf } from '../sql.ts';
+import { rowsMax, type StoreReader, type Table } from '../state.ts';
+import { stampedRowsMax, tableCache } from '../table-cache.ts';
+import { columnsQuery, dialect } from './dialect.ts';
+
+export function mysqlReader(query: Query, { prefix, isIgnored }: StorePlace): StoreReader {
+  let schema: ReadonlyMap<string, readonly Column[]> = new Map();
+  let listed = '';
+  const look = tableCache();
+  const columnsOf = (name: string): readonly Column[] => schema.get(name) ?? [];
+  async function stampsOf(names: readonly string[]): Promise<ReadonlyMap<string, string>> {
+    const selects = names.map((name, at) => checksumOf(columnsOf(name), at));
+    const found = (await Promise.all(inBatches(selects).map((text) => query(text)))).flat();
+    return new Map(
+      found.flatMap(({ place, size, total }) =>
+        Number(size) > stampedRowsMax ? [] : [[names[Number(place)] as string, `${size} ${total}`]],
+      ),
+    );
+  }
+  return {
+    ...ageingOf(query, dialect, columnsOf),
+    async read() {
+      // MySQL takes much longer to list its columns than to read small tables.
+      const now = JSON.stringify(await query('select count(table_name) from information_schema.tables'));
+      if (now !== listed) schema = schemaOf((await query(columnsQuery)) as unknown as Column[], prefix);
+      listed = now;
+      const names = [...schema.keys()].filter((name) => !isIgnored(name));
+      return look({ names, stampsOf, read: (name) => readTable(query, name, columnsOf(name)) });
+    },
+  };
+}
+
+/**
+ * Not CHECKSUM TABLE: a CRC is linear, so equal changes of two rows can cancel out in its sum. The second CRC is of the
+ * first one's decimal digits, which prevents that.
+ */
+function checksumOf(columns: readonly Column[], place: number): string {
+  const values = columns.map(({ name }) => `quote(cast(${dialect.quoted(name)} as binary))`);
+  const rows = `select crc32(crc32(concat(${values.join()}))) as crc from ${pathOf(dialect, columns[0] as Column)}`;
+  return `select ${place} as place, count(*) as size, sum(crc) as total from (${rows} limit ${stampedRowsMax + 1}) as t`;
+}
+
+async function readTable(query: Query, name: string, columns: readonly Column[]): Promise<Table | undefined> {
+  const list = selectedOf(dialect, columns).map((value, at) => `${value} as c${at}`);
+  const found = await query(`select ${list.join()} from ${pathOf(dialect, columns[0] as Column)} limit ${rowsMax + 1}`);
+  return found.length > rowsMax
+    ? undefined
+    : { ...shapeOf(name, columns), rows: rowsOf(columns, found.map(Object.values)) };
+}

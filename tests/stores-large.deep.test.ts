@@ -1,0 +1,184 @@
+/** A look reads only what has changed, and misses nothing. */
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
+import type { MongoClient } from 'mongodb';
+import type pg from 'pg';
+import { describe, expect, it, onTestFinished, vi } from 'vitest';
+import { changesBetween } from '../harness/explore/endings/changes.ts';
+import { mongodb } from '../harness/stores/mongodb/index.ts';
+import { mysql } from '../harness/stores/mysql/index.ts';
+import { postgres } from '../harness/stores/postgres/index.ts';
+import type { Snapshot } from '../harness/stores/state.ts';
+import { hasMongodb, startMongodb } from './protocols/mongodb/server.ts';
+import { hasMariadb, startMysql } from './protocols/mysql/server.ts';
+import { findPostgresql, freePort } from './test-support/postgresql.ts';
+import { open, openPostgres, textsOf } from './test-support/store-readers.ts';
+import { temporaryDirectory } from './test-support/whole-run.ts';
+
+type Opened = Awaited<ReturnType<typeof open>>;
+
+describe.runIf(findPostgresql() !== undefined)('PostgreSQL', () => {
+  const seed = `create table stock (id int primary key, n int, note text);
+    insert into stock select id, 9, 'ok' from generate_series(1, 100000) as id;
+    create table bare (n int); create unlogged table quick (id int primary key, n int);
+    create table parts (id int primary key, n int) partition by hash (id);
+    create table parts_0 partition of parts for values with (modulus 2, remainder 0);
+    create table parts_1 partition of parts for values with (modulus 2, remainder 1)`;
+
+  async function connect({ pool }: Opened): Promise<pg.PoolClient> {
+    const client = await ((await pool()).client as pg.Pool).connect();
+    onTestFinished(() => client.release(true));
+    return client;
+  }
+
+  const changes: readonly (readonly [statement: string, effects: readonly string[]])[] = [
+    ['update stock set n = n - 1 where id in (7, 70000)', ['stock changed n=-1', 'stock changed n=-1']],
+    ['delete from stock where id = 8', ['stock removed id=* n=9 note=ok']],
+    [
+      `insert into stock values (0, null, E'a,"b"\\\\)'), (-1, 1, '')`,
+      ['stock id=* n=1 note=', 'stock id=* note=a,"b"\\)'],
+    ],
+    [
+      'update stock set note = (select string_agg(md5(n::text), chr(32)) from generate_series(1, 999) n) where id = 9',
+      ['stock changed note=*'],
+    ],
+    [
+      'begin; savepoint a; update stock set n = 5 where id = 10; release a; savepoint b; delete from stock where id = 11; rollback to b; commit',
+      ['stock changed n=-4'],
+    ],
+    ['begin; set local synchronous_commit = off; update stock set n = 0 where id = 12; commit', ['stock changed n=-9']],
+    ['insert into bare values (1), (1)', ['bare n=1', 'bare n=1']],
+    ['insert into bare values (1)', ['bare n=1']],
+    ['truncate bare', ['bare removed n=1', 'bare removed n=1', 'bare removed n=1']],
+    ['insert into quick values (1, 1)', ['quick id=* n=1']],
+    ['insert into parts values (1, 1), (3, 3)', ['parts id=* n=1', 'parts id=* n=3']],
+    ['update parts set n = n + 1', ['parts changed n=+1', 'parts changed n=+1']],
+    ["alter table quick add tags text[] default '{a}'", ['quick changed tags.0=a']],
+    ['create table late as select true as ok', ['late ok=true']],
+    ['drop table late', ['late removed ok=true']],
+    ['vacuum stock', []],
+    ['vacuum full stock', []],
+    ['update stock set n = 1 where id = 13; select pg_switch_wal()', ['stock changed n=-8']],
+    ['checkpoint', []],
+    ['update stock set n = 2 where id = 14', ['stock changed n=-7']],
+  ];
+
+  it.each(['postgres', 'reader'])('shows %s every kind of change', async (user) => {
+    const { run, port } = await openPostgres(
+      seed,
+      'create user reader; grant select on all tables in schema public to reader',
+      'alter default privileges grant select on tables to reader',
+    );
+    const { changesOf } = await open(postgres, port, [], { POSTGRES_USER: user, POSTGRES_DB: 'postgres' });
+    for (const [statement, effects] of changes)
+      expect(textsOf(await changesOf(() => run(statement))), statement).toEqual(effects);
+  });
+
+  it('is not scanned, and any two snapshots can be compared', async () => {
+    const opened = await openPostgres(seed, "alter system set wal_compression = 'on'", 'select pg_reload_conf()');
+    const { read, run, pool } = opened;
+    const snapshots = [await read()];
+    const client = await ((await pool({ database: 'postgres' })).client as pg.Pool).connect();
+    const query = vi.spyOn(client, 'query');
+    client.release();
+    // Enough to cross into the next file of the log.
+    const filler =
+      'create temp table t (); select pg_logical_emit_message(true, $$$$, repeat($$x$$, 9000000)); drop table t';
+    for (const before of ['checkpoint', filler, filler]) {
+      await run(before);
+      await run('begin; savepoint a; update stock set n = n - 1 where id = 500; commit');
+      snapshots.push(await read());
+    }
+    const ofStock = query.mock.calls.map(([text]) => String(text)).filter((text) => text.includes('"stock"'));
+    expect(ofStock).toEqual(Array(3).fill(expect.stringContaining('where ctid')));
+    const between = (from: number, to: number) =>
+      textsOf(changesBetween(snapshots[from] as Snapshot, snapshots[to] as Snapshot));
+    expect([between(0, 3), between(2, 1)]).toEqual([['stock changed n=-3'], ['stock changed n=+1']]);
+  });
+
+  it('shows a transaction once it commits, also one that is older than the first look', async () => {
+    const opened = await openPostgres(seed);
+    const client = await connect(opened);
+    for (const id of [1, 2]) {
+      await client.query(`begin; savepoint a; update stock set n = 0 where id = ${id}`);
+      expect(await opened.effectsOf('insert into bare values (1)')).toEqual(['bare n=1']);
+      expect(textsOf(await opened.changesOf(() => client.query('commit')))).toEqual(['stock changed n=-9']);
+    }
+  });
+
+  it('is read rightly after a crash, and while others write', async () => {
+    const opened = await openPostgres(seed, 'insert into quick values (1, 1)');
+    const before = await opened.read();
+    const [{ pid }] = (await opened.run('select pg_backend_pid() as pid')) as [{ pid: number }];
+    process.kill(pid, 'SIGKILL');
+    await expect
+      .poll(async () => textsOf(changesBetween(before, await opened.read())), { timeout: 30_000 })
+      .toEqual(['quick removed id=* n=1']);
+    const transfers = [0, 1, 2].map(async (worker) => {
+      for (let at = 1; at < 300; at += 1) {
+        const [from, to] = [3 * at + worker, 99_000 - 300 * at + worker];
+        const move = `update stock set n = n - 1 where id = ${from}; update stock set n = n + 1 where id = ${to}`;
+        await opened.run(
+          `begin; set local synchronous_commit = ${at % 7 > 0}; ${move}; ${at % 5 ? 'commit' : 'rollback'}`,
+        );
+      }
+    });
+    let isDone = false;
+    void Promise.all(transfers).finally(() => (isDone = true));
+    const movedIn = (now: Snapshot) =>
+      ['+1', '-1'].map((by) => changesBetween(before, now).filter(({ cells }) => cells.get('n') === by).length);
+    while (!isDone) expect(new Set(movedIn(await opened.read())).size).toBe(1);
+    expect(movedIn(await opened.read())).toEqual([720, 720]);
+  });
+});
+
+/** `change` changes a row of a table. `large` is beyond the limit of rows, and `medium` within it. */
+async function expectOnlyChangesToBeRead({ read, changesOf }: Opened, change: (table: string) => Promise<unknown>) {
+  const mediumIn = ({ tables }: Snapshot) => tables.find(({ name }) => name.endsWith('medium'));
+  const [, confirmed, later] = [await read(), await read(), await read()] as const;
+  expect(later.unread).toEqual([]);
+  expect(mediumIn(later)).toBe(mediumIn(confirmed) ?? 'the table');
+  expect(textsOf(await changesOf(() => change('medium')))).toEqual([expect.stringMatching(/medium changed n=\+1$/)]);
+  expect(await changesOf(() => change('large'))).toEqual([]);
+  expect((await read()).unread).toMatchObject([{ name: expect.stringMatching(/large$/), isTooLarge: true }]);
+}
+
+it.runIf(hasMariadb())('a large table of MariaDB is unread only once it has changed', async () => {
+  const [port, directory] = [await freePort(), temporaryDirectory()];
+  const stop = await startMysql(port, directory.path);
+  onTestFinished(() => stop().then(directory.remove));
+  const create = (name: string, rows: number) =>
+    `create table ${name} (id int primary key, note json, place point) select seq as id, 0 as n from seq_1_to_${rows}`;
+  const opened = await open(mysql, port, [create('large', 50_001), create('medium', 500)]);
+  await expectOnlyChangesToBeRead(opened, (table) => opened.run(`update ${table} set n = n + 1 where id = 7`));
+});
+
+async function startAlone(port: number, directory: string): Promise<() => Promise<unknown>> {
+  const options = ['--port', String(port), '--bind_ip', '127.0.0.1', '--nounixsocket', '--dbpath', directory];
+  const server = spawn('mongod', options, { stdio: 'ignore' });
+  const ended = once(server, 'exit');
+  return () => {
+    server.kill('SIGKILL');
+    return ended;
+  };
+}
+
+it.runIf(hasMongodb()).each([
+  ['alone', startAlone],
+  ['in a replica set', startMongodb],
+])('a large collection of MongoDB %s is unread only once it has changed', async (_, start) => {
+  const [port, directory] = [await freePort(), temporaryDirectory()];
+  const stop = await start(port, directory.path);
+  onTestFinished(() => stop().then(directory.remove));
+  const opened = await vi.waitFor(() => open(mongodb, port, []), { timeout: 60_000 });
+  const client = (await opened.pool()).client as MongoClient;
+  const collectionOf = (name: string) => client.db('shop').collection<{ _id: number; n: number }>(name);
+  for (const [name, length] of Object.entries({ large: 50_001, medium: 500 }))
+    await collectionOf(name).insertMany(Array.from({ length }, (_, _id) => ({ _id, n: 0 })));
+  await expectOnlyChangesToBeRead(opened, (name) =>
+    client.withSession(async (session) => {
+      const update = () => collectionOf(name).updateOne({ _id: 7 }, { $inc: { n: 1 } }, { session });
+      await (start === startAlone ? update() : session.withTransaction(update));
+    }),
+  );
+});

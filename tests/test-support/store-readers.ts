@@ -1,0 +1,42 @@
+/** The explorer's reader of a real store, beside a connection that stands for the application. */
+import path from 'node:path';
+import { onTestFinished } from 'vitest';
+import { type Change, changesBetween } from '../../harness/explore/endings/changes.ts';
+import { Masks } from '../../harness/explore/endings/masks.ts';
+import { rememberingAgeing } from '../../harness/stores/ageing.ts';
+import { openStores } from '../../harness/stores/index.ts';
+import type { OtherLogin, StoreKind } from '../../harness/stores/kind.ts';
+import { postgres } from '../../harness/stores/postgres/index.ts';
+import { createDatabase, freePort, postgresDirectory, serveDatabase } from './postgresql.ts';
+
+export const textsOf = (changes: readonly Change[]): string[] =>
+  new Masks(() => false)
+    .effectsOf(changes)
+    .map(({ text }) => text)
+    .sort();
+
+export async function open(kind: StoreKind, port: number, setUp: readonly string[], environment = {}) {
+  const service = { environment: { MYSQL_DATABASE: 'shop', ...environment }, command: [], port, protocol: kind.name };
+  const stores = openStores(() => ({ ...service, url: `http://127.0.0.1:${port}` }), import.meta.filename);
+  onTestFinished(() => stores.close());
+  const pool = (login?: OtherLogin) => stores.pool({ kind: kind.queriedBy, store: 'db' }, login);
+  const run = async (text: string, ...values: unknown[]) => (await pool()).query(text, values);
+  for (const statement of setUp) await run(statement);
+  const place = { pool, store: 'db', prefix: '', horizonMs: 60_000, isIgnored: () => false };
+  const reader = rememberingAgeing(await kind.openReader(place));
+  async function changesOf(work: () => Promise<unknown>) {
+    const before = await reader.read();
+    await work();
+    return changesBetween(before, await reader.read());
+  }
+  const effectsOf = async (text: string, ...values: unknown[]) => textsOf(await changesOf(() => run(text, ...values)));
+  const age = async (insert: string) => reader.age(await changesOf(() => run(insert)));
+  return { ...reader, reader, port, pool, run, changesOf, effectsOf, age };
+}
+
+export async function openPostgres(...setUp: string[]) {
+  const [port, data] = [await freePort(), path.join(await postgresDirectory(), 'data')];
+  await createDatabase(data);
+  await serveDatabase(data, port);
+  return open(postgres, port, setUp);
+}
