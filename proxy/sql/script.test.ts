@@ -52,6 +52,22 @@ it.each([
   expect(read(sql, mysqlDialect)).toBe(expected);
 });
 
+it.each([
+  ['sleep', 'mysql'],
+  ['json_insert', 'mysql'],
+  ['match', 'mysql'],
+  ['encode', 'postgres'],
+  ['copy', 'postgres'],
+  ['json_each', 'postgres'],
+  ['jsonb_insert', 'postgres'],
+  ['pg_catalog.lower', 'postgres'],
+  ['jsonb_remove', 'neither'],
+  ['shop.lower', 'neither'],
+])('takes %s for a built-in in %s alone', (name, owner) => {
+  for (const dialect of [postgresDialect, mysqlDialect])
+    expect(read(`select ${name}(1) from a`, dialect)).toBe(`SELECT a: read${dialect.name === owner ? '' : '?'}`);
+});
+
 it('ends a string at a backslash and a quote if MySQL has no escapes', () => {
   expect(read("select '\\'; commit", mysqlDialectWithoutEscapes)).toBe('SELECT: read; COMMIT: commit');
 });

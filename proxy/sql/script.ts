@@ -54,7 +54,7 @@ export const digestOf = (text: string): string => createHash('sha256').update(te
 
 function parse(masked: string, dialect: Dialect, isCut: boolean): Parsed {
   const { statements: all, hasBody } = split(masked, dialect);
-  const statements = all.slice(0, statementsMax).map(statementOf);
+  const statements = all.slice(0, statementsMax).map((tokens) => statementOf(tokens, dialect));
   const last = statements.at(-1);
   const isWhole = !isCut && !hasBody && all.length <= statementsMax;
   if (!isWhole) statements.splice(-1, 1, { ...(last ?? unknownStatement), isUncertain: true });

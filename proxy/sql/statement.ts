@@ -1,6 +1,7 @@
 /** What one statement of SQL does, as far as its words tell. The server's response tells the rest. */
 import type { Purpose } from '../../core/evidence/index.ts';
 import { firstUnknownCall } from './calls.ts';
+import type { Dialect } from './mask.ts';
 import type { Token } from './tokens.ts';
 
 /**
@@ -52,7 +53,7 @@ const modifiers =
   /^(?:INTO|FROM|ONLY|IGNORE|LOW_PRIORITY|HIGH_PRIORITY|DELAYED|QUICK|LATERAL|TABLES?|IF|NOT|EXISTS|\()$/;
 const beforeObjectType = /^(?:OR|REPLACE|UNIQUE|TEMP|TEMPORARY|UNLOGGED|MATERIALIZED)$/;
 
-export function statementOf(tokens: readonly Token[]): Statement {
+export function statementOf(tokens: readonly Token[], dialect: Dialect): Statement {
   const first = tokens.findIndex(({ word }) => word !== '(');
   const word = /^[A-Z_]+/.exec(tokens[first]?.word ?? '')?.[0].slice(0, 32) ?? 'EMPTY';
   const second = tokens[first + 1]?.word;
@@ -64,7 +65,8 @@ export function statementOf(tokens: readonly Token[]): Statement {
     role,
     purpose,
   });
-  if (command === 'WITH' || writes.includes(command) || reads.includes(command)) return queryOf(tokens, first, command);
+  if (command === 'WITH' || writes.includes(command) || reads.includes(command))
+    return queryOf(tokens, first, command, dialect);
   if (definitions.includes(command)) {
     const at = tokens.findIndex((token, place) => place > first && !beforeObjectType.test(token.word));
     const type = ['CREATE', 'ALTER', 'DROP'].includes(command) ? tokens[at]?.name?.toUpperCase() : undefined;
@@ -75,7 +77,7 @@ export function statementOf(tokens: readonly Token[]): Statement {
   if (second === 'PREPARED' || (command === 'PREPARE' && second === 'TRANSACTION')) return plain('opaque', 'work');
   if (command === 'SET' && second === 'STATEMENT') return plain('opaque', 'work');
   if (sessions.test(command)) {
-    const isUncertain = command === 'SET' && firstUnknownCall(tokens, new Set()) !== undefined;
+    const isUncertain = command === 'SET' && firstUnknownCall(tokens, dialect) !== undefined;
     if (command === 'SET' && second === 'PASSWORD') return { ...plain('definition', 'setup'), mayCommit: true };
     return { ...plain('session', 'setup'), isUncertain, mayCommit: has('AUTOCOMMIT') };
   }
@@ -110,7 +112,7 @@ export function statementOf(tokens: readonly Token[]): Statement {
           )
         : plain('opaque', 'work');
     case 'COPY':
-      if (second === '(') return { ...queryOf(tokens, first + 2, command), otherKinds: [] };
+      if (second === '(') return { ...queryOf(tokens, first + 2, command, dialect), otherKinds: [] };
       return plain(has('FROM') ? 'write' : 'read', 'work', first);
     case 'FETCH':
     case 'MOVE':
@@ -118,7 +120,7 @@ export function statementOf(tokens: readonly Token[]): Statement {
     case 'DECLARE':
     case 'EXPLAIN': {
       const mayWrite = tokens.some((token) => writes.includes(token.word));
-      return { ...plain('read', 'work'), isUncertain: mayWrite || firstUnknownCall(tokens, new Set()) !== undefined };
+      return { ...plain('read', 'work'), isUncertain: mayWrite || firstUnknownCall(tokens, dialect) !== undefined };
     }
     default:
       return plain('opaque', 'work');
@@ -138,7 +140,7 @@ function tableAt(tokens: readonly Token[], verb: number): number {
 const partsMax = 8;
 
 /** A statement that reads or writes rows, perhaps with a WITH before it, whose parts may write too. */
-function queryOf(tokens: readonly Token[], first: number, command: string): Statement {
+function queryOf(tokens: readonly Token[], first: number, command: string, dialect: Dialect): Statement {
   const wordAt = (at: number): string => tokens[at]?.word ?? '';
   const level = tokens[first]?.depth ?? 0;
   const isVerb = (word: string): boolean => writes.includes(word) || reads.includes(word);
@@ -161,7 +163,7 @@ function queryOf(tokens: readonly Token[], first: number, command: string): Stat
     tables.add(table);
     return { verb: wordAt(at), table: tokens[table]?.name };
   });
-  const call = firstUnknownCall(tokens, tables);
+  const call = firstUnknownCall(tokens, dialect, tables);
   const source = sourceOf(tokens, parts);
   const follows = (one: string, next: string): boolean =>
     tokens.some(({ word }, at) => word === one && wordAt(at + 1) === next);
