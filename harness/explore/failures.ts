@@ -3,6 +3,8 @@
  * like one of those: a read inside a transaction like its next write, a kill before a request like a kill after the
  * one before it. A new failure is a row here.
  */
+
+import { isRepeatable } from '../../nemesis/aimed/failures.ts';
 import type { Failure } from '../../nemesis/aimed/index.ts';
 import { clients } from '../../nemesis/index.ts';
 import type { SeamTrait } from './seam-kinds.ts';
@@ -43,7 +45,7 @@ const kill = (node: 'caller' | 'callee', when: 'before' | 'after', wholeRole = f
   isPossible: ({ from, to }, nodesOf) => nodesOf(node === 'caller' ? from : to) > (wholeRole ? 1 : 0),
 });
 
-/** Only HTTP has statuses. An error for a client or a stand-in would test only the harness. */
+/** Only HTTP/1 can get any status. An error for a client or a stand-in would test only the harness. */
 const error = (status?: number): Row => ({
   failure: { name: 'error', ...(status !== undefined && { status }) },
   isPossible: ({ from, view }, nodesOf) =>
@@ -77,7 +79,9 @@ export const failureKinds: readonly FailureKind[] = [
     also: ['client'],
     // Without a key, no sender would repeat it. But providers do repeat webhooks.
     isPossible: ({ from, view }, nodesOf) =>
-      view?.protocol === 'http1' && (view.idempotencyKey !== undefined || (from !== clients && nodesOf(from) === 0)),
+      view !== undefined &&
+      isRepeatable(view) &&
+      (view.idempotencyKey !== undefined || (from !== clients && nodesOf(from) === 0)),
     inWords: ({ request }) => `${request} arrives twice`,
   },
   {

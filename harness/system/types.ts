@@ -137,7 +137,7 @@ export interface RequestFailures {
   loseResponse(options?: LossOptions): Promise<Fault>;
   /** HTTP: 503, or `status`; only 502 and 504 come after the effect. Elsewhere the protocol's own transient error. */
   answerWithError(status?: number): Promise<Fault>;
-  /** HTTP, or the acknowledgement of a broker's delivery. */
+  /** HTTP, gRPC, or the acknowledgement of a broker's delivery. */
   deliverTwice(): Promise<Fault>;
   /** Keeps the request, or its response, at the proxy. */
   hold(options?: {

@@ -47,6 +47,8 @@ export interface Moments {
 }
 
 const isHttp = ({ protocol }: RequestView): boolean => protocol === 'http1';
+/** gRPC is HTTP/2. */
+export const isRepeatable = ({ protocol }: RequestView): boolean => protocol === 'http1' || protocol === 'http2';
 
 export function mechanismOf(failure: Failure, { healed, callerHasLeft }: Moments): Mechanism {
   switch (failure.name) {
@@ -110,9 +112,11 @@ function secondDelivery(): Mechanism {
   return {
     label,
     obstacle: (request) =>
-      isHttp(request) || request.purpose === 'ack' ? undefined : "is no HTTP/1; at a broker, aim at the consumer's ack",
+      isRepeatable(request) || request.purpose === 'ack'
+        ? undefined
+        : "is neither HTTP nor gRPC; at a broker, aim at the consumer's ack",
     before(request) {
-      if (isHttp(request)) return { label, does: 'repeat', when: 'afterwards' };
+      if (isRepeatable(request)) return { label, does: 'repeat', when: 'afterwards' };
       for (const message of request.messages ?? []) unacknowledged.add(message);
       return { label: 'ack-lost', does: request.offers?.includes('redeliver') === true ? 'redeliver' : 'refuse' };
     },

@@ -22,7 +22,7 @@ const options = {
   status: {
     default: '503',
     description:
-      "status of the responses, from 400 to 599; reset to reset the connections; transient for a database's or broker's own error",
+      'status of the responses, from 400 to 599; reset to reset the connections; transient for the own error of gRPC, a database or a broker',
   },
   share: { default: 1, description: 'share of the requests that fail, above 0 and up to 1' },
   count: { default: 0, description: 'only the first so many requests fail; all if 0' },

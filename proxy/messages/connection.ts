@@ -15,7 +15,9 @@ import { WriteQueue } from '../bytes/write-queue.ts';
 import { lossOf } from '../choice.ts';
 import type { CallerConnection, Link } from '../protocol.ts';
 import { type Viewpoint, viewpointOf, viewRequest } from '../request-view.ts';
+import { deliverAgain } from '../second-delivery.ts';
 import { Timers } from '../timers.ts';
+import { keepForCopy, takeCopy } from './copy.ts';
 import { delayOf, type Exchange, isKeptBack, outlivesCaller, recordOf, startExchange } from './exchange.ts';
 import { intercept } from './intercept.ts';
 import { ExchangeJourneys } from './journeys.ts';
@@ -119,6 +121,7 @@ export class MessageConnection implements CallerConnection {
       for (const part of this.#partsOf('request', bytes)) this.#passRequest(part);
       this.#allowMore();
       this.#callee.uncork();
+      this.#passOwnResponses();
     });
     caller.on('error', () => {
       failed = true;
@@ -145,14 +148,31 @@ export class MessageConnection implements CallerConnection {
       if (id !== undefined && cancels !== undefined) this.#cancel(id);
       return;
     }
+    if (this.#reader.failing?.swallows(part) === true) return;
     if (id === undefined || exchange === undefined) this.#passBytes('request', bytes);
-    else this.#forward('request', id, exchange, part);
+    else if (!this.#fail(id, exchange, part)) this.#forward('request', id, exchange, part);
+  }
+
+  /** Returns whether the reader responds to this request itself. */
+  #fail(id: number, exchange: Exchange, part: Part): boolean {
+    const { failing } = this.#reader;
+    if (failing === undefined || exchange.action?.does !== 'fail') return false;
+    const instead = failing.begin(id, part);
+    if (instead === undefined) exchange.action = undefined;
+    else this.#queues.request.send(instead);
+    return instead !== undefined;
+  }
+
+  #passOwnResponses(): void {
+    if (this.#isOpaque) return;
+    for (const part of this.#reader.failing?.takeResponses() ?? []) this.#passResponse(part, this.#link.now());
   }
 
   /** Passes on a part of a request, or of a one-way message of the callee. */
   #forward(direction: Direction, id: number, exchange: Exchange, part: Part): void {
     const bytes = rewriteRequest(this.#reader, id, exchange, part);
     if (bytes === undefined) return;
+    keepForCopy(this.#reader, id, exchange, part);
     const { isLast, cancels } = part;
     const { isOneWay } = exchange.request;
     const piece = { direction, isFirst: !exchange.isBegun, bytes: bytes.length, isOneWay };
@@ -172,6 +192,7 @@ export class MessageConnection implements CallerConnection {
       },
       accepted: () => {
         exchange.forwardedAt = exchange.writtenAt;
+        if (exchange.action?.does === 'repeat' && exchange.action.when === 'meanwhile') this.#deliverAgain(exchange);
       },
       passed: () => {
         if (cancels !== undefined) this.#cancel(id);
@@ -264,6 +285,7 @@ export class MessageConnection implements CallerConnection {
       const at = this.#link.now();
       this.#caller.cork();
       for (const part of this.#partsOf('response', bytes)) this.#passResponse(part, at);
+      this.#passOwnResponses();
       this.#allowMore();
       this.#caller.uncork();
     });
@@ -456,7 +478,12 @@ export class MessageConnection implements CallerConnection {
     const withoutCaller = outcome === 'completed' && this.#isMuted ? 'dropped' : outcome;
     const seen = hasPassed ? outcome : this.#callerLeft ? 'caller-closed' : withoutCaller;
     this.#link.record(recordOf(exchange, seen, this.#link.now()));
+    if (exchange.writtenAt !== undefined) this.#deliverAgain(exchange);
     this.#passDeparture();
+  }
+
+  #deliverAgain(exchange: Exchange): void {
+    if (exchange.again !== undefined) deliverAgain(takeCopy(exchange, this.#link.now()), this.#link);
   }
 
   #onSocketClosed(): void {

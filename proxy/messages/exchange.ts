@@ -6,7 +6,7 @@ import { orHealed, settled } from '../bytes/healing.ts';
 import type { UnnumberedRecord } from '../protocol.ts';
 import { effectOf, trafficRecord } from '../request-view.ts';
 import type { ExchangeJourneys } from './journeys.ts';
-import type { ResponseSummary, Rewriting } from './reader.ts';
+import type { Repetition, ResponseSummary, Rewriting } from './reader.ts';
 
 export interface Exchange {
   readonly request: RequestView;
@@ -27,9 +27,11 @@ export interface Exchange {
   isIntercepted: boolean;
   /** Asks the fault whether it loses the response that waits. Absent: no response waits for that. */
   choose: (() => void) | undefined;
-  /** The parts so far of a request or response that is to be rewritten. */
+  /** The parts so far of a request or response that is to be rewritten or repeated. */
   collected: Buffer[];
   rewriting: Rewriting | undefined;
+  /** A second delivery that is still to be made. */
+  again: Repetition | undefined;
 }
 
 export function startExchange(
@@ -53,6 +55,7 @@ export function startExchange(
     choose: undefined,
     collected: [],
     rewriting: undefined,
+    again: undefined,
   };
 }
 

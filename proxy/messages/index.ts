@@ -12,7 +12,7 @@ export function messageProtocol(
     rewrites = [],
     ...described
   }: Pick<LinkProtocol, 'name' | 'description' | 'recognise' | 'upgrade' | 'alpn'> & {
-    readonly rewrites?: readonly Rewrite[];
+    readonly rewrites?: readonly (Rewrite | 'repeat')[];
   },
   read: (context: ReaderContext) => MessageReader,
 ): LinkProtocol {

@@ -39,6 +39,27 @@ export interface MessageReader {
    * may have read later requests by then. `undefined`: it passes as it is, untouched by the fault.
    */
   rewrite?(id: number, does: Rewrite, request: Buffer): Rewriting | undefined;
+  /** In place of `rewrite`, where requests interleave, so that none can wait until it is complete. */
+  readonly failing?: Failing;
+  /** Called with all parts of a request that a fault delivers twice. `undefined`: it can't be repeated. */
+  repeat?(id: number, request: Buffer): Repetition | undefined;
+}
+
+/** The reader itself responds to a request that a fault fails. */
+export interface Failing {
+  /** Gets the first part of the request, and returns what the callee gets instead. `undefined`: it passes untouched. */
+  begin(id: number, part: Part): Buffer | undefined;
+  /** Is asked about each other part from the caller: must the callee not get it? */
+  swallows(part: Part): boolean;
+  /** What the caller is to get, if that can stand behind the parts that were returned so far. */
+  takeResponses(): readonly Part[];
+}
+
+export interface Repetition {
+  /** All that a caller sends on a connection with this one request. */
+  readonly bytes: Buffer;
+  /** For that connection. */
+  readonly reader: MessageReader;
 }
 
 export interface Rewriting {

@@ -38,6 +38,11 @@ export class FrameReader {
     return this.#passing === undefined && this.#preface.length === 0;
   }
 
+  /** No other frame may come before its settings. */
+  get hasBegun(): boolean {
+    return !this.#isFirst;
+  }
+
   read(received: Buffer): readonly Part[] {
     this.#kept.push(received);
     this.#keptBytes += received.length;

@@ -2,6 +2,7 @@
 import { once } from 'node:events';
 import { status } from '@grpc/grpc-js';
 import { expect, test } from 'vitest';
+import type { FaultAction } from '../../../core/contracts/links.ts';
 import { openPlane } from '../http1/link/test-support/index.ts';
 import { http2 } from './index.ts';
 import { connectPayments, servePayments } from './test-support/payments.ts';
@@ -63,4 +64,56 @@ test('a call that the client cancels is recorded as such', async () => {
   call.cancel();
   await once(call, 'error');
   expect(await plane.recorded(1)).toMatchObject([{ path: '/shop.Payments/Follow', outcome: 'caller-closed' }]);
+});
+
+/** Applies the action to the calls with the header `hit`. */
+async function hitThroughProxy(action: FaultAction) {
+  const all = await callThroughProxy();
+  all.plane.plane.addRule({
+    id: 'fault',
+    decide: ({ headers, kind }) => (headers['hit'] || kind === 'Follow' ? action : undefined),
+  });
+  return all;
+}
+
+const unavailable = { code: status.UNAVAILABLE, details: 'injected by a fault' };
+
+test('a failed call gets UNAVAILABLE and has no effect, while others go on over its connection', async () => {
+  const { plane, service, client } = await hitThroughProxy({ label: 'error', does: 'fail' });
+  // Together they are far more than the window of the connection. All but the first refer to headers of a failed call.
+  const note = 'n'.repeat(40_000);
+  const calls = [1, 2, 3, 4, 5, 6].map((order) =>
+    client
+      .pay({ order, note }, { tenant: 'a', ...(order % 2 === 1 && { hit: 'yes' }) })
+      .catch((error: unknown) => error),
+  );
+  expect(await Promise.all(calls)).toMatchObject([2, 4, 6].flatMap((order) => [unavailable, { order }]));
+  expect(service.payments.map(({ order }) => order).sort()).toEqual([2, 4, 6]);
+  const records = await plane.recorded(6);
+  expect(new Set(records.map(({ connection }) => connection)).size).toBe(1);
+  const failed = { status: 503, problem: 'grpc 14', effect: 'none', outcome: 'completed' };
+  expect(records.filter(({ faults }) => faults.includes('error'))).toMatchObject([failed, failed, failed]);
+});
+
+test('a stream fails without waiting for its end', async () => {
+  const { client } = await hitThroughProxy({ label: 'error', does: 'fail' });
+  const call = client.follow();
+  call.write({ order: 1 });
+  expect(await once(call.resume(), 'error')).toMatchObject([unavailable]);
+  expect(await client.pay({ order: 2 })).toEqual({ order: 2 });
+});
+
+test.each(['afterwards', 'meanwhile'] as const)('a call is delivered a second time %s', async (when) => {
+  const { plane, service, client } = await hitThroughProxy({ label: 'twice', does: 'repeat', when });
+  const payment = { order: 1, note: 'n'.repeat(40_000) };
+  expect(await client.pay(payment, { hit: 'y'.repeat(300), 'idempotency-key': 'k1' })).toEqual(payment);
+  const records = await plane.recorded(2);
+  expect(service.payments).toEqual([payment, payment]);
+  expect(records.find(({ faults }) => faults.includes('copy'))).toMatchObject({
+    name: 'shop.Payments/Pay',
+    idempotencyKey: 'k1',
+    status: 200,
+    outcome: 'completed',
+    forwardedAt: expect.any(Number),
+  });
 });

@@ -3,6 +3,12 @@ import { readHttp2 } from './reader.ts';
 import { recognise } from './recognise.ts';
 
 export const http2 = messageProtocol(
-  { name: 'http2', description: 'HTTP/2 and gRPC, with every call as a request.', recognise, alpn: 'h2' },
+  {
+    name: 'http2',
+    description: 'HTTP/2 and gRPC, with every call as a request.',
+    recognise,
+    alpn: 'h2',
+    rewrites: ['fail', 'repeat'],
+  },
   readHttp2,
 );

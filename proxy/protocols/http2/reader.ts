@@ -4,10 +4,8 @@
  */
 import type { MessageReader } from '../../messages/index.ts';
 import { FrameReader } from './frame-reader.ts';
+import { connectionWith, preface } from './own-frames.ts';
 import { Streams } from './streams.ts';
-
-/** RFC 9113, 3.4 */
-const preface = Buffer.from('PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n');
 
 export function readHttp2(): MessageReader {
   const streams = new Streams();
@@ -19,5 +17,15 @@ export function readHttp2(): MessageReader {
     fromCallee: (bytes) => callee.read(bytes),
     rest: () => ({ fromCaller: caller.kept, fromCallee: callee.kept }),
     allowMore: () => (caller.isBetweenFrames ? streams.allowMore() : Buffer.alloc(0)),
+    failing: {
+      begin: (id, part) => streams.fail(id, part),
+      swallows: (part) => streams.failed.swallows(part),
+      takeResponses: () => (callee.hasBegun && callee.isBetweenFrames ? streams.failed.takeResponses() : []),
+    },
+    repeat(id, frames) {
+      const fields = streams.fieldsOf(id);
+      const bytes = fields && connectionWith(fields, frames);
+      return bytes && { bytes, reader: readHttp2() };
+    },
   };
 }

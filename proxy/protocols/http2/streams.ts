@@ -1,6 +1,7 @@
 /** The requests in progress on a connection. Each has a stream, whose number is its id. */
 import { effectOfHttp, meaningOfHttp } from '../../http-meaning.ts';
 import type { Part, RequestHead, ResponseSummary } from '../../messages/index.ts';
+import { FailedStreams } from './failed-streams.ts';
 import { grpcAnswer, isGrpc, methodIn } from './grpc.ts';
 import type { Field } from './hpack/tables.ts';
 import { Malformed } from './malformed.ts';
@@ -23,7 +24,10 @@ export interface Side {
 
 interface Request {
   readonly head: RequestHead;
+  readonly fields: readonly Field[];
   readonly isGrpc: boolean;
+  /** Of its DATA frames. */
+  sentBytes: number;
   status: number;
   grpcStatus: string | undefined;
   readonly window: Window;
@@ -49,8 +53,10 @@ const resetCodes = [
 
 const ofNoRequest: Meaning = {};
 const upkeep: Meaning = { isUpkeep: true };
+const offers = ['fail'] as const;
 
 export class Streams {
+  readonly failed = new FailedStreams();
   readonly #requests = new Map<number, Request>();
   /** What the callee may send on all streams together. */
   readonly #window = new Window();
@@ -65,6 +71,8 @@ export class Streams {
       const request = requestHead(fields);
       this.#requests.set(stream, {
         head: request,
+        fields,
+        sentBytes: 0,
         isGrpc: isGrpc(request.headers['content-type']),
         status: 0,
         grpcStatus: undefined,
@@ -72,11 +80,15 @@ export class Streams {
       });
       return { id: stream, request, ...(isLast ? { isLast } : {}) };
     },
-    data: (stream, isLast) => {
-      if (!this.#requests.has(stream)) return ofNoRequest;
+    data: (stream, isLast, bytes) => {
+      const request = this.#requests.get(stream);
+      if (request !== undefined) request.sentBytes += bytes;
+      else if (this.failed.has(stream)) this.failed.dropped(bytes);
+      else return ofNoRequest;
       return isLast ? { id: stream, isLast } : { id: stream };
     },
-    reset: (stream) => (this.#requests.delete(stream) ? { id: stream, cancels: true } : ofNoRequest),
+    reset: (stream) =>
+      this.#requests.delete(stream) || this.failed.has(stream) ? { id: stream, cancels: true } : ofNoRequest,
     allows: (stream, bytes) => {
       const window = stream === 0 ? this.#window : this.#requests.get(stream)?.window;
       // The first bit means nothing.
@@ -113,6 +125,19 @@ export class Streams {
     upkeep,
   };
 
+  fieldsOf(stream: number): readonly Field[] | undefined {
+    return this.#requests.get(stream)?.fields;
+  }
+
+  /** Returns what the callee gets of the request's first part. `undefined`: the caller has cancelled it already. */
+  fail(stream: number, first: Part): Buffer | undefined {
+    const request = this.#requests.get(stream);
+    if (request === undefined) return undefined;
+    this.#requests.delete(stream);
+    this.failed.dropped(request.sentBytes);
+    return this.failed.begin(stream, first);
+  }
+
   /** Frames with which the callee may send again as much as it has sent. */
   allowMore(): Buffer {
     const frames = [this.#window.restore(0)];
@@ -146,8 +171,8 @@ function requestHead(fields: readonly Field[]): RequestHead {
   if (method === undefined) throw new Malformed('a request has no method');
   // CONNECT has no path. HTTP/1 has the authority in its place.
   const path = pseudo.get(':path') ?? pseudo.get(':authority') ?? '';
-  if (!isGrpc(headers['content-type'])) return { method, path, headers, ...meaningOfHttp({ method, path }) };
+  if (!isGrpc(headers['content-type'])) return { method, path, headers, offers, ...meaningOfHttp({ method, path }) };
   // Every call of gRPC is a POST, so nothing tells a write from a read.
   const purpose = path.startsWith('/grpc.health.') ? 'idle' : 'work';
-  return { method, path, headers, command: methodIn(path), name: path.slice(1), purpose };
+  return { method, path, headers, command: methodIn(path), name: path.slice(1), purpose, offers };
 }

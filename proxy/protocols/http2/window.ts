@@ -1,10 +1,10 @@
 /**
- * How much of what the callee may send it has used up (RFC 9113, 5.2). There is a window for each stream, and one for
+ * How much of what one side may send it has used up (RFC 9113, 5.2). There is a window for each stream, and one for
  * the connection.
  */
-import { frameTypes, headBytes } from './frames.ts';
+import { frameTypes } from './frames.ts';
+import { frameOf, uint32 } from './own-frames.ts';
 
-const payloadBytes = 4;
 const nothing = Buffer.alloc(0);
 
 export class Window {
@@ -22,11 +22,7 @@ export class Window {
   /** The frame that allows as much again as was used. Empty if nothing was: such a frame would be an error. */
   restore(stream: number): Buffer {
     if (this.#usedBytes === 0) return nothing;
-    const frame = Buffer.alloc(headBytes + payloadBytes);
-    frame.writeUIntBE(payloadBytes, 0, 3);
-    frame.writeUInt8(frameTypes.windowUpdate, 3);
-    frame.writeUInt32BE(stream, 5);
-    frame.writeUInt32BE(this.#usedBytes, headBytes);
+    const frame = frameOf(frameTypes.windowUpdate, 0, stream, uint32(this.#usedBytes));
     this.#usedBytes = 0;
     return frame;
   }

@@ -14,6 +14,7 @@ import type { ByteAction, Direction, FaultAction, RequestView } from '../../../.
 import type { Darkness, TrafficRecord } from '../../../../core/evidence/index.ts';
 import { settled } from '../../../bytes/healing.ts';
 import { joinBytes } from '../../../bytes/join.ts';
+import { type CalleeEvents, CalleeLink, type Departure } from '../../../callee-link.ts';
 import { lossOf } from '../../../choice.ts';
 import type { Dial } from '../../../dial.ts';
 import type { GraphqlRequest } from '../../../graphql/index.ts';
@@ -31,7 +32,6 @@ import {
   withholdsResponse,
 } from './actions/index.ts';
 import { isAnswered, type ProxiedCall, recordOf, startCall } from './call.ts';
-import { type CalleeEvents, CalleeLink, type Departure } from './callee-link.ts';
 import { CallerLink } from './caller-link.ts';
 import { endingOf } from './ending.ts';
 import { regulate } from './flow.ts';

@@ -1,8 +1,8 @@
 /** Decides when a request has ended, with which outcome, and whether the caller's connection is closed after it. */
 import type { TrafficRecord } from '../../../../core/evidence/index.ts';
+import type { Departure } from '../../../callee-link.ts';
 import { withholdsResponse } from './actions/index.ts';
 import type { ProxiedCall } from './call.ts';
-import type { Departure } from './callee-link.ts';
 
 export interface Ending {
   readonly outcome: TrafficRecord['outcome'];

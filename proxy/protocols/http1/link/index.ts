@@ -3,8 +3,9 @@ import type { Socket } from 'node:net';
 import { meaningOfHttp } from '../../../http-meaning.ts';
 import type { CallerConnection, Link } from '../../../protocol.ts';
 import { viewpointOf, viewRequest } from '../../../request-view.ts';
+import { deliverAgain } from '../../../second-delivery.ts';
 import { Connection } from './connection.ts';
-import { deliverAgain } from './second-delivery.ts';
+import { copyOf } from './copy.ts';
 
 export function accept(caller: Socket, link: Link): CallerConnection {
   const { dial, directions, now, decide, decideBytes, record, refused, closed } = link;
@@ -20,12 +21,7 @@ export function accept(caller: Socket, link: Link): CallerConnection {
     record,
     refused,
     wentDark: link.wentDark,
-    deliverAgain: (call, copy) => {
-      if (!link.isOpen()) return;
-      const ofItsOwn = { request: directions.request.another(), response: directions.response.another() };
-      const delivery = deliverAgain(copy, call, { dial, directions: ofItsOwn, now, record, closed });
-      if (delivery !== undefined) link.opened(delivery);
-    },
+    deliverAgain: (call, kept) => deliverAgain(copyOf(kept, call, now()), link),
     closed,
   });
   link.opened(connection);

@@ -1,8 +1,8 @@
 /** The proxy's connection to the callee. Its last event is `refused` or `left`, and nothing is reported after that. */
 import type { Socket } from 'node:net';
-import { readThrough } from '../../../bytes/read-through.ts';
-import type { Dial } from '../../../dial.ts';
-import type { Directions } from '../../../protocol.ts';
+import { readThrough } from './bytes/read-through.ts';
+import type { Dial } from './dial.ts';
+import type { Directions } from './protocol.ts';
 
 /** How a connection was closed. `end`: in an orderly way. `reset`: in any other way. */
 export type Departure = 'end' | 'reset';

@@ -1,0 +1,2 @@
+curl -sG "$SEAMPROOF_URL/graphql" --data-urlencode 'query={ cart }' &&
+  curl -s "$SEAMPROOF_URL/graphql" -H 'content-type: application/json' -d '{"query":"mutation Pay { pay { __typename } }"}'
