@@ -188,5 +188,6 @@ function findingIn(
 function unansweredStep({ trial, retries }: Attempt, { steps, mayRetry }: Visit): string | undefined {
   const mayOutlastRetries = trial?.planned.some(({ kind }) => kind.isLong ?? kind.failure.name === 'crash-point');
   if (!retries || !mayRetry || mayOutlastRetries) return undefined;
-  return steps.find(({ outcome, status = 500 }) => outcome === 'no answer' && status >= 500)?.name;
+  // GraphQL reports its errors with 200.
+  return steps.find(({ outcome, status = 500 }) => outcome === 'no answer' && (status >= 500 || status < 300))?.name;
 }
