@@ -12,6 +12,7 @@ import { becoming } from '../ordinary-user.ts';
 import type { View, ViewOptions } from '../view/index.ts';
 import { cutter } from './cut.ts';
 import { hostnameOf } from './host-names.ts';
+import { listenersBeside } from './listeners.ts';
 import { addressesOf, harnessAddress, nodesMax, type Wire, wireOf } from './names.ts';
 import type { NamespaceHolders } from './namespace-holders.ts';
 import { createResolver, type Resolver } from './resolver.ts';
@@ -128,6 +129,7 @@ export function namespaceNetworking({ runDirectory, holders, openView }: Namespa
       return {
         nameOf: (node) => node,
         calledFrom: (node) => wires.get(node)?.calledFrom ?? '',
+        listenersOf: (node) => listenersBeside(insiders.get(node) ?? 0),
         redirect: async (routes, toStandIns = []) =>
           void (await runTool(['nft', '-f', '-'], redirectRules(routes, toStandIns, wires, standIns))),
         ...defined({ redirectUnlisted: services?.redirectUnlisted, publish: services?.publish }),

@@ -26,7 +26,7 @@ export async function draftForCompose(
   if (callable.length === 0)
     throw unusable(
       `no service of ${path.basename(file)} has a port`,
-      '`ports` or `expose` for the service that clients call',
+      '`ports` or `expose` for the service that clients call, or EXPOSE in its Dockerfile',
     );
   const choices = callable.map(({ name, ports }) => [name, `port ${ports[0]}`] as const);
   const clientRole = await choose(`Which service of ${path.basename(file)} do clients call?`, choices, io);
@@ -56,7 +56,7 @@ export async function draftForCompose(
 function adviceWithoutDocker(services: readonly string[]): string {
   if (services.length === 0) return '\nSome services run only in containers here, so the command has --driver docker.';
   const commands = Object.fromEntries(services.map((name) => [name, 'exec …']));
-  return `\nTo run without --driver docker, say how each service starts in its build folder:\n  compose(…, ${inspect({ privateFiles: true, commands }, { breakLength: Infinity })})`;
+  return `\nTo run without --driver docker, build the programs here, and say how each service starts in its build folder:\n  compose(…, ${inspect({ privateFiles: true, commands }, { breakLength: Infinity })})`;
 }
 
 function surveyOf(file: string): ProjectSurvey {

@@ -21,6 +21,8 @@ export interface ServiceLife {
   readonly restart: RestartPolicy | undefined;
   /** For nodes that are processes. Containers have theirs run by the engine. */
   readonly healthCheck: HealthCheck | undefined;
+  /** For nodes that are processes: what the service takes from its Dockerfile, because the compose file lacks it. */
+  readonly dockerfile?: { readonly port: number | undefined; readonly givesCommand: boolean };
 }
 
 export interface Services {

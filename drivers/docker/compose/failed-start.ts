@@ -1,5 +1,6 @@
 /** Says which service kept compose from starting the project. */
 import type Docker from 'dockerode';
+import { adviceOnTime } from '../../../core/util/advice-on-time.ts';
 import { InfrastructureError } from '../../../core/util/infrastructure-error.ts';
 import { readLog } from '../evidence.ts';
 import { lastLines } from './command.ts';
@@ -34,7 +35,7 @@ export async function explainFailedStart(
   const advice =
     timeoutMs === undefined
       ? '`docker compose up` should show the same'
-      : 'if it needs longer, set `readyWithinMs` of the target';
+      : `if it needs longer, ${adviceOnTime(timeoutMs)}`;
   return new InfrastructureError(
     'deploy',
     reasons === '' ? happened : `${happened}: ${reasons}`,

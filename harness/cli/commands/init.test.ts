@@ -124,6 +124,12 @@ describe('harness init beside a compose file', () => {
     expect(await init()).toContain("{ privateFiles: true, commands: { api: 'exec …', 'mail-worker': 'exec …' } }");
   });
 
+  it.runIf(process.platform === 'linux')('takes the command and the port from a Dockerfile', async () => {
+    write('worker: { build: ., command: node worker.js }, api: { build: . }');
+    writeFileSync(path.join(directory, 'Dockerfile'), 'FROM node\nCOPY . .\nEXPOSE 3000\nCMD ["node", "api.js"]');
+    expect(await init()).toMatch(/Clients call api.*run as processes/s);
+  });
+
   it.each(['cache: { image: bitnami/redis }', 'db: { image: mysql }'])(
     'offers no commands beside %s',
     async (other) => {

@@ -23,6 +23,7 @@ describe('a deployment', () => {
     await expect(healthy(4000)).rejects.toMatchObject({
       failure: 'deploy',
       message: expect.stringMatching(/^the target was not healthy after 4 s: mute \(.+\)$/),
+      advice: expect.stringContaining('if mute is only slow, add `readyWithinMs: 60_000`'),
     });
     expect(notes).toContainEqual(expect.stringMatching(/^waiting for mute \(.+\); its last line: replaying$/));
   });

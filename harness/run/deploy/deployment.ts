@@ -12,6 +12,7 @@ import { mainPortOf, type TargetNode } from '../../targets/index.ts';
 import { attachNodes } from './attach-nodes.ts';
 import { clientCaller, clientLinkTo, hasTls } from './client-links.ts';
 import { awaitHealth } from './health.ts';
+import { refuseUnlistedPort } from './listeners.ts';
 import { changeMembers } from './membership.ts';
 import type { DeployOptions } from './options.ts';
 import { createReadiness } from './readiness.ts';
@@ -66,7 +67,13 @@ export async function deploy(options: DeployOptions): Promise<Deployment> {
     httpUrl(addressOf(node)).replace(/^http/, hasTls(mainPortOf(target.ports?.[node.role])) ? 'https' : 'http');
   const urls = new Map(nodes.map((node) => [node.name, urlOf(node)]));
   options.atEnd(trustNodes(urls.values()));
-  const wait = { readiness: createReadiness(options, urls), signal: options.signal, timeoutMs: options.healthyMs };
+  const portOf = (node: TargetNode): number => addressOf(node).port;
+  const wait = {
+    readiness: createReadiness(options, urls),
+    portOf,
+    signal: options.signal,
+    timeoutMs: options.healthyMs,
+  };
   await site.start((first, stage = 'ready') => awaitHealth(options, first, { ...wait, stage }));
   const clientUrls: { node: string; url: string }[] = [];
   const clientLink = (node: TargetNode): OpenLink =>
@@ -122,8 +129,11 @@ export async function deploy(options: DeployOptions): Promise<Deployment> {
       prepared?.runVersion ??
       (() => Promise.reject(new Error('the harness did not start these nodes, so it cannot start another version'))),
     comesBack: (node) => ends.restartedAfter(node) !== undefined,
-    healthy: (signal, timeoutMs) =>
-      ends.whileRecovering(() => awaitHealth(options, present(), { ...wait, signal, timeoutMs })),
+    async healthy(signal, timeoutMs) {
+      await ends.whileRecovering(() => awaitHealth(options, present(), { ...wait, signal, timeoutMs }));
+      if (ends.isBeforeLoad)
+        for (const node of ofRole(target.clientRole)) refuseUnlistedPort(options, node, portOf(node));
+    },
   };
 }
 

@@ -1,9 +1,12 @@
 /** Waits until nodes are ready. */
 import path from 'node:path';
+import { inspect } from 'node:util';
+import { adviceOnTime } from '../../../core/util/advice-on-time.ts';
 import { withDeadline } from '../../../core/util/deadline.ts';
 import { InfrastructureError } from '../../../core/util/infrastructure-error.ts';
 import { messageOf } from '../../../core/util/message-of.ts';
 import type { TargetNode } from '../../targets/index.ts';
+import { wrongPlaceOf } from './listeners.ts';
 import { collectLog, lastLogLines } from './logs.ts';
 import type { DeployOptions } from './options.ts';
 import type { Readiness } from './readiness.ts';
@@ -14,16 +17,20 @@ const readyPollMs = 50;
 
 export interface Wait {
   readonly readiness: Readiness;
+  /** The port at which the harness calls a node. */
+  readonly portOf: (node: TargetNode) => number;
   readonly signal: AbortSignal;
   readonly timeoutMs: number;
   readonly stage?: Stage;
 }
 
+type Unready = TargetNode & { readonly reason: string; readonly advice: string | undefined };
+
 /** A job counts as ready once it has ended. */
 export async function awaitHealth(
   options: DeployOptions,
   nodes: readonly TargetNode[],
-  { readiness, signal, timeoutMs, stage = 'ready' }: Wait,
+  { readiness, portOf, signal, timeoutMs, stage = 'ready' }: Wait,
 ): Promise<void> {
   const { driver, ends, sleep } = options;
   const waiting = new Map(nodes.map((node) => [node.name, 'no response yet']));
@@ -58,8 +65,19 @@ export async function awaitHealth(
         }
       }),
     );
+  const explained = (): readonly Unready[] =>
+    nodes.flatMap((node) => {
+      const reason = waiting.get(node.name);
+      if (reason === undefined) return [];
+      const wrong = wrongPlaceOf(options, node, portOf(node));
+      return [{ ...node, reason: wrong ? `${reason}; ${wrong.reason}` : reason, advice: wrong?.advice }];
+    });
   const waited = new AbortController();
-  void noteWaiting(waiting, options, waited.signal);
+  void noteWaiting(
+    () => new Map(explained().map(({ name, reason, advice }) => [name, [reason, advice ?? []].flat().join('; ')])),
+    options,
+    waited.signal,
+  );
   await withDeadline(signal, timeoutMs, ask).finally(() => waited.abort());
   signal.throwIfAborted();
   // Nodes that were ready early may have ended by themselves since then. One that the next fault has stopped is not at
@@ -67,25 +85,40 @@ export async function awaitHealth(
   if (dead.size === 0) await Promise.all(nodes.map(isRunning));
   if (dead.size > 0) {
     const exits = [...dead].map(([node, exit]) => `${node} exited with ${exit}`).join('; ');
-    throw await failure(`the target is not healthy: ${exits}`, [...dead.keys()], options);
-  }
-  if (waiting.size > 0) {
-    const reasons = [...waiting].map(([node, reason]) => `${node} (${reason})`).join(', ');
     throw await failure(
-      `the target was not healthy after ${timeoutMs / 1000} s: ${reasons}`,
-      [...waiting.keys()],
+      `the target is not healthy: ${exits}`,
+      nodes.filter(({ name }) => dead.has(name)),
+      [],
       options,
     );
+  }
+  if (waiting.size > 0) {
+    const unready = explained();
+    const reasons = unready.map(({ name, reason }) => `${name} (${reason})`).join(', ');
+    const advice = unready.flatMap((node) => node.advice ?? []);
+    // More time doesn't help a node that keeps ending.
+    const slow = unready.filter(({ name }) => ends.restartedAfter(name) === undefined);
+    if (slow.length > 0)
+      advice.push(`if ${slow.map(({ name }) => name).join(' or ')} is only slow, ${adviceOnTime(timeoutMs)}`);
+    throw await failure(`the target was not healthy after ${timeoutMs / 1000} s: ${reasons}`, unready, advice, options);
   }
 }
 
 async function failure(
   message: string,
-  nodes: readonly string[],
-  { driver, runDirectory }: DeployOptions,
+  failed: readonly TargetNode[],
+  advice: readonly string[],
+  { driver, runDirectory, lives }: DeployOptions,
 ): Promise<InfrastructureError> {
+  const nodes = failed.map(({ name }) => name);
+  const unbuilt = failed
+    .filter(({ role }) => 'prepare' in driver && lives.get(role)?.dockerfile?.givesCommand === true)
+    .map(
+      ({ role }) =>
+        `${role} runs the command of its Dockerfile, but not its RUN steps: build it here, or give \`compose\` the option \`commands: { ${inspect(role)}: 'exec …' }\``,
+    );
   await Promise.all(nodes.map((node) => collectLog(driver, node)));
-  const logs = `their output is in ${path.join(runDirectory, 'logs')}`;
+  const logs = [...advice, ...unbuilt, `their output is in ${path.join(runDirectory, 'logs')}`].join('; ');
   const lines = nodes.flatMap((node) =>
     lastLogLines(runDirectory, node).map(({ line }) => `\n  ${node.padEnd(9)} ${line}`),
   );

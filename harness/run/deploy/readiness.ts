@@ -1,8 +1,10 @@
 /** Tells whether one node is ready: by its port or its log, by its health check, or by its first connection. */
+import { adviceOnTime } from '../../../core/util/advice-on-time.ts';
 import { withDeadline } from '../../../core/util/deadline.ts';
 import { httpUrl } from '../../../core/util/http-url.ts';
 import type { NodeStatus } from '../../../drivers/index.ts';
 import { type HealthCheck, isReady, type TargetNode } from '../../targets/index.ts';
+import { listenersOf, openPortOf } from './listeners.ts';
 import { collectLog, watchLog } from './logs.ts';
 import type { DeployOptions } from './options.ts';
 import { nowhere, type Stage } from './site.ts';
@@ -81,19 +83,41 @@ export function createReadiness(options: DeployOptions, urls: ReadonlyMap<string
     // It must end before the wait for all nodes does.
     const limitMs = options.awaitsSilent ? 0.9 * options.healthyMs : Math.min(patienceMs, options.healthyMs / 2);
     if (nowMs - progress.runsSinceMs < limitMs) return 'it lists no port, and has not connected to another service';
+    const port = openPortOf(options, name);
+    const advice = [
+      port === undefined
+        ? 'list its port (`expose` in a compose file)'
+        : `it listens on port ${port}, so add \`expose: [${port}]\` to it in the compose file`,
+      'or give `ready` a pattern of its log',
+      ...(options.awaitsSilent ? [`or, if it is only slow, ${adviceOnTime(options.healthyMs)}`] : []),
+    ];
     remark(
-      `${name} lists no port and connected to no service, so it counted as ready after ${limitMs / 1000} s; list its port (\`expose\` in a compose file), or give \`ready\` a pattern of its log`,
+      `${name} lists no port and connected to no service, so it counted as ready after ${limitMs / 1000} s; ${advice.join(', ')}`,
       { kind: 'node-silent', node: name },
     );
     return undefined;
   };
 
-  /** The image of a database exposes its port. But so does that of a worker, if a server has the same. */
-  const byExposedPort = async (name: string, status: NodeStatus, signal: AbortSignal): Promise<string | undefined> => {
-    if (!(await isReady(urls.get(name) ?? '', 'tcp', signal).catch(() => false)))
-      return servers.has(name) ? 'its port is closed' : byWaiting(name, status, Number.POSITIVE_INFINITY);
-    servers.add(name);
-    return undefined;
+  /**
+   * The image of a database exposes its port. But so does that of a worker, if a server has the same. `expectedMs`: the
+   * node is probably a server, which connects to its database before it listens, so for this long only the port counts.
+   */
+  const byExposedPort = async (
+    node: TargetNode,
+    status: NodeStatus,
+    signal: AbortSignal,
+    expectedMs = 0,
+  ): Promise<string | undefined> => {
+    const { name, role } = node;
+    if (await isReady(urls.get(name) ?? '', 'tcp', signal).catch(() => false)) return void servers.add(name);
+    if (servers.has(name)) return 'its port is closed';
+    const [progress, nowMs] = [progressOf(name), options.now() / 1e6];
+    if (status.state === 'running') progress.runsSinceMs ??= nowMs;
+    const isExpected = nowMs - (progress.runsSinceMs ?? nowMs) < Math.min(expectedMs, options.healthyMs / 2);
+    if (ends.isBeforeLoad && isExpected) return `it doesn't listen on port ${new URL(urls.get(name) ?? '').port || 80}`;
+    // `refuseUnlistedPort` then names the port.
+    if (ends.isBeforeLoad && role === target.clientRole && listenersOf(options, name).length > 0) return undefined;
+    return byWaiting(name, status, 'up' in driver ? Number.POSITIVE_INFINITY : withoutSignMs);
   };
 
   const isAwaitedToEnd = (role: string): boolean =>
@@ -119,7 +143,13 @@ export function createReadiness(options: DeployOptions, urls: ReadonlyMap<string
     if (life.healthCheck !== undefined && 'prepare' in driver && !uncheckable.has(name))
       return byCommand(name, life.healthCheck, signal);
     if (target.ports?.[role] !== undefined) return undefined;
-    const exposesPort = 'up' in driver && urls.get(name) !== httpUrl(nowhere);
-    return exposesPort ? byExposedPort(name, status, signal) : byWaiting(name, status);
+    if ('up' in driver && urls.get(name) !== httpUrl(nowhere)) return byExposedPort(node, status, signal);
+    if (!('prepare' in driver) || driver.addresses === undefined) return byWaiting(name, status);
+    const { port, givesCommand = false } = life.dockerfile ?? {};
+    if (role === target.clientRole)
+      return byExposedPort(node, status, signal, port === undefined ? withoutSignMs : Number.POSITIVE_INFINITY);
+    return port === undefined
+      ? byWaiting(name, status)
+      : byExposedPort(node, status, signal, givesCommand ? withoutSignMs : 0);
   };
 }

@@ -5,7 +5,7 @@ import path from 'node:path';
 import { type Outside, trusting } from '../../../core/contracts/outside.ts';
 import { defined } from '../../../core/util/defined.ts';
 import { InfrastructureError } from '../../../core/util/infrastructure-error.ts';
-import type { NodePlace, NodeSpec, Preparation, RunDriver } from '../../../drivers/index.ts';
+import type { NodePlace, NodePorts, NodeSpec, Preparation, RunDriver } from '../../../drivers/index.ts';
 import { type DeploymentOptions, portNumbers, type Target, type TargetNode } from '../../targets/index.ts';
 import { runFiles } from '../stored/files.ts';
 import type { DeployOptions } from './options.ts';
@@ -37,9 +37,13 @@ export async function prepareNodes(options: StartOptions, nodes: readonly Target
   refuseSharedAddresses(target, driver);
   const services = servicesOf(options);
   const outside = outsideOf(options);
+  const portsOf = (role: string): NodePorts | undefined => {
+    const port = options.lives.get(role)?.dockerfile?.port;
+    return portNumbers(target.ports?.[role] ?? (port === undefined ? undefined : { port }));
+  };
   const places = await driver.prepare({
     nodes: nodes.map((node) => {
-      const ports = portNumbers(target.ports?.[node.role]);
+      const ports = portsOf(node.role);
       return ports === undefined ? node : { ...node, ports };
     }),
     files: target.files,
@@ -58,7 +62,7 @@ export async function prepareNodes(options: StartOptions, nodes: readonly Target
   // First, so that no proxy takes one of their numbers by chance.
   if (services !== undefined) await publishPorts(services.hosts, placed);
   const calleeOf = ({ name, role }: TargetNode) =>
-    services !== undefined && target.ports?.[role] === undefined ? undefined : places.get(name)?.reachedAt;
+    services !== undefined && portsOf(role) === undefined ? undefined : places.get(name)?.reachedAt;
   const standIns = await deployStandIns(options, { nodes, certificate, identityOf, calleeOf });
   const peers = await openPeers(placed, standIns);
   const asGiven = commandsIn(places, peers, options, installs);

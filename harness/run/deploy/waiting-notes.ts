@@ -16,15 +16,15 @@ export interface WaitingNotes {
 
 /** Until `signal` aborts. `waiting`: the nodes that are not ready, each with the reason. */
 export async function noteWaiting(
-  waiting: ReadonlyMap<string, string>,
+  waiting: () => ReadonlyMap<string, string>,
   { driver, runDirectory, note, sleep }: WaitingNotes,
   signal: AbortSignal,
 ): Promise<void> {
   for (let pauseMs = firstAfterMs; ; pauseMs = everyMs) {
     await sleep(pauseMs, signal).catch(() => undefined);
-    if (!signal.aborted) await Promise.all([...waiting.keys()].map((node) => collectLog(driver, node)));
+    if (!signal.aborted) await Promise.all([...waiting().keys()].map((node) => collectLog(driver, node)));
     if (signal.aborted) return;
-    for (const [node, reason] of waiting) {
+    for (const [node, reason] of waiting()) {
       const line = lastLogLines(runDirectory, node).at(-1)?.line.slice(0, longestLine);
       note(
         `waiting for ${node} (${reason}); ${line === undefined ? 'it has printed nothing' : `its last line: ${line}`}`,

@@ -33,7 +33,8 @@ describe('services as processes', () => {
     ['app: { image: "bitnami/redis:7" }', 'app has the image bitnami/redis:7, which is set up differently'],
     ['app: { image: ghcr.example/acme/postgres }', 'app has the image'],
     ['app: { image: postgres, build: . }', 'app builds its own postgres'],
-    [`app: { image: redis, command: "sh -c 'tune && redis-server'" }`, 'through a script'],
+    [`app: { image: redis, command: "sh -c 'rm /data/dump.rdb; redis-server'" }`, 'a script that uses /data/dump.rdb'],
+    [`app: { image: postgres, command: "sh -c 'pg_basebackup -D $$PGDATA; postgres'" }`, 'a script that uses $PGDATA'],
     [`app: { image: postgres, configs: [{ source: text, target: ${scripts}/1.sql }] }`, '1.sql of its `configs`'],
     [`app: { image: postgres, volumes: ['.:${scripts}'] }`, 'a.sql.gz of its `volumes`, because it is compressed'],
     [`app: { image: postgres, volumes: ['named:${scripts}'] }`, `would skip ${scripts} of`],
@@ -43,7 +44,7 @@ describe('services as processes', () => {
     ['app: { image: mariadb, command: mysqld --log-bin=/var/lib/mysql/bin }', 'has the option --log-bin'],
     ['app: { command: a, scale: 2 }', 'app has 2 replicas'],
     ['app: { command: a, expose: [1000-2000] }', 'app has 1001 ports'],
-    ['app: { image: mysql }, api: { build: . }', 'no `command` for app, api'],
+    ['app: { image: mysql }, api: { build: . }', 'has a command for app, api'],
   ])('are refused before they start, and not when the file is read: %s', (services, reason) => {
     const { checkAsProcesses } = composed(services).services({});
     expect(checkAsProcesses).toThrow(
@@ -90,6 +91,27 @@ describe('services as processes', () => {
     expect(printed).toBe(`${root}/redis.conf --save 1 1 --bind 198.18.7.10 --dir ${root} --protected-mode no\n`);
     expect(readFileSync(path.join(root, 'redis.conf'), 'utf8')).toBe('appendonly yes\n');
   });
+
+  it.each(['redis-server', 'exec /usr/local/bin/docker-entrypoint.sh redis-server'])(
+    'run a script around %s',
+    (server) => {
+      const script = `echo tuned && ${server} /my.conf --logfile /var/log/r --port $$PORT --requirepass "$$WORD"`;
+      const { start, services, ports } = composed(
+        `app: { image: redis, command: [/bin/sh, -c, '${script}'], environment: [PORT=7000, WORD=a b], volumes: ['./my.conf:/my.conf'] }`,
+      );
+      expect([services({}).checkAsProcesses(), ports]).toEqual([[], { app: { port: 7000, protocol: 'redis' } }]);
+      expect(services({}).settings?.get('app')?.command.slice(-2)).toEqual(['--requirepass', 'a b']);
+      const {
+        argv: [program = '', ...words],
+        env,
+      } = start(app, placement, given);
+      expect(
+        execFileSync(program, words, { env: { ...env, PATH: `${root}:${process.env['PATH']}` }, encoding: 'utf8' }),
+      ).toBe(
+        `tuned\n${root}/redis.conf --port 7000 --requirepass a b --bind 198.18.7.10 --dir ${root} --protected-mode no\n`,
+      );
+    },
+  );
 
   it.each(['sh -c mariadbd', 'mariadbd --datadir=mine'])('leave the start of MariaDB to the command %s', (command) => {
     const { prepare, services } = composed(`app: { image: mariadb, command: ${command} }`);

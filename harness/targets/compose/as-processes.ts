@@ -1,24 +1,28 @@
 /** How far processes of this machine are the system that a compose file describes. */
+import { inspect } from 'node:util';
 import { InfrastructureError } from '../../../core/util/infrastructure-error.ts';
+import { startInDockerfile } from './from-dockerfile.ts';
 import { imageOf, isOfficial, serverOf } from './images/index.ts';
+import { obstacleToScript } from './images/script.ts';
 import { healthCheckOf } from './life.ts';
 import { type Service, sourceOf } from './services.ts';
+import { pathsIn } from './shell.ts';
 
 /** Each port that a service lists gets a proxy for each caller. */
 export const portsMax = 100;
 
 /** Throws if the processes would be another system than the containers. */
 export function refuseOtherSystem(services: readonly Service[]): void {
+  const commandless = services.filter(hasNoCommand).map(({ name }) => name);
   const obstacles = services.flatMap((service) => obstacleTo(service) ?? []);
-  const unstartable = services.flatMap((service) =>
-    service.command.length === 0 && !service.hasOwnCommand && serverOf(service) === undefined ? [service.name] : [],
-  );
-  if (unstartable.length > 0) obstacles.push(`the compose file has no \`command\` for ${unstartable.join(', ')}`);
+  if (commandless.length > 0)
+    obstacles.push(`neither the compose file nor a Dockerfile has a command for ${commandless.join(', ')}`);
   if (obstacles.length === 0) return;
+  const commands = commandsToGive(services);
   const otherwise =
-    unstartable.length === 0
+    Object.keys(commands).length === 0
       ? ''
-      : `; or say how each starts on this machine, as in compose(file, { commands: { ${unstartable[0]}: 'exec bin/server' } })`;
+      : `; or build or install the programs here, and say how each starts: compose(file, ${inspect({ commands }, { breakLength: Infinity })})`;
   throw new InfrastructureError(
     'deploy',
     `these services can't run as processes: ${obstacles.join('; ')}`,
@@ -26,9 +30,23 @@ export function refuseOtherSystem(services: readonly Service[]): void {
   );
 }
 
+const hasNoCommand = (service: Service): boolean =>
+  service.command.length === 0 &&
+  !service.hasOwnCommand &&
+  serverOf(service) === undefined &&
+  startInDockerfile(service) === undefined;
+
+/** An entry of `commands` to fill in, for each service that lacks a command for this machine. */
+export function commandsToGive(services: readonly Service[]): Readonly<Record<string, string>> {
+  const lacking = services.filter((one) => hasNoCommand(one) || startInDockerfile(one)?.obstacle !== undefined);
+  return Object.fromEntries(lacking.map(({ name }) => [name, 'exec …']));
+}
+
 function obstacleTo(service: Service): string | undefined {
   const { name, replicas, ports, given, hasOwnCommand } = service;
   if (replicas > 1) return `${name} has ${replicas} replicas, which share one name`;
+  const inDockerfile = startInDockerfile(service)?.obstacle;
+  if (inDockerfile !== undefined) return `the command in the Dockerfile of ${name} ${inDockerfile}`;
   const server = serverOf(service);
   if (server === undefined)
     return ports.length > portsMax ? `${name} has ${ports.length} ports, more than ${portsMax}` : undefined;
@@ -36,9 +54,7 @@ function obstacleTo(service: Service): string | undefined {
   if (given.build) return `${name} builds its own ${given.image}, which may do more than the official image`;
   if (!isOfficial(service))
     return `${name} has the image ${given.image}, which is set up differently from the official one`;
-  if (server.optionsIn(service.command) === undefined)
-    return `${name} starts its server through a script, which needs the image`;
-  return server.obstacleTo?.(service);
+  return obstacleToScript(server, service) ?? server.obstacleTo?.(service);
 }
 
 /** Keys that are applied, or that don't change how a service behaves. */
@@ -64,7 +80,8 @@ function keysWithoutEffect(service: Service, all: readonly Service[]): readonly 
   const { volumes: _, configs: __, secrets: ___, deploy, ...given } = service.given;
   const server = hasOwnCommand ? undefined : serverOf(service);
   const isApplied: Readonly<Record<string, boolean>> = {
-    working_dir: sourceOf(service, given.working_dir ?? '') === service.directory,
+    working_dir:
+      sourceOf(service, given.working_dir ?? '') === service.directory || startInDockerfile(service) !== undefined,
     healthcheck: serverOf(service) === undefined || healthCheckOf(service) === undefined,
     // Every process reaches every other.
     networks: all.every((other) => networksOf(other).some((network) => networksOf(service).includes(network))),
@@ -76,7 +93,7 @@ function keysWithoutEffect(service: Service, all: readonly Service[]): readonly 
     value === null || /(?:^|\.)x-/.test(key) || accounted.has(key) || isApplied[key] === true ? [] : [key],
   );
   const mounts = [...service.mounts].flatMap(([target, { key, source }]) => {
-    const isNamed = service.command.some((word) => `=${word}`.endsWith(`=${target}`));
+    const isNamed = pathsIn(service.command).includes(target);
     const isRead = source !== undefined && isNamed && imageOf(service) !== undefined && !hasOwnCommand;
     // A process runs in its folder, and the data of a server survive a restart.
     const isAsGood = server === undefined ? source === service.directory : server.applies(target, source);

@@ -1,5 +1,6 @@
 /** The files of this machine that services use, for nodes that are processes. */
 import type { ServiceFiles } from '../../../core/contracts/service-host.ts';
+import { startInDockerfile } from './from-dockerfile.ts';
 import type { Service } from './services.ts';
 
 export function filesOf(services: readonly Service[]): Pick<ServiceFiles, 'mounted' | 'writable'> {
@@ -8,7 +9,7 @@ export function filesOf(services: readonly Service[]): Pick<ServiceFiles, 'mount
     mounted: mounts.flatMap(({ source }) => source ?? []),
     writable: [
       // A process runs in its folder, where a container has the copy in its image.
-      ...services.map(({ directory }) => directory),
+      ...services.flatMap((service) => [service.directory, startInDockerfile(service)?.directory ?? []].flat()),
       ...mounts.flatMap(({ source, isWritable }) => (isWritable === true ? (source ?? []) : [])),
     ],
   };

@@ -13,18 +13,21 @@ import type { Ports } from '../ports.ts';
 import type { NodePlacement, Target, TargetNode } from '../target.ts';
 import { notApplied, portsMax, refuseOtherSystem } from './as-processes.ts';
 import { filesOf } from './files.ts';
+import { startInDockerfile, variablesOfPort } from './from-dockerfile.ts';
 import { hostOf } from './hosts.ts';
 import { withMountedFiles } from './images/image.ts';
 import { imageOf, serverOf } from './images/index.ts';
+import { startByScript } from './images/script.ts';
 import { lifeOf } from './life.ts';
 import { type Location, openProject } from './project.ts';
-import type { Service } from './services.ts';
+import { type Service, wordsRun } from './services.ts';
+import { quoted } from './shell.ts';
 
 /** Which services of a compose file run, and how. */
 export interface ComposeOptions {
   /**
-   * By service, the shell command that starts it on this machine. Needed where the compose file has no `command`, or
-   * one that works only in the image.
+   * By service, the shell command that starts it on this machine. Needed where the command of the compose file, or
+   * else of the Dockerfile, works only in the image.
    */
   readonly commands?: Readonly<Record<string, string>>;
   /** Services that the run doesn't need, such as a dashboard. */
@@ -109,9 +112,10 @@ export function compose(location: Location | readonly Location[], options: Compo
     services: (values) => ({
       lives: new Map(servicesWith(values).map((service) => [service.name, lifeOf(service)])),
       settings: new Map(
-        servicesWith(values).map(({ name, environment, command, given }) => {
+        servicesWith(values).map((service) => {
+          const { name, environment, given } = service;
           const keepsFiles = given.volumes.some(({ type, read_only }) => type === 'volume' && read_only !== true);
-          return [name, { environment, command, keepsFiles }];
+          return [name, { environment, command: wordsRun(service), keepsFiles }];
         }),
       ),
       checkAsProcesses() {
@@ -134,12 +138,7 @@ export function compose(location: Location | readonly Location[], options: Compo
     },
     start: ({ name }, placement, { targetOptions }) => {
       const service = serviceOf(name, targetOptions);
-      if (service.hasOwnCommand) return processOf(service, commands[name] ?? '', placement);
-      const words = imageOf(service) === undefined ? service.command : withMountedFiles(service, service.command);
-      return (
-        serverOf(service)?.start(service, placement) ??
-        processOf(service, `exec ${words.map(quoted).join(' ')}`, placement)
-      );
+      return startOf(service, service.hasOwnCommand ? commands[name] : undefined, placement);
     },
     // A broker takes seconds to start, and many times as long on a busy machine.
     readyWithinMs: 90_000,
@@ -176,10 +175,22 @@ function requireOwnName(name: string, placement: NodePlacement): void {
   );
 }
 
-const quoted = (word: string): string => `'${word.replaceAll("'", "'\\''")}'`;
+function startOf(service: Service, ownCommand: string | undefined, placement: NodePlacement): GivenCommand {
+  const exec = (words: readonly string[]): string => `exec ${words.map(quoted).join(' ')}`;
+  const server = ownCommand === undefined ? serverOf(service) : undefined;
+  if (server !== undefined)
+    return server.optionsIn(service.command) === undefined
+      ? startByScript(server, service, placement)
+      : server.start(service, placement);
+  const start = startInDockerfile(service);
+  if (start !== undefined) return processOf(start, exec(start.command), placement);
+  const words = imageOf(service) === undefined ? service.command : withMountedFiles(service, service.command);
+  const environment = { ...variablesOfPort(service), ...service.environment };
+  return processOf({ ...service, environment }, ownCommand ?? exec(words), placement);
+}
 
 function processOf(
-  { directory, environment }: Service,
+  { directory, environment }: Pick<Service, 'directory' | 'environment'>,
   command: string,
   { dataDirectory }: NodePlacement,
 ): GivenCommand {

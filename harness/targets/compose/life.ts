@@ -1,5 +1,6 @@
 /** Reads the restart policy and the health check of a service. */
 import type { HealthCheck, RestartPolicy, ServiceLife } from '../services.ts';
+import { exposedPortOf, startInDockerfile } from './from-dockerfile.ts';
 import { serverOf } from './images/index.ts';
 import type { GivenService } from './schema.ts';
 import type { Service } from './services.ts';
@@ -10,6 +11,7 @@ export function lifeOf(service: Service): ServiceLife {
     restart: restartPolicyOf(service.given),
     // Checks of images use sockets and tools that the program of this machine is not set up with.
     healthCheck: serverOf(service) === undefined ? healthCheckOf(service) : undefined,
+    dockerfile: { port: exposedPortOf(service), givesCommand: startInDockerfile(service) !== undefined },
   };
 }
 

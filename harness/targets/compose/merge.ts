@@ -25,14 +25,17 @@ export const isMapping = (value: unknown): value is Mapping =>
 const byName = (value: unknown, entryOf: (item: string) => readonly [string, unknown]): unknown =>
   Array.isArray(value) ? Object.fromEntries(value.map((item) => entryOf(String(item)))) : value;
 
+const variables = (value: unknown): unknown =>
+  byName(value, (line) => {
+    const [name = '', ...rest] = line.split('=');
+    return [name, rest.length === 0 ? null : rest.join('=')];
+  });
+
 /** Short forms are made long, so that a file can add to what another has written the other way. */
 const longForms = new Map<string, (value: unknown) => unknown>(
   Object.entries({
-    environment: (value: unknown) =>
-      byName(value, (line) => {
-        const [name = '', ...rest] = line.split('=');
-        return [name, rest.length === 0 ? null : rest.join('=')];
-      }),
+    environment: variables,
+    'build.args': variables,
     depends_on: (value: unknown) => byName(value, (name) => [name, { condition: 'service_started', required: true }]),
     networks: (value: unknown) => byName(value, (name) => [name, {}]),
     build: (value: unknown) => (typeof value === 'string' ? { context: value } : value),

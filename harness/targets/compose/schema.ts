@@ -62,7 +62,15 @@ const dependency = z.looseObject({
 
 const serviceSchema = z.looseObject({
   image: z.string().optional(),
-  build: z.looseObject({ context: z.string().default('.') }).nullish(),
+  build: z
+    .looseObject({
+      context: z.string().default('.'),
+      dockerfile: scalar.nullish(),
+      dockerfile_inline: scalar.nullish(),
+      target: scalar.nullish(),
+      args: z.record(z.string(), scalar.nullable()).nullish(),
+    })
+    .nullish(),
   entrypoint: words,
   command: words,
   working_dir: z.string().optional(),

@@ -5,6 +5,7 @@ import path from 'node:path';
 import type { Condition } from '../services.ts';
 import { readVariables } from './env-file.ts';
 import { type GivenFile, type GivenService, validated } from './schema.ts';
+import { isScript } from './shell.ts';
 import type { Values } from './variables.ts';
 
 export interface Mount {
@@ -95,7 +96,7 @@ function replicasOf(name: string, { deploy, scale }: GivenService): number {
 }
 
 /** Compose splits a string as a shell does, but a line end is a space to it, and it expands nothing. */
-function wordsIn(text: string): readonly string[] {
+export function wordsIn(text: string): readonly string[] {
   const found = text.replaceAll('\\\n', '').match(/(?:[^\s"'\\]|\\.|"(?:[^"\\]|\\.)*"|'[^']*'|["'])+/gs) ?? [];
   return found.map((word) =>
     word.replace(
@@ -103,6 +104,18 @@ function wordsIn(text: string): readonly string[] {
       (_, escaped?: string, double?: string, single?: string) =>
         escaped ?? single ?? double?.replace(/\\(["\\$`])/g, '$1') ?? '',
     ),
+  );
+}
+
+/** The command, with its script split into words and given its variables. That is enough to find an option in it. */
+export function wordsRun({ command, environment }: Service): readonly string[] {
+  const given = (_: string, bare?: string, name = bare ?? '', usual = ''): string => environment[name] || usual;
+  return command.flatMap((word, at) =>
+    isScript(word, command[at - 1])
+      ? wordsIn(word).map((part) =>
+          part.replace(/;$/, '').replace(/\$(?:(\w+)|\{(\w+)(?::?-([^}]*)|:?\?[^}]*)?\})/g, given),
+        )
+      : word,
   );
 }
 

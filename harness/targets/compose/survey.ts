@@ -2,7 +2,8 @@
 
 import { InfrastructureError } from '../../../core/util/infrastructure-error.ts';
 import { portsOfStores } from '../stores.ts';
-import { refuseOtherSystem } from './as-processes.ts';
+import { commandsToGive, refuseOtherSystem } from './as-processes.ts';
+import { exposedPortOf } from './from-dockerfile.ts';
 import { openProject } from './project.ts';
 import type { Service } from './services.ts';
 
@@ -10,7 +11,7 @@ export interface ProjectSurvey {
   /** The services with a port. The first is the one that clients most likely call. */
   readonly callable: readonly Pick<Service, 'name' | 'ports'>[];
   readonly needsContainers: boolean;
-  /** The services that have a command only in their Dockerfile, if nothing else needs containers. */
+  /** The services whose Dockerfile has no command that runs here, if nothing else needs containers. */
   readonly lackingCommands: readonly string[];
 }
 
@@ -19,18 +20,20 @@ export function surveyProject(file: string): ProjectSurvey {
   const services = openProject(file)
     .read({})
     .started.filter(({ replicas }) => replicas > 0);
-  const callable = services.filter(({ ports }) => ports.length > 0);
+  const callable = services
+    .map((service) => ({ ...service, ports: [service.ports, exposedPortOf(service) ?? []].flat() }))
+    .filter(({ ports }) => ports.length > 0);
   // Each sign outweighs all later ones.
-  const likelihood = ({ name, ports, given }: Service): number =>
+  const likelihood = ({ name, ports, given, command }: Service): number =>
     [
       !ports.some((port) => portsOfStores.has(port)),
       given.ports.length > 0,
+      // A worker often has the server's Dockerfile, and so its exposed port, with another command.
+      given.ports.length + given.expose.length > 0 || command.length === 0,
       Boolean(given.build),
       !callable.some(({ dependsOn }) => dependsOn.has(name)),
     ].reduce((score, sign) => 2 * score + Number(sign), 0);
-  const lacking = services
-    .filter(({ given, command }) => Boolean(given.build) && command.length === 0)
-    .map(({ name }) => name);
+  const lacking = Object.keys(commandsToGive(services.filter(({ given }) => Boolean(given.build))));
   return {
     callable: callable.toSorted((a, b) => likelihood(b) - likelihood(a)),
     needsContainers: !runAsProcesses(services, []),

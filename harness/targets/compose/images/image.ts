@@ -2,7 +2,8 @@ import { statSync } from 'node:fs';
 import type { GivenCommand } from '../../definition.ts';
 import type { Port } from '../../ports.ts';
 import type { Placement } from '../../target.ts';
-import { type Service, sourceOf } from '../services.ts';
+import { type Service, sourceOf, wordsRun } from '../services.ts';
+import { withPaths } from '../shell.ts';
 
 /**
  * How the program of this machine stands in for a well-known image, where nodes are processes. Its version is that of
@@ -15,11 +16,15 @@ export interface Image {
   portOf?(service: Service): number | undefined;
   /** What a command passes to the server. `undefined`: it starts another program. */
   optionsIn(command: readonly string[]): readonly string[] | undefined;
-  /**
-   * Finds the start of the server in a script, which is then refused. Absent: a script, like an entry in `commands`,
-   * makes it a service like any other.
-   */
-  readonly inScript?: RegExp;
+  /** Absent: a script, like an entry in `commands`, makes it a service like any other. */
+  readonly inScript?: {
+    /** The name of the server. `start` must then put the options of the service last. */
+    readonly program: string;
+    /** Finds the start of the server. */
+    readonly start: RegExp;
+    /** Options that name folders of the container, and are left out. */
+    readonly dropped?: RegExp;
+  };
   /** Does the stand-in do what a mount at this path is for? `source`: see `Mount`. */
   applies(target: string, source: string | undefined): boolean;
   /** Variables that the image reads and the stand-in doesn't. */
@@ -58,8 +63,9 @@ export function optionsAfter(server: string, command: readonly string[], option 
 }
 
 /** The first group of `option` in the command; else the first port of the file, if a file of settings may choose it. */
-export function chosenPort({ command, ports }: Service, option: RegExp, usual: number): number | undefined {
-  const line = command.join(' ');
+export function chosenPort(service: Service, option: RegExp, usual: number): number | undefined {
+  const { ports } = service;
+  const line = wordsRun(service).join(' ');
   const given = Number(option.exec(line)?.[1]);
   if (given > 0 && given < 65_536) return given;
   return /\.conf\b/.test(line) && !ports.includes(usual) ? ports[0] : undefined;
@@ -67,10 +73,9 @@ export function chosenPort({ command, ports }: Service, option: RegExp, usual: n
 
 /** Replaces the paths of mounted files, alone or as in `config_file=/etc/my.conf`, by those on this machine. */
 export function withMountedFiles(service: Service, words: readonly string[]): readonly string[] {
-  return words.map((word) =>
-    word.replace(/(?<=^|^[\w.-]+=)\/.*/s, (inside) => {
-      const source = sourceOf(service, inside);
-      return source !== undefined && statSync(source, { throwIfNoEntry: false })?.isFile() === true ? source : inside;
-    }),
-  );
+  const mounted = (inside: string): string => {
+    const source = inside.startsWith('/') ? sourceOf(service, inside) : undefined;
+    return source !== undefined && statSync(source, { throwIfNoEntry: false })?.isFile() === true ? source : inside;
+  };
+  return words.map((word, at) => withPaths(word, mounted, words[at - 1]));
 }

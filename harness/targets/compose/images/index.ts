@@ -29,5 +29,5 @@ export function serverOf(service: Service): Image | undefined {
   const image = imageOf(service);
   if (image === undefined || (service.hasOwnCommand && image.inScript === undefined)) return undefined;
   const { command } = service;
-  return image.optionsIn(command) !== undefined || image.inScript?.test(command.join(' ')) ? image : undefined;
+  return image.optionsIn(command) !== undefined || image.inScript?.start.test(command.join(' ')) ? image : undefined;
 }

@@ -39,7 +39,7 @@ export const postgres: Image = {
   port: { port: 5432, protocol: 'postgres' },
   portOf,
   optionsIn,
-  inScript: /docker-entrypoint\.sh|(?:-c|[;&\n]|\bexec|\bgosu \S+)\s*postgres(?:\s|$)/,
+  inScript: { program: 'postgres', start: /docker-entrypoint\.sh|(?:-c|[;&\n]|\bexec|\bgosu \S+)\s*postgres(?:\s|$)/ },
   applies: isAppliedMount,
   unreadVariables: /^POSTGRES_(?:INITDB_ARGS|USER_FILE|DB_FILE)$/,
   obstacleTo: skippedScriptOf,

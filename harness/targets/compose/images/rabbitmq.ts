@@ -13,7 +13,7 @@ const start = `
 export const rabbitmq: Image = {
   port: { port: 5672, protocol: 'amqp' },
   optionsIn: (command) => optionsAfter('rabbitmq-server', command),
-  inScript: /docker-entrypoint\.sh|\brabbitmq-server\b/,
+  inScript: { program: 'rabbitmq-server', start: /docker-entrypoint\.sh|\brabbitmq-server\b/ },
   applies: (target, source) => source === undefined && target.startsWith('/var/'),
   start: ({ environment }, { dataDirectory }) => ({
     argv: scriptWith(program, start),

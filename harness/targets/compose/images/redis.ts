@@ -27,7 +27,11 @@ export const redis: Image = {
     chosenPort(service, /--port (\d+)/, 6379) ??
     (service.command.join(' ').includes('--sentinel') ? 26_379 : undefined),
   optionsIn,
-  inScript: /docker-entrypoint\.sh|\bredis-server\b/,
+  inScript: {
+    program: 'redis-server',
+    start: /docker-entrypoint\.sh|\bredis-server\b/,
+    dropped: new RegExp(`--(?:${ofContainer.join('|')})\\s+(?:"[^"]*"|'[^']*'|[^\\s;&|]+)`, 'g'),
+  },
   applies: (target, source) => source === undefined && target === '/data',
   start: (service, { host, dataDirectory }) => ({
     argv: scriptWith(

@@ -1,0 +1,38 @@
+import { describe, expect, it } from 'vitest';
+import { refuseUnlistedPort, wrongPlaceOf } from './listeners.ts';
+
+/** Services that all listen at these addresses. Clients call `api`, and only `listed` lists its port. */
+function optionsOf(...addresses: readonly string[]) {
+  const listeners = addresses.map((one) => one.split(':')).map(([host, port]) => ({ host, port: Number(port) }));
+  const remarks: string[] = [];
+  const options = {
+    driver: { prepare: undefined, addresses: { listenersOf: () => listeners } },
+    target: { clientRole: 'api', ports: { listed: { port: 80 } } },
+    lives: new Map(['api', 'listed', 'worker'].map((role) => [role, {}])),
+    remark: (text: string) => void remarks.push(text),
+  } as unknown as Parameters<typeof refuseUnlistedPort>[0];
+  return { options, remarks };
+}
+const node = (name: string) => ({ name, role: name });
+
+describe('a service that is called at port 80', () => {
+  it.each([
+    ['listed', ['0.0.0.0:81', '127.0.0.1:9'], /^it listens on port 81, not on 80; .*replace 80 by 81/],
+    ['listed', ['127.0.0.1:80', '0.0.0.0:9'], /^it listens only on localhost:80.*; make listed listen on 0.0.0.0:80 /],
+    ['api', ['127.0.0.1:81'], /listen on 0.0.0.0:81.*add `expose: \[81\]` to api/],
+    ['worker', ['0.0.0.0:81'], /^it listens on port 81; add `expose: \[81\]` to worker/],
+    ['worker', ['127.0.0.1:9229'], /^$/],
+    ['listed', ['0.0.0.0:80', '0.0.0.0:81'], /^$/],
+    ['listed', [], /^$/],
+  ])('is told where it listens: %s at %j', (name, addresses, text) => {
+    const wrong = wrongPlaceOf(optionsOf(...addresses).options, node(name), 80);
+    expect(Object.values(wrong ?? {}).join('; ')).toMatch(text);
+  });
+
+  it('by clients, and lists no port, is refused only if it listens elsewhere', () => {
+    expect(() => refuseUnlistedPort(optionsOf('0.0.0.0:81').options, node('api'), 80)).toThrow('on port 81, not on 80');
+    const [right, deaf] = [optionsOf('0.0.0.0:80'), optionsOf()];
+    for (const { options } of [right, deaf]) refuseUnlistedPort(options, node('api'), 80);
+    expect([right.remarks, deaf.remarks]).toEqual([[], [expect.stringContaining('`expose: [80]`')]]);
+  });
+});

@@ -1,0 +1,75 @@
+/** Tells the user where a node really listens, if that is not where the harness calls it. */
+import { InfrastructureError } from '../../../core/util/infrastructure-error.ts';
+import type { NodeAddress } from '../../../drivers/index.ts';
+import type { TargetNode } from '../../targets/index.ts';
+import type { DeployOptions } from './options.ts';
+
+type Options = Pick<DeployOptions, 'driver' | 'target' | 'lives'>;
+
+interface WrongPlace {
+  /** Such as `it listens on port 8082, not on 8080`. */
+  readonly reason: string;
+  /** With the line to paste. */
+  readonly advice: string;
+}
+
+export const listenersOf = ({ driver }: Options, node: string): readonly NodeAddress[] =>
+  ('prepare' in driver && driver.addresses?.listenersOf?.(node)) || [];
+
+const isOpen = ({ host }: NodeAddress): boolean => host !== '127.0.0.1';
+
+/** The lowest port that others can reach: those that a runtime chooses by itself, as for Erlang's peers, are high. */
+export function openPortOf(options: Options, node: string): number | undefined {
+  return listenersOf(options, node)
+    .filter(isOpen)
+    .map(({ port }) => port)
+    .sort((a, b) => a - b)[0];
+}
+
+/** `undefined` if the node listens at `port`, or nowhere. */
+export function wrongPlaceOf(options: Options, { name, role }: TargetNode, port: number): WrongPlace | undefined {
+  const listeners = listenersOf(options, name);
+  const atPort = listeners.filter((one) => one.port === port);
+  if (listeners.length === 0 || atPort.some(isOpen)) return undefined;
+  const relevant = [atPort, listeners.filter(isOpen), listeners].find(({ length }) => length > 0) ?? [];
+  const ports = [...new Set(relevant.map((one) => one.port))].sort((a, b) => a - b);
+  const [real] = ports;
+  const isListed = options.target.ports?.[role] !== undefined;
+  const isService = options.lives.has(role);
+  const isCalled = isListed || role === options.target.clientRole;
+  // A worker may listen for a debugger.
+  if (!isCalled && !relevant.some(isOpen)) return undefined;
+  const list = !isService
+    ? `give the target \`ports: { ${role}: { port: ${real} } }\``
+    : isListed
+      ? `in the compose file, replace ${port} by ${real} in the \`ports\` or \`expose\` of ${role}, as in \`expose: [${real}]\``
+      : `add \`expose: [${real}]\` to ${role} in the compose file`;
+  if (relevant.some(isOpen))
+    return { reason: `it listens on port ${ports.join(' and ')}${isCalled ? `, not on ${port}` : ''}`, advice: list };
+  const hint = isService ? ' (if its image does that with a variable, add it to `environment`)' : '';
+  return {
+    reason: `it listens only on localhost:${ports.join(' and ')}, which no other host can reach`,
+    advice: `make ${name} listen on 0.0.0.0:${real}${hint}${real === port ? '' : `, and ${list}`}`,
+  };
+}
+
+/** Readiness doesn't show a wrong port that nobody has listed, and clients would only get no answer. */
+export function refuseUnlistedPort(
+  options: Options & Pick<DeployOptions, 'remark'>,
+  node: TargetNode,
+  port: number,
+): void {
+  if (!options.lives.has(node.role) || options.target.ports?.[node.role] !== undefined) return;
+  const { driver, remark } = options;
+  if ('prepare' in driver && driver.addresses?.listenersOf?.(node.name).length === 0)
+    remark(
+      `${node.name} lists no port and doesn't listen yet, but clients call it at ${port}; add its port to the compose file, as in \`expose: [${port}]\`, and the run waits for it`,
+    );
+  const wrong = wrongPlaceOf(options, node, port);
+  if (wrong !== undefined)
+    throw new InfrastructureError(
+      'deploy',
+      `clients can't call ${node.name}, which lists no port: ${wrong.reason}`,
+      wrong.advice,
+    );
+}

@@ -1,0 +1,198 @@
+/**
+ * Reads from a Dockerfile how its image starts. The engine judges the file when it builds, so mistakes are passed over
+ * here. What a base image sets is unknown.
+ */
+import { readFileSync } from 'node:fs';
+import path from 'node:path';
+import { type Service, wordsIn } from './services.ts';
+import { interpolate, type Values } from './variables.ts';
+
+/** One source of `COPY` or `ADD`. */
+export interface Copy {
+  /** `outside`: an image or a context that is not on this machine. */
+  readonly from: Stage | 'context' | 'outside';
+  readonly source: string;
+  /** Absolute. It ends with a slash if a file is copied into it, and not onto it. */
+  readonly target: string;
+}
+
+/** One stage of a build, with what it inherits from an earlier one. */
+export interface Stage {
+  readonly entrypoint: readonly string[];
+  readonly command: readonly string[];
+  readonly shell: readonly string[];
+  readonly environment: Readonly<Record<string, string>>;
+  readonly args: Values;
+  readonly workdir: string;
+  /** Those of TCP. Of a range, only the first. */
+  readonly ports: readonly number[];
+  readonly copies: readonly Copy[];
+}
+
+type Instruction = readonly [keyword: string, rest: string];
+
+const empty: Stage = {
+  entrypoint: [],
+  command: [],
+  shell: ['/bin/sh', '-c'],
+  environment: {},
+  args: {},
+  workdir: '/',
+  ports: [],
+  copies: [],
+};
+
+/** The stage that `build.target` names, or else the last. `undefined`: the service has no Dockerfile here. */
+export function stageOf({ given: { build }, directory }: Service): Stage | undefined {
+  if (!build) return undefined;
+  const text = build.dockerfile_inline ?? textOf(path.resolve(directory, build.dockerfile ?? 'Dockerfile'));
+  const given = Object.fromEntries(Object.entries(build.args ?? {}).filter(([, value]) => value !== null)) as Values;
+  const [preamble = [], ...parts] = splitAtStages(instructionsIn(text));
+  const global = preamble.reduce<Values>((known, [, rest]) => withArguments(known, rest, { given, global: known }), {});
+  /** By number and by name. */
+  const stages = new Map<string, Stage>();
+  for (const [index, [[, from] = ['', ''], ...instructions]] of parts.entries()) {
+    const [base = '', , name] = expanded(from, global)
+      .filter((word) => !word.startsWith('--'))
+      .map((word) => word.toLowerCase());
+    const stage = built(stages.get(base) ?? empty, instructions, { stages, given, global });
+    stages.set(String(index), stage).set(name ?? String(index), stage);
+  }
+  return stages.get(build.target?.toLowerCase() || String(parts.length - 1));
+}
+
+/** Containers may be built from a URL, so a file that can't be read is no mistake. */
+function textOf(file: string): string {
+  try {
+    return readFileSync(file, 'utf8');
+  } catch {
+    return '';
+  }
+}
+
+function instructionsIn(text: string): readonly Instruction[] {
+  const continued = /^(?:#.*\n)*#\s*escape\s*=\s*`/i.test(text) ? /`\s*$/ : /\\\s*$/;
+  const instructions: Instruction[] = [];
+  /** The words that end the here-documents which are still open. Their lines are no instructions. */
+  let ends: string[] = [];
+  let whole = '';
+  for (const line of text.split(/\r?\n/)) {
+    if (ends.length > 0) ends = ends.slice(line.trim() === ends[0] ? 1 : 0);
+    else if (!/^\s*(?:#|$)/.test(line)) {
+      whole += line.replace(continued, '');
+      if (continued.test(line)) continue;
+      const [, keyword = '', rest = ''] = /^(\S*)\s*(.*)$/s.exec(whole.trim()) ?? [];
+      instructions.push([keyword.toUpperCase(), rest]);
+      if (/^(?:RUN|COPY|ADD)$/i.test(keyword))
+        ends = [...rest.matchAll(/(?:^|\s)<<-?["']?([A-Za-z_]\w*)/g)].map(([, end = '']) => end);
+      whole = '';
+    }
+  }
+  return instructions;
+}
+
+/** The first part is what comes before any `FROM`. */
+function splitAtStages(instructions: readonly Instruction[]): readonly (readonly Instruction[])[] {
+  const parts: Instruction[][] = [[]];
+  for (const instruction of instructions) {
+    if (instruction[0] === 'FROM') parts.push([]);
+    parts.at(-1)?.push(instruction);
+  }
+  return parts;
+}
+
+interface Around {
+  readonly stages: ReadonlyMap<string, Stage>;
+  /** The values of `build.args`. */
+  readonly given: Values;
+  /** The values of `ARG` before the first stage. */
+  readonly global: Values;
+}
+
+function built(base: Stage, instructions: readonly Instruction[], around: Around): Stage {
+  let stage = base;
+  const change = ([keyword, rest]: Instruction): Partial<Stage> => {
+    const values = { ...stage.args, ...stage.environment };
+    const words = (): readonly string[] => expanded(rest, values);
+    switch (keyword) {
+      case 'ARG':
+        return { args: withArguments(stage.args, rest, around) };
+      case 'ENV':
+        return { environment: { ...stage.environment, ...variablesIn(words()) } };
+      case 'WORKDIR':
+        return { workdir: path.posix.resolve(stage.workdir, words().join(' ')) };
+      case 'EXPOSE':
+        return { ports: [...stage.ports, ...words().flatMap(portIn)] };
+      case 'SHELL':
+        return { shell: execForm(rest) ?? stage.shell };
+      case 'CMD':
+        return { command: execForm(rest) ?? [...stage.shell, rest] };
+      case 'ENTRYPOINT':
+        // It drops an inherited CMD, but not one of its own stage.
+        return {
+          entrypoint: execForm(rest) ?? [...stage.shell, rest],
+          command: stage.command === base.command ? [] : stage.command,
+        };
+      case 'COPY':
+      case 'ADD':
+        return { copies: [...stage.copies, ...copiesIn(rest, values, stage.workdir, around.stages)] };
+      default:
+        return {};
+    }
+  };
+  for (const instruction of instructions) stage = { ...stage, ...change(instruction) };
+  return stage;
+}
+
+/** Single quotes and `\$` keep a `$` as it is. */
+function expanded(text: string, values: Values): readonly string[] {
+  const literal = text.replace(/\\\$|\\.|"(?:[^"\\]|\\.)*"|'[^']*'/g, (part) =>
+    part.startsWith("'") ? part.replaceAll('$', '$$$$') : part.replaceAll('\\$', '$$$$'),
+  );
+  return wordsIn(literal).map((word) => interpolate(word.replace(/(\$\{\w+):?\?[^}]*/g, '$1'), values));
+}
+
+function withArguments(known: Values, rest: string, { given, global }: Omit<Around, 'stages'>): Values {
+  const declared = expanded(rest, known).map((word) => {
+    const [name = '', value] = word.split(/=(.*)/s);
+    return [name, given[name] ?? value ?? global[name] ?? known[name]] as const;
+  });
+  return { ...known, ...Object.fromEntries(declared) };
+}
+
+/** `A=1 B=2`, or the older `A 1`. */
+function variablesIn([first = '', ...rest]: readonly string[]): Stage['environment'] {
+  if (!first.includes('=')) return { [first]: rest.join(' ') };
+  return Object.fromEntries(
+    [first, ...rest].map((word) => word.split(/=(.*)/s)).map(([name = '', value = '']) => [name, value]),
+  );
+}
+
+function portIn(word: string): readonly number[] {
+  const port = Number(/^(\d+)(?:-\d+)?(?:\/tcp)?$/i.exec(word)?.[1]);
+  return port > 0 && port < 65_536 ? [port] : [];
+}
+
+/** As for the engine, whatever is no JSON list of strings is the shell form. */
+function execForm(text: string): readonly string[] | undefined {
+  try {
+    const words: unknown = JSON.parse(text);
+    return Array.isArray(words) && words.every((word) => typeof word === 'string') ? words : undefined;
+  } catch {
+    return undefined;
+  }
+}
+
+function copiesIn(text: string, values: Values, workdir: string, stages: Around['stages']): readonly Copy[] {
+  const [, flags = '', rest = ''] = /^((?:--\S+\s+)*)(.*)$/s.exec(text) ?? [];
+  const name = expanded(flags, values).find((flag) => flag.startsWith('--from='));
+  const from = name === undefined ? 'context' : (stages.get(name.slice('--from='.length).toLowerCase()) ?? 'outside');
+  const words =
+    execForm(rest)?.map((word) => expanded(JSON.stringify(word), values).join('')) ?? expanded(rest, values);
+  const last = words.at(-1) ?? '';
+  const target = path.posix.resolve(workdir, last);
+  const isFolder = /(?:^|\/)\.{0,2}$/.test(last) || target === workdir || /\/s?bin$/.test(target);
+  return words
+    .slice(0, -1)
+    .map((source) => ({ from, source, target: isFolder ? path.posix.join(target, '/') : target }));
+}

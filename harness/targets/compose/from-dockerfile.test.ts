@@ -1,0 +1,115 @@
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import path from 'node:path';
+import { afterAll, describe, expect, it } from 'vitest';
+import type { StartOptions } from '../definition.ts';
+import type { NodePlacement } from '../target.ts';
+import { exposedPortOf, startInDockerfile } from './from-dockerfile.ts';
+import { compose } from './index.ts';
+import { openProject } from './project.ts';
+import type { Service } from './services.ts';
+
+const root = mkdtempSync(path.join(tmpdir(), 'seamproof-dockerfile-'));
+afterAll(() => rmSync(root, { recursive: true }));
+for (const name of ['package.json', 'main.js', 'api/server.js', 'dist/built.js', 'docker/entry.sh', 'tools/tool']) {
+  mkdirSync(path.dirname(path.join(root, name)), { recursive: true });
+  writeFileSync(path.join(root, name), '', { mode: /entry|tool/.test(name) ? 0o755 : 0o644 });
+}
+const file = path.join(root, 'compose.yaml');
+
+/** ` | ` stands for a line end. */
+function serviceOf(dockerfile: string, keys = 'build: .'): Service {
+  writeFileSync(path.join(root, 'Dockerfile'), dockerfile.replaceAll(' | ', '\n'));
+  writeFileSync(file, `services: { api: { ${keys} } }`);
+  return openProject(file).read({}).started[0] as Service;
+}
+
+function startOf(dockerfile: string, keys?: string): string | undefined {
+  const start = startInDockerfile(serviceOf(dockerfile, keys));
+  return start && (start.obstacle ?? `${start.directory}: ${start.command.join(' ')}`.replaceAll(root, '~'));
+}
+
+const app = 'FROM node AS base | WORKDIR /app | COPY . .';
+
+describe('the command of a Dockerfile', () => {
+  it.each([
+    [`${app} | CMD ["node", "main.js"]`, '~: node main.js'],
+    [`${app} | cmd exec node \\ | # a comment |  /app/main.js`, '~: node ~/main.js'],
+    [`${app} | CMD node /app/main.js --port $PORT`, "~: sh -c node '~/main.js' --port $PORT"],
+    [`${app} | ENTRYPOINT ["/sbin/tini", "-g", "--", "/usr/local/bin/node"] | CMD ["main.js"]`, '~: node main.js'],
+    [`${app} | ENTRYPOINT node main.js | CMD ["unused"]`, '~: node main.js'],
+    [`${app} | CMD ["old"] | FROM base | ENTRYPOINT ["node"]`, '~: node'],
+    [`${app} | CMD ["node", "main.js"] | FROM Base AS last | WORKDIR api`, '~/api: node main.js'],
+    [`${app} | CMD ["node"] | RUN cat <<END | CMD ["other"] | END`, '~: node'],
+    [`${app} | FROM node | WORKDIR /srv | COPY --from=base /app/dist . | CMD node built.js`, '~/dist: node built.js'],
+    ['FROM node | WORKDIR /app | COPY package*.json ./ | COPY api/ ./ | CMD node server.js', '~: node ~/api/server.js'],
+    [`${app} | COPY --chmod=755 docker/*.sh /usr/local/bin/ | CMD ["entry.sh", "api"]`, '~: ~/docker/entry.sh api'],
+    [`${app} | ENV PATH=/app/tools:$PATH | CMD ["tool"]`, '~: ~/tools/tool'],
+    [`${app} | CMD ["node"] | FROM node`, undefined],
+  ])('runs with the files of this machine: %s', (dockerfile, start) => {
+    expect(startOf(dockerfile)).toBe(start);
+  });
+
+  it.each([
+    ['build: { context: ., target: base }', '~: node main.js'],
+    ['build: ., command: worker', '~: node worker'],
+    ['build: ., working_dir: /app/api', '~/api: node last'],
+    ["build: ., volumes: ['./dist:/app'], command: /app/built.js", '~: node ~/dist/built.js'],
+    ['build: ., command: node other.js', undefined],
+    ['build: ., entrypoint: node', undefined],
+    ['image: api', undefined],
+  ])('gives way to the compose file: %s', (keys, start) => {
+    expect(startOf(`${app} | ENTRYPOINT ["node"] | CMD ["main.js"] | FROM base | CMD ["last"]`, keys)).toBe(start);
+  });
+
+  it.each([
+    [
+      `${app} | RUN go build -o /out/api | FROM scratch | COPY --from=0 /out/api /api | CMD ["/api"]`,
+      'needs /api, which',
+    ],
+    [`${app} | CMD ["node", "/app/build/main.js"]`, 'needs /app/build/main.js, which is not on this machine'],
+    [`${app} | CMD ["main.js"]`, 'needs main.js, which is no program'],
+    ['FROM server | COPY main.js /etc/server/ | CMD ["node"]', "with none of the project's files"],
+  ])('is refused with the line to add: %s', (dockerfile, reason) => {
+    serviceOf(dockerfile);
+    expect(compose(file).services({}).checkAsProcesses).toThrow(
+      expect.objectContaining({
+        message: expect.stringContaining(reason),
+        advice: expect.stringContaining("commands: { api: 'exec …' }"),
+      }),
+    );
+  });
+
+  it('gets the variables of its stage, below those of the compose file', () => {
+    const dockerfile = `${app} | ENV A=1 B="two words" HOME=/srv | ENV OLD a b | ENV C=$A D='$A' LIB=/app/api:/lib | CMD node`;
+    expect(startInDockerfile(serviceOf(dockerfile, 'build: ., environment: [A=own]'))?.environment).toEqual({
+      A: 'own',
+      B: 'two words',
+      OLD: 'a b',
+      C: '1',
+      D: '$A',
+      LIB: `${root}/api:/lib`,
+    });
+  });
+});
+
+describe('the port of a Dockerfile', () => {
+  const dockerfile = 'ARG P=81 | FROM a AS a | ARG P | ENV PORT=$P MODE=x | EXPOSE 53/udp $PORT/tcp 9 | FROM a';
+  it.each([
+    ['build: .', 81],
+    ['build: { context: ., args: [P=82] }', 82],
+    ["build: { dockerfile_inline: 'FROM a' }", undefined],
+    ['build: { dockerfile: missing }', undefined],
+    ['build: ., expose: [80]', undefined],
+  ])('counts if the compose file lists none: %s', (keys, port) => {
+    expect(exposedPortOf(serviceOf(dockerfile, keys))).toBe(port);
+  });
+
+  it('is no port that a worker must open, and brings only its own variable to another command', () => {
+    serviceOf(dockerfile, 'build: ., command: node');
+    const { ports, start } = compose(file);
+    const placement = { dataDirectory: '/data' } as NodePlacement;
+    const { env } = start({ name: 'api', role: 'api' }, placement, { targetOptions: {} } as StartOptions);
+    expect([ports, env]).toEqual([{}, { DATA_DIR: '/data', PORT: '81' }]);
+  });
+});

@@ -1,0 +1,153 @@
+/**
+ * Starts a service as its Dockerfile says, with the files of this machine. Nothing is built: each path of the image is
+ * traced back, through mounts and `COPY`, to the file that it would come from.
+ */
+import { accessSync, constants, existsSync, statSync } from 'node:fs';
+import path from 'node:path';
+import { type Copy, type Stage, stageOf } from './dockerfile.ts';
+import { serverOf } from './images/index.ts';
+import { type Service, sourceOf } from './services.ts';
+import { withPaths, wordsOfScript } from './shell.ts';
+
+export interface Start extends Pick<Service, 'command' | 'directory' | 'environment'> {
+  /** Why it can't run on this machine. */
+  readonly obstacle: string | undefined;
+}
+
+/** The port that the image exposes, if the compose file lists none. A worker may share that image, and never listen. */
+export function exposedPortOf(service: Service): number | undefined {
+  return service.ports.length > 0 || serverOf(service) !== undefined ? undefined : stageOf(service)?.ports[0];
+}
+
+/** For a service with a command of its own: `ENV PORT=3000` is what makes it listen on the exposed port. */
+export function variablesOfPort(service: Service): Service['environment'] {
+  const port = String(exposedPortOf(service) ?? 'none');
+  return Object.fromEntries(Object.entries(stageOf(service)?.environment ?? {}).filter(([, value]) => value === port));
+}
+
+/** `undefined`: the Dockerfile has no part in the command. */
+export function startInDockerfile(service: Service): Start | undefined {
+  const { given, command: own } = service;
+  const isOwn = service.hasOwnCommand || serverOf(service) !== undefined || (given.entrypoint ?? null) !== null;
+  const stage = isOwn ? undefined : stageOf(service);
+  if (stage === undefined) return undefined;
+  // A `command` such as `worker` is only the argument of the image's ENTRYPOINT.
+  if (own.length > 0 && (stage.entrypoint.length === 0 || isProgram(own[0] ?? '', service))) return undefined;
+  const words = plain([...stage.entrypoint, ...(own.length > 0 ? own : stage.command)]);
+  return words.length === 0 ? undefined : onThisMachine(words, service, stage);
+}
+
+/** Without a shell that only splits words, and without an init process, whose work the driver does. */
+function plain(words: readonly string[]): readonly string[] {
+  const [program = '', flag, script = ''] = words;
+  if (/(?:^|\/)(?:tini(?:-static)?|dumb-init|catatonit)$/.test(program))
+    return plain(words.slice(words.includes('--') ? words.indexOf('--') + 1 : 1));
+  const split = /(?:^|\/)(?:ba|a)?sh$/.test(program) && flag === '-c' ? wordsOfScript(script) : undefined;
+  return split === undefined ? words : plain(split);
+}
+
+function onThisMachine([program = '', ...rest]: readonly string[], service: Service, stage: Stage): Start {
+  const workdir = path.posix.resolve(stage.workdir, service.given.working_dir ?? '.');
+  const find = (inside: string): readonly string[] =>
+    [sourceOf(service, inside) ?? [], sourcesOf(inside, stage, service.directory)].flat().filter(existsSync);
+  const folders = [...find(workdir), ...parentsOfCopies(workdir, stage, service.directory)];
+  const directory = folders.includes(service.directory) ? service.directory : (folders[0] ?? service.directory);
+  const lacking: string[] = [];
+  let usesProject = folders.length > 0;
+  const here = (word: string): string => {
+    const inside = path.posix.resolve(workdir, word);
+    const [found] = inside === workdir ? [directory] : find(inside);
+    if (!word.startsWith('/')) {
+      // `app` may be a module or a subcommand, so only the name of a file counts.
+      if (found === undefined || !statSync(found).isFile()) return word;
+      usesProject = true;
+      return found === path.resolve(directory, word) ? word : found;
+    }
+    if (inside === '/') return word;
+    usesProject ||= found !== undefined;
+    const own = [workdir, ...stage.copies.map(({ target }) => path.posix.resolve(target))];
+    // The base image's programs, and those of a virtual environment, are looked up in this machine's PATH.
+    if (found === undefined && /\/s?bin\/[^/]+$/.test(word)) return path.posix.basename(word);
+    if (found === undefined && own.some((folder) => isWithin(inside, folder) && folder !== '/')) lacking.push(word);
+    return found ?? word;
+  };
+  const environment = { ...variablesOf(stage, find), ...service.environment };
+  const onPath = (stage.environment['PATH'] ?? '').split(':').concat('/usr/local/bin', '/usr/bin');
+  const [copied] = program.includes('/') ? [] : onPath.flatMap((folder) => find(path.posix.join('/', folder, program)));
+  const first = program.includes('/') ? here(program) : (copied ?? program);
+  const command = [first, ...rest.map((word, at) => withPaths(word, here, rest[at - 1]))];
+  if (!isProgram(first, { directory, environment })) lacking.unshift(program);
+  const obstacle =
+    lacking.length > 0
+      ? `needs ${lacking[0]}, which ${lacking[0] === program ? 'is no program' : 'is not'} on this machine`
+      : usesProject || copied !== undefined
+        ? undefined
+        : `starts ${program} with none of the project's files, so it depends on the rest of its image`;
+  return { command, directory, environment, obstacle };
+}
+
+const isWithin = (inside: string, folder: string): boolean => `${inside}/`.startsWith(path.posix.join(folder, '/'));
+
+/** Where a path of the stage may come from, by the latest `COPY` first. */
+function sourcesOf(inside: string, { copies }: Stage, context: string): readonly string[] {
+  return copies.toReversed().flatMap((copy) => {
+    if (!isWithin(inside, copy.target)) return [];
+    const { source, target } = copy;
+    const rest = path.posix.relative(target, inside);
+    const isItself = target.endsWith('/') && matches(path.posix.basename(source), rest);
+    const files = isItself ? behind(copy, path.posix.join(path.posix.dirname(source), rest), context) : [];
+    const others = behind(copy, path.posix.join(source, rest), context);
+    // A folder's contents are copied, and not the folder. A file that is copied into a folder is not that folder.
+    return [...files.filter(isFile), ...others.filter((one) => !(rest === '' && target.endsWith('/') && isFile(one)))];
+  });
+}
+
+function behind({ from }: Copy, source: string, context: string): readonly string[] {
+  const absolute = path.posix.resolve('/', source);
+  if (from === 'context') return [path.resolve(context, `.${absolute}`)];
+  return from === 'outside' ? [] : sourcesOf(absolute, from, context);
+}
+
+/** After `COPY api/main.py .` or `COPY api/src src`, the folder `api` is the nearest thing to the working directory. */
+function parentsOfCopies(workdir: string, { copies }: Stage, context: string): readonly string[] {
+  return copies.toReversed().flatMap((copy) => {
+    const { source, target } = copy;
+    if (![path.posix.resolve(target), path.posix.dirname(target)].includes(workdir) || workdir === '/') return [];
+    const sources = behind(copy, source, context);
+    const isWhole = path.posix.resolve(target) === workdir && sources.some((one) => existsSync(one) && !isFile(one));
+    return isWhole ? [] : sources.map((one) => path.dirname(one)).filter(existsSync);
+  });
+}
+
+const matches = (pattern: string, name: string): boolean =>
+  new RegExp(
+    `^${pattern.replace(/[^\w*]/g, (sign) => (sign === '?' ? '.' : `\\${sign}`)).replaceAll('*', '[^/]*')}$`,
+  ).test(name);
+
+const isFile = (file: string): boolean => existsSync(file) && statSync(file).isFile();
+
+/** A service's home and data folder are the run's, and its PATH goes on with that of this machine. */
+function variablesOf(stage: Stage, find: (inside: string) => readonly string[]): Service['environment'] {
+  const { HOME: _, DATA_DIR: __, PATH = '', ...others } = stage.environment;
+  const source = (part: string): string | undefined => (/^\/./.test(part) ? find(part)[0] : undefined);
+  const traced = Object.entries(others).map(([name, value]) => {
+    const parts = value.split(':').map((part) => (value.startsWith('/') ? source(part) : undefined) ?? part);
+    return [name, parts.join(':')] as const;
+  });
+  const folders = PATH.split(':').flatMap((part) => source(part) ?? []);
+  const search = folders.length === 0 ? {} : { PATH: [...folders, process.env['PATH']].join(':') };
+  return { ...Object.fromEntries(traced), ...search };
+}
+
+function isProgram(name: string, { directory, environment }: Pick<Service, 'directory' | 'environment'>): boolean {
+  const folders = name.includes('/') ? ['.'] : (environment['PATH'] ?? process.env['PATH'] ?? '').split(':');
+  return folders.some((folder) => {
+    const file = path.resolve(directory, folder, name);
+    try {
+      accessSync(file, constants.X_OK);
+      return isFile(file);
+    } catch {
+      return false;
+    }
+  });
+}

@@ -1,0 +1,8 @@
+FROM node:22 AS base
+WORKDIR /app
+COPY . .
+
+FROM base
+ENV PORT=3000
+EXPOSE $PORT
+CMD ["node", "/app/server.mjs"]
