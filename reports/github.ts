@@ -70,6 +70,9 @@ function endingAnnotations(view: ExplorationView): readonly string[] {
         ),
       ),
     ...view.doubts.map((doubt) => workflowCommand('warning', 'not decided', doubt)),
+    ...view.crashes.map(({ text, stack }) =>
+      workflowCommand('warning', 'a service crashed', [text, ...stack].join('\n')),
+    ),
   ];
 }
 

@@ -77,6 +77,8 @@ function checkerCases({ verdict, run }: ReportInput): TestCase[] {
 
 function trialCases(view: ExplorationView, { run }: ReportInput): TestCase[] {
   const replay = `Replay: ${run.replayCommand}`;
+  const crashesOf = ({ crashes = [] }: ExplorationView['cells'][number]['trial']): readonly string[] =>
+    view.crashes.flatMap(({ id, text, stack }) => (crashes.includes(id) ? [text, ...stack].join('\n') : []));
   const cases = view.cells.map(({ trial, verdict, meaning, endings }): TestCase => {
     const open = endings.filter((ending) => ending.verdict !== 'valid');
     const texts = open.map((ending) =>
@@ -88,7 +90,7 @@ function trialCases(view: ExplorationView, { run }: ReportInput): TestCase[] {
       name: trial.name,
       outcome: verdict === undefined ? 'skipped' : outcomeOf(verdict, run.exitCode),
       message: open[0] === undefined ? meaning : `${whenOf(trial)}, ${open[0].summary} (${open[0].label})`,
-      detail: [...texts.map((text) => clip(text, maxDetailCharacters)), replay].join('\n\n'),
+      detail: [...crashesOf(trial), ...texts.map((text) => clip(text, maxDetailCharacters)), replay].join('\n\n'),
     };
   });
   if (view.doubts.length === 0) return cases;

@@ -7,6 +7,7 @@ import {
   type Ending,
   type Exploration,
   kindsWith,
+  questionsOf,
   verdictOfEnding,
 } from '../../core/evidence/exploration.ts';
 import type { RunEvidence } from '../../core/evidence/index.ts';
@@ -52,6 +53,8 @@ function checkEndings({ exploration }: RunEvidence): CheckResult {
   );
   const doubts = [
     ...exploration.doubts,
+    ...(exploration.needs ?? []),
+    ...questionsOf(exploration).map(({ text }) => text),
     ...(open.length > 0 ? [counted`${open.length} ending[s] [is|are] to review`] : []),
     ...[...undone].map(([why, some]) => `${counted`${some.length} trial[s] [was|were]`} ${why}`),
   ];

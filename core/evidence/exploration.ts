@@ -1,5 +1,7 @@
 /** What `harness explore` has tried and found: the content of `exploration.json`. See docs/guides/explore.md. */
 import type { Verdict } from '../history/index.ts';
+import { counted } from '../util/counted.ts';
+import { groupBy } from '../util/group-by.ts';
 
 /** One request of a journey on one link. Its ends are roles, stand-ins, or `client`. */
 export interface Seam {
@@ -7,6 +9,8 @@ export interface Seam {
   readonly to: string;
   /** With its occurrence, from the second on: `POST /charges #2`. */
   readonly request: string;
+  /** The same for the statements of one transaction of a journey, and its COMMIT. */
+  readonly transaction?: number;
 }
 
 export interface PlacedFailure {
@@ -34,6 +38,10 @@ export interface Trial {
   readonly leftOutBy?: 'flag' | 'shard';
   /** Ids of its endings that were not expected. A customer who gives up and one who retries may have different ones. */
   readonly endings: readonly string[];
+  /** Tables and columns that differed, and are suspected to be bookkeeping. Each is a question. */
+  readonly suspects?: readonly string[];
+  /** Ids of the crashes that it has caused. */
+  readonly crashes?: readonly string[];
   /** It held only once its rows were aged. So a real customer waits for a recovery job. */
   readonly isAged?: true;
   /** How often the journey ran for it, and how often that reached its seam. */
@@ -46,9 +54,7 @@ export interface EndingTraits {
   readonly breaksPromise?: true;
   /** What reports call it, if not by its kind. */
   readonly label?: string;
-  /** No timer can put it right, so a trial doesn't wait for one. */
-  readonly isFinal?: true;
-  /** It doesn't show in the state, so an entry of the accept file must name it. */
+  /** The state alone doesn't tell it from others, so an entry of the accept file must name it. */
   readonly needsName?: true;
   /** With the same state and another summary, it is another ending. */
   readonly differsBySummary?: true;
@@ -56,11 +62,16 @@ export interface EndingTraits {
 
 /** `check` includes the built-in checkers. `harness/explore/endings/judge.ts` has the rules that find them. */
 const kinds = {
-  doubled: { breaksPromise: true, isFinal: true },
+  doubled: { breaksPromise: true },
   lost: { breaksPromise: true },
+  'refused but done': { breaksPromise: true },
+  torn: { breaksPromise: true },
   stuck: { breaksPromise: true, needsName: true },
   check: { breaksPromise: true, label: 'check failed', differsBySummary: true },
+  crashed: { breaksPromise: true, needsName: true, differsBySummary: true },
   'half done': {},
+  unfinished: {},
+  repaired: { label: 'repaired late', needsName: true },
   died: { needsName: true, differsBySummary: true },
   review: { label: 'different' },
 } as const satisfies Record<string, EndingTraits>;
@@ -85,7 +96,20 @@ export interface Ending {
   readonly same: readonly string[];
   readonly without: readonly string[];
   readonly with: readonly string[];
-  /** Tables that may be mere bookkeeping: only failures write them, or they have a doubled row. */
+  /** The same differences with only the columns that differ, or that name a row. Older runs lack it. */
+  readonly brief?: {
+    readonly without: readonly string[];
+    readonly with: readonly string[];
+    /** Those of `with` that a fault-free run has in passing. */
+    readonly stoppedAt: readonly string[];
+    /** The tables of outside effects. */
+    readonly outside: readonly string[];
+  };
+  /** Its harm is a call of a stand-in or a mail, which can't be taken back. */
+  readonly isOutside?: true;
+  /** What the judge was given, so that it can judge again: a `Seen` of the explorer. */
+  readonly seen?: object;
+  /** Tables and columns that may be mere bookkeeping: only failures write them, or they have a doubled row. */
   readonly ignorable: readonly string[];
   /** Name of the simplest trial that ends so, and whether its customer retried. */
   readonly trial: string;
@@ -113,6 +137,24 @@ export interface ExploredJourney {
   readonly effects: readonly string[];
   /** Those that it has only in passing, such as a job that is running. */
   readonly passing?: readonly string[];
+  /** What its endings are compared with: a `Reference` of the explorer. */
+  readonly reference?: object;
+}
+
+/** It keeps the verdict from being valid, until the accept file has `name` under `ignore`. */
+export interface Question {
+  readonly name: string;
+  /** A sentence without a full stop. */
+  readonly text: string;
+}
+
+/** A service has ended by itself after a fault. */
+export interface Crash {
+  readonly id: string;
+  readonly role: string;
+  readonly exit: string;
+  /** Its error and the first frames, or else its last lines. */
+  readonly stack: readonly string[];
 }
 
 export interface Exploration {
@@ -128,6 +170,19 @@ export interface Exploration {
   readonly masks: readonly string[];
   /** What else is not compared: a column, a table, or the files of a service. `why` is a clause. */
   readonly notCompared?: readonly { readonly name: string; readonly why: string }[];
+  /** Those that don't come from the `suspects` of its trials. */
+  readonly questions?: readonly Question[];
+  readonly crashes?: readonly Crash[];
+  /** Findings that were shown during the run, and did not last: `when …, …`. */
+  readonly withdrawn?: readonly string[];
+  /** The keys under `ignore` of the accept file. What they name was not read. */
+  readonly ignored?: readonly string[];
+  /** A notice for each entry of the accept file that nothing has matched. Absent: not all trials were chosen. */
+  readonly unused?: readonly string[];
+  /** Doubts of a run that was judged again: what its answers need besides. */
+  readonly needs?: readonly string[];
+  /** Work that a `valid` needs was left out, because the verdict was going to be invalid. */
+  readonly isCutShort?: true;
   /** Sentences without a full stop. A doubt keeps the verdict from being valid. */
   readonly doubts: readonly string[];
   readonly notices: readonly string[];
@@ -144,4 +199,17 @@ export const breaksPromise = ({ kind }: Pick<Ending, 'kind'>): boolean => ending
 export function verdictOfEnding(ending: Ending): Verdict {
   if (ending.ruling?.is === 'accepted') return 'valid';
   return ending.isConfirmed === true && (breaksPromise(ending) || ending.ruling !== undefined) ? 'invalid' : 'unknown';
+}
+
+/** One for each table or column, however many trials it makes differ. */
+export function questionsOf({ questions = [], trials }: Exploration): readonly Question[] {
+  const suspects = groupBy(
+    trials.flatMap((trial) => trial.suspects ?? []),
+    (name) => name,
+  );
+  const ofTrials = [...suspects].map(([name, { length }]) => ({
+    name,
+    text: `${name} differs after ${counted`${length} trial[s]`}, but may be only bookkeeping`,
+  }));
+  return [...new Map([...ofTrials, ...questions].map((question) => [question.name, question])).values()];
 }

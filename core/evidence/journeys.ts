@@ -24,6 +24,8 @@ export interface Subject {
 export interface Thrown {
   readonly message: string;
   readonly stack?: string;
+  /** What an assertion compared, if its message doesn't say: `got 2, expected 1`. */
+  readonly values?: string;
 }
 
 /** `failed`: an assertion did not hold. `error`: anything else that left the question open. */

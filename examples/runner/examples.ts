@@ -14,8 +14,6 @@ const setupSchema = z.strictObject({
   flags: z.string(),
   /** What the run must find: `checker/rule`, or a checker alone. Absent: the run must be valid. */
   finds: z.array(z.string()).min(1).optional(),
-  /** A known miss: the weak set-up is only `unknown`, and its exploration has an ending with this row to review. */
-  leavesOpen: z.string().optional(),
   /** It runs without `--all` too. */
   quick: z.literal(true).optional(),
 });

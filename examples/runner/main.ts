@@ -90,17 +90,13 @@ function tryOut({ system, folder }: Example, setup: Setup, seed: string | undefi
     return false;
   }
   const ending = explores ? firstEndingOf(report) : undefined;
-  const isRight =
-    setup.leavesOpen === undefined
-      ? isExpected(report, setup)
-      : report.verdict === 'unknown' && ending?.with.includes(setup.leavesOpen) === true;
+  const isRight = isExpected(report, setup);
   const tries = isRight && !explores && setup.finds !== undefined ? replays : 0;
   const again = Array.from({ length: tries }, () => runHarness(['replay', report.runDirectory])).filter(
     (replayed) => typeof replayed !== 'string' && isExpected(replayed, setup),
   ).length;
   const isGood = isRight && 2 * again >= tries;
-  const missed = setup.leavesOpen === undefined ? [] : [`a miss, only to review: ${setup.leavesOpen}`];
-  const [first = '', ...others] = isRight ? (setup.finds ?? missed) : anomaliesIn(report);
+  const [first = '', ...others] = isRight ? (setup.finds ?? []) : anomaliesIn(report);
   const remarks = [...(tries === 0 ? [] : [`again in ${again} of ${tries}`]), ...(isGood ? [] : ['NOT AS EXPECTED'])];
   printRow(
     system,

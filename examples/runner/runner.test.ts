@@ -14,12 +14,12 @@ it('every example has a weak and a sound set-up', () => {
 
 it.each(examples)('the README of $name shows the commands that are run', ({ name, folder, setups }) => {
   const text = readFileSync(path.join(folder, 'README.md'), 'utf8').replace(/\\\n/g, ' ').replace(/ +/g, ' ');
-  for (const { command, target, flags, finds, leavesOpen } of setups) {
+  for (const { command, target, flags, finds } of setups) {
     const line =
       command === 'test'
         ? `--target examples/${name}/${target} ${flags}`
         : `(cd ${target} && npx harness explore ${flags})`;
-    expect(text).toContain(`${line} # ${finds ? 'invalid' : leavesOpen ? 'unknown' : 'valid'}`);
+    expect(text).toContain(`${line} # ${finds ? 'invalid' : 'valid'}`);
   }
 });
 

@@ -12,6 +12,10 @@ export function merged(
 ): Exploration {
   const parts = [first, ...others];
   const all = <Item>(of: (part: Exploration) => readonly Item[]): Item[] => [...new Set(parts.flatMap(of))];
+  const distinct = <Item>(
+    of: (part: Exploration) => readonly Item[] | undefined,
+    keyOf: (item: Item) => string,
+  ): Item[] => [...new Map(all((part) => of(part) ?? []).map((item) => [keyOf(item), item])).values()];
   const trials = [
     ...groupBy(
       all((part) => part.trials),
@@ -40,7 +44,7 @@ export function merged(
   ].map(([name, same]) => ({
     name,
     effects: same[0]?.effects ?? [],
-    ...defined({ passing: same[0]?.passing }),
+    ...defined({ passing: same[0]?.passing, reference: same[0]?.reference }),
     seams: [...new Map(same.flatMap(({ seams }) => seams).map((seam) => [seamName(seam), seam])).values()],
   }));
   return {
@@ -52,7 +56,22 @@ export function merged(
     trials,
     endings: bestFirst.filter((ending) => bestFirst.find(({ id }) => id === ending.id) === ending),
     masks: all((part) => part.masks).sort(),
-    notCompared: [...new Map(all((part) => part.notCompared ?? []).map((one) => [one.name, one])).values()],
+    notCompared: distinct(
+      (part) => part.notCompared,
+      ({ name }) => name,
+    ),
+    questions: distinct(
+      (part) => part.questions,
+      ({ name }) => name,
+    ),
+    crashes: distinct(
+      (part) => part.crashes,
+      ({ id }) => id,
+    ),
+    withdrawn: all((part) => part.withdrawn ?? []),
+    needs: all((part) => part.needs ?? []),
+    ...(first.ignored && { ignored: all((part) => part.ignored ?? []) }),
+    ...(parts.some(({ isCutShort }) => isCutShort) && { isCutShort: true }),
     doubts: all((part) => part.doubts),
     notices: all((part) => part.notices),
     trialsMs: maxOf(parts.map(({ trialsMs }) => trialsMs)),

@@ -32,6 +32,8 @@ export interface SeamWatchOptions {
   readonly now: () => number;
   readonly roleOf: (node: string) => string;
   readonly isSparing: () => boolean;
+  /** The name of a request, as it is in every run. */
+  readonly steady: (name: string) => string;
 }
 
 /** Equal requests to different nodes of a role within this time are one, sent to a quorum. */
@@ -61,7 +63,7 @@ export class SeamWatch {
         if (isSparing()) return undefined;
         this.#open.set(request.receivedAt, request);
         if (!background.mayInclude(request))
-          this.#ofRequest.set(request, this.#count(request.edge, requestName(request), request));
+          this.#ofRequest.set(request, this.#count(request.edge, options.steady(requestName(request)), request));
         return undefined;
       },
       // A long poll that began during a check may still deliver the journey's message.

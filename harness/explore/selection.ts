@@ -1,7 +1,9 @@
 /** Which of the possible trials are made, and which of them a `valid` needs. */
 import type { Trial } from '../../core/evidence/exploration.ts';
 import { beginsLike } from '../../nemesis/index.ts';
+import { UsageError } from '../config/index.ts';
 import { digestOf } from './endings/masks.ts';
+import { failureKinds } from './failures.ts';
 import type { ExploreOptions } from './options.ts';
 import type { PlannedFailure, PlannedTrial } from './plan.ts';
 
@@ -20,10 +22,41 @@ export interface Precaution {
   notice(failure: PlannedFailure): string;
 }
 
+const wholeName = /^[\w-]+: [\w-]+ \S+>\S+ .*[^*]$/;
+
 /** A whole name means that trial alone, and not also its `#2`. Anything else may stand anywhere in a name. */
 export function isNamed({ name, alias = name }: Names, pattern: string): boolean {
-  const isWhole = /^[\w-]+: [\w-]+ \S+>\S+ .*[^*]$/.test(pattern);
+  const isWhole = wholeName.test(pattern);
   return [name, alias].some((one) => (isWhole ? one === pattern : beginsLike(one, `*${pattern}`)));
+}
+
+/**
+ * What looks like a whole name, and is that of none of these trials, is a part: `COMMIT` of `COMMIT(INSERT orders)`.
+ */
+export function withPartsOfNames<Options extends Pick<ExploreOptions, 'only' | 'skip'>>(
+  options: Options,
+  trials: readonly Names[],
+): Options {
+  const widened = (pattern: string): string =>
+    wholeName.test(pattern) && !trials.some((trial) => leadsTo(trial, pattern)) ? `${pattern}*` : pattern;
+  return { ...options, only: options.only.map(widened), skip: options.skip.map(widened) };
+}
+
+/** Throws for a text of `--only` that no trial of these journeys can match, whatever their seams are. */
+export function refuseImpossible(only: readonly string[], journeys: readonly string[]): void {
+  const failures = failureKinds.map(({ name }) => name);
+  for (const pattern of only) {
+    const [, journey, failure] = /^([\w-]+): (?:([\w-]+) )?/.exec(pattern) ?? [];
+    const refuse = (what: string, known: readonly string[]): UsageError =>
+      new UsageError({
+        code: 'invalid-value',
+        happened: `--only ${JSON.stringify(pattern)} can match no trial, since there is no ${what}`,
+        expected: `one of ${known.join(', ')}`,
+      });
+    if (journey !== undefined && !journeys.some((name) => name.endsWith(journey)))
+      throw refuse(`journey ${journey}`, journeys);
+    if (failure !== undefined && !failures.includes(failure)) throw refuse(`failure ${failure}`, failures);
+  }
 }
 
 /** Is it this trial, or a pair that begins with it? */

@@ -15,11 +15,11 @@ export interface Table {
    */
   readonly name: string;
   /**
-   * A `topic` counts once however many messages it got, since brokers promise no more than at least once. Only `rows`
-   * and `mail` can be doubled or lost. A `cache` has keys that expire after the horizon, and a `queue` a row for each
-   * waiting message.
+   * A `topic` counts once however many messages it got, since brokers promise no more than at least once. Only `rows`,
+   * a `call` of a stand-in and `mail` can be doubled or lost. A `cache` has keys that expire after the horizon, and a
+   * `queue` a row for each waiting message.
    */
-  readonly kind: 'rows' | 'mail' | 'cache' | 'queue' | 'topic';
+  readonly kind: 'rows' | 'call' | 'mail' | 'cache' | 'queue' | 'topic';
   /** By primary key. Without one, by content and a number among equals. */
   readonly rows: ReadonlyMap<string, Row>;
   readonly isKeyless?: true;

@@ -28,10 +28,19 @@ export interface ShownEnding extends Ending {
 
 const worstFirst: readonly Verdict[] = ['invalid', 'unknown', 'valid'];
 
+/** What can't be taken back comes first. */
+const harms: readonly ((ending: Ending) => boolean | undefined)[] = [
+  (ending) => breaksPromise(ending) && ending.isOutside,
+  breaksPromise,
+  ({ kind, isOutside }) => kind === 'half done' && isOutside,
+  ({ isOutside }) => isOutside,
+  () => true,
+];
+const harmOf = (ending: Ending): number => harms.findIndex((applies) => applies(ending));
+
 export function showEndings(exploration: Exploration): readonly ShownEnding[] {
   const { endings, trials } = exploration;
-  const rank = (ending: Ending): number =>
-    2 * worstFirst.indexOf(verdictOfEnding(ending)) + Number(!breaksPromise(ending));
+  const rank = (ending: Ending): number => harms.length * worstFirst.indexOf(verdictOfEnding(ending)) + harmOf(ending);
   return endings
     .toSorted((a, b) => rank(a) - rank(b))
     .map(({ story, ...ending }, position) => {
@@ -91,19 +100,33 @@ export interface DifferenceLine {
   readonly effect: string;
 }
 
-/** Sorted by table, so that a row that differs stands next to its fault-free form. */
-export function differenceOf(ending: Ending): readonly DifferenceLine[] {
+/**
+ * Outside effects come first, and then the tables by name, so that a row stands next to its fault-free form. `isWhole`:
+ * with all columns.
+ */
+export function differenceOf(ending: Ending, isWhole = false): readonly DifferenceLine[] {
   const signed = (sign: DifferenceLine['sign'], effects: readonly string[]): readonly DifferenceLine[] =>
     effects.map((effect) => ({ sign, effect }));
   const tableOf = ({ effect }: DifferenceLine): string => effect.split(' ', 1).join();
-  return [...signed(' ', ending.same), ...signed('-', ending.without), ...signed('+', ending.with)].sort((a, b) =>
-    tableOf(a).localeCompare(tableOf(b), 'en'),
+  const { brief } = ending;
+  const isOutside = (line: DifferenceLine): boolean => brief?.outside.includes(tableOf(line)) === true;
+  const { without, with: more } = isWhole ? ending : (brief ?? ending);
+  // An outside effect that stands is part of the harm.
+  const same = signed(' ', ending.same).filter((line) => isWhole || brief === undefined || isOutside(line));
+  return [...same, ...signed('-', without), ...signed('+', more)].sort(
+    (a, b) => Number(isOutside(b)) - Number(isOutside(a)) || tableOf(a).localeCompare(tableOf(b), 'en'),
   );
 }
 
 export const differenceTitle = 'Compared with a run without faults (+ more, - missing)';
 
-export const toldOf = ({ steps, told }: Ending): string => steps.join('; ') || told;
+const stepsMax = 3;
+
+/** Of many steps only the last, which is where it went wrong. */
+export function toldOf({ steps, told }: Ending, isWhole = false): string {
+  if (isWhole || steps.length <= stepsMax) return steps.join('; ') || told;
+  return `after ${steps.length - 1} steps, ${steps.at(-1)}`;
+}
 
 export interface Snippet {
   readonly title: string;
@@ -115,7 +138,11 @@ export function rulingsFor({ acceptance, ignorable, ruling }: Ending, acceptFile
   if (ruling !== undefined || acceptance === undefined) return [];
   const accept = { title: `If this ending is right, add to ${acceptFile}`, code: acceptance };
   if (ignorable.length === 0) return [accept];
-  const keys = ignorable.map((table) => (/^[a-z_][\w./-]*$/i.test(table) ? table : JSON.stringify(table)));
-  const code = ['ignore:', ...keys.map((key) => `  ${key}: say why this is only bookkeeping`)].join('\n');
-  return [accept, { title: 'Or, for a table that is only bookkeeping, such as a log of attempts', code }];
+  return [accept, { title: 'Or, for what is only bookkeeping, such as a log of attempts', code: ignoring(ignorable) }];
+}
+
+/** Lines for the accept file. */
+export function ignoring(names: readonly string[]): string {
+  const keys = names.map((name) => (/^[a-z_][\w./-]*$/i.test(name) ? name : JSON.stringify(name)));
+  return ['ignore:', ...keys.map((key) => `  ${key}: say why this is only bookkeeping`)].join('\n');
 }

@@ -70,23 +70,12 @@ describe('an exploration in the terminal', () => {
              accept:
                - with: [payments kind=capture]
                  because: say why this is right
-           Or, for a table that is only bookkeeping, such as a log of attempts:
+           Or, for what is only bookkeeping, such as a log of attempts:
              ignore:
                payments: say why this is only bookkeeping
 
         ?B HALF DONE, TO REVIEW  1 trial of place
            When POST /charges meets error, something is missing in invoices.
-           This may be intended, so a person must accept or reject it.
-           Told: POST /orders → 201
-           Compared with a run without faults (+ more, - missing):
-           - invoices
-             (2 effects as without faults)
-           Repeat this trial:
-             npx harness explore --only 'place: error api>payments POST /charges'
-           If this ending is right, add to explore.accepted.yaml:
-             accept:
-               - with: [payments kind=capture]
-                 because: say why this is right
 
         ✓C DIFFERENT, ACCEPTED  2 trials of place
            When POST /refunds meets lost-response, payments kind=capture is there twice.
@@ -140,11 +129,32 @@ describe('an exploration in the terminal', () => {
     );
   });
 
-  it('fits 100 seams and 16 failures into 100 columns, and folds only what held', () => {
+  it('makes one row of the statements of a transaction that end alike', () => {
+    const trials = ['INSERT a', 'INSERT b', 'COMMIT', 'INSERT c'].map((request) =>
+      trialOf('lost-request', request, { endings: request === 'INSERT b' ? [] : ['e'] }),
+    );
+    const { journeys, ...rest } = explorationOf(trials, { endings: trials.slice(0, 1).map((one) => endingOf(one)) });
+    const numbered = journeys.map((journey) => ({
+      ...journey,
+      seams: journey.seams.map((seam, at) => ({ ...seam, transaction: at < 3 ? 0 : 3 })),
+    }));
+    const rows = terminal(explored('unknown', { ...rest, journeys: numbered })).match(/(?<=api → payments +)\S.*/g);
+    expect(rows).toEqual(['COMMIT, and 1 before it in its transaction', 'INSERT b', 'INSERT c']);
+  });
+
+  it('names crashes with their stacks, and has the lines that answer its questions', () => {
+    const trials = [trialOf('error', 'GET /a', { crashes: ['c'] }), trialOf('late', 'GET /a', { suspects: ['log'] })];
+    const crashes = [{ id: 'c', role: 'api', exit: '1', stack: ['Error: reset', 'at pay (a.js:1)'] }];
+    expect(terminal(explored('unknown', explorationOf(trials, { crashes })))).toMatch(
+      /✓† \?.*api crashed \(1\) in 1 trial.*│ Error: reset.*log differs after 1 trial.*ignore:\s+log: say why/s,
+    );
+  });
+
+  it('fits 100 seams and 16 failures into 80 lines, and with --verbose into 100 columns', () => {
     const [short, whole] = [terminal(explored('invalid', large)), terminal(explored('invalid', large), true)];
-    const rowsIn = (text: string): number => text.split('api → payments').length - 1;
-    expect([rowsIn(short), rowsIn(whole)]).toEqual([29, 100]);
-    expect(short).toMatch(/✗AC .*71 seams where all that was tried held.*And 3 more endings/s);
+    expect(short.split('\n').length).toBeLessThanOrEqual(80);
+    expect(short).toMatch(/✗A,B,.*,AC DOUBLED, CONFIRMED +29 trials/);
+    expect(whole.split('api → payments').length - 1).toBe(100);
     expect(whole.split('\n').filter((line) => line.length > 100 && !line.includes('only'))).toEqual([]);
   });
 });

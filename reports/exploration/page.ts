@@ -16,14 +16,15 @@ import type { ExplorationView } from './view.ts';
 const largeHeadlineMax = 170;
 
 export function explorationContent(view: ExplorationView, { verdict: { verdict }, run }: ReportInput): PageContent {
-  const { headline, figures, worst, doubts, notices, notCompared, endings, reviewCommand } = view;
+  const { headline, figures, worst, doubts, notices, notCompared, endings, answers, crashes, reviewCommand } = view;
   const cause =
     worst === undefined ? headline : headline.slice(0, headline.indexOf(worst.when) + worst.when.length + 1);
   const title = html`${prose(cause)}${worst && html`<span class="consequence is-${worst.verdict}">${prose(headline.slice(cause.length))}</span>`}`;
   const top = html`<p class="verdict is-${verdict}">${mark(verdict)}<b>${upperFirst(verdict)}</b> <span>${figures}</span></p>
 <h1${headline.length > largeHeadlineMax ? html` class="lead"` : undefined}>${title}</h1>
 ${worst && html`${outcome(worst)}<p class="small under">${worst.standing} <a href="#ending-${worst.letter}">How it happened, and how to repeat it</a></p>`}
-${doubts.length === 0 ? undefined : html`<ul class="doubts small under">${doubts.map((text) => html`<li class="is-unknown">${mark('unknown')} ${prose(text)}</li>`)}</ul>`}`;
+${doubts.length === 0 ? undefined : html`<ul class="doubts small under">${doubts.map((text) => html`<li class="is-unknown">${mark('unknown')} ${prose(text)}</li>`)}</ul>`}
+${answers && html`<p class="small under">${prose(answers.title)}:</p>${snippet(answers.code)}`}`;
   const notes = [...notices, ...notCompared.map((text) => `not compared: ${text}`)];
   const sections = [
     {
@@ -43,6 +44,16 @@ ${doubts.length === 0 ? undefined : html`<ul class="doubts small under">${doubts
           : html`<ol class="rows">${endings.map((ending) => endingItem(ending, view))}</ol>${reviewCommand && html`<h3 class="next">Accept or reject them one by one</h3>${command(reviewCommand)}`}`,
     },
     {
+      id: 'crashes',
+      link: 'Crashes',
+      title: plural(crashes.length, 'crash', 'crashes'),
+      lead: 'A restart policy hides a crash, but it drops the other customers too.',
+      body:
+        crashes.length === 0
+          ? undefined
+          : html`<ul class="plain under">${crashes.map(({ text, stack }) => html`<li>${prose(text)}<pre class="difference">${stack.map((line) => html`<span>${line}</span>`)}</pre></li>`)}</ul><p class="small under">To make crashes invalid, add to ${view.acceptFile}:</p>${snippet('crashes: invalid')}`,
+    },
+    {
       id: 'notes',
       link: 'Notes',
       title: 'Notes',
@@ -56,10 +67,14 @@ ${doubts.length === 0 ? undefined : html`<ul class="doubts small under">${doubts
   return { headline, top, sections, data: {} };
 }
 
-function outcome(ending: ShownEnding): Markup {
-  const lines = differenceOf(ending).map(({ sign, effect }) =>
+function differenceLines(ending: ShownEnding, isWhole: boolean): readonly Markup[] {
+  return differenceOf(ending, isWhole).map(({ sign, effect }) =>
     sign === ' ' ? html`<span>  ${effect}</span>` : html`<b class="is-${ending.verdict}">${sign} ${effect}</b>`,
   );
+}
+
+function outcome(ending: ShownEnding): Markup {
+  const lines = differenceLines(ending, false);
   return html`<p class="small under"><span class="quiet">The customer of ${ending.journey} was told:</span> <code>${toldOf(ending)}</code></p>
 ${lines.length === 0 ? undefined : html`<p class="small quiet">${differenceTitle}:</p><pre class="difference">${lines}</pre>`}`;
 }
@@ -70,6 +85,7 @@ function endingItem(ending: ShownEnding, { worst, acceptFile }: ExplorationView)
   return html`<li id="ending-${letter}"><h3 class="is-${verdict}"><span class="${classOf(ending)}">${verdictMark[verdict]}${letter}</span> ${upperFirst(label)}</h3>
 <p class="lead">${prose(sentenceOf(ending))}.</p><p class="small quiet">${standing}</p>
 ${outcome(ending)}
+${ending.brief && html`<details><summary>All rows, with all columns</summary><pre class="difference">${differenceLines(ending, true)}</pre></details>`}
 ${story && html`<details${ending === worst ? html` open` : undefined}><summary>How it happened</summary>${storyFigure(story)}</details>`}
 <h4 class="next">Repeat this trial</h4>${command(ending.command)}
 <details><summary>The same as a Vitest test</summary>${snippet(ending.test)}</details>

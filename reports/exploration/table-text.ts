@@ -27,8 +27,14 @@ export function hanging(first: string, indent: number, text: string, tint?: (lin
   );
 }
 
-/** A paragraph for each journey, and one for the key. */
-export function tableParagraphs({ tables, cells }: ExplorationView, style: TextStyle): readonly (readonly string[])[] {
+/** A paragraph for each journey, and one for the key. Without a grid, a line for each journey. */
+export function tableParagraphs(
+  { tables, cells }: ExplorationView,
+  style: TextStyle,
+  hasGrid: boolean,
+): readonly (readonly string[])[] {
+  if (!hasGrid)
+    return [tables.map(({ journey, figures }) => `${style.paint('strong', escapeLine(journey))}: ${figures}`)];
   return [...tables.map((table) => tableLines(table, style)), listLines(keyOf(cells), style.paint)];
 }
 

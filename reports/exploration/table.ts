@@ -39,6 +39,23 @@ export interface Table {
 
 export const states = { invalid: 'broken', unknown: 'to review', valid: 'accepted' } as const;
 
+/** A trial without an ending gets a plain tick only if none of these applies. */
+const marks: readonly { applies(trial: Trial): unknown; readonly cell: Pick<Cell, 'sign' | 'verdict' | 'meaning'> }[] =
+  [
+    {
+      applies: ({ suspects }) => suspects?.length,
+      cell: { sign: verdictMark.unknown, verdict: 'unknown', meaning: 'differed only in what the questions name' },
+    },
+    {
+      applies: ({ crashes }) => crashes?.length,
+      cell: { sign: `${verdictMark.valid}†`, verdict: 'valid', meaning: 'held, but a service crashed' },
+    },
+    {
+      applies: ({ isAged }) => isAged,
+      cell: { sign: `${verdictMark.valid}~`, verdict: 'valid', meaning: 'held after ageing' },
+    },
+  ];
+
 /** One for each trial. */
 export function cellsOf({ trials }: Exploration, all: readonly ShownEnding[]): readonly Cell[] {
   const notes = notesOf(trials);
@@ -54,8 +71,8 @@ export function cellsOf({ trials }: Exploration, all: readonly ShownEnding[]): r
       return { trial, endings, state: trial.status, verdict: open, meaning, sign: notes.get(meaning) ?? '' };
     }
     const state = trial.endings.length === 0 ? 'held' : states[verdict];
-    if (state === 'held' && trial.isAged)
-      return { trial, endings, state, verdict, meaning: 'held after ageing', sign: `${verdictMark[verdict]}~` };
+    const mark = state === 'held' ? marks.find(({ applies }) => applies(trial)) : undefined;
+    if (mark !== undefined) return { trial, endings, state, ...mark.cell };
     const letters = endings.filter((ending) => ending.verdict === verdict).map(({ letter }) => letter);
     return { trial, endings, state, verdict, meaning: state, sign: verdictMark[verdict] + letters.join(',') };
   });
@@ -107,14 +124,41 @@ export function tablesOf({ journeys, failures }: Exploration, cells: readonly Ce
   });
 }
 
+const isTried = (cell: Cell | undefined): cell is Cell =>
+  cell !== undefined && (cell.state !== 'skipped' || cell.trial.tries > 0);
+
+/** The statements of one transaction are one row, as far as their trials end alike. */
+function byTransaction(rows: readonly Row[]): readonly Row[] {
+  const groups: Row[][] = [];
+  const endAlike = (one: Row, other: Row): boolean =>
+    one.seam.transaction !== undefined &&
+    one.seam.transaction === other.seam.transaction &&
+    [...one.cells].every(([failure, cell]) => {
+      const twin = other.cells.get(failure);
+      return !isTried(cell) || !isTried(twin) || twin.sign === cell.sign;
+    });
+  for (const row of rows) {
+    const group = groups.find((some) => some.every((other) => endAlike(row, other)));
+    if (group === undefined) groups.push([row]);
+    else group.push(row);
+  }
+  return groups.map((group) => {
+    const { seam } = group.at(-1) as Row;
+    const cells = group
+      .flatMap((row) => [...row.cells])
+      .sort(([, a], [, b]) => Number(isTried(a)) - Number(isTried(b)));
+    const more = group.length === 1 ? '' : `, and ${group.length - 1} before it in its transaction`;
+    return { seam: { ...seam, request: seam.request + more }, cells: new Map(cells) };
+  });
+}
+
 const rowsMax = 25;
 const heldPairsMax = 5;
 
 /** Without what was never tried, and in a long table also without what held. `omitted` counts that, in words. */
 export function shortened(table: Table): Table & { readonly omitted: string } {
-  const isTried = (cell: Cell | undefined): boolean =>
-    cell !== undefined && (cell.state !== 'skipped' || cell.trial.tries > 0);
-  const isNotable = (cell: Cell): boolean => isTried(cell) && cell.state !== 'held';
+  const isNotable = (cell: Cell): boolean =>
+    isTried(cell) && (cell.state !== 'held' || cell.trial.crashes !== undefined);
   const tried = table.rows.filter(({ cells }) => [...cells.values()].some(isTried));
   const rows = tried.length <= rowsMax ? tried : tried.filter(({ cells }) => [...cells.values()].some(isNotable));
   const columns = table.columns.filter(({ name }) => tried.some(({ cells }) => isTried(cells.get(name))));
@@ -127,7 +171,7 @@ export function shortened(table: Table): Table & { readonly omitted: string } {
       [table.columns.length - columns.length, 'kind', 'of failure not tried'],
     ] as const
   ).flatMap(([count, noun, rest]) => (count === 0 ? [] : `${plural(count, noun)} ${rest}`));
-  return { ...table, rows, columns, pairs, omitted: omitted.join(', ') };
+  return { ...table, rows: byTransaction(rows), columns, pairs, omitted: omitted.join(', ') };
 }
 
 const keyOrder: readonly Cell['state'][] = ['broken', 'to review', 'accepted', 'held', 'not reached', 'skipped'];

@@ -1,5 +1,6 @@
 /** An exploration as text. The verdict and its reason come last, because a terminal shows the end. */
 import type { Verdict } from '../../core/history/index.ts';
+import { groupBy } from '../../core/util/group-by.ts';
 import { featuredLines } from '../sequence/text.ts';
 import { painter, verdictMark, verdictTone } from '../text/colour.ts';
 import { escapeLine } from '../text/escape.ts';
@@ -16,30 +17,93 @@ import {
 import { hanging, type TextStyle, tableParagraphs } from './table-text.ts';
 import type { ExplorationView } from './view.ts';
 
-const detailedEndings = 5;
-const shownEndings = 26;
 const shownEffects = 12;
+/** With the verdict and the paths below it, that is 80 lines. */
+const linesMax = 68;
+
+/** `head`: three lines. `difference`: with its rows, and the command that repeats it. `full`: with its story. */
+type Detail = 'head' | 'difference' | 'full';
+
+interface Layout {
+  readonly hasGrid: boolean;
+  /** Of the first endings. */
+  readonly details: readonly Detail[];
+  readonly endingsMax: number;
+  /** Of each note, and of each list of what was not compared. */
+  readonly noteLinesMax: number;
+}
+
+/** The first that fits is taken. */
+const layouts: readonly Layout[] = [
+  { hasGrid: true, details: ['full', 'difference', 'difference', 'difference'], endingsMax: 26, noteLinesMax: 12 },
+  { hasGrid: true, details: ['full'], endingsMax: 26, noteLinesMax: 2 },
+  { hasGrid: true, details: ['difference'], endingsMax: 26, noteLinesMax: 2 },
+  { hasGrid: false, details: ['full'], endingsMax: 26, noteLinesMax: 2 },
+  ...[26, 8, 5, 3].map((endingsMax) => ({
+    hasGrid: false,
+    details: ['difference' as const],
+    endingsMax,
+    noteLinesMax: 1,
+  })),
+  { hasGrid: false, details: [], endingsMax: 3, noteLinesMax: 1 },
+];
 
 export function explorationParagraphs(view: ExplorationView, style: TextStyle): readonly (readonly string[])[] {
+  const details = view.endings.map((): Detail => 'full');
+  const whole: Layout = { hasGrid: true, details, endingsMax: details.length, noteLinesMax: Number.POSITIVE_INFINITY };
+  let paragraphs: readonly (readonly string[])[] = [];
+  for (const layout of style.isWhole ? [whole] : layouts) {
+    paragraphs = paragraphsOf(view, style, layout).filter((lines) => lines.length > 0);
+    if (paragraphs.flat().length + paragraphs.length <= linesMax) break;
+  }
+  return paragraphs;
+}
+
+function paragraphsOf(view: ExplorationView, style: TextStyle, layout: Layout): readonly (readonly string[])[] {
   const { paint, isWhole } = style;
   const quiet = (line: string): string => paint('quiet', line);
-  const endings = view.endings.slice(0, isWhole ? undefined : shownEndings);
-  const more = view.endings.length - endings.length;
+  const note = (title: string, text: string): readonly string[] => {
+    const lines = hanging(quiet(title), title.length, text, quiet);
+    return lines.length <= layout.noteLinesMax
+      ? lines
+      : lines
+          .slice(0, layout.noteLinesMax)
+          .map((line, at, { length }) => (at === length - 1 ? `${line}${quiet(' …')}` : line));
+  };
+  // Endings that differ only in their rows would repeat a sentence.
+  const groups = [
+    ...groupBy(view.endings, (one) => (isWhole ? one.id : `${one.journey} ${one.label} ${one.summary}`)).values(),
+  ];
+  const shown = groups.slice(0, layout.endingsMax);
+  const more = view.endings.length - shown.flat().length;
+  const isComplete = isWhole || view.worst === undefined || (view.endings.length === 1 && layout.details[0] === 'full');
   const rest = `${more === 0 ? '' : `And ${plural(more, 'more ending')}. `}The HTML report and --verbose have the story and the test of each ending.`;
   return [
-    ...tableParagraphs(view, style),
-    ...endings.map((ending, position) =>
-      isWhole || (position < detailedEndings && ending.verdict !== 'valid')
-        ? endingLines(ending, view, style, isWhole || position === 0)
-        : headLines(ending, style),
-    ),
-    isWhole || view.worst === undefined || endings.length < 2 ? [] : hanging('', 0, rest, quiet),
+    ...tableParagraphs(view, style, layout.hasGrid),
+    ...shown.map(([ending, ...alike], at) => {
+      const detail = ending?.verdict === 'valid' && !isWhole ? 'head' : (layout.details[at] ?? 'head');
+      return endingLines(ending as ShownEnding, view, style, detail, alike);
+    }),
+    isComplete ? [] : hanging('', 0, rest, quiet),
+    crashLines(view, style),
     [
       ...view.doubts.flatMap((text) => hanging(`${paint('doubt', verdictMark.unknown)} `, 2, text)),
-      ...view.notices.flatMap((text) => hanging(quiet('Note: '), 6, text, quiet)),
-      ...view.notCompared.flatMap((text) => hanging(quiet('Not compared: '), 14, text, quiet)),
+      ...(view.answers === undefined ? [] : snippetLines(view.answers, style, '  ')),
+      ...view.notices.flatMap((text) => note('Note: ', text)),
+      ...view.notCompared.flatMap((text) => note('Not compared: ', text)),
     ],
-  ].filter((lines) => lines.length > 0);
+  ];
+}
+
+function crashLines({ crashes, acceptFile }: ExplorationView, { paint }: TextStyle): readonly string[] {
+  const advice = `A crash drops the other customers too. To forbid it, add to ${acceptFile}: crashes: invalid`;
+  return [
+    ...crashes.flatMap(({ text, stack }) => [
+      ...hanging(`${paint('doubt', '†')} `, 2, text),
+      ...stack.map((line) => paint('quiet', `  │ ${escapeLine(line)}`)),
+    ]),
+    ...(crashes.length === 0 ? [] : hanging('  ', 2, advice, (line) => paint('quiet', line))),
+  ];
 }
 
 export function conclusionLines(view: ExplorationView, verdict: Verdict, { paint }: TextStyle): readonly string[] {
@@ -54,60 +118,75 @@ export const plainStyle: TextStyle = { paint: painter(false), isWhole: false };
 
 /** For a CI system. */
 export function endingText(ending: ShownEnding, view: ExplorationView, hasStory: boolean): string {
-  return endingLines(ending, view, plainStyle, hasStory).join('\n');
+  return endingLines(ending, view, plainStyle, hasStory ? 'full' : 'difference', []).join('\n');
 }
 
-function headLines(ending: ShownEnding, { paint }: TextStyle): readonly string[] {
-  const { letter, verdict, label, journey, trials, standing } = ending;
-  const title = paint(verdictTone[verdict], `${verdictMark[verdict]}${letter} ${escapeLine(label.toUpperCase())}`);
+/** `alike`: further endings with the same words. */
+function headLines(ending: ShownEnding, { paint }: TextStyle, alike: readonly ShownEnding[]): readonly string[] {
+  const { verdict, label, journey, brief } = ending;
+  const all = [ending, ...alike];
+  const letters = all.map(({ letter }) => letter).join(',');
+  const title = paint(verdictTone[verdict], `${verdictMark[verdict]}${letters} ${escapeLine(label.toUpperCase())}`);
+  const stoppedAt = ending.kind === 'unfinished' ? [] : (brief?.stoppedAt ?? []);
   return [
-    `${title}  ${plural(trials.length, 'trial')} of ${escapeLine(journey)}`,
+    `${title}  ${plural(new Set(all.flatMap(({ trials }) => trials)).size, 'trial')} of ${escapeLine(journey)}`,
     ...hanging('   ', 3, `${sentenceOf(ending)}.`, (line) => paint('strong', line)),
-    ...hanging('   ', 3, standing, (line) => paint('quiet', line)),
+    ...(stoppedAt.length === 0 ? [] : hanging(paint('quiet', '   Stopped at: '), 15, stoppedAt.slice(0, 2).join('; '))),
   ];
 }
 
-function endingLines(ending: ShownEnding, view: ExplorationView, style: TextStyle, isFull: boolean): readonly string[] {
+function endingLines(
+  ending: ShownEnding,
+  view: ExplorationView,
+  style: TextStyle,
+  detail: Detail,
+  alike: readonly ShownEnding[],
+): readonly string[] {
   const { paint, isWhole } = style;
-  const { story, command, test, verdict } = ending;
+  const { story, command, test, verdict, standing } = ending;
+  const standingLines = hanging('   ', 3, standing, (line) => paint('quiet', line));
+  if (detail === 'head') return [...headLines(ending, style, alike), ...(ending.ruling ? standingLines : [])];
+  const isFull = detail === 'full';
   const snippets: readonly Snippet[] = [
     { title: 'Repeat this trial', code: command },
     ...(isFull ? [{ title: 'The same as a test', code: test }] : []),
     ...(isFull || verdict === 'unknown' ? rulingsFor(ending, view.acceptFile) : []),
   ];
   return [
-    ...headLines(ending, style),
-    ...hanging(paint('quiet', '   Told: '), 9, toldOf(ending)),
-    ...differenceLines(ending, style, isFull),
+    ...headLines(ending, style, alike),
+    ...standingLines,
+    ...hanging(paint('quiet', '   Told: '), 9, toldOf(ending, isWhole)),
+    ...differenceLines(ending, style),
     ...(isFull && story !== undefined
       ? ['', ...featuredLines({ story }, paint, isWhole).map((line) => `  ${line}`), '']
       : []),
-    // Code is never wrapped, so that it can be pasted.
-    ...snippets.flatMap(({ title, code }) => [
-      paint('quiet', `   ${escapeLine(title)}:`),
-      ...code.split('\n').map((line) => `     ${escapeLine(line)}`),
-    ]),
+    ...snippets.flatMap((snippet) => snippetLines(snippet, style, '   ')),
   ];
 }
 
-function differenceLines(ending: ShownEnding, { paint, isWhole }: TextStyle, isFull: boolean): readonly string[] {
-  const all = differenceOf(ending);
+/** Code is never wrapped, so that it can be pasted. */
+function snippetLines({ title, code }: Snippet, { paint }: TextStyle, indent: string): readonly string[] {
+  return [
+    ...hanging(indent, indent.length, `${title}:`, (line) => paint('quiet', line)),
+    ...code.split('\n').map((line) => `${indent}  ${escapeLine(line)}`),
+  ];
+}
+
+function differenceLines(ending: ShownEnding, { paint, isWhole }: TextStyle): readonly string[] {
+  const all = differenceOf(ending, isWhole);
   if (all.length === 0) return [];
-  const differing = all.filter(({ sign }) => sign !== ' ');
-  const shown = isWhole || (isFull && all.length <= shownEffects) ? all : differing.slice(0, shownEffects);
-  const omitted =
-    shown === all
-      ? []
-      : [
-          ...(differing.length > shown.length ? [plural(differing.length - shown.length, 'more difference')] : []),
-          ...(ending.same.length > 0 ? [`${plural(ending.same.length, 'effect')} as without faults`] : []),
-        ];
+  const shown =
+    isWhole || all.length <= shownEffects
+      ? all
+      : all.filter(({ sign }) => sign !== ' ' || ending.brief).slice(0, shownEffects);
+  const differing = (lines: typeof all): number => lines.filter(({ sign }) => sign !== ' ').length;
+  const more = differing(all) - differing(shown);
   return [
     paint('quiet', `   ${differenceTitle}:`),
     ...shown.flatMap(({ sign, effect }) => {
       const tint = (line: string): string => (sign === ' ' ? line : paint(verdictTone[ending.verdict], line));
       return hanging(tint(`   ${sign} `), 5, effect, tint);
     }),
-    ...omitted.map((words) => paint('quiet', `     (${words})`)),
+    ...(more === 0 ? [] : [paint('quiet', `     (${plural(more, 'more difference')})`)]),
   ];
 }

@@ -1,10 +1,10 @@
 /** What an exploration showed, in the words that the terminal, the report, the page of runs and CI share. */
-import type { Exploration } from '../../core/evidence/exploration.ts';
+import { type Exploration, questionsOf } from '../../core/evidence/exploration.ts';
 import { groupBy } from '../../core/util/group-by.ts';
 import { formatCount, formatDuration, plural, shellWord, upperFirst } from '../text/format.ts';
 import { shortPath } from '../text/short-path.ts';
 import type { ReportInput } from '../types.ts';
-import { type ShownEnding, sentenceOf, showEndings } from './endings.ts';
+import { ignoring, type ShownEnding, type Snippet, sentenceOf, showEndings, whenOf } from './endings.ts';
 import { type Cell, cellsOf, states, type Table, tablesOf } from './table.ts';
 
 export interface ExplorationView extends Pick<Exploration, 'acceptFile'> {
@@ -20,6 +20,10 @@ export interface ExplorationView extends Pick<Exploration, 'acceptFile'> {
   /** A doubt keeps the verdict from being valid. Both lack a full stop, since they may end with a command. */
   readonly doubts: readonly string[];
   readonly notices: readonly string[];
+  /** The lines that answer those doubts which are questions. */
+  readonly answers: Snippet | undefined;
+  /** `text` has no full stop. */
+  readonly crashes: readonly { readonly id: string; readonly text: string; readonly stack: readonly string[] }[];
   /** Such as `orders.id, orders.at (different in every run)`. */
   readonly notCompared: readonly string[];
   /** `undefined`: no ending is open to a ruling. */
@@ -34,8 +38,11 @@ export function explorationIn({ evidence: { exploration }, verdict, run }: Repor
   const cells = cellsOf(exploration, endings);
   const worst = endings.find((ending) => ending.verdict !== 'valid');
   const unmade = trials.filter(({ isRequired, status }) => isRequired && status !== 'made');
+  const questions = questionsOf(exploration);
   const doubts = [
     ...exploration.doubts,
+    ...(exploration.needs ?? []),
+    ...questions.map(({ text }) => text),
     ...[...groupBy(unmade, ({ status, why }) => (status === 'skipped' && why ? `skipped: ${why}` : status))].map(
       ([why, some]) => `${plural(some.length, 'required trial was', 'required trials were')} ${why}`,
     ),
@@ -63,16 +70,36 @@ export function explorationIn({ evidence: { exploration }, verdict, run }: Repor
       ...(aged === 0
         ? []
         : [`${plural(aged, 'trial')} held only after ageing, so a customer would wait for a recovery job`]),
+      ...(exploration.withdrawn ?? []).map((text) => `withdrawn, because its trial did not end so: ${text}`),
+      ...(exploration.unused ?? []),
       ...new Set([...exploration.notices, ...run.remarks]),
     ],
+    answers:
+      questions.length === 0
+        ? undefined
+        : {
+            title: `${plural(questions.length, 'question')}. For each that doesn't matter, add its line to ${acceptFile}, and run \`npx harness explore --rejudge\``,
+            code: ignoring(questions.map(({ name }) => name)),
+          },
+    crashes: crashesOf(exploration),
     acceptFile,
     notCompared: [...groupBy(leftOut, ({ why }) => why)].map(
       ([why, some]) => `${some.map(({ name }) => name).join(', ')} (${why})`,
     ),
-    reviewCommand: endings.some(({ ruling, acceptance }) => ruling === undefined && acceptance !== undefined)
-      ? `npx harness explore --review --resume ${shellWord(shortPath(run.runDirectory))}`
-      : undefined,
+    reviewCommand:
+      questions.length > 0 || endings.some(({ ruling, acceptance }) => ruling === undefined && acceptance !== undefined)
+        ? `npx harness explore --review --resume ${shellWord(shortPath(run.runDirectory))}`
+        : undefined,
   };
+}
+
+function crashesOf({ crashes = [], trials }: Exploration): ExplorationView['crashes'] {
+  return crashes.map(({ id, role, exit, stack }) => {
+    const causes = trials.filter((trial) => trial.crashes?.includes(id));
+    const [first] = causes;
+    const when = first && ` in ${plural(causes.length, 'trial')}, such as ${whenOf(first).replace('When', 'when')}`;
+    return { id, text: `${role} crashed (${exit})${when ?? ' between two trials'}`, stack };
+  });
 }
 
 /** What is not proven must not read like a fact. */

@@ -5,9 +5,10 @@ import type { Subject } from '../../core/evidence/journeys.ts';
 import type { StandInCall } from '../../core/evidence/stand-ins.ts';
 import { defined } from '../../core/util/defined.ts';
 import { shortenIds } from '../text/format.ts';
+import { hasFailed, isHit } from './fate.ts';
 import { fold } from './fold.ts';
 import { findLogLines, withoutTimestamp } from './logs.ts';
-import { findRepeats, gistOf } from './repeats.ts';
+import { findRepeats, gistOf, isToReplica } from './repeats.ts';
 import { findRequests, isRecordOf } from './requests.ts';
 import { callRow, faultRows, requestRows, stepRows } from './rows.ts';
 import { type LogLine, type StoryRow, type StorySources, type SubjectStory, weights } from './story.ts';
@@ -32,9 +33,15 @@ export async function readStory(sources: StorySources, subject: Subject): Promis
   const matters = (record: TrafficRecord): boolean =>
     cited.includes(record.id) || callOf.get(record)?.isEffect === true;
   const repeated = findRepeats(records, roleOf);
+  const crucial = subject.alone === undefined ? new Set() : crucialAmong(records);
   for (const record of records) {
     const attempts = repeated.find((one) => one.includes(record));
-    const context = { attempts, call: callOf.get(record), matters: matters(record), isByTime: byTime.has(record) };
+    const context = {
+      attempts,
+      call: callOf.get(record),
+      matters: matters(record) || crucial.has(record),
+      isByTime: byTime.has(record),
+    };
     rows.push(...requestRows(record, context, roleOf));
   }
   rows.push(...stepRows(history, subject, records));
@@ -63,4 +70,17 @@ export async function readStory(sources: StorySources, subject: Subject): Promis
     omitted: omitted + logs.omitted,
   };
   return sources.mask?.(story) ?? story;
+}
+
+const failuresMax = 3;
+
+/** The first requests that failed, and the commits on both sides of the first fault: they tell what stands. */
+function crucialAmong(records: readonly TrafficRecord[]): ReadonlySet<TrafficRecord | undefined> {
+  const hitAt = records.findIndex(isHit);
+  if (hitAt === -1) return new Set();
+  const commits = ({ effect, protocol = 'http1' }: TrafficRecord): boolean =>
+    effect === 'applied' && !protocol.startsWith('http');
+  const after = records.slice(hitAt + 1);
+  const failed = after.filter((record) => hasFailed(record) && !isToReplica(record)).slice(0, failuresMax);
+  return new Set([records.slice(0, hitAt).findLast(commits), after.find(commits), ...failed]);
 }

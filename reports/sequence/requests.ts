@@ -46,7 +46,8 @@ export async function findRequests(
   const hints = inJson([subject.journey ?? [], subject.words, ...new Set(calls.map(({ standIn }) => standIn))].flat());
   const citedIds = new Set(cited);
   const isNamed = (line: string): boolean =>
-    citedIds.has(numberIn(line, '"id":')) || isAloneAt(subject, numberIn(line, '"receivedAt":'));
+    citedIds.has(numberIn(line, '"id":')) ||
+    ['"receivedAt":', '"endedAt":'].some((label) => isAloneAt(subject, numberIn(line, label)));
   const carries = carrierOf(subject);
   await search(
     (line) => hints.test(line) || isNamed(line),
@@ -54,6 +55,8 @@ export async function findRequests(
       carries(record) ||
       citedIds.has(record.id) ||
       isAloneAt(subject, record.receivedAt) ||
+      // A long poll begins before the journey.
+      (isHit(record) && isAloneAt(subject, record.endedAt)) ||
       calls.some((call) => isRecordOf(call, record)),
   );
 

@@ -24,6 +24,12 @@ export const endingsGolden: Golden = {
   clauses: {
     doubled: clause('doubled', 'payments kind=capture is there twice instead of once'),
     lost: clause('lost', `the customer was told of success, but ${missing}`),
+    'refused but done': clause(
+      'refused but done',
+      'pay.example/charges took effect, but the customer was refused: POST /orders → 402',
+    ),
+    torn: clause('torn', 'lines is there without orders, which one transaction writes with it'),
+    crashed: clause('crashed', 'api crashes'),
     stuck: clause('stuck', 'the system never comes to rest'),
     check: {
       broken: ended({ kind: 'check', summary: 'the customer was charged 2 times', isConfirmed: true }),
@@ -40,6 +46,8 @@ export const endingsGolden: Golden = {
     '3 endings are to review': ended({}, { id: 'b', isConfirmed: false }, { id: 'c', ruling: rejected }),
     '1 trial was not reached': beside({ status: 'not reached' }),
     '1 trial was skipped: the time was up': beside({ status: 'skipped', why: 'the time was up' }),
+    'log differs after 1 trial': beside({ suspects: ['log'] }),
+    'explore again': of([held], { needs: ['log is no longer under `ignore`, so explore again'] }),
     'the state of db is not read': of([held], { doubts: ['the state of db is not read'] }),
   },
 };

@@ -1,16 +1,11 @@
-/** `harness explore` tries every failure at every request of a journey, and judges by the runs without faults. */
-import { existsSync, readdirSync } from 'node:fs';
-import path from 'node:path';
-import { defaults, exitCodes, flagOf, UsageError } from '../../config/index.ts';
+import { flagOf, UsageError } from '../../config/index.ts';
 import { usualAcceptFile } from '../../explore/endings/accept-file.ts';
 import { runExploration } from '../../run/explore/index.ts';
-import { runFiles } from '../../run/stored/files.ts';
-import { readRun } from '../../run/stored/saved-run.ts';
 import { notForExplore } from '../../system/types.ts';
-import type { Arguments, Command, CommandContext, Flag } from '../command.ts';
-import { settingFlags, settingsIn } from '../config-of.ts';
+import type { Command, Flag } from '../command.ts';
+import { settingFlags } from '../config-of.ts';
+import { judgeAgain } from '../explore/judge-again.ts';
 import { exploreInLanes } from '../explore/lanes.ts';
-import { review } from '../explore/review.ts';
 import { exploreSettingsOf } from '../explore/settings.ts';
 import { exitCodeAfter } from '../interrupted-exit.ts';
 import { runInOwnNetworks } from '../own-networks.ts';
@@ -129,7 +124,13 @@ const own: readonly Flag[] = [
     name: 'review',
     group,
     kind: 'switch',
-    description: 'Go through the open endings of the last exploration, and write the accept file',
+    description: 'Answer the questions of the last exploration, write the accept file, and judge it again',
+  },
+  {
+    name: 'rejudge',
+    group,
+    kind: 'switch',
+    description: 'Judge the last exploration again by the accept file, with no new trials',
   },
 ];
 const leftOut = [...notForExplore.map(flagOf), ...own.map(({ name }) => name)];
@@ -151,7 +152,7 @@ export const exploreCommand: Command = {
   ownsNodes: true,
   async run(args, context) {
     const { io, registry } = context;
-    if (args['review'] === true) return reviewLast(args, context);
+    if (args['review'] === true || args['rejudge'] === true) return judgeAgain(args, context);
     const lanes = Number(args['lanes'] ?? 1);
     if (!Number.isInteger(lanes) || lanes < 1 || lanes > lanesMax)
       throw new UsageError({
@@ -169,20 +170,3 @@ export const exploreCommand: Command = {
     );
   },
 };
-
-async function reviewLast(args: Arguments, context: CommandContext): Promise<number> {
-  const { runsDirectory = defaults.runsDirectory } = await settingsIn(args, context);
-  const folder = path.resolve(context.workingDirectory, runsDirectory, String(args['name'] ?? 'explore'));
-  const runs = (existsSync(folder) ? readdirSync(folder) : []).sort().map((name) => path.join(folder, name));
-  const last = args['resume'] ?? runs.findLast((run) => existsSync(path.join(run, runFiles.run)));
-  const exploration =
-    last === undefined ? undefined : (await readRun(String(last), context.registry)).report.evidence.exploration;
-  if (exploration === undefined)
-    throw new UsageError({
-      code: 'run-not-found',
-      happened: `there is no exploration in ${String(last ?? folder)}`,
-      advice: 'explore first, without --review',
-    });
-  await review(exploration, String(args['accept-file'] ?? exploration.acceptFile), context.io);
-  return exitCodes.valid.code;
-}

@@ -14,7 +14,7 @@ import type { Exploration } from '../../../core/evidence/exploration.ts';
 import { InfrastructureError } from '../../../core/util/infrastructure-error.ts';
 import { exitCodes, type ResolvedConfig, UsageError, worstExitCode } from '../../config/index.ts';
 import { merged } from '../../explore/merge.ts';
-import { leftOutByName } from '../../explore/selection.ts';
+import { leftOutByName, withPartsOfNames } from '../../explore/selection.ts';
 import { type ExploreSettings, openJournal, readJournal } from '../../run/explore/journal.ts';
 import { publish } from '../../run/explore/publish.ts';
 import { commandFor } from '../../run/explore/repeat.ts';
@@ -38,7 +38,7 @@ export async function exploreInLanes(
       happened: 'a command as the journey, --attach and --base-port allow only one lane',
       advice: '--shard, in several jobs',
     });
-  const whole = begin(settings);
+  const whole = beginRun(settings);
   io.announceRunDirectory(whole.directory);
   const found = new AbortController();
   const folders = Array.from({ length: lanes }, (_, at) => path.join(whole.directory, `lane-${at + 1}`));
@@ -100,16 +100,16 @@ export async function mergeShards(
     options: { ...first.options, shard: undefined },
     done: [],
   };
-  return finish(settings, begin(settings), runs, context);
+  return finish(settings, beginRun(settings), runs, context);
 }
 
-interface Whole {
+export interface Whole {
   readonly clock: RunClock;
   readonly directory: string;
   readonly journal: ReturnType<typeof openJournal>;
 }
 
-function begin(settings: ExploreSettings): Whole {
+export function beginRun(settings: ExploreSettings): Whole {
   const clock = startRunClock();
   const directory = createRunDirectory(settings.config.runsDirectory, settings.config.name, clock.startedAtIso);
   return { clock, directory, journal: openJournal(directory, settings) };
@@ -122,7 +122,8 @@ async function finish(
   { io, registry }: RegistryContext,
 ): Promise<number> {
   const parts = await Promise.all(runs.map(async (run) => (await readRun(run, registry)).report.evidence.exploration));
-  const exploration = merged(parts as [Exploration], (trial) => leftOutByName(trial, options) === undefined);
+  const chosen = withPartsOfNames(options, parts[0]?.trials ?? []);
+  const exploration = merged(parts as [Exploration], (trial) => leftOutByName(trial, chosen) === undefined);
   for (const run of runs) for (const trial of (await readJournal(run)).done) whole.journal(trial);
   return (await publish({ ...whole, config, registry, again: commandFor(config, options) }, exploration, io)).exitCode;
 }

@@ -1,16 +1,37 @@
-/** `--review`: asks a person about each open ending, and writes the answers into the accept file. */
+/**
+ * `--review`: asks a person first about the causes of differences, and then about the endings that remain. The answers
+ * go into the accept file.
+ */
 
 import { createInterface } from 'node:readline';
-import { type Ending, type Exploration, endingKinds } from '../../../core/evidence/exploration.ts';
+import {
+  type Ending,
+  type Exploration,
+  endingKinds,
+  type Question,
+  questionsOf,
+} from '../../../core/evidence/exploration.ts';
 import { hasMask } from '../../../core/secrets/index.ts';
+import { escapeLine } from '../../../reports/index.ts';
 import { addRuling, readRulings } from '../../explore/endings/accept-file.ts';
+import { canRejudge, rejudge } from '../../explore/rejudge.ts';
 import type { RunIo } from '../../run/io.ts';
 
-export async function review({ endings, trials }: Exploration, file: string, io: RunIo): Promise<void> {
+/** Resolves with `undefined` at the end of the input. */
+type Ask = (question: string, isAnswer: (line: string) => boolean) => Promise<string | undefined>;
+
+interface Matter {
+  readonly id: string;
+  readonly lines: readonly string[];
+  /** By the letter or number that chooses it. */
+  readonly choices: ReadonlyMap<string, { readonly label: string; readonly ruling: Parameters<typeof addRuling>[1] }>;
+}
+
+/** Resolves with how many answers it has written. */
+export async function review(stored: Exploration, file: string, io: RunIo): Promise<number> {
   const terminal = createInterface({ input: process.stdin, terminal: false, signal: io.signal });
   const lines = terminal[Symbol.asyncIterator]();
-  /** Resolves with `undefined` at the end of the input. */
-  const ask = async (question: string, isAnswer: (line: string) => boolean): Promise<string | undefined> => {
+  const ask: Ask = async (question, isAnswer) => {
     for (;;) {
       io.stderr(question);
       const { value, done } = await lines.next();
@@ -18,64 +39,84 @@ export async function review({ endings, trials }: Exploration, file: string, io:
       if (isAnswer(value.trim())) return value.trim();
     }
   };
+  const skipped = new Set<string>();
   let written = 0;
-  const queue = [...endings];
-  for (let next = queue.shift(); next !== undefined; next = queue.shift()) {
-    const ending = stillOpen(next, file);
-    if (ending === undefined) continue;
-    const causes = trials.find(({ name }) => name === ending.trial)?.failures.map(({ inWords }) => inWords) ?? [];
-    const marked = (mark: string, effects: readonly string[]): string =>
-      effects.map((line) => `  ${mark} ${line}\n`).join('');
-    io.stderr(
-      `\n${ending.kind.toUpperCase()} in ${ending.journey}, when ${causes.join(', and ')}.\nTold: ${ending.steps.join('; ')}\n`,
+  for (;;) {
+    const matter = mattersOf(stored, file).find(({ id }) => !skipped.has(id));
+    if (matter === undefined) break;
+    io.stderr(`\n${matter.lines.map(escapeLine).join('\n')}\n`);
+    const labels = [...matter.choices.values()].map(({ label }) => escapeLine(label));
+    const choice = await ask(
+      `${[...labels, '[s]kip'].join(', ')}? `,
+      (line) => line === 's' || matter.choices.has(line),
     );
-    io.stderr(marked(' ', ending.same) + marked('-', ending.without) + marked('+', ending.with));
-    // A ruling is on the ending, so it holds for these too.
-    for (const { name, endings: ids } of trials)
-      if (name !== ending.trial && ids.includes(ending.id)) io.stderr(`Also after ${name}\n`);
-    const choices = [
-      '[a]ccept',
-      '[r]eject',
-      ...ending.ignorable.map((table, at) => `[${at + 1}] ignore ${table}`),
-      '[s]kip',
-    ];
-    const choice = await ask(`${choices.join(', ')}? `, (line) => choices.some((one) => one.startsWith(`[${line}]`)));
+    const chosen = matter.choices.get(choice ?? '');
+    if (choice === 's' || !(chosen === undefined || 'ignore' in chosen.ruling)) skipped.add(matter.id);
     if (choice === 's') continue;
-    const because = choice && (await ask('Because: ', (line) => line !== ''));
-    if (because === undefined) break;
-    const ignore = ending.ignorable[Number(choice) - 1];
-    addRuling(
-      file,
-      ignore === undefined ? { list: choice === 'a' ? 'accept' : 'reject', ending } : { ignore },
-      because,
-    );
-    if (ignore !== undefined) queue.unshift(next);
+    const because = chosen && (await ask('Because: ', (line) => line !== ''));
+    if (chosen === undefined || because === undefined) break;
+    addRuling(file, chosen.ruling, because);
     written += 1;
   }
   terminal.close();
-  io.stderr(
-    written === 0
-      ? `\nNothing was added to ${file}.\n`
-      : `\nAdded ${written} to ${file}. Commit it, and explore again.\n`,
-  );
+  const next = canRejudge(stored) ? 'Commit it.' : 'Commit it, and explore again.';
+  io.stderr(written === 0 ? `\nNothing was added to ${file}.\n` : `\nAdded ${written} to ${file}. ${next}\n`);
+  return written;
 }
 
-/** Without the tables that are ignored by now. */
-function stillOpen(ending: Ending, file: string): Ending | undefined {
+/** What is open, by the accept file as it is now. */
+function mattersOf(stored: Exploration, file: string): readonly Matter[] {
+  const exploration = canRejudge(stored) ? rejudge(stored, readRulings(file)) : withOlderEndings(stored, file);
+  const open = exploration.endings.filter(({ ruling, acceptance }) => ruling === undefined && acceptance !== undefined);
+  return [...questionsOf(exploration).map(ofQuestion), ...open.map((ending) => ofEnding(ending, exploration))];
+}
+
+const ofQuestion = ({ name, text }: Question): Matter => ({
+  id: name,
+  lines: [`${text}.`],
+  choices: new Map([['i', { label: `[i]gnore ${name}`, ruling: { ignore: name } }]]),
+});
+
+function ofEnding(ending: Ending, { trials }: Exploration): Matter {
+  const causes = trials.find(({ name }) => name === ending.trial)?.failures.map(({ inWords }) => inWords) ?? [];
+  const { without, with: more } = ending.brief ?? ending;
+  return {
+    id: ending.id,
+    lines: [
+      `${ending.kind.toUpperCase()} in ${ending.journey}, when ${causes.join(', and ')}.`,
+      `Told: ${ending.steps.join('; ')}`,
+      ...(ending.brief === undefined ? ending.same.map((line) => `    ${line}`) : []),
+      ...without.map((line) => `  - ${line}`),
+      ...more.map((line) => `  + ${line}`),
+      // A ruling is on the ending, so it holds for these too.
+      ...trials.flatMap(({ name, endings }) =>
+        name !== ending.trial && endings.includes(ending.id) ? `Also after ${name}` : [],
+      ),
+    ],
+    choices: new Map<string, NonNullable<ReturnType<Matter['choices']['get']>>>([
+      ['a', { label: '[a]ccept', ruling: { list: 'accept', ending } }],
+      ['r', { label: '[r]eject', ruling: { list: 'reject', ending } }],
+      ...ending.ignorable.map(
+        (ignore, at) => [String(at + 1), { label: `[${at + 1}] ignore ${ignore}`, ruling: { ignore } }] as const,
+      ),
+    ]),
+  };
+}
+
+/** An older run can't be judged again, so its endings only lose the tables that are ignored by now. */
+function withOlderEndings(stored: Exploration, file: string): Exploration {
   const { isIgnored, rulingOn } = readRulings(file);
   const kept = (lines: readonly string[]): readonly string[] =>
     lines.filter((line) => !isIgnored(line.split(' ')[0] ?? ''));
-  const rest = {
-    ...ending,
-    same: kept(ending.same),
-    with: kept(ending.with),
-    without: kept(ending.without),
-    ignorable: kept(ending.ignorable),
-  };
   const size = (one: Ending): number => one.with.length + one.without.length;
-  const isCured =
-    size(ending) > 0 && size(rest) === 0 && ending.told !== 'another answer' && !endingKinds[ending.kind].needsName;
-  // Its entry may have a secret in clear, which the stored ending no longer has.
-  const isRuled = ending.ruling !== undefined && [...ending.with, ...ending.without].some(hasMask);
-  return ending.acceptance === undefined || isCured || isRuled || rulingOn(rest) !== undefined ? undefined : rest;
+  const endings = stored.endings.flatMap(({ ruling, ...ending }) => {
+    const [same, more, without, ignorable] = [ending.same, ending.with, ending.without, ending.ignorable].map(kept);
+    const rest = { ...ending, same, with: more, without, ignorable } as Ending;
+    const isCured =
+      size(ending) > 0 && size(rest) === 0 && ending.told !== 'another answer' && !endingKinds[ending.kind].needsName;
+    // Its entry may have a secret in clear, which the stored ending no longer has.
+    const isRuled = ruling !== undefined && [...ending.with, ...ending.without].some(hasMask);
+    return isCured || isRuled || rulingOn(rest) !== undefined ? [] : rest;
+  });
+  return { ...stored, endings };
 }

@@ -12,6 +12,7 @@ import { asWildcards, Secrets } from '../../../core/secrets/index.ts';
 import { messageOf } from '../../../core/util/message-of.ts';
 import { beginsLike } from '../../../nemesis/index.ts';
 import { UsageError } from '../../config/index.ts';
+import { cellsIn, tableOf } from './lines.ts';
 
 export const usualAcceptFile = 'explore.accepted.yaml';
 
@@ -28,22 +29,29 @@ const fileSchema = z.strictObject({
   ignore: z.record(z.string(), reason, 'expected lines such as "payment_errors: only a log"').nullish(),
   accept: z.array(entrySchema).nullish(),
   reject: z.array(entrySchema).nullish(),
+  crashes: z.literal('invalid', 'expected "crashes: invalid"').optional(),
 });
 
 type Entry = z.infer<typeof entrySchema>;
-type Ruled = Pick<Ending, 'journey' | 'told' | 'kind' | 'with' | 'without'>;
+type Ruled = Pick<Ending, 'journey' | 'told' | 'kind' | 'with' | 'without' | 'brief'>;
 
 export interface Rulings {
   /** Takes a store, a table, or `table.column`. */
   isIgnored(name: string): boolean;
+  /** Does an entry under `accept` or `reject` speak of this table, or of this `table.column`? */
+  isNamed(name: string): boolean;
   rulingOn(ending: Ruled): Ending['ruling'];
+  /** The keys under `ignore`. */
+  readonly ignored: readonly string[];
+  /** A service must not end by itself, whatever its restart policy is. */
+  readonly forbidsCrashes: boolean;
   /** A notice for each entry that nothing has matched. */
   unused(): readonly string[];
 }
 
 /** A file that doesn't exist has no entries. An entry may have a secret in clear, or as `secrets` show it. */
 export function readRulings(file: string, secrets = new Secrets()): Rulings {
-  const { ignore, accept, reject } = open(file).content;
+  const { ignore, accept, reject, crashes } = open(file).content;
   const ignored = Object.keys(ignore ?? {});
   const used = new Set<Entry | string>();
   const first = <One extends Entry | string>(among: readonly One[], fits: (one: One) => boolean): One | undefined => {
@@ -51,7 +59,17 @@ export function readRulings(file: string, secrets = new Secrets()): Rulings {
     if (found !== undefined) used.add(found);
     return found;
   };
+  const entries = [...(accept ?? []), ...(reject ?? [])];
+  const named = new Set(
+    entries
+      .flatMap((entry) => [...(entry.with ?? []), ...(entry.without ?? [])])
+      .map((line) => line.trim().replace(/\s+/g, ' '))
+      .flatMap((line) => [tableOf(line), ...[...cellsIn(line).keys()].map((column) => `${tableOf(line)}.${column}`)]),
+  );
   return {
+    ignored,
+    forbidsCrashes: crashes !== undefined,
+    isNamed: (name) => named.has(name),
     isIgnored: (name) =>
       first(ignored, (pattern) => ['.', '/'].some((next) => beginsLike(name + next, asWildcards(pattern) + next))) !==
       undefined,
@@ -61,7 +79,7 @@ export function readRulings(file: string, secrets = new Secrets()): Rulings {
       return entry && { is: rejected ? 'rejected' : 'accepted', because: entry.because };
     },
     unused: () =>
-      [...ignored, ...(accept ?? [])].flatMap((one) =>
+      [...ignored, ...entries].flatMap((one) =>
         used.has(one)
           ? []
           : `nothing matched ${typeof one === 'string' ? `ignore: ${one}` : `"${one.because}"`} in ${file}`,
@@ -81,25 +99,26 @@ function matches(entry: Entry, ending: Ruled, secrets: Secrets): boolean {
   );
 }
 
-/** `*` stands for any time, also for one that is shown as an offset. */
-const fits = (pattern: string, word: string): boolean => [word, word.replace(/=[+-]\d+[mhd]$/, '=*')].includes(pattern);
-
-/** One line for each pattern, and none left over. */
+/** One line for each pattern, and none left over: a perfect matching, by augmenting paths. */
 function pairUp(patterns: readonly string[], lines: readonly string[], secrets: Secrets): boolean {
-  const left = lines.map((line) => [line, secrets.shown(line)].map((form) => form.split(' ')));
-  const specificFirst = patterns.map((pattern) => pattern.trim().split(/\s+/)).sort((a, b) => b.length - a.length);
+  if (patterns.length !== lines.length) return false;
+  const forms = lines.map((line) => [line, secrets.shown(line)].map((form) => form.split(' ')));
   const verbOf = (words: readonly string[]): string => words.filter((word) => !word.includes('=')).join();
-  for (const words of specificFirst) {
-    const at = left.findIndex(
-      (forms) =>
-        forms.some((line) => verbOf(line) === verbOf(words)) &&
-        words.every((word) => forms.flat().some((one) => fits(word, one))),
-    );
-    if (at === -1) return false;
-    left.splice(at, 1);
-  }
-  return left.length === 0;
+  const fits = (words: readonly string[], ofLine: readonly string[][]): boolean =>
+    ofLine.some((line) => verbOf(line) === verbOf(words)) &&
+    words.every((word) => ofLine.some((line) => line.some((cell) => isLike(cell, word))));
+  const taken = new Map<number, readonly string[]>();
+  const place = (words: readonly string[], tried: Set<number>): boolean =>
+    forms.some((ofLine, at) => {
+      if (tried.has(at) || !fits(words, ofLine)) return false;
+      const rival = taken.get(at);
+      return (rival === undefined || place(rival, tried.add(at))) && Boolean(taken.set(at, words));
+    });
+  return patterns.every((pattern) => place(pattern.trim().split(/\s+/), new Set()));
 }
+
+/** `*` stands for any time, also for one that is shown as an offset. */
+const isLike = (cell: string, word: string): boolean => [cell, cell.replace(/=[+-]\d+[mhd]$/, '=*')].includes(word);
 
 function entryFor(ending: Ruled, because: string): Entry {
   const listed = (lines: readonly string[]): string[] | undefined => (lines.length === 0 ? undefined : [...lines]);
@@ -108,8 +127,8 @@ function entryFor(ending: Ruled, because: string): Entry {
     journey,
     told,
     kind: hiddenKindOf(ending),
-    without: listed(ending.without),
-    with: listed(ending.with),
+    without: listed((ending.brief ?? ending).without),
+    with: listed((ending.brief ?? ending).with),
     because,
   };
 }

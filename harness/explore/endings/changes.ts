@@ -145,7 +145,7 @@ export function tablesOfCalls(calls: readonly StandInCall[]): readonly Table[] {
     const key = method === 'PUT' || method === 'DELETE' ? `${method} ${path} ${body}` : id;
     tables.set(name, (tables.get(name) ?? new Map<string, Row>()).set(key, row));
   }
-  return [...[...tables].map(([name, rows]): Table => ({ name, kind: 'rows', rows })), ...tablesOfMails(calls)];
+  return [...[...tables].map(([name, rows]): Table => ({ name, kind: 'call', rows })), ...tablesOfMails(calls)];
 }
 
 /** `ids`: values by their names. */

@@ -6,7 +6,9 @@ import type { Ending } from '../../../core/evidence/exploration.ts';
 import { maxOf } from '../../../core/util/extremes.ts';
 import type { StepOutcome } from '../../journeys/definition.ts';
 import { isRead } from '../../journeys/is-read.ts';
-import { type Effect, linesOf, minus } from './masks.ts';
+import { columnsBetween, pairsOf } from './lines.ts';
+import { type Effect, isOutside, linesOf, minus } from './masks.ts';
+import type { Path } from './path.ts';
 
 export type ToldStep = StepOutcome & { readonly said?: string };
 
@@ -15,8 +17,7 @@ export interface Reference {
   readonly steps: readonly ToldStep[];
   /** The effects after 0, 1, … steps. */
   readonly states: readonly (readonly Effect[])[];
-  /** Of up to two runs: the effects after each write, and at the end. */
-  readonly paths: readonly (readonly (readonly Effect[])[])[];
+  readonly path: Path;
 }
 
 /** As it is stored and shown. */
@@ -30,12 +31,32 @@ export interface Differences {
   readonly extra: readonly Effect[];
   /** Those of `extra` that are rows, and are there more often than in any fault-free state that has them. */
   readonly doubled: readonly Effect[];
+  /** Those of `extra` that the path doesn't have. Only these can be compensation. */
+  readonly unfamiliar: readonly Effect[];
+  /**
+   * All that has come since the state before the first step that ended otherwise than without faults, and that step.
+   */
+  readonly sinceOddStep: readonly Effect[];
+  readonly oddStep: ToldStep | undefined;
+  readonly path: Path;
   /** The statuses were the usual ones, but a body was not. */
   readonly saysOtherwise: boolean;
   /** The other answer is an error type of GraphQL, with which the journey ends. Like a 5xx, it promises nothing. */
   readonly endsInErrorType?: boolean;
   /** How often a fault-free state has it at most. */
   usualCount(effect: Effect): number;
+}
+
+export interface Tables {
+  /** Does a step of some journey leave a change in it, without faults? */
+  isWritten(table: string): boolean;
+  /** Does an entry of the accept file speak of it? */
+  isNamed(table: string): boolean;
+}
+
+export interface Compared {
+  readonly compared: Comparison;
+  readonly differences: Differences;
 }
 
 export const repeatsRead = (name: string, before: string | undefined): boolean => name === before && isRead(name);
@@ -47,33 +68,35 @@ export const withoutPolls = (steps: readonly ToldStep[]): readonly ToldStep[] =>
 export const stepInWords = ({ name, outcome, status, result, said }: ToldStep): string =>
   `${name} → ${outcome === 'no answer' ? `no answer${status ? ` (${status})` : ''}` : [status ?? outcome, result, said].filter(Boolean).join(' ')}`;
 
-export const isRecord = ({ kind }: Effect): boolean => kind === 'rows' || kind === 'mail';
+export const isRecord = (effect: Effect): boolean => effect.kind === 'rows' || isOutside(effect);
 export const isDurable = (effect: Effect): boolean => isRecord(effect) && effect.is === 'added';
 export const countOf = (effect: Effect, among: readonly Effect[]): number =>
   among.filter(({ text }) => text === effect.text).length;
-const tablesOf = (effects: readonly Effect[]): readonly string[] => [...new Set(effects.map(({ table }) => table))];
+export const tablesOf = (effects: readonly Effect[]): readonly string[] => [
+  ...new Set(effects.map(({ table }) => table)),
+];
 
 /** A cache may lose a key at any time. Beside another key of its table, the missing one shows what differs. */
-function missingOf(state: readonly Effect[], effects: readonly Effect[]): readonly Effect[] {
+function missingOf(state: readonly Effect[], effects: readonly Effect[], { isNamed }: Tables): readonly Effect[] {
   const differing = tablesOf(minus(effects, state));
   return minus(state, effects).filter(
-    ({ kind, is, table }) => kind !== 'cache' || is !== 'added' || differing.includes(table),
+    ({ kind, is, table }) => kind !== 'cache' || is !== 'added' || differing.includes(table) || isNamed(table),
   );
 }
 
-/** `isWritten`: does any journey write this table without faults? */
 export function compare(
   given: readonly ToldStep[],
   effects: readonly Effect[],
   reference: Reference,
-  isWritten: (table: string) => boolean,
-): { readonly compared: Comparison; readonly differences: Differences } {
+  tables: Tables,
+): Compared {
+  const { isWritten } = tables;
   const steps = withoutPolls(given);
-  const { states } = reference;
-  const { told, allowed, saysOtherwise = false, endsInErrorType = false } = whatWasTold(steps, reference);
+  const { states, path } = reference;
+  const { told, allowed, oddStep, saysOtherwise = false, endsInErrorType = false } = whatWasTold(steps, reference);
   // A row that is too many weighs more than one that is missing, because work that stops halfway leaves no others.
   const distance = (state: readonly Effect[]): number =>
-    missingOf(state, effects).length + 2 * minus(effects, state).length;
+    missingOf(state, effects, tables).length + 2 * minus(effects, state).length;
   const begun = allowed.filter(
     (state) =>
       distance(state) === 0 || tablesOf(effects).every((table) => !isWritten(table) || tablesOf(state).includes(table)),
@@ -81,31 +104,53 @@ export function compare(
   const nearest = (begun.length > 0 ? begun : allowed).reduce((best, state) =>
     distance(state) <= distance(best) ? state : best,
   );
-  const [missing, extra] = [missingOf(nearest, effects), minus(effects, nearest)];
+  const [missing, extra] = [missingOf(nearest, effects, tables), minus(effects, nearest)];
   const usual = (effect: Effect): number => maxOf(states.map((state) => countOf(effect, state)));
   const doubled = extra.filter((one) => isDurable(one) && usual(one) > 0 && countOf(one, effects) > usual(one));
+  const unfamiliar = extra.filter((one) => usual(one) === 0 && !path.some(({ forms }) => forms.includes(one.text)));
   const compared: Comparison = {
     told,
     steps: steps.map(stepInWords),
     same: linesOf(minus(effects, extra)),
     without: linesOf(missing, extra),
     with: linesOf(extra, missing),
-    ignorable: tablesOf([
-      ...doubled.filter(({ kind }) => kind !== 'mail'),
-      ...extra.filter(({ table }) => !isWritten(table)),
-      ...[...missing, ...extra].filter(({ kind }) => kind === 'cache'),
-    ]),
+    ignorable: [
+      ...tablesOf(
+        [
+          ...doubled,
+          ...unfamiliar.filter(({ table }) => !isWritten(table)),
+          ...[...missing, ...extra].filter(({ kind }) => kind === 'cache'),
+        ].filter((effect) => !isOutside(effect)),
+      ),
+      ...columnsOfFailures(unfamiliar, missing, path),
+    ],
   };
-  return {
-    compared,
-    differences: { effects, missing, extra, doubled, saysOtherwise, endsInErrorType, usualCount: usual },
-  };
+  const sinceOddStep = oddStep === undefined ? [] : minus(effects, allowed[0] ?? []);
+  const rows = { effects, missing, extra, doubled, unfamiliar, sinceOddStep };
+  return { compared, differences: { ...rows, path, oddStep, saysOtherwise, endsInErrorType, usualCount: usual } };
 }
+
+/** The columns in which a row differs from its fault-free form, if no fault-free run ever has a value there. */
+function columnsOfFailures(unfamiliar: readonly Effect[], missing: readonly Effect[], path: Path): readonly string[] {
+  const pairs = pairsOf(textsOf(unfamiliar), textsOf(missing));
+  const names = unfamiliar.flatMap((effect, at) => {
+    const usual = missing[pairs.get(at) ?? -1]?.text;
+    if (usual === undefined || isOutside(effect)) return [];
+    const forms = [usual, ...path.flatMap((row) => row.forms).filter((form) => form.startsWith(`${effect.table} `))];
+    const columns = columnsBetween(effect.text, usual);
+    const areNew = columns.every((column) => !forms.some((form) => form.includes(` ${column}=`)));
+    return areNew ? columns.map((column) => `${effect.table}.${column}`) : [];
+  });
+  return [...new Set(names)];
+}
+
+export const textsOf = (effects: readonly Effect[]): readonly string[] => effects.map(({ text }) => text);
 
 function whatWasTold(
   steps: readonly ToldStep[],
   { steps: usual, states }: Reference,
-): Pick<Ending, 'told'> & { allowed: Reference['states']; saysOtherwise?: boolean; endsInErrorType?: boolean } {
+): Pick<Ending, 'told'> &
+  Partial<Pick<Differences, 'oddStep' | 'saysOtherwise' | 'endsInErrorType'>> & { allowed: Reference['states'] } {
   const differs = steps.findIndex(
     ({ name, outcome, result }, at) =>
       name !== usual[at]?.name || outcome !== usual[at]?.outcome || result !== usual[at]?.result,
@@ -120,32 +165,10 @@ function whatWasTold(
   const told = steps[alike]?.outcome === 'no answer' ? 'no answer' : 'another answer';
   const endsInErrorType = alike === steps.length - 1 && /^\w*Error$/.test(steps[alike]?.result ?? '');
   // A journey may go on after a step without an answer.
-  return { told, endsInErrorType, allowed: states.slice(alike, Math.max(alike + 1, steps.length) + 1) };
-}
-
-export function differenceOf(missing: readonly Effect[], extra: readonly Effect[]): string {
-  const [less, more] = [tablesOf(missing), tablesOf(extra)];
-  const parts = [
-    ['something is missing in', less.filter((table) => !more.includes(table))],
-    [
-      'something differs in',
-      less.filter((table) => more.includes(table)).flatMap((table) => placesThatDiffer(table, missing, extra)),
-    ],
-    ['there is more in', more.filter((table) => !less.includes(table))],
-  ] as const;
-  return parts
-    .flatMap(([words, tables]) => (tables.length === 0 ? [] : `${words} ${tables.toSorted().join(', ')}`))
-    .join('; ');
-}
-
-const namedColumnsMax = 3;
-
-/** `orders.state`, if one row has taken the place of another and few columns differ. Otherwise the table. */
-function placesThatDiffer(table: string, ...sides: readonly (readonly Effect[])[]): readonly string[] {
-  const rows = sides.flat().filter((effect) => effect.table === table);
-  const cells = rows.flatMap(({ text }) => text.slice(table.length).match(/[^\s=]+=\S*/g) ?? []);
-  const single = cells.filter((cell) => cells.indexOf(cell) === cells.lastIndexOf(cell));
-  const columns = [...new Set(single.map((cell) => `${table}.${cell.split('=')[0]}`))];
-  const isPair = rows.length === 2 && rows[0]?.is === rows[1]?.is;
-  return isPair && columns.length > 0 && columns.length <= namedColumnsMax ? columns : [table];
+  return {
+    told,
+    endsInErrorType,
+    oddStep: steps[alike],
+    allowed: states.slice(alike, Math.max(alike + 1, steps.length) + 1),
+  };
 }

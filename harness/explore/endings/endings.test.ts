@@ -43,8 +43,8 @@ function endingOf(steps: ToldStep[], state: State) {
   const { compared, differences } = compare(
     steps,
     masks.effectsOf(changesOf(state)),
-    { steps: success, states, paths: [] },
-    (table) => masks.isWritten(table),
+    { steps: success, states, path: [] },
+    { isWritten: (table) => masks.isWritten(table), isNamed: () => false },
   );
   return { ...compared, wrong: judge({ ...compared, ...differences }) };
 }
@@ -57,7 +57,7 @@ describe('an ending', () => {
     ['another type of result, and nothing of that step', ofType('PaymentQueued'), placed, 'review'],
     ['an error type, and nothing of that step', ofType('PaymentError'), placed, undefined],
     ['an error type, and all of that step', ofType('PaymentError'), paid, undefined],
-    ['an error type, and half of that step', ofType('PaymentError'), { ...placed, payments: [capture] }, 'review'],
+    ['an error type, and half of that step', ofType('PaymentError'), { ...placed, payments: [capture] }, 'half done'],
     ['an error type, and a further step', [...ofType('PaymentError'), step('ship')], paid, 'review'],
     ['a row in an ignored table', success, { ...paid, audit: [{}] }, undefined],
     ['two captures', success, { ...paid, payments: [capture, capture] }, 'doubled'],
@@ -75,7 +75,7 @@ describe('an ending', () => {
     ['a message that waits in place of the invoice', success, { ...paid, invoices: [], queue: [{}] }, 'review'],
     ['a failure that is reported with 200', [step('place'), step('pay', 'ok', 'ok=false')], placed, 'review'],
     ['a refusal', [step('place'), step('pay', 'refused')], placed, 'review'],
-    ['a column that differs', success, { ...paid, ...placed }, 'review'],
+    ['a column that differs', success, { ...paid, orders: [{ state: 'void' }] }, 'review'],
     ['stock that is taken twice', success, { ...paid, stock: [{ left: 7 }] }, 'review'],
     ['a cache without its key', success, { ...paid, cache: [] }, undefined],
     ['a cache with two', success, { ...paid, cache: [{}, {}] }, 'review'],

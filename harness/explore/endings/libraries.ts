@@ -57,13 +57,16 @@ export const libraryOf = (table: string): string | undefined => known.find(({ ta
 
 /**
  * A job that is not done is a message that waits. Those that are done count once, as a topic does, because a queue
- * promises no more than at least once. `undefined`: nothing of it is compared.
+ * promises no more than at least once. `undefined`: nothing of it is compared. What else the accept file
+ * speaks of stays as it is.
  */
-export function withoutLibraryData(change: Change): Change | undefined {
+export function withoutLibraryData(change: Change, isNamed: (name: string) => boolean): Change | undefined {
   const { table, is } = change;
   const library = known.find(({ tables }) => tables.test(table));
   if (library === undefined) return change;
-  if (is === 'removed' || !library.jobs.test(table)) return undefined;
+  if (!library.jobs.test(table)) return isNamed(table) ? change : undefined;
+  if ([...change.cells.keys()].some((column) => !ofJob.test(column) && isNamed(`${table}.${column}`))) return change;
+  if (is === 'removed') return undefined;
   const cells = new Map([...change.cells].filter(([column]) => ofJob.test(column)));
   const states = [table, ...['state', 'status', 'statename'].map((column) => cells.get(column) ?? '')];
   return { ...change, cells, kind: states.some((state) => done.test(state)) ? 'topic' : 'queue' };

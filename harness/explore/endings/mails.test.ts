@@ -30,8 +30,11 @@ function endingOf(calls: readonly Call[], mayRepeatMail: boolean, usual = [charg
   const masks = new Masks(() => false);
   masks.learn([usual, usual, usual].map(changesOf));
   const steps = [{ name: 'signup', outcome: 'ok', attempts: 1 }] as const;
-  const reference = { steps, states: [[], masks.effectsOf(changesOf(usual))], paths: [] };
-  const { compared, differences } = compare(steps, masks.effectsOf(changesOf(calls)), reference, () => true);
+  const reference = { steps, states: [[], masks.effectsOf(changesOf(usual))], path: [] };
+  const { compared, differences } = compare(steps, masks.effectsOf(changesOf(calls)), reference, {
+    isWritten: () => true,
+    isNamed: () => false,
+  });
   return { ...compared, ...judge({ ...compared, ...differences, mayRepeatMail }) };
 }
 

@@ -3,13 +3,17 @@
  * in *all* fault-free runs, and only its digits if that is enough.
  */
 import { createHash } from 'node:crypto';
+import type { Rulings } from './accept-file.ts';
 import type { Change } from './changes.ts';
 import { libraryOf, withoutLibraryData } from './libraries.ts';
 
-export interface Effect extends Pick<Change, 'table' | 'kind' | 'is' | 'key'> {
+export interface Effect extends Pick<Change, 'table' | 'kind' | 'is'> {
   /** `payments kind=capture amount=1250`, `stock changed available=-1`. Equal effects have equal texts. */
   readonly text: string;
 }
+
+/** It can't be taken back. */
+export const isOutside = ({ kind }: Pick<Effect, 'kind'>): boolean => kind === 'call' || kind === 'mail';
 
 const valueLengthMax = 40;
 /** For columns that no fault-free run writes, so that nothing can be learned of them. */
@@ -28,8 +32,10 @@ export class Masks {
   readonly libraries = new Set<string>();
   readonly #isIgnored: (name: string) => boolean;
   readonly #comparesLibraries: boolean;
+  readonly #isNamed: (name: string) => boolean;
 
-  constructor(isIgnored: (name: string) => boolean, comparesLibraries = false) {
+  constructor(isIgnored: Rulings['isIgnored'], comparesLibraries = false, isNamed: Rulings['isNamed'] = () => false) {
+    this.#isNamed = isNamed;
     this.#comparesLibraries = comparesLibraries;
     this.#isIgnored = (name) => this.#suspected.has(name) || isIgnored(name);
   }
@@ -114,14 +120,19 @@ export class Masks {
     return changes.flatMap((given) => {
       const library = this.#comparesLibraries ? undefined : libraryOf(given.table);
       if (library !== undefined) this.libraries.add(library);
-      const change = library === undefined ? given : withoutLibraryData(given);
+      const change = library === undefined ? given : withoutLibraryData(given, this.#isNamed);
       if (this.#isIgnored(given.table) || change === undefined) return [];
       const kept = withColumns(change, (column) => !this.#isIgnored(`${change.table}.${column}`));
       return kept.is === 'changed' && kept.cells.size === 0 ? [] : kept;
     });
   }
 
+  /** Without keys, which may be secrets such as the token of a session. */
   effectsOf(changes: readonly Change[]): readonly Effect[] {
+    return this.keyedEffectsOf(changes).map(({ table, kind, is, text }) => ({ table, kind, is, text }));
+  }
+
+  keyedEffectsOf(changes: readonly Change[]): readonly (Effect & Pick<Change, 'key'>)[] {
     const newKeys = new Set(changes.flatMap(({ is, key }) => (is === 'added' ? simpleKeyIn(key) : [])));
     const effects = this.compared(changes).map(({ table, kind, is, key, cells }) => {
       const words = [...cells]

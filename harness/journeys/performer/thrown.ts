@@ -1,10 +1,11 @@
 /** Tells an assertion that failed from any other error of the user's code. */
 import type { AssertionError } from 'node:assert';
-import { stripVTControlCharacters } from 'node:util';
+import { inspect, stripVTControlCharacters } from 'node:util';
 import type { CheckOutcome } from '../../../core/evidence/journeys.ts';
 import { messageOf } from '../../../core/util/message-of.ts';
 
 const messageLengthMax = 1000;
+const valueLengthMax = 200;
 const framesMax = 8;
 const foreignFrame = /node:internal|node_modules|[/\\]dist[/\\](?:chunks|harness)[/\\]|<anonymous>\)|\(index \d/;
 
@@ -28,7 +29,18 @@ export function outcomeOf(error: unknown): Exclude<CheckOutcome, { is: 'held' }>
       : is === 'failed' || name === undefined || name === 'Error'
         ? text
         : `${name}: ${text}`;
-  return { is, message: message.slice(0, messageLengthMax), stack: frames.slice(0, framesMax).join('\n') };
+  const values = is === 'failed' && generatedMessage !== true ? valuesOf(error as AssertionError, text) : undefined;
+  return { is, message: message.slice(0, messageLengthMax), stack: frames.slice(0, framesMax).join('\n'), ...values };
+}
+
+/** `assert.ok` compares nothing, and a message may have the values already. */
+function valuesOf({ actual, expected, operator }: AssertionError, text: string): { values: string } | undefined {
+  const options = { breakLength: Number.POSITIVE_INFINITY, maxArrayLength: 10, maxStringLength: 80, compact: true };
+  const [got = '', wanted = ''] = [actual, expected].map((value) => inspect(value, options).slice(0, valueLengthMax));
+  const isPlain = got === wanted || (operator === '==' && expected === true) || operator === 'fail';
+  return isPlain || (text.includes(got) && text.includes(wanted))
+    ? undefined
+    : { values: `got ${got}, expected ${wanted}` };
 }
 
 export async function ask(check: () => unknown): Promise<CheckOutcome> {

@@ -15,14 +15,15 @@ export function logBytes(runDirectory: string, node: string): number {
   return statSync(fileOf(runDirectory, node), { throwIfNoEntry: false })?.size ?? 0;
 }
 
-const tailBytes = 4096;
-const tailLines = 5;
+const lineBytes = 800;
 
 /** Empty when the node has no log, or an empty one. */
 export function lastLogLines(
   runDirectory: string,
   node: string,
+  tailLines = 5,
 ): readonly { readonly node: string; readonly line: string }[] {
+  const tailBytes = tailLines * lineBytes;
   let descriptor: number | undefined;
   try {
     descriptor = openSync(fileOf(runDirectory, node), 'r');

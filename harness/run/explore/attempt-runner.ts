@@ -2,13 +2,14 @@
 
 import type { Exploration } from '../../../core/evidence/exploration.ts';
 import { nsOf } from '../../../core/util/nanoseconds.ts';
+import type { Rulings } from '../../explore/endings/accept-file.ts';
+import { Assessor } from '../../explore/endings/assess.ts';
+import { isOpen } from '../../explore/endings/finding.ts';
 import { Masks } from '../../explore/endings/masks.ts';
 import type { Snapshot } from '../../stores/state.ts';
 import type { Remark } from '../remarks.ts';
 import { type Attempt, type AttemptContext, makeAttempt, type Outcome } from './attempt.ts';
-import { unreadRemark } from './blind-spots.ts';
 import { ChangeLog, type LateChange } from './change-log.ts';
-import { findingOf, isOpen } from './finding.ts';
 import { Halt, withoutReset } from './halt.ts';
 import { IdleChanges } from './idle-changes.ts';
 import type { Crash, Instance } from './instance.ts';
@@ -28,6 +29,9 @@ export interface AttemptRunnerOptions extends Pick<AttemptContext, 'rulings' | '
 /** A pool may have a broken connection for each of the next few customers. */
 const probes = 4;
 
+const assessorOf = (journeys: readonly Learned[], rulings: Rulings): Assessor =>
+  new Assessor(new Map(journeys.map((learned) => [learned.name, learned])), rulings);
+
 export class AttemptRunner {
   readonly options: AttemptRunnerOptions;
   readonly masks: Masks;
@@ -36,16 +40,15 @@ export class AttemptRunner {
   /** Of all attempts, probes included. Only the explorer adds those without an owner. */
   readonly late: LateChange<Attempt | undefined>[] = [];
   /** Those that a fault may have caused. */
-  readonly crashes: Crash[] = [];
+  readonly crashes: (Crash & { readonly trial?: string })[] = [];
   readonly leftovers: string[] = [];
-  unread: Snapshot['unread'] = [];
+  /** Of all instances. A table that is too large is added only once it has changed. */
+  readonly unread: Snapshot['unread'][number][] = [];
   readonly idle = new IdleChanges();
   readonly #restarts = new RestartControl();
   /** What the readers have left out, and why. */
   readonly #leftUnread = new Map<string, string>();
   readonly #lasting = new Set<string>();
-  /** Every journey that was tried has a `check`. */
-  #isJudged = true;
   readonly #held = new Map<Attempt, NonNullable<Visit['recheck']>>();
   #context: AttemptContext | undefined;
   #starts = 0;
@@ -53,7 +56,11 @@ export class AttemptRunner {
 
   constructor(options: AttemptRunnerOptions) {
     this.options = options;
-    this.masks = new Masks(options.rulings.isIgnored, options.comparesLibraries);
+    this.masks = new Masks(options.rulings.isIgnored, options.comparesLibraries, options.rulings.isNamed);
+  }
+
+  get isOpen(): boolean {
+    return this.#context !== undefined;
   }
 
   get starts(): number {
@@ -79,11 +86,10 @@ export class AttemptRunner {
     if (this.#starts > 0 && !canReset) throw new Halt('needs-reset', withoutReset);
     this.#starts += 1;
     const instance = await start(this.#starts);
-    const isUsual = (table: string): boolean =>
-      this.#learning?.journeys.some(({ states }) => states.flat().some((effect) => effect.table === table)) === true;
     const changeLog = new ChangeLog<Attempt>(instance, this.idle);
-    this.#context = { ...this.options, instance, changeLog, masks: this.masks, lasting: this.#lasting, isUsual };
-    this.unread = (await changeLog.open()).filter(({ name }) => !rulings.isIgnored(name));
+    const assessor = assessorOf(this.#learning?.journeys ?? [], rulings);
+    this.#context = { ...this.options, instance, changeLog, assessor, masks: this.masks, lasting: this.#lasting };
+    this.unread.push(...(await changeLog.open()).filter(({ name }) => !rulings.isIgnored(name)));
     await this.#learning?.warmUp(this.#context);
     this.#doubtCrashes(instance);
     return this.#context;
@@ -94,11 +100,11 @@ export class AttemptRunner {
     this.#learning = await learn(context, this.options.source.journeys).finally(() =>
       this.#doubtCrashes(context.instance),
     );
+    this.#context = { ...context, assessor: assessorOf(this.#learning.journeys, context.rulings) };
     return this.#learning;
   }
 
   async attempt(attempt: Attempt): Promise<Outcome> {
-    this.#isJudged &&= attempt.learned.hasCheck;
     const isAtTurn = attempt.trial?.planned.some(({ seam }) => seam.view === undefined) === true;
     const isShifted = isAtTurn && !(await this.#reconnect(attempt.learned));
     const context = await this.open();
@@ -106,7 +112,7 @@ export class AttemptRunner {
     const outcome = await makeAttempt(context, attempt);
     this.late.push(...outcome.late);
     if (attempt.trial === undefined) this.takeLateCrashes(context.instance);
-    else this.crashes.push(...context.instance.takeCrashes());
+    else for (const crash of context.instance.takeCrashes()) this.crashes.push({ ...crash, trial: attempt.trial.name });
     if (await this.#learnsFromRestart(context, outcome, earlierEnds)) return this.attempt(attempt);
     const { recheck } = outcome.visit;
     if (recheck !== undefined && outcome.finding?.hasFailedCheck !== true && outcome.mistake === undefined)
@@ -121,7 +127,7 @@ export class AttemptRunner {
     let hasLearned = false;
     for (const node of this.#restarts.suspects(context, ends, outcome.changes)) {
       const control = await this.#restarts.run(context, node, outcome.changes);
-      this.late.push(...control.others.map((change) => ({ change, owner: context.changeLog.ownerOf(change) })));
+      this.late.push(...context.changeLog.asLate(control.others));
       hasLearned ||= control.hasLearned;
     }
     return hasLearned;
@@ -165,18 +171,16 @@ export class AttemptRunner {
 
   /** Is the next customer served as ever? If not, this returns the outcome with that as its ending. */
   async probe(learned: Learned, before: Outcome): Promise<Outcome | undefined> {
-    const { clock, signal, settler } = (await this.open()).instance.system;
+    const { instance, assessor } = await this.open();
+    const { clock, signal, settler } = instance.system;
     const until = clock.now() + nsOf(settler.horizonMs);
     for (let made = 1; ; made += 1) {
       const { finding, compared } = await this.attempt({ learned, retries: false });
       if (compared.told === 'success' && !isOpen(finding)) return undefined;
       // A circuit breaker may stay open for a while.
       if (made >= probes && clock.now() > until) {
-        const summary = `the system does not recover: for later customers, ${finding?.summary ?? compared.steps.at(-1)}`;
-        return {
-          ...before,
-          finding: findingOf(learned.name, before.compared, { kind: 'stuck', summary }, this.options.rulings),
-        };
+        const laterCustomers = finding?.summary ?? compared.steps.at(-1) ?? 'no answer';
+        return { ...before, finding: assessor.assess({ ...before.seen, laterCustomers }).finding };
       }
       await clock.sleep(100 * made, signal);
     }
@@ -190,9 +194,7 @@ export class AttemptRunner {
     if (instance === undefined) return;
     this.takeLateCrashes(instance);
     for (const { name, why } of instance.system.state.notCompared?.() ?? []) this.#leftUnread.set(name, why);
-    for (const one of changeLog?.unread ?? [])
-      if (one.isTooLarge && !this.unread.some(({ name }) => name === one.name))
-        this.remarks.push(unreadRemark(one, this.#isJudged));
+    this.unread.push(...(changeLog?.unread ?? []).filter(({ isTooLarge }) => isTooLarge));
     for (const table of instance.system.state.unaged?.() ?? [])
       this.remarks.push({
         text: `${table} could not be aged, perhaps because a trigger would have fired, so the horizon must cover the jobs that recover it`,

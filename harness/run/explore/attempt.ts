@@ -1,9 +1,10 @@
 /** One visit under the failures of a trial, until its ending is clear. `next-step.ts` decides when that is. */
 import type { CheckOutcome, Subject } from '../../../core/evidence/journeys.ts';
+import { msOf } from '../../../core/util/nanoseconds.ts';
 import type { Rulings } from '../../explore/endings/accept-file.ts';
+import type { Assessment, Assessor, Seen } from '../../explore/endings/assess.ts';
 import type { Change } from '../../explore/endings/changes.ts';
-import { type Comparison, compare, type Differences } from '../../explore/endings/compare.ts';
-import { judge } from '../../explore/endings/judge.ts';
+import type { Finding } from '../../explore/endings/finding.ts';
 import { leaveSenderInDoubt } from '../../explore/endings/mails.ts';
 import type { Masks } from '../../explore/endings/masks.ts';
 import type { PlannedTrial } from '../../explore/plan.ts';
@@ -11,9 +12,8 @@ import type { SeenSeam } from '../../explore/seams.ts';
 import type { Busy } from '../../journeys/quiet/index.ts';
 import { noteAfterMs } from '../stage/patience.ts';
 import type { ChangeLog, LateChange } from './change-log.ts';
-import { type Finding, findingOf } from './finding.ts';
 import { type Injected, visitUnderFailures } from './inject.ts';
-import type { Instance } from './instance.ts';
+import type { Crash, Instance } from './instance.ts';
 import type { Learned } from './learn/index.ts';
 import { type Look, nextStep } from './next-step.ts';
 import type { Visit } from './sources/source.ts';
@@ -23,16 +23,18 @@ export interface Attempt {
   /** Absent: without faults. */
   readonly trial?: PlannedTrial;
   readonly retries: boolean;
-  /** `watched`: without ageing, and for the whole horizon, whatever the state is. */
-  readonly manner?: 'watched';
+  /**
+   * Both are without ageing. `watched`: for the whole horizon, whatever the state is. `left alone`: until the state is
+   * right, for `watchMs` at most.
+   */
+  readonly manner?: 'watched' | 'left alone';
+  readonly watchMs?: number;
 }
 
-export interface Outcome extends Injected {
-  /** Absent: the ending is expected. */
-  readonly finding: Finding | undefined;
+export interface Outcome extends Injected, Assessment {
+  readonly seen: Seen;
   /** The user's own code went wrong, so the ending says nothing. */
   readonly mistake: string | undefined;
-  readonly compared: Comparison;
   readonly changes: readonly Change[];
   /** The state was unexpected until its rows were aged. */
   readonly hasAged: boolean;
@@ -47,8 +49,8 @@ export interface AttemptContext {
   readonly masks: Masks;
   readonly rulings: Rulings;
   readonly ages: boolean;
-  /** Does a step of some journey leave a change in this table, without faults? */
-  isUsual(table: string): boolean;
+  /** It is there once the journeys are learned. */
+  readonly assessor: Assessor;
   /** Ids of endings that have stayed for a horizon. They are not waited for again. */
   readonly lasting: Set<string>;
   /** Is called with an ending that has stayed for some seconds, while the wait goes on. */
@@ -59,9 +61,9 @@ export interface AttemptContext {
 const ageingsMax = 3;
 
 export async function makeAttempt(context: AttemptContext, attempt: Attempt): Promise<Outcome> {
-  const { instance, changeLog, lasting } = context;
+  const { instance, changeLog, lasting, assessor } = context;
   const { clock, signal, settler, standIns } = instance.system;
-  const { learned, trial, retries, manner } = attempt;
+  const { learned, trial, retries, manner, watchMs = 0 } = attempt;
   const [from, earlierMistakes] = [clock.now(), standIns.mistakes.length];
   const ageing = ageingOf(context, attempt);
   const injected = await visitUnderFailures(instance, learned, trial?.planned ?? [], retries, ageing.ofNewRows);
@@ -69,10 +71,11 @@ export async function makeAttempt(context: AttemptContext, attempt: Attempt): Pr
   const wait = settler.beginWait();
   for (let ageings = 0; ; ) {
     const unsettled = await instance.settle({ whilePending: ageing.once });
-    const { seen, isOverdue, ...waited } = await wait.look(() => read(context, learned, visit));
+    const { seen: reading, isOverdue, ...waited } = await wait.look(() => read(context, learned, visit));
     const busy = unsettled ?? (isOverdue ? settler.activity.ongoing : undefined);
-    const finding = findingIn(context, attempt, visit, seen, busy);
-    const { changes, late, compared, check } = seen;
+    const { changes, late, check } = reading;
+    const seen = seenIn(context, attempt, visit, reading, busy);
+    const { finding, compared, suspects } = assessor.assess(seen);
     const mistake =
       standIns.mistakes[earlierMistakes] ?? visit.mistake ?? (check?.is === 'error' ? check.message : undefined);
     const look: Look = {
@@ -84,6 +87,7 @@ export async function makeAttempt(context: AttemptContext, attempt: Attempt): Pr
       mayAge: ageings < ageingsMax && waited.calmMs >= learned.pauseMs,
       isKnownToLast: finding !== undefined && lasting.has(finding.id) && waited.calmMs >= learned.pauseMs,
       ...waited,
+      ...(manner === 'left alone' && { isKnownToLast: false, isHorizonOver: msOf(clock.now() - from) > watchMs }),
     };
     let next = nextStep(look);
     if (next === 'age') {
@@ -99,8 +103,9 @@ export async function makeAttempt(context: AttemptContext, attempt: Attempt): Pr
       if (next === 'lasted' && finding !== undefined) lasting.add(finding.id);
       changeLog.close({ owner: attempt, changes, ids: visit.ids });
       const subject = { ...visit.subject, alone: { from, to: clock.now() } };
+      const assessment = { seen, finding, compared, suspects: [...new Set([...suspects, ...reading.lateSuspects])] };
       const { hasAged } = ageing;
-      return { ...injected, finding, mistake, compared, changes, hasAged, late, subject, seams: instance.seams.seen };
+      return { ...injected, ...assessment, mistake, changes, hasAged, late, subject, seams: instance.seams.seen };
     }
   }
 }
@@ -140,48 +145,52 @@ function ageingOf({ instance, changeLog, ages }: AttemptContext, { trial, manner
   };
 }
 
-interface Reading extends Pick<Outcome, 'compared' | 'changes' | 'late'> {
-  readonly differences: Differences;
+interface Reading extends Pick<Outcome, 'changes' | 'late'> {
+  /** Suspected bookkeeping in which earlier trials have changed something since. That disturbs nothing. */
+  readonly lateSuspects: readonly string[];
   readonly check: CheckOutcome | undefined;
 }
 
-async function read(
-  { instance, changeLog, masks, isUsual }: AttemptContext,
-  learned: Learned,
-  visit: Visit,
-): Promise<Reading> {
+async function read(context: AttemptContext, learned: Learned, visit: Visit): Promise<Reading> {
+  const { instance, changeLog, masks, assessor } = context;
   const usual = new Set(learned.states.flat().map(({ text }) => text));
-  const [changes, late]: [Change[], LateChange<Attempt>[]] = [[], []];
+  const [changes, late, lateSuspects]: [Change[], LateChange<Attempt>[], string[]] = [[], [], []];
   for (const change of await changeLog.read(visit.ids)) {
     const owner = changeLog.ownerOf(change);
-    const [effect] = masks.effectsOf([change]);
+    const effects = owner === undefined ? [] : masks.effectsOf([change]);
     // A journey may well change what the one before it has left.
-    if (owner === undefined || (change.is !== 'added' && usual.has(effect?.text ?? ''))) changes.push(change);
-    else if (effect !== undefined) late.push({ change, owner });
+    if (owner === undefined || (change.is !== 'added' && usual.has(effects[0]?.text ?? ''))) changes.push(change);
+    else if (assessor.withoutSuspects(effects).length > 0)
+      late.push({ change, owner, at: instance.system.clock.now() });
+    else lateSuspects.push(...assessor.suspectsIn(effects));
   }
-  const comparison = compare(visit.steps, masks.effectsOf(changes), learned, isUsual);
   const check = visit.mistake === undefined ? await instance.seams.without(() => visit.check?.()) : undefined;
-  return { changes, late, check, ...comparison };
+  return { changes, late, lateSuspects, check };
 }
 
-function findingIn(
-  { instance, rulings }: AttemptContext,
+function seenIn(
+  { instance, masks, rulings }: AttemptContext,
   attempt: Attempt,
   visit: Visit,
-  { compared, differences, check }: Reading,
+  { changes, check }: Reading,
   busy: Busy | undefined,
-): Finding | undefined {
-  const wrong = judge({
+): Seen {
+  const { learned, trial: { planned = [] } = {} } = attempt;
+  const rolesThat = (ended: Crash['how']): readonly string[] => [
+    ...new Set(instance.crashes.flatMap(({ node, how }) => (how === ended ? instance.roleOf(node) : []))),
+  ];
+  return {
+    journey: learned.name,
+    steps: visit.steps,
+    effects: masks.effectsOf(changes),
     failedCheck: check?.is === 'failed' ? check.message : undefined,
     busy: busy && (instance.isWhole ? busy : { ...busy, kind: 'node-down' }),
-    died: instance.crashes.flatMap(({ node, how }) => (how === 'died' ? instance.roleOf(node) : [])),
+    died: rolesThat('died'),
+    crashed: rulings.forbidsCrashes ? rolesThat('crashed') : [],
     unanswered: unansweredStep(attempt, visit),
-    mayRepeatMail:
-      instance.crashes.length > 0 || leaveSenderInDoubt(attempt.trial?.planned ?? [], attempt.learned.seams),
-    ...compared,
-    ...differences,
-  });
-  return wrong && findingOf(attempt.learned.name, compared, wrong, rulings, check?.is === 'failed');
+    mayRepeatMail: instance.crashes.length > 0 || leaveSenderInDoubt(planned, learned.seams),
+    failedCalls: planned.map(({ seam }) => seam.to),
+  };
 }
 
 /** A node may take longer to start again, and an outage may last longer, than the customer keeps trying. */

@@ -1,9 +1,15 @@
 /** Says what an exploration can't see. Unread state keeps it from being valid, unless checks judge every journey. */
+import type { Question } from '../../../core/evidence/exploration.ts';
 import { seamName } from '../../explore/seams.ts';
 import type { Snapshot } from '../../stores/state.ts';
 import type { Remark } from '../remarks.ts';
 import type { AttemptContext } from './attempt.ts';
 import type { Learned } from './learn/index.ts';
+
+export interface BlindSpots {
+  readonly remarks: Remark[];
+  readonly questions: Question[];
+}
 
 const listedMax = 5;
 
@@ -11,7 +17,7 @@ export async function describeBlindSpots(
   journeys: readonly Learned[],
   { instance, rulings }: AttemptContext,
   unread: Snapshot['unread'],
-): Promise<readonly Remark[]> {
+): Promise<BlindSpots> {
   const seams = journeys.flatMap((journey) => journey.seams);
   // A service that takes writes and passes nothing on must keep them itself. Mails are read on their link.
   const writes = seams.filter(({ record }) => record?.effect !== 'none' && record?.protocol !== 'smtp');
@@ -22,7 +28,6 @@ export async function describeBlindSpots(
       !seams.some(({ from }) => from === role) &&
       !rulings.isIgnored(role),
   );
-  const isJudged = journeys.every(({ hasCheck }) => hasCheck);
   const outside = (await instance.system.calledOutside())
     .filter(({ to }) => !rulings.isIgnored(to))
     .map(({ from, to }) => ({ name: to, reason: `${from} calls it, but it is no node, so these calls never fail` }));
@@ -31,14 +36,14 @@ export async function describeBlindSpots(
     ...outside,
     ...keepers.map((name) => ({ name, reason: 'it is no store that the harness knows' })),
   ];
-  const remarks: Remark[] = hidden.map((one) => unreadRemark(one, isJudged));
+  const { remarks, questions } = describeUnread(hidden, journeys);
+  const notice = (text: string): void => void remarks.push({ text, preventsValid: false });
   for (const role of new Set(instance.system.silentNodes().map(instance.roleOf)))
     if (!rulings.isIgnored(role))
-      remarks.push({
-        text: `${role} has shown no sign of life, so its work may be missing from all trials; if it is slow to start, raise \`readyWithinMs\` of the target; if it has no part in the journeys, add to the accept file: ignore: { ${role}: why }`,
-        preventsValid: true,
+      questions.push({
+        name: role,
+        text: `${role} has shown no sign of life, so its work may be missing from all trials; if it is slow to start, raise \`readyWithinMs\` of the target; if it has no part in the journeys, ignore it`,
       });
-  const notice = (text: string): void => void remarks.push({ text, preventsValid: false });
   for (const link of new Set(seams.flatMap(({ from, to, view }) => (view ? [] : `${from} → ${to}`))))
     notice(`the requests of ${link} can't be read, so it is explored by turns, and only responses are lost there`);
   for (const { name, states, hasCheck, unsteady, steps } of journeys) {
@@ -55,11 +60,18 @@ export async function describeBlindSpots(
         `not tried, since only some fault-free runs of ${name} have them: ${unsteady.slice(0, listedMax).map(seamName).join(', ')}${more}`,
       );
   }
-  return remarks;
+  return { remarks, questions };
 }
 
-/** `isJudged`: every journey has a `check`. */
-export const unreadRemark = ({ name, reason }: Snapshot['unread'][number], isJudged: boolean): Remark => ({
-  text: `the state of ${name} is not read: ${reason}; ${isJudged ? 'only checks judge it' : `judge it with a \`check\`, or add to the accept file: ignore: { ${name}: why }`}`,
-  preventsValid: !isJudged,
-});
+export function describeUnread(unread: Snapshot['unread'], journeys: readonly Learned[]): BlindSpots {
+  const all = unread.map(({ name, reason }) => ({ name, text: `the state of ${name} is not read: ${reason}` }));
+  if (journeys.every(({ hasCheck }) => hasCheck))
+    return {
+      questions: [],
+      remarks: all.map(({ text }) => ({ text: `${text}; only checks judge it`, preventsValid: false })),
+    };
+  return {
+    remarks: [],
+    questions: all.map(({ name, text }) => ({ name, text: `${text}; judge it with a \`check\`, or ignore it` })),
+  };
+}

@@ -12,6 +12,8 @@ import type { Visit } from './sources/source.ts';
 export interface LateChange<Owner> {
   readonly change: Change;
   readonly owner: Owner;
+  /** When it was seen. */
+  readonly at: number;
 }
 
 const idleMs = 1000;
@@ -70,6 +72,11 @@ export class ChangeLog<Owner> {
     if (change.is !== 'added') return this.#rows.get(rowOf(change));
     const text = [...change.cells.values()].join(' ');
     return [...this.#ids].find(([id]) => text.includes(id))?.[1];
+  }
+
+  /** For changes that came with no customer. */
+  asLate(changes: readonly Change[]): readonly LateChange<Owner | undefined>[] {
+    return changes.map((change) => ({ change, owner: this.ownerOf(change), at: this.#instance.system.clock.now() }));
   }
 
   /** Without an owner, the rows that were added belong to everybody, like a counter that the first visit creates. */

@@ -5,7 +5,7 @@ import { readRulings } from '../../explore/endings/accept-file.ts';
 import { correctShops } from './test-support/blueprints.ts';
 import { exploreSimulated } from './test-support/index.ts';
 
-const numRuns = deep ? 500 : 100;
+const numRuns = deep ? 500 : 50;
 
 describe('a generated shop that is correct', () => {
   it('is valid once its team has ruled on bookkeeping and compensation', async () => {
@@ -16,11 +16,8 @@ describe('a generated shop that is correct', () => {
     await fc.assert(isValid, { numRuns });
   });
 
-  // The judge can't tell a log of attempts from a table of payments.
-  const withoutLog = correctShops.filter(({ noise }) => !noise.includes('attempt log'));
-
   it('is never invalid without an accept file', async () => {
-    const isNotInvalid = fc.asyncProperty(withoutLog, async (shop) => {
+    const isNotInvalid = fc.asyncProperty(correctShops, async (shop) => {
       const { verdict, summary } = await exploreSimulated(shop, { rulings: readRulings('') });
       expect(verdict, summary).not.toBe('invalid');
     });

@@ -4,6 +4,7 @@ import { mkdirSync } from 'node:fs';
 import { deferred } from '../../../core/util/deferred.ts';
 import { readStory } from '../../../reports/index.ts';
 import type { Deployment } from '../deploy/index.ts';
+import { collectLog, lastLogLines } from '../deploy/logs.ts';
 import { exercise } from '../exercise.ts';
 import { openAimedFaults } from '../inject/aimed-faults.ts';
 import type { PreparedRun } from '../prepare/index.ts';
@@ -41,6 +42,9 @@ export async function deploySystem(
   };
 }
 
+/** An error may print its fields behind its stack. */
+const stackLines = 150;
+
 type Connected = Omit<RunningSystem, 'startedAt' | 'close'>;
 
 async function connect(
@@ -53,7 +57,11 @@ async function connect(
   let ends: NodeEnd[] = [];
   driver.onExit((node, { expected, exit }) => {
     const how = expected ? 'killed' : deployment.comesBack(node) ? 'crashed' : 'died';
-    ends.push({ node, exit, how, at: clock.now() });
+    const lastLines = async (): Promise<readonly string[]> => {
+      await collectLog(driver, node);
+      return lastLogLines(run.directory, node, stackLines).map(({ line }) => line);
+    };
+    ends.push({ node, exit, how, at: clock.now(), ...(!expected && { output: lastLines() }) });
   });
   const { stage, isSparing, visit } = await source.open(run, deployment);
   const state = await openState(run, deployment, stage, isIgnored);

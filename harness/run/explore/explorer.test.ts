@@ -3,11 +3,8 @@ import { describe, expect, it } from 'vitest';
 import { breaksPromise } from '../../../core/evidence/exploration.ts';
 import { readRulings } from '../../explore/endings/accept-file.ts';
 import type { NodeEnd, RunningSystem } from './running-system.ts';
-import { type Blueprint, plainShop } from './test-support/blueprints.ts';
-import { type Explored, exploreSimulated } from './test-support/index.ts';
-
-const lostCharge = 'order: lost-response api>pay.example POST /charges';
-const madeIn = ({ trials }: Explored) => trials.flatMap(({ name, status }) => (status === 'made' ? name : []));
+import { plainShop } from './test-support/blueprints.ts';
+import { exploreSimulated, lostCharge, madeIn } from './test-support/index.ts';
 
 describe('the explorer', () => {
   it('blames a late charge on the trial that caused it, not on the one in which it came', async () => {
@@ -78,113 +75,6 @@ describe('the explorer', () => {
   it('is not valid if the budget ends before the reduced trials', async () => {
     const { verdict, summary } = await exploreSimulated(plainShop, { budgetMs: 12_000 });
     expect([verdict, summary]).toEqual(['unknown', expect.stringContaining('the budget was used up')]);
-  });
-});
-
-describe('learning', () => {
-  const rulings = readRulings('');
-
-  it('asks about a column that varies, and finds a mistake beside it all the same', async () => {
-    const shop = { ...plainShop, noise: ['pooled column'] } as const;
-    expect(await exploreSimulated(shop, { rulings })).toMatchObject({
-      verdict: 'unknown',
-      endings: [],
-      doubts: [expect.stringMatching(/^orders\.backend varies/)],
-    });
-    expect((await exploreSimulated({ ...shop, mistake: 'fresh key' }, { rulings })).verdict).toBe('invalid');
-  });
-
-  const outbox = { ...plainShop, handOver: 'outbox' } as const;
-  const requestsIn = ({ journeys }: Explored) => journeys.flatMap(({ seams }) => seams.map(({ request }) => request));
-
-  it('waits for a slow poller, whenever that comes, and finds a mistake behind it', async () => {
-    for (const startMs of [50, 900, 1700, 2500]) {
-      const shop = { ...outbox, noise: ['slow relay'], startMs } as const;
-      const found = await exploreSimulated(shop, { rulings, only: ['lost-response '] });
-      expect([found.verdict, found.journeys[0]?.effects], found.summary).toEqual([
-        'valid',
-        expect.arrayContaining([expect.stringMatching(/^pay\.example\/charges/)]),
-      ]);
-      expect((await exploreSimulated({ ...shop, mistake: 'ack first' }, { failFast: true })).verdict).toBe('invalid');
-    }
-  });
-
-  it('takes a function for a poll while it finds nothing, and for a seam when it claims a job', async () => {
-    const found = await exploreSimulated({ ...outbox, noise: ['claim'] }, { rulings });
-    expect([found.verdict, madeIn(found)], found.summary).toEqual([
-      'valid',
-      expect.arrayContaining(['order: lost-response worker>db SELECT claim_outbox (poll)']),
-    ]);
-  });
-
-  it('takes a heartbeat for background that comes only once or twice in a horizon', async () => {
-    const found = await exploreSimulated({ ...plainShop, noise: ['rare heartbeat'] }, { rulings });
-    expect([found.verdict, requestsIn(found).join()], found.summary).toEqual([
-      'valid',
-      expect.not.stringContaining('leases'),
-    ]);
-  });
-
-  it('asks about a table that grows with no customer', async () => {
-    expect(await exploreSimulated({ ...plainShop, noise: ['statistics'] }, { rulings })).toMatchObject({
-      verdict: 'unknown',
-      endings: [],
-      doubts: [expect.stringMatching(/^statistics changes with no customer/)],
-    });
-  });
-
-  it('does not blame a trial for what each start of a service changes', async () => {
-    expect(await exploreSimulated({ ...plainShop, noise: ['registration'] }, { rulings })).toMatchObject({
-      verdict: 'valid',
-      notCompared: [{ name: 'instances', why: 'a start of api changes it' }],
-    });
-  });
-
-  it('sees the rows that exist only in passing', async () => {
-    const passingIn = async (shop: Blueprint) =>
-      (await exploreSimulated(shop, { only: ['none'] })).journeys[0]?.passing;
-    expect(await passingIn(outbox)).toEqual(['outbox order=$id', 'broker/unacknowledged-by-worker']);
-    expect(await passingIn(plainShop)).toEqual(['orders order=$id state=pending']);
-  });
-
-  it('refuses a journey whose later runs add nothing', async () => {
-    const system = (simulated: RunningSystem): RunningSystem => {
-      let first: ReturnType<RunningSystem['visit']> | undefined;
-      return {
-        ...simulated,
-        visit: async (...given) => {
-          first ??= simulated.visit(...given);
-          return first;
-        },
-      };
-    };
-    expect(await exploreSimulated(plainShop, { system })).toMatchObject({
-      trials: [],
-      doubts: [expect.stringContaining('needs a fresh id')],
-    });
-  });
-
-  it('asks about a number that only the first run has moved', async () => {
-    const system = (simulated: RunningSystem): RunningSystem => {
-      const read: RunningSystem['state']['read'] = async () => {
-        const { tables, unread } = await simulated.state.read();
-        const left = simulated.standIns.calls.length > 0 ? 0 : 1;
-        return { unread, tables: [...tables, { name: 'vouchers', kind: 'rows', rows: new Map([['1', { left }]]) }] };
-      };
-      return { ...simulated, state: { ...simulated.state, read } };
-    };
-    expect(await exploreSimulated(plainShop, { system, only: [lostCharge] })).toMatchObject({
-      verdict: 'unknown',
-      doubts: [expect.stringMatching(/^only the first run of order changes vouchers\.left/)],
-    });
-  });
-
-  it('is not valid while a service has shown no sign of life', async () => {
-    const system = (simulated: RunningSystem) => ({ ...simulated, silentNodes: () => ['worker-1'] });
-    expect(await exploreSimulated(plainShop, { system, only: [lostCharge] })).toMatchObject({
-      verdict: 'unknown',
-      doubts: [expect.stringMatching(/^worker has shown no sign of life.*readyWithinMs/)],
-    });
   });
 });
 

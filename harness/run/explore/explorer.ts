@@ -7,17 +7,19 @@ import type { NodeCount } from '../../explore/failures.ts';
 import type { ExploreOptions } from '../../explore/options.ts';
 import { inOrder, type PlannedTrial, trialsAt } from '../../explore/plan.ts';
 import { seamName } from '../../explore/seams.ts';
-import { type Precaution, select } from '../../explore/selection.ts';
+import { isNamed, type Precaution, select, withPartsOfNames } from '../../explore/selection.ts';
 import type { Clock } from '../stage/settle.ts';
 import type { Outcome } from './attempt.ts';
 import type { AttemptRunner } from './attempt-runner.ts';
-import { describeBlindSpots } from './blind-spots.ts';
+import { describeBlindSpots, describeUnread } from './blind-spots.ts';
 import { controlCrashes } from './crashes.ts';
 import type { Findings, TrialResult } from './findings.ts';
 import { withoutReset } from './halt.ts';
 import { awaitLateChanges, explainLateChanges } from './late-changes.ts';
 import type { Learned } from './learn/index.ts';
 import { precautionsFor } from './precautions.ts';
+import { Repairs } from './repairs.ts';
+import { stackIn } from './stack.ts';
 import { isDisturbed, TrialRunner } from './trial-runner.ts';
 
 export interface ExplorerOptions extends ExploreOptions {
@@ -55,12 +57,18 @@ export class Explorer {
     const [runner, findings] = [this.#runner, this.#findings];
     try {
       await this.#plan();
+      this.#remarkOnChoice(false);
       await this.#makeTrials();
-      if (this.#queue.length + findings.endings.length > 0 && !this.#isCutShort) await this.#conclude();
+      this.#remarkOnChoice(true);
+      if (this.#isCutShort) findings.cutShort();
+      else if (this.#queue.length + findings.endings.length > 0) await this.#conclude();
     } finally {
-      await runner.close().finally(() => {
-        findings.remark(runner.remarks);
+      await runner.close().finally(async () => {
+        const { remarks, questions } = describeUnread(runner.unread, [...this.#learned.values()]);
+        findings.remark([...runner.remarks, ...remarks]);
+        findings.ask(questions);
         findings.leaveOut(runner.notCompared);
+        for (const crash of runner.crashes) findings.crash({ ...crash, stack: stackIn((await crash.output) ?? []) });
       });
     }
   }
@@ -75,12 +83,14 @@ export class Explorer {
     const { instance } = context;
     this.#nodesOf = instance.nodesOf;
     this.#options.status('learn');
-    const { journeys: all, doubts } = await this.#runner.learn();
+    const { journeys: all, doubts, questions } = await this.#runner.learn();
     for (const learned of all) this.#learned.set(learned.name, learned);
+    const blind = await describeBlindSpots(all, context, this.#runner.unread);
     this.#findings.describe(all, this.#runner.masks.names, [
       ...doubts.map((text) => ({ text, preventsValid: true })),
-      ...(await describeBlindSpots(all, context, this.#runner.unread)),
+      ...blind.remarks,
     ]);
+    this.#findings.ask([...questions, ...blind.questions]);
     this.#precautions = precautionsFor(
       instance.system,
       all.flatMap(({ seams }) => seams),
@@ -94,16 +104,33 @@ export class Explorer {
     return this.#options.secrets?.storedValues(names) ?? names;
   }
 
-  #enqueue(trials: readonly PlannedTrial[]): void {
+  get #choice(): ExploreOptions {
     const { only, skip } = this.#options;
-    const options = { ...this.#options, ...this.#masked({ only, skip }) };
-    for (const given of trials) {
-      const trial = {
-        ...given,
-        name: this.#masked(given.name),
-        ...(given.alias && { alias: this.#masked(given.alias) }),
-      };
-      this.#planned.set(trial.name, trial);
+    return withPartsOfNames({ ...this.#options, ...this.#masked({ only, skip }) }, [...this.#planned.values()]);
+  }
+
+  /** A text that matches nothing would let a test pass that tries nothing. `isLast`: no pairs are to come. */
+  #remarkOnChoice(isLast: boolean): void {
+    const { only, skip, budgetMs } = this.#choice;
+    const given = this.#masked({ only: this.#options.only, skip: this.#options.skip });
+    const isIdle = (pattern: string): boolean =>
+      (isLast || (budgetMs === undefined && !pattern.includes(' + '))) &&
+      ![...this.#planned.values()].some((trial) => isNamed(trial, pattern));
+    for (const pattern of given.only.filter((_, at) => isIdle(only[at] ?? '')))
+      this.#findings.doubtAtOnce(`no trial is named like "${pattern}"; the request may have another name now`);
+    for (const pattern of given.skip.filter((_, at) => isLast && isIdle(skip[at] ?? '')))
+      this.#findings.notice(`--skip "${pattern}" matches no trial`);
+  }
+
+  #enqueue(trials: readonly PlannedTrial[]): void {
+    const named = trials.map((given) => ({
+      ...given,
+      name: this.#masked(given.name),
+      ...(given.alias && { alias: this.#masked(given.alias) }),
+    }));
+    for (const trial of named) this.#planned.set(trial.name, trial);
+    const options = this.#choice;
+    for (const trial of named) {
       const selection = select(trial, options, this.#precautions);
       if (this.#findings.plan(trial, selection)) this.#queue.push(trial);
       // The user hears of a precaution only if it leaves out a trial that would be made otherwise.
@@ -136,12 +163,17 @@ export class Explorer {
     this.#options.status('late effects');
     await awaitLateChanges(parts, journeys);
     // An ending that breaks the promise is confirmed next, and the verdict is not valid either way.
-    if (runner.crashes.length > 0 && !findings.endings.some((one) => !one.ruling && breaksPromise(one))) {
+    const isBroken = findings.endings.some((one) => !one.ruling && breaksPromise(one));
+    if (runner.crashes.length > 0 && isBroken) findings.cutShort();
+    else if (runner.crashes.length > 0) {
       this.#options.status('control');
       await controlCrashes(runner, findings, journeys);
     }
-    await this.#confirm();
-    await explainLateChanges(parts);
+    const repairs = new Repairs();
+    await repairs.splitOff(runner, findings, this.#trials);
+    do await this.#confirm();
+    while (!this.#options.failFast && (await repairs.lookAgain(runner, findings, this.#trials)));
+    await explainLateChanges(parts, repairs.trials);
     await this.#confirm();
   }
 

@@ -1,23 +1,26 @@
 /** Collects the trials and endings of an exploration, and tells the user of each new ending at once. */
 import {
   breaksPromise,
+  type Crash,
   type Ending,
   type Exploration,
+  type Question,
   type Trial,
   verdictOfEnding,
 } from '../../../core/evidence/exploration.ts';
-import { acceptanceOf } from '../../explore/endings/accept-file.ts';
-import { linesOf, minus } from '../../explore/endings/masks.ts';
+import { type Finding, judgementIn } from '../../explore/endings/finding.ts';
+import { digestOf } from '../../explore/endings/masks.ts';
 import { failureKinds } from '../../explore/failures.ts';
 import type { PlannedTrial } from '../../explore/plan.ts';
 import type { Selection } from '../../explore/selection.ts';
 import type { Remark } from '../remarks.ts';
 import type { Attempt } from './attempt.ts';
-import type { Finding } from './finding.ts';
+import { journeyOf } from './learn/describe.ts';
 import type { Learned } from './learn/index.ts';
+import type { TrialAttempt } from './trial-runner.ts';
 
 export interface FindingsOptions {
-  readonly fixed: Pick<Exploration, 'horizonMs' | 'acceptFile' | 'shards'>;
+  readonly fixed: Pick<Exploration, 'horizonMs' | 'acceptFile' | 'shards' | 'ignored'>;
   /** Trials of a stopped exploration that need not be made again. */
   readonly done: readonly Trial[];
   repeat(trial: PlannedTrial): Pick<Ending, 'command' | 'test'>;
@@ -33,11 +36,14 @@ export class Findings {
   readonly #options: FindingsOptions;
   readonly #trials = new Map<string, Trial>();
   readonly #endings = new Map<string, Ending>();
-  /** When each ending was first shown. */
-  readonly #sighted = new Map<string, number>();
+  /** How and when each ending was first shown. */
+  readonly #sighted = new Map<string, { readonly text: string; readonly afterMs: number }>();
+  readonly #questions = new Map<string, Question>();
+  readonly #crashes = new Map<string, Crash>();
   readonly #remarks: Remark[] = [];
   readonly #distrusted = new Set<string>();
   #learned: Pick<Exploration, 'journeys' | 'masks' | 'notCompared'> = { journeys: [], masks: [] };
+  #isCutShort = false;
   #beganMs: number | undefined;
   #endedMs: number | undefined;
 
@@ -74,20 +80,46 @@ export class Findings {
       endings: this.endings,
       doubts: texts(true),
       notices: texts(false),
+      questions: [...this.#questions.values()],
+      crashes: [...this.#crashes.values()],
+      withdrawn: [...this.#sighted].flatMap(([id, { text }]) => (this.#endings.has(id) ? [] : text)),
+      ...(this.#isCutShort && { isCutShort: true }),
       trialsMs: untilMs - (this.#beganMs ?? untilMs),
     };
   }
 
   describe(all: readonly Learned[], masks: readonly string[], remarks: readonly Remark[]): void {
-    const journeys = all.map(({ name, seams, states, paths }) => ({
-      name,
-      seams: seams.map(({ from, to, request }) => ({ from, to, request })),
-      effects: linesOf(states.at(-1) ?? []),
-      passing: [...new Set(paths.flat().flatMap((state) => linesOf(minus(state, states.at(-1) ?? []))))],
-    }));
-    this.#learned = { journeys, masks };
+    this.#learned = { journeys: all.map(journeyOf), masks };
     this.remark(remarks);
     for (const { text, preventsValid } of remarks) if (preventsValid) this.#options.note(text);
+  }
+
+  ask(questions: readonly Question[]): void {
+    for (const question of questions) {
+      if (!this.#questions.has(question.name)) this.#options.note(question.text);
+      this.#questions.set(question.name, this.#questions.get(question.name) ?? question);
+    }
+  }
+
+  suspect({ name }: PlannedTrial, names: readonly string[]): void {
+    if (names.length > 0)
+      this.#amend(name, ({ suspects = [] }) => ({ suspects: [...new Set([...suspects, ...names])] }));
+  }
+
+  /** Crashes whose stacks differ only in numbers are one. */
+  crash({ role, exit, stack, trial }: Omit<Crash, 'id'> & { readonly trial?: string }): void {
+    const id = digestOf([role, ...stack].join('\n').replace(/\d+/g, ''));
+    this.#crashes.set(id, this.#crashes.get(id) ?? { id, role, exit, stack });
+    if (trial !== undefined) this.#amend(trial, ({ crashes = [] }) => ({ crashes: [...new Set([...crashes, id])] }));
+  }
+
+  cutShort(): void {
+    this.#isCutShort = true;
+  }
+
+  #amend(name: string, change: (trial: Trial) => Partial<Trial>): void {
+    const trial = this.#trials.get(name) as Trial;
+    this.#trials.set(name, { ...trial, ...change(trial) });
   }
 
   leaveOut(notCompared: NonNullable<Exploration['notCompared']>): void {
@@ -100,6 +132,11 @@ export class Findings {
 
   doubt(text: string): void {
     this.remark([{ text, preventsValid: true }]);
+  }
+
+  doubtAtOnce(text: string): void {
+    if (!this.#remarks.some((remark) => remark.text === text)) this.#options.note(text);
+    this.doubt(text);
   }
 
   notice(text: string): void {
@@ -145,6 +182,7 @@ export class Findings {
 
   skip({ name }: PlannedTrial, why: string): void {
     const trial = this.#trials.get(name) as Trial;
+    if (this.isInvalid) this.cutShort();
     if (trial.failures.length > 1 && !trial.isRequired) this.#trials.delete(name);
     // Once the verdict is invalid, it needs no more trials.
     else this.#trials.set(name, { ...trial, why, isRequired: trial.isRequired && !this.isInvalid });
@@ -158,34 +196,37 @@ export class Findings {
 
   sight(finding: Finding, { trial }: Attempt): void {
     if (trial === undefined || this.#sighted.has(finding.id) || finding.ruling?.is === 'accepted') return;
-    this.#sighted.set(finding.id, this.#options.nowMs() - (this.#beganMs ?? 0));
-    const cause = trial.failures.map(({ inWords }) => inWords).join(', and ');
-    this.#options.note(
-      `${breaksPromise(finding) ? 'found, unconfirmed' : 'to review, so far'}: when ${cause}, ${finding.summary}`,
-    );
+    const text = `when ${trial.failures.map(({ inWords }) => inWords).join(', and ')}, ${finding.summary}`;
+    this.#sighted.set(finding.id, { text, afterMs: this.#options.nowMs() - (this.#beganMs ?? 0) });
+    this.#options.note(`${breaksPromise(finding) ? 'found, unconfirmed' : 'to review, so far'}: ${text}`);
   }
 
   /** Trials come simplest first, so an ending keeps its first. */
-  async add(
-    finding: Finding,
-    attempt: Attempt & { readonly trial: PlannedTrial },
-    storyOf: () => Promise<object>,
-  ): Promise<void> {
-    const { hasFailedCheck, ...found } = finding;
-    const { trial, retries } = attempt;
-    const known = this.#trials.get(trial.name) as Trial;
-    this.#trials.set(trial.name, { ...known, endings: [...new Set([...known.endings, found.id])] });
-    if (this.#endings.has(found.id)) return;
+  async add(finding: Finding, attempt: TrialAttempt, storyOf: () => Promise<object>): Promise<void> {
+    const { id } = finding;
+    this.#amend(attempt.trial.name, ({ endings }) => ({ endings: [...new Set([...endings, id])] }));
     this.sight(finding, attempt);
-    this.#endings.set(found.id, {
-      ...found,
-      ...this.#options.repeat(trial),
-      ...(hasFailedCheck ? { ignorable: [] } : { acceptance: acceptanceOf(found) }),
-      trial: trial.name,
-      retries,
-      story: await storyOf(),
-      foundAfterMs: this.#sighted.get(found.id) ?? 0,
-    });
+    const foundAfterMs = this.#sighted.get(id)?.afterMs ?? 0;
+    const ending = this.#endings.get(id) ?? { ...judgementIn(finding), ...this.#exampleOf(attempt), foundAfterMs };
+    if (ending.story === undefined && ending.trial === attempt.trial.name)
+      this.#endings.set(id, { ...ending, story: await storyOf() });
+  }
+
+  /** That trial was repaired late. If it was the ending's example, the next takes its place, and is not confirmed. */
+  withdraw(id: string, name: string, attemptOf: (trial: string) => TrialAttempt | undefined): void {
+    this.#amend(name, ({ endings }) => ({ endings: endings.filter((other) => other !== id) }));
+    const known = this.#endings.get(id);
+    if (known?.trial !== name) return;
+    const { story: _, isConfirmed: __, ...ending } = known;
+    const next = [...this.#trials.values()].find(({ endings }) => endings.includes(id));
+    const attempt = next && attemptOf(next.name);
+    if (attempt !== undefined) return void this.#endings.set(id, { ...ending, ...this.#exampleOf(attempt) });
+    this.#endings.delete(id);
+    this.#sighted.delete(id);
+  }
+
+  #exampleOf({ trial, retries }: TrialAttempt): Pick<Ending, 'trial' | 'retries' | 'command' | 'test'> {
+    return { ...this.#options.repeat(trial), trial: trial.name, retries };
   }
 
   confirm(id: string, isConfirmed: boolean): void {

@@ -7,7 +7,7 @@ import { messageOf } from '../../../core/util/message-of.ts';
 import { formatDuration } from '../../../reports/index.ts';
 import { defaults } from '../../config/index.ts';
 import { readRulings } from '../../explore/endings/accept-file.ts';
-import { isNamed } from '../../explore/selection.ts';
+import { refuseImpossible } from '../../explore/selection.ts';
 import type { RunIo } from '../io.ts';
 import { type RunResult, reportError } from '../judge/report.ts';
 import { partsWithoutEffect } from '../prepare/without-effect.ts';
@@ -30,19 +30,24 @@ import { prepareSource } from './sources/index.ts';
 import { refuseWithoutReaders } from './state.ts';
 
 export async function runExploration(settings: ExploreSettings, registry: Registry, io: RunIo): Promise<RunResult> {
-  const { options, done } = settings;
+  const { options } = settings;
   const { acceptFile, shard } = options;
   const { prepared, source } = await prepareSource(settings, registry);
   const { secrets } = prepared;
   io.maskWith?.(secrets);
   const rulings = readRulings(acceptFile, secrets);
+  // What such a trial has shown must be seen again, unless the accept file has settled it since.
+  const done = settings.done
+    .filter(({ suspects = [], crashes }) => suspects.every(rulings.isIgnored) && crashes === undefined)
+    .map(({ suspects: _, ...trial }) => trial);
   const config = { ...settings.config, ...defined({ kubeContext: prepared.config.kubeContext }) };
+  refuseImpossible(options.only, source.journeys);
   await refuseWithoutReaders(prepared.target, rulings.isIgnored);
   const { ages, renew, notices: ofAttaching } = handlingOf(settings, source);
   const clock = startRunClock();
   const directory = createRunDirectory(config.runsDirectory, config.name, clock.startedAtIso);
   io.announceRunDirectory(directory);
-  const journal = openJournal(directory, { ...settings, config }, secrets);
+  const journal = openJournal(directory, { ...settings, config, done }, secrets);
   const horizonMs = statedHorizonMs(prepared) ?? defaults.horizonMs;
   // `--resume` leaves out what the journal has. So a trial gets there only after a horizon without late changes,
   // and after a crash only once the control has passed.
@@ -54,15 +59,17 @@ export async function runExploration(settings: ExploreSettings, registry: Regist
         : concluded.findLastIndex(({ at }) => at < time) + 1;
     for (const { trial } of concluded.splice(0, ripe)) journal(trial);
   };
+  let unused: readonly string[] | undefined;
   let [phase, left] = ['deploy', 0];
   const observer = io.observe(
-    { ...config, describe: () => progressOf(findings, settings, left, clock.now() / 1e6) },
+    { ...config, describe: () => progressOf(findings, { ...settings, done }, left, clock.now() / 1e6) },
     clock.now,
   );
   const findings: Findings = new Findings({
     fixed: {
       horizonMs,
       acceptFile,
+      ignored: rulings.ignored,
       ...(shard && { shards: { made: [shard.index], of: shard.of } }),
     },
     done,
@@ -114,7 +121,7 @@ export async function runExploration(settings: ExploreSettings, registry: Regist
     observer.phase(phase);
     await new Explorer(runner, findings, { ...options, failFast: config.failFast, clock, status, secrets }).explore();
     if (findings.exploration.doubts.length === 0) keepThoseBefore(clock.now(), true);
-    remarkOnChoice(findings, secrets.storedValues(settings), rulings.unused());
+    if (isWhole(options)) unused = rulings.unused();
   } catch (error) {
     if (io.signal.aborted) findings.doubt(`it was stopped; go on with: harness explore --resume ${directory}`);
     else if (error instanceof Halt) findings.doubt(messageOf(error));
@@ -135,24 +142,13 @@ export async function runExploration(settings: ExploreSettings, registry: Regist
   ];
   for (const text of notices) findings.notice(text);
   // An ending may have come after its trial was first written down.
-  for (const trial of findings.exploration.trials) if (trial.endings.length > 0) journal(trial);
-  return publish(run, findings.exploration, io, runner.leftovers);
+  for (const trial of findings.exploration.trials)
+    if (trial.endings.length > 0 || (trial.suspects ?? trial.crashes)) journal(trial);
+  return publish(run, { ...findings.exploration, ...defined({ unused }) }, io, runner.leftovers);
 }
 
-/** A pattern that matches nothing would let a test pass that tries nothing. */
-function remarkOnChoice(findings: Findings, { options }: ExploreSettings, unused: readonly string[]): void {
-  const { only, skip, shard, lane } = options;
-  const { trials } = findings.exploration;
-  const isIdle = (pattern: string): boolean => !trials.some((trial) => isNamed(trial, pattern));
-  for (const pattern of only.filter(isIdle))
-    findings.doubt(`no trial is named like "${pattern}"; the request may have another name now`);
-  const isWhole = only.length + skip.length === 0 && (shard ?? lane) === undefined;
-  const notices = [
-    ...skip.filter(isIdle).map((pattern) => `--skip "${pattern}" matches no trial`),
-    ...(isWhole ? unused : []),
-  ];
-  for (const text of notices) findings.notice(text);
-}
+const isWhole = ({ only, skip, shard, lane }: ExploreSettings['options']): boolean =>
+  only.length + skip.length === 0 && (shard ?? lane) === undefined;
 
 function progressOf(
   findings: Findings,

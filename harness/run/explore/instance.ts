@@ -3,6 +3,7 @@
  */
 import { maxOf } from '../../../core/util/extremes.ts';
 import { msOf } from '../../../core/util/nanoseconds.ts';
+import { RequestNames } from '../../explore/codes.ts';
 import { tablesOfCalls } from '../../explore/endings/changes.ts';
 import { SeamWatch } from '../../explore/seams.ts';
 import type { Busy, Waiting } from '../../journeys/quiet/index.ts';
@@ -12,6 +13,7 @@ import type { Customer, Visit } from './sources/source.ts';
 
 /** A node has ended by itself. */
 export interface Crash extends NodeEnd {
+  readonly role: string;
   /** How long it had run, and the journeys that were made in that time: once for each attempt of a step. */
   readonly lifeMs: number;
   readonly journeys: readonly string[];
@@ -20,6 +22,7 @@ export interface Crash extends NodeEnd {
 export class Instance {
   readonly system: RunningSystem;
   readonly seams: SeamWatch;
+  readonly names = new RequestNames();
   readonly #visits: { readonly journey: string; readonly from: number; to: number; attempts: number }[] = [];
   /** So many ends of nodes were followed by healing, and so many were handed to the explorer. */
   readonly #ends = { healed: 0, taken: 0 };
@@ -29,7 +32,14 @@ export class Instance {
     const { plane, settler, clock, isSparing } = system;
     this.system = system;
     const { background } = settler.activity;
-    this.seams = new SeamWatch({ plane, background, now: clock.now, roleOf: this.roleOf, isSparing });
+    this.seams = new SeamWatch({
+      plane,
+      background,
+      now: clock.now,
+      roleOf: this.roleOf,
+      isSparing,
+      steady: this.names.steady,
+    });
   }
 
   readonly roleOf = (node: string): string => this.system.nodes.find(({ name }) => name === node)?.role ?? node;
@@ -50,7 +60,7 @@ export class Instance {
       const journeys = this.#visits.flatMap(({ journey, from, to, attempts }) =>
         to >= since && from <= end.at ? Array<string>(attempts).fill(journey) : [],
       );
-      return { ...end, lifeMs: msOf(end.at - since), journeys };
+      return { ...end, role: this.roleOf(end.node), lifeMs: msOf(end.at - since), journeys };
     });
   }
 
@@ -67,7 +77,7 @@ export class Instance {
     const visit = await this.system.visit(journey, { ...customer, afterSpared: () => this.settle() });
     made.to = clock.now();
     made.attempts = maxOf([1, ...visit.steps.map(({ attempts }) => attempts)]);
-    return visit;
+    return { ...visit, steps: visit.steps.map((step) => ({ ...step, name: this.names.steady(step.name) })) };
   }
 
   /** With the effects at stand-ins. */

@@ -1,5 +1,5 @@
 /** A trial ends once its state looks right. This finds what has changed after that, and whose it is. */
-import { linesOf } from '../../explore/endings/masks.ts';
+import { isOutside, linesOf, type Masks } from '../../explore/endings/masks.ts';
 import type { Attempt } from './attempt.ts';
 import type { AttemptRunner } from './attempt-runner.ts';
 import type { LateChange } from './change-log.ts';
@@ -32,7 +32,7 @@ export async function awaitLateChanges(
   const { settler, clock, signal } = instance.system;
   await settler.outlastTimers(clock.now(), signal);
   await instance.settle();
-  runner.late.push(...(await changeLog.read()).map((change) => ({ change, owner: changeLog.ownerOf(change) })));
+  runner.late.push(...changeLog.asLate(await changeLog.read()));
   changeLog.close();
   runner.takeLateCrashes(instance);
   const failed = await runner.recheck();
@@ -54,27 +54,36 @@ export async function awaitLateChanges(
   await trials.reset();
 }
 
-/** A trial that looked right too early is made again, and watched. */
-export async function explainLateChanges({ runner, findings, trials }: Parts): Promise<void> {
+/** A trial that looked right too early is made again, and watched. `repaired`: trials whose late changes are known. */
+export async function explainLateChanges(
+  { runner, findings, trials }: Parts,
+  repaired: ReadonlySet<string>,
+): Promise<void> {
   const explained = new Map<Attempt, boolean>();
-  for (const [what, { change, owner }] of distinct(runner)) {
+  const late = runner.late.filter(({ owner }) => !repaired.has(owner?.trial?.name ?? ''));
+  for (const [what, { change, owner }] of distinct(late, runner.masks)) {
     const trial = owner?.trial;
     if (owner !== undefined && trial !== undefined && !explained.has(owner)) {
-      if (findings.isInvalid) continue;
+      if (findings.isInvalid) {
+        findings.cutShort();
+        continue;
+      }
       const { finding } = await trials.makeAndProbe({ ...owner, trial, manner: 'watched' });
       explained.set(owner, finding !== undefined);
     }
     if (owner !== undefined && explained.get(owner) === true) continue;
     const whose = owner === undefined ? '' : `; it belongs to ${trial?.name ?? `${owner.learned.name} without faults`}`;
-    findings.doubt(
-      `a late change that no trial explains: ${what}${whose}; if it is due anyway, raise \`horizon\`, or put ${change.table} under \`ignore\``,
-    );
+    const text = `a late change that no trial explains: ${what}${whose}; if it is due anyway, raise \`horizon\``;
+    const columns =
+      change.is === 'changed' ? [...change.cells.keys()].map((column) => `${change.table}.${column}`) : [];
+    if (isOutside(change)) findings.doubt(text);
+    else findings.ask([{ name: columns.length === 1 ? (columns[0] ?? '') : change.table, text }]);
     if (trial === undefined) findings.distrust(change.table);
   }
 }
 
 /** By what has changed. A change that also comes without faults counts as that. */
-function distinct({ late, masks }: AttemptRunner): ReadonlyMap<string, LateChange<Attempt | undefined>> {
+function distinct(late: AttemptRunner['late'], masks: Masks): ReadonlyMap<string, LateChange<Attempt | undefined>> {
   const found = new Map<string, LateChange<Attempt | undefined>>();
   for (const one of late) {
     for (const line of linesOf(masks.effectsOf([one.change]))) {

@@ -2,14 +2,14 @@
  * Decides after each look whether an attempt is over. Quiet is not done, and to wait out the longest timer each time
  * would take five times as long. So: stop if the state is expected; otherwise age the data; otherwise wait.
  */
-import { endingKinds } from '../../../core/evidence/exploration.ts';
+
+import type { Finding } from '../../explore/endings/finding.ts';
 import { noteAfterMs } from '../stage/patience.ts';
 import type { Waited } from '../stage/settle.ts';
-import type { Finding } from './finding.ts';
 
 export interface Look extends Pick<Waited, 'calmMs' | 'isHorizonOver' | 'isTorn'> {
   /** Absent: the state is expected. */
-  readonly finding: Pick<Finding, 'kind' | 'ruling' | 'hasFailedCheck' | 'with' | 'without'> | undefined;
+  readonly finding: Pick<Finding, 'isFinal' | 'ruling' | 'hasFailedCheck' | 'with' | 'without'> | undefined;
   /** The system never became quiet. */
   readonly isBusy: boolean;
   /** The user's own code went wrong. */
@@ -35,7 +35,7 @@ export function nextStep(look: Look): NextStep {
 }
 
 function mayStillChange(finding: Look['finding']): boolean {
-  if (finding === undefined || finding.ruling?.is === 'accepted' || endingKinds[finding.kind].isFinal) return false;
+  if (finding === undefined || finding.ruling?.is === 'accepted' || finding.isFinal) return false;
   // Otherwise the state is right, and only what the customer was told is not.
   return finding.hasFailedCheck || finding.with.length + finding.without.length > 0;
 }

@@ -16,6 +16,8 @@ export interface NodeEnd {
   readonly exit: string;
   /** `crashed`: by itself, and its restart policy starts it again. `died`: by itself, and for good. */
   readonly how: 'killed' | 'crashed' | 'died';
+  /** Its last lines, if it has ended by itself. */
+  readonly output?: Promise<readonly string[]>;
 }
 
 export interface RunningSystem extends Pick<OpenSource, 'isSparing' | 'visit'>, Pick<AimedFaults, 'arm'> {

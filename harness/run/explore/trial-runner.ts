@@ -1,15 +1,18 @@
 /** Makes attempts one after another on a shared instance, and records each ending under the trial that caused it. */
+
+import { type Finding, isOpen } from '../../explore/endings/finding.ts';
 import type { PlannedTrial } from '../../explore/plan.ts';
 import type { Attempt, Outcome } from './attempt.ts';
 import type { AttemptRunner } from './attempt-runner.ts';
-import { isOpen } from './finding.ts';
 import type { Findings } from './findings.ts';
 
-type TrialAttempt = Attempt & { readonly trial: PlannedTrial };
+export type TrialAttempt = Attempt & { readonly trial: PlannedTrial };
 
 export class TrialRunner {
   readonly #runner: AttemptRunner;
   readonly #findings: Findings;
+  /** The attempts whose endings were recorded, and when each began. */
+  readonly unexpected: { readonly attempt: TrialAttempt; readonly finding: Finding; readonly from: number }[] = [];
   #previous: TrialAttempt | undefined;
   #hasViolation = false;
 
@@ -63,8 +66,12 @@ export class TrialRunner {
 
   async #keep(attempt: TrialAttempt, outcome: Outcome, counts: boolean): Promise<void> {
     const { finding, missed, mistake } = outcome;
-    if (counts && finding !== undefined && (missed ?? mistake) === undefined)
+    const isSound = counts && (missed ?? mistake) === undefined;
+    if (isSound) this.#findings.suspect(attempt.trial, outcome.suspects);
+    if (isSound && finding !== undefined) {
+      this.unexpected.push({ attempt, finding, from: outcome.subject.alone?.from ?? 0 });
       await this.#findings.add(finding, attempt, () => this.#runner.storyOf(outcome));
+    }
     if (!this.#runner.needsResetAfter(outcome)) return;
     if (this.#runner.options.canReset || finding?.kind === 'stuck' || finding?.hasFailedCheck !== true)
       await this.reset();
@@ -74,6 +81,11 @@ export class TrialRunner {
         `a check failed during ${attempt.trial.name}; without --reset, an earlier trial can't be ruled out as its cause`,
       );
     }
+  }
+
+  /** The first attempt of this trial that had this ending. */
+  attemptOf(name: string, id: string): TrialAttempt | undefined {
+    return this.unexpected.find(({ attempt, finding }) => attempt.trial.name === name && finding.id === id)?.attempt;
   }
 
   async reset(): Promise<void> {

@@ -1,7 +1,7 @@
 /** One run of a journey without faults, until its work is done. */
 import { msOf } from '../../../../core/util/nanoseconds.ts';
 import { type Change, withNames } from '../../../explore/endings/changes.ts';
-import { repeatsRead, stepInWords } from '../../../explore/endings/compare.ts';
+import { repeatsRead, stepInWords, type ToldStep } from '../../../explore/endings/compare.ts';
 import type { Masks } from '../../../explore/endings/masks.ts';
 import type { SeenSeam } from '../../../explore/seams.ts';
 import { isBrokenStep } from '../../journeys/index.ts';
@@ -32,13 +32,17 @@ export interface CleanRun {
   /** Before each step, if it was paced. */
   readonly earlier: readonly (readonly Change[])[];
   /** After each write, if it was traced. */
-  readonly path: readonly (readonly Change[])[];
+  readonly path: readonly { readonly changes: readonly Change[]; readonly isOfOneTransaction: boolean }[];
 }
+
+const coldTriesMax = 4;
+
+const isTimedOut = ({ outcome, status }: ToldStep): boolean => outcome === 'no answer' && status === undefined;
 
 export async function runClean(study: Study, name: string, manner: Manner, lateness?: Lateness): Promise<CleanRun> {
   const { instance, changeLog, masks } = study;
   const { settler, signal } = instance.system;
-  const [earlier, path]: [(readonly Change[])[], (readonly Change[])[]] = [[], []];
+  const [earlier, path]: [(readonly Change[])[], CleanRun['path'][number][]] = [[], []];
   let [lastStep, pausing] = ['', Promise.resolve()];
   const pause = async (): Promise<void> => {
     await settler.activity.untilQuiet(settler.horizonMs, signal, { clientsMayWait: true });
@@ -50,35 +54,53 @@ export async function runClean(study: Study, name: string, manner: Manner, laten
     return pausing;
   };
   const isPaced = manner === 'paced' || manner === 'traced';
-  const look = async (): Promise<void> => void path.push(await changeLog.read());
+  const look = async (isOfOneTransaction: boolean): Promise<void> =>
+    void path.push({ changes: await changeLog.read(), isOfOneTransaction });
   const stopLooking = manner === 'traced' ? lookAfterEachWrite(instance, look) : undefined;
   instance.seams.begin();
+  instance.names.isWarmingUp = manner === 'cold';
   let visit: Visit;
   try {
     visit = await instance.visit(name, { retries: true, ...(isPaced && { beforeStep }) });
+    // A server may listen long before it has loaded the application.
+    for (let left = coldTriesMax - 1; manner === 'cold' && left > 0 && visit.steps.some(isTimedOut); left -= 1) {
+      await instance.settle();
+      visit = await instance.visit(name, { retries: true });
+    }
     const problem = await problemOf(instance, visit, manner);
     if (problem !== undefined) throw new Halt('not-repeatable', `${name} fails without faults: ${problem}`);
     await lateness?.untilComplete(settler, async () => masks.compared(await changeLog.read()));
     await awaitCalm(instance, manner === 'cold' ? learningCalmMs.cold : learningCalmMs.warm);
   } finally {
+    instance.names.isWarmingUp = false;
     await stopLooking?.();
   }
   const changes = await changeLog.read(visit.ids);
   changeLog.close();
   const named = (state: readonly Change[]): readonly Change[] => withNames(state, visit.ids);
-  return { visit, seams: instance.seams.seen, changes, earlier: earlier.map(named), path: path.map(named) };
+  return {
+    visit,
+    seams: instance.seams.seen,
+    changes,
+    earlier: earlier.map(named),
+    path: path.map((one) => ({ ...one, changes: named(one.changes) })),
+  };
 }
 
 async function problemOf(instance: Instance, visit: Visit, manner: Manner): Promise<string | undefined> {
   const unsettled = await instance.settle();
   // A heartbeat or a long poll may begin with the first customer. The horizon after the warm-ups learns it.
   const busy = manner === 'cold' && unsettled?.kind !== 'node-down' ? undefined : unsettled;
-  const broken = visit.steps.find(isBrokenStep);
+  const hasFailed = visit.mistake !== undefined || visit.steps.some(isBrokenStep);
+  // What follows a step that was not ok often fails only for that reason.
+  const odd = hasFailed ? visit.steps.find(({ outcome }) => outcome !== 'ok') : undefined;
+  const advice = odd && isTimedOut(odd) ? '; if it is only slow, raise --op-deadline' : '';
+  const why = [visit.firstError, visit.mistake && `then ${visit.mistake}`].filter(Boolean).join('; ');
   const dead = instance.crashes.filter(({ how }) => how === 'died').map(({ node }) => node);
   return (
-    visit.mistake ??
     instance.system.standIns.mistakes[0] ??
-    (broken && stepInWords(broken)) ??
+    (odd && `${stepInWords(odd)}${why && `: ${why}`}${advice}`) ??
+    visit.mistake ??
     (busy && `the system never became quiet: ${busy.text}`) ??
     (dead.length > 0 ? `${dead.join(', ')} ended` : await awaitCheck(instance, visit))
   );

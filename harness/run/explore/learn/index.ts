@@ -2,9 +2,11 @@
  * Describes the application by runs without faults. Each journey runs once to warm up. The system is then watched for
  * a horizon. Three plain runs give the seams, the masks and the final state, and two traced ones the states in between.
  */
+import type { Question } from '../../../../core/evidence/exploration.ts';
 import { tablesOfCalls } from '../../../explore/endings/changes.ts';
 import { type Reference, withoutPolls } from '../../../explore/endings/compare.ts';
 import type { Masks } from '../../../explore/endings/masks.ts';
+import { pathOf } from '../../../explore/endings/path.ts';
 import { type SeenSeam, seamName } from '../../../explore/seams.ts';
 import { Halt } from '../halt.ts';
 import { type CleanRun, forgetLastRun, runClean, type Study } from './clean-run.ts';
@@ -25,8 +27,9 @@ export interface Learned extends Reference {
 
 export interface Learning {
   readonly journeys: readonly Learned[];
-  /** Why journeys were dropped, and questions about what varies. */
+  /** Why journeys were dropped. */
   readonly doubts: readonly string[];
+  readonly questions: readonly Question[];
   /** Brings a later instance as far as the first was after learning. */
   warmUp(study: Study): Promise<void>;
 }
@@ -61,9 +64,9 @@ export async function learn(study: Study, names: readonly string[]): Promise<Lea
     return problem === undefined;
   });
   if (steady.length === 0) throw new Halt('not-repeatable', doubts.join('; '));
-  doubts.push(...watched.questions, ...steady.flatMap((runs) => questionsAbout(runs, masks)));
   return {
     doubts,
+    questions: [...watched.questions, ...steady.flatMap((runs) => questionsAbout(runs, masks))],
     journeys: steady.map((runs) => learnedFrom(runs, masks)),
     async warmUp(later) {
       later.instance.system.settler.activity.background.adopt(watched.background);
@@ -114,7 +117,7 @@ async function runWithoutFaults(
     plain.map(({ seams }) => seams),
   );
   masks.learn(plain.map(({ changes }) => changes));
-  masks.learnPassing(paced.map(({ earlier, path }) => [...earlier, ...path].flat()));
+  masks.learnPassing(paced.map(({ earlier, path }) => [...earlier, ...path.map(({ changes }) => changes)].flat()));
   return { name, warmUp, plain, paced, lateness, withDoubt, hasLateWork };
 }
 
@@ -140,8 +143,14 @@ function learnedFrom({ name, warmUp, plain, paced, lateness, withDoubt }: Journe
     name,
     steps,
     states: states.map((state) => masks.effectsOf(state)),
-    paths: alike.flatMap(({ path, changes }) =>
-      path.length === 0 ? [] : [[...path, changes].map((state) => masks.effectsOf(state))],
+    path: pathOf(
+      alike.map(({ path, changes }) =>
+        [...path, { changes, isOfOneTransaction: false }].map((look) => ({
+          effects: masks.keyedEffectsOf(look.changes),
+          // A write on a link that can't be read gets no look of its own.
+          isOfOneTransaction: look.isOfOneTransaction && seams.every(({ view }) => view !== undefined),
+        })),
+      ),
     ),
     seams: seams.filter(isSteady).map(withDoubt),
     unsteady: seams.filter((seam) => !isSteady(seam)),

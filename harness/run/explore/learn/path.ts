@@ -6,16 +6,23 @@ import type { RequestView, SeenResponse } from '../../../../core/contracts/links
 import type { Instance } from '../instance.ts';
 
 /** Returns a function that ends this, and resolves when the last look is over. */
-export function lookAfterEachWrite(instance: Instance, look: () => Promise<void>): () => Promise<void> {
+export function lookAfterEachWrite(
+  instance: Instance,
+  look: (isOfOneTransaction: boolean) => Promise<void>,
+): () => Promise<void> {
   const { plane, settler, state } = instance.system;
   const { background } = settler.activity;
   let looking: Promise<void> | undefined;
   const keepsState = (node: string): boolean =>
     state.stores.includes(instance.roleOf(node)) || instance.nodesOf(instance.roleOf(node)) === 0;
+  const mayCommit = (other: RequestView, { receivedAt }: RequestView): boolean =>
+    other.receivedAt !== receivedAt && other.mayWrite === true && other.isPoll !== true && keepsState(other.edge.to);
   const choose = (request: RequestView, seen: SeenResponse | undefined): Promise<undefined> | undefined => {
     const hasWritten = seen?.effect === 'applied' || seen?.effect === 'unknown';
     if (!hasWritten || background.isUsual({ ...request, ...seen })) return undefined;
-    const mine = (looking ?? Promise.resolve()).then(look).catch(() => undefined);
+    const isAlone = looking === undefined && !plane.inFlight().some((other) => mayCommit(other, request));
+    const isOfOneTransaction = isAlone && request.transaction !== undefined;
+    const mine = (looking ?? Promise.resolve()).then(() => look(isOfOneTransaction)).catch(() => undefined);
     looking = mine;
     return mine.then(() => {
       if (looking === mine) looking = undefined;

@@ -2,6 +2,8 @@
  * What differs among the fault-free runs of a journey. Real applications have caches, counters and things that they
  * make once, so most of it is a question for the user, and no reason to refuse the journey.
  */
+import type { Question } from '../../../../core/evidence/exploration.ts';
+import { withoutCodes } from '../../../explore/codes.ts';
 import { isRecord, withoutPolls } from '../../../explore/endings/compare.ts';
 import type { Masks } from '../../../explore/endings/masks.ts';
 import type { CleanRun } from './clean-run.ts';
@@ -15,7 +17,6 @@ export interface FaultFreeRuns {
 }
 
 const freshId = 'whatever must be unique needs a fresh id: t.id(…), or $SEAMPROOF_ID in a command';
-export const ignoring = (name: string): string => `add to the accept file: ignore: { ${JSON.stringify(name)}: why }`;
 
 /** Why no trial of the journey could be judged. `outside`: the tables of the stand-ins. */
 export function whyUnrepeatable(runs: FaultFreeRuns, masks: Masks, outside: readonly string[]): string | undefined {
@@ -38,18 +39,18 @@ export function whyUnrepeatable(runs: FaultFreeRuns, masks: Masks, outside: read
 }
 
 /** Also tells the masks to leave out what varies. */
-export function questionsAbout(runs: FaultFreeRuns, masks: Masks): readonly string[] {
+export function questionsAbout(runs: FaultFreeRuns, masks: Masks): readonly Question[] {
   const { name, plain } = runs;
   const varying = masks.suspect(plain.map(({ changes }) => changes));
   return [
-    ...varying.map(
-      (what) =>
-        `${what} varies among the runs of ${name} without faults, so it is not compared; if it is only bookkeeping, ${ignoring(what)}`,
-    ),
-    ...madeOnce(runs, masks).map(
-      (what) =>
-        `only the first run of ${name} changes ${what}; if each should, it lacks a fresh id; if not, do that in \`setup\`, or ${ignoring(what)}`,
-    ),
+    ...varying.map((what) => ({
+      name: what,
+      text: `${what} varies among the runs of ${name} without faults, so it is not compared`,
+    })),
+    ...madeOnce(runs, masks).map((what) => ({
+      name: what,
+      text: `only the first run of ${name} changes ${what}; if each should, it lacks a fresh id; if not, do that in \`setup\`, or ignore it`,
+    })),
   ];
 }
 
@@ -71,7 +72,7 @@ function madeOnce({ warmUp, plain: [first], hasLateWork }: FaultFreeRuns, masks:
 
 export const toldIn = ({ visit }: CleanRun): string =>
   withoutPolls(visit.steps)
-    .map(({ name, outcome }) => `${name} → ${outcome}`)
+    .map(({ name, outcome }) => `${withoutCodes(name)} → ${outcome}`)
     .join(', ');
 
 const refusalsIn = ({ visit }: CleanRun): number => visit.steps.filter(({ outcome }) => outcome === 'refused').length;

@@ -2,6 +2,7 @@
  * Watches the system for one horizon after the warm-ups. That shows its slow pollers and heartbeats, what they change,
  * and whether work of a journey comes late. Such work makes the horizon begin again.
  */
+import type { Question } from '../../../../core/evidence/exploration.ts';
 import type { TrafficRecord } from '../../../../core/evidence/index.ts';
 import { groupBy } from '../../../../core/util/group-by.ts';
 import { msOf } from '../../../../core/util/nanoseconds.ts';
@@ -12,14 +13,13 @@ import { sortRare } from '../../../journeys/quiet/rare.ts';
 import { patienceMsOf } from '../../stage/patience.ts';
 import { carriesId, columnOf, rowOf } from '../idle-changes.ts';
 import type { CleanRun, Study } from './clean-run.ts';
-import { ignoring } from './variation.ts';
 
 export interface Watched {
   /** The background that was found, for later instances. */
   readonly background: readonly SeenRequest[];
   /** Some work of a journey waits for a timer or a slow poller. */
   readonly hasLateWork: boolean;
-  readonly questions: readonly string[];
+  readonly questions: readonly Question[];
 }
 
 interface Look {
@@ -82,7 +82,7 @@ function learnIdleChanges(
   { changeLog, masks }: Study,
   looks: readonly Look[],
   touched: ReadonlySet<string>,
-): readonly string[] {
+): readonly Question[] {
   const pieces = looks.flatMap(({ changes }) => changes.flatMap(byColumn));
   const placeOf = (piece: Change): string =>
     piece.is === 'changed' ? `${rowOf(piece)}\n${columnOf([...piece.cells.keys()].join())}` : piece.table;
@@ -93,10 +93,10 @@ function learnIdleChanges(
     const names = same.flatMap((piece) => changeLog.idle.learn(piece, 'it changes with no customer'));
     return isSteady || !masks.effectsOf([first]).some(isRecord) ? [] : names;
   });
-  return [...new Set(asked)].map(
-    (name) =>
-      `${name} changes with no customer, so only rows with a journey's id are compared there; if it is only bookkeeping, ${ignoring(name)}`,
-  );
+  return [...new Set(asked)].map((name) => ({
+    name,
+    text: `${name} changes with no customer, so only rows with a journey's id are compared there`,
+  }));
 }
 
 const byColumn = (change: Change): readonly Change[] =>

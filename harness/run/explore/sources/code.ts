@@ -23,9 +23,9 @@ export function codeSource(workload: Workload, outlines: readonly JourneyOutline
           const { key, words, thrown } = journey.record;
           const checks = [...checksOf([journey]), ...totalsOf(outlines)];
           const ask = async (some: readonly Check[]): Promise<CheckOutcome> => {
-            if (thrown !== undefined) return thrown;
+            if (thrown !== undefined) return together([thrown]);
             await askAll(run, stage, some);
-            return some.find(({ outcome }) => outcome.is !== 'held')?.outcome ?? { is: 'held' };
+            return together(some.map(({ outcome }) => outcome));
           };
           return {
             steps: journey.steps.map((step, at) => ({ ...step, ...defined({ said: journey.said.get(at) }) })),
@@ -33,6 +33,9 @@ export function codeSource(workload: Workload, outlines: readonly JourneyOutline
             subject: { title: name, journey: key, words },
             ids: await stage.performer('idsOf', key).catch(() => new Map()),
             ...defined({
+              firstError: journey.record.ok
+                ? undefined
+                : run.recorder.operations.find((one) => one.key === key && one.error)?.error?.message,
               mistake: thrown?.is === 'error' ? thrown.message : stage.doubts[0],
               check: checks.length > 0 || thrown !== undefined ? () => ask(checks) : undefined,
               recheck: outline.hasCheck ? () => ask(checksOf([journey])) : undefined,
@@ -42,4 +45,14 @@ export function codeSource(workload: Workload, outlines: readonly JourneyOutline
       };
     },
   };
+}
+
+/** All that have failed, each with the values that it compared. An error before them hides them. */
+function together(outcomes: readonly CheckOutcome[]): CheckOutcome {
+  const first = outcomes.find(({ is }) => is !== 'held') ?? { is: 'held' };
+  if (first.is !== 'failed') return first;
+  const messages = outcomes.flatMap((one) =>
+    one.is === 'failed' ? `${one.message}${one.values === undefined ? '' : ` (${one.values})`}` : [],
+  );
+  return { ...first, message: [...new Set(messages)].join('; and ') };
 }

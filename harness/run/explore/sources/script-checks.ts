@@ -17,6 +17,7 @@ import type { Stage } from '../../stage/index.ts';
 import { flush } from '../../system/verdicts.ts';
 
 const readingsMax = 5;
+const violationsMax = 3;
 const pauseMs = 500;
 
 /** The system must be idle. */
@@ -57,12 +58,18 @@ export async function openChecks(
       faults: seen.faults,
       ...defined({ ledger }),
     };
+    const found: string[] = [];
     for (const checker of checkers) {
       const result = await checker.check(evidence, checkLimits);
       if (result.verdict !== 'invalid') continue;
-      const { summary } = result.evidence.find(({ kind }) => kind === 'violation') ?? result;
-      return { is: 'failed', message: `${checker.name} finds: ${summary.replace(/\.$/, '')}` };
+      const violations = result.evidence.filter(({ kind }) => kind === 'violation');
+      const summaries = (violations.length === 0 ? [result] : violations).map(({ summary }) =>
+        summary.replace(/\.$/, ''),
+      );
+      const more = summaries.length > violationsMax ? `; and ${summaries.length - violationsMax} more` : '';
+      found.push(`${checker.name} finds: ${summaries.slice(0, violationsMax).join('; ')}${more}`);
     }
+    if (found.length > 0) return { is: 'failed', message: found.join('; and ') };
     // The checkers excuse unfinished work, because they are told of no wait. The trial waits for the horizon.
     const pending = ledger && pendingWorkIn(ledger);
     return pending === undefined ? { is: 'held' } : { is: 'failed', message: `work stays unfinished: ${pending}` };

@@ -28,6 +28,8 @@ export interface Visit {
   readonly ids: ReadonlyMap<string, string>;
   /** The journey's own code went wrong, so nothing can be concluded. */
   readonly mistake?: string;
+  /** What its first step that was not ok got. */
+  readonly firstError?: string;
   /** Asks once. Absent: nothing but the state judges it. */
   check?(): Promise<CheckOutcome>;
   /** The part of `check` that is about this visit alone, for the end of the exploration. */

@@ -37,6 +37,7 @@ export const noises = [
   'registration',
   'slow relay',
   'claim',
+  'attempt counter',
 ] as const;
 
 interface MistakeRow {
@@ -55,6 +56,10 @@ const rows = {
   'no outbox': { in: ['outbox'], endsAs: ['lost'] },
   'ack first': { in: ['outbox'], endsAs: ['lost'] },
   'no recovery': { in: ['sweeper', 'saga', 'timer'], endsAs: ['half done', 'review'] },
+  'blind retry': { in: handOvers, endsAs: ['doubled'] },
+  'statement after rollback': { in: ['outbox'], endsAs: ['torn', 'lost'], needs: { hasRetry: false } },
+  'error means declined': { in: ['saga'], endsAs: ['refused but done'] },
+  'retry only at start': { in: ['timer'], endsAs: ['lost'] },
   'no refund': { in: ['saga'], endsAs: ['review'] },
   'endless retry': { in: ['timer'], endsAs: ['stuck'] },
   'broken for good': { in: ['sweeper'], endsAs: ['stuck'] },
@@ -76,6 +81,8 @@ export interface Blueprint {
   readonly hasRetry: boolean;
   /** When a worker takes a pending order for abandoned. Beyond the horizon, only ageing shows the recovery. */
   readonly abandonedAfterMs: number;
+  /** Between two tries on a timer. Default: 1.5 s. */
+  readonly retryMs?: number;
   readonly latencyMs: number;
   readonly startMs: number;
 }

@@ -10,7 +10,7 @@ import { noEvidence } from '../../../../core/evidence/run.ts';
 import type { CheckResult } from '../../../../core/history/index.ts';
 import { nsOf } from '../../../../core/util/nanoseconds.ts';
 import { createTime } from '../../../../nemesis/test-support/virtual-time.ts';
-import type { Rulings } from '../../../explore/endings/accept-file.ts';
+import { type Rulings, readRulings } from '../../../explore/endings/accept-file.ts';
 import type { ExploreOptions } from '../../../explore/options.ts';
 import { checkLimits } from '../../judge/index.ts';
 import type { Clock } from '../../stage/settle.ts';
@@ -37,7 +37,8 @@ export type Explored = Exploration & Pick<CheckResult, 'verdict' | 'summary'>;
  * right.
  */
 export const teamRulings: Rulings = {
-  isIgnored: (name) => ['attempts', 'cache', 'orders.backend', 'statistics'].includes(name),
+  ...readRulings(''),
+  isIgnored: (name) => ['attempts', 'cache', 'orders.backend', 'orders.attempts', 'statistics'].includes(name),
   rulingOn({ told, kind, with: more }) {
     const isCompensated =
       more.some((line) => line.includes('state=cancelled')) && more.some((line) => line.includes('/refunds'));
@@ -45,8 +46,12 @@ export const teamRulings: Rulings = {
       ? { is: 'accepted', because: 'a saga' }
       : undefined;
   },
-  unused: () => [],
 };
+
+export const lostCharge = 'order: lost-response api>pay.example POST /charges';
+
+export const madeIn = ({ trials }: Explored): readonly string[] =>
+  trials.flatMap(({ name, status }) => (status === 'made' ? name : []));
 
 /** The harness's timers are late, as on a busy machine. That also spares the simulation most of its polls. */
 const timerMs = 50;
@@ -61,7 +66,7 @@ export async function exploreSimulated(shop: Blueprint, simulation: Simulation =
     sleep: (ms, signal) => time.sleep(Math.max(ms, timerMs), signal),
   };
   const findings = new Findings({
-    fixed: { horizonMs, acceptFile: options.acceptFile },
+    fixed: { horizonMs, acceptFile: options.acceptFile, ignored: rulings.ignored },
     done: [],
     repeat: ({ name }) => ({ command: name, test: name }),
     nowMs: time.nowMs,

@@ -81,11 +81,26 @@ export class Service {
     if (this.#has('ends every few orders') && ++this.#orders === 8)
       void this.#process.sleep(20).then(this.#process.exit);
     const { handOver, noise } = this.#shop;
-    const storing = this.#retrying(() => this.#store(order));
+    const store = (): Promise<unknown> => this.#store(order);
+    const storing = this.#has('statement after rollback') ? store() : this.#retrying(store);
     // Whether the order is stored is unknown after an error, so the timer must look for it.
-    if (handOver === 'timer')
-      void storing.catch(() => undefined).then(() => this.#untilDone(() => this.#fulfilIfPending(order)));
-    await storing;
+    if (handOver === 'timer') void storing.catch(() => undefined).then(() => this.#finishLater(order));
+    await storing.catch(async (error: unknown) => {
+      if (this.#has('statement after rollback'))
+        await this.#clients.write(order, ['INSERT lines', (rows) => put(rows, order, { order })]);
+      throw error;
+    });
+    if (this.#has('blind retry')) await this.#retrying(() => this.#clients.write(order, count('stock', 'left', -1)));
+    if (
+      this.#has('error means declined') &&
+      !(await this.#causeEffect(order).then(
+        () => true,
+        () => false,
+      ))
+    ) {
+      await this.#retrying(() => this.#move(order, 'pending', 'declined'));
+      return 402;
+    }
     if (handOver === 'sweeper') await this.#retrying(() => this.#fulfil(order));
     if (handOver === 'saga' && !(await this.#payOrCancel(order))) return 503;
     if (this.#has('no outbox')) await this.#clients.publish(order).catch(() => undefined);
@@ -117,16 +132,17 @@ export class Service {
     const statements: Statement[] = [['INSERT orders', (rows) => !rows.has(key) && put(rows, key, row)]];
     if (handOver === 'outbox' && !this.#has('no outbox'))
       statements.push(['INSERT outbox', (rows) => put(rows, order, { order })]);
-    if (noise.includes('counter'))
-      statements.push([
-        'UPDATE totals',
-        (rows) => put(rows, 'all', { orders: Number(rows.get('all')?.['orders'] ?? 0) + 1 }),
-      ]);
+    if (this.#has('statement after rollback')) statements.push(['INSERT lines', (rows) => put(rows, order, { order })]);
+    if (noise.includes('counter')) statements.push(count('totals', 'orders', 1));
     if (noise.includes('first use'))
       statements.push(['UPDATE channels', (rows) => put(rows, 'main', { health: 'good' })]);
     return this.#clients
       .transaction(order, statements)
-      .catch((error) => (noise.includes('crash') ? this.#process.exit() : Promise.reject(error)));
+      .catch((error) =>
+        noise.includes('crash') && !this.#has('statement after rollback')
+          ? this.#process.exit()
+          : Promise.reject(error),
+      );
   }
 
   async #relay(): Promise<void> {
@@ -142,6 +158,8 @@ export class Service {
   async #causeEffect(order: string): Promise<void> {
     if (this.#shop.noise.includes('attempt log'))
       await this.#clients.write(order, ['INSERT attempts', (rows) => put(rows, String(this.#fresh()), { order })]);
+    if (this.#shop.noise.includes('attempt counter'))
+      await this.#clients.write(order, count('orders', 'attempts', 1, order));
     const key = this.#has('fresh key') ? String(this.#fresh()) : order;
     await this.#effect(order, key).catch((error: unknown) => this.#effectFailed(order, error));
   }
@@ -169,6 +187,11 @@ export class Service {
   async #fulfil(order: string): Promise<void> {
     await this.#causeEffect(order);
     await this.#move(order, 'pending', 'done');
+  }
+
+  #finishLater(order: string): Promise<void> {
+    const finish = (): Promise<void> => this.#fulfilIfPending(order);
+    return this.#has('retry only at start') ? finish().catch(() => undefined) : this.#untilDone(finish);
   }
 
   async #fulfilIfPending(order: string): Promise<void> {
@@ -220,7 +243,7 @@ export class Service {
   }
 
   async #untilDone(work: () => Promise<void>): Promise<void> {
-    await work().catch(() => this.#process.sleep(1500).then(() => this.#untilDone(work)));
+    await work().catch(() => this.#process.sleep(this.#shop.retryMs ?? 1500).then(() => this.#untilDone(work)));
   }
 
   #every(periodMs: number, work: () => Promise<unknown>): void {
@@ -233,6 +256,12 @@ export class Service {
     };
     void loop();
   }
+}
+
+function count(table: string, column: string, step: number, key = 'all'): Statement {
+  const add = (rows: Rows): true =>
+    put(rows, key, { ...rows.get(key), [column]: Number(rows.get(key)?.[column] ?? 0) + step });
+  return [`UPDATE ${table}`, add];
 }
 
 function put(rows: Rows, key: string, row: NonNullable<ReturnType<Rows['get']>>): true {

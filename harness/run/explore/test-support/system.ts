@@ -151,18 +151,19 @@ async function visit(
       const status = await send(name, handle);
       const isOk = status === 201;
       if (!isOk) onNoAnswer?.();
-      if (isOk || time.nowMs() >= until) {
-        steps.push({ name, attempts, outcome: isOk ? 'ok' : 'no answer', ...(status && { status }) });
+      const outcome = isOk ? 'ok' : status === 402 ? 'refused' : 'no answer';
+      if (outcome !== 'no answer' || time.nowMs() >= until) {
+        steps.push({ name, attempts, outcome, ...(status && { status }) });
         return isOk;
       }
       await time.sleep(customerMs.pause);
     }
   };
   const hasCart = !noise.includes('cart') || (await step('POST /carts', (api) => api.addToCart(order)));
-  const hasOrdered = hasCart && (await step('POST /orders', (api) => api.order(order)));
+  if (hasCart) await step('POST /orders', (api) => api.order(order));
   return {
     steps,
-    mayRetry: hasRetry && !hasOrdered,
+    mayRetry: hasRetry && steps.at(-1)?.outcome === 'no answer',
     subject: { title: 'order', words: [] },
     ids: new Map([['id', order]]),
   };

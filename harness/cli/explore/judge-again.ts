@@ -1,0 +1,54 @@
+/** `--review` and `--rejudge`: both work on a stored exploration, and start no system. */
+import { existsSync, readdirSync, realpathSync } from 'node:fs';
+import path from 'node:path';
+import { defaults, exitCodes, UsageError } from '../../config/index.ts';
+import { readRulings } from '../../explore/endings/accept-file.ts';
+import { canRejudge, rejudge } from '../../explore/rejudge.ts';
+import { readJournal } from '../../run/explore/journal.ts';
+import { publish } from '../../run/explore/publish.ts';
+import { commandFor } from '../../run/explore/repeat.ts';
+import { runFiles } from '../../run/stored/files.ts';
+import { readRun } from '../../run/stored/saved-run.ts';
+import type { Arguments, CommandContext } from '../command.ts';
+import { configOf, settingsIn } from '../config-of.ts';
+import { beginRun } from './lanes.ts';
+import { review } from './review.ts';
+
+/** The new verdict is a new run. Resolves with the exit code, which is that verdict's only for `--rejudge`. */
+export async function judgeAgain(args: Arguments, context: CommandContext): Promise<number> {
+  const { io, registry, workingDirectory } = context;
+  const { runsDirectory = defaults.runsDirectory } = await settingsIn(args, context);
+  const folder = path.resolve(workingDirectory, runsDirectory, String(args['name'] ?? 'explore'));
+  const runs = (existsSync(folder) ? readdirSync(folder) : []).sort().map((name) => path.join(folder, name));
+  const last = args['resume']?.toString() ?? runs.findLast((run) => existsSync(path.join(run, runFiles.run)));
+  const stored = last === undefined ? undefined : (await readRun(last, registry)).report.evidence.exploration;
+  if (last === undefined || stored === undefined)
+    throw new UsageError({
+      code: 'run-not-found',
+      happened: `there is no exploration in ${last ?? folder}`,
+      advice: `explore first, without ${args['review'] === true ? '--review' : '--rejudge'}`,
+    });
+  const acceptFile = String(args['accept-file'] ?? stored.acceptFile);
+  if (args['review'] === true) await review(stored, acceptFile, io);
+  if (!canRejudge(stored)) {
+    if (args['rejudge'] !== true) return exitCodes.valid.code;
+    const happened = `${last} was made by an earlier version, which did not store all that the judge needs`;
+    throw new UsageError({ code: 'run-not-found', happened, advice: 'explore again' });
+  }
+  const exploration = rejudge({ ...stored, acceptFile }, readRulings(acceptFile));
+  const earlier = await readJournal(realpathSync(last));
+  const { quiet, verbose, json, reporters, allowUnknown } = await configOf(args, context);
+  const config = {
+    ...earlier.config,
+    ...{ quiet, verbose, json, reporters, allowUnknown },
+    runsDirectory: path.resolve(workingDirectory, runsDirectory),
+  };
+  const options = { ...earlier.options, acceptFile };
+  const whole = beginRun({ config, options, done: earlier.done });
+  const { exitCode } = await publish(
+    { ...whole, config, registry, again: commandFor(config, options) },
+    exploration,
+    io,
+  );
+  return args['rejudge'] === true ? exitCode : exitCodes.valid.code;
+}

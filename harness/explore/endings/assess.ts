@@ -1,0 +1,103 @@
+/**
+ * From what an attempt has seen to its finding. A run does this at each look, and `rejudge.ts` does it again from the
+ * stored run once the accept file has changed.
+ */
+import type { Rulings } from './accept-file.ts';
+import { countsTries, effectsWithout, type IsLeftOut, lineWithout, suspectsIn } from './bookkeeping.ts';
+import { type Compared, type Comparison, compare, type Differences, type Reference, type ToldStep } from './compare.ts';
+import { type Finding, findingOf } from './finding.ts';
+import { type Circumstances, judge } from './judge.ts';
+import type { Effect } from './masks.ts';
+import { type Path, pathWithout } from './path.ts';
+
+/** Plain data, which is stored with an ending. */
+export interface Seen extends Circumstances {
+  readonly journey: string;
+  readonly steps: readonly ToldStep[];
+  readonly effects: readonly Effect[];
+}
+
+export interface Assessment {
+  readonly compared: Comparison;
+  /** Absent: the ending is expected, but for `suspects`. */
+  readonly finding: Finding | undefined;
+  /** The suspected bookkeeping in which it differs. */
+  readonly suspects: readonly string[];
+}
+
+const distanceOf = ({ differences: { missing, extra } }: Compared): number => missing.length + extra.length;
+
+export class Assessor {
+  readonly #references: ReadonlyMap<string, Reference>;
+  readonly #rulings: Rulings;
+  /** The tables in which a step of some journey leaves a change. */
+  readonly #usual: ReadonlySet<string>;
+  /** By journey and by what is left out. */
+  readonly #reduced = new Map<string, Reference>();
+
+  /** `references`: by journey. */
+  constructor(references: ReadonlyMap<string, Reference>, rulings: Rulings) {
+    this.#rulings = rulings;
+    this.#references = new Map([...references].map(([name, one]) => [name, referenceWithout(one, rulings.isIgnored)]));
+    this.#usual = new Set([...references.values()].flatMap(({ states }) => states.flat().map(({ table }) => table)));
+  }
+
+  /** What an entry of the accept file names is compared, whatever its name suggests. */
+  suspectsIn(effects: readonly Effect[]): readonly string[] {
+    return suspectsIn(effects).filter((name) => !this.#rulings.isNamed(name));
+  }
+
+  withoutSuspects(effects: readonly Effect[]): readonly Effect[] {
+    const names = this.suspectsIn(effects);
+    return effectsWithout(effects, (name) => names.includes(name));
+  }
+
+  assess(given: Seen): Assessment {
+    const seen = { ...given, effects: effectsWithout(given.effects, this.#rulings.isIgnored) };
+    const whole = this.#compare(seen, []);
+    const { states, path } = this.#references.get(seen.journey) as Reference;
+    const names = distanceOf(whole) === 0 ? [] : this.suspectsIn([...seen.effects, ...states.flat()]);
+    const judged = names.length === 0 ? whole : this.#compare(seen, names);
+    const { compared, differences } = judged;
+    const mayRetry = differences.extra.length > 0 && isRetrying(seen.effects, differences, path, names);
+    const wrong = judge({ ...seen, ...compared, ...differences, isRetrying: mayRetry });
+    const finding = wrong && findingOf(seen, judged, wrong, this.#rulings);
+    if (distanceOf(whole) === distanceOf(judged)) return { compared, finding, suspects: [] };
+    const others = (name: string): readonly string[] => names.filter((other) => other !== name);
+    const differing = names.filter((name) => distanceOf(this.#compare(seen, others(name))) > distanceOf(judged));
+    return { compared, finding, suspects: differing.length > 0 ? differing : names };
+  }
+
+  #compare({ journey, steps, effects }: Seen, leftOut: readonly string[]): Compared {
+    const isLeftOut = (name: string): boolean => leftOut.includes(name);
+    const key = [journey, ...leftOut].join(' ');
+    const reference = this.#reduced.get(key) ?? referenceWithout(this.#references.get(journey) as Reference, isLeftOut);
+    this.#reduced.set(key, reference);
+    const kept = leftOut.length === 0 ? effects : effectsWithout(effects, isLeftOut);
+    return compare(steps, kept, reference, {
+      isWritten: (table) => this.#usual.has(table),
+      isNamed: this.#rulings.isNamed,
+    });
+  }
+}
+
+const referenceWithout = ({ steps, states, path }: Reference, isLeftOut: IsLeftOut): Reference => ({
+  steps,
+  states: states.map((state) => effectsWithout(state, isLeftOut)),
+  path: pathWithout(path, isLeftOut),
+});
+
+/** A row that is still on its way has counted a try, or noted an error, in a way that its path doesn't have. */
+function isRetrying(
+  effects: readonly Effect[],
+  { extra }: Differences,
+  path: Path,
+  suspects: readonly string[],
+): boolean {
+  const isNoise = (name: string): boolean => suspects.includes(name) && !countsTries(name.slice(name.indexOf('.')));
+  const usual = new Set(pathWithout(path, isNoise).flatMap(({ forms }) => forms));
+  return effectsWithout(effects, isNoise).some(({ text }) => {
+    const rest = lineWithout(text, (name) => suspects.includes(name));
+    return !usual.has(text) && extra.some((one) => one.text === rest);
+  });
+}

@@ -1,0 +1,48 @@
+/** An ending that is not expected, as one attempt has met it. */
+import { type Ending, endingKinds } from '../../../core/evidence/exploration.ts';
+import { acceptanceOf, type Rulings } from './accept-file.ts';
+import type { Seen } from './assess.ts';
+import type { Compared, Comparison } from './compare.ts';
+import type { Wrong } from './judge.ts';
+import { briefly } from './lines.ts';
+import { digestOf, isOutside, linesOf } from './masks.ts';
+
+export interface Finding extends Comparison, Wrong, Pick<Ending, 'id' | 'journey' | 'ruling'> {
+  readonly hasFailedCheck: boolean;
+  readonly brief: NonNullable<Ending['brief']>;
+  readonly seen: Seen;
+}
+
+export function findingOf(seen: Seen, { compared, differences }: Compared, wrong: Wrong, rulings: Rulings): Finding {
+  const { journey, failedCheck, laterCustomers } = seen;
+  const hasFailedCheck = failedCheck !== undefined && laterCustomers === undefined;
+  // Ids and counts in a summary would make every ending a new one.
+  const words = endingKinds[wrong.kind].differsBySummary ? wrong.summary.replace(/\S*\d\S*/g, '') : '';
+  const id = digestOf(
+    JSON.stringify([journey, compared.told, wrong.kind, compared.without, compared.with, words, hasFailedCheck]),
+  );
+  const { extra, unfamiliar, doubled, missing, effects } = differences;
+  const passing = linesOf(
+    extra.filter((one) => !unfamiliar.includes(one) && !doubled.includes(one)),
+    missing,
+  );
+  const brief = {
+    without: briefly(compared.without, compared.with),
+    with: briefly(compared.with, compared.without),
+    stoppedAt: briefly(passing, compared.without),
+    outside: [...new Set([...effects, ...missing].filter(isOutside).map(({ table }) => table))],
+  };
+  const found = { ...compared, ...wrong, id, journey, hasFailedCheck, brief, seen };
+  const ruling = hasFailedCheck ? undefined : rulings.rulingOn(found);
+  return { ...found, ...(ruling && { ruling }) };
+}
+
+/** Neither expected nor accepted. */
+export const isOpen = (finding: Finding | undefined): finding is Finding =>
+  finding !== undefined && finding.ruling?.is !== 'accepted';
+
+/** What an ending has of its finding. A failed check can't be accepted. */
+export function judgementIn(finding: Finding): Omit<Ending, 'trial' | 'retries' | 'command' | 'test' | 'foundAfterMs'> {
+  const { hasFailedCheck, isFinal: _, ...found } = finding;
+  return hasFailedCheck ? { ...found, ignorable: [] } : { ...found, acceptance: acceptanceOf(found) };
+}

@@ -1,0 +1,24 @@
+/** What is stored and shown of a journey that was learned. */
+import type { ExploredJourney } from '../../../../core/evidence/exploration.ts';
+import { textsOf } from '../../../explore/endings/compare.ts';
+import { briefly } from '../../../explore/endings/lines.ts';
+import { linesOf } from '../../../explore/endings/masks.ts';
+import type { Learned } from './index.ts';
+
+export function journeyOf({ name, seams, steps, states, path }: Learned): ExploredJourney {
+  const final = textsOf(states.at(-1) ?? []);
+  const passing = [...new Set(path.flatMap(({ forms }) => forms))].filter((form) => !final.includes(form));
+  const transactions = seams.map(({ record }) => record?.transaction);
+  return {
+    name,
+    seams: seams.map(({ from, to, request, record }) => ({
+      from,
+      to,
+      request,
+      ...(record?.transaction !== undefined && { transaction: transactions.indexOf(record.transaction) }),
+    })),
+    effects: linesOf(states.at(-1) ?? []),
+    passing: [...new Set(passing.flatMap((form) => briefly([form], final)))],
+    reference: { steps, states, path },
+  };
+}

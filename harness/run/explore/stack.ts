@@ -1,0 +1,24 @@
+/** Finds out from the end of its output why a process has ended. */
+
+const framesMax = 3;
+const lineLengthMax = 200;
+const error = /^(?!\s)(?:.*(?:Error|Exception)\b.*|(?:error|panic|fatal error|thread .* panicked).*)$/;
+/** Of JavaScript and the JVM, Go, and Ruby. */
+const frameBelow = /^\s+(?:at |\/\S+\.go:\d|from \S+:\d)/;
+const frameAbove = /^\s+File "/;
+
+/** The last error with its innermost frames, or else the last lines. */
+export function stackIn(lines: readonly string[]): readonly string[] {
+  const at = lines.findLastIndex((line) => error.test(line));
+  const below = lines.slice(at + 1).filter((line) => frameBelow.test(line));
+  // Python prints the innermost frame last, and then the error.
+  const frames =
+    below.length > 0
+      ? below
+      : lines
+          .slice(0, at)
+          .filter((line) => frameAbove.test(line))
+          .reverse();
+  const shown = at === -1 ? lines.slice(-framesMax) : [lines[at] ?? '', ...frames.slice(0, framesMax)];
+  return shown.map((line) => line.trim().slice(0, lineLengthMax));
+}
