@@ -10,7 +10,7 @@ const data = '^core/(?!contracts/)';
 
 /** A folder or file that is named after a domain or a protocol. */
 const domain =
-  '(?:^|/)(orders|fencing|retries|(?<=protocols/|^harness/client/)(?:amqp|http1|nats|http2|kafka|mongodb|mysql|postgres|redis|tcp))(?:/|\\.ts$)';
+  '(?:^|/)(orders|fencing|retries|(?<=protocols/|^harness/client/)(?:amqp|http1|nats|http2|kafka|mongodb|mysql|postgres|redis|smtp|tcp))(?:/|\\.ts$)';
 /** They put the rings together: the list of everything, and what the package exports. */
 const joints = ['^harness/registry\\.ts$', '^harness/exports/'];
 

@@ -49,6 +49,7 @@ import { mysql } from '../proxy/protocols/mysql/index.ts';
 import { nats } from '../proxy/protocols/nats/index.ts';
 import { postgres } from '../proxy/protocols/postgres/index.ts';
 import { redis } from '../proxy/protocols/redis/index.ts';
+import { smtp } from '../proxy/protocols/smtp/index.ts';
 import { tcp } from '../proxy/protocols/tcp/index.ts';
 import type { Proof } from '../reports/html/proofs/proof.ts';
 import type { ReporterEntry, Rules } from '../reports/index.ts';
@@ -148,7 +149,7 @@ export const registry: Registry = {
   protocol: tcp,
   createClient,
   // Connections are recognised in this order. Kafka's first bytes are the least distinct, so it is the last reader.
-  protocols: [http1, http2, mysql, postgres, redis, amqp, nats, mongodb, kafka, tcp, bytes],
+  protocols: [http1, http2, mysql, postgres, redis, amqp, nats, smtp, mongodb, kafka, tcp, bytes],
   workloads: [
     orders,
     registers,

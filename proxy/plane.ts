@@ -15,7 +15,7 @@ import type { Candidates } from './opening/choose.ts';
 import type { LinkTls } from './opening/index.ts';
 import { PartitionSwitch } from './partition-switch.ts';
 import { Presence } from './presence.ts';
-import type { LinkConnection, LinkProtocol, SharedLink, UnnumberedRecord } from './protocol.ts';
+import type { LinkConnection, LinkProtocol, SharedLink } from './protocol.ts';
 import { Route, type ShutDirection } from './route.ts';
 import { Rules } from './rules.ts';
 
@@ -107,7 +107,7 @@ export function createProxyPlane(options: ProxyPlaneOptions): ProxyPlane {
   const headerNames = { ...defaultHeaderNames, ...options.headerNames };
   const rules = new Rules();
   const breaks = new Breaks();
-  const observers = new Set<(record: TrafficRecord) => void>();
+  const observers = new Set<Parameters<FaultPlane['onTraffic']>[0]>();
   /** By `from->to:port`, with the port of the callee. */
   const routes = new Map<string, Route>();
   const listeners = new Map<string, LinkListener>();
@@ -121,11 +121,11 @@ export function createProxyPlane(options: ProxyPlaneOptions): ProxyPlane {
   let nextRecordId = 0;
   let closed = false;
 
-  const record = (fields: UnnumberedRecord): void => {
+  const record: SharedLink['record'] = (fields, mail) => {
     const numbered: TrafficRecord = Object.assign({ id: nextRecordId }, fields);
     nextRecordId += 1;
     options.onRecord(numbered);
-    for (const observer of observers) observer(numbered);
+    for (const observer of observers) observer(numbered, mail);
   };
 
   const calleeAt = (target: Callee): Presence => {
@@ -220,7 +220,7 @@ export function createProxyPlane(options: ProxyPlaneOptions): ProxyPlane {
     },
 
     onTraffic(listener) {
-      const added = (record: TrafficRecord): void => listener(record);
+      const added: typeof listener = (record, mail) => listener(record, mail);
       observers.add(added);
       return () => void observers.delete(added);
     },

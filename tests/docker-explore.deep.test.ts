@@ -14,3 +14,19 @@ it.runIf(hasCompose())('explores a compose project in containers, where a close 
   expect(endings).toMatchObject([{ kind: 'doubled', trial: 'pay: closed api>ledger turn #2' }]);
   expect(trials.filter(({ isRequired, status }) => isRequired && status !== 'made')).toEqual([]);
 });
+
+it.runIf(hasCompose())('loses single mails of a container, with implicit TLS and with STARTTLS', async () => {
+  const target = path.join(import.meta.dirname, 'mail/containers-target.ts');
+  const { verdict, summary, endings } = await explored({
+    target,
+    driver: 'docker',
+    only: 'lost-request api>smtp.example',
+  });
+  expect(verdict, summary).toBe('invalid');
+  expect(endings).toMatchObject(
+    [465, 587].map((port) => ({
+      kind: 'lost',
+      without: [`smtp.example/mails subject=${port} to=$customer@customer.example`],
+    })),
+  );
+});

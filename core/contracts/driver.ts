@@ -279,8 +279,8 @@ export interface ProxyRoute {
   readonly proxyPort: number;
 }
 
-/** Leads the connections of one node to all ports of a stand-in through a proxy. */
-export type StandInRoute = Omit<ProxyRoute, 'port'>;
+/** Leads the connections of one node to a stand-in through a proxy. Without a `port`: to all that no other names. */
+export type StandInRoute = Omit<ProxyRoute, 'port'> & { readonly port?: number };
 
 /** A connection to a port that no `ProxyRoute` names. */
 export type UnlistedCall = Omit<ProxyRoute, 'proxyPort'>;

@@ -1,5 +1,6 @@
 import type { Socket } from 'node:net';
 import type { Effect, RequestFacts, TrafficRecord } from '../evidence/index.ts';
+import type { SentMail } from './mails.ts';
 
 /** The address that a connection goes to. */
 export interface Address {
@@ -300,8 +301,10 @@ export interface FaultPlane {
    * nothing more.
    */
   addRule(rule: FaultRule): () => void;
-  /** Calls `listener` for every request that has ended. Returns a function that stops this. */
-  onTraffic(listener: (record: TrafficRecord) => void): () => void;
+  /**
+   * Calls `listener` for every request that has ended, with its mail if it is one. Returns a function that stops this.
+   */
+  onTraffic(listener: (record: TrafficRecord, mail?: SentMail) => void): () => void;
   /** Does this link have a proxy? Then the harness sees every request on it. */
   watches(edge: EdgeName): boolean;
 }

@@ -16,10 +16,10 @@ export function redirectRules(
 ): string {
   const addresses = new Map([...addressesOf(wires), ...standInAddresses(standIns)]);
   const addressOf = (name: string): string => addresses.get(name) ?? '';
-  const outside = toStandIns.map(
-    ({ from, to, proxyPort }) => `${addressOf(from)} . ${addressOf(to)} : ${harnessAddress} . ${proxyPort}`,
-  );
-  const links = routes.map(
+  const outside = toStandIns
+    .filter(({ port }) => port === undefined)
+    .map(({ from, to, proxyPort }) => `${addressOf(from)} . ${addressOf(to)} : ${harnessAddress} . ${proxyPort}`);
+  const links = [...routes, ...toStandIns.filter(({ port }) => port !== undefined)].map(
     ({ from, to, port, proxyPort }) =>
       `${addressOf(from)} . ${addressOf(to)} . ${port} : ${harnessAddress} . ${proxyPort}`,
   );

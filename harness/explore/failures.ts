@@ -87,7 +87,7 @@ export const failureKinds: readonly FailureKind[] = [
   {
     name: 'error',
     ...error(),
-    reduced: ['call'],
+    reduced: ['call', 'mail'],
     also: [...commits, 'publish', 'read', 'inner'],
     inWords: ({ request }) => `${request} gets a transient error`,
   },

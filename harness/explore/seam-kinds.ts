@@ -23,7 +23,7 @@ export const seamKinds = [
 export type SeamKind = (typeof seamKinds)[number];
 
 /** Its kind, or a finer one. `autocommit`: outside a transaction. `for-message`: its caller has had a delivery. */
-export type SeamTrait = SeamKind | 'inner-write' | 'autocommit' | 'for-message';
+export type SeamTrait = SeamKind | 'inner-write' | 'autocommit' | 'mail' | 'for-message';
 
 /** The first is its kind. `all`: the seams of its journey. */
 export function traitsOf(seam: SeenSeam, all: readonly SeenSeam[]): readonly [SeamKind, ...SeamTrait[]] {
@@ -31,7 +31,8 @@ export function traitsOf(seam: SeenSeam, all: readonly SeenSeam[]): readonly [Se
   const kind = kindOf(seam, all);
   const finer: SeamTrait[] = [];
   if (kind === 'inner' && record?.effect === 'pending') finer.push('inner-write');
-  if (kind === 'commit' && record?.transaction === undefined) finer.push('autocommit');
+  if (record?.protocol === 'smtp') finer.push('mail');
+  else if (kind === 'commit' && record?.transaction === undefined) finer.push('autocommit');
   const isItsDelivery = (other: SeenSeam): boolean =>
     other.from === from && other.record?.purpose === 'delivery' && other.atMs < atMs;
   if (kind === 'commit' && all.some(isItsDelivery)) finer.push('for-message');

@@ -26,6 +26,7 @@ import { refuseWrongWorkload } from '../workloads/problem-in.ts';
 import type { TargetDefinition as ReleasedDefinition } from './target.ts';
 
 export type { CheckedEvidence, CheckerDefinition, Judged, Violation } from '../../checkers/define.ts';
+export type { Mail } from '../../core/evidence/mails.ts';
 export type { InjectContext, NemesisDefinition } from '../../nemesis/define.ts';
 export type {
   CallContext,
@@ -54,6 +55,7 @@ export type {
   StepOutcome,
 } from '../journeys/definition.ts';
 export {
+  mailStandIn,
   type StandIn,
   type StandInContext,
   type StandInHandler,

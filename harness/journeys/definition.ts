@@ -2,6 +2,7 @@
  * A journey as people write it: what one customer does, and what must be true afterwards. See docs/guides/journeys.md.
  */
 import type { StandInCall } from '../../core/contracts/stand-ins.ts';
+import type { Mail } from '../../core/evidence/mails.ts';
 
 /** Data whose shape only the user knows. */
 type Data = ReturnType<typeof JSON.parse>;
@@ -80,6 +81,8 @@ export interface PublishedMessage {
 export interface CheckAllContext extends Access {
   /** `request`: only those of this route, such as `POST /charges/:id/refunds`. */
   effects(standIn: string, request?: string): StandInEffect[];
+  /** Those that a stand-in for mail has accepted, or a service such as Mailpit. */
+  mails(): Mail[];
   messages(topic?: string): PublishedMessage[];
 }
 

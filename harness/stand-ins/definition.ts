@@ -45,6 +45,8 @@ export interface StandIn<Route extends string = string> {
   readonly idempotency?: string | ((request: Request) => Key | Promise<Key>);
   /** By method and path, such as `POST /charges/:charge/refunds`. A last segment `*` matches the rest of a path. */
   readonly routes: { readonly [One in Route]: StandInHandler<ParamsOf<One>> };
+  /** Set by `mailStandIn`. Absent: HTTP. */
+  readonly protocol?: 'smtp';
 }
 
 const example =
@@ -53,15 +55,26 @@ const isRoute = /^(?:GET|HEAD|POST|PUT|PATCH|DELETE|OPTIONS) (?=\/)(?:\/(?::\w+|
 const expectedRoute = "expected a method and a path without a query, such as 'GET /charges/:id'";
 const expectedKey = 'expected the name of a header, or a function of the request';
 
-const schema = z.strictObject(
-  {
-    idempotency: z.union([z.string().regex(/^[\w-]+$/, expectedKey), functionSchema], expectedKey).optional(),
-    routes: z
-      .record(z.string().regex(isRoute), functionSchema, expectedRoute)
-      .refine((routes) => Object.keys(routes).length > 0, 'expected at least one route'),
-  },
-  { error: ({ code }) => (code === 'invalid_type' ? 'expected a stand-in with `routes`' : undefined) },
-);
+const schema = z
+  .strictObject(
+    {
+      idempotency: z.union([z.string().regex(/^[\w-]+$/, expectedKey), functionSchema], expectedKey).optional(),
+      routes: z.record(z.string().regex(isRoute), functionSchema, expectedRoute),
+      protocol: z.literal('smtp').optional(),
+    },
+    {
+      error: ({ code }) =>
+        code === 'invalid_type' ? 'expected a stand-in with `routes`, or mailStandIn()' : undefined,
+    },
+  )
+  .refine(({ routes, protocol }) => protocol === 'smtp' || Object.keys(routes).length > 0, {
+    path: ['routes'],
+    error: 'expected at least one route',
+  })
+  .refine(({ routes, protocol }) => protocol !== 'smtp' || Object.keys(routes).length === 0, {
+    path: ['routes'],
+    error: 'a stand-in for mail has none',
+  });
 
 /** Resolvers answer for addresses and for `localhost` themselves, so a call of these would never reach a stand-in. */
 export function isOutsideName(name: string): boolean {
@@ -78,4 +91,10 @@ export const standInsSchema = z.record(
 export function standIn<Route extends string>(definition: StandIn<Route>): StandIn {
   requireShape('standIn', schema, definition, example);
   return definition as StandIn;
+}
+
+/** An SMTP server in place of a mail provider, for `standIns` of a target. It accepts every login and every mail. */
+export function mailStandIn(...none: readonly []): StandIn {
+  requireShape('mailStandIn', z.tuple([], 'expected no options'), none, "standIns: { 'smtp.example': mailStandIn() }");
+  return { protocol: 'smtp', routes: {} };
 }

@@ -33,6 +33,9 @@ function isWrite(request: WholeRequest, response: WholeResponse): boolean {
   return graphql.mayWrite && (answerIn(response.body, graphql)?.outcome ?? 'ok') === 'ok';
 }
 
+/** The letter keeps it from being read as a number. The digit lets the names of requests mask it as an id. */
+export const freshId = (): string => `s0${randomBytes(7).toString('hex')}`;
+
 export function responderOf({ idempotency, routes }: StandIn, options: RespondOptions): ServerOptions['respond'] {
   const { name, limited, webhookAfter, now, record } = options;
   const router = routerOf(routes);
@@ -78,8 +81,7 @@ export function responderOf({ idempotency, routes }: StandIn, options: RespondOp
 
   return async (request) => {
     const at = now();
-    // The letter keeps it from being read as a number. The digit lets the names of requests mask it as an id.
-    const id = `s0${randomBytes(7).toString('hex')}`;
+    const id = freshId();
     const response = await respond(request, id);
     const { method, path, headers } = request;
     record({

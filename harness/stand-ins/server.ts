@@ -28,6 +28,14 @@ export interface ServerOptions {
   mistake(text: string): void;
 }
 
+export interface Served {
+  readonly address: Address;
+  /** Where calls go instead that come to one of these ports of the outside name. */
+  readonly atPorts?: ReadonlyMap<number, Address>;
+  pendingWork?(): string | undefined;
+  close(): void;
+}
+
 const host = '127.0.0.1';
 const tlsHandshake = 0x16;
 const bodyMegabytesMax = 16;
@@ -36,7 +44,7 @@ const otherProtocol: readonly unknown[] = ['HPE_INVALID_METHOD', 'HPE_PAUSED_H2_
 /** Node.js frames the body itself. */
 const framing = new Set(['content-length', 'transfer-encoding']);
 
-export async function serve(options: ServerOptions): Promise<{ readonly address: Address; close(): void }> {
+export async function serve(options: ServerOptions): Promise<Served> {
   const { identity, mistake } = options;
   // Closing an idle connection would race with the caller's next request: a fault that nobody has asked for.
   const http = createHttpServer({ keepAliveTimeout: 0 }, (request, response) => exchange(request, response, options));

@@ -1,14 +1,17 @@
 /** Starts the stand-ins of a run, in the harness's own process. */
 
 import { setMaxListeners } from 'node:events';
+import type { SentMail } from '../../core/contracts/mails.ts';
 import type { StandInCall, StandIns } from '../../core/contracts/stand-ins.ts';
 import { counted } from '../../core/util/counted.ts';
 import { withDeadline } from '../../core/util/deadline.ts';
+import { defined } from '../../core/util/defined.ts';
 import { messageOf } from '../../core/util/message-of.ts';
 import type { Address, TlsIdentity } from '../../proxy/index.ts';
 import type { StandIn } from './definition.ts';
+import { callOfMail, type MailArrival } from './mail-call.ts';
 import { responderOf } from './respond.ts';
-import { serve } from './server.ts';
+import { type Served, serve } from './server.ts';
 import { strayErrors } from './stray-errors.ts';
 import { openWebhooks } from './webhooks.ts';
 
@@ -27,7 +30,9 @@ export interface StandInsOptions {
 
 export interface StartedStandIns extends StandIns {
   /** Where each stand-in answers, past the proxies. */
-  readonly addresses: ReadonlyMap<string, Address>;
+  readonly addresses: ReadonlyMap<string, Address & Pick<Served, 'atPorts'>>;
+  /** Records a mail among the calls. */
+  addMail(mail: SentMail, arrival: MailArrival): Promise<void>;
   addMistake(text: string): void;
 }
 
@@ -37,7 +42,7 @@ export async function startStandIns(
 ): Promise<StartedStandIns> {
   const calls: StandInCall[] = [];
   const mistakes: string[] = [];
-  const addresses = new Map<string, Address>();
+  const addresses = new Map<string, Address & Pick<Served, 'atPorts'>>();
   const work: StandIns['pendingWork'][] = [];
   const end = new AbortController();
   const { signal } = end;
@@ -52,8 +57,19 @@ export async function startStandIns(
     mistakes.push(text);
     onMistake(text);
   };
-  for (const [name, definition] of Object.entries(definitions)) {
-    const mistake = (what: string): void => addMistake(`the stand-in ${name} ${what}`);
+  let unparsed = 0;
+  work.push(() => (unparsed === 0 ? undefined : 'a mail that is being read'));
+  const addMail: StartedStandIns['addMail'] = async (mail, arrival) => {
+    unparsed += 1;
+    record(await callOfMail(mail, arrival));
+    unparsed -= 1;
+  };
+  const serveSmtp = async (name: string, mistake: (what: string) => void): Promise<Served> => {
+    const { serveMail } = await import('./mail-server.ts');
+    const accept = (mail: SentMail): Promise<void> => addMail(mail, { standIn: name, status: 250, at: now() });
+    return serveMail({ name, identity, mistake, now, accept });
+  };
+  const serveHttp = async (name: string, mistake: (what: string) => void, definition: StandIn): Promise<Served> => {
     const onStray = (error: unknown): void => mistake(`threw in a timer or an unawaited promise: ${messageOf(error)}`);
     let running = 0;
     const limited = <Result>(run: () => Result | Promise<Result>): Promise<Result> => {
@@ -74,20 +90,27 @@ export async function startStandIns(
     };
     const webhooks = openWebhooks({ name, urlsOf: (role) => urlsOf(name, role), mistake, signal });
     const respond = responderOf(definition, { name, limited, webhookAfter: webhooks.after, now, record, mistake });
-    const { address, close } = await serve({ identity, respond, mistake });
-    atEnd(() => {
-      end.abort();
-      close();
-    });
-    addresses.set(name, address);
-    work.push(() => (running === 0 ? webhooks.pendingWork() : `${counted`${running} running handler[s]`} of ${name}`));
+    return {
+      ...(await serve({ identity, respond, mistake })),
+      pendingWork: () =>
+        running === 0 ? webhooks.pendingWork() : `${counted`${running} running handler[s]`} of ${name}`,
+    };
+  };
+  for (const [name, definition] of Object.entries(definitions)) {
+    const mistake = (what: string): void => addMistake(`the stand-in ${name} ${what}`);
+    const served = await (definition.protocol === 'smtp' ? serveSmtp : serveHttp)(name, mistake, definition);
+    atEnd(served.close);
+    addresses.set(name, { ...served.address, ...defined({ atPorts: served.atPorts }) });
+    work.push(() => served.pendingWork?.());
   }
+  atEnd(() => end.abort());
   return {
     names: [...addresses.keys()],
     addresses,
     calls,
     mistakes,
     addMistake,
+    addMail,
     pendingWork: () => work.flatMap((pending) => pending() ?? []).join('; ') || undefined,
   };
 }

@@ -1,4 +1,5 @@
 /** The side of a started system that lives with the tests. Journeys run here, so they may use the tests' variables. */
+import { isMail, mailOf } from '../../core/evidence/mails.ts';
 import type { Remote } from '../../core/util/channel.ts';
 import type { UserConfig } from '../config/index.ts';
 import type { Journey, JourneyOutcome } from '../journeys/definition.ts';
@@ -53,6 +54,7 @@ export async function connect(settings: UserConfig, again: string): Promise<Conn
         settled: async () => throwIfWrong(await ask('settled')),
         effects: async (name, request) =>
           (await ask('calls')).filter(effectFilter(surroundings, name, request)).map(effectOf),
+        mails: async () => (await ask('calls')).filter(isMail).map(mailOf),
         async perform<Result>(journey: Journey<Result>) {
           refuseWrongJourney(journey, 'perform');
           const handle = [...journeys].find(([, known]) => known === journey)?.[0] ?? String(journeys.size);

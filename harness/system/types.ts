@@ -1,4 +1,5 @@
 /** A started system, as tests see it. See docs/guides/vitest.md. */
+import type { Mail } from '../../core/evidence/mails.ts';
 import type { UserConfig } from '../config/index.ts';
 import type {
   Duration,
@@ -174,6 +175,8 @@ export interface SystemUnderTest<Target = unknown> extends StoreReads {
   settled(): Promise<void>;
   /** All since the test began. */
   effects(standIn: StandInOf<Target>, request?: string): Promise<StandInEffect[]>;
+  /** All since the test began. */
+  mails(): Promise<Mail[]>;
 }
 
 /** What `start` resolves with. The caller must stop it. */

@@ -165,7 +165,10 @@ export class MessageConnection implements CallerConnection {
 
   #passOwnResponses(): void {
     if (this.#isOpaque) return;
-    for (const part of this.#reader.failing?.takeResponses() ?? []) this.#passResponse(part, this.#link.now());
+    for (const part of this.#reader.failing?.takeResponses() ?? []) {
+      this.#passResponse(part, this.#link.now());
+      if (part.closes) this.#queues.response.after(() => this.#breakOff('dropped', 'close'));
+    }
   }
 
   /** Passes on a part of a request, or of a one-way message of the callee. */
@@ -477,7 +480,7 @@ export class MessageConnection implements CallerConnection {
     const hasPassed = exchange.request.isOneWay === true && outcome === 'completed';
     const withoutCaller = outcome === 'completed' && this.#isMuted ? 'dropped' : outcome;
     const seen = hasPassed ? outcome : this.#callerLeft ? 'caller-closed' : withoutCaller;
-    this.#link.record(recordOf(exchange, seen, this.#link.now()));
+    this.#link.record(recordOf(exchange, seen, this.#link.now()), this.#reader.takeMail?.(id));
     if (exchange.writtenAt !== undefined) this.#deliverAgain(exchange);
     this.#passDeparture();
   }

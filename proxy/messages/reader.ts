@@ -3,6 +3,7 @@
  * `messageProtocol` makes the rest of it.
  */
 import type { RequestMeaning, Rewrite } from '../../core/contracts/links.ts';
+import type { SentMail } from '../../core/contracts/mails.ts';
 import type { Darkness, PublishedMessage, RequestFacts } from '../../core/evidence/index.ts';
 import type { Link } from '../protocol.ts';
 import type { FrameFormat } from './payloads.ts';
@@ -39,7 +40,9 @@ export interface MessageReader {
    * may have read later requests by then. `undefined`: it passes as it is, untouched by the fault.
    */
   rewrite?(id: number, does: Rewrite, request: Buffer): Rewriting | undefined;
-  /** In place of `rewrite`, where requests interleave, so that none can wait until it is complete. */
+  /** Called once for each request, when it has ended in whatever way. Returns the mail that it carried. */
+  takeMail?(id: number): SentMail | undefined;
+  /** In place of `rewrite`, where requests interleave, or where the callee can't be made to fail one. */
   readonly failing?: Failing;
   /** Called with all parts of a request that a fault delivers twice. `undefined`: it can't be repeated. */
   repeat?(id: number, request: Buffer): Repetition | undefined;
@@ -88,6 +91,8 @@ export interface Part {
   readonly answer?: ResponseSummary;
   /** From the caller: it cancels the request, and no response will end it. */
   readonly cancels?: true;
+  /** Of `takeResponses`: the connection is closed after it. */
+  readonly closes?: true;
   /**
    * From the callee: the caller needs it to go on sending, so it passes even while a response is being lost. With an
    * `id`: the callee asks for more of this request.

@@ -4,6 +4,7 @@ import { createHash } from 'node:crypto';
 import path from 'node:path';
 import type { TrafficRecord } from '../../core/evidence/index.ts';
 import type { Subject } from '../../core/evidence/journeys.ts';
+import { isMail } from '../../core/evidence/mails.ts';
 import type { StandInCall } from '../../core/evidence/stand-ins.ts';
 import { hasMask } from '../../core/secrets/index.ts';
 import { groupBy } from '../../core/util/group-by.ts';
@@ -154,7 +155,10 @@ async function findCalls(runDirectory: string, subject: Subject): Promise<readon
 /** The two files share no id. Under load many calls overlap in time, so the bodies must be the same too. */
 export function isRecordOf(call: StandInCall, record: TrafficRecord): boolean {
   const { to, method, receivedAt, endedAt, requestDigest } = record;
-  if (to !== call.standIn || method !== call.method || call.at < receivedAt || call.at > endedAt) return false;
+  if (call.at < receivedAt || call.at > endedAt) return false;
+  // A mail's call names the role of a node that got it, and has no body as it was sent.
+  if (isMail(call)) return record.protocol === 'smtp' && record.path === call.path;
+  if (to !== call.standIn || method !== call.method) return false;
   if (record.path.split('?')[0] !== call.path.split('?')[0]) return false;
   if (record.idempotencyKey !== undefined && !Object.values(call.headers).includes(record.idempotencyKey)) return false;
   // The digest is that of the body as it was sent.

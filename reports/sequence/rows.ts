@@ -64,6 +64,7 @@ function weightOf(record: TrafficRecord): number {
 }
 
 function outcomeOfCall({ status, isEffect, method }: StandInCall): string {
+  if (status === 0) return 'may have taken effect';
   return isEffect ? `${status}, took effect` : method === 'GET' ? String(status) : `${status}, no effect`;
 }
 

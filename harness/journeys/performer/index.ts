@@ -1,6 +1,7 @@
 /** Runs the code of journeys, and keeps what `check` needs of each `run`. See `../messages.ts`. */
 import type { StandInCall } from '../../../core/contracts/stand-ins.ts';
 import { type CheckOutcome, idLengths } from '../../../core/evidence/journeys.ts';
+import { isMail, mailOf } from '../../../core/evidence/mails.ts';
 import type { Remote } from '../../../core/util/channel.ts';
 import { Refusal } from '../../client/refusal.ts';
 import type { CheckAllContext, Journey, JourneyOutcome, RunContext } from '../definition.ts';
@@ -49,6 +50,19 @@ export function createPerformer(host: Remote<Host>, journeys: ReadonlyMap<string
     },
   });
 
+  const callsFor = (
+    question: Question | undefined,
+    seen: StandInCall[][],
+    asked: string,
+    isWanted: (call: StandInCall) => boolean,
+  ): readonly StandInCall[] => {
+    if (question !== undefined) wanted.effects.set(asked, isWanted);
+    const calls = question ? attribution.effectsOf(question.key, question.alone) : attribution.allEffects();
+    const found = calls.filter(isWanted);
+    seen.push(found);
+    return found;
+  };
+
   /** Without a question it sees everything. `seen` gets the effects that it returns. */
   const readerFor = (question: Question | undefined, seen: StandInCall[][]): CheckAllContext => ({
     ...access,
@@ -58,13 +72,9 @@ export function createPerformer(host: Remote<Host>, journeys: ReadonlyMap<string
       const retryMs = retryMsOf({ retry: request.method === 'GET' && '2s', ...options });
       return answerOf(`${request.method} ${request.url}`, await host('read', question?.key ?? '', request, retryMs));
     },
-    effects(standIn, request) {
-      const isWanted = effectFilter(surroundings, standIn, request);
-      if (question !== undefined) wanted.effects.set(`${standIn} ${request}`, isWanted);
-      const calls = question ? attribution.effectsOf(question.key, question.alone) : attribution.allEffects();
-      seen.push(calls.filter(isWanted));
-      return calls.filter(isWanted).map(effectOf);
-    },
+    effects: (standIn, request) =>
+      callsFor(question, seen, `${standIn} ${request}`, effectFilter(surroundings, standIn, request)).map(effectOf),
+    mails: () => callsFor(question, seen, 'mails', isMail).map(mailOf),
     messages(topic) {
       if (topic === undefined ? attribution.unreadTopics.size > 0 : attribution.unreadTopics.has(topic))
         throw new Error(

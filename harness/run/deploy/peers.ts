@@ -31,15 +31,20 @@ export const resolvesOutsideNames = ({ addresses }: RunDriver): boolean => addre
 
 /** Every node may call every stand-in. Among its peers, a stand-in is a role with one node. */
 export async function openPeers(options: PeersOptions, standIns: LinkedStandIns): Promise<Peers> {
-  const { driver, nodes } = options;
+  const { target, driver, nodes } = options;
   const urls = new Map<string, ReadonlyMap<string, string>>();
   const routes: StandInRoute[] = [];
   for (const { name: from } of nodes) {
     for (const to of standIns.names) {
       const listener = await standIns.linkTo(to, from).listen({ host: driver.listenHost(from) });
       const url = resolvesOutsideNames(driver) ? `http://${to}` : await driver.urlFrom(from, listener, to);
-      urls.set(`${from} ${to}`, new Map([[to, url]]));
+      const scheme = target.standIns?.[to]?.protocol ?? 'http';
+      urls.set(`${from} ${to}`, new Map([[to, url.replace(/^http/, scheme)]]));
       routes.push({ from, to, proxyPort: listener.port });
+      for (const port of standIns.addresses.get(to)?.atPorts?.keys() ?? []) {
+        const own = await standIns.linkTo(to, from, port).listen({ host: driver.listenHost(from) });
+        routes.push({ from, to, port, proxyPort: own.port });
+      }
     }
   }
   const peers = await (driver.addresses === undefined ? peersByCaller(options) : peersByName(options, routes));

@@ -2,7 +2,7 @@
 import path from 'node:path';
 import type { Callee } from '../../../core/contracts/links.ts';
 import type { Outside } from '../../../core/contracts/outside.ts';
-import { openJsonLines } from '../../../core/history/index.ts';
+import { type JsonLinesFile, openJsonLines } from '../../../core/history/index.ts';
 import { defined } from '../../../core/util/defined.ts';
 import type { OpenLink, RunCertificate } from '../../../proxy/index.ts';
 import { isOutsideName, type StartedStandIns, startStandIns } from '../../stand-ins/index.ts';
@@ -16,8 +16,8 @@ import type { IdentityOf } from './tls.ts';
 const remarksMax = 5;
 
 export interface LinkedStandIns extends StartedStandIns {
-  /** One link carries all calls of a caller to a stand-in, on whatever port, with and without TLS. */
-  linkTo(standIn: string, caller: string): OpenLink;
+  /** One link carries the calls of a caller to all ports of a stand-in, with and without TLS, except its `atPorts`. */
+  linkTo(standIn: string, caller: string, port?: number): OpenLink;
 }
 
 interface Surroundings {
@@ -32,7 +32,9 @@ interface Surroundings {
 export async function deployStandIns(options: DeployOptions, around: Surroundings): Promise<LinkedStandIns> {
   const { target, plane, runDirectory, keepEvidence, now, atEnd } = options;
   const identity = around.certificate && { key: around.certificate.key, cert: around.certificate.cert };
-  const file = target.standIns && openJsonLines(path.join(runDirectory, runFiles.standIns));
+  const openFile = (): JsonLinesFile => openJsonLines(path.join(runDirectory, runFiles.standIns));
+  // Without stand-ins, there may still be mails.
+  let file = target.standIns && openFile();
   atEnd(() => file?.close());
   const remark = firstFew(options.remark);
   const standIns = await startStandIns(target.standIns ?? {}, {
@@ -40,7 +42,10 @@ export async function deployStandIns(options: DeployOptions, around: Surrounding
     urlsOf: webhookLinks(options, around),
     now,
     onCall(call) {
-      keepEvidence(() => file?.append(options.secrets.shown(call, 'strict')));
+      keepEvidence(() => {
+        file ??= openFile();
+        file.append(options.secrets.shown(call, 'strict'));
+      });
       const { standIn, isEffect, ignoredKeyHeader: header } = call;
       if (isEffect && header !== undefined)
         remark(
@@ -50,18 +55,36 @@ export async function deployStandIns(options: DeployOptions, around: Surrounding
     onMistake: firstFew(options.mistake),
     atEnd,
   });
+  recordMailsToNodes(plane, around.nodes, standIns);
   return {
     ...standIns,
-    linkTo(to, from) {
+    linkTo(to, from, port = 0) {
       const address = standIns.addresses.get(to);
       if (address === undefined) throw new Error(`there is no stand-in ${to}`);
+      const inPlain = target.standIns?.[to]?.protocol === 'smtp' ? 'turn its TLS off' : `call http://${to}`;
       const onDistrust = (): void =>
         standIns.addMistake(
-          `the certificate of the stand-in ${to} was refused by ${from}; make its client trust the file in $SSL_CERT_FILE, or call http://${to}`,
+          `the certificate of the stand-in ${to} was refused by ${from}; make its client trust the file in $SSL_CERT_FILE, or ${inPlain}`,
         );
-      return plane.link({ from, to }, address, { tls: defined({ identity, onDistrust }) });
+      return plane.link({ from, to }, address.atPorts?.get(port) ?? address, {
+        tls: defined({ identity, onDistrust }),
+      });
     },
   };
+}
+
+/** A server such as Mailpit stands in for the provider too, but only its link shows what it has got. */
+function recordMailsToNodes(
+  plane: DeployOptions['plane'],
+  nodes: readonly TargetNode[],
+  standIns: StartedStandIns,
+): void {
+  plane.onTraffic(({ to, effect, forwardedAt, receivedAt }, mail) => {
+    const mayBeAccepted = effect === 'applied' || (effect === 'unknown' && forwardedAt !== undefined);
+    if (mail === undefined || !mayBeAccepted || standIns.names.includes(to)) return;
+    const standIn = nodes.find(({ name }) => name === to)?.role ?? to;
+    void standIns.addMail(mail, { standIn, status: effect === 'applied' ? 250 : 0, at: forwardedAt ?? receivedAt });
+  });
 }
 
 function webhookLinks({ target, plane, protocols }: DeployOptions, { nodes, identityOf, calleeOf }: Surroundings) {
@@ -90,7 +113,10 @@ export function outsideOf({ target, remark }: Pick<DeployOptions, 'target' | 're
   return {
     standIns: Object.keys(target.standIns ?? {}),
     onUnknownName(node, name) {
-      const line = `standIns: { '${name}': standIn({ routes: { 'POST /*': (_request, { id }) => Response.json({ id }) } }) }`;
+      const definition = /smtp|mailpit|mailhog/.test(name)
+        ? 'mailStandIn()'
+        : "standIn({ routes: { 'POST /*': (_request, { id }) => Response.json({ id }) } })";
+      const line = `standIns: { '${name}': ${definition} }`;
       const advice = isOutsideName(name) ? `; if it is an outside service, add to the target: ${line}` : '';
       remarkOnName(`${node} can't find the host ${name}${advice}`);
     },

@@ -35,7 +35,7 @@ export async function startProject(options: Options, nodes: readonly TargetNode[
   const standIns = await deployStandIns(options, { nodes, certificate, identityOf, calleeOf });
   const arrive = ({ from = clientCaller, to, callee, caller }: Arrival): void => {
     const real = { host: to === thisMachine ? '127.0.0.1' : to, port: callee.port };
-    if (standIns.names.includes(to)) standIns.linkTo(to, from).admit(caller);
+    if (standIns.names.includes(to)) standIns.linkTo(to, from, callee.port).admit(caller);
     else linkTo(from, to, roles.has(to) ? callee : real).admit(caller);
   };
   const variables = target.project?.variablesOf(optionValuesOf(target, options.deployment.targetOptions)) ?? {};
