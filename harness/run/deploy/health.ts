@@ -74,7 +74,13 @@ export async function awaitHealth(
     });
   const waited = new AbortController();
   void noteWaiting(
-    () => new Map(explained().map(({ name, reason, advice }) => [name, [reason, advice ?? []].flat().join('; ')])),
+    () =>
+      new Map(
+        explained().map(({ name, reason, advice }) => [
+          name,
+          advice === undefined ? reason : `${reason}; if that stays so, ${advice}`,
+        ]),
+      ),
     options,
     waited.signal,
   );

@@ -1,14 +1,14 @@
 import { describe, expect, it } from 'vitest';
 import { refuseUnlistedPort, wrongPlaceOf } from './listeners.ts';
 
-/** Services that all listen at these addresses. Clients call `api`, and only `listed` lists its port. */
+/** Services that all listen at these addresses. Clients call `api`, and `listed` and `broker` list their port. */
 function optionsOf(...addresses: readonly string[]) {
   const listeners = addresses.map((one) => one.split(':')).map(([host, port]) => ({ host, port: Number(port) }));
   const remarks: string[] = [];
   const options = {
     driver: { prepare: undefined, addresses: { listenersOf: () => listeners } },
-    target: { clientRole: 'api', ports: { listed: { port: 80 } } },
-    lives: new Map(['api', 'listed', 'worker'].map((role) => [role, {}])),
+    target: { clientRole: 'api', ports: { listed: { port: 80 }, broker: { port: 80, protocol: 'amqp' } } },
+    lives: new Map(['api', 'listed', 'broker', 'worker'].map((role) => [role, {}])),
     remark: (text: string) => void remarks.push(text),
   } as unknown as Parameters<typeof refuseUnlistedPort>[0];
   return { options, remarks };
@@ -24,6 +24,7 @@ describe('a service that is called at port 80', () => {
     ['worker', ['127.0.0.1:9229'], /^$/],
     ['listed', ['0.0.0.0:80', '0.0.0.0:81'], /^$/],
     ['listed', [], /^$/],
+    ['broker', ['0.0.0.0:4369'], /^$/],
   ])('is told where it listens: %s at %j', (name, addresses, text) => {
     const wrong = wrongPlaceOf(optionsOf(...addresses).options, node(name), 80);
     expect(Object.values(wrong ?? {}).join('; ')).toMatch(text);

@@ -1,7 +1,7 @@
 /** Tells the user where a node really listens, if that is not where the harness calls it. */
 import { InfrastructureError } from '../../../core/util/infrastructure-error.ts';
 import type { NodeAddress } from '../../../drivers/index.ts';
-import type { TargetNode } from '../../targets/index.ts';
+import { mainPortOf, type TargetNode } from '../../targets/index.ts';
 import type { DeployOptions } from './options.ts';
 
 type Options = Pick<DeployOptions, 'driver' | 'target' | 'lives'>;
@@ -31,6 +31,8 @@ export function wrongPlaceOf(options: Options, { name, role }: TargetNode, port:
   const listeners = listenersOf(options, name);
   const atPort = listeners.filter((one) => one.port === port);
   if (listeners.length === 0 || atPort.some(isOpen)) return undefined;
+  // A service with a protocol is a server that the harness has set up. RabbitMQ opens other ports before its main one.
+  if (options.lives.has(role) && mainPortOf(options.target.ports?.[role])?.protocol !== undefined) return undefined;
   const relevant = [atPort, listeners.filter(isOpen), listeners].find(({ length }) => length > 0) ?? [];
   const ports = [...new Set(relevant.map((one) => one.port))].sort((a, b) => a - b);
   const [real] = ports;
