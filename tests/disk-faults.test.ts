@@ -55,19 +55,20 @@ describe.runIf(hasOwnNetworksAnd('mkfs.ext4', 'perl') && canMountFiles() && find
         expectVerdicts(directory.path, `${pair} --workload registers --nemesis disk-slow:targets=primary`, allValid),
       );
 
-    it.runIf(canSlowDisks)('leaves no disk and no limit behind when the harness is killed', async () => {
-      const limits = () => readFileSync(controlFor(readFileSync('/proc/self/cgroup', 'utf8')).file, 'utf8');
-      const before = limits();
-      const { child, seen, finished } = startHarness(
-        directory.path,
-        `test ${pair} --workload registers --seed 3 --nemesis disk-slow:targets=primary:durationMs=5000`,
-      );
-      await seen(/at most 4 writes/);
-      expect(disksLeft()).toHaveLength(3);
-      expect(limits()).not.toBe(before);
-      child.kill('SIGKILL');
-      await finished;
-      await eventually(() => disksLeft().length === 0 && limits() === before, 'the end of all disks and limits');
-    });
+    if (deep)
+      it.runIf(canSlowDisks)('leaves no disk and no limit behind when the harness is killed', async () => {
+        const limits = () => readFileSync(controlFor(readFileSync('/proc/self/cgroup', 'utf8')).file, 'utf8');
+        const before = limits();
+        const { child, seen, finished } = startHarness(
+          directory.path,
+          `test ${pair} --workload registers --seed 3 --nemesis disk-slow:targets=primary:durationMs=5000`,
+        );
+        await seen(/at most 4 writes/);
+        expect(disksLeft()).toHaveLength(3);
+        expect(limits()).not.toBe(before);
+        child.kill('SIGKILL');
+        await finished;
+        await eventually(() => disksLeft().length === 0 && limits() === before, 'the end of all disks and limits');
+      });
   },
 );

@@ -67,16 +67,17 @@ describe('the secrets of a system', () => {
     expect(leaksIn(directory, accepted)).toEqual([]);
   });
 
-  it('are masked in the failure of a test', async () => {
-    const runsDirectory = folder();
-    const system = await start(target, { runsDirectory });
-    await system
-      .link('api', 'pay.example')
-      .on(/charges$/)
-      .loseResponse();
-    const failure = await system.perform(checked).then(String, String);
-    await system.stop().catch(() => undefined);
-    expect(failure).toMatch(/charged twice.*\*\*\*STRIPE_KEY\*\*\*/s);
-    expect([failure.includes('SECRET'), leaksIn(runsDirectory)]).toEqual([false, []]);
-  });
+  if (deep)
+    it('are masked in the failure of a test', async () => {
+      const runsDirectory = folder();
+      const system = await start(target, { runsDirectory });
+      await system
+        .link('api', 'pay.example')
+        .on(/charges$/)
+        .loseResponse();
+      const failure = await system.perform(checked).then(String, String);
+      await system.stop().catch(() => undefined);
+      expect(failure).toMatch(/charged twice.*\*\*\*STRIPE_KEY\*\*\*/s);
+      expect([failure.includes('SECRET'), leaksIn(runsDirectory)]).toEqual([false, []]);
+    });
 });

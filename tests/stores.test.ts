@@ -1,6 +1,7 @@
 /** Explorations of a small service whose verdict comes from what PostgreSQL and Redis hold. */
 import path from 'node:path';
 import { describe, expect, it } from 'vitest';
+import { deep } from './test-support/cases.ts';
 import { explored } from './test-support/explored.ts';
 import { hasOwnNetworksAnd } from './test-support/own-networks.ts';
 
@@ -29,16 +30,17 @@ describe.runIf(hasOwnNetworksAnd('psql', 'redis-server'))('a service with Postgr
     });
   });
 
-  it('is valid with stable keys, after failures at both stores', async () => {
-    const { verdict, summary, doubts, trials } = await explored({ target });
-    expect({ verdict, doubts }, summary).toEqual({ verdict: 'valid', doubts: [] });
-    expect(trials.filter(({ status }) => status === 'made').map(({ name }) => name)).toEqual(
-      expect.arrayContaining(
-        ['lost-response', 'lost-request', 'closed', 'kill-caller'].flatMap((failure) => [
-          `buy: ${failure} api>db INSERT orders`,
-          `buy: ${failure} api>cache HSET voucher:*`,
-        ]),
-      ),
-    );
-  });
+  if (deep)
+    it('is valid with stable keys, after failures at both stores', async () => {
+      const { verdict, summary, doubts, trials } = await explored({ target });
+      expect({ verdict, doubts }, summary).toEqual({ verdict: 'valid', doubts: [] });
+      expect(trials.filter(({ status }) => status === 'made').map(({ name }) => name)).toEqual(
+        expect.arrayContaining(
+          ['lost-response', 'lost-request', 'closed', 'kill-caller'].flatMap((failure) => [
+            `buy: ${failure} api>db INSERT orders`,
+            `buy: ${failure} api>cache HSET voucher:*`,
+          ]),
+        ),
+      );
+    });
 });
