@@ -100,10 +100,18 @@ if (deep)
       const options = { command: buying('refuses'), only: 'error api>' };
       expect(await explored(options)).toMatchObject({ verdict: 'unknown', endings: [{ kind: 'review' }] });
       const main = path.join(import.meta.dirname, '../dist/harness/cli/main.js');
-      await execa('node', [main, 'explore', '--review', '--accept-file', 'ours.yaml'], {
-        cwd: directory.path,
-        input: 'x\na\nit is told\n',
+      const judge = (flag: string, input = '') =>
+        execa('node', [main, 'explore', flag, '--accept-file', 'ours.yaml'], {
+          cwd: directory.path,
+          input,
+          reject: false,
+        });
+      expect((await judge('--rejudge')).exitCode).toBe(2);
+      expect(await judge('--review', 'x\na\nit is told\n')).toMatchObject({
+        exitCode: 0,
+        stdout: expect.stringContaining('✓ VALID'),
       });
+      expect((await judge('--rejudge')).exitCode).toBe(0);
       expect((await explored({ ...options, acceptFile: path.join(directory.path, 'ours.yaml') })).verdict).toBe(
         'valid',
       );

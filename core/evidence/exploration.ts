@@ -177,6 +177,8 @@ export interface Exploration {
   readonly withdrawn?: readonly string[];
   /** The keys under `ignore` of the accept file. What they name was not read. */
   readonly ignored?: readonly string[];
+  /** The tables and columns that its entries under `reject` spoke of. They were compared in any case. */
+  readonly rejected?: readonly string[];
   /** A notice for each entry of the accept file that nothing has matched. Absent: not all trials were chosen. */
   readonly unused?: readonly string[];
   /** Doubts of a run that was judged again: what its answers need besides. */

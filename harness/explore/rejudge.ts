@@ -7,9 +7,33 @@ import { Assessor, type Seen } from './endings/assess.ts';
 import { effectsWithout } from './endings/bookkeeping.ts';
 import type { Reference } from './endings/compare.ts';
 import { judgementIn } from './endings/finding.ts';
+import { libraryOf } from './endings/libraries.ts';
+import { tableOf } from './endings/lines.ts';
 
 /** Older runs have not stored what their judge was given. */
 export const canRejudge = ({ ignored }: Exploration): boolean => ignored !== undefined;
+
+/** Why the trials that have held in this exploration say nothing under these rulings. */
+export function whyOutdated(stored: Exploration, rulings: Rulings): readonly string[] {
+  const { ignored = [], rejected = [], journeys, endings, notCompared = [] } = stored;
+  const shown = endings.flatMap((ending) => [...ending.with, ...ending.without]).map(tableOf);
+  const effects = journeys.flatMap(({ reference }) => (reference as Reference | undefined)?.states.flat() ?? []);
+  const wasLeftOut = (name: string): boolean =>
+    libraryOf(name) !== undefined ||
+    notCompared.some((one) => one.name === name) ||
+    effects.some(({ kind, table }) => kind === 'cache' && table === name);
+  const isShown = (name: string): boolean => shown.some((table) => `${name}.`.startsWith(`${table}.`));
+  return [
+    ...ignored.flatMap((name) =>
+      rulings.isIgnored(name) ? [] : `${name} is no longer under \`ignore\`, and was not read`,
+    ),
+    ...rulings.rejected.flatMap((name) =>
+      !rejected.includes(name) && !isShown(name) && wasLeftOut(name)
+        ? `${name} is now under \`reject\`, and was not compared`
+        : [],
+    ),
+  ];
+}
 
 export function rejudge(stored: Exploration, rulings: Rulings): Exploration {
   const assessor = new Assessor(
@@ -25,7 +49,10 @@ export function rejudge(stored: Exploration, rulings: Rulings): Exploration {
       ending,
   );
   const trials = stored.trials.map(({ suspects = [], ...trial }) => {
-    const open = suspects.filter((name) => !rulings.isIgnored(name));
+    const uncovered = stored.endings.flatMap(({ id, seen }) =>
+      trial.endings.includes(id) ? assessor.assess(seen as Seen).suspects : [],
+    );
+    const open = [...new Set([...suspects, ...uncovered])].filter((name) => !rulings.isIgnored(name));
     const ids = trial.endings.flatMap((id) => (judged.has(id) ? (judged.get(id)?.id ?? []) : id));
     return { ...trial, endings: [...new Set(ids)], ...(open.length > 0 && { suspects: open }) };
   });
@@ -36,7 +63,7 @@ export function rejudge(stored: Exploration, rulings: Rulings): Exploration {
     ...again,
     ignored: [...new Set([...rulings.ignored, ...removed])],
     needs: [
-      ...removed.map((name) => `${name} is no longer under \`ignore\`, and was not read, so explore again`),
+      ...whyOutdated(stored, rulings).map((why) => `${why}, so explore again`),
       ...stored.journeys.flatMap((journey) =>
         isBlind(journey, rulings) ? `all that ${journey.name} changes is ignored now, so explore again` : [],
       ),

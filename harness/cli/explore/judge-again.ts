@@ -9,6 +9,7 @@ import { publish } from '../../run/explore/publish.ts';
 import { commandFor } from '../../run/explore/repeat.ts';
 import { runFiles } from '../../run/stored/files.ts';
 import { readRun } from '../../run/stored/saved-run.ts';
+import { carryOverSettings } from '../../run/stored/unmasked.ts';
 import type { Arguments, CommandContext } from '../command.ts';
 import { configOf, settingsIn } from '../config-of.ts';
 import { beginRun } from './lanes.ts';
@@ -36,7 +37,9 @@ export async function judgeAgain(args: Arguments, context: CommandContext): Prom
     throw new UsageError({ code: 'run-not-found', happened, advice: 'explore again' });
   }
   const exploration = rejudge({ ...stored, acceptFile }, readRulings(acceptFile));
-  const earlier = await readJournal(realpathSync(last));
+  // `runs/latest` is about to lead elsewhere.
+  const directory = realpathSync(last);
+  const earlier = await readJournal(directory);
   const { quiet, verbose, json, reporters, allowUnknown } = await configOf(args, context);
   const config = {
     ...earlier.config,
@@ -45,6 +48,7 @@ export async function judgeAgain(args: Arguments, context: CommandContext): Prom
   };
   const options = { ...earlier.options, acceptFile };
   const whole = beginRun({ config, options, done: earlier.done });
+  carryOverSettings(directory, whole.directory, { acceptFile });
   const { exitCode } = await publish(
     { ...whole, config, registry, again: commandFor(config, options) },
     exploration,

@@ -4,9 +4,11 @@ import { existsSync } from 'node:fs';
 import path from 'node:path';
 import { defined } from '../../../core/util/defined.ts';
 import { defaults, durationSyntax, parseDurationMs, UsageError } from '../../config/index.ts';
-import { usualAcceptFile } from '../../explore/endings/accept-file.ts';
+import { readRulings, usualAcceptFile } from '../../explore/endings/accept-file.ts';
 import type { ExploreOptions } from '../../explore/options.ts';
+import { whyOutdated } from '../../explore/rejudge.ts';
 import { type ExploreSettings, readJournal } from '../../run/explore/journal.ts';
+import { readRun } from '../../run/stored/saved-run.ts';
 import type { Arguments, RegistryContext } from '../command.ts';
 import { configOf, settingsIn } from '../config-of.ts';
 import { shardOf } from '../shard.ts';
@@ -45,10 +47,14 @@ export async function exploreSettingsOf(args: Arguments, context: RegistryContex
         code: 'conflicting-settings',
         happened: `--resume goes on with the settings of its run, so it takes no ${extra === 'command' ? extra : `--${extra}`}`,
       });
-    const { config, options, done } = await readJournal(
-      path.resolve(context.workingDirectory, String(args['resume'])),
-      'resumed',
+    const directory = path.resolve(context.workingDirectory, String(args['resume']));
+    const { config, options, done: held } = await readJournal(directory, 'resumed');
+    // A run that was killed has stored only its journal.
+    const stored = await readRun(directory, context.registry).then(
+      ({ report }) => report.evidence.exploration,
+      () => undefined,
     );
+    const done = stored && whyOutdated(stored, readRulings(options.acceptFile)).length > 0 ? [] : held;
     const { quiet, verbose, json, reporters } = given;
     const output = options.lane === undefined ? { quiet, verbose, json, reporters } : {};
     return { config: { ...config, ...output }, options: { ...options, ...defined({ budgetMs }) }, done };

@@ -43,6 +43,8 @@ export interface Rulings {
   rulingOn(ending: Ruled): Ending['ruling'];
   /** The keys under `ignore`. */
   readonly ignored: readonly string[];
+  /** The tables and columns that entries under `reject` speak of. */
+  readonly rejected: readonly string[];
   /** A service must not end by itself, whatever its restart policy is. */
   readonly forbidsCrashes: boolean;
   /** A notice for each entry that nothing has matched. */
@@ -60,14 +62,10 @@ export function readRulings(file: string, secrets = new Secrets()): Rulings {
     return found;
   };
   const entries = [...(accept ?? []), ...(reject ?? [])];
-  const named = new Set(
-    entries
-      .flatMap((entry) => [...(entry.with ?? []), ...(entry.without ?? [])])
-      .map((line) => line.trim().replace(/\s+/g, ' '))
-      .flatMap((line) => [tableOf(line), ...[...cellsIn(line).keys()].map((column) => `${tableOf(line)}.${column}`)]),
-  );
+  const named = new Set(namesIn(entries));
   return {
     ignored,
+    rejected: [...new Set(namesIn(reject ?? []))],
     forbidsCrashes: crashes !== undefined,
     isNamed: (name) => named.has(name),
     isIgnored: (name) =>
@@ -86,6 +84,12 @@ export function readRulings(file: string, secrets = new Secrets()): Rulings {
       ),
   };
 }
+
+const namesIn = (entries: readonly Entry[]): readonly string[] =>
+  entries
+    .flatMap((entry) => [...(entry.with ?? []), ...(entry.without ?? [])])
+    .map((line) => line.trim().replace(/\s+/g, ' '))
+    .flatMap((line) => [tableOf(line), ...[...cellsIn(line).keys()].map((column) => `${tableOf(line)}.${column}`)]);
 
 const hiddenKindOf = ({ kind }: Ruled): Entry['kind'] => (endingKinds[kind].needsName ? kind : undefined);
 

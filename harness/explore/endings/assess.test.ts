@@ -27,7 +27,7 @@ const placed = {
   stock: 'stock changed left=-1',
 };
 const charged = { ...placed, charge: 'pay.example/charges cents=5', log: 'audit_log action=charge' };
-const paid = { ...charged, order: 'orders state=paid', user: 'users balance=70 paid_until=+37d' };
+const paid = { ...charged, order: 'orders code=10 state=paid', user: 'users balance=70 paid_until=+37d' };
 const queued = { ...paid, job: 'jobs attempts=0 status=queued' };
 const running = { ...paid, job: 'jobs attempts=1 status=running' };
 const done = { ...paid, job: 'jobs attempts=1 status=done', mail: 'mail.example/send' };
@@ -54,7 +54,7 @@ function assess(steps: ToldStep[], state: State, rest: Partial<Seen> = {}, accep
 
 describe('an ending', () => {
   const refund = 'pay.example/refunds';
-  const atProvider = { failedCalls: ['pay.example'] };
+  const atProvider = { failedCalls: ['pay.example/charges'] };
   it.each<[string, string | undefined, ToldStep[], State, Partial<Seen>?]>([
     ['as without faults', undefined, success, done],
     ['stock that is taken twice', 'doubled', success, { ...done, stock: 'stock changed left=-2' }],
@@ -78,6 +78,15 @@ describe('an ending', () => {
     ['a job that stays running', 'lost', success, running],
     ['a job that has failed for good', 'review', success, { ...paid, job: 'jobs attempts=5 status=failed' }],
     ['a job that waits for its next try', 'review', success, { ...paid, job: 'jobs attempts=1 status=queued' }],
+    ['a call in a table of retries', 'review', success, { ...running, retry: 'mail_retries' }],
+    ['a code that follows that of success', 'review', success, { ...done, order: 'orders code=20 state=paid' }],
+    [
+      'a second charge after a forbidden crash',
+      'crashed',
+      success,
+      { ...done, again: done.charge },
+      { crashed: ['api'] },
+    ],
     ['a message that waits', 'review', success, { ...running, message: 'broker/unacknowledged' }],
     ['a line without its order', 'torn', silence, { ...user, line: placed.line }],
     ['a line whose order was cancelled', 'review', silence, { ...placed, order: 'orders state=cancelled' }],
@@ -85,7 +94,7 @@ describe('an ending', () => {
     ['a charge and a refusal', 'refused but done', refusal, charged, atProvider],
     ['a charge, its refund and a refusal', 'review', refusal, { ...charged, refund }, atProvider],
     ['a charge and 409', 'review', told('refused', 409), charged, atProvider],
-    ['a refusal after another failure', 'review', refusal, charged, { failedCalls: ['db'] }],
+    ['a refusal after another failure', 'review', refusal, charged, { failedCalls: ['pay.example/refunds'] }],
     ['a mail whose job stays running', 'unfinished', success, { ...done, job: running.job }],
     ['a loss that is repaired late', 'repaired', success, running, { repairedAfterMs: 40_000 }],
     ['a failed check, and a torn transaction', 'check', silence, { line: placed.line }, { failedCheck: 'no order' }],
@@ -108,6 +117,21 @@ describe('an ending', () => {
     expect(assess(success, state, {}, entry).finding?.ruling?.is).toBe('accepted');
   });
 
+  it('suggests an entry for a refund that accepts no other amount', () => {
+    const refunded = (cents: number) => ({ ...done, refund: `payments cents=${cents} kind=refund order=$o status=ok` });
+    const entry = acceptanceOf(assess(success, refunded(5)).finding as never);
+    expect([5, 10].map((cents) => assess(success, refunded(cents), {}, entry).finding?.ruling?.is)).toEqual([
+      'accepted',
+      undefined,
+    ]);
+  });
+
+  it('is not lost while a job waits whose count of tries is ignored', () => {
+    const waiting = { ...paid, job: 'jobs attempts=1 status=queued' };
+    const kindOf = (state: State) => assess(success, state, {}, 'ignore: { jobs.attempts: x }').finding?.kind;
+    expect([waiting, running].map(kindOf)).toEqual(['review', 'lost']);
+  });
+
   it('is not accepted as lost by the entry for its late repair', () => {
     const entry = acceptanceOf(assess(success, running, { repairedAfterMs: 9000 }).finding as never);
     expect(assess(success, running, {}, entry).finding?.ruling).toBeUndefined();
@@ -125,6 +149,9 @@ describe('suspected bookkeeping', () => {
       finding: undefined,
       suspects: expect.arrayContaining(['audit_log', 'jobs.attempts']),
     }));
+
+  it('is a question also in a row that differs anyway', () =>
+    expect(assess(success, { ...done, job: 'jobs attempts=2 status=odd' }).suspects).toEqual(['jobs.attempts']));
 
   it('excuses no difference elsewhere', () =>
     expect(assess(success, { ...noisy, mail: undefined }).finding?.kind).toBe('lost'));

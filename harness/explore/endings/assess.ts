@@ -3,10 +3,11 @@
  * stored run once the accept file has changed.
  */
 import type { Rulings } from './accept-file.ts';
-import { countsTries, effectsWithout, type IsLeftOut, lineWithout, suspectsIn } from './bookkeeping.ts';
+import { countsTries, effectsWithout, holdsRetries, type IsLeftOut, lineWithout, suspectsIn } from './bookkeeping.ts';
 import { type Compared, type Comparison, compare, type Differences, type Reference, type ToldStep } from './compare.ts';
 import { type Finding, findingOf } from './finding.ts';
 import { type Circumstances, judge } from './judge.ts';
+import { cellsIn } from './lines.ts';
 import type { Effect } from './masks.ts';
 import { type Path, pathWithout } from './path.ts';
 
@@ -59,13 +60,35 @@ export class Assessor {
     const names = distanceOf(whole) === 0 ? [] : this.suspectsIn([...seen.effects, ...states.flat()]);
     const judged = names.length === 0 ? whole : this.#compare(seen, names);
     const { compared, differences } = judged;
-    const mayRetry = differences.extra.length > 0 && isRetrying(seen.effects, differences, path, names);
+    const mayRetry = this.#isRetrying(seen.effects, whole.differences, differences, path, names);
     const wrong = judge({ ...seen, ...compared, ...differences, isRetrying: mayRetry });
     const finding = wrong && findingOf(seen, judged, wrong, this.#rulings);
-    if (distanceOf(whole) === distanceOf(judged)) return { compared, finding, suspects: [] };
     const others = (name: string): readonly string[] => names.filter((other) => other !== name);
-    const differing = names.filter((name) => distanceOf(this.#compare(seen, others(name))) > distanceOf(judged));
-    return { compared, finding, suspects: differing.length > 0 ? differing : names };
+    const isWider = distanceOf(whole) !== distanceOf(judged);
+    const differing = names.filter(
+      (name) =>
+        hasUnusualValue(name, whole.differences) ||
+        (isWider && distanceOf(this.#compare(seen, others(name))) > distanceOf(judged)),
+    );
+    return { compared, finding, suspects: isWider && differing.length === 0 ? names : differing };
+  }
+
+  /** Does something show that work which is missing will be tried again? `suspects`: what `judged` leaves out. */
+  #isRetrying(
+    effects: readonly Effect[],
+    whole: Differences,
+    judged: Differences,
+    path: Path,
+    suspects: readonly string[],
+  ): boolean {
+    if (whole.extra.some(({ table, is }) => is === 'added' && holdsRetries(table))) return true;
+    // Without its count of tries, a job that waits for the next one looks as if it had never begun.
+    const isUncounted = ({ table, text }: Effect): boolean =>
+      this.#rulings.ignored.some((name) => name.startsWith(`${table}.`) && countsTries(name.slice(table.length))) &&
+      judged.path.some(({ forms }) => forms.length > 1 && forms[0] === text);
+    return (
+      judged.extra.length > 0 && (judged.extra.some(isUncounted) || hasCountedTry(effects, judged, path, suspects))
+    );
   }
 
   #compare({ journey, steps, effects }: Seen, leftOut: readonly string[]): Compared {
@@ -87,8 +110,19 @@ const referenceWithout = ({ steps, states, path }: Reference, isLeftOut: IsLeftO
   path: pathWithout(path, isLeftOut),
 });
 
+/** In a row that differs in other columns too, a suspected one adds nothing to the distance. */
+function hasUnusualValue(name: string, { unfamiliar, missing, path }: Differences): boolean {
+  return unfamiliar.some(({ table, text }) => {
+    const column = name.startsWith(`${table}.`) ? name.slice(table.length + 1) : '';
+    const usual = [...missing.map((one) => one.text), ...path.flatMap(({ forms }) => forms)].filter((form) =>
+      form.startsWith(`${table} `),
+    );
+    return usual.length > 0 && usual.every((form) => cellsIn(form).get(column) !== cellsIn(text).get(column));
+  });
+}
+
 /** A row that is still on its way has counted a try, or noted an error, in a way that its path doesn't have. */
-function isRetrying(
+function hasCountedTry(
   effects: readonly Effect[],
   { extra }: Differences,
   path: Path,

@@ -16,6 +16,9 @@ const ofColumns = anyOf('rev epoch generation lock locked claimed worker next du
 /** As in `locked_amount`. */
 const ofValue = anyOf('amounts? balances? cents price total stock quantity');
 
+const ofCount = anyOf('value count qty uses used seats points credits left available');
+const ofState = anyOf('state status type kind code result outcome phase stage step level mode role priority flags?');
+
 /** Between spaces: `lastError` and `last_error` are ` last error `. */
 const wordsOf = (name: string): string =>
   ` ${name.replace(/(?<=[a-z])(?=[A-Z])|[^A-Za-z]+/g, ' ').toLowerCase()} `.replace(/ +/g, ' ');
@@ -34,6 +37,14 @@ function isSuspectedColumn(column: string): boolean {
     !ofValue.test(words)
   );
 }
+
+export const holdsRetries = (table: string): boolean => / retr(?:y|ies) /.test(wordsOf(table));
+
+/** A number there is a code, such as 2 for a payment that has failed. */
+export const namesState = (column: string): boolean => ofState.test(wordsOf(column));
+
+export const namesQuantity = (column: string): boolean =>
+  [ofValue, ofCount].some((words) => words.test(wordsOf(column)));
 
 export const countsTries = (column: string): boolean => ofTries.test(wordsOf(column));
 

@@ -132,12 +132,15 @@ function parsed(text: string): unknown {
   }
 }
 
+export const tableOfCall = (standIn: string, path: string): string =>
+  standIn + masked(path.split('?')[0] ?? '', '/').text;
+
 /** The effects at stand-ins, as one table for each path, and the mails. */
 export function tablesOfCalls(calls: readonly StandInCall[]): readonly Table[] {
   const tables = new Map<string, Map<string, Row>>();
   for (const { isEffect, standIn, method, path, headers, body, id } of calls) {
     if (!isEffect || method === mailMethod) continue;
-    const name = standIn + masked(path.split('?')[0] ?? '', '/').text;
+    const name = tableOfCall(standIn, path);
     const isForm = headers['content-type']?.includes('urlencoded') === true;
     const content = isForm ? Object.fromEntries(new URLSearchParams(body)) : parsed(body);
     const row = { ...(method === 'POST' ? {} : { method }), ...(typeof content === 'object' ? content : { body }) };

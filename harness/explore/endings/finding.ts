@@ -18,9 +18,10 @@ export function findingOf(seen: Seen, { compared, differences }: Compared, wrong
   const hasFailedCheck = failedCheck !== undefined && laterCustomers === undefined;
   // Ids and counts in a summary would make every ending a new one.
   const words = endingKinds[wrong.kind].differsBySummary ? wrong.summary.replace(/\S*\d\S*/g, '') : '';
-  const id = digestOf(
-    JSON.stringify([journey, compared.told, wrong.kind, compared.without, compared.with, words, hasFailedCheck]),
-  );
+  // Once an answer has settled the difference, these name the ending. So trials that differ in them must stay apart.
+  const hidden = [seen.died, seen.crashed, seen.busy?.kind, seen.unanswered].flatMap((one) => one ?? []);
+  const named = [journey, compared.told, wrong.kind, compared.without, compared.with, words, hasFailedCheck];
+  const id = digestOf(JSON.stringify([...named, ...hidden]));
   const { extra, unfamiliar, doubled, missing, effects } = differences;
   const passing = linesOf(
     extra.filter((one) => !unfamiliar.includes(one) && !doubled.includes(one)),
@@ -28,7 +29,7 @@ export function findingOf(seen: Seen, { compared, differences }: Compared, wrong
   );
   const brief = {
     without: briefly(compared.without, compared.with),
-    with: briefly(compared.with, compared.without),
+    with: briefly(compared.with, compared.without, 'extra'),
     stoppedAt: briefly(passing, compared.without),
     outside: [...new Set([...effects, ...missing].filter(isOutside).map(({ table }) => table))],
   };

@@ -31,7 +31,7 @@ export interface Circumstances {
   readonly unanswered?: string | undefined;
   /** A sender of mail may not know whether it has sent one, so it is right to send it again. */
   readonly mayRepeatMail?: boolean;
-  /** The stand-ins whose calls the trial has made fail. */
+  /** The tables of the calls that the trial has made fail. */
   readonly failedCalls?: readonly string[];
   /** Repeated alone, the trial came right after this time, which is beyond the horizon. */
   readonly repairedAfterMs?: number;
@@ -65,6 +65,11 @@ const rules: readonly Rule[] = [
       facts.repairedAfterMs !== undefined &&
       `${facts.failedCheck ?? differenceIn(facts)}, until it is repaired after ${Math.ceil(facts.repairedAfterMs / 1000)} s; raise --horizon`,
   },
+  // Before those that an entry may accept without naming the crash.
+  {
+    kind: 'crashed',
+    find: ({ crashed = [], failedCheck }) => crashed.length > 0 && !failedCheck && `${crashed.join(', ')} crashes`,
+  },
   { kind: 'doubled', find: doubledRow },
   { kind: 'died', find: ({ died = [] }) => died.length > 0 && `${died.join(', ')} ends, and has no restart policy` },
   {
@@ -78,7 +83,6 @@ const rules: readonly Rule[] = [
   { kind: 'doubled', find: doubledStep },
   { kind: 'refused but done', find: refusedButDone },
   { kind: 'torn', find: torn },
-  { kind: 'crashed', find: ({ crashed = [] }) => crashed.length > 0 && `${crashed.join(', ')} crashes` },
   { kind: 'half done', find: halfDone },
   {
     kind: 'review',
@@ -162,8 +166,7 @@ const isRefusal = ({ outcome, status = 0, result = '' }: ToldStep): boolean =>
 const asks = /check|verif|valid|score|fraud|risk|quote|estimate|search|quer|look|token|intent|session|rate|tax/i;
 
 function refusedButDone({ oddStep, steps, sinceOddStep, unfamiliar, failedCalls = [] }: Facts): Found {
-  const hasFailed = ({ kind, table }: Effect): boolean =>
-    kind === 'call' && failedCalls.some((name) => table.startsWith(`${name}/`));
+  const hasFailed = ({ kind, table }: Effect): boolean => kind === 'call' && failedCalls.includes(table);
   const calls = tablesOf(sinceOddStep.filter(hasFailed));
   // A journey that goes on may have tried again.
   const isLast = oddStep !== undefined && stepInWords(oddStep) === steps.at(-1);

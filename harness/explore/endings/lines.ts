@@ -32,30 +32,39 @@ export function pairsOf(lines: readonly string[], others: readonly string[]): Re
   return pairs;
 }
 
+type Cell = readonly [column: string, value: string];
+
 const namingMax = 2;
 const differingMax = 6;
 /** By how well they tell the rows of a table apart. */
 const naming = [/^(?:kind|type|template|subject|to|name|queue_?name|action|event)$/i, /^(?:state|status)$/i];
 
-/** Keeps the columns that differ from the same row in `others`, and up to two that say which row it is. */
-export function briefly(lines: readonly string[], others: readonly string[]): readonly string[] {
+/** Defaults, and what is nested, seldom tell one row from another. */
+const isTelling = ([column, value]: Cell): boolean => !/^(?:\*|0|false|)$/.test(value) && !/\..*\./.test(column);
+
+function rankOf([column, value]: Cell): number {
+  const byName = naming.findIndex((pattern) => pattern.test(column));
+  return byName !== -1 ? byName : value.includes('$') ? 2 : /amount|cents|total/i.test(column) ? 3 : 4;
+}
+
+/**
+ * Keeps the columns that differ from the same row in `others`, and up to two that say which row it is. `extra`: these
+ * rows are no fault-free ones, so all their values differ. An entry for a refund must not accept one of twice as much.
+ */
+export function briefly(lines: readonly string[], others: readonly string[], side?: 'extra'): readonly string[] {
   const pairs = pairsOf(lines, others);
   return lines.map((line, at) => {
     const other = others[pairs.get(at) ?? -1];
     const cells = [...cellsIn(line)];
-    const isChange = headOf(line).endsWith(' changed');
     const differing = other === undefined ? [] : columnsBetween(line, other);
-    const rankOf = ([column, value]: readonly [string, string]): number => {
-      const byName = naming.findIndex((pattern) => pattern.test(column));
-      return byName !== -1 ? byName : value.includes('$') ? 2 : /amount|cents|total/i.test(column) ? 3 : 4;
-    };
-    const isDiffering = ([column]: readonly [string, string]): boolean =>
-      other === undefined ? isChange : differing.includes(column);
+    const isNew = (cell: Cell): boolean => headOf(line).endsWith(' changed') || (side === 'extra' && isTelling(cell));
+    const isDiffering = (cell: Cell): boolean => (other === undefined ? isNew(cell) : differing.includes(cell[0]));
     const byRank = cells.toSorted((a, b) => rankOf(a) - rankOf(b));
     const names = byRank.filter(
       (cell) => !isDiffering(cell) && cell[1] !== '*' && (rankOf(cell) < 4 || cells.length < 4),
     );
-    const kept = new Set([...byRank.filter(isDiffering).slice(0, differingMax), ...names.slice(0, namingMax)]);
+    const shown = byRank.filter(isDiffering).slice(0, side === 'extra' ? undefined : differingMax);
+    const kept = new Set([...shown, ...names.slice(0, namingMax)]);
     return withCells(
       line,
       cells.filter((cell) => kept.has(cell)),

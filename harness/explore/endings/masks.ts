@@ -32,10 +32,10 @@ export class Masks {
   readonly libraries = new Set<string>();
   readonly #isIgnored: (name: string) => boolean;
   readonly #comparesLibraries: boolean;
-  readonly #isNamed: (name: string) => boolean;
+  readonly isNamed: (name: string) => boolean;
 
   constructor(isIgnored: Rulings['isIgnored'], comparesLibraries = false, isNamed: Rulings['isNamed'] = () => false) {
-    this.#isNamed = isNamed;
+    this.isNamed = isNamed;
     this.#comparesLibraries = comparesLibraries;
     this.#isIgnored = (name) => this.#suspected.has(name) || isIgnored(name);
   }
@@ -120,7 +120,7 @@ export class Masks {
     return changes.flatMap((given) => {
       const library = this.#comparesLibraries ? undefined : libraryOf(given.table);
       if (library !== undefined) this.libraries.add(library);
-      const change = library === undefined ? given : withoutLibraryData(given, this.#isNamed);
+      const change = library === undefined ? given : withoutLibraryData(given, this.isNamed);
       if (this.#isIgnored(given.table) || change === undefined) return [];
       const kept = withColumns(change, (column) => !this.#isIgnored(`${change.table}.${column}`));
       return kept.is === 'changed' && kept.cells.size === 0 ? [] : kept;

@@ -3,7 +3,7 @@
  * *familiar*: the work may have stopped there, but nothing has compensated for it.
  */
 import { groupBy } from '../../../core/util/group-by.ts';
-import { type IsLeftOut, lineWithout } from './bookkeeping.ts';
+import { type IsLeftOut, lineWithout, namesQuantity, namesState } from './bookkeeping.ts';
 import { cellsIn, columnsBetween, headOf } from './lines.ts';
 import type { Effect } from './masks.ts';
 
@@ -86,15 +86,18 @@ export function overshootIn(path: Path, { text, kind }: Effect): Overshoot | und
   return undefined;
 }
 
+/** A small number in a new row is more often a code or a position than a sum. */
+const codeMax = 9;
+
 function hasOvershot(forms: readonly string[], at: number, text: string, column: string): boolean {
   // A row that was there before has differences, which begin at 0.
   const isRelative = headOf(text).endsWith(' changed');
   const given = forms.map((form) => cellsIn(form).get(column) ?? (isRelative ? '0' : ''));
-  // A counter that is created with 5 has moved by +5. But in a table, a 1 is more often the first of a series.
-  const beginsAtZero = isRelative || given[0] !== '1' || column === 'value';
-  const values = [...(beginsAtZero ? ['0'] : []), ...given].map(quantityOf);
-  const passed = values.slice(0, at + 1 + Number(beginsAtZero));
+  // A counter that is created with 5 has moved by +5.
+  const values = ['0', ...given].map(quantityOf);
+  const passed = values.slice(0, at + 2);
   const value = quantityOf(cellsIn(text).get(column) ?? '');
+  if (namesState(column) || (!isRelative && Math.abs(value) <= codeMax && !namesQuantity(column))) return false;
   // Within the range of its path, a number may as well have missed a step.
   if (values.some((one) => one >= value) && values.some((one) => one <= value)) return false;
   const tolerance = /[a-z]$/.test(given[at] ?? '') ? 0.1 : 1e-6;

@@ -60,6 +60,14 @@ describe('a stored exploration', () => {
     expect(await judgedAgain(found, 'ignore: { invoices: x }')).toMatch(/^unknown: the exploration was cut short/);
   });
 
+  it('needs a new run once a missing key of a cache is rejected', async () => {
+    const found = await exploreSimulated({ ...plainShop, noise: ['cache'] }, { rulings, only: [lostCharge] });
+    expect([found.verdict, await judgedAgain(found, 'reject: [{ without: [cache], because: x }]')]).toEqual([
+      'valid',
+      expect.stringMatching(/^unknown: cache is now under `reject`/),
+    ]);
+  });
+
   it('needs a new run once an `ignore` is removed', async () => {
     const found = await exploreSimulated(plainShop, {
       rulings: rulingsIn('ignore: { orders: x }'),

@@ -3,7 +3,7 @@ import type { CheckOutcome, Subject } from '../../../core/evidence/journeys.ts';
 import { msOf } from '../../../core/util/nanoseconds.ts';
 import type { Rulings } from '../../explore/endings/accept-file.ts';
 import type { Assessment, Assessor, Seen } from '../../explore/endings/assess.ts';
-import type { Change } from '../../explore/endings/changes.ts';
+import { type Change, tableOfCall } from '../../explore/endings/changes.ts';
 import type { Finding } from '../../explore/endings/finding.ts';
 import { leaveSenderInDoubt } from '../../explore/endings/mails.ts';
 import type { Masks } from '../../explore/endings/masks.ts';
@@ -189,7 +189,7 @@ function seenIn(
     crashed: rulings.forbidsCrashes ? rolesThat('crashed') : [],
     unanswered: unansweredStep(attempt, visit),
     mayRepeatMail: instance.crashes.length > 0 || leaveSenderInDoubt(planned, learned.seams),
-    failedCalls: planned.map(({ seam }) => seam.to),
+    failedCalls: planned.map(({ seam }) => tableOfCall(seam.to, seam.view?.path ?? '')),
   };
 }
 

@@ -20,7 +20,7 @@ import type { Learned } from './learn/index.ts';
 import type { TrialAttempt } from './trial-runner.ts';
 
 export interface FindingsOptions {
-  readonly fixed: Pick<Exploration, 'horizonMs' | 'acceptFile' | 'shards' | 'ignored'>;
+  readonly fixed: Pick<Exploration, 'horizonMs' | 'acceptFile' | 'shards' | 'ignored' | 'rejected'>;
   /** Trials of a stopped exploration that need not be made again. */
   readonly done: readonly Trial[];
   repeat(trial: PlannedTrial): Pick<Ending, 'command' | 'test'>;

@@ -13,6 +13,9 @@ export const rowOf = ({ table, key }: Change): string => `${table}\n${key}`;
 /** The elements of an array are one column, since a history grows by one each time. */
 export const columnOf = (path: string): string => path.replace(/(?<=\.)\d+(?=\.|$)/g, '*');
 
+/** Without the words that have digits, such as a pid or a port. */
+const formOf = ({ table, cells }: Change): string => `${table} ${[...cells].join(' ').replace(/[^\s,]*\d\S*/g, '*')}`;
+
 export class IdleChanges {
   /** By `table` or `table.column`: why it is not compared. */
   readonly reasons = new Map<string, string>();
@@ -23,17 +26,20 @@ export class IdleChanges {
   /** Rows come and go there by themselves. Those are remembered, for their later changes. */
   readonly #tables = new Set<string>();
   readonly #rows = new Set<string>();
+  /** The same for rows of one form only, as a start adds them. */
+  readonly #forms = new Set<string>();
 
-  /** Returns the names of what is now left out. */
-  learn(change: Change, why: string, scope: 'its row' | 'all rows' = 'its row'): readonly string[] {
+  /** `at a start`: each start has another row, but of the same form. Returns the names of what is now left out. */
+  learn(change: Change, why: string, when: 'over time' | 'at a start' = 'over time'): readonly string[] {
     const { table, is, cells } = change;
     const columns = is === 'changed' ? [...new Set([...cells.keys()].map(columnOf))] : [];
     if (is !== 'changed') {
-      this.#tables.add(table);
+      if (when === 'over time') this.#tables.add(table);
+      else this.#forms.add(formOf(change));
       this.#rows.add(rowOf(change));
     }
     for (const column of columns)
-      if (scope === 'its row') this.#cells.add(`${rowOf(change)}\n${column}`);
+      if (when === 'over time') this.#cells.add(`${rowOf(change)}\n${column}`);
       else this.#columns.add(`${table}\n${column}`);
     const names = is === 'changed' ? columns.map((column) => `${table}.${column.replace(/\.\*.*/, '')}`) : [table];
     for (const name of names) this.reasons.set(name, this.reasons.get(name) ?? why);
@@ -45,7 +51,9 @@ export class IdleChanges {
     return changes.flatMap((change) => {
       const { table, is } = change;
       const row = rowOf(change);
-      if (this.#tables.has(table) && !carriesId(change) && (is !== 'changed' || this.#rows.has(row))) {
+      const comesAndGoes =
+        is !== 'changed' && (this.#tables.has(table) || (this.#forms.size > 0 && this.#forms.has(formOf(change))));
+      if ((comesAndGoes || this.#rows.has(row)) && !carriesId(change)) {
         this.#rows.add(row);
         return [];
       }

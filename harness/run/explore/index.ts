@@ -70,6 +70,7 @@ export async function runExploration(settings: ExploreSettings, registry: Regist
       horizonMs,
       acceptFile,
       ignored: rulings.ignored,
+      rejected: rulings.rejected,
       ...(shard && { shards: { made: [shard.index], of: shard.of } }),
     },
     done,

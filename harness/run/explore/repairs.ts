@@ -6,7 +6,7 @@
 import { breaksPromise, endingKinds } from '../../../core/evidence/exploration.ts';
 import { groupBy } from '../../../core/util/group-by.ts';
 import { msOf } from '../../../core/util/nanoseconds.ts';
-import { type Finding, isOpen } from '../../explore/endings/finding.ts';
+import type { Finding } from '../../explore/endings/finding.ts';
 import { lastLookAfterMs } from '../stage/patience.ts';
 import type { AttemptRunner } from './attempt-runner.ts';
 import type { Findings } from './findings.ts';
@@ -25,7 +25,10 @@ const margin = 1.5;
 const watchMsMaxOf = (horizonMs: number): number => Math.max(10 * horizonMs, 60_000);
 
 const mayBeRepaired = (finding: Finding): boolean =>
-  isOpen(finding) && breaksPromise(finding) && finding.isFinal !== true && !endingKinds[finding.kind].needsName;
+  finding.ruling === undefined &&
+  breaksPromise(finding) &&
+  finding.isFinal !== true &&
+  !endingKinds[finding.kind].needsName;
 
 export class Repairs {
   /** The names of the trials that were found to be repaired. */

@@ -40,10 +40,13 @@ export class RestartControl {
       (change) => mayBeOfStart(context, change) && seen.some(({ table }) => table === change.table),
     );
     for (const change of own)
-      changeLog.idle.learn(change, `a start of ${instance.roleOf(node)} changes it`, 'all rows');
+      changeLog.idle.learn(change, `a start of ${instance.roleOf(node)} changes it`, 'at a start');
     return { hasLearned: own.length > 0, others: changeLog.idle.without(changes) };
   }
 }
 
-const mayBeOfStart = ({ masks }: AttemptContext, change: Change): boolean =>
-  !masks.isWritten(change.table) && !carriesId(change) && masks.effectsOf([change]).length > 0;
+const mayBeOfStart = ({ masks, rulings }: AttemptContext, change: Change): boolean =>
+  !masks.isWritten(change.table) &&
+  !rulings.isNamed(change.table) &&
+  !carriesId(change) &&
+  masks.effectsOf([change]).length > 0;

@@ -41,6 +41,12 @@ export function maskedSettings<Given extends Settings>(
   return masked;
 }
 
+/** For an exploration that continues another, with these options changed. */
+export function carryOverSettings(from: string, to: string, changed: object): void {
+  const real = kept(path.join(from, runFiles.settings)) as { readonly options?: object } | undefined;
+  if (real !== undefined) keep(path.join(to, runFiles.settings), { ...real, options: { ...real.options, ...changed } });
+}
+
 /** For running again. Without `data/`, a masked option of the target is taken from the variable of its name. */
 export function realSettings<Given extends Settings>(directory: string, stored: Given): Given {
   const real = kept(path.join(directory, runFiles.settings)) as Given | undefined;

@@ -45,7 +45,25 @@ export async function watchHorizon(study: Study, warmUps: readonly CleanRun[]): 
   const looks: Look[] = [];
   const beganAt = activity.changedAt;
   let [ownAt, workAt, from] = [beganAt, beganAt, clock.now()];
-  const sort = (): ReturnType<typeof sortRare> => sortRare(records, (one) => background.keyOf(one), clock.now());
+  const sort = (): ReturnType<typeof sortRare> =>
+    sortRare(
+      records.filter(({ endedAt }) => endedAt > ownAt),
+      (one) => background.keyOf(one),
+      clock.now(),
+    );
+  const made = new Map(
+    warmUps
+      .flatMap(({ changes }) => changes)
+      .flatMap((one) => (one.is === 'added' ? [[rowOf(one), one] as const] : [])),
+  );
+  /**
+   * A request may name an order by a serial number, or pass a link that can't be read. Then only the state shows it.
+   */
+  const isOwn = (change: Change): boolean => {
+    const row = change.is === 'added' ? change : made.get(rowOf(change));
+    const movesOn = row !== change && [...change.cells.values()].some((value) => /^[a-z_]+$/i.test(value));
+    return row !== undefined && (carriesId(row) || movesOn);
+  };
   const leftMs = (): number => horizonMs - msOf(clock.now() - workAt);
   while (leftMs() > 0 && msOf(clock.now() - beganAt) < horizonMs + patienceMsOf(horizonMs)) {
     await clock.sleep(Math.min(leftMs(), horizonMs / looksInHorizon), signal);
@@ -54,8 +72,7 @@ export async function watchHorizon(study: Study, warmUps: readonly CleanRun[]): 
     changeLog.close();
     looks.push({ from, changes });
     from = at;
-    // The traffic doesn't show work on a link that can't be read.
-    if (changes.some((change) => change.is === 'added' && carriesId(change))) ownAt = at;
+    if (changes.some(isOwn)) ownAt = at;
     workAt = Math.max(ownAt, sort().workAt);
   }
   stop();
@@ -90,6 +107,7 @@ function learnIdleChanges(
     const [first] = same as [Change];
     const isSteady = first.is === 'changed' && same.length >= idleChangesLeast;
     if (!isSteady && same.some((piece) => touched.has(rowOf(piece)) && piece.is !== 'added')) return [];
+    if (first.is !== 'changed' && masks.isNamed(first.table) && !masks.isOfLibrary(first.table)) return [];
     const names = same.flatMap((piece) => changeLog.idle.learn(piece, 'it changes with no customer'));
     return isSteady || !masks.effectsOf([first]).some(isRecord) ? [] : names;
   });
