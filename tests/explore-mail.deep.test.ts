@@ -17,7 +17,7 @@ const toMailbox = ['SMTP_HOST=mailbox', 'SMTP_PORT=1025'];
 const canRun = hasOwnNetworksAnd('redis-server') && hasProgram('python3');
 
 describe.runIf(canRun).each([
-  ['nodemailer, with implicit TLS and AUTH', 'smtp.example', []],
+  ['nodemailer, with implicit TLS and AUTH', 'smtp.example', ['SMTP_PORT=465']],
   ['smtplib, with STARTTLS and AUTH', 'smtp.example', ['WORKER=python3 worker.py', 'SMTP_PORT=587']],
   ['nodemailer, to a node', 'mailbox', toMailbox],
 ])('%s', (_, server, targetOption) => {
