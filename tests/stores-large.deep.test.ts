@@ -10,7 +10,7 @@ import { mysql } from '../harness/stores/mysql/index.ts';
 import { postgres } from '../harness/stores/postgres/index.ts';
 import type { Snapshot } from '../harness/stores/state.ts';
 import { hasMongodb, startMongodb } from './protocols/mongodb/server.ts';
-import { hasMariadb, startMysql } from './protocols/mysql/server.ts';
+import { hasMariadb, hasMysql, startMysql } from './protocols/mysql/server.ts';
 import { findPostgresql, freePort } from './test-support/postgresql.ts';
 import { open, openPostgres, textsOf } from './test-support/store-readers.ts';
 import { temporaryDirectory } from './test-support/whole-run.ts';
@@ -50,8 +50,8 @@ describe.runIf(findPostgresql() !== undefined)('PostgreSQL', () => {
     ['insert into bare values (1), (1)', ['bare n=1', 'bare n=1']],
     ['insert into bare values (1)', ['bare n=1']],
     ['truncate bare', ['bare removed n=1', 'bare removed n=1', 'bare removed n=1']],
-    ['insert into quick values (1, 1)', ['quick id=* n=1']],
-    ['insert into parts values (1, 1), (3, 3)', ['parts id=* n=1', 'parts id=* n=3']],
+    ['insert into quick values (7, 1)', ['quick id=* n=1']],
+    ['insert into parts values (2, 1), (4, 3)', ['parts id=* n=1', 'parts id=* n=3']],
     ['update parts set n = n + 1', ['parts changed n=+1', 'parts changed n=+1']],
     ["alter table quick add tags text[] default '{a}'", ['quick changed tags.0=a']],
     ['create table late as select true as ok', ['late ok=true']],
@@ -143,14 +143,25 @@ async function expectOnlyChangesToBeRead({ read, changesOf }: Opened, change: (t
   expect((await read()).unread).toMatchObject([{ name: expect.stringMatching(/large$/), isTooLarge: true }]);
 }
 
-it.runIf(hasMariadb())('a large table of MariaDB is unread only once it has changed', async () => {
-  const [port, directory] = [await freePort(), temporaryDirectory()];
-  const stop = await startMysql(port, directory.path);
-  onTestFinished(() => stop().then(directory.remove));
-  const create = (name: string, rows: number) =>
-    `create table ${name} (id int primary key, note json, place point) select seq as id, 0 as n from seq_1_to_${rows}`;
-  const opened = await open(mysql, port, [create('large', 50_001), create('medium', 500)]);
-  await expectOnlyChangesToBeRead(opened, (table) => opened.run(`update ${table} set n = n + 1 where id = 7`));
+describe.each([
+  ['MariaDB', hasMariadb],
+  ['MySQL', hasMysql],
+] as const)('%s', (flavour, isThere) => {
+  it.runIf(isThere())('has a large table unread only once it has changed', async () => {
+    const [port, directory] = [await freePort(), temporaryDirectory()];
+    const stop = await startMysql(port, directory.path, flavour);
+    onTestFinished(() => stop().then(directory.remove));
+    const create = (name: string, rows: number) =>
+      `create table ${name} (id int primary key, note json, place point, n int default 0)
+        select 300 * a.i + b.i as id from numbers as a, numbers as b order by id limit ${rows}`;
+    const opened = await open(mysql, port, [
+      'create table numbers (i int primary key)',
+      `insert into numbers values ${Array.from({ length: 300 }, (_, at) => `(${at})`)}`,
+      create('large', 50_001),
+      create('medium', 500),
+    ]);
+    await expectOnlyChangesToBeRead(opened, (table) => opened.run(`update ${table} set n = n + 1 where id = 7`));
+  });
 });
 
 async function startAlone(port: number, directory: string): Promise<() => Promise<unknown>> {

@@ -90,6 +90,8 @@ it.runIf(hasRedis())('Redis shows scores, and a stream that a script writes', as
   const script = "redis.call('xadd', KEYS[1], 'maxlen', 0, '*', 'a', 1)";
   for (const _ of [1, 2]) expect(await effectsOf('eval', script, 1, 'events')).toEqual(['db/events']);
   expect(await effectsOf('ping')).toEqual([]);
+  expect(await effectsOf('acl', 'setuser', 'default', '-@scripting')).toEqual([]);
+  expect(await effectsOf('hset', 'points', 'ann', 5)).toEqual(['db/points ann=5']);
 });
 
 it.runIf(hasRedis())('Redis tells records from keys that expire, and leaves out those that expire soon', async () => {

@@ -2,6 +2,7 @@
 import { describe, expect, it } from 'vitest';
 import { breaksPromise } from '../../../core/evidence/exploration.ts';
 import { readRulings } from '../../explore/endings/accept-file.ts';
+import { tooLarge } from '../../stores/state.ts';
 import type { NodeEnd, RunningSystem } from './running-system.ts';
 import { plainShop } from './test-support/blueprints.ts';
 import { exploreSimulated, lostCharge, madeIn } from './test-support/index.ts';
@@ -142,4 +143,18 @@ describe('of a system that the run did not start', () => {
   it('stores and brokers are killed with --kill-stores', async () => {
     expect((await killed(true, ['db', 'broker'])).nodes).toEqual(['api-1', 'broker-1', 'db-1', 'worker-1']);
   });
+});
+
+it('goes on when a table that is too large changes, but is not valid then', async () => {
+  const system = (simulated: RunningSystem): RunningSystem => {
+    let looks = 0;
+    const read = async () => {
+      looks += 1;
+      return { ...(await simulated.state.read()), unread: looks > 5 ? [tooLarge('events', 'it has changed')] : [] };
+    };
+    return { ...simulated, state: { ...simulated.state, read } };
+  };
+  const explored = await exploreSimulated(plainShop, { only: [lostCharge], system });
+  expect(madeIn(explored)).toContain(lostCharge);
+  expect(explored).toMatchObject({ verdict: 'unknown', questions: [{ name: 'events' }] });
 });

@@ -1,13 +1,13 @@
 /** Reads all keys of Redis. Keys that differ only in their ids are one table for each kind. */
 import type { Redis } from 'ioredis';
+import { groupBy } from '../../../core/util/group-by.ts';
 import { masked } from '../../../proxy/index.ts';
 import type { StorePlace } from '../kind.ts';
 import { type Row, rowsMax, type StoreReader, type Table } from '../state.ts';
-
-type Command = readonly [name: string, ...args: (string | number | Buffer)[]];
+import { askEach, type Command } from './ask-each.ts';
 
 interface KeyType {
-  command(key: Buffer): Command;
+  readonly command: Command;
   /** Members of collections are rows of their own, so that one more is an added row. */
   content(reply: unknown): readonly Row[] | Row;
   readonly kind?: Table['kind'];
@@ -17,17 +17,17 @@ const plain = (value: unknown): unknown => (/^-?\d{1,15}(?:\.\d+)?$/.test(String
 const members = (values: unknown): readonly Row[] => (values as string[]).map((value) => ({ value }));
 
 const types: Readonly<Record<string, KeyType>> = {
-  string: { command: (key) => ['get', key], content: (reply) => (reply === null ? [] : { value: plain(reply) }) },
-  hash: { command: (key) => ['hgetall', key], content: rowsOfHash },
-  set: { command: (key) => ['smembers', key], content: members },
+  string: { command: [['get']], content: (reply) => ({ value: plain(reply) }) },
+  hash: { command: [['hgetall']], content: rowsOfHash },
+  set: { command: [['smembers']], content: members },
   zset: {
-    command: (key) => ['zrange', key, 0, -1, 'withscores'],
+    command: [['zrange'], ['0', '-1', 'withscores']],
     content: (reply) => pairsOf(reply).map(([value, score]) => ({ value, score: plain(score) })),
   },
-  list: { command: (key) => ['lrange', key, 0, -1], content: members, kind: 'queue' },
+  list: { command: [['lrange'], ['0', '-1']], content: members, kind: 'queue' },
   // Its last id shows a new entry also if a script has added that, and a consumer has deleted it since.
   stream: {
-    command: (key) => ['xinfo', 'stream', key],
+    command: [['xinfo', 'stream']],
     content: (reply) => members([new Map(pairsOf(reply)).get('last-generated-id')]),
     kind: 'topic',
   },
@@ -49,17 +49,6 @@ function rowsOfHash(reply: unknown): readonly Row[] | Row {
     : Object.fromEntries(entries);
 }
 
-/** In one round trip. Unlike a script, a pipeline needs no right, and doesn't keep the application waiting. */
-async function askAll(client: Redis, commands: readonly Command[]): Promise<readonly unknown[]> {
-  const pipeline = client.pipeline();
-  // Since Redis 7.2, this keeps reads from resetting the idle times of keys. Older servers refuse it.
-  for (const [name, ...args] of [['client', 'no-touch', 'on'] as const, ...commands]) pipeline.call(name, args);
-  return ((await pipeline.exec()) ?? []).slice(1).map(([error, reply]) => {
-    if (error !== null) throw error;
-    return reply;
-  });
-}
-
 function addRows(rows: Map<string, Row>, key: string, content: readonly Row[] | Row): void {
   if (!Array.isArray(content)) return void rows.set(key, content as Row);
   const equals = new Map<unknown, number>();
@@ -69,54 +58,79 @@ function addRows(rows: Map<string, Row>, key: string, content: readonly Row[] | 
   }
 }
 
+interface Key {
+  readonly bytes: Buffer;
+  /** With its database. */
+  readonly id: string;
+  /** Of its table. */
+  readonly name: string;
+  readonly type: string;
+  /** Absent: it has no time to live. */
+  readonly lifeMs: number | undefined;
+}
+
 export function keyValueReader({ store, pool, isIgnored, horizonMs }: StorePlace): StoreReader {
   const clientOf = async (database: string): Promise<Redis> => (await pool({ database })).client as Redis;
+  const names = new Map<string, string>();
   const shortLived = new Set<string>();
   // A key that is renewed now and then must not look new each time.
-  const comparedKeys = new Set<string>();
-  async function keysOf(
-    client: Redis,
-  ): Promise<readonly { key: Buffer; name: string; type: string; lifeMs: number }[]> {
+  const longLived = new Set<string>();
+
+  async function keysOf(client: Redis, database: string): Promise<readonly Key[]> {
+    // Since Redis 7.2, this keeps reads from resetting the idle times of keys.
+    await client.call('client', 'no-touch', 'on').catch(() => undefined);
     // As bytes, because a key that is no UTF-8 would not be found again.
-    const named = (await client.keysBuffer('*'))
-      .map((key) => ({ key, name: `${store}/${masked(String(key), ':', '*').text.replace(/\s/g, '_')}` }))
-      .filter(({ name }) => !isIgnored(name));
-    const replies = await askAll(
-      client,
-      named.flatMap(({ key }): Command[] => [
-        ['type', key],
-        ['pttl', key],
-      ]),
-    );
-    return named.map((one, at) => ({ ...one, type: String(replies[2 * at]), lifeMs: Number(replies[2 * at + 1]) }));
+    const named = (await client.keysBuffer('*')).flatMap((bytes) => {
+      const id = `${database} ${bytes.toString('latin1')}`;
+      const name = names.get(id) ?? `${store}/${masked(String(bytes), ':', '*').text.replace(/\s/g, '_')}`;
+      names.set(id, name);
+      return isIgnored(name) ? [] : { bytes, id, name };
+    });
+    const keys = named.map(({ bytes }) => bytes);
+    const [found, lives] = await Promise.all([askEach(client, [['type']], keys), askEach(client, [['pttl']], keys)]);
+    return named.flatMap(({ bytes, id, name }, at) => {
+      const [type, lifeMs] = [String(found[at]), Number(lives[at])];
+      if (type === 'none' || lifeMs === -2) return [];
+      return { bytes, id, name, type, lifeMs: lifeMs === -1 || type === 'stream' ? undefined : lifeMs };
+    });
   }
+
+  function isCompared({ id, name, lifeMs }: Key): boolean {
+    if (lifeMs === undefined || longLived.has(id)) return true;
+    if (lifeMs > horizonMs) longLived.add(id);
+    else shortLived.add(name);
+    return lifeMs > horizonMs;
+  }
+
   return {
     async read() {
       const tables = new Map<string, Table & { rows: Map<string, Row> }>();
       const unread = new Map<string, string>();
+      async function readKeys(
+        client: Redis,
+        { command, content, kind: lasting = 'rows' }: KeyType,
+        keys: readonly Key[],
+      ): Promise<void> {
+        const replies = await askEach(
+          client,
+          command,
+          keys.map(({ bytes }) => bytes),
+        );
+        for (const [at, { id, name, lifeMs }] of keys.entries()) {
+          const kind = lifeMs === undefined ? lasting : 'cache';
+          const table = tables.get(`${kind} ${name}`) ?? { name, kind, rows: new Map<string, Row>() };
+          tables.set(`${kind} ${name}`, table);
+          if (replies[at] !== null) addRows(table.rows, id, content(replies[at]));
+        }
+      }
       const keyspace = await (await clientOf('0')).info('keyspace');
       for (const [, database = '', count] of keyspace.matchAll(/^db(\d+):keys=(\d+)/gm)) {
         if (Number(count) > rowsMax) throw new Error(`it has more than ${rowsMax} keys`);
         const client = await clientOf(database);
-        const idOf = (key: Buffer): string => `${database} ${key.toString('latin1')}`;
-        const compared = (await keysOf(client)).flatMap(({ key, name, type, lifeMs }) => {
+        for (const [type, keys] of groupBy((await keysOf(client, database)).filter(isCompared), (key) => key.type)) {
           const known = types[type];
-          if (type === 'none' || lifeMs === -2) return [];
-          const expires = lifeMs !== -1 && type !== 'stream';
-          if (expires && lifeMs <= horizonMs && !comparedKeys.has(idOf(key))) shortLived.add(name);
-          else if (known === undefined) unread.set(name, `its type is ${type}`);
-          else return { ...known, key, name, ...(expires && { kind: 'cache' as const }) };
-          return [];
-        });
-        const replies = await askAll(
-          client,
-          compared.map(({ command, key }) => command(key)),
-        );
-        for (const [at, { key, name, kind = 'rows', content }] of compared.entries()) {
-          const table = tables.get(`${kind} ${name}`) ?? { name, kind, rows: new Map<string, Row>() };
-          tables.set(`${kind} ${name}`, table);
-          addRows(table.rows, idOf(key), content(replies[at]));
-          if (kind === 'cache') comparedKeys.add(idOf(key));
+          if (known !== undefined) await readKeys(client, known, keys);
+          else for (const { name } of keys) unread.set(name, `its type is ${type}`);
         }
       }
       return { tables: [...tables.values()], unread: [...unread].map(([name, reason]) => ({ name, reason })) };
