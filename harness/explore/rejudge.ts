@@ -3,10 +3,10 @@ import { breaksPromise, type Ending, type Exploration, type ExploredJourney } fr
 import { hasMask } from '../../core/secrets/index.ts';
 import { defined } from '../../core/util/defined.ts';
 import type { Rulings } from './endings/accept-file.ts';
-import { Assessor, type Seen } from './endings/assess.ts';
+import { Assessor } from './endings/assess.ts';
 import { effectsWithout } from './endings/bookkeeping.ts';
 import type { Reference } from './endings/compare.ts';
-import { judgementIn } from './endings/finding.ts';
+import { judgementIn, type Seen } from './endings/finding.ts';
 import { libraryOf } from './endings/libraries.ts';
 import { tableOf } from './endings/lines.ts';
 

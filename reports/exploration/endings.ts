@@ -38,11 +38,20 @@ const harms: readonly ((ending: Ending) => boolean | undefined)[] = [
 ];
 const harmOf = (ending: Ending): number => harms.findIndex((applies) => applies(ending));
 
+function movesMoney(ending: Ending): boolean {
+  const { brief, summary, kind } = ending;
+  const tables = brief?.outside.filter((table) => /\/.*(?:charg|pay|refund|transfer|captur|debit)/i.test(table)) ?? [];
+  return (breaksPromise(ending) || kind === 'half done') && tables.some((table) => summary.includes(table));
+}
+
 export function showEndings(exploration: Exploration): readonly ShownEnding[] {
   const { endings, trials } = exploration;
-  const rank = (ending: Ending): number => harms.length * worstFirst.indexOf(verdictOfEnding(ending)) + harmOf(ending);
+  const byVerdict = (ending: Ending): number =>
+    harms.length * worstFirst.indexOf(verdictOfEnding(ending)) + harmOf(ending);
+  // Even if it is only to review, money that has moved for nothing matters more than a mail that came twice.
+  const isFirst = (ending: Ending): boolean => movesMoney(ending) && verdictOfEnding(ending) !== 'valid';
   return endings
-    .toSorted((a, b) => rank(a) - rank(b))
+    .toSorted((a, b) => Number(isFirst(b)) - Number(isFirst(a)) || byVerdict(a) - byVerdict(b))
     .map(({ story, ...ending }, position) => {
       const simplest = trials.find(({ name }) => name === ending.trial);
       const { status, standing } = standingOf(ending, exploration);

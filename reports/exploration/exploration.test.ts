@@ -142,6 +142,21 @@ describe('an exploration in the terminal', () => {
     expect(rows).toEqual(['COMMIT, and 1 before it in its transaction', 'INSERT b', 'INSERT c']);
   });
 
+  it('names a charge that stands before a doubled mail, but ends with what is broken', () => {
+    const [mailed, charged] = [
+      trialOf('late', 'POST /send', { endings: ['m'] }),
+      trialOf('error', 'COMMIT', { endings: ['c'] }),
+    ];
+    const brief = { with: [], without: [], stoppedAt: [], outside: ['mail.example/send', 'pay.example/charges'] };
+    const endings = [
+      endingOf(mailed, { brief, isOutside: true, isConfirmed: true, summary: 'mail.example/send is there twice' }),
+      endingOf(charged, { brief, isOutside: true, kind: 'half done', summary: 'pay.example/charges took effect' }),
+    ];
+    expect(terminal(explored('invalid', explorationOf([mailed, charged], { endings })))).toMatch(
+      /\?A HALF DONE.*✗B DOUBLED.*INVALID.*mail\.example\/send is there twice/s,
+    );
+  });
+
   it('names crashes with their stacks, and has the lines that answer its questions', () => {
     const trials = [trialOf('error', 'GET /a', { crashes: ['c'] }), trialOf('late', 'GET /a', { suspects: ['log'] })];
     const crashes = [{ id: 'c', role: 'api', exit: '1', stack: ['Error: reset', 'at pay (a.js:1)'] }];

@@ -36,7 +36,7 @@ export function explorationIn({ evidence: { exploration }, verdict, run }: Repor
   const { acceptFile, masks, notCompared = [], trials, shards } = exploration;
   const endings = showEndings(exploration);
   const cells = cellsOf(exploration, endings);
-  const worst = endings.find((ending) => ending.verdict !== 'valid');
+  const [worst] = ['invalid', 'unknown'].flatMap((kind) => endings.filter((ending) => ending.verdict === kind));
   const unmade = trials.filter(({ isRequired, status }) => isRequired && status !== 'made');
   const questions = questionsOf(exploration);
   const doubts = [

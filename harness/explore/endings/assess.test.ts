@@ -4,9 +4,10 @@ import path from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
 import { temporaryDirectory } from '../../../tests/test-support/whole-run.ts';
 import { acceptanceOf, readRulings } from './accept-file.ts';
-import { Assessor, type Seen } from './assess.ts';
+import { Assessor } from './assess.ts';
 import { suspectsIn } from './bookkeeping.ts';
 import type { ToldStep } from './compare.ts';
+import type { Seen } from './finding.ts';
 import { pathOf } from './path.ts';
 
 type State = Record<string, string | undefined>;
@@ -93,6 +94,19 @@ describe('an ending', () => {
     ['a whole transaction, and no more', 'half done', silence, placed],
     ['a charge and a refusal', 'refused but done', refusal, charged, atProvider],
     ['a charge, its refund and a refusal', 'review', refusal, { ...charged, refund }, atProvider],
+    [
+      'a charge, a refusal and a mail about it',
+      'refused but done',
+      refusal,
+      { ...charged, sorry: 'mail.example/sorry' },
+      atProvider,
+    ],
+    [
+      'no mail, and a row with a column less',
+      'lost',
+      success,
+      { ...done, mail: undefined, line: 'lines count=3 sku=a' },
+    ],
     ['a charge and 409', 'review', told('refused', 409), charged, atProvider],
     ['a refusal after another failure', 'review', refusal, charged, { failedCalls: ['pay.example/refunds'] }],
     ['a mail whose job stays running', 'unfinished', success, { ...done, job: running.job }],

@@ -4,19 +4,12 @@
  */
 import type { Rulings } from './accept-file.ts';
 import { countsTries, effectsWithout, holdsRetries, type IsLeftOut, lineWithout, suspectsIn } from './bookkeeping.ts';
-import { type Compared, type Comparison, compare, type Differences, type Reference, type ToldStep } from './compare.ts';
-import { type Finding, findingOf } from './finding.ts';
-import { type Circumstances, judge } from './judge.ts';
+import { type Compared, type Comparison, compare, type Differences, type Reference } from './compare.ts';
+import { type Finding, findingOf, type Seen } from './finding.ts';
+import { judge } from './judge.ts';
 import { cellsIn } from './lines.ts';
 import type { Effect } from './masks.ts';
 import { type Path, pathWithout } from './path.ts';
-
-/** Plain data, which is stored with an ending. */
-export interface Seen extends Circumstances {
-  readonly journey: string;
-  readonly steps: readonly ToldStep[];
-  readonly effects: readonly Effect[];
-}
 
 export interface Assessment {
   readonly compared: Comparison;

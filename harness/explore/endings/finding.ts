@@ -1,11 +1,17 @@
 /** An ending that is not expected, as one attempt has met it. */
 import { type Ending, endingKinds } from '../../../core/evidence/exploration.ts';
 import { acceptanceOf, type Rulings } from './accept-file.ts';
-import type { Seen } from './assess.ts';
-import type { Compared, Comparison } from './compare.ts';
-import type { Wrong } from './judge.ts';
+import type { Compared, Comparison, ToldStep } from './compare.ts';
+import type { Circumstances, Wrong } from './judge.ts';
 import { briefly } from './lines.ts';
-import { digestOf, isOutside, linesOf } from './masks.ts';
+import { digestOf, type Effect, isOutside, linesOf } from './masks.ts';
+
+/** What the judge is given: plain data, which is stored with an ending. */
+export interface Seen extends Circumstances {
+  readonly journey: string;
+  readonly steps: readonly ToldStep[];
+  readonly effects: readonly Effect[];
+}
 
 export interface Finding extends Comparison, Wrong, Pick<Ending, 'id' | 'journey' | 'ruling'> {
   readonly hasFailedCheck: boolean;

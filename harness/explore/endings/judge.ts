@@ -8,7 +8,7 @@ import type { Busy } from '../../journeys/quiet/index.ts';
 import { type Comparison, countOf, type Differences, stepInWords, type ToldStep, tablesOf } from './compare.ts';
 import { briefly } from './lines.ts';
 import { type Effect, isOutside, linesOf } from './masks.ts';
-import { overshootIn, tornIn } from './path.ts';
+import { onlyLacksColumns, overshootIn, tornIn } from './path.ts';
 import { differenceIn, lacking, listed, times } from './summary.ts';
 
 export interface Wrong extends Pick<Ending, 'kind' | 'summary' | 'isOutside'> {
@@ -126,11 +126,12 @@ const weightOf = (effects: readonly Effect[]): Pick<Wrong, 'isOutside'> =>
   effects.some(isOutside) ? { isOutside: true } : {};
 
 const brief = (line: string): string => briefly([line], []).join();
+const hostOf = (table: string): string => table.split('/', 1).join();
 const waits = ({ kind }: Effect): boolean => kind === 'queue';
 
 /** What no fault-free run has may be compensation, and a waiting message may be the missing effect on its way. */
-const hasStopped = ({ unfamiliar, extra, isRetrying }: Facts): boolean =>
-  unfamiliar.length === 0 && !extra.some(waits) && isRetrying !== true;
+const hasStopped = ({ unfamiliar, extra, isRetrying, path }: Facts): boolean =>
+  unfamiliar.every((effect) => onlyLacksColumns(path, effect)) && !extra.some(waits) && isRetrying !== true;
 
 function doubledRow({ doubled, effects, usualCount, failedCheck, mayRepeatMail }: Facts): Found {
   const rows = doubled.filter(({ kind }) => !(kind === 'mail' && mayRepeatMail));
@@ -168,9 +169,11 @@ const asks = /check|verif|valid|score|fraud|risk|quote|estimate|search|quer|look
 function refusedButDone({ oddStep, steps, sinceOddStep, unfamiliar, failedCalls = [] }: Facts): Found {
   const hasFailed = ({ kind, table }: Effect): boolean => kind === 'call' && failedCalls.includes(table);
   const calls = tablesOf(sinceOddStep.filter(hasFailed));
+  // A mail that tells of the refusal takes no charge back.
+  const mayUndo = ({ table }: Effect): boolean => calls.some((call) => hostOf(call) === hostOf(table));
   // A journey that goes on may have tried again.
   const isLast = oddStep !== undefined && stepInWords(oddStep) === steps.at(-1);
-  if (!isLast || !isRefusal(oddStep) || calls.length === 0 || unfamiliar.some(isOutside)) return undefined;
+  if (!isLast || !isRefusal(oddStep) || calls.length === 0 || unfamiliar.some(mayUndo)) return undefined;
   const summary = `${listed(calls)} took effect, but the customer was refused: ${steps.at(-1)}`;
   const onlyAsks = calls.every((table) => asks.test(table.slice(table.indexOf('/')).replace('checkout', '')));
   return { summary, isOutside: true, ...(onlyAsks && { kind: 'review' }) };

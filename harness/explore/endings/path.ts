@@ -40,6 +40,16 @@ export const pathWithout = (path: Path, isLeftOut: IsLeftOut): Path =>
     .map((row) => ({ ...row, forms: [...new Set(row.forms.flatMap((form) => lineWithout(form, isLeftOut) ?? []))] }))
     .filter(({ forms }) => forms.length > 0);
 
+/**
+ * A row that has nothing but a part of a usual one's values shows that work was skipped, and not that it was undone.
+ */
+export function onlyLacksColumns(path: Path, { text, is }: Effect): boolean {
+  const words = text.split(' ');
+  const hasAll = (form: string): boolean =>
+    headOf(form) === headOf(text) && words.every((word) => form.split(' ').includes(word));
+  return is === 'added' && words.length > 1 && path.some(({ forms }) => forms.some(hasAll));
+}
+
 export interface Torn {
   readonly there: string;
   readonly absent: string;

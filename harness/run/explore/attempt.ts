@@ -2,9 +2,9 @@
 import type { CheckOutcome, Subject } from '../../../core/evidence/journeys.ts';
 import { msOf } from '../../../core/util/nanoseconds.ts';
 import type { Rulings } from '../../explore/endings/accept-file.ts';
-import type { Assessment, Assessor, Seen } from '../../explore/endings/assess.ts';
+import type { Assessment, Assessor } from '../../explore/endings/assess.ts';
 import { type Change, tableOfCall } from '../../explore/endings/changes.ts';
-import type { Finding } from '../../explore/endings/finding.ts';
+import type { Finding, Seen } from '../../explore/endings/finding.ts';
 import { leaveSenderInDoubt } from '../../explore/endings/mails.ts';
 import type { Masks } from '../../explore/endings/masks.ts';
 import type { PlannedTrial } from '../../explore/plan.ts';
@@ -30,6 +30,8 @@ export interface Attempt {
   readonly manner?: 'watched' | 'left alone';
   readonly watchMs?: number;
 }
+
+export type TrialAttempt = Attempt & { readonly trial: PlannedTrial };
 
 export interface Outcome extends Injected, Assessment {
   readonly seen: Seen;
@@ -59,18 +61,23 @@ export interface AttemptContext {
 
 /** Recovery may go through several states, each with a timer of its own. */
 const ageingsMax = 3;
+/** A service that ends more often in one trial is in a crash loop. */
+const restartsMax = 3;
 
 export async function makeAttempt(context: AttemptContext, attempt: Attempt): Promise<Outcome> {
   const { instance, changeLog, lasting, assessor } = context;
-  const { clock, signal, settler, standIns } = instance.system;
+  const { clock, signal, settler, standIns, ends } = instance.system;
   const { learned, trial, retries, manner, watchMs = 0 } = attempt;
   const [from, earlierMistakes] = [clock.now(), standIns.mistakes.length];
   const ageing = ageingOf(context, attempt);
   const injected = await visitUnderFailures(instance, learned, trial?.planned ?? [], retries, ageing.ofNewRows);
   const { visit } = injected;
   const wait = settler.beginWait();
-  for (let ageings = 0; ; ) {
+  for (let [ageings, seenEnds, restartsLeft] = [0, ends.length, restartsMax]; ; ) {
     const unsettled = await instance.settle({ whilePending: ageing.once });
+    // A service that has crashed since the first look may take longer to start than a system may stay at work.
+    if (ends.length > seenEnds && restartsLeft-- > 0) wait.markProgress();
+    seenEnds = ends.length;
     const { seen: reading, isOverdue, ...waited } = await wait.look(() => read(context, learned, visit));
     const busy = unsettled ?? (isOverdue ? settler.activity.ongoing : undefined);
     const { changes, late, check } = reading;

@@ -14,10 +14,9 @@ import { failureKinds } from '../../explore/failures.ts';
 import type { PlannedTrial } from '../../explore/plan.ts';
 import type { Selection } from '../../explore/selection.ts';
 import type { Remark } from '../remarks.ts';
-import type { Attempt } from './attempt.ts';
+import type { Attempt, TrialAttempt } from './attempt.ts';
 import { journeyOf } from './learn/describe.ts';
 import type { Learned } from './learn/index.ts';
-import type { TrialAttempt } from './trial-runner.ts';
 
 export interface FindingsOptions {
   readonly fixed: Pick<Exploration, 'horizonMs' | 'acceptFile' | 'shards' | 'ignored' | 'rejected'>;

@@ -8,9 +8,10 @@ import { groupBy } from '../../../core/util/group-by.ts';
 import { msOf } from '../../../core/util/nanoseconds.ts';
 import type { Finding } from '../../explore/endings/finding.ts';
 import { lastLookAfterMs } from '../stage/patience.ts';
+import type { TrialAttempt } from './attempt.ts';
 import type { AttemptRunner } from './attempt-runner.ts';
 import type { Findings } from './findings.ts';
-import type { TrialAttempt, TrialRunner } from './trial-runner.ts';
+import type { TrialRunner } from './trial-runner.ts';
 
 interface Changed {
   readonly attempt: TrialAttempt;

@@ -1,12 +1,9 @@
 /** Makes attempts one after another on a shared instance, and records each ending under the trial that caused it. */
 
 import { type Finding, isOpen } from '../../explore/endings/finding.ts';
-import type { PlannedTrial } from '../../explore/plan.ts';
-import type { Attempt, Outcome } from './attempt.ts';
+import type { Outcome, TrialAttempt } from './attempt.ts';
 import type { AttemptRunner } from './attempt-runner.ts';
 import type { Findings } from './findings.ts';
-
-export type TrialAttempt = Attempt & { readonly trial: PlannedTrial };
 
 export class TrialRunner {
   readonly #runner: AttemptRunner;
