@@ -9,6 +9,8 @@ const vitest = [process.execPath, 'node_modules/vitest/vitest.mjs'];
 
 /** A test file belongs to the first part whose pattern matches its path. The last pattern matches all. */
 const patterns = {
+  'explore/tickets': /explore-tickets/,
+  'explore/protocols': /explore-(mail|grpc|graphql)/,
   'explore/tests': /explore/,
   stores: /^tests\/(stores|postgresql|redis|etcd|database)/,
   protocols: /^tests\/(protocols\/|grpc)/,
@@ -74,12 +76,14 @@ function caseParts(collection, prefix) {
 
 /** In the order in which they run. */
 export function allParts() {
-  const [explore, ...tests] = testParts();
+  const all = testParts();
+  const explore = all.filter(({ name }) => name.startsWith('explore/'));
+  const tests = all.filter((one) => !explore.includes(one));
   const examples = readdirSync(path.join(root, 'examples')).filter((name) =>
     existsSync(path.join(root, 'examples', name, 'setups.json')),
   );
   return [
-    explore,
+    ...explore,
     ...caseParts('explore', 'explore/cases-'),
     ...tests,
     ...Array.from({ length: bugShards }, (_, index) =>

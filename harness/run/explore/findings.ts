@@ -105,9 +105,9 @@ export class Findings {
       this.#amend(name, ({ suspects = [] }) => ({ suspects: [...new Set([...suspects, ...names])] }));
   }
 
-  /** Crashes whose stacks differ only in numbers are one. */
+  /** Crashes with the same error in the same place are one. */
   crash({ role, exit, stack, trial }: Omit<Crash, 'id'> & { readonly trial?: string }): void {
-    const id = digestOf([role, ...stack].join('\n').replace(/\d+/g, ''));
+    const id = digestOf([role, ...stack.slice(0, 2)].join('\n').replace(/\d+/g, ''));
     this.#crashes.set(id, this.#crashes.get(id) ?? { id, role, exit, stack });
     if (trial !== undefined) this.#amend(trial, ({ crashes = [] }) => ({ crashes: [...new Set([...crashes, id])] }));
   }
