@@ -117,7 +117,7 @@ function hasUnusualValue(name: string, { unfamiliar, missing, path }: Difference
 /** A row that is still on its way has counted a try, or noted an error, in a way that its path doesn't have. */
 function hasCountedTry(
   effects: readonly Effect[],
-  { extra }: Differences,
+  { extra, unfamiliar }: Differences,
   path: Path,
   suspects: readonly string[],
 ): boolean {
@@ -125,6 +125,6 @@ function hasCountedTry(
   const usual = new Set(pathWithout(path, isNoise).flatMap(({ forms }) => forms));
   return effectsWithout(effects, isNoise).some(({ text }) => {
     const rest = lineWithout(text, (name) => suspects.includes(name));
-    return !usual.has(text) && extra.some((one) => one.text === rest);
+    return !usual.has(text) && extra.some((one) => one.text === rest && !unfamiliar.includes(one));
   });
 }
