@@ -51,7 +51,7 @@ ${answers && html`<p class="small under">${prose(answers.title)}:</p>${snippet(a
       body:
         crashes.length === 0
           ? undefined
-          : html`<ul class="plain under">${crashes.map(({ text, stack }) => html`<li>${prose(text)}<pre class="difference">${stack.map((line) => html`<span>${line}</span>`)}</pre></li>`)}</ul><p class="small under">To make crashes invalid, add to ${view.acceptFile}:</p>${snippet('crashes: invalid')}`,
+          : html`<ul class="plain under">${crashes.map(({ text, stack }) => html`<li><p class="under">${prose(text)}</p><pre class="difference">${stack.map((line) => html`<span>${line}</span>`)}</pre></li>`)}</ul><p class="small under">To make crashes invalid, add to ${view.acceptFile}:</p>${snippet('crashes: invalid')}`,
     },
     {
       id: 'notes',

@@ -4,7 +4,7 @@ import { stackIn } from './stack.ts';
 it.each([
   [
     'Node.js',
-    'listening\nError: earlier\n    at old (a.js:1)\nQueryFailedError: reset\n    at query (b.js:2)\n  code: 5\nNode.js v20',
+    'listening\nError: earlier\n    at old (a.js:1)\nQueryFailedError: reset\n    at query (/app/node_modules/b.js:2)\n  code: 5\nNode.js v20',
     ['QueryFailedError: reset', 'at query (b.js:2)'],
   ],
   [

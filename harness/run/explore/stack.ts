@@ -5,6 +5,7 @@ const lineLengthMax = 200;
 const error = /^(?!\s)(?:.*(?:Error|Exception)\b.*|(?:error|panic|fatal error|thread .* panicked).*)$/;
 /** Of JavaScript and the JVM, Go, and Ruby. */
 const frameBelow = /^\s+(?:at |\/\S+\.go:\d|from \S+:\d)/;
+const toPackage = /[^\s("]*\/(?:node_modules|site-packages)\//;
 const frameAbove = /^\s+File "/;
 
 /** The last error with its innermost frames, or else the last lines. */
@@ -20,5 +21,5 @@ export function stackIn(lines: readonly string[]): readonly string[] {
           .filter((line) => frameAbove.test(line))
           .reverse();
   const shown = at === -1 ? lines.slice(-framesMax) : [lines[at] ?? '', ...frames.slice(0, framesMax)];
-  return shown.map((line) => line.trim().slice(0, lineLengthMax));
+  return shown.map((line) => line.trim().replace(toPackage, '').slice(0, lineLengthMax));
 }
