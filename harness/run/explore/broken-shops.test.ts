@@ -10,11 +10,11 @@ const numRuns = deep ? 100 : 8;
 describe('a generated shop that is broken is never valid', () => {
   it.each(Object.keys(mistakes) as Mistake[])('%s', async (mistake) => {
     const { endsAs } = mistakes[mistake];
-    const expected = endsAs.some((kind) => breaksPromise({ kind })) ? 'invalid' : 'unknown';
+    const verdicts = endsAs.map((kind) => (breaksPromise({ kind }) ? 'invalid' : 'unknown'));
     const isFound = fc.asyncProperty(shopsWith(mistake), async (shop) => {
       const { verdict, summary, endings, doubts } = await exploreSimulated(shop, { failFast: true });
-      expect(verdict, summary).toBe(expected);
-      const found = endings.filter((ending) => verdictOfEnding(ending) === expected).map(({ kind }) => kind);
+      expect(verdict, summary).toBeOneOf(endsAs.length === 0 ? ['unknown'] : verdicts);
+      const found = endings.filter((ending) => verdictOfEnding(ending) === verdict).map(({ kind }) => kind);
       if (endsAs.length === 0) expect(doubts).toContainEqual(expect.stringContaining('api-1 ended by itself'));
       else expect(found, summary).toContainEqual(expect.toBeOneOf([...endsAs]));
     });

@@ -55,7 +55,9 @@ const rows = {
   'swallowed error': { in: ['sweeper', 'outbox', 'timer'], endsAs: ['lost'] },
   'no outbox': { in: ['outbox'], endsAs: ['lost'] },
   'ack first': { in: ['outbox'], endsAs: ['lost'] },
-  'no recovery': { in: ['sweeper', 'saga', 'timer'], endsAs: ['half done', 'review'] },
+  'no recovery': { in: ['sweeper', 'saga'], endsAs: ['half done', 'review'] },
+  // It is a loss only where a write between the response and the effect gives a kill its place.
+  'no recovery at start': { in: ['timer'], endsAs: ['half done', 'lost'] },
   'blind retry': { in: handOvers, endsAs: ['doubled'] },
   'statement after rollback': { in: ['outbox'], endsAs: ['torn', 'lost'], needs: { hasRetry: false } },
   'error means declined': { in: ['saga'], endsAs: ['refused but done'] },

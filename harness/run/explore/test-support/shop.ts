@@ -39,7 +39,7 @@ export class Service {
         .write(undefined, ['INSERT channels', (rows) => !rows.has('main') && put(rows, 'main', { health: 'untried' })])
         .catch(() => undefined);
     if (this.#has('ends every few seconds')) void this.#process.sleep(8000).then(this.#process.exit);
-    if (this.#shop.handOver === 'timer' && !this.#has('no recovery'))
+    if (this.#shop.handOver === 'timer' && !this.#has('no recovery at start'))
       void this.#untilDone(async () => {
         for (const order of await this.#pending(0)) await this.#fulfil(order);
       });
