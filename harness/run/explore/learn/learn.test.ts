@@ -47,6 +47,9 @@ describe('learning', () => {
       'valid',
       expect.not.stringContaining('leases'),
     ]);
+    // As work, it would keep the horizon from ever passing.
+    const broken = { ...plainShop, noise: ['rare heartbeat'], mistake: 'swallowed error' } as const;
+    expect((await exploreSimulated(broken, { failFast: true })).endings).toMatchObject([{ kind: 'lost' }]);
   });
 
   it('asks about a table that grows with no customer', async () => {
