@@ -55,7 +55,8 @@ export class Service {
       const renew = (): Promise<unknown> =>
         this.#clients.write(undefined, ['UPDATE leases', (rows) => put(rows, 'lease', {})]);
       void renew().catch(() => undefined);
-      this.#every(2700, renew);
+      // After the first watch of the idle system.
+      void this.#process.sleep(2000).then(() => this.#every(2700, renew));
     }
     if (noise.includes('statistics')) {
       const sample: Statement = ['INSERT statistics', (rows) => put(rows, String(this.#fresh()), { load: 1 })];
