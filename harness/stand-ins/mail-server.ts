@@ -43,7 +43,7 @@ export async function serveMail({ name, identity, mistake, now, accept }: MailSe
       disabledCommands: identity === undefined ? ['STARTTLS'] : [],
       disableReverseLookup: true,
       lenientAddressParsing: true,
-      // Closing an idle connection would be a fault that nobody has asked for.
+      // Closing an idle connection would be a fault that the run has not planned.
       socketTimeout: 2 ** 31 - 1,
       authMethods: ['PLAIN', 'LOGIN', 'CRAM-MD5', 'XOAUTH2'],
       authOptional: true,

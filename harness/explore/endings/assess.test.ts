@@ -23,7 +23,7 @@ const effectsOf = (state: State) =>
 const user = { user: 'users balance=50 paid_until=+7d' };
 const placed = {
   ...user,
-  order: 'orders state=new',
+  order: 'orders code=10 state=new',
   line: 'lines count=3 number=1 sku=a',
   stock: 'stock changed left=-1',
 };

@@ -55,7 +55,7 @@ export function wrongPlaceOf(options: Options, { name, role }: TargetNode, port:
   };
 }
 
-/** Readiness doesn't show a wrong port that nobody has listed, and clients would only get no answer. */
+/** Readiness doesn't show a wrong port if the target lists none, and clients would only get no answer. */
 export function refuseUnlistedPort(
   options: Options & Pick<DeployOptions, 'remark'>,
   node: TargetNode,
