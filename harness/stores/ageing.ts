@@ -5,8 +5,22 @@ import { hourMs, isStep, liesAhead, timeIn, typedTime } from './times.ts';
 /** Its snapshots say which times it has set back, and how far. */
 export function rememberingAgeing(reader: StoreReader): StoreReader {
   let aged: NonNullable<Snapshot['aged']> = new Map();
+  const { save } = reader;
   return {
     ...reader,
+    ...(save && {
+      async save() {
+        const [{ restore, discard }, agedThen] = [await save(), aged];
+        return {
+          discard,
+          async restore(isKept) {
+            await restore(isKept);
+            const ofKept = ([id]: readonly [string, Ageing]): boolean => isKept(id.slice(0, id.indexOf('\n')));
+            aged = new Map([...[...agedThen].filter((entry) => !ofKept(entry)), ...[...aged].filter(ofKept)]);
+          },
+        };
+      },
+    }),
     read: async () => ({ ...(await reader.read()), aged }),
     async age(rows) {
       if (rows.length === 0) return 0;

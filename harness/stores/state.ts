@@ -62,11 +62,28 @@ export interface StoreReader {
   unaged?(): readonly string[];
   /** The tables of which `read` has so far left out something on purpose. */
   notCompared?(): readonly { readonly name: string; readonly why: string }[];
+  /**
+   * Keeps a copy of all that it reads. Rejects with the reason, as a clause, if it could not put that back. Absent: it
+   * has nothing to put back.
+   */
+  save?(): Promise<Saved>;
+  /** Does a statement wait for another's lock? Absent, or `undefined`: the store doesn't tell. */
+  hasWaiter?(): Promise<boolean | undefined>;
+}
+
+export interface Saved {
+  /**
+   * Puts back all tables but those that `isKept` names (by their names in a Snapshot), any number of times. Never
+   * sequences. If it rejects, some stores may have been put back and others not.
+   */
+  restore(isKept: (table: string) => boolean): Promise<void>;
+  discard(): Promise<void>;
 }
 
 export const unreadable = (name: string, reason: string): StoreReader => ({
   read: () => Promise.resolve({ tables: [], unread: [{ name, reason }] }),
   age: () => Promise.resolve(0),
+  save: () => Promise.reject(new Error(`${name} can't be read (${reason})`)),
 });
 
 /** Unlike other reasons, this one may begin in the middle of a run, and lasts. */
@@ -105,5 +122,29 @@ export function together(readers: readonly StoreReader[]): StoreReader {
     age: async (rows) => (await Promise.all(readers.map(({ age }) => age(rows)))).reduce((sum, one) => sum + one, 0),
     unaged: () => readers.flatMap(({ unaged }) => unaged?.() ?? []),
     notCompared: () => readers.flatMap(({ notCompared }) => notCompared?.() ?? []),
+    save: () => savedTogether(readers.flatMap(({ save }) => save?.() ?? [])),
+    async hasWaiter() {
+      const answers = await Promise.all(readers.map(({ hasWaiter }) => hasWaiter?.()));
+      return answers.includes(true) || answers.find((answer) => answer !== undefined);
+    },
+  };
+}
+
+/** All or none. */
+async function savedTogether(saving: readonly Promise<Saved>[]): Promise<Saved> {
+  const discard = async (): Promise<void> =>
+    void (await Promise.allSettled(saving.map(async (one) => (await one).discard())));
+  const all = await Promise.all(saving).catch(async (error) => {
+    await discard();
+    throw error;
+  });
+  return {
+    async restore(isKept) {
+      const restoring = all.map(({ restore }) => restore(isKept));
+      // After a failure, no store may still be written.
+      await Promise.allSettled(restoring);
+      await Promise.all(restoring);
+    },
+    discard,
   };
 }
