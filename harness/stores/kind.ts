@@ -48,6 +48,8 @@ export interface Pool {
   close(): unknown;
   /** The library's own, where `query` can't do everything. */
   readonly client?: unknown;
+  /** What `connect` was given, where the client doesn't lead to it. */
+  readonly library?: unknown;
 }
 
 export interface OtherLogin {

@@ -46,14 +46,14 @@ export function mayRemoveRows(sql: string, syntax: Syntax): boolean {
   return removing.test(statements.some(({ role }) => role === 'opaque') ? sql : maskValues(sql, syntax));
 }
 
+export const tableNameOf = ({ space, relation, is_usual }: Column, prefix: string): string =>
+  `${prefix}${is_usual ? '' : `${space}.`}${relation}`.replace(/\s/g, '_');
+
 /** By the names of their tables. */
 export const schemaOf = <One extends Column>(
   columns: readonly One[],
   prefix: string,
-): ReadonlyMap<string, readonly One[]> =>
-  groupBy(columns, ({ space, relation, is_usual }) =>
-    `${prefix}${is_usual ? '' : `${space}.`}${relation}`.replace(/\s/g, '_'),
-  );
+): ReadonlyMap<string, readonly One[]> => groupBy(columns, (column) => tableNameOf(column, prefix));
 
 const batchSize = 50;
 

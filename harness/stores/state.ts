@@ -124,7 +124,7 @@ export function together(readers: readonly StoreReader[]): StoreReader {
     notCompared: () => readers.flatMap(({ notCompared }) => notCompared?.() ?? []),
     save: () => savedTogether(readers.flatMap(({ save }) => save?.() ?? [])),
     async hasWaiter() {
-      const answers = await Promise.all(readers.map(({ hasWaiter }) => hasWaiter?.()));
+      const answers = await Promise.all(readers.flatMap(({ hasWaiter }) => hasWaiter?.() ?? []));
       return answers.includes(true) || answers.find((answer) => answer !== undefined);
     },
   };

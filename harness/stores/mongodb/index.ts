@@ -1,6 +1,7 @@
 import type * as driver from 'mongodb';
 import { firstOf, poolSize, type StoreKind } from '../kind.ts';
 import { documentReader } from './reader.ts';
+import { saveMongodb } from './save.ts';
 
 const connectMs = 5000;
 
@@ -15,7 +16,8 @@ export const mongodb: StoreKind = {
     password: firstOf(service, 'MONGO_INITDB_ROOT_PASSWORD'),
     database: firstOf(service, 'MONGO_INITDB_DATABASE'),
   }),
-  connect({ MongoClient, BSON }: typeof driver, { host, port, user, password = '', database, authSource = 'admin' }) {
+  connect(library: typeof driver, { host, port, user, password = '', database, authSource = 'admin' }) {
+    const { MongoClient, BSON } = library;
     const client = new MongoClient(`mongodb://${host.includes(':') ? `[${host}]` : host}:${port}`, {
       ...(user === undefined ? {} : { auth: { username: user, password }, authSource }),
       directConnection: true,
@@ -31,10 +33,13 @@ export const mongodb: StoreKind = {
       },
       close: () => client.close(),
       client,
+      library,
     };
   },
   // A query only finds documents.
   mayRemoveData: () => false,
-  openReader: async ({ pool, prefix, isIgnored }) =>
-    documentReader((await pool()).client as driver.MongoClient, prefix, isIgnored),
+  openReader: async (place) => ({
+    ...(await documentReader((await place.pool()).client as driver.MongoClient, place.prefix, place.isIgnored)),
+    save: () => saveMongodb(place),
+  }),
 };

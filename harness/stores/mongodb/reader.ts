@@ -15,7 +15,7 @@ function plain(this: Record<string, unknown>, key: string, value: unknown): unkn
 /** `isPlain`: no time series, whose documents lie in another collection. */
 type Listed = ReadonlyMap<string, { readonly collection: Collection; readonly isPlain: boolean }>;
 
-async function collectionsOf(client: MongoClient, prefix: string): Promise<Listed> {
+export async function collectionsOf(client: MongoClient, prefix: string): Promise<Listed> {
   const found = new Map();
   for (const { name: database } of (await client.db().admin().listDatabases({ nameOnly: true })).databases) {
     if (['admin', 'config', 'local'].includes(database)) continue;

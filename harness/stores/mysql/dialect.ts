@@ -11,11 +11,15 @@ const watchers = `select 1 from information_schema.triggers
 /** Returns each `Column`. Without a primary key, a unique index of columns that can't be null counts as PRI. */
 export const columnsQuery = `select table_schema as space, table_name as relation, column_name as name,
     column_key = 'PRI' as is_key, table_schema = database() as is_usual,
+    coalesce(generation_expression, '') <> '' as is_generated,
     case when data_type in ('bigint', 'decimal') then 'number' when data_type in ('timestamp', 'datetime') then 'timestamp'
       when data_type in ('date', 'time') then 'time' when data_type like '%binary' then 'bytes' else 'other' end as meaning
   from information_schema.columns where table_schema not in ('mysql', 'sys', 'information_schema', 'performance_schema')
     and (table_schema, table_name) not in (select table_schema, table_name from information_schema.views)
     and (table_schema, table_name) not in (select table_schema, table_name from information_schema.tables where table_type = 'SEQUENCE')`;
+
+/** MySQL takes much longer to list its columns than to read small tables, so that is done only when this changes. */
+export const tableCountQuery = 'select count(table_name) from information_schema.tables';
 
 export const dialect: Dialect = {
   quoted,

@@ -3,9 +3,21 @@ import type * as mysql2 from 'mysql2';
 import { defined } from '../../../core/util/defined.ts';
 import { mysqlDialect } from '../../../proxy/sql/index.ts';
 import { firstOf, poolSize, type StoreKind } from '../kind.ts';
-import { mayRemoveRows, queryOf } from '../sql.ts';
+import { mayRemoveRows, type Query, queryOf } from '../sql.ts';
 import { together, unreadable } from '../state.ts';
 import { mysqlReader } from './reader.ts';
+import { saveMysql } from './save.ts';
+
+/** Not `innodb_lock_waits`: MariaDB refreshes it only after 100 ms in which nobody has asked. */
+async function hasWaiter(query: Query): Promise<boolean> {
+  const [rowLocks, otherLocks] = await Promise.all([
+    query("show global status like 'Innodb_row_lock_current_waits'"),
+    query(
+      "select 1 from information_schema.processlist where state = 'User lock' or state like 'Waiting for table%lock'",
+    ),
+  ]);
+  return Number(rowLocks[0]?.['Value']) > 0 || otherLocks.length > 0;
+}
 
 export const mysql: StoreKind = {
   name: 'mysql',
@@ -22,14 +34,21 @@ export const mysql: StoreKind = {
   connect(loaded: typeof mysql2, { host, port, user, password, database }) {
     const login = { host, port, ...defined({ user, password, database }) };
     const pool = loaded.createPool({ ...login, connectionLimit: poolSize, supportBigNumbers: true }).promise();
-    return { query: async (text, values) => (await pool.query(text, [...values]))[0], close: () => pool.end() };
+    return {
+      query: async (text, values) => (await pool.query(text, [...values]))[0],
+      close: () => pool.end(),
+      client: pool,
+    };
   },
   mayRemoveData: (text) => mayRemoveRows(text, mysqlDialect),
   async openReader(place) {
     // Only root sees the databases of all services.
     const asRoot = await queryOf(place, { asRoot: true })('select 1').then(Boolean, () => false);
-    const reader = mysqlReader(queryOf(place, { asRoot }), place);
+    const query = queryOf(place, { asRoot });
+    const reader = { ...mysqlReader(query, place), hasWaiter: () => hasWaiter(query) };
     const reason = "root can't log in with the service's variables, and other users see only their own databases";
-    return asRoot ? reader : together([reader, unreadable(`${place.store}/other-databases`, reason)]);
+    return asRoot
+      ? { ...reader, save: () => saveMysql(place) }
+      : together([reader, unreadable(`${place.store}/other-databases`, reason)]);
   },
 };

@@ -3,7 +3,7 @@ import type { StorePlace } from '../kind.ts';
 import { ageingOf, type Column, inBatches, pathOf, type Query, rowsOf, schemaOf, selectedOf, shapeOf } from '../sql.ts';
 import { rowsMax, type StoreReader, type Table } from '../state.ts';
 import { stampedRowsMax, tableCache } from '../table-cache.ts';
-import { columnsQuery, dialect } from './dialect.ts';
+import { columnsQuery, dialect, tableCountQuery } from './dialect.ts';
 
 export function mysqlReader(query: Query, { prefix, isIgnored }: StorePlace): StoreReader {
   let schema: ReadonlyMap<string, readonly Column[]> = new Map();
@@ -22,8 +22,7 @@ export function mysqlReader(query: Query, { prefix, isIgnored }: StorePlace): St
   return {
     ...ageingOf(query, dialect, columnsOf),
     async read() {
-      // MySQL takes much longer to list its columns than to read small tables.
-      const now = JSON.stringify(await query('select count(table_name) from information_schema.tables'));
+      const now = JSON.stringify(await query(tableCountQuery));
       if (now !== listed) schema = schemaOf((await query(columnsQuery)) as unknown as Column[], prefix);
       listed = now;
       const names = [...schema.keys()].filter((name) => !isIgnored(name));
@@ -32,13 +31,16 @@ export function mysqlReader(query: Query, { prefix, isIgnored }: StorePlace): St
   };
 }
 
+/** An expression: all values of a row in one string. Not by QUOTE, which in MySQL fails for bytes that are no UTF-8. */
+export const contentOf = (columns: readonly Column[]): string =>
+  `concat_ws(',', ${columns.map(({ name }) => `ifnull(hex(cast(${dialect.quoted(name)} as binary)), '-')`)})`;
+
 /**
  * Not CHECKSUM TABLE: a CRC is linear, so equal changes of two rows can cancel out in its sum. The second CRC is of the
  * first one's decimal digits, which prevents that.
  */
-function checksumOf(columns: readonly Column[], place: number): string {
-  const values = columns.map(({ name }) => `quote(cast(${dialect.quoted(name)} as binary))`);
-  const rows = `select crc32(crc32(concat(${values.join()}))) as crc from ${pathOf(dialect, columns[0] as Column)}`;
+export function checksumOf(columns: readonly Column[], place: number): string {
+  const rows = `select crc32(crc32(${contentOf(columns)})) as crc from ${pathOf(dialect, columns[0] as Column)}`;
   return `select ${place} as place, count(*) as size, sum(crc) as total from (${rows} limit ${stampedRowsMax + 1}) as t`;
 }
 

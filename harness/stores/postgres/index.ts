@@ -8,6 +8,9 @@ import { postgresReader } from './reader.ts';
 const databases =
   'select datname, datname = current_database() as is_usual from pg_database where datallowconn and not datistemplate';
 
+/** Of all databases, and for locks of any kind. */
+const waiters = 'select from pg_locks where not granted limit 1';
+
 export const postgres: StoreKind = {
   name: 'postgres',
   usualPort: 5432,
@@ -36,6 +39,7 @@ export const postgres: StoreKind = {
       const prefix = `${place.prefix}${is_usual ? '' : `${datname}.`}`;
       return postgresReader({ ...place, prefix }, String(datname));
     });
-    return together(await Promise.all(readers));
+    const hasWaiter = async (): Promise<boolean> => (await queryOf(place)(waiters)).length > 0;
+    return { ...together(await Promise.all(readers)), hasWaiter };
   },
 };

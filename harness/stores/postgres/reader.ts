@@ -20,6 +20,7 @@ import {
   totalQuery,
 } from './copy.ts';
 import { dialect } from './dialect.ts';
+import { savePostgres } from './save.ts';
 import { inSnapshot } from './snapshot.ts';
 import { canReadLog, followLog, type LogPosition } from './wal.ts';
 
@@ -54,6 +55,7 @@ export async function postgresReader(place: StorePlace, database: string): Promi
   const columnsOf = (table: string): Relation['columns'] => seen.copies.get(table)?.relation.columns ?? [];
   return {
     ...ageingOf(queryOf(place, { database }), dialect, columnsOf),
+    save: () => savePostgres(place, database),
     async read() {
       const [earlier, pool] = [seen, (await place.pool({ database })).client as pg.Pool];
       const now = await inSnapshot(pool, (query, parserOf) =>

@@ -5,6 +5,7 @@ import { masked } from '../../../proxy/index.ts';
 import type { StorePlace } from '../kind.ts';
 import { type Row, rowsMax, type StoreReader, type Table } from '../state.ts';
 import { askEach, type Command } from './ask-each.ts';
+import { type Keyspace, saveRedis } from './save.ts';
 
 interface KeyType {
   readonly command: Command;
@@ -28,7 +29,7 @@ const types: Readonly<Record<string, KeyType>> = {
   // Its last id shows a new entry also if a script has added that, and a consumer has deleted it since.
   stream: {
     command: [['xinfo', 'stream']],
-    content: (reply) => members([new Map(pairsOf(reply)).get('last-generated-id')]),
+    content: (reply) => members([new Map(pairsOf(reply)).get('last-generated-id')].filter((id) => id !== '0-0')),
     kind: 'topic',
   },
 };
@@ -76,14 +77,28 @@ export function keyValueReader({ store, pool, isIgnored, horizonMs }: StorePlace
   // A key that is renewed now and then must not look new each time.
   const longLived = new Set<string>();
 
+  const keyspace: Keyspace = {
+    clientOf,
+    async databases() {
+      const found = [...(await (await clientOf('0')).info('keyspace')).matchAll(/^db(\d+):keys=(\d+)/gm)];
+      if (found.some(([, , count]) => Number(count) > rowsMax)) throw new Error(`it has more than ${rowsMax} keys`);
+      return found.map(([, database = '']) => database);
+    },
+    named(database, bytes) {
+      const id = `${database} ${bytes.toString('latin1')}`;
+      const name = names.get(id) ?? `${store}/${masked(String(bytes), ':', '*').text.replace(/\s/g, '_')}`;
+      names.set(id, name);
+      return { id, name };
+    },
+    lasts: (id, lifeMs) => lifeMs > horizonMs || longLived.has(id),
+  };
+
   async function keysOf(client: Redis, database: string): Promise<readonly Key[]> {
     // Since Redis 7.2, this keeps reads from resetting the idle times of keys.
     await client.call('client', 'no-touch', 'on').catch(() => undefined);
     // As bytes, because a key that is no UTF-8 would not be found again.
     const named = (await client.keysBuffer('*')).flatMap((bytes) => {
-      const id = `${database} ${bytes.toString('latin1')}`;
-      const name = names.get(id) ?? `${store}/${masked(String(bytes), ':', '*').text.replace(/\s/g, '_')}`;
-      names.set(id, name);
+      const { id, name } = keyspace.named(database, bytes);
       return isIgnored(name) ? [] : { bytes, id, name };
     });
     const keys = named.map(({ bytes }) => bytes);
@@ -123,9 +138,7 @@ export function keyValueReader({ store, pool, isIgnored, horizonMs }: StorePlace
           if (replies[at] !== null) addRows(table.rows, id, content(replies[at]));
         }
       }
-      const keyspace = await (await clientOf('0')).info('keyspace');
-      for (const [, database = '', count] of keyspace.matchAll(/^db(\d+):keys=(\d+)/gm)) {
-        if (Number(count) > rowsMax) throw new Error(`it has more than ${rowsMax} keys`);
+      for (const database of await keyspace.databases()) {
         const client = await clientOf(database);
         for (const [type, keys] of groupBy((await keysOf(client, database)).filter(isCompared), (key) => key.type)) {
           const known = types[type];
@@ -135,6 +148,7 @@ export function keyValueReader({ store, pool, isIgnored, horizonMs }: StorePlace
       }
       return { tables: [...tables.values()], unread: [...unread].map(([name, reason]) => ({ name, reason })) };
     },
+    save: () => saveRedis(keyspace),
     age: () => Promise.resolve(0),
     notCompared: () => [...shortLived].map((name) => ({ name, why: 'keys that expire within the horizon' })),
   };
