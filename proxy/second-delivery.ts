@@ -3,7 +3,7 @@
  * doesn't get it. The delivery goes on even if the caller has gone, or if the first delivery got no response.
  */
 
-import type { RequestView } from '../core/contracts/links.ts';
+import type { Delivered, FaultAction, RequestView } from '../core/contracts/links.ts';
 import { copyLabel, type TrafficRecord } from '../core/evidence/index.ts';
 import { type CalleeEvents, CalleeLink } from './callee-link.ts';
 import type { Link, UnnumberedRecord } from './protocol.ts';
@@ -17,6 +17,7 @@ export interface Copy {
   /** Returns how far the response is. `end`: the callee has closed the connection in an orderly way. */
   read(received: Buffer | 'end'): 'open' | 'complete' | 'malformed';
   recordOf(outcome: TrafficRecord['outcome'], endedAt: number): UnnumberedRecord;
+  beginning?(): string;
 }
 
 /**
@@ -24,8 +25,21 @@ export interface Copy {
  */
 const answerTimeoutMs = 30_000;
 
-export function deliverAgain(copy: Copy | undefined, link: Link): void {
-  if (copy !== undefined && link.isOpen()) link.opened(new SecondDelivery(copy, link));
+export function deliverAgain(copy: Copy | undefined, link: Link): Promise<Delivered> {
+  return new Promise((resolve) => {
+    if (copy !== undefined && link.isOpen()) link.opened(new SecondDelivery(copy, link, resolve));
+    else resolve({});
+  });
+}
+
+/** Gives the fault that has captured a request its two copies. Each is made when it is sent. */
+export function handOver(
+  action: FaultAction | undefined,
+  copyOf: (number: 0 | 1) => Copy | undefined,
+  link: Link,
+): void {
+  if (action?.does === 'capture')
+    action.take([() => deliverAgain(copyOf(0), link), () => deliverAgain(copyOf(1), link)]);
 }
 
 class SecondDelivery {
@@ -33,9 +47,11 @@ class SecondDelivery {
   readonly #link: Link;
   readonly #callee: CalleeLink;
   readonly #timers = new Timers();
+  readonly #onEnd: (delivered: Delivered) => void;
   #ended = false;
 
-  constructor(copy: Copy, link: Link) {
+  constructor(copy: Copy, link: Link, onEnd: (delivered: Delivered) => void) {
+    this.#onEnd = onEnd;
     this.#copy = copy;
     this.#link = link;
     const events: CalleeEvents = {
@@ -92,5 +108,6 @@ class SecondDelivery {
     const record = this.#copy.recordOf(outcome, this.#link.now());
     this.#link.record({ ...record, faults: [...record.faults, copyLabel] });
     this.#link.closed(this);
+    this.#onEnd({ ...record, beginning: this.#copy.beginning?.() ?? '' });
   }
 }

@@ -121,6 +121,7 @@ export type FaultAction = { readonly label: string } & (
   | LoseResponse
   | Silence
   | Repeat
+  | Capture
   | { readonly does: Rewrite }
 );
 
@@ -195,6 +196,24 @@ interface Silence {
 type Repeat =
   | { readonly does: 'repeat'; readonly when: 'afterwards' | 'meanwhile' }
   | { readonly does: 'repeat-changed'; change(body: Buffer): Buffer | undefined };
+
+/**
+ * Keeps the request from the callee. Once it has arrived in full, the caller gets `response`, or else a reset, and
+ * `take` gets two copies of it. Each has a traffic record like a second delivery. Too large a request has no copies.
+ */
+interface Capture {
+  readonly does: 'capture';
+  readonly response?: InjectedResponse;
+  take(copies: readonly [Deliver, Deliver]): void;
+}
+
+/** Sends a copy over a new connection. Call it once. */
+export type Deliver = () => Promise<Delivered>;
+
+export interface Delivered extends Partial<Pick<TrafficRecord, 'status' | 'outcome' | 'answer'>> {
+  /** In HTTP/1: the first bytes of the response, with its head. */
+  readonly beginning?: string;
+}
 
 export interface InjectedResponse {
   readonly status: number;

@@ -66,6 +66,8 @@ const kinds = {
   lost: { breaksPromise: true },
   'refused but done': { breaksPromise: true },
   torn: { breaksPromise: true },
+  'two winners': { breaksPromise: true },
+  'lost update': { breaksPromise: true },
   stuck: { breaksPromise: true, needsName: true },
   check: { breaksPromise: true, label: 'check failed', differsBySummary: true },
   crashed: { breaksPromise: true, needsName: true, differsBySummary: true },
@@ -105,6 +107,8 @@ export interface Ending {
     /** The tables of outside effects. */
     readonly outside: readonly string[];
   };
+  /** It is compared with the serial orders of a race, and not with a run without faults. */
+  readonly isOfRace?: true;
   /** Its harm is a call of a stand-in or a mail, which can't be taken back. */
   readonly isOutside?: true;
   /** What the judge was given, so that it can judge again: a `Seen` of the explorer. */
@@ -116,6 +120,8 @@ export interface Ending {
   readonly retries: boolean;
   /** Of that trial: a `SubjectStory` of the reports. */
   readonly story?: object;
+  /** Of that trial, if it is a race. */
+  readonly schedule?: PlayedSchedule;
   /** A command that repeats just that trial, and the same as a test. */
   readonly command: string;
   readonly test: string;
@@ -127,6 +133,13 @@ export interface Ending {
   readonly isConfirmed?: boolean;
   /** What the accept file says. */
   readonly ruling?: { readonly is: 'accepted' | 'rejected'; readonly because: string };
+}
+
+/** What the two sides of a race did, in the order in which it happened. */
+export interface PlayedSchedule {
+  readonly actors: readonly [string, string];
+  /** `wait`: it was held, or blocked. `told`: it has ended. */
+  readonly rows: readonly { readonly actor: 0 | 1; readonly is: 'read' | 'write' | 'wait' | 'told'; readonly text: string }[];
 }
 
 export interface ExploredJourney {

@@ -1,6 +1,8 @@
 /** Makes trials of seams. The order is by failure, not by seam, which finds the first mistake three times sooner. */
 import type { Seam, Trial } from '../../core/evidence/exploration.ts';
 import { type FailureKind, failureKinds, type NodeCount } from './failures.ts';
+import type { Overlap } from './races/overlaps.ts';
+import type { Schedule } from './races/race.ts';
 import { type SeamTrait, seamKinds, traitsOf } from './seam-kinds.ts';
 import { type SeenSeam, seamName } from './seams.ts';
 
@@ -11,7 +13,12 @@ export interface PlannedFailure {
 
 export interface PlannedTrial extends Pick<Trial, 'name' | 'alias' | 'journey' | 'failures'> {
   readonly planned: readonly PlannedFailure[];
+  /** A race has one of these, and nothing in `planned`. */
+  readonly schedule?: Schedule;
+  readonly overlap?: Overlap;
   readonly isReduced: boolean;
+  /** The user has not asked for it, so `valid` doesn't need it. */
+  readonly isOptional?: true;
   /** Lower ones come first. */
   readonly rank: number;
 }
@@ -64,7 +71,7 @@ function aliasOf(seam: SeenSeam, all: readonly SeenSeam[]): string {
 /** What an earlier journey has too probably runs the same code, so it waits until all that is new was tried. */
 export function inOrder(trials: readonly PlannedTrial[]): readonly PlannedTrial[] {
   const firsts = new Set(new Map(trials.toReversed().map((one) => [one.name.slice(one.journey.length), one])).values());
-  const roundOf = (trial: PlannedTrial): number => (trial.isReduced ? 0 : 2) + (firsts.has(trial) ? 0 : 1);
+  const roundOf = (trial: PlannedTrial): number => (trial.isReduced ? 0 : 2) + (firsts.has(trial) || trial.rank < 0 ? 0 : 1);
   return trials.toSorted((a, b) => roundOf(a) - roundOf(b) || a.rank - b.rank);
 }
 

@@ -20,9 +20,22 @@ export interface SeenSeam extends Seam {
   /** Absent: it is a turn on a link that can't be read. */
   readonly view?: RequestView;
   record?: TrafficRecord;
+  /** It is the first durable write after this poll, which has found work without taking it. */
+  poll?: FruitfulPoll;
   /** Why a trial here may hit another request, or leaves some out. It can then find a mistake, but never hold. */
   readonly doubt?: string;
 }
+
+export interface FruitfulPoll {
+  readonly record: TrafficRecord;
+  readonly to: string;
+  /** 0: it is not known. */
+  readonly periodNs: number;
+}
+
+/** Others can see what it has done. */
+export const isDurable = ({ effect, transaction, name = '' }: TrafficRecord): boolean =>
+  effect === 'applied' || (effect === 'unknown' && (transaction === undefined || /^(?:COMMIT|EXEC)/.test(name)));
 
 export const seamName = ({ from, to, request }: Seam): string => `${from}>${to} ${request}`;
 
@@ -43,12 +56,15 @@ export const turnsMax = 30;
 export const turnName = 'turn';
 
 export class SeamWatch {
+  readonly stop: () => void;
   readonly #options: SeamWatchOptions;
   readonly #ofRequest = new WeakMap<RequestView, SeenSeam>();
   /** By the time of their arrival. */
   readonly #open = new Map<number, RequestView>();
   /** By link and name. */
   readonly #byName = new Map<string, SeenSeam[]>();
+  /** By node: the polls that no write has followed yet. */
+  readonly #polls = new Map<string, FruitfulPoll[]>();
   #beganAt = 0;
   #isChecking = false;
 
@@ -57,7 +73,7 @@ export class SeamWatch {
     this.#options = options;
     const { plane, background } = options;
     const isSparing = (): boolean => this.#isChecking || options.isSparing();
-    plane.addRule({
+    const removeRule = plane.addRule({
       id: 'seams',
       decide: (request) => {
         if (isSparing()) return undefined;
@@ -71,21 +87,32 @@ export class SeamWatch {
         void (!isSparing() && background.mayInclude(request) && this.#open.set(request.receivedAt, request)),
       decideTurn: (edge) => void (isSparing() || this.#count(edge, turnName)),
     });
-    plane.onTraffic((record) => {
+    const stopListening = plane.onTraffic((record) => {
       const request = this.#open.get(record.receivedAt);
       this.#open.delete(record.receivedAt);
+      const periodNs = request && record.effect === 'none' && record.status === 200 ? background.periodOfFruitful(record) : undefined;
+      if (periodNs !== undefined && record.purpose === 'work')
+        this.#polls.set(record.from, [...(this.#polls.get(record.from) ?? []), { record, periodNs, to: options.roleOf(record.to) }]);
       if (request === undefined || background.includes(record)) return;
       const isFruitful = record.effect !== 'none' || record.purpose === 'delivery';
       const seam =
         this.#ofRequest.get(request) ??
         (isFruitful ? this.#count(request.edge, requestName(request), request, true) : undefined);
-      if (seam !== undefined) seam.record ??= record;
+      if (seam === undefined) return;
+      seam.record ??= record;
+      const poll = isDurable(record) ? this.#polls.get(record.from)?.shift() : undefined;
+      if (poll !== undefined) seam.poll = poll;
     });
+    this.stop = () => {
+      removeRule();
+      stopListening();
+    };
   }
 
   begin(): void {
     this.#beganAt = this.#options.now();
     this.#byName.clear();
+    this.#polls.clear();
   }
 
   /** What a check makes the services read is no seam of the journey. */

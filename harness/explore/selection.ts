@@ -6,6 +6,7 @@ import { digestOf } from './endings/masks.ts';
 import { failureKinds } from './failures.ts';
 import type { ExploreOptions } from './options.ts';
 import type { PlannedFailure, PlannedTrial } from './plan.ts';
+import { raceKinds } from './races/plan.ts';
 
 /** With a `why`, it is not made. */
 export type Selection = Pick<Trial, 'isRequired' | 'why' | 'leftOutBy'>;
@@ -22,10 +23,13 @@ export interface Precaution {
   notice(failure: PlannedFailure): string;
 }
 
-const wholeName = /^[\w-]+: [\w-]+ \S+>\S+ .*[^*]$/;
+const wholeName = /^[\w-]+: (?:[\w-]+|race .+ after) \S+>\S+ .*[^*]$/;
+const ofRace = /^[\w-]+: race\b/;
 
 /** A whole name means that trial alone, and not also its `#2`. Anything else may stand anywhere in a name. */
 export function isNamed({ name, alias = name }: Names, pattern: string): boolean {
+  // It would also stand in `INSERT traces`.
+  if (pattern === 'race') return ofRace.test(name);
   const isWhole = wholeName.test(pattern);
   return [name, alias].some((one) => (isWhole ? one === pattern : beginsLike(one, `*${pattern}`)));
 }
@@ -44,7 +48,7 @@ export function withPartsOfNames<Options extends Pick<ExploreOptions, 'only' | '
 
 /** Throws for a text of `--only` that no trial of these journeys can match, whatever their seams are. */
 export function refuseImpossible(only: readonly string[], journeys: readonly string[]): void {
-  const failures = failureKinds.map(({ name }) => name);
+  const failures = [...failureKinds, ...raceKinds].map(({ name }) => name);
   for (const pattern of only) {
     const [, journey, failure] = /^([\w-]+): (?:([\w-]+) )?/.exec(pattern) ?? [];
     const refuse = (what: string, known: readonly string[]): UsageError =>
@@ -65,19 +69,19 @@ const leadsTo = ({ name, alias = name }: Names, pattern: string): boolean =>
 
 /** A trial that `--only` names in full is made even if it is not reduced. */
 export function select(trial: PlannedTrial, options: ExploreOptions, precautions: readonly Precaution[]): Selection {
-  const { isReduced, planned } = trial;
+  const { isReduced, isOptional, planned, failures } = trial;
   const isAskedFor = options.only.some((pattern) => leadsTo(trial, pattern));
-  const isDue = isAskedFor || (isReduced && planned.length === 1);
+  const isDue = isAskedFor || (isReduced && failures.length === 1);
   if (!isDue && options.budgetMs === undefined) return { isRequired: false, why: 'only with --budget' };
   const precaution = precautions.find(({ covers, isHarmless }) => !(isHarmless && isAskedFor) && planned.some(covers));
   const leftOut = precaution === undefined ? leftOutByName(trial, options) : byFlag(`without ${precaution.flag}`);
-  return { ...leftOut, isRequired: isDue && leftOut === undefined };
+  return { ...leftOut, isRequired: (isAskedFor || (isDue && !isOptional)) && leftOut === undefined };
 }
 
-/** A pair needs its first failure made, and goes to the shard of that. */
+/** A pair needs its first failure made, and goes to the shard of that. The schedules of a race share what is learned. */
 export function leftOutByName(trial: Names, { only, skip, shard, lane }: ExploreOptions): LeftOut | undefined {
   const { name } = trial;
-  const hash = Number.parseInt(digestOf(name.split(' + ')[0] ?? name), 16);
+  const hash = Number.parseInt(digestOf(name.replace(/(?<=^[\w-]+: race)(?: \S+ after .*|( .+?) after .*)/, '$1').split(' + ')[0] ?? name), 16);
   const isOfShard = shard === undefined || hash % shard.of === shard.index - 1;
   const isOfLane = lane === undefined || Math.floor(hash / (shard?.of ?? 1)) % lane.of === lane.index - 1;
   if (!isOfShard || !isOfLane) return { leftOutBy: 'shard', why: 'it belongs to another shard' };

@@ -68,6 +68,7 @@ export type {
   ExploreOptions,
   Fault,
   HeldRequest,
+  RaceOptions,
   Link,
   RunOptions,
   StartOptions,

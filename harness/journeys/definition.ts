@@ -62,6 +62,13 @@ export interface RunContext extends Access, Identity {
   step<Result>(name: string, work: (signal: AbortSignal) => Result, options?: StepOptions): Promise<Awaited<Result>>;
   /** For steps that only prepare, such as a login. */
   withoutFaults<Result>(steps: () => Result): Promise<Awaited<Result>>;
+  /**
+   * Lets two actors take their steps at once, each with a copy of the cookies. `harness explore` schedules them, and
+   * demands an ending that they also have one after the other. Resolves with their results, once both have ended.
+   */
+  race<Actors extends Readonly<Record<string, (t: RunContext) => unknown>>>(
+    actors: Actors,
+  ): Promise<{ -readonly [Name in keyof Actors]: Awaited<ReturnType<Actors[Name]>> }>;
 }
 
 /** A request that a stand-in carried out. */
@@ -98,6 +105,8 @@ export interface StepOutcome {
   /** Of an operation of GraphQL: the `__typename` of each root field, or else the names of its fields. */
   readonly result?: string;
   readonly attempts: number;
+  /** Who took it, in `t.race`. */
+  readonly actor?: string;
 }
 
 /** `ok`: every step was ok. `result`: what `run` returned. */

@@ -67,6 +67,8 @@ export interface StepOrder {
   /** Unique in its performer. */
   readonly step: number;
   readonly retryMs: number;
+  /** In a race. */
+  readonly actor?: string | undefined;
 }
 
 export type StoreQuery = { readonly store: string } & (
@@ -79,6 +81,8 @@ export interface Host {
   /** Calls `attempt` of the performer. */
   step(order: StepOrder, name: string): Promise<Attempted>;
   giveUp(order: StepOrder): void;
+  /** Calls `act` of the performer, for both actors or for fewer. */
+  race(key: string, actors: readonly [string, string]): Promise<void>;
   /** For checks: past the proxies, and no operation. `key` chooses the cookies. */
   read(key: string, request: HttpRequest, retryMs: number): Promise<Attempted>;
   query(query: StoreQuery): Promise<unknown>;
@@ -113,6 +117,8 @@ export interface Performer {
   idsOf(key: string): ReadonlyMap<string, string>;
   attempt(step: number): Promise<Attempted>;
   abortAttempt(step: number): void;
+  /** Resolves once that actor of the journey's race has ended, however it did. */
+  act(key: string, actor: string): Promise<void>;
   /** What has happened since the last call. */
   learn(calls: readonly StandInCall[], messages: readonly SeenMessage[]): void;
   check(question: Question): Promise<Checked>;

@@ -1,12 +1,15 @@
 /** The side of a started system that lives with the tests. Journeys run here, so they may use the tests' variables. */
+import { z } from 'zod';
 import { isMail, mailOf } from '../../core/evidence/mails.ts';
 import type { Remote } from '../../core/util/channel.ts';
+import { parseDurationMs } from '../config/duration.ts';
 import type { UserConfig } from '../config/index.ts';
+import { requireShape } from '../definition-problem.ts';
 import type { Journey, JourneyOutcome } from '../journeys/definition.ts';
-import { type Host, outlineOf } from '../journeys/messages.ts';
+import { type Host, type JourneyOutline, outlineOf } from '../journeys/messages.ts';
 import { createPerformer, type LocalPerformer } from '../journeys/performer/index.ts';
 import { addressIn, effectFilter, effectOf, storeReads } from '../journeys/performer/reads.ts';
-import { refuseWrongJourney } from '../journeys/problem-in.ts';
+import { durationSchema, refuseWrongJourney } from '../journeys/problem-in.ts';
 import { type Harness, launch } from './launch.ts';
 import { linkOf } from './link.ts';
 import type { Started } from './messages.ts';
@@ -22,6 +25,8 @@ export interface Connection {
   close(): Promise<void>;
 }
 
+const raceOptions = z.strictObject({ only: z.string().min(1).optional(), budget: durationSchema.optional(), acceptFile: z.string().optional() });
+
 export async function connect(settings: UserConfig, again: string): Promise<Connection> {
   const { harness, result, close } = await launch<Started>(
     (first) => first('start', settings, again),
@@ -31,6 +36,12 @@ export async function connect(settings: UserConfig, again: string): Promise<Conn
   const journeys = new Map<string, Journey>();
   const performer: LocalPerformer = createPerformer(harness as Remote<Host>, journeys);
   performer.enter(surroundings);
+  const outlineFor = (journey: Journey, caller: string): JourneyOutline => {
+    refuseWrongJourney(journey, caller);
+    const handle = [...journeys].find(([, known]) => known === journey)?.[0] ?? String(journeys.size);
+    journeys.set(handle, journey);
+    return outlineOf(journey, handle);
+  };
   let stopping: Promise<void> | undefined;
   return {
     harness,
@@ -55,11 +66,15 @@ export async function connect(settings: UserConfig, again: string): Promise<Conn
         effects: async (name, request) =>
           (await ask('calls')).filter(effectFilter(surroundings, name, request)).map(effectOf),
         mails: async () => (await ask('calls')).filter(isMail).map(mailOf),
+        async race(journey, options = {}) {
+          requireShape('race', raceOptions, options, "system.race(lastSeat, { only: 'ann after api>db SELECT bookings' })");
+          const { budget = '', ...rest } = options;
+          const { schedules, ...judged } = await ask('exploreRaces', outlineFor(journey, 'race'), { ...rest, budgetMs: parseDurationMs(budget) });
+          throwIfWrong(judged);
+          return schedules;
+        },
         async perform<Result>(journey: Journey<Result>) {
-          refuseWrongJourney(journey, 'perform');
-          const handle = [...journeys].find(([, known]) => known === journey)?.[0] ?? String(journeys.size);
-          journeys.set(handle, journey);
-          const { key, ok, steps, ...judged } = await ask('performAlone', outlineOf(journey, handle));
+          const { key, ok, steps, ...judged } = await ask('performAlone', outlineFor(journey, 'perform'));
           throwIfWrong(judged);
           return { ok, steps, result: performer.resultOf(key) } as JourneyOutcome<Result>;
         },

@@ -60,12 +60,19 @@ export interface RunnerFailure {
   readonly isCutOff: boolean;
 }
 
+export interface RaceOrder {
+  readonly only?: string | undefined;
+  readonly budgetMs?: number | undefined;
+  readonly acceptFile?: string | undefined;
+}
+
 export interface Tests {
   /** Returns the id of the fault. */
   aim(request: NamedRequest, failure: Failure): string;
   reached(id: string): Promise<Judged>;
   heal(id: string): Promise<Judged>;
   performAlone(outline: JourneyOutline): Promise<Judged & { key: string; ok: boolean; steps: readonly StepOutcome[] }>;
+  exploreRaces(outline: JourneyOutline, order: RaceOrder): Promise<Judged & { schedules: readonly string[] }>;
   settled(): Promise<Judged>;
   queryOfTest(query: StoreQuery): Promise<unknown>;
   /** Since the test began. */

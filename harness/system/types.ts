@@ -161,6 +161,14 @@ export interface Link {
   down(): Promise<Fault>;
 }
 
+/** The options of `system.race`. */
+export interface RaceOptions extends Pick<ExploreOptions, 'acceptFile'> {
+  /** One schedule, such as `ann after api>db SELECT bookings`. */
+  readonly only?: string;
+  /** For so long, schedules with two preemptions are tried too. */
+  readonly budget?: Duration;
+}
+
 /** A started system, as one test sees it. */
 export interface SystemUnderTest<Target = unknown> extends StoreReads {
   readonly runDirectory: string;
@@ -171,6 +179,11 @@ export interface SystemUnderTest<Target = unknown> extends StoreReads {
   link(from: RoleOf<Target> | StandInOf<Target> | 'client', to: RoleOf<Target> | StandInOf<Target>): Link;
   /** Runs the journey, then does what `settled` does, then asks its `check`. Rejects unless all is valid. */
   perform<Result>(journey: Journey<Result>): Promise<JourneyOutcome<Result>>;
+  /**
+   * Plays the schedules of the journey's `t.race`, or else its double clicks, as `harness explore` does. Rejects unless
+   * each ends like a serial order. Resolves with the names of the schedules.
+   */
+  race(journey: Journey, options?: RaceOptions): Promise<readonly string[]>;
   /** Lets the faults hit, heals them, and waits until the system is quiet. Rejects if a fault hit nothing. */
   settled(): Promise<void>;
   /** All since the test began. */

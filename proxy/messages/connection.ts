@@ -17,7 +17,7 @@ import type { CallerConnection, Link } from '../protocol.ts';
 import { type Viewpoint, viewpointOf, viewRequest } from '../request-view.ts';
 import { deliverAgain } from '../second-delivery.ts';
 import { Timers } from '../timers.ts';
-import { keepForCopy, takeCopy } from './copy.ts';
+import { capture, keepForCopy, takeCopy } from './copy.ts';
 import { delayOf, type Exchange, isKeptBack, outlivesCaller, recordOf, startExchange } from './exchange.ts';
 import { intercept } from './intercept.ts';
 import { ExchangeJourneys } from './journeys.ts';
@@ -150,7 +150,9 @@ export class MessageConnection implements CallerConnection {
     }
     if (this.#reader.failing?.swallows(part) === true) return;
     if (id === undefined || exchange === undefined) this.#passBytes('request', bytes);
-    else if (!this.#fail(id, exchange, part)) this.#forward('request', id, exchange, part);
+    else if (exchange.action?.does === 'capture') {
+      if (capture(this.#reader, id, exchange, part, this.#link)) this.#breakOff('dropped');
+    } else if (!this.#fail(id, exchange, part)) this.#forward('request', id, exchange, part);
   }
 
   /** Returns whether the reader responds to this request itself. */
@@ -486,7 +488,7 @@ export class MessageConnection implements CallerConnection {
   }
 
   #deliverAgain(exchange: Exchange): void {
-    if (exchange.again !== undefined) deliverAgain(takeCopy(exchange, this.#link.now()), this.#link);
+    if (exchange.again !== undefined) void deliverAgain(takeCopy(exchange, this.#link.now()), this.#link);
   }
 
   #onSocketClosed(): void {

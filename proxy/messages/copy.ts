@@ -1,5 +1,6 @@
 /** Collects a request while it passes, and makes the copy that a fault delivers a second time. */
-import type { Copy } from '../second-delivery.ts';
+import type { Link } from '../protocol.ts';
+import { type Copy, handOver } from '../second-delivery.ts';
 import { type Exchange, recordOf, startExchange } from './exchange.ts';
 import type { MessageReader, Part } from './reader.ts';
 
@@ -10,6 +11,18 @@ export function keepForCopy(reader: MessageReader, id: number, exchange: Exchang
   if (exchange.action?.does !== 'repeat' || exchange.requestBytes > keptBytesMax) return;
   exchange.collected.push(bytes);
   if (isLast !== undefined) exchange.again = reader.repeat?.(id, Buffer.concat(exchange.collected.splice(0)));
+}
+
+/** Collects a request that doesn't pass. Returns whether it is complete. */
+export function capture(reader: MessageReader, id: number, exchange: Exchange, part: Part, link: Link): boolean {
+  if (exchange.requestBytes <= keptBytesMax) exchange.collected.push(part.bytes);
+  if (part.isLast === undefined) return false;
+  const request = Buffer.concat(exchange.collected.splice(0));
+  const copies =
+    exchange.requestBytes > keptBytesMax ? [] : [reader.repeat?.(id, request), reader.repeat?.(id, request)];
+  if (copies[0] !== undefined)
+    handOver(exchange.action, (number) => takeCopy({ ...exchange, again: copies[number] }, link.now()), link);
+  return true;
 }
 
 /** `undefined`: there is none, or it has been taken. */

@@ -12,7 +12,7 @@ export function messageProtocol(
     rewrites = [],
     ...described
   }: Pick<LinkProtocol, 'name' | 'description' | 'recognise' | 'upgrade' | 'alpn'> & {
-    readonly rewrites?: readonly (Rewrite | 'repeat')[];
+    readonly rewrites?: readonly (Rewrite | 'repeat' | 'capture')[];
   },
   read: (context: ReaderContext) => MessageReader,
 ): LinkProtocol {

@@ -65,7 +65,7 @@ export function showEndings(exploration: Exploration): readonly ShownEnding[] {
         when: `${simplest === undefined ? `In the trial ${ending.trial}` : whenOf(simplest)}${ending.retries ? ', and the customer retries' : ''}`,
         standing,
         trials: trials.filter((trial) => trial.endings.includes(ending.id)),
-        test: `${importsOf(ending.test)}\n\n${ending.test}`,
+        test: ending.test.startsWith('await system.') ? ending.test : `${importsOf(ending.test)}\n\n${ending.test}`,
       };
     });
 }
@@ -127,7 +127,8 @@ export function differenceOf(ending: Ending, isWhole = false): readonly Differen
   );
 }
 
-export const differenceTitle = 'Compared with a run without faults (+ more, - missing)';
+export const differenceTitle = ({ isOfRace }: Ending): string =>
+  `Compared with ${isOfRace ? 'the nearest order' : 'a run without faults'} (+ more, - missing)`;
 
 const stepsMax = 3;
 

@@ -9,6 +9,7 @@ import { verdictMark } from '../text/colour.ts';
 import { plural, upperFirst } from '../text/format.ts';
 import type { ReportInput } from '../types.ts';
 import { differenceOf, differenceTitle, rulingsFor, type ShownEnding, sentenceOf, toldOf, whenOf } from './endings.ts';
+import { scheduleFigure } from './schedule.ts';
 import { classOf, tablesFigure } from './table-figure.ts';
 import type { ExplorationView } from './view.ts';
 
@@ -76,17 +77,18 @@ function differenceLines(ending: ShownEnding, isWhole: boolean): readonly Markup
 function outcome(ending: ShownEnding): Markup {
   const lines = differenceLines(ending, false);
   return html`<p class="small under"><span class="quiet">The customer of ${ending.journey} was told:</span> <code>${toldOf(ending)}</code></p>
-${lines.length === 0 ? undefined : html`<p class="small quiet">${differenceTitle}:</p><pre class="difference">${lines}</pre>`}`;
+${lines.length === 0 ? undefined : html`<p class="small quiet">${differenceTitle(ending)}:</p><pre class="difference">${lines}</pre>`}`;
 }
 
 function endingItem(ending: ShownEnding, { worst, acceptFile }: ExplorationView): Markup {
-  const { letter, verdict, label, standing, story, trials } = ending;
+  const { letter, verdict, label, standing, story, schedule, trials } = ending;
   const rulings = rulingsFor(ending, acceptFile);
   return html`<li id="ending-${letter}"><h3 class="is-${verdict}"><span class="${classOf(ending)}">${verdictMark[verdict]}${letter}</span> ${upperFirst(label)}</h3>
 <p class="lead">${prose(sentenceOf(ending))}.</p><p class="small quiet">${standing}</p>
 ${outcome(ending)}
 ${ending.brief && html`<details><summary>All rows, with all columns</summary><pre class="difference">${differenceLines(ending, true)}</pre></details>`}
-${story && html`<details${ending === worst ? html` open` : undefined}><summary>How it happened</summary>${storyFigure(story)}</details>`}
+${schedule && html`<details${ending === worst ? html` open` : undefined}><summary>How it happened</summary>${scheduleFigure(schedule)}</details>`}
+${story && html`<details${ending === worst && !schedule ? html` open` : undefined}><summary>${schedule ? 'The same, with the set-up and the logs' : 'How it happened'}</summary>${storyFigure(story)}</details>`}
 <h4 class="next">Repeat this trial</h4>${command(ending.command)}
 <details><summary>The same as a Vitest test</summary>${snippet(ending.test)}</details>
 ${rulings.length === 0 ? undefined : html`<details${verdict === 'unknown' ? html` open` : undefined}><summary>Accept it</summary>${rulings.map(({ title, code }) => html`<p class="small under">${title}:</p>${snippet(code)}`)}</details>`}

@@ -14,6 +14,7 @@ import {
   sentenceOf,
   toldOf,
 } from './endings.ts';
+import { scheduleLines } from './schedule.ts';
 import { hanging, type TextStyle, tableParagraphs } from './table-text.ts';
 import type { ExplorationView } from './view.ts';
 
@@ -143,10 +144,11 @@ function endingLines(
   alike: readonly ShownEnding[],
 ): readonly string[] {
   const { paint, isWhole } = style;
-  const { story, command, test, verdict, standing } = ending;
+  const { story, schedule, command, test, verdict, standing } = ending;
   const standingLines = hanging('   ', 3, standing, (line) => paint('quiet', line));
   if (detail === 'head') return [...headLines(ending, style, alike), ...(ending.ruling ? standingLines : [])];
   const isFull = detail === 'full';
+  const told = schedule ? scheduleLines(schedule, paint, isWhole).map((line) => ` ${line}`) : story && featuredLines({ story }, paint, isWhole);
   const snippets: readonly Snippet[] = [
     { title: 'Repeat this trial', code: command },
     ...(isFull ? [{ title: 'The same as a test', code: test }] : []),
@@ -157,9 +159,7 @@ function endingLines(
     ...standingLines,
     ...hanging(paint('quiet', '   Told: '), 9, toldOf(ending, isWhole)),
     ...differenceLines(ending, style),
-    ...(isFull && story !== undefined
-      ? ['', ...featuredLines({ story }, paint, isWhole).map((line) => `  ${line}`), '']
-      : []),
+    ...(isFull && told !== undefined ? ['', ...told.map((line) => `  ${line}`), ''] : []),
     ...snippets.flatMap((snippet) => snippetLines(snippet, style, '   ')),
   ];
 }
@@ -182,7 +182,7 @@ function differenceLines(ending: ShownEnding, { paint, isWhole }: TextStyle): re
   const differing = (lines: typeof all): number => lines.filter(({ sign }) => sign !== ' ').length;
   const more = differing(all) - differing(shown);
   return [
-    paint('quiet', `   ${differenceTitle}:`),
+    paint('quiet', `   ${differenceTitle(ending)}:`),
     ...shown.flatMap(({ sign, effect }) => {
       const tint = (line: string): string => (sign === ' ' ? line : paint(verdictTone[ending.verdict], line));
       return hanging(tint(`   ${sign} `), 5, effect, tint);

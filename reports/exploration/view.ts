@@ -30,8 +30,10 @@ export interface ExplorationView extends Pick<Exploration, 'acceptFile'> {
   readonly reviewCommand: string | undefined;
 }
 
+type Explored = Omit<ReportInput, 'run'> & { readonly run: Pick<ReportInput['run'], 'durationMs' | 'remarks' | 'runDirectory'> };
+
 /** `undefined` for a run that is no exploration. */
-export function explorationIn({ evidence: { exploration }, verdict, run }: ReportInput): ExplorationView | undefined {
+export function explorationIn({ evidence: { exploration }, verdict, run }: Explored): ExplorationView | undefined {
   if (exploration === undefined) return undefined;
   const { acceptFile, masks, notCompared = [], trials, shards } = exploration;
   const endings = showEndings(exploration);

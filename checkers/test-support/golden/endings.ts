@@ -29,6 +29,8 @@ export const endingsGolden: Golden = {
       'pay.example/charges took effect, but the customer was refused: POST /orders → 402',
     ),
     torn: clause('torn', 'lines is there without orders, which one transaction writes with it'),
+    'two winners': clause('two winners', 'both were told 201; one after the other, the second is told 409'),
+    'lost update': clause('lost update', 'accounts.balance is 110, as after ann alone, and not 130'),
     crashed: clause('crashed', 'api crashes'),
     stuck: clause('stuck', 'the system never comes to rest'),
     check: {

@@ -3,21 +3,14 @@
  * stored run once the accept file has changed.
  */
 import type { Rulings } from './accept-file.ts';
+import { assessRace } from './assess-race.ts';
 import { countsTries, effectsWithout, holdsRetries, type IsLeftOut, lineWithout, suspectsIn } from './bookkeeping.ts';
-import { type Compared, type Comparison, compare, type Differences, type Reference } from './compare.ts';
-import { type Finding, findingOf, type Seen } from './finding.ts';
+import { type Compared, compare, type Differences, type Reference } from './compare.ts';
+import { type Assessment, findingOf, type Seen } from './finding.ts';
 import { judge } from './judge.ts';
 import { cellsIn } from './lines.ts';
 import type { Effect } from './masks.ts';
 import { type Path, pathWithout } from './path.ts';
-
-export interface Assessment {
-  readonly compared: Comparison;
-  /** Absent: the ending is expected, but for `suspects`. */
-  readonly finding: Finding | undefined;
-  /** The suspected bookkeeping in which it differs. */
-  readonly suspects: readonly string[];
-}
 
 const distanceOf = ({ differences: { missing, extra } }: Compared): number => missing.length + extra.length;
 
@@ -47,6 +40,7 @@ export class Assessor {
   }
 
   assess(given: Seen): Assessment {
+    if (given.race !== undefined) return assessRace(given, given.race, this.#rulings, (all) => this.suspectsIn(all));
     const seen = { ...given, effects: effectsWithout(given.effects, this.#rulings.isIgnored) };
     const whole = this.#compare(seen, []);
     const { states, path } = this.#references.get(seen.journey) as Reference;

@@ -4,13 +4,13 @@
  */
 import type { Ending } from '../../../core/evidence/exploration.ts';
 import { maxOf } from '../../../core/util/extremes.ts';
-import type { StepOutcome } from '../../journeys/definition.ts';
+import type { ToldStep } from '../../journeys/host/performance.ts';
 import { isRead } from '../../journeys/is-read.ts';
 import { columnsBetween, pairsOf } from './lines.ts';
 import { type Effect, isOutside, linesOf, minus } from './masks.ts';
 import type { Path } from './path.ts';
 
-export type ToldStep = StepOutcome & { readonly said?: string };
+export type { ToldStep };
 
 export interface Reference {
   /** Without repeated reads. */
@@ -65,8 +65,10 @@ export const repeatsRead = (name: string, before: string | undefined): boolean =
 export const withoutPolls = (steps: readonly ToldStep[]): readonly ToldStep[] =>
   steps.filter(({ name }, at) => !repeatsRead(name, steps[at + 1]?.name));
 
-export const stepInWords = ({ name, outcome, status, result, said }: ToldStep): string =>
-  `${name} → ${outcome === 'no answer' ? `no answer${status ? ` (${status})` : ''}` : [status ?? outcome, result, said].filter(Boolean).join(' ')}`;
+export const answerInWords = ({ outcome, status, result, said }: Omit<ToldStep, 'name' | 'attempts'>): string =>
+  outcome === 'no answer' ? `no answer${status ? ` (${status})` : ''}` : [status ?? outcome, result, said].filter(Boolean).join(' ');
+
+export const stepInWords = (step: ToldStep): string => `${step.name} → ${answerInWords(step)}`;
 
 export const isRecord = (effect: Effect): boolean => effect.kind === 'rows' || isOutside(effect);
 export const isDurable = (effect: Effect): boolean => isRecord(effect) && effect.is === 'added';

@@ -5,18 +5,29 @@ import type { Compared, Comparison, ToldStep } from './compare.ts';
 import type { Circumstances, Wrong } from './judge.ts';
 import { briefly } from './lines.ts';
 import { digestOf, type Effect, isOutside, linesOf } from './masks.ts';
+import type { RaceSeen } from './orders.ts';
 
 /** What the judge is given: plain data, which is stored with an ending. */
 export interface Seen extends Circumstances {
   readonly journey: string;
   readonly steps: readonly ToldStep[];
   readonly effects: readonly Effect[];
+  /** Then its orders take the place of the journey's reference. */
+  readonly race?: RaceSeen;
 }
 
-export interface Finding extends Comparison, Wrong, Pick<Ending, 'id' | 'journey' | 'ruling'> {
+export interface Finding extends Comparison, Wrong, Pick<Ending, 'id' | 'journey' | 'ruling' | 'isOfRace'> {
   readonly hasFailedCheck: boolean;
   readonly brief: NonNullable<Ending['brief']>;
   readonly seen: Seen;
+}
+
+export interface Assessment {
+  readonly compared: Comparison;
+  /** Absent: the ending is expected, but for `suspects`. */
+  readonly finding: Finding | undefined;
+  /** The suspected bookkeeping in which it differs. */
+  readonly suspects: readonly string[];
 }
 
 export function findingOf(seen: Seen, { compared, differences }: Compared, wrong: Wrong, rulings: Rulings): Finding {
@@ -25,7 +36,7 @@ export function findingOf(seen: Seen, { compared, differences }: Compared, wrong
   // Ids and counts in a summary would make every ending a new one.
   const words = endingKinds[wrong.kind].differsBySummary ? wrong.summary.replace(/\S*\d\S*/g, '') : '';
   // Once an answer has settled the difference, these name the ending. So trials that differ in them must stay apart.
-  const hidden = [seen.died, seen.crashed, seen.busy?.kind, seen.unanswered].flatMap((one) => one ?? []);
+  const hidden = [seen.died, seen.crashed, seen.busy?.kind, seen.unanswered, seen.race?.actors].flatMap((one) => one ?? []);
   const named = [journey, compared.told, wrong.kind, compared.without, compared.with, words, hasFailedCheck];
   const id = digestOf(JSON.stringify([...named, ...hidden]));
   const { extra, unfamiliar, doubled, missing, effects } = differences;
@@ -39,7 +50,7 @@ export function findingOf(seen: Seen, { compared, differences }: Compared, wrong
     stoppedAt: briefly(passing, compared.without),
     outside: [...new Set([...effects, ...missing].filter(isOutside).map(({ table }) => table))],
   };
-  const found = { ...compared, ...wrong, id, journey, hasFailedCheck, brief, seen };
+  const found = { ...compared, ...wrong, id, journey, hasFailedCheck, brief, seen, ...(seen.race && { isOfRace: true as const }) };
   const ruling = hasFailedCheck ? undefined : rulings.rulingOn(found);
   return { ...found, ...(ruling && { ruling }) };
 }

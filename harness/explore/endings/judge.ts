@@ -122,7 +122,7 @@ export function judge(facts: Facts): Wrong | undefined {
   return undefined;
 }
 
-const weightOf = (effects: readonly Effect[]): Pick<Wrong, 'isOutside'> =>
+export const weightOf = (effects: readonly Effect[]): Pick<Wrong, 'isOutside'> =>
   effects.some(isOutside) ? { isOutside: true } : {};
 
 const brief = (line: string): string => briefly([line], []).join();
@@ -165,6 +165,7 @@ const isRefusal = ({ outcome, status = 0, result = '' }: ToldStep): boolean =>
 
 /** A call that only asks is harmless, although it is a POST. */
 const asks = /check|verif|valid|score|fraud|risk|quote|estimate|search|quer|look|token|intent|session|rate|tax/i;
+export const onlyAsks = (table: string): boolean => asks.test(table.slice(table.indexOf('/')).replace('checkout', ''));
 
 function refusedButDone({ oddStep, steps, sinceOddStep, unfamiliar, failedCalls = [] }: Facts): Found {
   const hasFailed = ({ kind, table }: Effect): boolean => kind === 'call' && failedCalls.includes(table);
@@ -175,8 +176,7 @@ function refusedButDone({ oddStep, steps, sinceOddStep, unfamiliar, failedCalls 
   const isLast = oddStep !== undefined && stepInWords(oddStep) === steps.at(-1);
   if (!isLast || !isRefusal(oddStep) || calls.length === 0 || unfamiliar.some(mayUndo)) return undefined;
   const summary = `${listed(calls)} took effect, but the customer was refused: ${steps.at(-1)}`;
-  const onlyAsks = calls.every((table) => asks.test(table.slice(table.indexOf('/')).replace('checkout', '')));
-  return { summary, isOutside: true, ...(onlyAsks && { kind: 'review' }) };
+  return { summary, isOutside: true, ...(calls.every(onlyAsks) && { kind: 'review' }) };
 }
 
 function torn(facts: Facts): Found {

@@ -44,6 +44,14 @@ export class Masks {
     return [...this.#masks.keys()].sort();
   }
 
+  /** A copy that learns on by itself, so that a race doesn't change how failures are judged. */
+  fork(): Masks {
+    const copy = new Masks(this.#isIgnored, this.#comparesLibraries, this.isNamed);
+    for (const [name, mask] of this.#masks) copy.#masks.set(name, mask);
+    for (const name of this.#written) copy.#written.add(name);
+    return copy;
+  }
+
   /** Does any fault-free run write this table? */
   isWritten(table: string): boolean {
     return this.#written.has(table);

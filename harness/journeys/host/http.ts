@@ -152,8 +152,11 @@ export function judgedAsGraphql(attempted: Attempted, request: GraphqlRequest): 
 const outcomeField = /"(state|status|ok|success|result|errors?)"\s*:\s*(?:"([^"\d]{1,30})"|(true|false|\[\s*[{"]))/g;
 
 /** A service may report a failure with 200: in the body, or by the page to which it redirects. */
-export function saidBy({ body, url, redirected }: HttpResponse): string {
-  const fields = [...Buffer.from(body.subarray(0, 4096)).toString().matchAll(outcomeField)].slice(0, 3);
-  const page = redirected ? [masked(new URL(url).pathname, '/').text] : [];
+export const saidBy = ({ body, url, redirected }: HttpResponse): string =>
+  saidIn(Buffer.from(body.subarray(0, 4096)).toString(), redirected ? url : undefined);
+
+export function saidIn(body: string, location: string | undefined): string {
+  const fields = [...body.matchAll(outcomeField)].slice(0, 3);
+  const page = location !== undefined && URL.canParse(location, site) ? [masked(new URL(location, site).pathname, '/').text] : [];
   return [...page, ...fields.map(([, name, text, word]) => `${name}=${text ?? word}`)].join(' ');
 }

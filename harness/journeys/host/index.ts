@@ -10,7 +10,7 @@ import type { Attempted, Host, HttpRequest, JourneyOutline, Performer, StepOrder
 import type { Activity } from '../quiet/index.ts';
 import { keepTrying } from './attempts.ts';
 import { HttpClient, judgedAsGraphql } from './http.ts';
-import { type Performance, type RecordStep, stepRecorder } from './performance.ts';
+import { type Browser, type Performance, type RecordStep, stepRecorder, type ToldStep, toldIn } from './performance.ts';
 import type { Routes } from './routes.ts';
 
 export interface HostOptions {
@@ -34,6 +34,14 @@ export interface Manner {
   readonly retries?: boolean;
   beforeStep?(name: string): Promise<void>;
   onNoAnswer?(): void;
+  /** Directs its race. Absent: both actors begin at once. */
+  race?(actors: readonly [Actor, Actor]): Promise<unknown>;
+}
+
+export interface Actor {
+  readonly name: string;
+  /** Resolves with its steps, once it has ended. */
+  act(): Promise<readonly ToldStep[]>;
 }
 
 /** The proxies find the journey of a request by its ids, and not every step has one. */
@@ -137,7 +145,7 @@ export class JourneyHost implements Host {
     const name = graphql?.name ?? `${request.method} ${masked(pathname, '/').text}`;
     const way = journey.spared > 0 && this.#running.get(journey)?.isUnderLoad ? 'direct' : 'proxied';
     Object.assign(request.headers, { [journeyHeader]: order.key.padEnd(idLengths.id, '0') });
-    const send = this.#sender(journey, request, way);
+    const send = this.#sender(journey.actors?.get(order.actor ?? '') ?? journey, request, way);
     const attempt: Attempt = graphql ? async (signal) => judgedAsGraphql(await send(signal), graphql) : send;
     return this.#take(journey, order, { name, f: name }, attempt);
   }
@@ -149,6 +157,22 @@ export class JourneyHost implements Host {
       signal.addEventListener('abort', () => void performer('abortAttempt', order.step).catch(() => undefined));
       return performer('attempt', order.step);
     });
+  }
+
+  async race(key: string, names: readonly [string, string]): Promise<void> {
+    const journey = this.#current(key);
+    // With replicas, each actor talks to another one, so that a lock in one process doesn't hide the race.
+    const browserOf = (at: number): Browser => ({ position: journey.position + at, ...(journey.jar && { jar: journey.jar.cloneSync() }) }) as Browser;
+    journey.actors = new Map(names.map((name, at) => [name, browserOf(at)]));
+    const actorOf = (name: string): Actor => ({
+      name,
+      act: async () => {
+        await this.#options.performer('act', key, name);
+        return toldIn(journey).filter(({ actor }) => actor === name);
+      },
+    });
+    const actors = [actorOf(names[0]), actorOf(names[1])] as const;
+    await (this.#running.get(journey)?.race?.(actors) ?? Promise.all(actors.map(({ act }) => act())));
   }
 
   giveUp({ key, step }: StepOrder): void {
@@ -182,7 +206,7 @@ export class JourneyHost implements Host {
     throw new Error(`a step of ${journey?.record.name} began after its \`run\` had ended; is an await missing?`);
   }
 
-  #sender(session: Pick<Performance, 'jar' | 'position'>, request: HttpRequest, way: 'direct' | 'proxied'): Attempt {
+  #sender(session: Browser, request: HttpRequest, way: 'direct' | 'proxied'): Attempt {
     const { routes } = this.#options;
     const originOf = (url: URL): string | undefined => routes.originOf(url, session.position, way);
     return async (signal) => {
@@ -201,10 +225,11 @@ export class JourneyHost implements Host {
   ): Promise<Attempted> {
     const { retries = true, beforeStep, onNoAnswer } = this.#running.get(journey) ?? {};
     if (beforeStep !== undefined) await beforeStep(names.name);
-    const { step } = order;
+    const { step, actor } = order;
+    if (actor === undefined && journey.open.size > 0) journey.hasOverlap = true;
     const retryMs = retries || journey.spared > 0 ? order.retryMs : 0;
     let giveUp = (_reason: string): void => undefined;
-    const result = this.#recordStep(journey, names, () => {
+    const result = this.#recordStep(journey, actor === undefined ? names : { ...names, actor }, () => {
       const trying = keepTrying(attempt, { retryMs, deadlineMs: this.#options.deadlineMs, onNoAnswer });
       giveUp = trying.giveUp;
       return trying.result;

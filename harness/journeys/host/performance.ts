@@ -9,7 +9,12 @@ import type { JourneyOutline } from '../messages.ts';
 import type { Attempts, Trying } from './attempts.ts';
 import { type Session, saidBy } from './http.ts';
 
-export interface Performance extends Session {
+export interface Browser extends Session {
+  /** Which of the nodes that clients call it talks to. It moves on when that one refuses connections. */
+  position: number;
+}
+
+export interface Performance extends Browser {
   readonly outline: JourneyOutline;
   readonly record: Draft<JourneyRecord>;
   readonly beganAt: number;
@@ -19,19 +24,27 @@ export interface Performance extends Session {
   readonly said: Map<number, string>;
   /** A step that may be repeated has ended without an answer. */
   mayRetry?: true;
+  /** Two of its steps were open at once, outside a race. */
+  hasOverlap?: true;
+  /** The browsers of the actors of its race, by their names. */
+  actors?: ReadonlyMap<string, Browser>;
   /** By their numbers. */
   readonly open: Map<number, Trying>;
-  /** Which of the nodes that clients call it talks to. It moves on when that one refuses connections. */
-  position: number;
   /** How deep it is in `withoutFaults`. */
   spared: number;
   /** The longest time that one of its steps was allowed for retries. */
   retryMs: number;
 }
 
+/** `said`: what the response says of the outcome beside its status, such as `state=paid`. */
+export type ToldStep = StepOutcome & { readonly said?: string };
+
+export const toldIn = ({ steps, said }: Performance): readonly ToldStep[] =>
+  steps.map((step, at) => ({ ...step, ...defined({ said: said.get(at) }) }));
+
 export type RecordStep = (
   journey: Performance,
-  step: { name: string; f: string },
+  step: { name: string; f: string; actor?: string | undefined },
   begin: () => Promise<Attempts>,
 ) => Promise<Attempts>;
 
@@ -39,7 +52,7 @@ export type RecordStep = (
 export function stepRecorder(recorder: Pick<Recorder, 'append'>): RecordStep {
   const free: number[] = [];
   let processes = 0;
-  return async ({ record: { key, alone }, steps, said }, { name, f }, begin) => {
+  return async ({ record: { key, alone }, steps, said }, { name, f, actor }, begin) => {
     const process = free.pop() ?? processes++;
     const at = steps.push({ name, outcome: 'no answer', attempts: 1 }) - 1;
     recorder.append({ process, type: 'invoke', f, key, value: null });
@@ -54,6 +67,7 @@ export function stepRecorder(recorder: Pick<Recorder, 'append'>): RecordStep {
     recorder.append({ process, type, f, key, value, ...defined({ error }) });
     if (type !== 'info') free.push(process);
     steps[at] = result ? { name, outcome, result, ...value } : { name, outcome, ...value };
+    if (actor !== undefined) Object.assign(steps[at], { actor });
     if (alone !== undefined && response !== undefined) said.set(at, saidBy(response));
     return ended;
   };

@@ -3,13 +3,13 @@ import type { StandInCall } from '../../../core/contracts/stand-ins.ts';
 import { type CheckOutcome, idLengths } from '../../../core/evidence/journeys.ts';
 import { isMail, mailOf } from '../../../core/evidence/mails.ts';
 import type { Remote } from '../../../core/util/channel.ts';
-import { Refusal } from '../../client/refusal.ts';
 import type { CheckAllContext, Journey, JourneyOutcome, RunContext } from '../definition.ts';
 import type { Host, Performer, Question, SeenMessage, Surroundings } from '../messages.ts';
 import { Attribution } from './attribution.ts';
 import { requestOf, retryMsOf } from './fetch.ts';
+import { createRaces, isUsualEnd } from './race.ts';
 import { addressIn, effectFilter, effectOf, storeReads } from './reads.ts';
-import { answerOf, createSteps, NoAnswer } from './steps.ts';
+import { answerOf, createSteps } from './steps.ts';
 import { ask, outcomeOf } from './thrown.ts';
 
 interface Performance {
@@ -26,6 +26,7 @@ export interface LocalPerformer extends Performer {
 export function createPerformer(host: Remote<Host>, journeys: ReadonlyMap<string, Journey>): LocalPerformer {
   const performances = new Map<string, Performance>();
   const { of: stepsOf, ...attempts } = createSteps(host);
+  const { of: raceOf, act } = createRaces(host);
   /** What checks of single journeys have looked for. */
   const wanted = { effects: new Map<string, (call: StandInCall) => boolean>(), topics: new Set<string | undefined>() };
   let surroundings: Surroundings;
@@ -89,6 +90,7 @@ export function createPerformer(host: Remote<Host>, journeys: ReadonlyMap<string
 
   return {
     ...attempts,
+    act,
     enter(given) {
       surroundings = given;
       attribution = new Attribution(given.idPrefix);
@@ -100,14 +102,11 @@ export function createPerformer(host: Remote<Host>, journeys: ReadonlyMap<string
     async run(handle, key) {
       const performance: Performance = { journey: journeys.get(handle) as Journey, ids: new Map() };
       performances.set(key, performance);
+      const t: RunContext = { ...access, ...identityOf(key, performance), ...stepsOf(key), race: raceOf(key, () => t) };
       try {
-        performance.result = await performance.journey.run({
-          ...access,
-          ...identityOf(key, performance),
-          ...stepsOf(key),
-        });
+        performance.result = await performance.journey.run(t);
       } catch (error) {
-        if (!(error instanceof NoAnswer || error instanceof Refusal))
+        if (!isUsualEnd(error))
           return { thrown: outcomeOf(error), words: attribution.followedBy(key) };
       }
       return { words: attribution.followedBy(key) };

@@ -1,16 +1,20 @@
 /** The steps of journeys, on the side of the user's code. The host records them, and decides when to try again. */
+import { AsyncLocalStorage } from 'node:async_hooks';
 import { isDefinite } from '../../../core/history/errors.ts';
 import type { Remote } from '../../../core/util/channel.ts';
 import { messageOf } from '../../../core/util/message-of.ts';
 import { Refusal } from '../../client/refusal.ts';
-import type { RunContext } from '../definition.ts';
-import type { Attempted, Host, Performer } from '../messages.ts';
+import type { RunContext, StepOptions } from '../definition.ts';
+import type { Attempted, Host, Performer, StepOrder } from '../messages.ts';
 import { requestOf, responseOf, retryMsOf } from './fetch.ts';
 
 /** Ends a journey in the usual way: the customer doesn't know what has happened. */
 export class NoAnswer extends Error {
   override readonly name = 'NoAnswer';
 }
+
+/** The actor of a race whose code is running. So it may as well use the `t` of its journey, as closures do. */
+export const actorNow = new AsyncLocalStorage<string>();
 
 export function answerOf(what: string, { outcome, error, response }: Attempted): Response {
   if (outcome === 'no answer' || response === undefined) throw new NoAnswer(`${what} got no answer: ${error?.message}`);
@@ -30,6 +34,7 @@ export interface Steps extends Pick<Performer, 'attempt' | 'abortAttempt'> {
 export function createSteps(host: Remote<Host>): Steps {
   const open = new Map<number, OpenStep>();
   let lastStep = 0;
+  const orderOf = (key: string, options: StepOptions): StepOrder => ({ key, step: ++lastStep, retryMs: retryMsOf(options), actor: actorNow.getStore() });
   return {
     async attempt(step) {
       const opened = open.get(step) as OpenStep;
@@ -47,7 +52,7 @@ export function createSteps(host: Remote<Host>): Steps {
     abortAttempt: (step) => open.get(step)?.attempt?.controller.abort(new DOMException('no answer', 'TimeoutError')),
     of: (key) => ({
       async fetch(input, options = {}) {
-        const order = { key, step: ++lastStep, retryMs: retryMsOf(options) };
+        const order = orderOf(key, options);
         const request = await requestOf(input, options);
         const giveUp = (): void => void host('giveUp', order).catch(() => undefined);
         options.signal?.throwIfAborted();
@@ -61,7 +66,7 @@ export function createSteps(host: Remote<Host>): Steps {
       async step(name, work, options = {}): Promise<Awaited<ReturnType<typeof work>>> {
         if (typeof name !== 'string' || typeof work !== 'function')
           throw new TypeError("t.step: expected a name and a function, for example t.step('pay', () => client.pay())");
-        const order = { key, step: ++lastStep, retryMs: retryMsOf(options) };
+        const order = orderOf(key, options);
         const opened: OpenStep = { work };
         open.set(order.step, opened);
         const { outcome, error } = await host('step', order, name).finally(() => open.delete(order.step));

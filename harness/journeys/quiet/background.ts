@@ -124,6 +124,12 @@ export class Background {
     return this.#seen.has(this.keyOf(record));
   }
 
+  /** If this is a poll that has found work: how often the idle system sends it, in nanoseconds, or 0 if rarely. */
+  periodOfFruitful(record: TrafficRecord): number | undefined {
+    const idle = this.#seen.get(`${this.signatureOf(record)} empty`);
+    return idle === undefined || this.isUsual(record) ? undefined : idle.longestGap;
+  }
+
   /** Has a poller not come round empty since then? One that is long overdue has stopped. */
   awaitsPoller(since: number, now: number): boolean {
     for (const { isPoller, count, lastAt, longestGap } of this.#seen.values())

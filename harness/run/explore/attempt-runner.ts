@@ -1,24 +1,27 @@
 /** Makes attempts on one instance of the system, and replaces that when a trial has left it unfit. */
 
-import type { Exploration } from '../../../core/evidence/exploration.ts';
+import type { Ending, Exploration } from '../../../core/evidence/exploration.ts';
 import { nsOf } from '../../../core/util/nanoseconds.ts';
 import type { Rulings } from '../../explore/endings/accept-file.ts';
 import { Assessor } from '../../explore/endings/assess.ts';
 import { isOpen } from '../../explore/endings/finding.ts';
 import { Masks } from '../../explore/endings/masks.ts';
+import type { Race } from '../../explore/races/race.ts';
 import type { Snapshot } from '../../stores/state.ts';
 import type { Remark } from '../remarks.ts';
-import { type Attempt, type AttemptContext, makeAttempt, type Outcome } from './attempt.ts';
+import { type Attempt, type AttemptContext, makeAttempt, type Outcome, scheduleOf } from './attempt.ts';
 import { ChangeLog, type LateChange } from './change-log.ts';
 import { Halt, withoutReset } from './halt.ts';
 import { IdleChanges } from './idle-changes.ts';
 import type { Crash, Instance } from './instance.ts';
 import { type Learned, type Learning, learn } from './learn/index.ts';
+import { RaceLearner } from './races/learn.ts';
+import type { Orders } from './races/orders.ts';
+import { SameStart } from './races/same-start.ts';
 import { RestartControl } from './restarts.ts';
-import type { JourneySource, Visit } from './sources/source.ts';
+import type { Visit } from './sources/source.ts';
 
-export interface AttemptRunnerOptions extends Pick<AttemptContext, 'rulings' | 'ages' | 'onSight'> {
-  readonly source: Pick<JourneySource, 'journeys' | 'checksEverything'>;
+export interface AttemptRunnerOptions extends Pick<AttemptContext, 'rulings' | 'ages' | 'onSight' | 'source'> {
   /** `number` counts from 1. */
   start(number: number): Promise<Instance>;
   /** `false`: there can't be a second instance. */
@@ -45,6 +48,7 @@ export class AttemptRunner {
   /** Of all instances. A table that is too large is added only once it has changed. */
   readonly unread: Snapshot['unread'][number][] = [];
   readonly idle = new IdleChanges();
+  readonly orders = new Map<Race, Orders>();
   readonly #restarts = new RestartControl();
   /** What the readers have left out, and why. */
   readonly #leftUnread = new Map<string, string>();
@@ -88,18 +92,21 @@ export class AttemptRunner {
     const instance = await start(this.#starts);
     const changeLog = new ChangeLog<Attempt>(instance, this.idle);
     const assessor = assessorOf(this.#learning?.journeys ?? [], rulings);
-    this.#context = { ...this.options, instance, changeLog, assessor, masks: this.masks, lasting: this.#lasting };
+    const sameStart = new SameStart(instance, changeLog, this.options.source.checksEverything);
+    const { masks, orders } = this;
+    this.#context = { ...this.options, instance, changeLog, assessor, sameStart, masks, orders, lasting: this.#lasting };
     this.unread.push(...(await changeLog.open()).filter(({ name }) => !rulings.isIgnored(name)));
     await this.#learning?.warmUp(this.#context);
     this.#doubtCrashes(instance);
     return this.#context;
   }
 
-  async learn(): Promise<Learning> {
+  /** `isWanted`: is the `t.race` of this journey to be tried? */
+  async learn(isWanted: (journey: string) => boolean): Promise<Learning> {
     const context = await this.open();
-    this.#learning = await learn(context, this.options.source.journeys).finally(() =>
-      this.#doubtCrashes(context.instance),
-    );
+    this.#learning = await learn(context, this.options.source.journeys)
+      .then((learning) => new RaceLearner(context, this.late).addTo(learning, isWanted, this.orders))
+      .finally(() => this.#doubtCrashes(context.instance));
     this.#context = { ...context, assessor: assessorOf(this.#learning.journeys, context.rulings) };
     return this.#learning;
   }
@@ -109,13 +116,17 @@ export class AttemptRunner {
     const isShifted = isAtTurn && !(await this.#reconnect(attempt.learned));
     const context = await this.open();
     const earlierEnds = context.instance.system.ends.length;
-    const outcome = await makeAttempt(context, attempt);
+    const race = scheduleOf(attempt)?.race;
+    const make = (): Promise<Outcome> => makeAttempt(context, attempt);
+    const isRestored = race !== undefined && race.repeated === undefined;
+    const outcome = await (isRestored ? context.sameStart.around(make) : make());
+    if (!isRestored) await context.sameStart.forget(attempt.trial !== undefined);
     this.late.push(...outcome.late);
     if (attempt.trial === undefined) this.takeLateCrashes(context.instance);
     else for (const crash of context.instance.takeCrashes()) this.crashes.push({ ...crash, trial: attempt.trial.name });
     if (await this.#learnsFromRestart(context, outcome, earlierEnds)) return this.attempt(attempt);
     const { recheck } = outcome.visit;
-    if (recheck !== undefined && outcome.finding?.hasFailedCheck !== true && outcome.mistake === undefined)
+    if (recheck !== undefined && race === undefined && outcome.finding?.hasFailedCheck !== true && outcome.mistake === undefined)
       this.#held.set(attempt, recheck);
     return isShifted ? { ...outcome, missed: 'no customer before it was served, so its turns may be others' } : outcome;
   }
@@ -156,8 +167,9 @@ export class AttemptRunner {
   }
 
   /** Must be read before a reset. */
-  async storyOf({ subject }: Outcome): Promise<object> {
-    return (await this.open()).instance.system.storyOf(subject);
+  async storyOf({ subject, story: played }: Outcome): Promise<Pick<Ending, 'story' | 'schedule'>> {
+    const story = await (await this.open()).instance.system.storyOf(subject);
+    return { story, ...(played && { schedule: played.schedule }) };
   }
 
   /** Would this ending show in later trials too, whatever the next customer would find? */
@@ -188,11 +200,13 @@ export class AttemptRunner {
 
   /** The next attempt starts a new instance. */
   async close(): Promise<void> {
-    const { instance, changeLog } = this.#context ?? {};
+    const { instance, changeLog, sameStart } = this.#context ?? {};
     this.#context = undefined;
     this.#held.clear();
     if (instance === undefined) return;
     this.takeLateCrashes(instance);
+    await sameStart?.forget(false);
+    instance.seams.stop();
     for (const { name, why } of instance.system.state.notCompared?.() ?? []) this.#leftUnread.set(name, why);
     this.unread.push(...(changeLog?.unread ?? []).filter(({ isTooLarge }) => isTooLarge));
     for (const table of instance.system.state.unaged?.() ?? [])

@@ -2,12 +2,14 @@
 import type { CheckOutcome, Subject } from '../../../core/evidence/journeys.ts';
 import { msOf } from '../../../core/util/nanoseconds.ts';
 import type { Rulings } from '../../explore/endings/accept-file.ts';
-import type { Assessment, Assessor } from '../../explore/endings/assess.ts';
+import type { Assessor } from '../../explore/endings/assess.ts';
 import { type Change, tableOfCall } from '../../explore/endings/changes.ts';
-import type { Finding, Seen } from '../../explore/endings/finding.ts';
+import type { Assessment, Finding, Seen } from '../../explore/endings/finding.ts';
 import { leaveSenderInDoubt } from '../../explore/endings/mails.ts';
 import type { Masks } from '../../explore/endings/masks.ts';
+import { hasFailed } from '../../explore/endings/orders.ts';
 import type { PlannedTrial } from '../../explore/plan.ts';
+import type { Race, Schedule } from '../../explore/races/race.ts';
 import type { SeenSeam } from '../../explore/seams.ts';
 import type { Busy } from '../../journeys/quiet/index.ts';
 import { noteAfterMs } from '../stage/patience.ts';
@@ -16,12 +18,18 @@ import { type Injected, visitUnderFailures } from './inject.ts';
 import type { Crash, Instance } from './instance.ts';
 import type { Learned } from './learn/index.ts';
 import { type Look, nextStep } from './next-step.ts';
-import type { Visit } from './sources/source.ts';
+import type { Orders } from './races/orders.ts';
+import { visitWithOverlap } from './races/overlap.ts';
+import type { SameStart } from './races/same-start.ts';
+import { type Raced, visitInRace } from './races/visit.ts';
+import type { JourneySource, Visit } from './sources/source.ts';
 
 export interface Attempt {
   readonly learned: Learned;
   /** Absent: without faults. */
   readonly trial?: PlannedTrial;
+  /** Of a race, without a trial: one of its orders. */
+  readonly schedule?: Schedule;
   readonly retries: boolean;
   /**
    * Both are without ageing. `watched`: for the whole horizon, whatever the state is. `left alone`: until the state is
@@ -50,6 +58,10 @@ export interface AttemptContext {
   readonly changeLog: ChangeLog<Attempt>;
   readonly masks: Masks;
   readonly rulings: Rulings;
+  readonly source: Pick<JourneySource, 'journeys' | 'checksEverything'>;
+  readonly sameStart: SameStart;
+  /** Of the races that are learned. */
+  readonly orders: ReadonlyMap<Race, Orders>;
   readonly ages: boolean;
   /** It is there once the journeys are learned. */
   readonly assessor: Assessor;
@@ -64,13 +76,30 @@ const ageingsMax = 3;
 /** A service that ends more often in one trial is in a crash loop. */
 const restartsMax = 3;
 
+/** A journey with `t.race` has no run without faults but its first serial order. */
+export const scheduleOf = ({ schedule, trial, learned: { race } }: Attempt): Schedule | undefined =>
+  schedule ?? trial?.schedule ?? (race && { race, order: [0, 1], points: [] });
+
+const ordersOf = ({ orders }: AttemptContext, attempt: Attempt): Orders | undefined => orders.get(scheduleOf(attempt)?.race as Race);
+
+async function visitFor({ instance, sameStart }: AttemptContext, attempt: Attempt, ageing: Ageing): Promise<Raced> {
+  const { learned, trial, retries } = attempt;
+  const schedule = scheduleOf(attempt);
+  if (trial?.overlap !== undefined) return visitWithOverlap(instance, learned, trial.overlap);
+  if (schedule === undefined) return visitUnderFailures(instance, learned, trial?.planned ?? [], retries, ageing.ofNewRows);
+  const raced = await visitInRace(instance, learned, schedule);
+  const isRestored = schedule.race.repeated === undefined && sameStart.obstacle === undefined;
+  // Two that both give up are right, unless what they race for has run out.
+  return !isRestored && raced.played?.told.every(hasFailed) ? { missed: 'neither of the two succeeded', ...raced } : raced;
+}
+
 export async function makeAttempt(context: AttemptContext, attempt: Attempt): Promise<Outcome> {
   const { instance, changeLog, lasting, assessor } = context;
   const { clock, signal, settler, standIns, ends } = instance.system;
-  const { learned, trial, retries, manner, watchMs = 0 } = attempt;
+  const { learned, manner, watchMs = 0 } = attempt;
   const [from, earlierMistakes] = [clock.now(), standIns.mistakes.length];
   const ageing = ageingOf(context, attempt);
-  const injected = await visitUnderFailures(instance, learned, trial?.planned ?? [], retries, ageing.ofNewRows);
+  const injected = await visitFor(context, attempt, ageing);
   const { visit } = injected;
   const wait = settler.beginWait();
   for (let [ageings, seenEnds, restartsLeft] = [0, ends.length, restartsMax]; ; ) {
@@ -78,10 +107,10 @@ export async function makeAttempt(context: AttemptContext, attempt: Attempt): Pr
     // A service that has crashed since the first look may take longer to start than a system may stay at work.
     if (ends.length > seenEnds && restartsLeft-- > 0) wait.markProgress();
     seenEnds = ends.length;
-    const { seen: reading, isOverdue, ...waited } = await wait.look(() => read(context, learned, visit));
+    const { seen: reading, isOverdue, ...waited } = await wait.look(() => read(context, attempt, visit));
     const busy = unsettled ?? (isOverdue ? settler.activity.ongoing : undefined);
     const { changes, late, check } = reading;
-    const seen = seenIn(context, attempt, visit, reading, busy);
+    const seen = seenIn(context, attempt, injected, reading, busy);
     const { finding, compared, suspects } = assessor.assess(seen);
     const mistake =
       standIns.mistakes[earlierMistakes] ?? visit.mistake ?? (check?.is === 'error' ? check.message : undefined);
@@ -158,9 +187,16 @@ interface Reading extends Pick<Outcome, 'changes' | 'late'> {
   readonly check: CheckOutcome | undefined;
 }
 
-async function read(context: AttemptContext, learned: Learned, visit: Visit): Promise<Reading> {
-  const { instance, changeLog, masks, assessor } = context;
-  const usual = new Set(learned.states.flat().map(({ text }) => text));
+async function read(context: AttemptContext, attempt: Attempt, visit: Visit): Promise<Reading> {
+  const changed = await readChanges(context, attempt, visit);
+  const isAsked = visit.mistake === undefined && ordersOf(context, attempt)?.hasCheck !== false;
+  return { ...changed, check: isAsked ? await context.instance.seams.without(() => visit.check?.()) : undefined };
+}
+
+export async function readChanges(context: AttemptContext, attempt: Attempt, visit: Visit): Promise<Omit<Reading, 'check'>> {
+  const { instance, changeLog, assessor } = context;
+  const { masks = context.masks, all = [] } = ordersOf(context, attempt) ?? {};
+  const usual = new Set([...attempt.learned.states.flat(), ...all.flatMap(({ effects }) => effects)].map(({ text }) => text));
   const [changes, late, lateSuspects]: [Change[], LateChange<Attempt>[], string[]] = [[], [], []];
   for (const change of await changeLog.read(visit.ids)) {
     const owner = changeLog.ownerOf(change);
@@ -171,31 +207,33 @@ async function read(context: AttemptContext, learned: Learned, visit: Visit): Pr
       late.push({ change, owner, at: instance.system.clock.now() });
     else lateSuspects.push(...assessor.suspectsIn(effects));
   }
-  const check = visit.mistake === undefined ? await instance.seams.without(() => visit.check?.()) : undefined;
-  return { changes, late, lateSuspects, check };
+  return { changes, late, lateSuspects };
 }
 
 function seenIn(
-  { instance, masks, rulings }: AttemptContext,
+  context: AttemptContext,
   attempt: Attempt,
-  visit: Visit,
+  { visit, played }: Raced,
   { changes, check }: Reading,
   busy: Busy | undefined,
 ): Seen {
-  const { learned, trial: { planned = [] } = {} } = attempt;
+  const { instance, rulings } = context;
+  const { learned, trial: { planned = [], overlap } = {} } = attempt;
+  const [race, orders] = [scheduleOf(attempt)?.race, ordersOf(context, attempt)];
   const rolesThat = (ended: Crash['how']): readonly string[] => [
     ...new Set(instance.crashes.flatMap(({ node, how }) => (how === ended ? instance.roleOf(node) : []))),
   ];
   return {
     journey: learned.name,
     steps: visit.steps,
-    effects: masks.effectsOf(changes),
+    effects: (orders ?? context).masks.effectsOf(changes),
+    ...(race && orders && { race: { actors: race.actors, isRepeat: race.repeated !== undefined, told: played?.told ?? [null, null], orders: orders.all } }),
     failedCheck: check?.is === 'failed' ? check.message : undefined,
     busy: busy && (instance.isWhole ? busy : { ...busy, kind: 'node-down' }),
     died: rolesThat('died'),
     crashed: rulings.forbidsCrashes ? rolesThat('crashed') : [],
     unanswered: unansweredStep(attempt, visit),
-    mayRepeatMail: instance.crashes.length > 0 || leaveSenderInDoubt(planned, learned.seams),
+    mayRepeatMail: instance.crashes.length > 0 || overlap?.counts === 'work again' || leaveSenderInDoubt(planned, learned.seams),
     failedCalls: planned.map(({ seam }) => tableOfCall(seam.to, seam.view?.path ?? '')),
   };
 }

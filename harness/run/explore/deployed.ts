@@ -47,7 +47,8 @@ const stackLines = 150;
 
 type Connected = Omit<RunningSystem, 'startedAt' | 'close'>;
 
-async function connect(
+/** Makes a system of nodes that are ready. */
+export async function connect(
   run: Run,
   deployment: Deployment,
   source: JourneySource,

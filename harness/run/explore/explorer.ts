@@ -6,6 +6,7 @@ import { msOf } from '../../../core/util/nanoseconds.ts';
 import type { NodeCount } from '../../explore/failures.ts';
 import type { ExploreOptions } from '../../explore/options.ts';
 import { inOrder, type PlannedTrial, trialsAt } from '../../explore/plan.ts';
+import { automaticRaces, schedulesOf } from '../../explore/races/plan.ts';
 import { seamName } from '../../explore/seams.ts';
 import { isNamed, type Precaution, select, withPartsOfNames } from '../../explore/selection.ts';
 import type { Clock } from '../stage/settle.ts';
@@ -18,6 +19,7 @@ import { withoutReset } from './halt.ts';
 import { awaitLateChanges, explainLateChanges } from './late-changes.ts';
 import type { Learned } from './learn/index.ts';
 import { precautionsFor } from './precautions.ts';
+import { Races } from './races/index.ts';
 import { Repairs } from './repairs.ts';
 import { stackIn } from './stack.ts';
 import { isDisturbed, TrialRunner } from './trial-runner.ts';
@@ -36,12 +38,15 @@ export class Explorer {
   readonly #runner: AttemptRunner;
   readonly #findings: Findings;
   readonly #trials: TrialRunner;
+  readonly #races: Races;
   readonly #options: ExplorerOptions;
   readonly #learned = new Map<string, Learned>();
   readonly #planned = new Map<string, PlannedTrial>();
   readonly #queue: PlannedTrial[] = [];
   /** First failures that open the same seams need their pairs only once. */
   readonly #sequels = new Set<string>();
+  /** A journey could not be learned, and a doubt says so. */
+  #hasDropped = false;
   #nodesOf: NodeCount = () => 0;
   #precautions: readonly Precaution[] = [];
 
@@ -49,6 +54,7 @@ export class Explorer {
     this.#runner = runner;
     this.#findings = findings;
     this.#trials = new TrialRunner(runner, findings);
+    this.#races = new Races(runner, findings, this.#trials);
     this.#options = options;
   }
 
@@ -83,7 +89,10 @@ export class Explorer {
     const { instance } = context;
     this.#nodesOf = instance.nodesOf;
     this.#options.status('learn');
-    const { journeys: all, doubts, questions } = await this.#runner.learn();
+    const isWanted = (journey: string): boolean => !this.#options.skip.some((pattern) => isNamed({ name: `${journey}: race ` }, pattern));
+    const { journeys: all, doubts, questions, racing } = await this.#runner.learn(isWanted);
+    for (const name of racing.keys()) if (!isWanted(name)) this.#findings.notice(`the race of ${name} is left out by --skip`);
+    this.#hasDropped = doubts.length > 0;
     for (const learned of all) this.#learned.set(learned.name, learned);
     const blind = await describeBlindSpots(all, context, this.#runner.unread);
     this.#findings.describe(all, this.#runner.masks.names, [
@@ -96,7 +105,10 @@ export class Explorer {
       all.flatMap(({ seams }) => seams),
       this.#options,
     );
-    this.#enqueue(inOrder(all.flatMap(({ name, seams }) => trialsAt(name, seams, this.#nodesOf))));
+    const { checksEverything } = this.#runner.options.source;
+    const trialsOf = ({ name, seams, race }: Learned): readonly PlannedTrial[] =>
+      race ? schedulesOf(race) : [...trialsAt(name, seams, this.#nodesOf), ...automaticRaces(name, seams, this.#nodesOf, checksEverything)];
+    this.#enqueue(inOrder(all.flatMap(trialsOf)));
   }
 
   /** A trial has the name that reports show, because `--only`, `--resume` and shards find it by that. */
@@ -116,9 +128,9 @@ export class Explorer {
     const isIdle = (pattern: string): boolean =>
       (isLast || (budgetMs === undefined && !pattern.includes(' + '))) &&
       ![...this.#planned.values()].some((trial) => isNamed(trial, pattern));
-    for (const pattern of given.only.filter((_, at) => isIdle(only[at] ?? '')))
+    for (const pattern of given.only.filter((_, at) => !this.#hasDropped && isIdle(only[at] ?? '')))
       this.#findings.doubtAtOnce(`no trial is named like "${pattern}"; the request may have another name now`);
-    for (const pattern of given.skip.filter((_, at) => isLast && isIdle(skip[at] ?? '')))
+    for (const pattern of given.skip.filter((text, at) => isLast && text !== 'race' && isIdle(skip[at] ?? '')))
       this.#findings.notice(`--skip "${pattern}" matches no trial`);
   }
 
@@ -154,6 +166,7 @@ export class Explorer {
         if (failFast || !this.#runner.options.canReset) await this.#confirm();
       }
     }
+    this.#races.excuseApart();
     findings.endTrials();
   }
 
@@ -161,7 +174,7 @@ export class Explorer {
     const [runner, findings, journeys] = [this.#runner, this.#findings, [...this.#learned.values()]];
     const parts = { runner, findings, trials: this.#trials };
     this.#options.status('late effects');
-    await awaitLateChanges(parts, journeys);
+    await awaitLateChanges(parts, journeys.filter(({ race }) => race === undefined));
     // An ending that breaks the promise is confirmed next, and the verdict is not valid either way.
     const isBroken = findings.endings.some((one) => !one.ruling && breaksPromise(one));
     if (runner.crashes.length > 0 && isBroken) findings.cutShort();
@@ -181,6 +194,8 @@ export class Explorer {
   async #try(trial: PlannedTrial): Promise<TrialResult> {
     const learned = this.#learned.get(trial.journey) as Learned;
     const counts: { tries: number; reached: number; isAged?: true } = { tries: 0, reached: 0 };
+    const refused = trial.schedule && (await this.#races.prepare(learned, trial.schedule.race));
+    if (refused !== undefined) return { ...counts, status: 'not reached', why: refused };
     for (const retries of [false, true]) {
       let outcome: Outcome;
       for (let left = triesMax - 1; ; left -= 1) {
@@ -192,6 +207,8 @@ export class Explorer {
       if (outcome.mistake !== undefined)
         return { ...counts, status: 'skipped', why: `the journey's own code failed: ${outcome.mistake}` };
       if (outcome.missed !== undefined) return { ...counts, status: 'not reached', why: outcome.missed };
+      this.#races.note(trial, outcome);
+      if (outcome.apart !== undefined) return { ...counts, reached: 0, status: 'not reached', why: outcome.apart };
       if (outcome.hasAged && outcome.finding === undefined) counts.isAged = true;
       this.#addPairs(trial, learned, outcome);
       if (!outcome.visit.mayRetry || this.#trials.hasViolation) break;
@@ -229,6 +246,7 @@ export class Explorer {
    * Repeats the simplest trial of each ending that would be invalid, without ageing, and watches it for the horizon.
    */
   async #confirm(): Promise<void> {
+    await this.#races.control();
     const isDue = (ending: Ending): boolean =>
       ending.isConfirmed === undefined &&
       (ending.ruling === undefined ? breaksPromise(ending) : ending.ruling.is === 'rejected');

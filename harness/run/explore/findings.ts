@@ -12,6 +12,7 @@ import { type Finding, judgementIn } from '../../explore/endings/finding.ts';
 import { digestOf } from '../../explore/endings/masks.ts';
 import { failureKinds } from '../../explore/failures.ts';
 import type { PlannedTrial } from '../../explore/plan.ts';
+import { raceKinds } from '../../explore/races/plan.ts';
 import type { Selection } from '../../explore/selection.ts';
 import type { Remark } from '../remarks.ts';
 import type { Attempt, TrialAttempt } from './attempt.ts';
@@ -74,7 +75,7 @@ export class Findings {
     return {
       ...this.#options.fixed,
       ...this.#learned,
-      failures: failureKinds.map(({ name, inWords }) => ({ name, description: inWords(ends) })),
+      failures: [...failureKinds, ...raceKinds].map(({ name, inWords }) => ({ name, description: inWords(ends) })),
       trials: [...this.#trials.values()],
       endings: this.endings,
       doubts: texts(true),
@@ -110,6 +111,10 @@ export class Findings {
     const id = digestOf([role, ...stack.slice(0, 2)].join('\n').replace(/\d+/g, ''));
     this.#crashes.set(id, this.#crashes.get(id) ?? { id, role, exit, stack });
     if (trial !== undefined) this.#amend(trial, ({ crashes = [] }) => ({ crashes: [...new Set([...crashes, id])] }));
+  }
+
+  revise(name: string, change: Partial<Pick<Trial, 'status' | 'why' | 'isRequired'>>): void {
+    this.#amend(name, () => change);
   }
 
   cutShort(): void {
@@ -201,14 +206,14 @@ export class Findings {
   }
 
   /** Trials come simplest first, so an ending keeps its first. */
-  async add(finding: Finding, attempt: TrialAttempt, storyOf: () => Promise<object>): Promise<void> {
+  async add(finding: Finding, attempt: TrialAttempt, storyOf: () => Promise<Pick<Ending, 'story' | 'schedule'>>): Promise<void> {
     const { id } = finding;
     this.#amend(attempt.trial.name, ({ endings }) => ({ endings: [...new Set([...endings, id])] }));
     this.sight(finding, attempt);
     const foundAfterMs = this.#sighted.get(id)?.afterMs ?? 0;
     const ending = this.#endings.get(id) ?? { ...judgementIn(finding), ...this.#exampleOf(attempt), foundAfterMs };
     if (ending.story === undefined && ending.trial === attempt.trial.name)
-      this.#endings.set(id, { ...ending, story: await storyOf() });
+      this.#endings.set(id, { ...ending, ...(await storyOf()) });
   }
 
   /** That trial was repaired late. If it was the ending's example, the next takes its place, and is not confirmed. */
@@ -216,7 +221,7 @@ export class Findings {
     this.#amend(name, ({ endings }) => ({ endings: endings.filter((other) => other !== id) }));
     const known = this.#endings.get(id);
     if (known?.trial !== name) return;
-    const { story: _, isConfirmed: __, ...ending } = known;
+    const { story: _, schedule: __, isConfirmed: ___, ...ending } = known;
     const next = [...this.#trials.values()].find(({ endings }) => endings.includes(id));
     const attempt = next && attemptOf(next.name);
     if (attempt !== undefined) return void this.#endings.set(id, { ...ending, ...this.#exampleOf(attempt) });

@@ -12,4 +12,6 @@ export class Halt extends Error {
   }
 }
 
+export const isUnrepeatable = (error: unknown): error is Halt => error instanceof Halt && error.kind === 'not-repeatable';
+
 export const withoutReset = 'a trial has spoilt the system, and no --reset renews it';

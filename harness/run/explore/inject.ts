@@ -6,6 +6,7 @@ import type { PlannedFailure } from '../../explore/plan.ts';
 import { delayMs, everyAttemptMs, pollMs, proofWaitMs, requestWaitMs } from '../stage/patience.ts';
 import type { Instance } from './instance.ts';
 import type { Learned } from './learn/index.ts';
+import type { Story } from './races/story.ts';
 import type { RunningSystem } from './running-system.ts';
 import type { Visit } from './sources/source.ts';
 
@@ -13,6 +14,9 @@ export interface Injected {
   readonly visit: Visit;
   /** Why a failure had no effect. Absent: all reached their seams. */
   readonly missed?: string;
+  /** Why the two sides of a race did not meet. Another try would end alike. */
+  readonly apart?: string;
+  readonly story?: Story;
 }
 
 /** How far the customer is. */

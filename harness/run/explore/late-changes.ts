@@ -60,7 +60,10 @@ export async function explainLateChanges(
   repaired: ReadonlySet<string>,
 ): Promise<void> {
   const explained = new Map<Attempt, boolean>();
-  const late = runner.late.filter(({ owner }) => !repaired.has(owner?.trial?.name ?? ''));
+  const late = runner.late.filter(
+    // The orders of a double click stop in the middle of a journey, which a sweeper may well tidy up.
+    ({ owner }) => !repaired.has(owner?.trial?.name ?? '') && owner?.schedule?.race.repeated === undefined,
+  );
   for (const [what, { change, owner }] of distinct(late, runner.masks)) {
     const trial = owner?.trial;
     if (owner !== undefined && trial !== undefined && !explained.has(owner)) {

@@ -29,6 +29,7 @@ const mayBeRepaired = (finding: Finding): boolean =>
   finding.ruling === undefined &&
   breaksPromise(finding) &&
   finding.isFinal !== true &&
+  finding.isOfRace !== true &&
   !endingKinds[finding.kind].needsName;
 
 export class Repairs {

@@ -24,7 +24,7 @@ export interface RunningSystem extends Pick<OpenSource, 'isSparing' | 'visit'>, 
   readonly clock: Clock;
   readonly signal: AbortSignal;
   readonly settler: Settler;
-  readonly plane: Pick<ProxyPlane, 'addRule' | 'onTraffic' | 'inFlight'>;
+  readonly plane: Pick<ProxyPlane, 'addRule' | 'onTraffic' | 'inFlight' | 'breakConnections'>;
   readonly nodes: readonly { readonly name: string; readonly role: string }[];
   readonly standIns: Pick<StandIns, 'calls' | 'mistakes' | 'pendingWork'>;
   readonly state: StateReader;

@@ -45,6 +45,18 @@ export const everyAttemptMs = {
   inTest: { pause: 1500, rounds: 4 },
 };
 
+/** The scheduler of a race. Holds are short, because a long one outlasts leases and time-outs, which is another bug. */
+export const raceMs = {
+  /** Between two looks at whether an actor is blocked. */
+  look: 5,
+  /** An actor that sends nothing for so long is blocked. `gapMs`: its longest pause when it is alone. */
+  silence: (gapMs: number): number => Math.min(1500, Math.max(150, 3 * gapMs)),
+  /** One turn of an actor that takes `usualMs` when it is alone. */
+  turn: (usualMs: number): number => 1500 + 3 * usualMs,
+  /** For the work that the set-up has left. */
+  calm: 3000,
+};
+
 /**
  * While a journey is learned, no reference tells when its work is done, so it ends after this time without a change. A
  * worker may pause in its work, above all while it is cold. A system that keeps changing gets only so many rounds.

@@ -7,7 +7,7 @@ import { clients } from '../../../nemesis/index.ts';
 import { isInHarness } from '../../../nemesis/select-links.ts';
 import type { Performance } from '../../journeys/host/performance.ts';
 import type { JourneyOutline, StoreQuery } from '../../journeys/messages.ts';
-import type { Judged, Problem, RunnerFailure, Tests } from '../../system/messages.ts';
+import type { Judged, Problem, RaceOrder, RunnerFailure, Tests } from '../../system/messages.ts';
 import type { Deployment } from '../deploy/index.ts';
 import { type AimedFaults, type ArmedFault, openAimedFaults } from '../inject/aimed-faults.ts';
 import { contextFor } from '../inject/index.ts';
@@ -118,6 +118,22 @@ export class TestSession implements Tests {
     });
     const { record, steps } = await performed;
     return { ...judged, key: record.key, ok: record.ok, steps };
+  }
+
+  async exploreRaces(outline: JourneyOutline, order: RaceOrder): ReturnType<Tests['exploreRaces']> {
+    if (this.#faults.armed.size > 0) throw new Error('a fault is armed; call system.settled() before system.race()');
+    const signal = AbortSignal.any([this.#run.signal, this.#test.ending.signal]);
+    let schedules: readonly string[] = [];
+    const judged = await this.#judged(async () => {
+      const { exploreRaces } = await import('./race.ts');
+      if (!this.#isSettled) await this.#settle();
+      // Rows are put back after each schedule, and the calls of stand-ins are not.
+      [this.#isSettled, this.#mayTotal] = [false, false];
+      const raced = await exploreRaces({ ...this.#run, signal }, this.#deployment, this.#stage, outline, order);
+      ({ schedules } = raced);
+      return raced.problem;
+    });
+    return { ...judged, schedules };
   }
 
   /** Checks that held must not be blamed on the system once a test has cleared what they look for. */

@@ -8,7 +8,7 @@ export const http2 = messageProtocol(
     description: 'HTTP/2 and gRPC, with every call as a request.',
     recognise,
     alpn: 'h2',
-    rewrites: ['fail', 'repeat'],
+    rewrites: ['fail', 'repeat', 'capture'],
   },
   readHttp2,
 );

@@ -37,6 +37,9 @@ export interface CleanRun {
 
 const coldTriesMax = 4;
 
+export const adviceOnOverlap = ({ hasOverlap }: Visit): string =>
+  hasOverlap ? '; its steps overlap by chance, so put them into t.race({ ann: …, bob: … }), which schedules and judges them' : '';
+
 const isTimedOut = ({ outcome, status }: ToldStep): boolean => outcome === 'no answer' && status === undefined;
 
 export async function runClean(study: Study, name: string, manner: Manner, lateness?: Lateness): Promise<CleanRun> {
@@ -68,7 +71,7 @@ export async function runClean(study: Study, name: string, manner: Manner, laten
       visit = await instance.visit(name, { retries: true });
     }
     const problem = await problemOf(instance, visit, manner);
-    if (problem !== undefined) throw new Halt('not-repeatable', `${name} fails without faults: ${problem}`);
+    if (problem !== undefined) throw new Halt('not-repeatable', `${name} fails without faults: ${problem}${adviceOnOverlap(visit)}`);
     await lateness?.untilComplete(settler, async () => masks.compared(await changeLog.read()));
     await awaitCalm(instance, manner === 'cold' ? learningCalmMs.cold : learningCalmMs.warm);
   } finally {
@@ -87,7 +90,7 @@ export async function runClean(study: Study, name: string, manner: Manner, laten
   };
 }
 
-async function problemOf(instance: Instance, visit: Visit, manner: Manner): Promise<string | undefined> {
+export async function problemOf(instance: Instance, visit: Visit, manner: Manner): Promise<string | undefined> {
   const unsettled = await instance.settle();
   // A heartbeat or a long poll may begin with the first customer. The horizon after the warm-ups learns it.
   const busy = manner === 'cold' && unsettled?.kind !== 'node-down' ? undefined : unsettled;
@@ -102,12 +105,14 @@ async function problemOf(instance: Instance, visit: Visit, manner: Manner): Prom
     (odd && `${stepInWords(odd)}${why && `: ${why}`}${advice}`) ??
     visit.mistake ??
     (busy && `the system never became quiet: ${busy.text}`) ??
-    (dead.length > 0 ? `${dead.join(', ')} ended` : await awaitCheck(instance, visit))
+    (dead.length > 0 ? `${dead.join(', ')} ended` : undefined) ??
+    // The warm-up of a journey with a race ends before that.
+    (manner === 'cold' && visit.actors ? undefined : await awaitCheck(instance, visit))
   );
 }
 
 /** Resolves with what is wrong if the journey's check doesn't come to hold. */
-async function awaitCheck(instance: Instance, visit: Visit): Promise<string | undefined> {
+export async function awaitCheck(instance: Instance, visit: Visit): Promise<string | undefined> {
   for (const wait = instance.system.settler.beginWait(); ; await instance.settle()) {
     const { seen, isHorizonOver, isOverdue } = await wait.look(() =>
       instance.seams.without(async () => visit.check?.()),
@@ -118,7 +123,7 @@ async function awaitCheck(instance: Instance, visit: Visit): Promise<string | un
   }
 }
 
-async function awaitCalm(instance: Instance, calmMs: number): Promise<void> {
+export async function awaitCalm(instance: Instance, calmMs: number): Promise<void> {
   const { clock, settler } = instance.system;
   for (let [left, seen] = [learningCalmMs.rounds, -1]; left > 0 && seen !== settler.activity.changedAt; left -= 1) {
     seen = settler.activity.changedAt;

@@ -7,8 +7,9 @@ import { tablesOfCalls } from '../../../explore/endings/changes.ts';
 import { type Reference, withoutPolls } from '../../../explore/endings/compare.ts';
 import type { Masks } from '../../../explore/endings/masks.ts';
 import { pathOf } from '../../../explore/endings/path.ts';
+import type { Race } from '../../../explore/races/race.ts';
 import { type SeenSeam, seamName } from '../../../explore/seams.ts';
-import { Halt } from '../halt.ts';
+import { Halt, isUnrepeatable } from '../halt.ts';
 import { type CleanRun, forgetLastRun, runClean, type Study } from './clean-run.ts';
 import { Lateness } from './lateness.ts';
 import { doubtTurns } from './turns.ts';
@@ -23,10 +24,14 @@ export interface Learned extends Reference {
   readonly hasCheck: boolean;
   /** For so long its work may pause without any fault. */
   readonly pauseMs: number;
+  /** Of its `t.race`. Such a journey gets no other trials. */
+  readonly race?: Race;
 }
 
 export interface Learning {
   readonly journeys: readonly Learned[];
+  /** The actors of the journeys with `t.race`, which are not learned yet. */
+  readonly racing: ReadonlyMap<string, Race['actors']>;
   /** Why journeys were dropped. */
   readonly doubts: readonly string[];
   readonly questions: readonly Question[];
@@ -41,7 +46,7 @@ interface JourneyRuns extends FaultFreeRuns {
 }
 
 /** A run that begins just after a slow poller has come waits longest, and those of `learn` begin a little later. */
-const pauseMsOf = ({ pauseMs }: Lateness): number => (pauseMs === 0 ? 0 : 1.25 * pauseMs + 1000);
+export const pauseMsOf = ({ pauseMs }: Lateness): number => (pauseMs === 0 ? 0 : 1.25 * pauseMs + 1000);
 
 /** A journey that fails or varies is dropped. Throws a `Halt` if none is left. */
 export async function learn(study: Study, names: readonly string[]): Promise<Learning> {
@@ -51,11 +56,14 @@ export async function learn(study: Study, names: readonly string[]): Promise<Lea
     name,
     warmUp: await runClean(study, name, 'cold'),
   }));
+  if (warm.length === 0) throw new Halt('not-repeatable', doubts.join('; '));
   const watched = await watchHorizon(
     study,
     warm.map(({ warmUp }) => warmUp),
   );
-  const all = await withEach(study, warm, doubts, (one) => runWithoutFaults(study, one, watched));
+  const racing = new Map(warm.flatMap(({ name, warmUp: { visit } }) => (visit.actors ? [[name, visit.actors] as const] : [])));
+  const others = warm.filter(({ name }) => !racing.has(name));
+  const all = await withEach(study, others, doubts, (one) => runWithoutFaults(study, one, watched));
   // Masks are shared, so effects can be made only once all journeys have run.
   const outside = tablesOfCalls(instance.system.standIns.calls).map(({ name }) => name);
   const steady = all.filter((runs) => {
@@ -63,9 +71,10 @@ export async function learn(study: Study, names: readonly string[]): Promise<Lea
     if (problem !== undefined) doubts.push(problem);
     return problem === undefined;
   });
-  if (steady.length === 0) throw new Halt('not-repeatable', doubts.join('; '));
+  if (steady.length + racing.size === 0) throw new Halt('not-repeatable', doubts.join('; '));
   return {
     doubts,
+    racing,
     questions: [...watched.questions, ...steady.flatMap((runs) => questionsAbout(runs, masks))],
     journeys: steady.map((runs) => learnedFrom(runs, masks)),
     async warmUp(later) {
@@ -75,7 +84,7 @@ export async function learn(study: Study, names: readonly string[]): Promise<Lea
   };
 }
 
-/** Leaves out those that fail, and adds why to `doubts`. Throws if none is left, or the rest could not be judged. */
+/** Leaves out those that fail, and adds why to `doubts`. Throws if the rest could not be judged. */
 async function withEach<Given, Made>(
   study: Study,
   journeys: readonly Given[],
@@ -89,14 +98,11 @@ async function withEach<Given, Made>(
     } catch (error) {
       if (!isUnrepeatable(error)) throw error;
       doubts.push(error.message);
-      const isLast = journey === journeys.at(-1) && made.length === 0;
-      if (isLast || !(await forgetLastRun(study))) throw new Halt('not-repeatable', doubts.join('; '));
+      if (!(await forgetLastRun(study))) throw new Halt('not-repeatable', doubts.join('; '));
     }
   }
   return made;
 }
-
-const isUnrepeatable = (error: unknown): error is Halt => error instanceof Halt && error.kind === 'not-repeatable';
 
 async function runWithoutFaults(
   study: Study,

@@ -6,7 +6,7 @@ import type { Question } from '../../../../core/evidence/exploration.ts';
 import { withoutCodes } from '../../../explore/codes.ts';
 import { isRecord, withoutPolls } from '../../../explore/endings/compare.ts';
 import type { Masks } from '../../../explore/endings/masks.ts';
-import type { CleanRun } from './clean-run.ts';
+import { adviceOnOverlap, type CleanRun } from './clean-run.ts';
 
 export interface FaultFreeRuns {
   readonly name: string;
@@ -24,7 +24,7 @@ export function whyUnrepeatable(runs: FaultFreeRuns, masks: Masks, outside: read
   const odd = plain.find((run) => toldIn(run) !== toldIn(warmUp));
   if (odd !== undefined) {
     const advice = refusalsIn(odd) > refusalsIn(warmUp) ? `; ${freshId}` : '';
-    return `${name} differs without faults: first ${toldIn(warmUp)}, then ${toldIn(odd)}${advice}`;
+    return `${name} differs without faults: first ${toldIn(warmUp)}, then ${toldIn(odd)}${adviceOnOverlap(odd.visit) || advice}`;
   }
   const once = madeOnce(runs, masks);
   if (once.length > 0 && !masks.effectsOf(plain[0].changes).some(isRecord))

@@ -1,25 +1,26 @@
 /** Explores the journeys that `defineJourney` has made. */
 import type { CheckOutcome } from '../../../../core/evidence/journeys.ts';
 import { defined } from '../../../../core/util/defined.ts';
+import { toldIn } from '../../../journeys/host/performance.ts';
 import type { JourneyOutline } from '../../../journeys/messages.ts';
 import type { Workload } from '../../../workloads/index.ts';
 import { askAll, type Check, checksOf, totalsOf } from '../../stage/checks.ts';
 import { stageInThread } from '../../stage/in-thread.ts';
 import type { JourneySource } from './source.ts';
 
-export function codeSource(workload: Workload, outlines: readonly JourneyOutline[]): JourneySource {
+export function codeSource(workload: Workload, outlines: readonly JourneyOutline[], stageOf = stageInThread): JourneySource {
   return {
     workload,
     journeys: outlines.map(({ name }) => name),
     checksEverything: outlines.some(({ hasCheckAll }) => hasCheckAll),
     async open(run, deployment) {
-      const stage = await stageInThread(run, deployment);
+      const stage = await stageOf(run, deployment);
       return {
         stage,
         isSparing: () => stage.host.isSparing,
         async visit(name, customer) {
           const outline = outlines.find((one) => one.name === name) as JourneyOutline;
-          const journey = await stage.host.perform(outline, customer);
+          const journey = await stage.host.perform(outline, { race: () => Promise.resolve(), ...customer });
           const { key, words, thrown } = journey.record;
           const checks = [...checksOf([journey]), ...totalsOf(outlines)];
           const ask = async (some: readonly Check[]): Promise<CheckOutcome> => {
@@ -28,11 +29,13 @@ export function codeSource(workload: Workload, outlines: readonly JourneyOutline
             return together(some.map(({ outcome }) => outcome));
           };
           return {
-            steps: journey.steps.map((step, at) => ({ ...step, ...defined({ said: journey.said.get(at) }) })),
+            steps: toldIn(journey),
             mayRetry: journey.mayRetry === true,
             subject: { title: name, journey: key, words },
             ids: await stage.performer('idsOf', key).catch(() => new Map()),
             ...defined({
+              actors: journey.actors && ([...journey.actors.keys()] as [string, string]),
+              hasOverlap: journey.hasOverlap,
               firstError: journey.record.ok
                 ? undefined
                 : run.recorder.operations.find((one) => one.key === key && one.error)?.error?.message,

@@ -4,6 +4,7 @@
  */
 
 import path from 'node:path';
+import type { Delivered } from '../../../../core/contracts/links.ts';
 import { copyLabel, type TrafficRecord } from '../../../../core/evidence/index.ts';
 import { idLengths } from '../../../../core/evidence/journeys.ts';
 import { defined } from '../../../../core/util/defined.ts';
@@ -98,24 +99,24 @@ function stepsOf(
   requests: readonly Partial<Pick<TrafficRecord, 'name' | 'path' | 'status' | 'outcome' | 'answer'>>[],
 ): readonly StepOutcome[] {
   const steps: StepOutcome[] = [];
-  for (const [at, { name = '', path: sentTo, status: seen, outcome: end, answer: body }] of requests.entries()) {
-    const status = end === 'completed' ? seen : undefined;
-    const answer = end === 'completed' ? body : undefined;
+  for (const [at, request] of requests.entries()) {
+    const { name = '', path: sentTo } = request;
     const last = steps.at(-1);
     const retried =
       last?.outcome === 'no answer' && last.name === name && requests[at - 1]?.path === sentTo
         ? steps.pop()
         : undefined;
-    const isRefusal = status !== undefined && status < 500 && status !== 408;
-    const told =
-      answer?.outcome ?? (end === 'completed' && (status ?? 0) < 400 ? 'ok' : isRefusal ? 'refused' : 'no answer');
-    const outcome = told === 'refused' && retried !== undefined ? 'no answer' : told;
-    steps.push({
-      name,
-      outcome,
-      attempts: (retried?.attempts ?? 0) + 1,
-      ...defined({ status, result: answer?.result || undefined }),
-    });
+    const told = toldBy(request);
+    const outcome = told.outcome === 'refused' && retried !== undefined ? 'no answer' : told.outcome;
+    steps.push({ name, ...told, outcome, attempts: (retried?.attempts ?? 0) + 1 });
   }
   return steps;
+}
+
+/** What the proxy has passed back. */
+export function toldBy({ outcome: end, status, answer }: Delivered): Pick<StepOutcome, 'outcome' | 'status' | 'result'> {
+  if (end !== 'completed') return { outcome: 'no answer' };
+  const failed = status !== undefined && status < 500 && status !== 408 ? 'refused' : 'no answer';
+  const outcome = answer?.outcome ?? ((status ?? 0) < 400 ? 'ok' : failed);
+  return { outcome, ...defined({ status, result: answer?.result || undefined }) };
 }

@@ -1,6 +1,7 @@
 /** What can be explored: journeys in code, a command, or the customers that a workload brings. */
 import type { CheckOutcome, Subject } from '../../../../core/evidence/journeys.ts';
-import type { StepOutcome } from '../../../journeys/definition.ts';
+import type { Actor } from '../../../journeys/host/index.ts';
+import type { ToldStep } from '../../../journeys/host/performance.ts';
 import type { Workload } from '../../../workloads/index.ts';
 import type { Deployment } from '../../deploy/index.ts';
 import type { Run } from '../../run.ts';
@@ -14,13 +15,18 @@ export interface Customer {
   beforeStep?(name: string): Promise<void>;
   /** Is called after each attempt without an answer. */
   onNoAnswer?(): void;
+  /** Directs `t.race`. Absent: the journey ends before it. */
+  race?(actors: readonly [Actor, Actor]): Promise<unknown>;
   /** Is awaited when the steps that only prepare are over, while `isSparing` still holds. */
   afterSpared(): Promise<unknown>;
 }
 
 export interface Visit {
-  /** `said`: what the body of the answer says of its outcome, such as `state=paid`. */
-  readonly steps: readonly (StepOutcome & { readonly said?: string })[];
+  readonly steps: readonly ToldStep[];
+  /** Of its `t.race`. */
+  readonly actors?: readonly [string, string];
+  /** Some of its steps ran at once, outside a race. */
+  readonly hasOverlap?: true;
   /** The step that got no answer was one that may be repeated. */
   readonly mayRetry: boolean;
   readonly subject: Omit<Subject, 'alone'>;

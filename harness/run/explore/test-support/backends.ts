@@ -20,7 +20,8 @@ export interface Clients {
   select<Value>(table: string, read: (rows: Rows) => Value, order?: string): Promise<Value>;
   /** Calls a function of the database that returns the keys of a table. */
   claim(table: string): Promise<readonly string[]>;
-  write(order: string | undefined, statement: Statement): Promise<unknown>;
+  /** Resolves with whether it has changed a row. */
+  write(order: string | undefined, statement: Statement): Promise<boolean>;
   /** It ends at the first statement that changes no row. */
   transaction(order: string, statements: readonly Statement[]): Promise<unknown>;
   post(order: string, path: string, idempotencyKey: string): Promise<unknown>;
@@ -42,7 +43,7 @@ const hourMs = 3_600_000;
 export const carrying = (order: string | undefined): Pick<Request, 'journeys'> =>
   order === undefined ? {} : { journeys: [order.slice(0, idLengths.key)] };
 
-const done = (isApplied: boolean): Response => ({ status: 200, effect: isApplied ? 'applied' : 'none' });
+const done = (isApplied: boolean): Response<boolean> => ({ status: 200, effect: isApplied ? 'applied' : 'none', value: isApplied });
 
 export function createBackends(time: Time, network: Network, nodes: Nodes): Backends {
   const tables = new Map<string, Rows>();
@@ -73,7 +74,10 @@ export function createBackends(time: Time, network: Network, nodes: Nodes): Back
         name: `SELECT ${table}`,
         shape: order ? 'one' : 'all',
         ...carrying(order),
-        ...sql(() => ({ status: 200, effect: 'none', value: read(rowsOf(table)) })),
+        ...sql(() => {
+          const value = read(rowsOf(table));
+          return { status: 200, effect: 'none', value, ...(Array.isArray(value) && value.length === 0 && { isEmpty: true }) };
+        }),
       }),
     claim: (table) =>
       call(process, {
@@ -159,6 +163,13 @@ export function createBackends(time: Time, network: Network, nodes: Nodes): Back
       deliver = (order) => void deliverUntilAcknowledged(order);
     },
     read: async () => ({ tables: [...tables].map(([name, rows]) => tableOf(name, rows)), unread: [] }),
+    async save() {
+      const saved = structuredClone(tables);
+      const restore = async (isKept: (table: string) => boolean): Promise<void> => {
+        for (const name of tables.keys()) if (!isKept(name)) tables.set(name, structuredClone(saved.get(name) ?? new Map()));
+      };
+      return { restore, discard: async () => undefined };
+    },
     async age(aged) {
       const rows = aged.flatMap(({ table, key }) => [tables.get(table)?.get(key) ?? {}]).filter((row) => 'at' in row);
       for (const row of rows) row.at = (row.at ?? 0) - hourMs;

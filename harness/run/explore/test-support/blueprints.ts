@@ -4,6 +4,7 @@
  */
 import fc from 'fast-check';
 import type { EndingKind } from '../../../../core/evidence/exploration.ts';
+import type { RaceName } from './racing.ts';
 
 /**
  * How an order that is stored comes to its effect, whatever fails:
@@ -85,6 +86,8 @@ export interface Blueprint {
   readonly abandonedAfterMs: number;
   /** Between two tries on a timer. Default: 1.5 s. */
   readonly retryMs?: number;
+  /** Takes the place of the shop's services. */
+  readonly race?: { readonly name: RaceName; readonly isRepaired: boolean };
   readonly latencyMs: number;
   readonly startMs: number;
 }

@@ -1,5 +1,5 @@
 /** The proxies on virtual time: each request meets the rules of the faults, and leaves a traffic record. */
-import type { FaultAction, FaultRule, Loss, RequestView } from '../../../../core/contracts/links.ts';
+import type { Delivered, FaultAction, FaultRule, Loss, RequestView } from '../../../../core/contracts/links.ts';
 import { copyLabel, type Effect, type TrafficRecord } from '../../../../core/evidence/index.ts';
 import { nsOf } from '../../../../core/util/nanoseconds.ts';
 import type { Time } from '../../../../nemesis/test-support/virtual-time.ts';
@@ -22,7 +22,7 @@ export interface Request<Value = unknown>
 }
 
 export interface Network {
-  readonly plane: Pick<ProxyPlane, 'addRule' | 'onTraffic' | 'inFlight' | 'isConnected'>;
+  readonly plane: Pick<ProxyPlane, 'addRule' | 'onTraffic' | 'inFlight' | 'isConnected' | 'breakConnections'>;
   /** The numbers of the open connections. */
   readonly connections: Set<number>;
   /** Resolves with `undefined` if the caller gets no response. */
@@ -80,6 +80,7 @@ export function createNetwork(time: Time, latencyMs: number): Network {
   };
 
   const forward = async <Value>(request: Request<Value>, given: FaultAction | undefined): Promise<Ended<Value>> => {
+    if (given?.does === 'lose-response') await given.heldUntil;
     const forwardedAt = now();
     await time.sleep(latencyMs);
     const sent = await request.serve().catch(() => undefined);
@@ -97,6 +98,7 @@ export function createNetwork(time: Time, latencyMs: number): Network {
     const faults = [action.label];
     if (action.does === 'hold' || action.does === 'silence') await action.until;
     if (action.does === 'refuse' || action.does === 'silence') return { faults, outcome: 'dropped' };
+    if (action.does === 'capture') return { faults, outcome: 'dropped' };
     if (action.does !== 'answer' && action.does !== 'fail') return forward(request, action);
     const status = action.does === 'answer' ? action.response.status : 500;
     return { faults, outcome: 'completed', got: { status, effect: 'none' } };
@@ -109,6 +111,8 @@ export function createNetwork(time: Time, latencyMs: number): Network {
       onTraffic: (listener) => addTo(listeners, listener),
       inFlight: () => [...inFlight],
       isConnected: (connection) => connections.has(connection),
+      // The simulated broker has no connections, and delivers again only after a failure.
+      breakConnections: () => () => undefined,
     },
     async send(request) {
       const [method = '', path = ''] = request.name.split(' ');
@@ -121,10 +125,14 @@ export function createNetwork(time: Time, latencyMs: number): Network {
       const ended = await pass(request, action);
       inFlight.delete(view);
       record(request, view, ended);
-      if (action?.does === 'repeat') {
-        const [copy, faults] = [{ ...view, receivedAt: now() }, [action.label, copyLabel]];
-        void forward(request, undefined).then((again) => record(request, copy, { ...again, faults }));
-      }
+      const deliver = async (): Promise<Delivered> => {
+        const [copy, faults] = [{ ...view, receivedAt: now() }, [action?.label ?? '', copyLabel]];
+        const again = await forward(request, undefined);
+        record(request, copy, { ...again, faults });
+        return { outcome: again.outcome, ...(again.got && { status: again.got.status }) };
+      };
+      if (action?.does === 'repeat') void deliver();
+      if (action?.does === 'capture') action.take([deliver, deliver]);
       return ended.got;
     },
   };

@@ -5,6 +5,7 @@ import { clients, type NemesisContext } from '../../../../nemesis/index.ts';
 import type { Time } from '../../../../nemesis/test-support/virtual-time.ts';
 import { brokerReader } from '../../../explore/brokers.ts';
 import type { ToldStep } from '../../../explore/endings/compare.ts';
+import type { Actor } from '../../../journeys/host/index.ts';
 import { Activity } from '../../../journeys/quiet/index.ts';
 import { together } from '../../../stores/state.ts';
 import { createRemarks } from '../../remarks.ts';
@@ -16,6 +17,7 @@ import { carrying, createBackends } from './backends.ts';
 import { type Blueprint, horizonMs } from './blueprints.ts';
 import { createNetwork, type Network } from './network.ts';
 import { type Nodes, type Process, startNodes } from './nodes.ts';
+import { type Program, racing, racingProgram } from './racing.ts';
 import { Service } from './shop.ts';
 
 const roleOf = (node: string): string => node.replace(/-1$/, '');
@@ -25,20 +27,23 @@ export async function simulateSystem(shop: Blueprint, time: Time, clock: Clock):
   const startedAt = clock.now();
   const network = createNetwork(time, shop.latencyMs);
   const { plane } = network;
-  const services = new Map<Process, Service>();
+  const services = new Map<Process, Program>();
   let serial = 0;
   const nodes = startNodes(time, ['api', 'worker', 'db', 'broker'], {
     startMs: shop.startMs,
     hasRestartPolicy: shop.mistake !== 'no restart policy',
     onStart(process) {
-      const service = new Service(shop, process, backends.clientsOf(process), time, () => ++serial);
+      const db = backends.clientsOf(process);
+      const service = shop.race
+        ? racingProgram(racing[shop.race.name], { db, process, isRepaired: shop.race.isRepaired, fresh: () => `k${++serial}` })
+        : new Service(shop, process, db, time, () => ++serial);
       services.set(process, service);
       if (process.node === 'api-1') service.startApi();
       if (process.node === 'worker-1') service.startWorker();
     },
     onEnd: (node) => queues.nodeEnded(node),
   });
-  const serviceOf = (process: Process): Service => services.get(process) as Service;
+  const serviceOf = (process: Process): Program => services.get(process) as Program;
   const backends = createBackends(time, network, nodes);
   const queues = brokerReader(plane, roleOf, () => false);
   backends.consume('worker-1', (process, order, ack) => serviceOf(process).consume(order, ack));
@@ -84,7 +89,7 @@ export async function simulateSystem(shop: Blueprint, time: Time, clock: Clock):
     arm: armOn(network, nodes, clock),
     visit(_journey, customer) {
       const order = `q${String(++serial).padStart(idLengths.key - 1, '0')}`.padEnd(idLengths.id, '0');
-      const send = (name: string, handle: (service: Service) => Promise<number>): Promise<number | undefined> => {
+      const send = (name: string, handle: (service: Program) => Promise<number>): Promise<number | undefined> => {
         const serve = async () => {
           const status = await nodes.runOn('api-1', (process) => handle(serviceOf(process)).catch(() => 503));
           return { status, effect: status < 300 ? 'applied' : 'unknown' } as const;
@@ -137,32 +142,39 @@ function armOn({ plane }: Network, { driver }: Nodes, clock: Clock): RunningSyst
 
 /** The customer stops at the first step that fails. */
 async function visit(
-  { noise, hasRetry }: Blueprint,
+  { noise, hasRetry, race: ofRace }: Blueprint,
   order: string,
-  { retries, beforeStep, onNoAnswer }: Customer,
+  { retries, beforeStep, onNoAnswer, race }: Customer,
   time: Time,
-  send: (name: string, handle: (service: Service) => Promise<number>) => Promise<number | undefined>,
+  send: (name: string, handle: (service: Program) => Promise<number>) => Promise<number | undefined>,
 ): Promise<Visit> {
   const steps: ToldStep[] = [];
-  const step = async (name: string, handle: (service: Service) => Promise<number>): Promise<boolean> => {
+  const step = async (name: string, handle: (service: Program) => Promise<number>, actor?: string): Promise<boolean> => {
     await beforeStep?.(name);
     const until = time.nowMs() + (retries && hasRetry ? customerMs.retries : 0);
     for (let attempts = 1; ; attempts += 1) {
       const status = await send(name, handle);
-      const isOk = status === 201;
+      const isOk = status !== undefined && status < 300;
       if (!isOk) onNoAnswer?.();
-      const outcome = isOk ? 'ok' : status === 402 ? 'refused' : 'no answer';
+      const outcome = isOk ? 'ok' : status !== undefined && status < 500 ? 'refused' : 'no answer';
       if (outcome !== 'no answer' || time.nowMs() >= until) {
-        steps.push({ name, attempts, outcome, ...(status && { status }) });
+        steps.push({ name, attempts, outcome, ...(status && { status }), ...(actor && { actor }) });
         return isOk;
       }
       await time.sleep(customerMs.pause);
     }
   };
   const hasCart = !noise.includes('cart') || (await step('POST /carts', (api) => api.addToCart(order)));
-  if (hasCart) await step('POST /orders', (api) => api.order(order));
+  const actors = ofRace && racing[ofRace.name].actors;
+  const actorOf = (name: string): Actor => ({
+    name,
+    act: () => step('POST /orders', (api) => api.order(order, name), name).then(() => steps.filter(({ actor }) => actor === name)),
+  });
+  if (actors) await race?.([actorOf(actors[0]), actorOf(actors[1])]);
+  else if (hasCart) await step('POST /orders', (api) => api.order(order));
   return {
     steps,
+    ...(actors && { actors }),
     mayRetry: hasRetry && steps.at(-1)?.outcome === 'no answer',
     subject: { title: 'order', words: [] },
     ids: new Map([['id', order]]),

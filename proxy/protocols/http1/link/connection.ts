@@ -421,7 +421,7 @@ export class Connection implements CallerConnection {
     this.#call = undefined;
     const isLost = outcome === 'completed' && this.#ended.has('response');
     this.#context.record(recordOf(call, isLost ? 'dropped' : outcome, this.#context.now()));
-    if (call.forwardedAt !== undefined) this.#deliverAgain(call);
+    if (call.forwardedAt !== undefined || call.action?.does === 'capture') this.#deliverAgain(call);
   }
 
   /** Delivers the request a second time if a fault asks for it. Later calls do nothing. */

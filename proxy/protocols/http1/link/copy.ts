@@ -4,6 +4,8 @@ import { copyRequest, repeatedBody } from './actions/index.ts';
 import { type ProxiedCall, recordOf, startCall } from './call.ts';
 import type { RequestCopy } from './request-copy.ts';
 
+const beginningBytes = 8192;
+
 /** Of a request that has arrived in full. `undefined`: the fault asks for none, or it was too large to keep. */
 export function copyOf(kept: RequestCopy, original: ProxiedCall, receivedAt: number): Copy | undefined {
   const { action, request } = original;
@@ -11,7 +13,14 @@ export function copyOf(kept: RequestCopy, original: ProxiedCall, receivedAt: num
   const body = firstBody === undefined ? undefined : repeatedBody(firstBody, action, original.response.status);
   if (body === undefined) return undefined;
   const bytes = copyRequest(kept.head, body);
-  const call = startCall({ ...request, receivedAt }, { kind: 'none' }, action, original.journeys);
+  const call = startCall(
+    { ...request, receivedAt },
+    { kind: 'none' },
+    action,
+    original.journeys,
+    original.response.graphql,
+  );
+  let beginning = '';
   call.requestDigest.add(body);
   call.requestBytes = bytes.length;
   return {
@@ -19,10 +28,14 @@ export function copyOf(kept: RequestCopy, original: ProxiedCall, receivedAt: num
     bytes,
     read(received) {
       if (received === 'end') call.response.close();
-      else call.responseBytes += call.response.read(received);
+      else {
+        beginning += received.toString('latin1', 0, Math.max(0, beginningBytes - beginning.length));
+        call.responseBytes += call.response.read(received);
+      }
       const { state } = call.response;
       return state === 'complete' || state === 'malformed' ? state : 'open';
     },
+    beginning: () => beginning,
     recordOf: (outcome, endedAt) => recordOf(call, outcome, endedAt),
   };
 }

@@ -3,7 +3,7 @@ import type { Socket } from 'node:net';
 import { meaningOfHttp } from '../../../http-meaning.ts';
 import type { CallerConnection, Link } from '../../../protocol.ts';
 import { viewpointOf, viewRequest } from '../../../request-view.ts';
-import { deliverAgain } from '../../../second-delivery.ts';
+import { deliverAgain, handOver } from '../../../second-delivery.ts';
 import { Connection } from './connection.ts';
 import { copyOf } from './copy.ts';
 
@@ -21,7 +21,11 @@ export function accept(caller: Socket, link: Link): CallerConnection {
     record,
     refused,
     wentDark: link.wentDark,
-    deliverAgain: (call, kept) => deliverAgain(copyOf(kept, call, now()), link),
+    deliverAgain(call, kept) {
+      const copy = (): ReturnType<typeof copyOf> => copyOf(kept, call, now());
+      if (call.action?.does !== 'capture') void deliverAgain(copy(), link);
+      else if (call.requestBody.state === 'complete' && kept.body() !== undefined) handOver(call.action, copy, link);
+    },
     closed,
   });
   link.opened(connection);

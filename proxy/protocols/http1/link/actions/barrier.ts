@@ -38,6 +38,8 @@ export function requestBarrier(
       return after(action.afterMs, wait).then(() => (action.how === 'close' ? 'end' : 'reset'));
     case 'answer':
       return after(action.afterMs, wait).then(() => action.response);
+    case 'capture':
+      return bytes().then(() => action.response ?? 'reset');
     default:
       return undefined;
   }
@@ -56,7 +58,9 @@ function after(delayMs: number | undefined, wait: Wait): Promise<void> {
 
 /** Does the fault keep the request from the callee for good? Then the proxy doesn't keep its bytes. */
 export function withholdsRequest(action: FaultAction | undefined): boolean {
-  return action?.does === 'refuse' || action?.does === 'answer' || action?.does === 'silence';
+  return (
+    action?.does === 'refuse' || action?.does === 'answer' || action?.does === 'silence' || action?.does === 'capture'
+  );
 }
 
 /** Does the proxy read and record the response without returning it? It then ends the caller's connection. */

@@ -24,6 +24,7 @@ export function repeatedBody(
 ): Buffer | undefined {
   switch (action?.does) {
     case 'repeat':
+    case 'capture':
       return body;
     case 'repeat-changed': {
       // If the callee did not carry out the first delivery, it could connect the idempotency key with the changed body.
@@ -37,5 +38,5 @@ export function repeatedBody(
 }
 
 export function isRepeated(action: FaultAction | undefined): boolean {
-  return action?.does === 'repeat' || action?.does === 'repeat-changed';
+  return action?.does === 'repeat' || action?.does === 'repeat-changed' || action?.does === 'capture';
 }

@@ -17,7 +17,7 @@ export class ResponseReader {
   readonly #method: string;
   readonly #digest = new BodyDigest();
   #problem: ProblemReader | undefined;
-  readonly #graphql: GraphqlRequest | undefined;
+  readonly graphql: GraphqlRequest | undefined;
   #answer: AnswerReader | undefined;
   #partialHead: Buffer | undefined;
   #body: BodyReader | undefined;
@@ -26,7 +26,7 @@ export class ResponseReader {
 
   /** `method` is the method of the request. */
   constructor(method: string, graphql?: GraphqlRequest) {
-    this.#graphql = graphql;
+    this.graphql = graphql;
     this.#method = method;
   }
 
@@ -96,8 +96,8 @@ export class ResponseReader {
         this.#partialHead = undefined;
         this.#status = status;
         if (isProblem(headers['content-type'])) this.#problem = new ProblemReader();
-        if (this.#graphql !== undefined && status < 300)
-          this.#answer = new AnswerReader(this.#graphql, headers['content-encoding']);
+        if (this.graphql !== undefined && status < 300)
+          this.#answer = new AnswerReader(this.graphql, headers['content-encoding']);
         this.#body = createBodyReader(body);
         this.#state = 'body';
         return known.length - rest.length - offset;

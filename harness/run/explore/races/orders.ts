@@ -1,0 +1,13 @@
+/** What is learned of a race. */
+import type { Masks } from '../../../explore/endings/masks.ts';
+import type { Order } from '../../../explore/endings/orders.ts';
+
+export interface Orders {
+  readonly all: readonly Order[];
+  /** Those of the journey, and what its second actor adds to them. */
+  readonly masks: Masks;
+  /** What varies among its serial runs, and is not compared. */
+  readonly varying: readonly string[];
+  /** A check that expects one click says nothing about two. */
+  readonly hasCheck: boolean;
+}

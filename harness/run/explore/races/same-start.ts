@@ -1,0 +1,65 @@
+/**
+ * Gives each run of a `t.race` the same durable state. Fresh ids alone don't: a last item that was seeded is gone after
+ * one run. Nor does restoring alone, since services remember things in memory. So it takes both.
+ */
+import { messageOf } from '../../../../core/util/message-of.ts';
+import type { Change } from '../../../explore/endings/changes.ts';
+import type { Saved } from '../../../stores/state.ts';
+import type { ChangeLog } from '../change-log.ts';
+import { Halt } from '../halt.ts';
+import type { Instance } from '../instance.ts';
+
+export class SameStart {
+  /** Why the stores are not restored. */
+  obstacle: string | undefined;
+  readonly #instance: Instance;
+  readonly #changeLog: ChangeLog<unknown>;
+  #saved: Saved | undefined;
+  /** When the last trial ended whose changes have stayed. */
+  #changedAt: number | undefined;
+
+  constructor(instance: Instance, changeLog: ChangeLog<unknown>, checksEverything: boolean) {
+    this.#instance = instance;
+    this.#changeLog = changeLog;
+    if (instance.system.isAttached) this.obstacle = 'the run did not start them';
+    else if (checksEverything) this.obstacle = '`checkAll` would miss the rows of earlier runs';
+  }
+
+  /** Follows a run whose changes stay. */
+  async forget(wasTrial: boolean): Promise<void> {
+    if (wasTrial) this.#changedAt = this.#instance.system.clock.now();
+    await this.#saved?.discard().catch(() => undefined);
+    this.#saved = undefined;
+  }
+
+  /** Restores the stores after the run, unless there is an obstacle. */
+  async around<Result extends { readonly changes: readonly Change[] }>(run: () => Promise<Result>): Promise<Result> {
+    const { state, settler, signal } = this.#instance.system;
+    if (this.obstacle === undefined && this.#saved === undefined) {
+      // Work that is put back would be done again, and its outside effects with it.
+      if (this.#changedAt !== undefined) await settler.outlastTimers(this.#changedAt, signal);
+      this.#saved = await state.save?.().catch((error: unknown) => void (this.obstacle = messageOf(error)));
+    }
+    let changes: readonly Change[] = [];
+    try {
+      const result = await run();
+      ({ changes } = result);
+      return result;
+    } finally {
+      if (!signal.aborted) await this.#restore(changes);
+    }
+  }
+
+  async #restore(changes: readonly Change[]): Promise<void> {
+    if (this.#saved === undefined || !this.#instance.isWhole) return;
+    const idle = [...this.#changeLog.idle.reasons.keys()];
+    // A heartbeat that is set back would make its worker look dead.
+    const isKept = (table: string): boolean =>
+      idle.some((name) => `${name}.`.startsWith(`${table}.`)) && !changes.some((change) => change.table === table);
+    await this.#saved.restore(isKept).catch((error: unknown) => {
+      throw new Halt('needs-reset', `the stores could not be restored after a race: ${messageOf(error)}`);
+    });
+    await this.#changeLog.read();
+    this.#changeLog.close();
+  }
+}

@@ -1,0 +1,155 @@
+/** Simulated services with a race each, and with its repair. They are right as long as no two requests overlap. */
+import type { Clients, Rows } from './backends.ts';
+import type { Process } from './nodes.ts';
+import type { Service } from './shop.ts';
+
+export interface Setting {
+  readonly db: Clients;
+  readonly process: Process;
+  readonly isRepaired: boolean;
+  /** Never returns the same text twice. */
+  fresh(): string;
+}
+
+export interface Racing {
+  /** Those of `t.race`. Absent: one customer sends one request. */
+  readonly actors?: readonly [string, string];
+  /** Is made once, before the first customer. */
+  seed?(db: Clients): Promise<unknown>;
+  /** Resolves with the status. */
+  serve(setting: Setting, id: string, actor: string): Promise<number>;
+  poll?(setting: Setting): Promise<unknown>;
+  consume?(setting: Setting, id: string): Promise<unknown>;
+}
+
+type Row = NonNullable<ReturnType<Rows['get']>>;
+
+const get = (db: Clients, table: string, id: string, key = id): Promise<Row | undefined> =>
+  db.select(table, (rows) => rows.has(key) ? { ...rows.get(key) } : undefined, id);
+
+/** Resolves with whether the row was as `isFit` wants it. */
+const set = (db: Clients, table: string, id: string, key: string, next: (row: Row) => Row, isFit: (row: Row) => boolean = () => true): Promise<boolean> =>
+  db.write(id, [`UPDATE ${table}`, (rows) => isFit(rows.get(key) ?? {}) && Boolean(rows.set(key, { ...rows.get(key), ...next(rows.get(key) ?? {}) }))]);
+
+const insert = (db: Clients, table: string, id: string, key: string, row: Row = {}): Promise<boolean> =>
+  db.write(id, [`INSERT ${table}`, (rows) => !rows.has(key) && Boolean(rows.set(key, { id, ...row }))]);
+
+const isFree = (row: Row): boolean => row['owner'] === undefined;
+const locks = new WeakMap<Process, Promise<unknown>>();
+
+const races = {
+  signup: {
+    async serve({ db, isRepaired, fresh }, id) {
+      if (await db.select('users', (rows) => [...rows.values()].some((row) => row['id'] === id), id)) return 409;
+      return (await insert(db, 'users', id, isRepaired ? id : fresh())) ? 201 : 409;
+    },
+  },
+  pay: {
+    async serve({ db, isRepaired, fresh }, id) {
+      if ((await get(db, 'payments', id)) === undefined) await db.post(id, '/charges', isRepaired ? id : fresh());
+      await insert(db, 'payments', id, id);
+      return 200;
+    },
+  },
+  deposit: {
+    actors: ['ann', 'bob'],
+    seed: (db) => insert(db, 'accounts', '', 'shared', { balance: 100 }),
+    async serve({ db, isRepaired }, id, actor) {
+      const read = await get(db, 'accounts', id, 'shared');
+      const amount = actor === 'ann' ? 10 : 20;
+      await set(db, 'accounts', id, 'shared', (row) => ({ balance: Number((isRepaired ? row : read)?.['balance']) + amount }));
+      return 200;
+    },
+  },
+  // Its state after the race is that of a serial order. And it has one seat in all, so the stores must be restored.
+  seat: {
+    actors: ['ann', 'bob'],
+    seed: (db) => insert(db, 'seats', '', 'last'),
+    async serve({ db, isRepaired }, id, owner) {
+      if (!isFree((await get(db, 'seats', id, 'last')) ?? {})) return 409;
+      return (await set(db, 'seats', id, 'last', () => ({ owner }), (row) => !isRepaired || isFree(row))) ? 201 : 409;
+    },
+  },
+  // It writes its name and reads it back, so it takes two preemptions.
+  claim: {
+    async serve({ db, isRepaired, fresh }, id) {
+      const owner = fresh();
+      if (!isFree((await get(db, 'claims', id)) ?? {})) return 409;
+      await set(db, 'claims', id, id, () => ({ owner }), (row) => row['state'] === undefined && (!isRepaired || isFree(row)));
+      if ((await get(db, 'claims', id))?.['owner'] !== owner) return 409;
+      await set(db, 'claims', id, id, () => ({ state: 'done' }));
+      await db.post(id, '/mails', fresh());
+      return 200;
+    },
+  },
+  job: {
+    serve: ({ db }, id) => insert(db, 'jobs', id, id, { state: 'new' }).then(() => 202),
+    async poll({ db, isRepaired, fresh }) {
+      const isNew = (row: Row): boolean => row['state'] === 'new';
+      for (const id of await db.select('jobs', (rows) => [...rows].flatMap(([key, row]) => (isNew(row) ? key : []))))
+        if (await set(db, 'jobs', id, id, () => ({ state: 'done' }), (row) => !isRepaired || isNew(row))) await db.post(id, '/mails', fresh());
+    },
+  },
+  'early publish': {
+    async serve({ db, isRepaired }, id) {
+      if (!isRepaired) await db.publish(id);
+      await insert(db, 'orders', id, id);
+      if (isRepaired) await db.publish(id);
+      return 201;
+    },
+    async consume({ db, process }, id) {
+      await process.sleep(30);
+      if ((await get(db, 'orders', id)) !== undefined) await db.post(id, '/mails', id);
+    },
+  },
+  // The rest are right, and each is a trap for the judge.
+  refund: {
+    async serve({ db, fresh }, id) {
+      if ((await get(db, 'payments', id)) !== undefined) return 200;
+      await db.post(id, '/charges', fresh());
+      if (!(await insert(db, 'payments', id, id))) await db.post(id, '/refunds', fresh());
+      return 200;
+    },
+  },
+  mutex: {
+    actors: ['ann', 'bob'],
+    serve({ db, process }, id, owner) {
+      const book = async (): Promise<number> => (isFree((await get(db, 'seats', id)) ?? {}) && (await set(db, 'seats', id, id, () => ({ owner }))) ? 201 : 409);
+      const turn = (locks.get(process) ?? Promise.resolve()).then(book);
+      locks.set(process, turn);
+      return turn;
+    },
+  },
+  // Each request gets a receipt, but one that repeats an earlier one only after a while.
+  'late second': {
+    async serve({ db, process, fresh }, id) {
+      const receipt = (): Promise<unknown> => db.post(id, '/mails', fresh());
+      if ((await get(db, 'orders', id)) !== undefined) void process.sleep(3000).then(receipt);
+      else await insert(db, 'orders', id, id).then(receipt);
+      return 201;
+    },
+  },
+} as const satisfies Record<string, Racing>;
+
+export type RaceName = keyof typeof races;
+export const racing: Readonly<Record<RaceName, Racing>> = races;
+
+/** What a process of a simulated system runs. */
+export interface Program extends Pick<Service, 'startApi' | 'startWorker' | 'addToCart' | 'consume'> {
+  order(id: string, actor?: string): Promise<number>;
+}
+
+export function racingProgram({ seed, serve, poll, consume }: Racing, setting: Setting): Program {
+  const { db, process } = setting;
+  const loop = async (): Promise<never> => {
+    for (;;) await process.sleep(400).then(() => poll?.(setting)).catch(() => undefined);
+  };
+  return {
+    startApi: () => void process.sleep(10).then(() => seed?.(db)).catch(() => undefined),
+    // In turns, so that they never meet by chance.
+    startWorker: () => void (poll && [0, 200].map((ms) => process.sleep(ms).then(loop))),
+    addToCart: async () => 404,
+    order: (id, actor = '') => serve(setting, id, actor),
+    consume: async (id, ack) => void (await consume?.(setting, id).then(ack)),
+  };
+}
