@@ -139,7 +139,11 @@ export interface Ending {
 export interface PlayedSchedule {
   readonly actors: readonly [string, string];
   /** `wait`: it was held, or blocked. `told`: it has ended. */
-  readonly rows: readonly { readonly actor: 0 | 1; readonly is: 'read' | 'write' | 'wait' | 'told'; readonly text: string }[];
+  readonly rows: readonly {
+    readonly actor: 0 | 1;
+    readonly is: 'read' | 'write' | 'wait' | 'told';
+    readonly text: string;
+  }[];
 }
 
 export interface ExploredJourney {

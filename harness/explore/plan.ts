@@ -71,7 +71,8 @@ function aliasOf(seam: SeenSeam, all: readonly SeenSeam[]): string {
 /** What an earlier journey has too probably runs the same code, so it waits until all that is new was tried. */
 export function inOrder(trials: readonly PlannedTrial[]): readonly PlannedTrial[] {
   const firsts = new Set(new Map(trials.toReversed().map((one) => [one.name.slice(one.journey.length), one])).values());
-  const roundOf = (trial: PlannedTrial): number => (trial.isReduced ? 0 : 2) + (firsts.has(trial) || trial.rank < 0 ? 0 : 1);
+  const roundOf = (trial: PlannedTrial): number =>
+    (trial.isReduced ? 0 : 2) + (firsts.has(trial) || trial.rank < 0 ? 0 : 1);
   return trials.toSorted((a, b) => roundOf(a) - roundOf(b) || a.rank - b.rank);
 }
 

@@ -90,9 +90,13 @@ export class SeamWatch {
     const stopListening = plane.onTraffic((record) => {
       const request = this.#open.get(record.receivedAt);
       this.#open.delete(record.receivedAt);
-      const periodNs = request && record.effect === 'none' && record.status === 200 ? background.periodOfFruitful(record) : undefined;
+      const periodNs =
+        request && record.effect === 'none' && record.status === 200 ? background.periodOfFruitful(record) : undefined;
       if (periodNs !== undefined && record.purpose === 'work')
-        this.#polls.set(record.from, [...(this.#polls.get(record.from) ?? []), { record, periodNs, to: options.roleOf(record.to) }]);
+        this.#polls.set(record.from, [
+          ...(this.#polls.get(record.from) ?? []),
+          { record, periodNs, to: options.roleOf(record.to) },
+        ]);
       if (request === undefined || background.includes(record)) return;
       const isFruitful = record.effect !== 'none' || record.purpose === 'delivery';
       const seam =

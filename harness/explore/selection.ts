@@ -78,10 +78,15 @@ export function select(trial: PlannedTrial, options: ExploreOptions, precautions
   return { ...leftOut, isRequired: (isAskedFor || (isDue && !isOptional)) && leftOut === undefined };
 }
 
-/** A pair needs its first failure made, and goes to the shard of that. The schedules of a race share what is learned. */
+/**
+ * A pair needs its first failure made, and goes to the shard of that. The schedules of a race share what is learned.
+ */
 export function leftOutByName(trial: Names, { only, skip, shard, lane }: ExploreOptions): LeftOut | undefined {
   const { name } = trial;
-  const hash = Number.parseInt(digestOf(name.replace(/(?<=^[\w-]+: race)(?: \S+ after .*|( .+?) after .*)/, '$1').split(' + ')[0] ?? name), 16);
+  const hash = Number.parseInt(
+    digestOf(name.replace(/(?<=^[\w-]+: race)(?: \S+ after .*|( .+?) after .*)/, '$1').split(' + ')[0] ?? name),
+    16,
+  );
   const isOfShard = shard === undefined || hash % shard.of === shard.index - 1;
   const isOfLane = lane === undefined || Math.floor(hash / (shard?.of ?? 1)) % lane.of === lane.index - 1;
   if (!isOfShard || !isOfLane) return { leftOutBy: 'shard', why: 'it belongs to another shard' };

@@ -25,7 +25,11 @@ export interface Connection {
   close(): Promise<void>;
 }
 
-const raceOptions = z.strictObject({ only: z.string().min(1).optional(), budget: durationSchema.optional(), acceptFile: z.string().optional() });
+const raceOptions = z.strictObject({
+  only: z.string().min(1).optional(),
+  budget: durationSchema.optional(),
+  acceptFile: z.string().optional(),
+});
 
 export async function connect(settings: UserConfig, again: string): Promise<Connection> {
   const { harness, result, close } = await launch<Started>(
@@ -67,9 +71,17 @@ export async function connect(settings: UserConfig, again: string): Promise<Conn
           (await ask('calls')).filter(effectFilter(surroundings, name, request)).map(effectOf),
         mails: async () => (await ask('calls')).filter(isMail).map(mailOf),
         async race(journey, options = {}) {
-          requireShape('race', raceOptions, options, "system.race(lastSeat, { only: 'ann after api>db SELECT bookings' })");
+          requireShape(
+            'race',
+            raceOptions,
+            options,
+            "system.race(lastSeat, { only: 'ann after api>db SELECT bookings' })",
+          );
           const { budget = '', ...rest } = options;
-          const { schedules, ...judged } = await ask('exploreRaces', outlineFor(journey, 'race'), { ...rest, budgetMs: parseDurationMs(budget) });
+          const { schedules, ...judged } = await ask('exploreRaces', outlineFor(journey, 'race'), {
+            ...rest,
+            budgetMs: parseDurationMs(budget),
+          });
           throwIfWrong(judged);
           return schedules;
         },

@@ -13,14 +13,22 @@ const rowsMax = 20;
 
 /** Keeps what is next to a change of actor, and the first and last writes of a turn as far as there is room. */
 function folded(rows: readonly Row[], most: number): readonly Row[] {
-  const turnOf = rows.map((_, at) => rows.slice(1, at + 1).filter(({ actor }, before) => actor !== rows[before]?.actor).length);
+  const turnOf = rows.map(
+    (_, at) => rows.slice(1, at + 1).filter(({ actor }, before) => actor !== rows[before]?.actor).length,
+  );
   const weightOf = ({ is }: Row, at: number): number => {
     if (is === 'wait' || is === 'told') return Number.POSITIVE_INFINITY;
     const distance = Math.min(turnOf.lastIndexOf(turnOf[at] ?? 0) - at, at - turnOf.indexOf(turnOf[at] ?? 0) + 1);
     return (is === 'write' ? 3 : 0) - distance;
   };
   if (rows.length <= most) return rows;
-  const kept = new Set(rows.map((row, at) => ({ at, weight: weightOf(row, at) })).sort((a, b) => b.weight - a.weight || 0).slice(0, 0.7 * most).map(({ at }) => at));
+  const kept = new Set(
+    rows
+      .map((row, at) => ({ at, weight: weightOf(row, at) }))
+      .sort((a, b) => b.weight - a.weight || 0)
+      .slice(0, 0.7 * most)
+      .map(({ at }) => at),
+  );
   const shown: Row[] = [];
   let hidden = 0;
   for (const [at, row] of rows.entries()) {
@@ -33,14 +41,18 @@ function folded(rows: readonly Row[], most: number): readonly Row[] {
 
 export function scheduleLines({ actors, rows }: PlayedSchedule, paint: Paint, isWhole: boolean): readonly string[] {
   const line = (actor: number, text: string, tint: (text: string) => string): string =>
-    actor === 0 ? `${tint(text)}${' '.repeat(Math.max(0, columnWidth - text.length))} ${paint('quiet', '│')}` : `${' '.repeat(columnWidth)} ${paint('quiet', '│')} ${tint(text)}`;
+    actor === 0
+      ? `${tint(text)}${' '.repeat(Math.max(0, columnWidth - text.length))} ${paint('quiet', '│')}`
+      : `${' '.repeat(columnWidth)} ${paint('quiet', '│')} ${tint(text)}`;
   const [left = '', right = ''] = actors.map(escapeLine);
   const tones = { read: undefined, write: undefined, fold: 'quiet', wait: 'doubt', told: 'strong' } as const;
   return [
     `${paint('strong', left.padEnd(columnWidth))} ${paint('quiet', '│')} ${paint('strong', right)}`,
     ...(isWhole ? rows : folded(rows, rowsMax)).flatMap(({ actor, is, text }) => {
       const tone = tones[is];
-      return wrapText(escapeLine(shortenIds(text)), columnWidth, 2).map((part) => line(actor, part, (one) => (tone ? paint(tone, one) : one)));
+      return wrapText(escapeLine(shortenIds(text)), columnWidth, 2).map((part) =>
+        line(actor, part, (one) => (tone ? paint(tone, one) : one)),
+      );
     }),
   ];
 }

@@ -148,7 +148,9 @@ function endingLines(
   const standingLines = hanging('   ', 3, standing, (line) => paint('quiet', line));
   if (detail === 'head') return [...headLines(ending, style, alike), ...(ending.ruling ? standingLines : [])];
   const isFull = detail === 'full';
-  const told = schedule ? scheduleLines(schedule, paint, isWhole).map((line) => ` ${line}`) : story && featuredLines({ story }, paint, isWhole);
+  const told = schedule
+    ? scheduleLines(schedule, paint, isWhole).map((line) => ` ${line}`)
+    : story && featuredLines({ story }, paint, isWhole);
   const snippets: readonly Snippet[] = [
     { title: 'Repeat this trial', code: command },
     ...(isFull ? [{ title: 'The same as a test', code: test }] : []),

@@ -30,7 +30,9 @@ export interface ExplorationView extends Pick<Exploration, 'acceptFile'> {
   readonly reviewCommand: string | undefined;
 }
 
-type Explored = Omit<ReportInput, 'run'> & { readonly run: Pick<ReportInput['run'], 'durationMs' | 'remarks' | 'runDirectory'> };
+type Explored = Omit<ReportInput, 'run'> & {
+  readonly run: Pick<ReportInput['run'], 'durationMs' | 'remarks' | 'runDirectory'>;
+};
 
 /** `undefined` for a run that is no exploration. */
 export function explorationIn({ evidence: { exploration }, verdict, run }: Explored): ExplorationView | undefined {

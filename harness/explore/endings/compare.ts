@@ -66,7 +66,9 @@ export const withoutPolls = (steps: readonly ToldStep[]): readonly ToldStep[] =>
   steps.filter(({ name }, at) => !repeatsRead(name, steps[at + 1]?.name));
 
 export const answerInWords = ({ outcome, status, result, said }: Omit<ToldStep, 'name' | 'attempts'>): string =>
-  outcome === 'no answer' ? `no answer${status ? ` (${status})` : ''}` : [status ?? outcome, result, said].filter(Boolean).join(' ');
+  outcome === 'no answer'
+    ? `no answer${status ? ` (${status})` : ''}`
+    : [status ?? outcome, result, said].filter(Boolean).join(' ');
 
 export const stepInWords = (step: ToldStep): string => `${step.name} → ${answerInWords(step)}`;
 

@@ -36,7 +36,9 @@ export function findingOf(seen: Seen, { compared, differences }: Compared, wrong
   // Ids and counts in a summary would make every ending a new one.
   const words = endingKinds[wrong.kind].differsBySummary ? wrong.summary.replace(/\S*\d\S*/g, '') : '';
   // Once an answer has settled the difference, these name the ending. So trials that differ in them must stay apart.
-  const hidden = [seen.died, seen.crashed, seen.busy?.kind, seen.unanswered, seen.race?.actors].flatMap((one) => one ?? []);
+  const hidden = [seen.died, seen.crashed, seen.busy?.kind, seen.unanswered, seen.race?.actors].flatMap(
+    (one) => one ?? [],
+  );
   const named = [journey, compared.told, wrong.kind, compared.without, compared.with, words, hasFailedCheck];
   const id = digestOf(JSON.stringify([...named, ...hidden]));
   const { extra, unfamiliar, doubled, missing, effects } = differences;
@@ -50,7 +52,16 @@ export function findingOf(seen: Seen, { compared, differences }: Compared, wrong
     stoppedAt: briefly(passing, compared.without),
     outside: [...new Set([...effects, ...missing].filter(isOutside).map(({ table }) => table))],
   };
-  const found = { ...compared, ...wrong, id, journey, hasFailedCheck, brief, seen, ...(seen.race && { isOfRace: true as const }) };
+  const found = {
+    ...compared,
+    ...wrong,
+    id,
+    journey,
+    hasFailedCheck,
+    brief,
+    seen,
+    ...(seen.race && { isOfRace: true as const }),
+  };
   const ruling = hasFailedCheck ? undefined : rulings.rulingOn(found);
   return { ...found, ...(ruling && { ruling }) };
 }

@@ -9,7 +9,21 @@ import { answerInWords, isDurable, tablesOf, textsOf } from './compare.ts';
 import { onlyAsks, type Wrong, weightOf } from './judge.ts';
 import { briefly, cellsIn, columnsBetween, headOf, pairsOf } from './lines.ts';
 import { type Effect, isOutside, linesOf } from './masks.ts';
-import { differencesFrom, distanceFrom, fittingOrders, hasFailed, isAlone, isKnown, isRefused, isSerial, type Order, type RaceSeen, sides, type Told, winnersIn } from './orders.ts';
+import {
+  differencesFrom,
+  distanceFrom,
+  fittingOrders,
+  hasFailed,
+  isAlone,
+  isKnown,
+  isRefused,
+  isSerial,
+  type Order,
+  type RaceSeen,
+  sides,
+  type Told,
+  winnersIn,
+} from './orders.ts';
 import { onlyLacksColumns } from './path.ts';
 import { differenceIn, listed, times } from './summary.ts';
 
@@ -39,7 +53,9 @@ export function judgeRace(effects: readonly Effect[], race: RaceSeen): JudgedRac
   if (isAsInSeries || alike.some((order) => fitting.includes(order))) return { nearest, wrong: undefined };
   const facts = { ...race, ...differencesFrom(nearest, effects, race), effects, serial, candidates, alike };
   // The loser of several steps rightly keeps its first ones.
-  const hasSteps = race.orders.some(({ told }) => told.some((steps) => (steps?.filter(({ name }) => !isRead(name)).length ?? 0) > 1));
+  const hasSteps = race.orders.some(({ told }) =>
+    told.some((steps) => (steps?.filter(({ name }) => !isRead(name)).length ?? 0) > 1),
+  );
   // An answer that no order has may be a refusal in other words.
   const isPlain = sides.every((side) => hasFailed(race.told[side]) || isKnown(race, side));
   const rules = [twoWinners, ...(hasSteps ? [] : [doubled]), ...(hasSteps || !isPlain ? [] : [lost, lostUpdate])];
@@ -47,8 +63,10 @@ export function judgeRace(effects: readonly Effect[], race: RaceSeen): JudgedRac
   return { nearest, wrong: (mayBeCompensated(facts) ? undefined : broken()) ?? different(facts) };
 }
 
-const countIn = (effects: readonly Effect[], table: string): number => effects.filter((one) => one.table === table && isDurable(one)).length;
-const mostIn = (orders: readonly Order[], table: string): number => maxOf(orders.map((one) => countIn(one.effects, table)));
+const countIn = (effects: readonly Effect[], table: string): number =>
+  effects.filter((one) => one.table === table && isDurable(one)).length;
+const mostIn = (orders: readonly Order[], table: string): number =>
+  maxOf(orders.map((one) => countIn(one.effects, table)));
 const lastAnswer = (steps: Told[0]): string => answerInWords(steps?.at(-1) ?? { outcome: 'no answer' });
 
 const surplusOf = ({ extra, effects, orders }: Facts): readonly Effect[] =>
@@ -57,7 +75,8 @@ const surplusOf = ({ extra, effects, orders }: Facts): readonly Effect[] =>
 /** There is a further row of a form that no order has, or work still waits. */
 function mayBeCompensated(facts: Facts): boolean {
   const path = facts.orders.flatMap((order) => order.effects.map(({ text }) => ({ forms: [text] })));
-  const isNew = (row: Effect): boolean => !path.some(({ forms }) => forms.includes(row.text)) && !onlyLacksColumns(path, row);
+  const isNew = (row: Effect): boolean =>
+    !path.some(({ forms }) => forms.includes(row.text)) && !onlyLacksColumns(path, row);
   return surplusOf(facts).some(isNew) || facts.extra.some(({ kind }) => kind === 'queue');
 }
 
@@ -65,7 +84,9 @@ function twoWinners(facts: Facts): Wrong | undefined {
   const { told, serial, alike, orders, isRepeat, extra } = facts;
   const isRivalry = serial.every((order) => winnersIn(order.told, facts).length < 2);
   if (winnersIn(told, facts).length < 2 || !isRivalry) return undefined;
-  const losers = serial.flatMap((order) => sides.flatMap((side) => (winnersIn(order.told, facts).includes(side) ? [] : [order.told[side]])));
+  const losers = serial.flatMap((order) =>
+    sides.flatMap((side) => (winnersIn(order.told, facts).includes(side) ? [] : [order.told[side]])),
+  );
   const [one, other] = orders.filter(isAlone) as [Order, Order];
   // With the state of an order, there is harm only if one actor has overwritten what the other was promised.
   const isOverwritten = !isRepeat && losers.every(isRefused) && distanceFrom(one, other.effects, facts) > 0;
@@ -93,8 +114,13 @@ function lost({ missing, effects, candidates, alike, isRepeat }: Facts): Wrong |
   const rows = missing.filter((one) => isDurable(one) && countIn(effects, one.table) < least(one.table));
   if (rows.length === 0) return undefined;
   // A service may merge equal requests that overlap.
-  if (isRepeat && alike.some(isAlone)) return { kind: 'review', summary: 'the two had the effect of one; one after the other, each has its own' };
-  return { kind: 'lost', summary: `${differenceIn({ missing: rows, extra: [] })}, unlike in any order`, ...weightOf(rows) };
+  if (isRepeat && alike.some(isAlone))
+    return { kind: 'review', summary: 'the two had the effect of one; one after the other, each has its own' };
+  return {
+    kind: 'lost',
+    summary: `${differenceIn({ missing: rows, extra: [] })}, unlike in any order`,
+    ...weightOf(rows),
+  };
 }
 
 /** A number has the value that one actor alone gives it, and that no serial order has. */
@@ -106,12 +132,17 @@ function lostUpdate(facts: Facts): Wrong | undefined {
     const [{ text, table, kind }, usual] = [extra[at] as Effect, missing[to] as Effect];
     for (const column of kind === 'rows' ? columnsBetween(text, usual.text) : []) {
       const [value, expected] = [text, usual.text].map((line) => cellsIn(line).get(column));
-      const count = (among: readonly Effect[]): number => among.filter((one) => headOf(one.text) === headOf(text) && cellsIn(one.text).get(column) === value).length;
+      const count = (among: readonly Effect[]): number =>
+        among.filter((one) => headOf(one.text) === headOf(text) && cellsIn(one.text).get(column) === value).length;
       const alone = orders.find((order) => isAlone(order) && count(order.effects) > 0);
       const isAsInNoOrder = serial.every((order) => count(order.effects) < count(effects));
-      if (alone === undefined || !isAsInNoOrder || !isNumber(value) || !isNumber(expected) || namesState(column)) continue;
+      if (alone === undefined || !isAsInNoOrder || !isNumber(value) || !isNumber(expected) || namesState(column))
+        continue;
       const who = isRepeat ? 'one' : actors[alone.told[0] === null ? 1 : 0];
-      return { kind: 'lost update', summary: `both have succeeded, but ${table}.${column} is ${value}, as after ${who} alone, and not ${expected}` };
+      return {
+        kind: 'lost update',
+        summary: `both have succeeded, but ${table}.${column} is ${value}, as after ${who} alone, and not ${expected}`,
+      };
     }
   }
   return undefined;
@@ -119,8 +150,13 @@ function lostUpdate(facts: Facts): Wrong | undefined {
 
 function different({ missing, extra, told }: Facts): Wrong {
   if (missing.length + extra.length === 0)
-    return { kind: 'review', summary: `they were told ${told.map(lastAnswer).join(' and ')}, which no order with this state has` };
+    return {
+      kind: 'review',
+      summary: `they were told ${told.map(lastAnswer).join(' and ')}, which no order with this state has`,
+    };
   const isStale = missing.length === 0 && extra.every(({ kind }) => kind === 'cache');
-  const summary = isStale ? `${listed(tablesOf(extra))} keeps a value that no order leaves, so it is stale` : `${differenceIn({ missing, extra })}, unlike in any order`;
+  const summary = isStale
+    ? `${listed(tablesOf(extra))} keeps a value that no order leaves, so it is stale`
+    : `${differenceIn({ missing, extra })}, unlike in any order`;
   return { kind: 'review', summary, ...weightOf([...missing, ...extra]) };
 }

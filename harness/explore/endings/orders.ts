@@ -29,7 +29,16 @@ export const sides = [0, 1] as const;
 
 /** Equal answers have equal texts. */
 export const answerOf = (steps: Told[0]): string =>
-  JSON.stringify(steps && withoutPolls(steps).map(({ name, outcome, status, result, said }) => [withoutCodes(name), outcome, status, result, said]));
+  JSON.stringify(
+    steps &&
+      withoutPolls(steps).map(({ name, outcome, status, result, said }) => [
+        withoutCodes(name),
+        outcome,
+        status,
+        result,
+        said,
+      ]),
+  );
 
 export const isSerial = ({ told }: Order): boolean => !told.includes(null);
 export const isAlone = (order: Order): boolean => !isSerial(order) && order.told.some(Boolean);
@@ -44,10 +53,16 @@ export const hasFailed = (steps: Told[0]): boolean => isUnanswered(steps) || isR
 
 /** The actors that have succeeded, with the answers that they get alone. */
 export const winnersIn = (told: Told, { orders }: RaceSeen): readonly number[] =>
-  sides.filter((side) => told[side] !== null && !hasFailed(told[side]) && orders.some((one) => isAlone(one) && answerOf(one.told[side]) === answerOf(told[side])));
+  sides.filter(
+    (side) =>
+      told[side] !== null &&
+      !hasFailed(told[side]) &&
+      orders.some((one) => isAlone(one) && answerOf(one.told[side]) === answerOf(told[side])),
+  );
 
 /** Does some order have the answers of this actor? */
-export const isKnown = ({ told, orders }: RaceSeen, side: 0 | 1): boolean => orders.some((one) => answerOf(one.told[side]) === answerOf(told[side]));
+export const isKnown = ({ told, orders }: RaceSeen, side: 0 | 1): boolean =>
+  orders.some((one) => answerOf(one.told[side]) === answerOf(told[side]));
 
 export function fittingOrders(race: RaceSeen): readonly Order[] {
   const { told, orders, isRepeat } = race;
@@ -64,7 +79,11 @@ export function fittingOrders(race: RaceSeen): readonly Order[] {
 }
 
 /** A cache may lack any key, and have those that a serial order leaves. */
-export function differencesFrom(order: Order, effects: readonly Effect[], { orders }: RaceSeen): Record<'missing' | 'extra', readonly Effect[]> {
+export function differencesFrom(
+  order: Order,
+  effects: readonly Effect[],
+  { orders }: RaceSeen,
+): Record<'missing' | 'extra', readonly Effect[]> {
   const isCached = ({ kind, is }: Effect): boolean => kind === 'cache' && is === 'added';
   const serial = orders.filter(isSerial).flatMap((one) => one.effects.map(({ text }) => text));
   return {

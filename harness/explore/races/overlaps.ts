@@ -1,6 +1,6 @@
 /**
- * Races in which the system itself is the other actor. One write is held until a worker has come, and the ending must be
- * the fault-free one. A new one is a row here.
+ * Races in which the system itself is the other actor. One write is held until a worker has come, and the ending must
+ * be the fault-free one. A new one is a row here.
  */
 import type { TrafficRecord } from '../../../core/evidence/index.ts';
 import { msOf } from '../../../core/util/nanoseconds.ts';
@@ -30,7 +30,9 @@ export interface OverlapKind {
 }
 
 const writesOf = (role: string, seams: readonly Recorded[]): readonly Recorded[] =>
-  seams.filter(({ from, record, isPoll }) => from === role && !isPoll && record.purpose === 'work' && isDurable(record));
+  seams.filter(
+    ({ from, record, isPoll }) => from === role && !isPoll && record.purpose === 'work' && isDurable(record),
+  );
 
 export const overlapKinds: readonly OverlapKind[] = [
   {
@@ -50,10 +52,16 @@ export const overlapKinds: readonly OverlapKind[] = [
     find: (seams, nodesOf) =>
       seams.flatMap((seam) => {
         const isWebhook = seam.from !== clients && nodesOf(seam.from) === 0;
-        const awaited = seam.poll?.record ?? (isWebhook || seam.isPoll || seam.record.purpose === 'delivery' ? seam.record : undefined);
+        const awaited =
+          seam.poll?.record ??
+          (isWebhook || seam.isPoll || seam.record.purpose === 'delivery' ? seam.record : undefined);
         if (awaited === undefined) return [];
-        const [via, consumer] = isWebhook ? [seam.from, `webhook of ${seam.from}`] : [seam.poll?.to ?? seam.to, seam.from];
-        return writesAfterHandOver(seams, via, awaited).map((held) => ({ held, awaited, counts: 'work', actors: [held.from, consumer] }) as const);
+        const [via, consumer] = isWebhook
+          ? [seam.from, `webhook of ${seam.from}`]
+          : [seam.poll?.to ?? seam.to, seam.from];
+        return writesAfterHandOver(seams, via, awaited).map(
+          (held) => ({ held, awaited, counts: 'work', actors: [held.from, consumer] }) as const,
+        );
       }),
   },
   {
@@ -65,17 +73,23 @@ export const overlapKinds: readonly OverlapKind[] = [
         const acks = (one: Recorded): boolean => one.from === from && one.to === to && one.record.purpose === 'ack';
         if (record.purpose !== 'delivery' || record.protocol !== 'amqp' || !seams.some(acks)) return [];
         const held = writesOf(from, seams).find((one) => one.atMs > atMs && one.to !== to);
-        return held ? { held, awaited: record, counts: 'work again', actors: ['first delivery', 'second delivery'] } : [];
+        return held
+          ? { held, awaited: record, counts: 'work again', actors: ['first delivery', 'second delivery'] }
+          : [];
       }),
   },
 ];
 
 /** The next write of a service that has written to `via`, where a consumer then finds its work. */
 function writesAfterHandOver(seams: readonly Recorded[], via: string, { endedAt }: TrafficRecord): readonly Recorded[] {
-  const earlier = seams.filter(({ to, record, isPoll }) => to === via && !isPoll && record.purpose === 'work' && isDurable(record) && record.receivedAt < endedAt);
+  const earlier = seams.filter(
+    ({ to, record, isPoll }) =>
+      to === via && !isPoll && record.purpose === 'work' && isDurable(record) && record.receivedAt < endedAt,
+  );
   return earlier.flatMap((handOver) => {
     const wasOpen = ({ record: { transaction } }: Recorded): boolean =>
-      transaction !== undefined && seams.some((one) => one.record.transaction === transaction && one.atMs < handOver.atMs);
+      transaction !== undefined &&
+      seams.some((one) => one.record.transaction === transaction && one.atMs < handOver.atMs);
     // With a queue in a database, only the last write there is likely to be the job.
     const follows = (write: Recorded): boolean => wasOpen(write) || (write.to !== via && handOver === earlier.at(-1));
     const later = writesOf(handOver.from, seams).filter(({ atMs }) => atMs > handOver.atMs);
@@ -91,7 +105,8 @@ export function overlapsIn(kind: OverlapKind, all: readonly SeenSeam[], nodesOf:
     .filter((one) => found.find(({ held }) => held === one.held) === one)
     .map((one) => {
       const { from, to, name, view, atMs } = one.held;
-      const isAlike = (other: SeenSeam): boolean => other.from === from && other.to === to && other.name === name && other.view?.shape === view?.shape;
+      const isAlike = (other: SeenSeam): boolean =>
+        other.from === from && other.to === to && other.name === name && other.view?.shape === view?.shape;
       return { ...one, nth: seams.filter((other) => isAlike(other) && other.atMs <= atMs).length };
     });
 }

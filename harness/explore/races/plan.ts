@@ -1,7 +1,7 @@
 /** Makes trials of the races of a journey: those that it has without a word of the user's, and that of `t.race`. */
 import type { PlacedFailure, Seam } from '../../../core/evidence/exploration.ts';
-import { clients } from '../../../nemesis/index.ts';
 import { isRepeatable } from '../../../nemesis/aimed/failures.ts';
+import { clients } from '../../../nemesis/index.ts';
 import type { Ends, NodeCount } from '../failures.ts';
 import type { PlannedTrial } from '../plan.ts';
 import { traitsOf } from '../seam-kinds.ts';
@@ -19,10 +19,19 @@ export const raceKinds: readonly { readonly name: string; inWords(ends: Ends): s
 const ranks = { first: -10, overlap: -1, last: 10_000 };
 
 const endsOf = ({ from, to, request }: Seam): Ends => ({ from, to, request: `${request} (${from} → ${to})` });
-const placed = (failure: string, { from, to, request }: Seam, inWords: string): PlacedFailure => ({ failure, seam: { from, to, request }, inWords });
+const placed = (failure: string, { from, to, request }: Seam, inWords: string): PlacedFailure => ({
+  failure,
+  seam: { from, to, request },
+  inWords,
+});
 
 /** `comeFirst`: a request that is sent twice may spoil the system for all later trials. */
-export function automaticRaces(journey: string, seams: readonly SeenSeam[], nodesOf: NodeCount, comeFirst: boolean): readonly PlannedTrial[] {
+export function automaticRaces(
+  journey: string,
+  seams: readonly SeenSeam[],
+  nodesOf: NodeCount,
+  comeFirst: boolean,
+): readonly PlannedTrial[] {
   const overlaps = overlapKinds.flatMap((kind) =>
     overlapsIn(kind, seams, nodesOf).map((overlap) => ({
       name: `${journey}: ${kind.name} ${seamName(overlap.held)}`,
@@ -43,17 +52,22 @@ export function automaticRaces(journey: string, seams: readonly SeenSeam[], node
 /** A step of the customer's that writes, or a webhook. */
 function repeatOf(journey: string, seam: SeenSeam, all: readonly SeenSeam[], nodesOf: NodeCount): Race | undefined {
   const { record, view, from, to } = seam;
-  if (record === undefined || view === undefined || !isRepeatable(view) || nodesOf(from) > 0 || nodesOf(to) === 0) return undefined;
+  if (record === undefined || view === undefined || !isRepeatable(view) || nodesOf(from) > 0 || nodesOf(to) === 0)
+    return undefined;
   const inner = all.filter((one) => nodesOf(one.from) > 0);
   const trace = traceIn(inner, record.receivedAt, record.respondedAt ?? record.endedAt);
-  if (traitsOf(seam, all)[0] === 'read' || trace.requests.every((one) => one.record.effect === 'none')) return undefined;
-  const actors = from === clients ? (['first click', 'second click'] as const) : (['first delivery', 'second delivery'] as const);
+  if (traitsOf(seam, all)[0] === 'read' || trace.requests.every((one) => one.record.effect === 'none'))
+    return undefined;
+  const actors =
+    from === clients ? (['first click', 'second click'] as const) : (['first delivery', 'second delivery'] as const);
   return { journey, actors, repeated: seam, traces: [trace, trace] };
 }
 
 /** As the table shows a request of an actor of `t.race`. */
 export function seamOfActor({ actors, repeated }: Race, side: Side, { seam, occurrence }: Traced): SeenSeam {
-  return repeated ? seam : { ...seam, request: `${seam.name}${occurrence === 1 ? '' : ` #${occurrence}`} of ${actors[side]}` };
+  return repeated
+    ? seam
+    : { ...seam, request: `${seam.name}${occurrence === 1 ? '' : ` #${occurrence}`} of ${actors[side]}` };
 }
 
 /** Pairs of preemptions grow with the square of this. */
@@ -71,12 +85,16 @@ export function schedulesOf(race: Race, rank = ranks.first - 2): readonly Planne
     const inWords = `${lead}${inProse[otherSide(side)]} overtakes ${inProse[side]} after ${request}`;
     return placed('race', seamOfActor(race, side, point), inWords);
   };
-  const lead = repeated && `${repeated.request} ${repeated.from === clients ? 'is clicked' : `of ${repeated.from} arrives`} twice, and `;
+  const lead =
+    repeated &&
+    `${repeated.request} ${repeated.from === clients ? 'is clicked' : `of ${repeated.from} arrives`} twice, and `;
   const sides: readonly Side[] = repeated ? [0] : [0, 1];
   return sides.flatMap((side) => {
     const other = otherSide(side);
     const order = [side, other];
-    const seconds = pointsIn(traces[other]).filter(({ isMain }) => isMain).slice(0, pairedPointsMax);
+    const seconds = pointsIn(traces[other])
+      .filter(({ isMain }) => isMain)
+      .slice(0, pairedPointsMax);
     return pointsIn(traces[side]).flatMap((point): readonly PlannedTrial[] => {
       const single = {
         name: `${journey}: race ${nameOf(side, point)}`,

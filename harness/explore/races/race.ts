@@ -50,31 +50,44 @@ export const keyOf = (from: string, to: string, name: string): string =>
 
 /** Two copies of one request have only one order. */
 export const serialSchedulesOf = (race: Race): readonly Schedule[] =>
-  ([[0, 1], [1, 0]] as const).slice(0, race.repeated ? 1 : 2).map((order) => ({ race, order, points: [] }));
+  (
+    [
+      [0, 1],
+      [1, 0],
+    ] as const
+  )
+    .slice(0, race.repeated ? 1 : 2)
+    .map((order) => ({ race, order, points: [] }));
 
 /** `from` and `to`: when the actor began and ended. */
 export function traceIn(seams: readonly SeenSeam[], from: number, to: number): Trace {
   const requests: Traced[] = [];
   for (const seam of seams) {
     const { record, isPoll } = seam;
-    if (record === undefined || isPoll || seam.from === clients || record.receivedAt <= from || record.receivedAt > to) continue;
+    if (record === undefined || isPoll || seam.from === clients || record.receivedAt <= from || record.receivedAt > to)
+      continue;
     const key = keyOf(seam.from, seam.to, seam.name);
     requests.push({ key, seam, record, occurrence: 1 + requests.filter((one) => one.key === key).length });
   }
-  const times = [from, to, ...requests.flatMap(({ record }) => [record.receivedAt, Math.min(record.endedAt, to)])].sort((a, b) => a - b);
+  const times = [from, to, ...requests.flatMap(({ record }) => [record.receivedAt, Math.min(record.endedAt, to)])].sort(
+    (a, b) => a - b,
+  );
   return { requests, durationMs: msOf(to - from), gapMs: msOf(maxOf(times.map((at, n) => at - (times[n - 1] ?? at)))) };
 }
 
 /**
- * The responses after which a hold can matter: those before a write. `isMain`: that write is durable. A transaction that
- * is held before its COMMIT has made all its reads, and shows none of its writes, so the other actor meets the same as
- * at its earlier points, unless the two lock in different orders or one of them writes without reading.
+ * The responses after which a hold can matter: those before a write. `isMain`: that write is durable. A transaction
+ * that is held before its COMMIT has made all its reads, and shows none of its writes, so the other actor meets the
+ * same as at its earlier points, unless the two lock in different orders or one of them writes without reading.
  */
 export function pointsIn({ requests }: Trace): readonly (Traced & { readonly isMain: boolean })[] {
-  const answered = requests.filter(({ seam }) => seam.view?.isOneWay !== true).sort((a, b) => a.record.endedAt - b.record.endedAt);
+  const answered = requests
+    .filter(({ seam }) => seam.view?.isOneWay !== true)
+    .sort((a, b) => a.record.endedAt - b.record.endedAt);
   const points = new Map<Traced, boolean>();
   for (const { record } of requests) {
-    const before = record.effect === 'none' ? undefined : answered.findLast((one) => one.record.endedAt <= record.receivedAt);
+    const before =
+      record.effect === 'none' ? undefined : answered.findLast((one) => one.record.endedAt <= record.receivedAt);
     if (before !== undefined) points.set(before, points.get(before) === true || isDurable(record));
   }
   // What it keeps in memory after its only request can still be stale.

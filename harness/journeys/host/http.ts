@@ -157,6 +157,7 @@ export const saidBy = ({ body, url, redirected }: HttpResponse): string =>
 
 export function saidIn(body: string, location: string | undefined): string {
   const fields = [...body.matchAll(outcomeField)].slice(0, 3);
-  const page = location !== undefined && URL.canParse(location, site) ? [masked(new URL(location, site).pathname, '/').text] : [];
+  const page =
+    location !== undefined && URL.canParse(location, site) ? [masked(new URL(location, site).pathname, '/').text] : [];
   return [...page, ...fields.map(([, name, text, word]) => `${name}=${text ?? word}`)].join(' ');
 }

@@ -162,7 +162,8 @@ export class JourneyHost implements Host {
   async race(key: string, names: readonly [string, string]): Promise<void> {
     const journey = this.#current(key);
     // With replicas, each actor talks to another one, so that a lock in one process doesn't hide the race.
-    const browserOf = (at: number): Browser => ({ position: journey.position + at, ...(journey.jar && { jar: journey.jar.cloneSync() }) }) as Browser;
+    const browserOf = (at: number): Browser =>
+      ({ position: journey.position + at, ...(journey.jar && { jar: journey.jar.cloneSync() }) }) as Browser;
     journey.actors = new Map(names.map((name, at) => [name, browserOf(at)]));
     const actorOf = (name: string): Actor => ({
       name,

@@ -106,8 +106,7 @@ export function createPerformer(host: Remote<Host>, journeys: ReadonlyMap<string
       try {
         performance.result = await performance.journey.run(t);
       } catch (error) {
-        if (!isUsualEnd(error))
-          return { thrown: outcomeOf(error), words: attribution.followedBy(key) };
+        if (!isUsualEnd(error)) return { thrown: outcomeOf(error), words: attribution.followedBy(key) };
       }
       return { words: attribution.followedBy(key) };
     },

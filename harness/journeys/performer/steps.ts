@@ -34,7 +34,12 @@ export interface Steps extends Pick<Performer, 'attempt' | 'abortAttempt'> {
 export function createSteps(host: Remote<Host>): Steps {
   const open = new Map<number, OpenStep>();
   let lastStep = 0;
-  const orderOf = (key: string, options: StepOptions): StepOrder => ({ key, step: ++lastStep, retryMs: retryMsOf(options), actor: actorNow.getStore() });
+  const orderOf = (key: string, options: StepOptions): StepOrder => ({
+    key,
+    step: ++lastStep,
+    retryMs: retryMsOf(options),
+    actor: actorNow.getStore(),
+  });
   return {
     async attempt(step) {
       const opened = open.get(step) as OpenStep;

@@ -94,7 +94,16 @@ export class AttemptRunner {
     const assessor = assessorOf(this.#learning?.journeys ?? [], rulings);
     const sameStart = new SameStart(instance, changeLog, this.options.source.checksEverything);
     const { masks, orders } = this;
-    this.#context = { ...this.options, instance, changeLog, assessor, sameStart, masks, orders, lasting: this.#lasting };
+    this.#context = {
+      ...this.options,
+      instance,
+      changeLog,
+      assessor,
+      sameStart,
+      masks,
+      orders,
+      lasting: this.#lasting,
+    };
     this.unread.push(...(await changeLog.open()).filter(({ name }) => !rulings.isIgnored(name)));
     await this.#learning?.warmUp(this.#context);
     this.#doubtCrashes(instance);
@@ -126,7 +135,12 @@ export class AttemptRunner {
     else for (const crash of context.instance.takeCrashes()) this.crashes.push({ ...crash, trial: attempt.trial.name });
     if (await this.#learnsFromRestart(context, outcome, earlierEnds)) return this.attempt(attempt);
     const { recheck } = outcome.visit;
-    if (recheck !== undefined && race === undefined && outcome.finding?.hasFailedCheck !== true && outcome.mistake === undefined)
+    if (
+      recheck !== undefined &&
+      race === undefined &&
+      outcome.finding?.hasFailedCheck !== true &&
+      outcome.mistake === undefined
+    )
       this.#held.set(attempt, recheck);
     return isShifted ? { ...outcome, missed: 'no customer before it was served, so its turns may be others' } : outcome;
   }

@@ -80,17 +80,21 @@ const restartsMax = 3;
 export const scheduleOf = ({ schedule, trial, learned: { race } }: Attempt): Schedule | undefined =>
   schedule ?? trial?.schedule ?? (race && { race, order: [0, 1], points: [] });
 
-const ordersOf = ({ orders }: AttemptContext, attempt: Attempt): Orders | undefined => orders.get(scheduleOf(attempt)?.race as Race);
+const ordersOf = ({ orders }: AttemptContext, attempt: Attempt): Orders | undefined =>
+  orders.get(scheduleOf(attempt)?.race as Race);
 
 async function visitFor({ instance, sameStart }: AttemptContext, attempt: Attempt, ageing: Ageing): Promise<Raced> {
   const { learned, trial, retries } = attempt;
   const schedule = scheduleOf(attempt);
   if (trial?.overlap !== undefined) return visitWithOverlap(instance, learned, trial.overlap);
-  if (schedule === undefined) return visitUnderFailures(instance, learned, trial?.planned ?? [], retries, ageing.ofNewRows);
+  if (schedule === undefined)
+    return visitUnderFailures(instance, learned, trial?.planned ?? [], retries, ageing.ofNewRows);
   const raced = await visitInRace(instance, learned, schedule);
   const isRestored = schedule.race.repeated === undefined && sameStart.obstacle === undefined;
   // Two that both give up are right, unless what they race for has run out.
-  return !isRestored && raced.played?.told.every(hasFailed) ? { missed: 'neither of the two succeeded', ...raced } : raced;
+  return !isRestored && raced.played?.told.every(hasFailed)
+    ? { missed: 'neither of the two succeeded', ...raced }
+    : raced;
 }
 
 export async function makeAttempt(context: AttemptContext, attempt: Attempt): Promise<Outcome> {
@@ -193,10 +197,16 @@ async function read(context: AttemptContext, attempt: Attempt, visit: Visit): Pr
   return { ...changed, check: isAsked ? await context.instance.seams.without(() => visit.check?.()) : undefined };
 }
 
-export async function readChanges(context: AttemptContext, attempt: Attempt, visit: Visit): Promise<Omit<Reading, 'check'>> {
+export async function readChanges(
+  context: AttemptContext,
+  attempt: Attempt,
+  visit: Visit,
+): Promise<Omit<Reading, 'check'>> {
   const { instance, changeLog, assessor } = context;
   const { masks = context.masks, all = [] } = ordersOf(context, attempt) ?? {};
-  const usual = new Set([...attempt.learned.states.flat(), ...all.flatMap(({ effects }) => effects)].map(({ text }) => text));
+  const usual = new Set(
+    [...attempt.learned.states.flat(), ...all.flatMap(({ effects }) => effects)].map(({ text }) => text),
+  );
   const [changes, late, lateSuspects]: [Change[], LateChange<Attempt>[], string[]] = [[], [], []];
   for (const change of await changeLog.read(visit.ids)) {
     const owner = changeLog.ownerOf(change);
@@ -227,13 +237,22 @@ function seenIn(
     journey: learned.name,
     steps: visit.steps,
     effects: (orders ?? context).masks.effectsOf(changes),
-    ...(race && orders && { race: { actors: race.actors, isRepeat: race.repeated !== undefined, told: played?.told ?? [null, null], orders: orders.all } }),
+    ...(race &&
+      orders && {
+        race: {
+          actors: race.actors,
+          isRepeat: race.repeated !== undefined,
+          told: played?.told ?? [null, null],
+          orders: orders.all,
+        },
+      }),
     failedCheck: check?.is === 'failed' ? check.message : undefined,
     busy: busy && (instance.isWhole ? busy : { ...busy, kind: 'node-down' }),
     died: rolesThat('died'),
     crashed: rulings.forbidsCrashes ? rolesThat('crashed') : [],
     unanswered: unansweredStep(attempt, visit),
-    mayRepeatMail: instance.crashes.length > 0 || overlap?.counts === 'work again' || leaveSenderInDoubt(planned, learned.seams),
+    mayRepeatMail:
+      instance.crashes.length > 0 || overlap?.counts === 'work again' || leaveSenderInDoubt(planned, learned.seams),
     failedCalls: planned.map(({ seam }) => tableOfCall(seam.to, seam.view?.path ?? '')),
   };
 }

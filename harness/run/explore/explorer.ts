@@ -89,9 +89,11 @@ export class Explorer {
     const { instance } = context;
     this.#nodesOf = instance.nodesOf;
     this.#options.status('learn');
-    const isWanted = (journey: string): boolean => !this.#options.skip.some((pattern) => isNamed({ name: `${journey}: race ` }, pattern));
+    const isWanted = (journey: string): boolean =>
+      !this.#options.skip.some((pattern) => isNamed({ name: `${journey}: race ` }, pattern));
     const { journeys: all, doubts, questions, racing } = await this.#runner.learn(isWanted);
-    for (const name of racing.keys()) if (!isWanted(name)) this.#findings.notice(`the race of ${name} is left out by --skip`);
+    for (const name of racing.keys())
+      if (!isWanted(name)) this.#findings.notice(`the race of ${name} is left out by --skip`);
     this.#hasDropped = doubts.length > 0;
     for (const learned of all) this.#learned.set(learned.name, learned);
     const blind = await describeBlindSpots(all, context, this.#runner.unread);
@@ -107,7 +109,9 @@ export class Explorer {
     );
     const { checksEverything } = this.#runner.options.source;
     const trialsOf = ({ name, seams, race }: Learned): readonly PlannedTrial[] =>
-      race ? schedulesOf(race) : [...trialsAt(name, seams, this.#nodesOf), ...automaticRaces(name, seams, this.#nodesOf, checksEverything)];
+      race
+        ? schedulesOf(race)
+        : [...trialsAt(name, seams, this.#nodesOf), ...automaticRaces(name, seams, this.#nodesOf, checksEverything)];
     this.#enqueue(inOrder(all.flatMap(trialsOf)));
   }
 
@@ -174,7 +178,10 @@ export class Explorer {
     const [runner, findings, journeys] = [this.#runner, this.#findings, [...this.#learned.values()]];
     const parts = { runner, findings, trials: this.#trials };
     this.#options.status('late effects');
-    await awaitLateChanges(parts, journeys.filter(({ race }) => race === undefined));
+    await awaitLateChanges(
+      parts,
+      journeys.filter(({ race }) => race === undefined),
+    );
     // An ending that breaks the promise is confirmed next, and the verdict is not valid either way.
     const isBroken = findings.endings.some((one) => !one.ruling && breaksPromise(one));
     if (runner.crashes.length > 0 && isBroken) findings.cutShort();

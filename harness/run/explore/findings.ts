@@ -206,7 +206,11 @@ export class Findings {
   }
 
   /** Trials come simplest first, so an ending keeps its first. */
-  async add(finding: Finding, attempt: TrialAttempt, storyOf: () => Promise<Pick<Ending, 'story' | 'schedule'>>): Promise<void> {
+  async add(
+    finding: Finding,
+    attempt: TrialAttempt,
+    storyOf: () => Promise<Pick<Ending, 'story' | 'schedule'>>,
+  ): Promise<void> {
     const { id } = finding;
     this.#amend(attempt.trial.name, ({ endings }) => ({ endings: [...new Set([...endings, id])] }));
     this.sight(finding, attempt);

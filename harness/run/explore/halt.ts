@@ -12,6 +12,7 @@ export class Halt extends Error {
   }
 }
 
-export const isUnrepeatable = (error: unknown): error is Halt => error instanceof Halt && error.kind === 'not-repeatable';
+export const isUnrepeatable = (error: unknown): error is Halt =>
+  error instanceof Halt && error.kind === 'not-repeatable';
 
 export const withoutReset = 'a trial has spoilt the system, and no --reset renews it';

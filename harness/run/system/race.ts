@@ -27,7 +27,13 @@ export interface Raced {
 }
 
 /** `run.signal` must abort when the test ends. */
-export async function exploreRaces(run: Run, deployment: Deployment, stage: Stage, outline: JourneyOutline, order: RaceOrder): Promise<Raced> {
+export async function exploreRaces(
+  run: Run,
+  deployment: Deployment,
+  stage: Stage,
+  outline: JourneyOutline,
+  order: RaceOrder,
+): Promise<Raced> {
   const { clock, secrets, directory } = run;
   const { name } = outline;
   const { only, budgetMs, acceptFile = usualAcceptFile } = order;
@@ -38,15 +44,26 @@ export async function exploreRaces(run: Run, deployment: Deployment, stage: Stag
   const findings = new Findings({
     fixed: { horizonMs: stage.horizonMs, acceptFile },
     done: [],
-    repeat: (trial) => ({ command: run.again ?? '', test: `await system.race(journey, { only: ${JSON.stringify(trial.name)} });` }),
+    repeat: (trial) => ({
+      command: run.again ?? '',
+      test: `await system.race(journey, { only: ${JSON.stringify(trial.name)} });`,
+    }),
     nowMs: () => msOf(clock.now()),
     note: () => undefined,
     onConcluded: () => undefined,
   });
   // The nodes belong to the tests, which go on using them.
   const close = async () => ({ remarks: [], leftovers: [] });
-  const start = async (): Promise<Instance> => new Instance({ ...(await connect(run, deployment, source, rulings.isIgnored)), startedAt, close });
-  const runner = new AttemptRunner({ source, rulings, start, ages: run.config.attach === undefined, canReset: false, onSight: () => undefined });
+  const start = async (): Promise<Instance> =>
+    new Instance({ ...(await connect(run, deployment, source, rulings.isIgnored)), startedAt, close });
+  const runner = new AttemptRunner({
+    source,
+    rulings,
+    start,
+    ages: run.config.attach === undefined,
+    canReset: false,
+    onSight: () => undefined,
+  });
   const explorer = new Explorer(runner, findings, {
     only: [only === undefined ? 'race' : only.startsWith(`${name}: `) ? only : `${name}: race ${only}`],
     skip: [],
@@ -68,9 +85,13 @@ export async function exploreRaces(run: Run, deployment: Deployment, stage: Stag
   const evidence = { ...noEvidence, workload: name, exploration };
   const verdict = await composeVerdict(evidence, [endings], checkLimits);
   const view = explorationIn({ evidence, verdict, run: { durationMs: 0, remarks: [], runDirectory: directory } });
-  const details = view === undefined ? [] : view.worst ? [endingText(view.worst, view, true)] : [...view.doubts, ...view.notices];
+  const details =
+    view === undefined ? [] : view.worst ? [endingText(view.worst, view, true)] : [...view.doubts, ...view.notices];
   return {
     schedules: exploration.trials.flatMap((trial) => (trial.status === 'made' ? trial.name : [])),
-    problem: verdict.verdict === 'valid' ? undefined : { verdict: verdict.verdict, text: [view?.headline, ...details].join('\n\n') },
+    problem:
+      verdict.verdict === 'valid'
+        ? undefined
+        : { verdict: verdict.verdict, text: [view?.headline, ...details].join('\n\n') },
   };
 }

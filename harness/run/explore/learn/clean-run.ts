@@ -38,7 +38,9 @@ export interface CleanRun {
 const coldTriesMax = 4;
 
 export const adviceOnOverlap = ({ hasOverlap }: Visit): string =>
-  hasOverlap ? '; its steps overlap by chance, so put them into t.race({ ann: …, bob: … }), which schedules and judges them' : '';
+  hasOverlap
+    ? '; its steps overlap by chance, so put them into t.race({ ann: …, bob: … }), which schedules and judges them'
+    : '';
 
 const isTimedOut = ({ outcome, status }: ToldStep): boolean => outcome === 'no answer' && status === undefined;
 
@@ -71,7 +73,8 @@ export async function runClean(study: Study, name: string, manner: Manner, laten
       visit = await instance.visit(name, { retries: true });
     }
     const problem = await problemOf(instance, visit, manner);
-    if (problem !== undefined) throw new Halt('not-repeatable', `${name} fails without faults: ${problem}${adviceOnOverlap(visit)}`);
+    if (problem !== undefined)
+      throw new Halt('not-repeatable', `${name} fails without faults: ${problem}${adviceOnOverlap(visit)}`);
     await lateness?.untilComplete(settler, async () => masks.compared(await changeLog.read()));
     await awaitCalm(instance, manner === 'cold' ? learningCalmMs.cold : learningCalmMs.warm);
   } finally {

@@ -61,7 +61,9 @@ export async function learn(study: Study, names: readonly string[]): Promise<Lea
     study,
     warm.map(({ warmUp }) => warmUp),
   );
-  const racing = new Map(warm.flatMap(({ name, warmUp: { visit } }) => (visit.actors ? [[name, visit.actors] as const] : [])));
+  const racing = new Map(
+    warm.flatMap(({ name, warmUp: { visit } }) => (visit.actors ? [[name, visit.actors] as const] : [])),
+  );
   const others = warm.filter(({ name }) => !racing.has(name));
   const all = await withEach(study, others, doubts, (one) => runWithoutFaults(study, one, watched));
   // Masks are shared, so effects can be made only once all journeys have run.

@@ -1,4 +1,7 @@
-/** The races of an exploration: learns their orders when they are needed, and makes sure of those before an ending counts. */
+/**
+ * The races of an exploration: learns their orders when they are needed, and makes sure of those before an ending
+ * counts.
+ */
 import { isOpen } from '../../../explore/endings/finding.ts';
 import type { PlannedTrial } from '../../../explore/plan.ts';
 import { type Race, serialSchedulesOf } from '../../../explore/races/race.ts';
@@ -40,13 +43,16 @@ export class Races {
       await context.sameStart.forget(false);
       const orders = await new RaceLearner(context, runner.late).repeat(learned, race);
       runner.orders.set(race, orders);
-      if (orders.varying.length > 0) this.#findings.notice(`${nameOf(race)} varies in ${orders.varying.join(', ')}, which is not compared there`);
-      if (!orders.hasCheck) this.#findings.notice(`${nameOf(race)} is judged without its check, which fails also one after the other`);
+      if (orders.varying.length > 0)
+        this.#findings.notice(`${nameOf(race)} varies in ${orders.varying.join(', ')}, which is not compared there`);
+      if (!orders.hasCheck)
+        this.#findings.notice(`${nameOf(race)} is judged without its check, which fails also one after the other`);
       return undefined;
     } catch (error) {
       if (!isUnrepeatable(error)) throw error;
       const { instance } = context;
-      if (runner.options.canReset && (error instanceof Spoilt || (await instance.settle()) !== undefined)) await this.#trials.reset();
+      if (runner.options.canReset && (error instanceof Spoilt || (await instance.settle()) !== undefined))
+        await this.#trials.reset();
       return this.#refuse(race, error.message);
     } finally {
       // Two requests in a row are no fault, but a released exploration must not become unknown by them.
@@ -74,8 +80,8 @@ export class Races {
   }
 
   /**
-   * Orders are learned without waiting for late work. So before a race gets an ending, its serial orders are watched for
-   * a horizon. If they change, it is the orders that were wrong, and its endings are withdrawn.
+   * Orders are learned without waiting for late work. So before a race gets an ending, its serial orders are watched
+   * for a horizon. If they change, it is the orders that were wrong, and its endings are withdrawn.
    */
   async control(): Promise<void> {
     for (const { attempt, finding } of [...this.#trials.unexpected]) {

@@ -40,7 +40,11 @@ export class RaceLearner {
   }
 
   /** Adds the journeys with `t.race`, or why they were dropped. `orders` gets theirs. */
-  async addTo(learning: Learning, isWanted: (journey: string) => boolean, orders: Map<Race, Orders>): Promise<Learning> {
+  async addTo(
+    learning: Learning,
+    isWanted: (journey: string) => boolean,
+    orders: Map<Race, Orders>,
+  ): Promise<Learning> {
     const [journeys, doubts, questions] = [[...learning.journeys], [...learning.doubts], [...learning.questions]];
     for (const [name, actors] of [...learning.racing].filter(([journey]) => isWanted(journey))) {
       try {
@@ -48,7 +52,10 @@ export class RaceLearner {
         orders.set(learned.race, own);
         journeys.push(learned);
         for (const what of own.varying)
-          questions.push({ name: what, text: `${what} varies among the serial runs of ${name}, so it is not compared` });
+          questions.push({
+            name: what,
+            text: `${what} varies among the serial runs of ${name}, so it is not compared`,
+          });
       } catch (error) {
         if (!isUnrepeatable(error)) throw error;
         doubts.push(`the race of ${name} can't be judged: ${error.message}`);
@@ -58,9 +65,21 @@ export class RaceLearner {
     return { ...learning, journeys, doubts, questions };
   }
 
-  async #journey(name: string, actors: Race['actors']): Promise<Learned & { readonly race: Race; readonly own: Orders }> {
+  async #journey(
+    name: string,
+    actors: Race['actors'],
+  ): Promise<Learned & { readonly race: Race; readonly own: Orders }> {
     const none: Trace = { requests: [], durationMs: 0, gapMs: 0 };
-    const blank: Learned = { name, seams: [], unsteady: [], steps: [], states: [], path: [], hasCheck: false, pauseMs: 0 };
+    const blank: Learned = {
+      name,
+      seams: [],
+      unsteady: [],
+      steps: [],
+      states: [],
+      path: [],
+      hasCheck: false,
+      pauseMs: 0,
+    };
     const unknown: Race = { journey: name, actors, traces: [none, none] };
     const lateness = new Lateness();
     const warmUp = await this.#run(blank, unknown, [0, 1], lateness);
@@ -68,8 +87,13 @@ export class RaceLearner {
     const { orders, serial } = await this.#orders(learned, unknown);
     const race = { ...unknown, traces: serial.map(steadyTraceOf) as [Trace, Trace] };
     if (race.traces.some(({ requests }) => requests.length === 0))
-      throw new Halt('not-repeatable', 'an actor makes the services send no request that the proxies can read; is it inside `withoutFaults`?');
-    const seams = ([0, 1] as const).flatMap((side) => race.traces[side].requests.map((one) => seamOfActor(race, side, one)));
+      throw new Halt(
+        'not-repeatable',
+        'an actor makes the services send no request that the proxies can read; is it inside `withoutFaults`?',
+      );
+    const seams = ([0, 1] as const).flatMap((side) =>
+      race.traces[side].requests.map((one) => seamOfActor(race, side, one)),
+    );
     const states = orders.all.slice(0, 1).map(({ effects }) => effects);
     return { ...learned, race, own: orders, seams, states, steps: withoutPolls(warmUp.visit.steps) };
   }
@@ -97,12 +121,16 @@ export class RaceLearner {
     for (const runs of serial) this.#refuseVarying(learned.name, runs, masks);
     const varying = serial.flatMap((runs) => masks.suspect(changesOf(runs)));
     const alone = isRepeat ? [await run([0])] : [await run([0]), await run([1])];
-    const own = [...serial.map(([first]) => first as OrderRun), ...alone].map(({ told, changes }) => ({ told, effects: masks.effectsOf(changes) }));
+    const own = [...serial.map(([first]) => first as OrderRun), ...alone].map(({ told, changes }) => ({
+      told,
+      effects: masks.effectsOf(changes),
+    }));
     const mirrored = own.map(({ told: [a, b], effects }): Order => ({ told: [b, a], effects }));
     const nobody: Order = { told: [null, null], effects: masks.effectsOf(alone[0]?.before ?? []) };
     const all = [...own, ...(isRepeat ? mirrored : []), nobody];
     const hasCheck = [...serial.flat(), ...alone].every(({ holds }) => holds);
-    const changesNothing = ({ effects }: Order): boolean => minus(effects, nobody.effects).length + minus(nobody.effects, effects).length === 0;
+    const changesNothing = ({ effects }: Order): boolean =>
+      minus(effects, nobody.effects).length + minus(nobody.effects, effects).length === 0;
     if (own.every(changesNothing))
       throw this.#refusal(`its serial runs change nothing: ${toldInWords(all[0]?.told)}`, isRepeat);
     return { orders: { all, masks, varying, hasCheck }, serial };
@@ -112,23 +140,33 @@ export class RaceLearner {
     const [first] = runs as [OrderRun];
     const odd = runs.find(({ told }) => told.map(answerOf).join() !== first.told.map(answerOf).join());
     if (odd !== undefined)
-      throw this.#refusal(`its serial runs differ: first ${toldInWords(first.told)}, then ${toldInWords(odd.told)}`, false);
+      throw this.#refusal(
+        `its serial runs differ: first ${toldInWords(first.told)}, then ${toldInWords(odd.told)}`,
+        false,
+      );
     if (masks.differ(runs.map(({ changes }) => changes.filter(({ kind }) => kind === 'call' || kind === 'mail'))))
       throw new Halt('not-repeatable', `the serial runs of ${name} differ in their outside calls`);
   }
 
   #refusal(text: string, isRepeat: boolean): Halt {
     const { obstacle } = this.#context.sameStart;
-    const advice = obstacle === undefined || isRepeat ? '' : `; the stores are not restored, since ${obstacle}, so the journey must make what is raced for, with fresh ids`;
+    const advice =
+      obstacle === undefined || isRepeat
+        ? ''
+        : `; the stores are not restored, since ${obstacle}, so the journey must make what is raced for, with fresh ids`;
     return new Halt('not-repeatable', text + advice);
   }
 
   async #run(learned: Learned, race: Race, order: readonly Side[], lateness?: Lateness): Promise<OrderRun> {
-    const run = (): Promise<OrderRun> => this.#play({ learned, retries: false, schedule: { race, order, points: [] } }, lateness);
+    const run = (): Promise<OrderRun> =>
+      this.#play({ learned, retries: false, schedule: { race, order, points: [] } }, lateness);
     return race.repeated === undefined ? this.#context.sameStart.around(run) : run();
   }
 
-  async #play(attempt: Attempt & Required<Pick<Attempt, 'schedule'>>, lateness: Lateness | undefined): Promise<OrderRun> {
+  async #play(
+    attempt: Attempt & Required<Pick<Attempt, 'schedule'>>,
+    lateness: Lateness | undefined,
+  ): Promise<OrderRun> {
     const context = this.#context;
     const { instance, changeLog, masks } = context;
     const { learned, schedule } = attempt;
@@ -146,8 +184,10 @@ export class RaceLearner {
     const { changes, late } = await readChanges(context, attempt, visit);
     this.#late.push(...late);
     changeLog.close(lateness ? undefined : { owner: attempt, changes, ids: visit.ids });
-    if (problem !== undefined || played === undefined) throw new Halt('not-repeatable', `it fails one after the other: ${problem ?? missed}`);
-    const isOwn = ({ table, key }: Change): boolean => !late.some(({ change }) => change.table === table && change.key === key);
+    if (problem !== undefined || played === undefined)
+      throw new Halt('not-repeatable', `it fails one after the other: ${problem ?? missed}`);
+    const isOwn = ({ table, key }: Change): boolean =>
+      !late.some(({ change }) => change.table === table && change.key === key);
     const holds = !isRepeat || (await this.#holds(visit));
     const trace = traceIn(instance.seams.seen, ...played.first);
     return { visit, changes, trace, holds, told: played.told, before: withNames(before.filter(isOwn), visit.ids) };
@@ -155,14 +195,16 @@ export class RaceLearner {
 
   async #holds(visit: Visit): Promise<boolean> {
     const { instance, source } = this.#context;
-    if (!source.checksEverything) return ((await instance.seams.without(() => visit.check?.()))?.is ?? 'held') === 'held';
+    if (!source.checksEverything)
+      return ((await instance.seams.without(() => visit.check?.()))?.is ?? 'held') === 'held';
     const problem = await awaitCheck(instance, visit);
     if (problem !== undefined) throw new Spoilt('not-repeatable', `one after the other, ${problem}`);
     return true;
   }
 }
 
-const toldInWords = (told: Told | undefined): string => (told ?? []).flatMap((steps) => steps?.slice(-1).map(stepInWords) ?? []).join(' and ');
+const toldInWords = (told: Told | undefined): string =>
+  (told ?? []).flatMap((steps) => steps?.slice(-1).map(stepInWords) ?? []).join(' and ');
 
 /** Without the requests that only some runs have. */
 function steadyTraceOf(runs: readonly OrderRun[]): Trace {

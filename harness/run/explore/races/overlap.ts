@@ -18,16 +18,26 @@ export async function visitWithOverlap(instance: Instance, learned: Learned, ove
   const { held, nth, awaited, counts, actors, withinMs = delayMs } = overlap;
   const signature = background.signatureOf(awaited);
   const [story, release] = [new Story(actors, instance), deferred()];
-  const now = { alike: 0, hasCome: false, hasEnded: false, activeAt: 0, hit: undefined as RequestView | undefined, releasedAt: Number.POSITIVE_INFINITY };
+  const now = {
+    alike: 0,
+    hasCome: false,
+    hasEnded: false,
+    activeAt: 0,
+    hit: undefined as RequestView | undefined,
+    releasedAt: Number.POSITIVE_INFINITY,
+  };
   const isHeld = (request: RequestView): boolean => {
     const seam = instance.seams.seamOf(request);
-    const isAlike = seam?.from === held.from && seam.to === held.to && seam.name === held.name && request.shape === held.view?.shape;
+    const isAlike =
+      seam?.from === held.from && seam.to === held.to && seam.name === held.name && request.shape === held.view?.shape;
     return isAlike && ++now.alike === nth;
   };
   const note = (record: TrafficRecord): void => {
-    const isFruitful = background.signatureOf(record) === signature && !background.isUsual(record) && record.purpose !== 'idle';
+    const isFruitful =
+      background.signatureOf(record) === signature && !background.isUsual(record) && record.purpose !== 'idle';
     if (record.from === clients || (background.includes(record) && !isFruitful)) return;
-    const isDuringHold = now.hit !== undefined && record.receivedAt !== now.hit.receivedAt && record.endedAt < now.releasedAt;
+    const isDuringHold =
+      now.hit !== undefined && record.receivedAt !== now.hit.receivedAt && record.endedAt < now.releasedAt;
     now.hasCome ||= isFruitful && (counts === 'work' || isDuringHold);
     now.activeAt = clock.now();
     const isOfHolder = instance.roleOf(record.from) === held.from;
@@ -57,8 +67,10 @@ export async function visitWithOverlap(instance: Instance, learned: Learned, ove
     const { gapMs } = traceIn(learned.seams, awaited.endedAt, learned.seams.at(-1)?.record?.endedAt ?? 0);
     const since = (at: number): number => msOf(clock.now() - at);
     const hitAt = now.hit.receivedAt;
-    while (!now.hasCome && since(hitAt) < Math.min(delayMs, withinMs + raceMs.silence(0))) await clock.sleep(pollMs, signal);
-    while (now.hasCome && since(now.activeAt) < raceMs.silence(gapMs) && since(hitAt) < delayMs) await clock.sleep(pollMs, signal);
+    while (!now.hasCome && since(hitAt) < Math.min(delayMs, withinMs + raceMs.silence(0)))
+      await clock.sleep(pollMs, signal);
+    while (now.hasCome && since(now.activeAt) < raceMs.silence(gapMs) && since(hitAt) < delayMs)
+      await clock.sleep(pollMs, signal);
   };
   const letGo = (): void => {
     now.releasedAt = clock.now();
@@ -67,8 +79,15 @@ export async function visitWithOverlap(instance: Instance, learned: Learned, ove
   };
   instance.seams.begin();
   try {
-    const visiting = instance.visit(learned.name, { retries: false }).finally(() => Object.assign(now, { hasEnded: true }));
-    const [visit, hasMet] = await Promise.all([visiting, hold().then(() => now.hasCome).finally(letGo)]);
+    const visiting = instance
+      .visit(learned.name, { retries: false })
+      .finally(() => Object.assign(now, { hasEnded: true }));
+    const [visit, hasMet] = await Promise.all([
+      visiting,
+      hold()
+        .then(() => now.hasCome)
+        .finally(letGo),
+    ]);
     settler.activity.markChanged();
     if (now.hit !== undefined) await settler.activity.untilQuiet(raceMs.calm, signal);
     story.ends(0, visit.steps);
@@ -76,7 +95,10 @@ export async function visitWithOverlap(instance: Instance, learned: Learned, ove
       visit: { ...visit, mayRetry: false },
       story,
       ...(now.hit === undefined && { missed: `${held.request} did not come` }),
-      ...(now.hit !== undefined && !hasMet && { apart: `they never overlapped, since no ${counts === 'poll' ? 'other poll' : 'delivery'} came meanwhile` }),
+      ...(now.hit !== undefined &&
+        !hasMet && {
+          apart: `they never overlapped, since no ${counts === 'poll' ? 'other poll' : 'delivery'} came meanwhile`,
+        }),
     };
   } finally {
     for (const stop of stops) stop();

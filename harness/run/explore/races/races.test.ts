@@ -32,7 +32,9 @@ describe.each([
 describe('a race', () => {
   it('is told in two columns', async () => {
     const { endings } = await explore('signup', false);
-    expect(endings[0]?.schedule?.rows.map(({ actor, text }) => `${actor} ${text.replace(/\d+ ms/, 'a while')}`)).toEqual([
+    expect(
+      endings[0]?.schedule?.rows.map(({ actor, text }) => `${actor} ${text.replace(/\d+ ms/, 'a while')}`),
+    ).toEqual([
       '0 db: SELECT users',
       '0 is held for a while',
       '1 db: SELECT users',
@@ -53,7 +55,10 @@ describe('a race', () => {
   it('with two preemptions needs a budget', async () => {
     expect((await explore('claim', false)).verdict).toBe('valid');
     const { verdict, endings } = await explore('claim', false, { budgetMs: 3_600_000 });
-    expect([verdict, endings[0]?.trial]).toEqual(['invalid', expect.stringMatching(/SELECT claims \+ race .* SELECT claims #2$/)]);
+    expect([verdict, endings[0]?.trial]).toEqual([
+      'invalid',
+      expect.stringMatching(/SELECT claims \+ race .* SELECT claims #2$/),
+    ]);
     expect((await explore('claim', true, { budgetMs: 3_600_000 })).verdict).toBe('valid');
   });
 
@@ -65,20 +70,28 @@ describe('a race', () => {
   it('that never overlaps has not held', async () => {
     const { verdict, trials } = await explore('mutex', false);
     expect(verdict).toBe('unknown');
-    expect(trials.map(({ status, why }) => `${status}: ${why}`)).toEqual(Array(2).fill(expect.stringMatching(/^not reached: they never overlapped/)));
+    expect(trials.map(({ status, why }) => `${status}: ${why}`)).toEqual(
+      Array(2).fill(expect.stringMatching(/^not reached: they never overlapped/)),
+    );
   });
 
   it('is not blamed for what its serial order does later too', async () => {
-    const { verdict, summary, endings, notices } = await explore('late second', false, { only: ['race', 'lost-request api>db SELECT orders'] });
+    const { verdict, summary, endings, notices } = await explore('late second', false, {
+      only: ['race', 'lost-request api>db SELECT orders'],
+    });
     expect([verdict, endings], summary).toEqual(['valid', []]);
     expect(notices).toContainEqual(expect.stringContaining("can't be judged: also one after the other"));
   });
 
   it('for a seeded item is refused where the stores are not ours, which stay as they are', async () => {
     const save = () => Promise.reject(new Error('it must not be called'));
-    const { verdict, doubts } = await explore('seat', false, { system: (one) => ({ ...one, isAttached: true, state: { ...one.state, save } }) });
+    const { verdict, doubts } = await explore('seat', false, {
+      system: (one) => ({ ...one, isAttached: true, state: { ...one.state, save } }),
+    });
     expect(verdict).toBe('unknown');
-    expect(doubts).toEqual([expect.stringMatching(/serial runs change nothing.*not restored, since the run did not start them/)]);
+    expect(doubts).toEqual([
+      expect.stringMatching(/serial runs change nothing.*not restored, since the run did not start them/),
+    ]);
   });
 
   it('is left out by --skip race, and nothing else is', async () => {
@@ -89,7 +102,11 @@ describe('a race', () => {
 
   it('is judged again from what is stored', async () => {
     const explored = await explore('refund', false);
-    const ignoring = { ...rulings, ignored: ['pay.example'], isIgnored: (name: string) => name.startsWith('pay.example') };
+    const ignoring = {
+      ...rulings,
+      ignored: ['pay.example'],
+      isIgnored: (name: string) => name.startsWith('pay.example'),
+    };
     expect(rejudge(explored, rulings).endings.map(({ id }) => id)).toEqual(explored.endings.map(({ id }) => id));
     expect(rejudge(explored, ignoring).endings).toEqual([]);
   });

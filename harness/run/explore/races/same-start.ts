@@ -38,7 +38,10 @@ export class SameStart {
     if (this.obstacle === undefined && this.#saved === undefined) {
       // Work that is put back would be done again, and its outside effects with it.
       if (this.#changedAt !== undefined) await settler.outlastTimers(this.#changedAt, signal);
-      this.#saved = await state.save?.().catch((error: unknown) => void (this.obstacle = messageOf(error)));
+      this.#saved = await state.save?.().catch((error: unknown) => {
+        this.obstacle = messageOf(error);
+        return undefined;
+      });
     }
     let changes: readonly Change[] = [];
     try {

@@ -59,7 +59,8 @@ class Actor {
   }
 }
 
-const count = (counts: Map<string, number>, key: string): number => counts.set(key, (counts.get(key) ?? 0) + 1).get(key) as number;
+const count = (counts: Map<string, number>, key: string): number =>
+  counts.set(key, (counts.get(key) ?? 0) + 1).get(key) as number;
 
 export class Scheduler {
   readonly #instance: Instance;
@@ -98,7 +99,12 @@ export class Scheduler {
       await Promise.all(this.#actors.map(({ ending }) => ending)).finally(remove);
     }
     const [a, b] = this.#actors;
-    return { ...course, told: [a.told ?? null, b.told ?? null], first: [beganAt, this.#actors[first].endedAt], story: this.#story };
+    return {
+      ...course,
+      told: [a.told ?? null, b.told ?? null],
+      first: [beganAt, this.#actors[first].endedAt],
+      story: this.#story,
+    };
   }
 
   async #inSeries(side: Side, isSecond: boolean): Promise<void> {
@@ -197,9 +203,15 @@ export class Scheduler {
     const actor = this.#actors[side];
     const key = keyOf(roleOf(request.edge.from), roleOf(request.edge.to), names.steady(requestName(request)));
     const isPoint = count(actor.sent, key) === actor.point?.occurrence && key === actor.point.key;
-    const usual = maxOf([0, ...this.#schedule.race.traces[side].requests.flatMap((one) => (one.key === key ? one.occurrence : []))]);
+    const usual = maxOf([
+      0,
+      ...this.#schedule.race.traces[side].requests.flatMap((one) => (one.key === key ? one.occurrence : [])),
+    ]);
     // It asks for a lock again and again, so it is never silent.
-    const spins = count(actor.inTurn, key) > usual + 1 && request.purpose === 'work' && this.#actors[otherSide(side)].thaw !== undefined;
+    const spins =
+      count(actor.inTurn, key) > usual + 1 &&
+      request.purpose === 'work' &&
+      this.#actors[otherSide(side)].thaw !== undefined;
     actor.activeAt = system.clock.now();
     if (request.isOneWay === true) return void this.#story.did(side, request);
     actor.open.add(request);
@@ -207,7 +219,13 @@ export class Scheduler {
       actor.open.delete(request);
       actor.activeAt = system.clock.now();
       this.#story.did(side, request, seen);
-      if ((isPoint || spins) && !this.#isFree && side === this.#running && actor.thaw === undefined && actor.told === undefined) {
+      if (
+        (isPoint || spins) &&
+        !this.#isFree &&
+        side === this.#running &&
+        actor.thaw === undefined &&
+        actor.told === undefined
+      ) {
         actor.stop = isPoint ? 'at its point' : 'spinning';
         actor.freeze();
         this.#story.waits(side, isPoint ? undefined : 'keeps asking, and is held');

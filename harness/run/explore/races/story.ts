@@ -40,7 +40,11 @@ export class Story {
     const wantedToWrite = 'mayWrite' in request && !/^(?:COMMIT|EXEC)$/.test(request.name ?? '');
     const nothing = effect !== 'none' ? undefined : wantedToWrite ? 'no change' : isEmpty && 'nothing';
     const result = isHttp && status >= 300 ? status : status >= 400 ? 'error' : nothing;
-    this.#rows.push({ actor, is: effect === 'none' ? 'read' : 'write', text: `${this.nameOf(request)}${result ? ` → ${result}` : ''}` });
+    this.#rows.push({
+      actor,
+      is: effect === 'none' ? 'read' : 'write',
+      text: `${this.nameOf(request)}${result ? ` → ${result}` : ''}`,
+    });
   }
 
   /** Without a text it is held, and `goesOn` adds for how long. */

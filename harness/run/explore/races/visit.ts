@@ -1,9 +1,9 @@
 /** The first half of an attempt at a race: the set-up, and then one schedule of its two actors. */
 import type { Deliver, Delivered } from '../../../../core/contracts/links.ts';
+import { clients } from '../../../../nemesis/index.ts';
 import type { ToldStep } from '../../../explore/endings/compare.ts';
 import type { Schedule } from '../../../explore/races/race.ts';
 import { type SeenSeam, seamName } from '../../../explore/seams.ts';
-import { clients } from '../../../../nemesis/index.ts';
 import { saidIn } from '../../../journeys/host/http.ts';
 import { requestWaitMs } from '../../stage/patience.ts';
 import type { Injected } from '../inject.ts';
@@ -21,7 +21,12 @@ const neverOverlapped =
   'they never overlapped, since one waited for the other inside a service, as with a mutex, one thread or a pool of one';
 
 /** `atStart` is awaited between the set-up and the race. */
-export async function visitInRace(instance: Instance, { name, pauseMs }: Pick<Learned, 'name' | 'pauseMs'>, schedule: Schedule, atStart?: () => Promise<unknown>): Promise<Raced> {
+export async function visitInRace(
+  instance: Instance,
+  { name, pauseMs }: Pick<Learned, 'name' | 'pauseMs'>,
+  schedule: Schedule,
+  atStart?: () => Promise<unknown>,
+): Promise<Raced> {
   const { repeated } = schedule.race;
   let playing: Promise<Played> | undefined;
   const play = async (acts: readonly [Act, Act]): Promise<Played> => {
@@ -39,7 +44,8 @@ export async function visitInRace(instance: Instance, { name, pauseMs }: Pick<Le
         });
   const played = await playing;
   instance.system.settler.activity.markChanged();
-  const missed = played === undefined ? `the journey did not come as far as ${repeated?.request ?? 'its race'}` : played.missed;
+  const missed =
+    played === undefined ? `the journey did not come as far as ${repeated?.request ?? 'its race'}` : played.missed;
   return {
     visit: { ...visit, mayRetry: false },
     ...(played && { played, story: played.story }),
@@ -54,10 +60,17 @@ const accepted = { status: 200, headers: {}, body: '' };
  * Lets the customer come as far as this request, and takes it from the link. The customer gets no answer to it, as
  * after a double click in a browser, nor to any later one. A stand-in is told that its webhook has arrived.
  */
-async function visitUntil(instance: Instance, journey: string, seam: SeenSeam, pauseMs: number): Promise<Pick<Injected, 'visit'> & { readonly acts: readonly [Act, Act] | undefined }> {
+async function visitUntil(
+  instance: Instance,
+  journey: string,
+  seam: SeenSeam,
+  pauseMs: number,
+): Promise<Pick<Injected, 'visit'> & { readonly acts: readonly [Act, Act] | undefined }> {
   const { plane, settler, signal } = instance.system;
   let [isCaught, acts] = [false, undefined as readonly [Act, Act] | undefined];
-  const actOf = (deliver: Deliver): Act => async () => [stepOf(seam, await deliver())];
+  const actOf =
+    (deliver: Deliver): Act =>
+    async () => [stepOf(seam, await deliver())];
   const remove = plane.addRule({
     id: 'capture',
     decide(request) {

@@ -8,7 +8,11 @@ import { askAll, type Check, checksOf, totalsOf } from '../../stage/checks.ts';
 import { stageInThread } from '../../stage/in-thread.ts';
 import type { JourneySource } from './source.ts';
 
-export function codeSource(workload: Workload, outlines: readonly JourneyOutline[], stageOf = stageInThread): JourneySource {
+export function codeSource(
+  workload: Workload,
+  outlines: readonly JourneyOutline[],
+  stageOf = stageInThread,
+): JourneySource {
   return {
     workload,
     journeys: outlines.map(({ name }) => name),

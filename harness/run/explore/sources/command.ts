@@ -114,7 +114,11 @@ function stepsOf(
 }
 
 /** What the proxy has passed back. */
-export function toldBy({ outcome: end, status, answer }: Delivered): Pick<StepOutcome, 'outcome' | 'status' | 'result'> {
+export function toldBy({
+  outcome: end,
+  status,
+  answer,
+}: Delivered): Pick<StepOutcome, 'outcome' | 'status' | 'result'> {
   if (end !== 'completed') return { outcome: 'no answer' };
   const failed = status !== undefined && status < 500 && status !== 408 ? 'refused' : 'no answer';
   const outcome = answer?.outcome ?? ((status ?? 0) < 400 ? 'ok' : failed);

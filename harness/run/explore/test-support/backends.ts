@@ -43,7 +43,11 @@ const hourMs = 3_600_000;
 export const carrying = (order: string | undefined): Pick<Request, 'journeys'> =>
   order === undefined ? {} : { journeys: [order.slice(0, idLengths.key)] };
 
-const done = (isApplied: boolean): Response<boolean> => ({ status: 200, effect: isApplied ? 'applied' : 'none', value: isApplied });
+const done = (isApplied: boolean): Response<boolean> => ({
+  status: 200,
+  effect: isApplied ? 'applied' : 'none',
+  value: isApplied,
+});
 
 export function createBackends(time: Time, network: Network, nodes: Nodes): Backends {
   const tables = new Map<string, Rows>();
@@ -76,7 +80,12 @@ export function createBackends(time: Time, network: Network, nodes: Nodes): Back
         ...carrying(order),
         ...sql(() => {
           const value = read(rowsOf(table));
-          return { status: 200, effect: 'none', value, ...(Array.isArray(value) && value.length === 0 && { isEmpty: true }) };
+          return {
+            status: 200,
+            effect: 'none',
+            value,
+            ...(Array.isArray(value) && value.length === 0 && { isEmpty: true }),
+          };
         }),
       }),
     claim: (table) =>
@@ -166,7 +175,8 @@ export function createBackends(time: Time, network: Network, nodes: Nodes): Back
     async save() {
       const saved = structuredClone(tables);
       const restore = async (isKept: (table: string) => boolean): Promise<void> => {
-        for (const name of tables.keys()) if (!isKept(name)) tables.set(name, structuredClone(saved.get(name) ?? new Map()));
+        for (const name of tables.keys())
+          if (!isKept(name)) tables.set(name, structuredClone(saved.get(name) ?? new Map()));
       };
       return { restore, discard: async () => undefined };
     },

@@ -25,11 +25,21 @@ export interface Racing {
 type Row = NonNullable<ReturnType<Rows['get']>>;
 
 const get = (db: Clients, table: string, id: string, key = id): Promise<Row | undefined> =>
-  db.select(table, (rows) => rows.has(key) ? { ...rows.get(key) } : undefined, id);
+  db.select(table, (rows) => (rows.has(key) ? { ...rows.get(key) } : undefined), id);
 
 /** Resolves with whether the row was as `isFit` wants it. */
-const set = (db: Clients, table: string, id: string, key: string, next: (row: Row) => Row, isFit: (row: Row) => boolean = () => true): Promise<boolean> =>
-  db.write(id, [`UPDATE ${table}`, (rows) => isFit(rows.get(key) ?? {}) && Boolean(rows.set(key, { ...rows.get(key), ...next(rows.get(key) ?? {}) }))]);
+const set = (
+  db: Clients,
+  table: string,
+  id: string,
+  key: string,
+  next: (row: Row) => Row,
+  isFit: (row: Row) => boolean = () => true,
+): Promise<boolean> =>
+  db.write(id, [
+    `UPDATE ${table}`,
+    (rows) => isFit(rows.get(key) ?? {}) && Boolean(rows.set(key, { ...rows.get(key), ...next(rows.get(key) ?? {}) })),
+  ]);
 
 const insert = (db: Clients, table: string, id: string, key: string, row: Row = {}): Promise<boolean> =>
   db.write(id, [`INSERT ${table}`, (rows) => !rows.has(key) && Boolean(rows.set(key, { id, ...row }))]);
@@ -57,7 +67,9 @@ const races = {
     async serve({ db, isRepaired }, id, actor) {
       const read = await get(db, 'accounts', id, 'shared');
       const amount = actor === 'ann' ? 10 : 20;
-      await set(db, 'accounts', id, 'shared', (row) => ({ balance: Number((isRepaired ? row : read)?.['balance']) + amount }));
+      await set(db, 'accounts', id, 'shared', (row) => ({
+        balance: Number((isRepaired ? row : read)?.['balance']) + amount,
+      }));
       return 200;
     },
   },
@@ -67,7 +79,16 @@ const races = {
     seed: (db) => insert(db, 'seats', '', 'last'),
     async serve({ db, isRepaired }, id, owner) {
       if (!isFree((await get(db, 'seats', id, 'last')) ?? {})) return 409;
-      return (await set(db, 'seats', id, 'last', () => ({ owner }), (row) => !isRepaired || isFree(row))) ? 201 : 409;
+      return (await set(
+        db,
+        'seats',
+        id,
+        'last',
+        () => ({ owner }),
+        (row) => !isRepaired || isFree(row),
+      ))
+        ? 201
+        : 409;
     },
   },
   // It writes its name and reads it back, so it takes two preemptions.
@@ -75,7 +96,14 @@ const races = {
     async serve({ db, isRepaired, fresh }, id) {
       const owner = fresh();
       if (!isFree((await get(db, 'claims', id)) ?? {})) return 409;
-      await set(db, 'claims', id, id, () => ({ owner }), (row) => row['state'] === undefined && (!isRepaired || isFree(row)));
+      await set(
+        db,
+        'claims',
+        id,
+        id,
+        () => ({ owner }),
+        (row) => row['state'] === undefined && (!isRepaired || isFree(row)),
+      );
       if ((await get(db, 'claims', id))?.['owner'] !== owner) return 409;
       await set(db, 'claims', id, id, () => ({ state: 'done' }));
       await db.post(id, '/mails', fresh());
@@ -87,7 +115,17 @@ const races = {
     async poll({ db, isRepaired, fresh }) {
       const isNew = (row: Row): boolean => row['state'] === 'new';
       for (const id of await db.select('jobs', (rows) => [...rows].flatMap(([key, row]) => (isNew(row) ? key : []))))
-        if (await set(db, 'jobs', id, id, () => ({ state: 'done' }), (row) => !isRepaired || isNew(row))) await db.post(id, '/mails', fresh());
+        if (
+          await set(
+            db,
+            'jobs',
+            id,
+            id,
+            () => ({ state: 'done' }),
+            (row) => !isRepaired || isNew(row),
+          )
+        )
+          await db.post(id, '/mails', fresh());
     },
   },
   'early publish': {
@@ -114,7 +152,8 @@ const races = {
   mutex: {
     actors: ['ann', 'bob'],
     serve({ db, process }, id, owner) {
-      const book = async (): Promise<number> => (isFree((await get(db, 'seats', id)) ?? {}) && (await set(db, 'seats', id, id, () => ({ owner }))) ? 201 : 409);
+      const book = async (): Promise<number> =>
+        isFree((await get(db, 'seats', id)) ?? {}) && (await set(db, 'seats', id, id, () => ({ owner }))) ? 201 : 409;
       const turn = (locks.get(process) ?? Promise.resolve()).then(book);
       locks.set(process, turn);
       return turn;
@@ -142,10 +181,18 @@ export interface Program extends Pick<Service, 'startApi' | 'startWorker' | 'add
 export function racingProgram({ seed, serve, poll, consume }: Racing, setting: Setting): Program {
   const { db, process } = setting;
   const loop = async (): Promise<never> => {
-    for (;;) await process.sleep(400).then(() => poll?.(setting)).catch(() => undefined);
+    for (;;)
+      await process
+        .sleep(400)
+        .then(() => poll?.(setting))
+        .catch(() => undefined);
   };
   return {
-    startApi: () => void process.sleep(10).then(() => seed?.(db)).catch(() => undefined),
+    startApi: () =>
+      void process
+        .sleep(10)
+        .then(() => seed?.(db))
+        .catch(() => undefined),
     // In turns, so that they never meet by chance.
     startWorker: () => void (poll && [0, 200].map((ms) => process.sleep(ms).then(loop))),
     addToCart: async () => 404,

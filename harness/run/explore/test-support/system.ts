@@ -35,7 +35,12 @@ export async function simulateSystem(shop: Blueprint, time: Time, clock: Clock):
     onStart(process) {
       const db = backends.clientsOf(process);
       const service = shop.race
-        ? racingProgram(racing[shop.race.name], { db, process, isRepaired: shop.race.isRepaired, fresh: () => `k${++serial}` })
+        ? racingProgram(racing[shop.race.name], {
+            db,
+            process,
+            isRepaired: shop.race.isRepaired,
+            fresh: () => `k${++serial}`,
+          })
         : new Service(shop, process, db, time, () => ++serial);
       services.set(process, service);
       if (process.node === 'api-1') service.startApi();
@@ -149,7 +154,11 @@ async function visit(
   send: (name: string, handle: (service: Program) => Promise<number>) => Promise<number | undefined>,
 ): Promise<Visit> {
   const steps: ToldStep[] = [];
-  const step = async (name: string, handle: (service: Program) => Promise<number>, actor?: string): Promise<boolean> => {
+  const step = async (
+    name: string,
+    handle: (service: Program) => Promise<number>,
+    actor?: string,
+  ): Promise<boolean> => {
     await beforeStep?.(name);
     const until = time.nowMs() + (retries && hasRetry ? customerMs.retries : 0);
     for (let attempts = 1; ; attempts += 1) {
@@ -168,7 +177,10 @@ async function visit(
   const actors = ofRace && racing[ofRace.name].actors;
   const actorOf = (name: string): Actor => ({
     name,
-    act: () => step('POST /orders', (api) => api.order(order, name), name).then(() => steps.filter(({ actor }) => actor === name)),
+    act: () =>
+      step('POST /orders', (api) => api.order(order, name), name).then(() =>
+        steps.filter(({ actor }) => actor === name),
+      ),
   });
   if (actors) await race?.([actorOf(actors[0]), actorOf(actors[1])]);
   else if (hasCart) await step('POST /orders', (api) => api.order(order));
