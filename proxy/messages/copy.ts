@@ -13,13 +13,16 @@ export function keepForCopy(reader: MessageReader, id: number, exchange: Exchang
   if (isLast !== undefined) exchange.again = reader.repeat?.(id, Buffer.concat(exchange.collected.splice(0)));
 }
 
-/** Collects a request that doesn't pass. Returns whether it is complete. */
+/** Past its first window, a caller of HTTP/2 waits for the callee, which a captured request doesn't reach. */
+const capturedBytesMax = 65_535;
+
+/** Collects a request that doesn't pass. Returns whether it is complete, or too large. */
 export function capture(reader: MessageReader, id: number, exchange: Exchange, part: Part, link: Link): boolean {
-  if (exchange.requestBytes <= keptBytesMax) exchange.collected.push(part.bytes);
+  if (exchange.requestBytes > capturedBytesMax) return true;
+  exchange.collected.push(part.bytes);
   if (part.isLast === undefined) return false;
   const request = Buffer.concat(exchange.collected.splice(0));
-  const copies =
-    exchange.requestBytes > keptBytesMax ? [] : [reader.repeat?.(id, request), reader.repeat?.(id, request)];
+  const copies = [reader.repeat?.(id, request), reader.repeat?.(id, request)];
   if (copies[0] !== undefined)
     handOver(exchange.action, (number) => takeCopy({ ...exchange, again: copies[number] }, link.now()), link);
   return true;
