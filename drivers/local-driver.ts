@@ -31,6 +31,7 @@ import { kill, type ProcessGroup, signalUntil, terminate } from './process-group
 import { type ProcessTable, systemProcessTable } from './process-table.ts';
 import { runBeside } from './run-beside.ts';
 import { findCaller } from './socket-owner.ts';
+import { askToStop } from './stop-service.ts';
 import { killStrays } from './strays.ts';
 
 export interface LocalDriverOptions {
@@ -57,6 +58,8 @@ interface Node {
   process?: NodeProcess;
   /** How that process ended. Absent while it runs. */
   exit?: string;
+  /** Its grace period ran out. A shell around the program may have ended earlier, and otherwise. */
+  isOverdue?: boolean;
   /** True when the driver was asked to end the process. */
   ending: boolean;
   /** Resolves once the processes were killed that the node left when it ended by itself. */
@@ -195,7 +198,7 @@ class LocalProcesses implements RunDriver {
 
   async stop(name: string): Promise<void> {
     const node = this.#find(name);
-    await enqueue(node, () => this.#end(node, (group) => terminate(group, this.#graceMs)));
+    await enqueue(node, () => this.#stop(node));
   }
 
   async kill(name: string): Promise<void> {
@@ -217,7 +220,7 @@ class LocalProcesses implements RunDriver {
   async restart(name: string): Promise<void> {
     const node = this.#find(name);
     await enqueue(node, async () => {
-      await this.#end(node, (group) => terminate(group, this.#graceMs));
+      await this.#stop(node);
       await this.#launch(node);
     });
   }
@@ -245,7 +248,7 @@ class LocalProcesses implements RunDriver {
     const { pid, group } = node.process;
     const leader = node.exit === undefined ? await group.leader() : undefined;
     // A process that is missing from the table has exited. Its exit code arrives a moment later.
-    const exit = leader === undefined ? await node.process.exited : undefined;
+    const exit = leader !== undefined ? undefined : node.isOverdue ? 'SIGKILL' : await node.process.exited;
     const state: NodeState = leader === undefined ? 'exited' : leader.state === 'stopped' ? 'paused' : 'running';
     return { state, pid, ...defined({ exit }) };
   }
@@ -267,7 +270,8 @@ class LocalProcesses implements RunDriver {
     await Promise.all(
       [...this.#nodes].map(async ([name, node]) => {
         try {
-          await this.stop(name);
+          // Not by its own policy: nothing that it does from now on is judged, so it is not worth a long wait.
+          await enqueue(node, () => this.#end(node, (group) => terminate(group, this.#graceMs)));
         } catch (error) {
           left.push(`${name} (pid ${node.process?.pid}): ${String(error)}`);
         }
@@ -324,6 +328,7 @@ class LocalProcesses implements RunDriver {
     const process = await this.#spawn(spec, this.clocks?.commandWith(spec.name, spec.argv) ?? spec.argv);
     node.process = process;
     node.ending = false;
+    node.isOverdue = false;
     delete node.exit;
     void process.exited.then((exit) => {
       node.exit = exit;
@@ -332,6 +337,16 @@ class LocalProcesses implements RunDriver {
       // use.
       if (!expected) node.remainderEnded = process.group.signal('SIGKILL').catch(() => undefined);
       for (const listener of this.#listeners) listener(node.spec.name, { pid: process.pid, exit, expected });
+    });
+  }
+
+  #stop(node: Node): Promise<void> {
+    const { stop } = node.spec;
+    return this.#end(node, async (group) => {
+      if (stop === undefined) return terminate(group, this.#graceMs);
+      if (await askToStop(group, stop)) return true;
+      node.isOverdue = true;
+      return kill(group);
     });
   }
 

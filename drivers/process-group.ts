@@ -35,14 +35,14 @@ export class ProcessGroup {
 
   /** All living processes of the node. */
   async members(): Promise<readonly ProcessView[]> {
-    return [...(await this.#ofGroup()), ...(await this.#outsiders.living())];
+    return [...(await this.ofGroup()), ...(await this.#outsiders.living())];
   }
 
   /**
    * The living processes of the group. Once the first process is gone, the system may give the group's id to another
    * group. So from then on only processes that carry the run's id count.
    */
-  async #ofGroup(): Promise<readonly ProcessView[]> {
+  async ofGroup(): Promise<readonly ProcessView[]> {
     const { pid, runId } = this.#identity;
     if (!this.#mayExist()) return [];
     const leaderLives = (await this.leader()) !== undefined;
@@ -71,7 +71,7 @@ export class ProcessGroup {
    * doesn't give a group's id to another one while a process is in the group.
    */
   async signalGroup(signal: NodeJS.Signals): Promise<void> {
-    if ((await this.leader()) !== undefined || (await this.#ofGroup()).length > 0) send(-this.#identity.pid, signal);
+    if ((await this.leader()) !== undefined || (await this.ofGroup()).length > 0) send(-this.#identity.pid, signal);
   }
 
   /** A cheap check before the process table is searched: does the kernel know a group with this id? */
@@ -138,7 +138,7 @@ export async function becomes(condition: () => boolean | Promise<boolean>, withi
 }
 
 /** `pid`: a process, or with a minus a process group. Does nothing if it ended meanwhile. */
-function send(pid: number, signal: NodeJS.Signals): void {
+export function send(pid: number, signal: NodeJS.Signals): void {
   try {
     process.kill(pid, signal);
   } catch (error) {

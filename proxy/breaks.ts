@@ -4,7 +4,7 @@ import type { ConnectionFault, EdgeName, OpenConnection } from '../core/contract
 import type { CallerConnection, Directions } from './protocol.ts';
 
 /** What a broken connection has among its `faults`. */
-const labels = { whole: 'reset', oneWay: 'half-closed' } as const;
+const labels = { whole: 'reset', oneWay: 'half-closed', idle: 'closed-idle' } as const;
 
 export interface Breakable {
   readonly edge: EdgeName;
@@ -14,6 +14,20 @@ export interface Breakable {
   readonly faults: Set<string>;
   readonly connection: Pick<CallerConnection, 'reset' | 'end'>;
   hasCarriedBytes(): boolean;
+  isIdle(): boolean;
+}
+
+const isBroken = (faults: ReadonlySet<string>): boolean => Object.values(labels).some((label) => faults.has(label));
+
+/** Closes the idle ones in both directions, as a load balancer does at its idle time-out. Returns how many. */
+export function closeIdle(open: readonly Breakable[]): number {
+  const idle = open.filter((one) => !isBroken(one.faults) && one.isIdle());
+  for (const { faults, connection } of idle) {
+    faults.add(labels.idle);
+    connection.end('response');
+    connection.end('request');
+  }
+  return idle.length;
 }
 
 export class Breaks {
@@ -43,7 +57,7 @@ export class Breaks {
     use: Pick<OpenConnection, 'isNew' | 'isInUse'>,
   ): boolean {
     const open = { edge, port, ...use };
-    if (Object.values(labels).some((label) => faults.has(label)) || !fault.chooses(open)) return false;
+    if (isBroken(faults) || !fault.chooses(open)) return false;
     const strike = (): void => {
       faults.add(labels[fault.oneWay ? 'oneWay' : 'whole']);
       if (fault.oneWay) connection.end(fault.direction);

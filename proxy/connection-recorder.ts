@@ -19,6 +19,8 @@ import type { CallerConnection, Directions, Link, SharedLink } from './protocol.
 import type { Rules, Spoken } from './rules.ts';
 
 const byteLabels = { delay: 'delayed', reset: 'reset', lose: 'turn-lost' } as const;
+/** After bytes that belong to no request, as in a login or under TLS, a connection counts as busy for so long. */
+const busyAfterBytesNs = 100e6;
 
 export interface ConnectionRecorderOptions {
   readonly link: SharedLink;
@@ -35,6 +37,8 @@ interface Seen {
   readonly connection: number;
   spoken: Spoken;
   tlsProblem?: string;
+  /** When the last bytes passed that belong to no request. Absent: a request has come since. */
+  bytesAt?: number | undefined;
 }
 
 export class ConnectionRecorder {
@@ -79,6 +83,12 @@ export class ConnectionRecorder {
       faults,
       // What a caller of this process writes is counted as read at once, even if the connection is reset unread.
       hasCarriedBytes: () => connection !== undefined && caller.bytesRead + LinkSocket.bytesWrittenTo(caller) > 0,
+      isIdle: () =>
+        this.isOpen(seen.connection) &&
+        caller.writable &&
+        breakable.hasCarriedBytes() &&
+        connection?.isBusy?.() !== true &&
+        (seen.bytesAt === undefined || link.now() - seen.bytesAt >= busyAfterBytesNs),
       connection: {
         reset: () => {
           isLost = true;
@@ -171,11 +181,13 @@ export class ConnectionRecorder {
         seen.spoken = { dark: why, ...seen.spoken };
       },
       decide: (request, isAnswered = false) => {
+        seen.bytesAt = undefined;
         const action = isAnswered ? rules.decideAtResponse(request) : rules.decide(request, seen.spoken);
         if (action !== undefined) faults.add(action.label);
         return action;
       },
       decideBytes: (direction, bytes, isUnderstood = false) => {
+        seen.bytesAt = now();
         const endsTurn = hasCallerSpoken && direction === 'response' && !isUnderstood;
         hasCallerSpoken = direction === 'request' && !isUnderstood;
         const action = faults.has(byteLabels.lose)

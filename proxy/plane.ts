@@ -8,7 +8,7 @@ import { defaultHeaderNames, type HeaderNames } from '../core/contracts/headers.
 import type { Callee, Classify, Direction, EdgeName, FaultPlane, RequestView } from '../core/contracts/links.ts';
 import type { ConnectionRecord, TrafficRecord } from '../core/evidence/index.ts';
 import { httpUrl } from '../core/util/http-url.ts';
-import { Breaks } from './breaks.ts';
+import { Breaks, closeIdle } from './breaks.ts';
 import { dialTo } from './dial.ts';
 import { LinkListener } from './listener.ts';
 import type { Candidates } from './opening/choose.ts';
@@ -81,6 +81,11 @@ export interface ProxyPlane extends FaultPlane {
    * are refused.
    */
   connect(url: string): Socket | undefined;
+  /**
+   * Closes the idle connections of these links in an orderly way, and returns how many. An idle connection has carried
+   * bytes, and has no request in flight and no open transaction. One that can't be read has been silent for 100 ms.
+   */
+  closeIdle(chooses: (edge: EdgeName) => boolean): number;
   /** The requests that have begun and have no record yet. */
   inFlight(): readonly RequestView[];
   /** Is the caller of the connection with this number still connected? */
@@ -201,6 +206,9 @@ export function createProxyPlane(options: ProxyPlaneOptions): ProxyPlane {
         fault,
         [...routes.values()].flatMap(({ recorder }) => [...recorder.open]),
       ),
+
+    closeIdle: (chooses) =>
+      closeIdle([...routes.values()].flatMap(({ edge, recorder }) => (chooses(edge) ? [...recorder.open] : []))),
 
     cut(directionsOf) {
       const cut: Cut = { directionsOf, shut: [] };

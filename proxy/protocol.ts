@@ -40,6 +40,8 @@ export interface CallerConnection extends LinkConnection {
    * direction goes on.
    */
   end(direction: Direction): void;
+  /** Is a request in flight, or a transaction open? Absent where no requests are read. */
+  isBusy?(): boolean;
 }
 
 /**

@@ -17,6 +17,15 @@ export interface NodeSpec {
   readonly env: Readonly<Record<string, string>>;
   /** Port the node listens on, on its own host. */
   readonly port: number;
+  /** For a service that runs as a process. Absent: all its processes get SIGTERM. */
+  readonly stop?: StopPolicy;
+}
+
+/** How a container is stopped: its main process gets `signal`, and whatever still runs after `graceMs` is killed. */
+export interface StopPolicy {
+  /** Such as `SIGTERM`. */
+  readonly signal: string;
+  readonly graceMs: number;
 }
 
 export type NodeState = 'running' | 'paused' | 'exited' | 'absent';
@@ -110,7 +119,7 @@ export interface NodeClocks {
 
 export interface Driver {
   readonly name: string;
-  /** Sends SIGTERM, and SIGKILL if the node still runs after the grace period. */
+  /** Sends the node's stop signal, by default SIGTERM, and SIGKILL if the node still runs after the grace period. */
   stop(node: string): Promise<void>;
   kill(node: string): Promise<void>;
   /** Stops the node if it runs, and starts it again with the same data directory. */

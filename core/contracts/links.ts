@@ -69,9 +69,10 @@ export type Loss =
 
 /**
  * What only the reader of a protocol can do, by changing bytes. `fail`: the caller gets an error, and the server is
- * left in a state that this error allows. `redeliver`: an acknowledgement has no effect, and the broker delivers again.
+ * left in a state that this error allows. `deadlock`: the same, with a database's error for a deadlock. `redeliver`: an
+ * acknowledgement has no effect, and the broker delivers again.
  */
-export type Rewrite = 'fail' | 'redeliver';
+export type Rewrite = 'fail' | 'deadlock' | 'redeliver';
 
 /** What is known of a request before its response. */
 export interface RequestMeaning extends Omit<RequestFacts, 'effect'> {
@@ -152,6 +153,8 @@ export interface SeenResponse extends RequestFacts {
 interface Hold {
   readonly does: 'hold';
   readonly until: Promise<void>;
+  /** Is asked then. If so, the request is never forwarded, and the caller's connection is reset. */
+  isLost?(): boolean;
 }
 
 /**

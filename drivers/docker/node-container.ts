@@ -10,6 +10,8 @@ import { runScript } from './exec.ts';
 import { describeExit } from './exit.ts';
 
 const freezeAttempts = 20;
+/** What the engine gives a container to stop, unless that says otherwise. */
+const usualGraceSeconds = 10;
 
 export interface ContainerProcess {
   readonly pid: number;
@@ -36,6 +38,7 @@ export class NodeContainer {
   readonly #watching = new AbortController();
   #process: ContainerProcess | undefined;
   #ending = false;
+  #ownGraceMs = usualGraceSeconds * 1000;
   #queue: Promise<unknown> = Promise.resolve();
 
   constructor(container: Docker.Container, memoryMb: number | undefined, events: NodeContainerEvents) {
@@ -44,13 +47,18 @@ export class NodeContainer {
     this.#events = events;
   }
 
+  /** The grace period with which an adopted container was created. */
+  get ownGraceMs(): number {
+    return this.#ownGraceMs;
+  }
+
   start(): Promise<void> {
     return this.#enqueue(() => this.#launch());
   }
 
   /**
-   * SIGTERM, and SIGKILL after the grace period. The engine resumes a paused container, which then handles SIGTERM
-   * first.
+   * The container's stop signal, and SIGKILL after the grace period. The engine resumes a paused container, which then
+   * handles the signal first.
    */
   stop(graceMs: number): Promise<void> {
     return this.#enqueue(() => this.#end(() => this.container.stop({ t: Math.ceil(graceMs / 1000) })));
@@ -117,7 +125,13 @@ export class NodeContainer {
 
   /** Watches a container that runs already. */
   adopt(): Promise<void> {
-    return this.#enqueue(async () => this.#watch((await this.container.inspect()).State.Pid));
+    return this.#enqueue(async () => {
+      const { State, Config } = await this.container.inspect();
+      const seconds = (Config as { readonly StopTimeout?: number } | undefined)?.StopTimeout ?? usualGraceSeconds;
+      // -1 lets the engine wait for ever, which a fault must not.
+      if (seconds >= 0) this.#ownGraceMs = seconds * 1000;
+      this.#watch(State.Pid);
+    });
   }
 
   /** Reports nothing about the container from now on. */

@@ -7,8 +7,8 @@ import { explainEngineError } from './engine-error.ts';
 import { NodeContainer } from './node-container.ts';
 
 export interface NodeContainersOptions {
-  /** Time between SIGTERM and SIGKILL. */
-  readonly graceMs: (node: string) => number;
+  /** Time between the stop signal and SIGKILL. Default: the container's own. */
+  readonly graceMs?: (node: string) => number;
   /** The engine's address, for messages. */
   readonly address: () => string;
   /**
@@ -54,7 +54,7 @@ export class NodeContainers {
   }
 
   stop(name: string): Promise<void> {
-    const graceMs = this.#options.graceMs(name);
+    const graceMs = this.#graceMsOf(name);
     return this.verb(`${name} could not be stopped`, () => this.#find(name).stop(graceMs), graceMs);
   }
 
@@ -63,7 +63,7 @@ export class NodeContainers {
   }
 
   restart(name: string): Promise<void> {
-    const graceMs = this.#options.graceMs(name);
+    const graceMs = this.#graceMsOf(name);
     return this.verb(`${name} could not be restarted`, () => this.#find(name).restart(graceMs), graceMs);
   }
 
@@ -109,6 +109,10 @@ export class NodeContainers {
     const added = (reason: Error): void => listener(reason);
     this.#lostListeners.add(added);
     return () => void this.#lostListeners.delete(added);
+  }
+
+  #graceMsOf(name: string): number {
+    return this.#options.graceMs?.(name) ?? this.#nodes.get(name)?.ownGraceMs ?? 0;
   }
 
   #find(name: string): NodeContainer {

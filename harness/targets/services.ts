@@ -1,4 +1,5 @@
 /** What a compose file says of the life of its services. `compose()` reads it, and the deployment acts on it. */
+import type { StopPolicy } from '../../core/contracts/driver.ts';
 
 /** What `depends_on` waits for. */
 export type Condition = 'service_started' | 'service_healthy' | 'service_completed_successfully';
@@ -21,6 +22,8 @@ export interface ServiceLife {
   readonly restart: RestartPolicy | undefined;
   /** For nodes that are processes. Containers have theirs run by the engine. */
   readonly healthCheck: HealthCheck | undefined;
+  /** For nodes that are processes. The engine knows how to stop containers. */
+  readonly stop?: StopPolicy;
   /** For nodes that are processes: what the service takes from its Dockerfile, because the compose file lacks it. */
   readonly dockerfile?: { readonly port: number | undefined; readonly givesCommand: boolean };
 }

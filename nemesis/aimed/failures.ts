@@ -9,7 +9,7 @@ const how = z.enum(['reset', 'close', 'silence']).optional();
 export const failureSchema = z.discriminatedUnion('name', [
   z.strictObject({ name: z.enum(['lost-request', 'lost-response']), how }),
   z.strictObject({ name: z.literal('error'), status: z.int().min(400).max(599).optional() }),
-  z.strictObject({ name: z.enum(['duplicate', 'link-down']) }),
+  z.strictObject({ name: z.enum(['duplicate', 'link-down', 'deadlock']) }),
   z.strictObject({
     name: z.literal('hold'),
     what: z.enum(['request', 'response']).optional(),
@@ -17,7 +17,7 @@ export const failureSchema = z.discriminatedUnion('name', [
   }),
   z.strictObject({
     name: z.literal('crash-point'),
-    does: z.enum(['kill', 'pause']),
+    does: z.enum(['kill', 'pause', 'deploy']),
     node: z.enum(['caller', 'callee']),
     when: z.enum(['before', 'after']),
     durationMs: z.number().min(0),
@@ -69,6 +69,16 @@ export function mechanismOf(failure: Failure, { healed, callerHasLeft }: Moments
     }
     case 'error':
       return errorOf(failure.status);
+    case 'deadlock': {
+      const label = 'deadlock-injected';
+      return {
+        label,
+        obstacle: ({ offers }) =>
+          offers?.includes('deadlock') === true ? undefined : 'is no write or locking read of PostgreSQL or MySQL',
+        before: () => ({ label, does: 'deadlock' }),
+        proof: { claim: 'the caller got the error', isIn: ({ faults }) => faults.includes(label) },
+      };
+    }
     case 'duplicate':
       return secondDelivery();
     case 'hold': {

@@ -105,7 +105,8 @@ export class AimedFault {
       if (request && crash && failure.name === 'crash-point') {
         const node = crash.nodeOf(request);
         if (request.purpose === 'delivery') await context.sleep(confirmedMs);
-        await crash.strike(failure.wholeRole ? replicasOf(node) : [node], failure.durationMs, {
+        const others = failure.wholeRole ? replicasOf(node).filter((one) => one !== node) : [];
+        await crash.strike([node, ...others], failure.durationMs, {
           recorder,
           context,
           signal,

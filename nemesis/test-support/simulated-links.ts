@@ -112,6 +112,7 @@ export function createPlane(time: Time, nodes: readonly string[]): FakePlane {
     switch (action?.does) {
       case 'hold':
         await action.until;
+        if (action.isLost?.() === true) return end('dropped');
         break;
       case 'delay':
         await delay(action.requestMs, action.until);

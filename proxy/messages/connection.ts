@@ -89,6 +89,11 @@ export class MessageConnection implements CallerConnection {
     return Array.from(this.#exchanges.values(), ({ request }) => request);
   }
 
+  isBusy(): boolean {
+    if (this.#isOpaque) return false;
+    return this.#exchanges.size > 0 || this.#rest('request').length > 0 || this.#reader.isInTransaction?.() === true;
+  }
+
   reset(): void {
     if (!this.#isOpaque) for (const direction of ['request', 'response'] as const) this.#passRest(direction);
     this.#close('callee-closed', (socket) => socket.resetAndDestroy());
@@ -240,6 +245,16 @@ export class MessageConnection implements CallerConnection {
       );
     else if (action?.does === 'silence') this.#withhold(direction, settled(action.until));
     else if (action?.does === 'lose-response' && direction === 'response') this.#withhold(direction, Promise.resolve());
+    else if (action?.does === 'hold' && action.isLost !== undefined)
+      // This runs before the queue, which waits for the same, writes the request.
+      void settled(action.until).then(() => action.isLost?.() === true && this.#loseHeld(id, direction));
+  }
+
+  #loseHeld(id: number, direction: Direction): void {
+    const exchange = this.#exchanges.get(id);
+    if (exchange !== undefined) exchange.isBegun = false;
+    this.#queues[direction].lose();
+    this.#breakOff('dropped');
   }
 
   #withhold(direction: Direction, until: Promise<void>, how?: 'reset' | 'close'): void {

@@ -27,6 +27,8 @@ export interface MessageReader {
    */
   fromCaller(bytes: Buffer): readonly Part[] | undefined;
   fromCallee(bytes: Buffer): readonly Part[] | undefined;
+  /** Has the caller begun a transaction that would end with the connection? Absent: never. */
+  isInTransaction?(): boolean;
   /** What it keeps back at this moment. Asking changes nothing. */
   rest(): { readonly fromCaller: Buffer; readonly fromCallee: Buffer };
   /**

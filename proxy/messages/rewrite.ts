@@ -10,7 +10,7 @@ const sizeOf = (parts: readonly Buffer[]): number => parts.reduce((sum, { length
 /** Returns what passes now; `undefined` while the rest of the request is awaited. */
 export function rewriteRequest(reader: MessageReader, id: number, exchange: Exchange, part: Part): Buffer | undefined {
   const does = exchange.action?.does;
-  if ((does !== 'fail' && does !== 'redeliver') || exchange.isBegun) return part.bytes;
+  if ((does !== 'fail' && does !== 'deadlock' && does !== 'redeliver') || exchange.isBegun) return part.bytes;
   exchange.collected.push(part.bytes);
   const isPossible = exchange.request.offers?.includes(does) === true && part.cancels === undefined;
   if (isPossible && part.isLast === undefined && sizeOf(exchange.collected) <= collectedBytesMax) return undefined;

@@ -70,6 +70,10 @@ export class Opening implements CallerConnection {
     else this.#next.abort();
   }
 
+  isBusy(): boolean {
+    return this.#next === undefined || this.#next.isBusy?.() === true;
+  }
+
   reset(): void {
     if (this.#next === undefined) this.#close((socket) => socket.resetAndDestroy());
     else this.#next.reset();

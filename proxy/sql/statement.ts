@@ -31,7 +31,7 @@ export interface Statement {
   readonly purpose: Purpose;
   /** Its response may not show whether it changed something, as with a function that it calls. */
   readonly isUncertain?: boolean;
-  /** It has FOR UPDATE. */
+  /** It has FOR UPDATE, FOR SHARE or the like. */
   readonly locksRows?: boolean;
   /** It has SKIP LOCKED, as workers do that poll a table. */
   readonly isPoll?: boolean;
@@ -138,6 +138,17 @@ function tableAt(tokens: readonly Token[], verb: number): number {
 }
 
 const partsMax = 8;
+const lockingWords = [
+  ['FOR', 'UPDATE'],
+  ['FOR', 'SHARE'],
+  ['KEY', 'UPDATE'],
+  ['KEY', 'SHARE'],
+  ['SHARE', 'MODE'],
+] as const;
+
+/** Only such a statement can be the victim of a deadlock. A read with SKIP LOCKED waits for no row. */
+export const waitsForLocks = ({ role, otherKinds = [], locksRows, isPoll }: Statement): boolean =>
+  role === 'write' || otherKinds.some((kind) => writes.includes(kind)) || (locksRows === true && isPoll !== true);
 
 /** A statement that reads or writes rows, perhaps with a WITH before it, whose parts may write too. */
 function queryOf(tokens: readonly Token[], first: number, command: string, dialect: Dialect): Statement {
@@ -179,7 +190,7 @@ function queryOf(tokens: readonly Token[], first: number, command: string, diale
     // Pools check their connections with a SELECT of no table.
     purpose: verb === 'SELECT' && !isUncertain && (!has('FROM') || follows('FROM', 'DUAL')) ? 'idle' : 'work',
     isUncertain,
-    locksRows: follows('FOR', 'UPDATE'),
+    locksRows: lockingWords.some(([one, next]) => follows(one, next)),
     isPoll: follows('SKIP', 'LOCKED'),
   };
 }

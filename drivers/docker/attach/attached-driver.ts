@@ -45,7 +45,6 @@ export interface AttachedDriverOptions {
   readonly note: (text: string) => void;
 }
 
-const graceMs = 5_000;
 const askAgainMs = 100;
 const loopback = '127.0.0.1';
 /**
@@ -79,7 +78,6 @@ class AttachedContainers implements AttachedDriver {
     this.#options = options;
     this.#remedies = new PendingRemedies(options.journal);
     this.#containers = new NodeContainers({
-      graceMs: () => graceMs,
       address: () => this.#engine?.address ?? '',
       collectLog: (container, node) => this.#collectLog(container, node),
     });

@@ -33,8 +33,6 @@ export interface ComposeDriverOptions {
   readonly base: string | undefined;
 }
 
-/** What compose gives a service to stop, unless its file says otherwise. */
-const usualGraceSeconds = 10;
 /** For work on all containers at once. */
 const engineWorksMs = 180_000;
 
@@ -44,7 +42,6 @@ export class ComposeDriver implements ProjectDriver {
   readonly #watched: NodeContainers;
   /** Of the nodes, from their creation on. They are watched only once compose has started them. */
   readonly #containers = new Map<string, Docker.Container>();
-  readonly #graceSeconds = new Map<string, number | undefined>();
   #engine: Engine | undefined;
   #relays: Relays | undefined;
   #created: (CreatedProject & { readonly settings: ComposeSettings }) | undefined;
@@ -52,7 +49,6 @@ export class ComposeDriver implements ProjectDriver {
   constructor(options: ComposeDriverOptions) {
     this.#options = options;
     this.#watched = new NodeContainers({
-      graceMs: (node) => (this.#graceSeconds.get(node) ?? usualGraceSeconds) * 1000,
       address: () => this.#engine?.address ?? '',
       collectLog: (_container, node) => this.collectLog(node),
     });
@@ -170,8 +166,7 @@ export class ComposeDriver implements ProjectDriver {
 
   /** A service may have ended and been restarted while compose waited for another. */
   async #watch(node: string, container: Docker.Container): Promise<void> {
-    const { RestartCount, Config } = await container.inspect();
-    this.#graceSeconds.set(node, (Config as { readonly StopTimeout?: number }).StopTimeout);
+    const { RestartCount } = await container.inspect();
     if (RestartCount > 0)
       await this.#watched.reportExit(node, container, {
         pid: 0,

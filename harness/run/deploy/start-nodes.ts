@@ -176,7 +176,7 @@ function trustingStandIns(specOf: SpecOf, sharedCa: string, { onOwnTrust }: Outs
 function commandsIn(
   places: ReadonlyMap<string, NodePlace>,
   peers: Peers,
-  { target, driver, secrets }: StartOptions,
+  { target, driver, secrets, lives }: StartOptions,
   hasCertificate: boolean,
 ): SpecOf {
   return (node, command) => {
@@ -199,6 +199,6 @@ function commandsIn(
     const given = command(placement);
     if (given === undefined) return undefined;
     secrets.learn({ ...given.env, [node.role]: given.argv.join(' ') });
-    return { ...node, port: place.port, ...given };
+    return { ...node, port: place.port, ...given, ...defined({ stop: lives.get(node.role)?.stop }) };
   };
 }

@@ -55,6 +55,17 @@ describe('services as processes', () => {
     );
   });
 
+  it.each([
+    ['command: a', 'SIGTERM', 10_000, []],
+    ['image: postgres', 'SIGINT', 10_000, []],
+    ['image: postgres, stop_signal: quit, stop_grace_period: 1m30s', 'SIGQUIT', 90_000, []],
+    ['command: a, stop_grace_period: 0s, build: { dockerfile_inline: "FROM a\\nSTOPSIGNAL 2" }', 'SIGINT', 0, []],
+    ['command: a, stop_signal: SIGRTMIN+3', 'SIGTERM', 10_000, ['stop_signal of app']],
+  ])('are stopped as their containers would be: %s', (keys, signal, graceMs, notApplied) => {
+    const { lives, checkAsProcesses } = composed(`app: { ${keys} }`).services({});
+    expect([lives.get('app')?.stop, checkAsProcesses()]).toEqual([{ signal, graceMs }, notApplied]);
+  });
+
   it('have no note if every key has its effect', () => {
     const { services } = composed(
       `db: { image: mirror.example/postgres, volumes: ['data:/var/lib/postgresql/data'], configs: [{ source: file, target: ${scripts}/1.sql }] },

@@ -4,7 +4,7 @@ import { InfrastructureError } from '../../../core/util/infrastructure-error.ts'
 import { startInDockerfile } from './from-dockerfile.ts';
 import { imageOf, isOfficial, serverOf } from './images/index.ts';
 import { obstacleToScript } from './images/script.ts';
-import { healthCheckOf } from './life.ts';
+import { healthCheckOf, millisecondsIn, stopSignalOf } from './life.ts';
 import { type Service, sourceOf } from './services.ts';
 import { pathsIn } from './shell.ts';
 
@@ -83,6 +83,8 @@ function keysWithoutEffect(service: Service, all: readonly Service[]): readonly 
     working_dir:
       sourceOf(service, given.working_dir ?? '') === service.directory || startInDockerfile(service) !== undefined,
     healthcheck: serverOf(service) === undefined || healthCheckOf(service) === undefined,
+    stop_signal: stopSignalOf(service) !== undefined,
+    stop_grace_period: millisecondsIn(given.stop_grace_period ?? '') !== undefined,
     // Every process reaches every other.
     networks: all.every((other) => networksOf(other).some((network) => networksOf(service).includes(network))),
   };

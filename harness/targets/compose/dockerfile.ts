@@ -27,6 +27,7 @@ export interface Stage {
   /** Those of TCP. Of a range, only the first. */
   readonly ports: readonly number[];
   readonly copies: readonly Copy[];
+  readonly stopSignal?: string;
 }
 
 type Instruction = readonly [keyword: string, rest: string];
@@ -123,6 +124,8 @@ function built(base: Stage, instructions: readonly Instruction[], around: Around
         return { workdir: path.posix.resolve(stage.workdir, words().join(' ')) };
       case 'EXPOSE':
         return { ports: [...stage.ports, ...words().flatMap(portIn)] };
+      case 'STOPSIGNAL':
+        return { stopSignal: words().join('') };
       case 'SHELL':
         return { shell: execForm(rest) ?? stage.shell };
       case 'CMD':

@@ -1,5 +1,7 @@
-/** Reads the restart policy and the health check of a service. */
+/** Reads the restart policy and the health check of a service, and how it is stopped. */
+import { constants } from 'node:os';
 import type { HealthCheck, RestartPolicy, ServiceLife } from '../services.ts';
+import { stageOf } from './dockerfile.ts';
 import { exposedPortOf, startInDockerfile } from './from-dockerfile.ts';
 import { serverOf } from './images/index.ts';
 import type { GivenService } from './schema.ts';
@@ -11,6 +13,10 @@ export function lifeOf(service: Service): ServiceLife {
     restart: restartPolicyOf(service.given),
     // Checks of images use sockets and tools that the program of this machine is not set up with.
     healthCheck: serverOf(service) === undefined ? healthCheckOf(service) : undefined,
+    stop: {
+      signal: stopSignalOf(service) ?? 'SIGTERM',
+      graceMs: millisecondsIn(service.given.stop_grace_period ?? '') ?? usualGraceMs,
+    },
     dockerfile: { port: exposedPortOf(service), givesCommand: startInDockerfile(service) !== undefined },
   };
 }
@@ -22,20 +28,34 @@ function restartPolicyOf({ restart = 'no', deploy }: GivenService): RestartPolic
   return { afterSuccess: condition !== 'on-failure', attemptsMax: Number(attempts) || Number.POSITIVE_INFINITY };
 }
 
+/** It may be given as `SIGINT`, `int` or `2`. `undefined`: Node.js can't send it, as with a real-time signal. */
+export function stopSignalOf(service: Service): string | undefined {
+  const given = service.given.stop_signal || stageOf(service)?.stopSignal || serverOf(service)?.stopSignal || 'SIGTERM';
+  const wanted = given.toUpperCase().replace(/^SIG/, '');
+  return Object.entries(constants.signals).find(([name, number]) =>
+    [name.slice(3), String(number)].includes(wanted),
+  )?.[0];
+}
+
+const usualGraceMs = 10_000;
 const usualTimeoutMs = 30_000;
 const unitsMs: Readonly<Record<string, number>> = { us: 0.001, ms: 1, s: 1000, m: 60_000, h: 3_600_000 };
+
+/** Such as `1m30s`. `undefined`: it is no duration. */
+export function millisecondsIn(text: string): number | undefined {
+  const parts = [...text.matchAll(/([\d.]+)(us|ms|s|m|h)/g)];
+  if (parts.length === 0) return text === '0' ? 0 : undefined;
+  const sum = parts.reduce((before, [, amount, unit = '']) => before + Number(amount) * (unitsMs[unit] ?? 0), 0);
+  return Number.isFinite(sum) ? Math.ceil(sum) : undefined;
+}
 
 export function healthCheckOf({ given: { healthcheck }, directory }: Service): HealthCheck | undefined {
   const { test, timeout = '', disable = false } = healthcheck ?? {};
   const [form = 'NONE', ...words] = typeof test === 'string' ? ['CMD-SHELL', test] : (test ?? []);
   if (disable || form === 'NONE') return undefined;
-  const timeoutMs = [...timeout.matchAll(/([\d.]+)(us|ms|s|m|h)/g)].reduce(
-    (sum, [, amount, unit = '']) => sum + Number(amount) * (unitsMs[unit] ?? 0),
-    0,
-  );
   const command = form === 'CMD-SHELL' ? ['sh', '-c', words.join(' ')] : words;
   return {
     argv: ['sh', '-ec', 'cd "$1"; shift; exec "$@"', 'sh', directory, ...command],
-    timeoutMs: Math.ceil(timeoutMs) || usualTimeoutMs,
+    timeoutMs: millisecondsIn(timeout) || usualTimeoutMs,
   };
 }

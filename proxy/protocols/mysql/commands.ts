@@ -10,6 +10,7 @@ import {
   type Statement,
   scriptOf,
   unknownScript,
+  waitsForLocks,
 } from '../../sql/index.ts';
 import { canDeadlock, type Deadlockable } from './deadlock.ts';
 import type { Handshake } from './handshake.ts';
@@ -62,6 +63,7 @@ const binlogDumps: readonly number[] = [0x12, 0x1e];
 const lastPrepared = 0xff_ff_ff_ff;
 const preparedMax = 16_384;
 const offersFailure = ['fail'] as const;
+const offersDeadlock = ['fail', 'deadlock'] as const;
 const none: readonly Statement[] = [];
 
 export class Commands {
@@ -132,7 +134,9 @@ export class Commands {
     const isAlone = this.awaited.every((earlier) => earlier.statements.length === 0);
     const head: Draft<RequestHead> = this.#session.expect(id, [script], isAlone);
     this.#usesXa ||= statements.some(({ command }) => command === 'XA');
-    if (head.purpose === 'work' && !this.#usesXa && canDeadlock(statements[0])) head.offers = offersFailure;
+    const [first] = statements;
+    if (head.purpose === 'work' && !this.#usesXa && first !== undefined && canDeadlock(first))
+      head.offers = waitsForLocks(first) ? offersDeadlock : offersFailure;
     this.awaited.push({ id, code, layout: 'results', statements });
     return head;
   }

@@ -9,7 +9,7 @@ export const mysql = messageProtocol(
     description: 'MySQL and MariaDB, with every statement as a request, such as COMMIT.',
     recognise,
     upgrade,
-    rewrites: ['fail'],
+    rewrites: ['fail', 'deadlock'],
   },
   ({ connection }) => new MysqlReader(connection),
 );

@@ -102,7 +102,7 @@ it('rolls back for an injected deadlock, and still shows the server the types of
   const reader = withPendingWrite();
   reader.fromCaller(packet(0, Buffer.from('\x16insert into a values (?)')));
   const execute = packet(0, Buffer.from([0x17, 0xff, 0xff, 0xff, 0xff]));
-  expect(reader.fromCaller(execute)[0]?.request?.offers).toEqual(['fail']);
+  expect(reader.fromCaller(execute)[0]?.request?.offers).toEqual(['fail', 'deadlock']);
   const rewriting = reader.rewrite(4, 'fail', execute);
   const rollback = query('ROLLBACK');
   expect(rewriting?.request).toEqual(

@@ -16,9 +16,11 @@ export class MysqlReader implements MessageReader {
   readonly #commands: Commands;
   readonly #requests: Requests;
   readonly #responses: Responses;
+  readonly #session: Session;
 
   constructor(connection: number) {
     const session = new Session(connection, mysqlDialect);
+    this.#session = session;
     this.#commands = new Commands(session, this.#handshake);
     this.#requests = new Requests(this.#commands, this.#handshake);
     this.#responses = new Responses(this.#commands, this.#handshake, session);
@@ -36,6 +38,10 @@ export class MysqlReader implements MessageReader {
     const awaited = this.#commands.awaited.find((one) => one.id === id);
     const { hasAttributes } = this.#handshake;
     return awaited && failWithDeadlock(awaited, request, { isPrepared: awaited.code !== codes.query, hasAttributes });
+  }
+
+  isInTransaction(): boolean {
+    return this.#session.ledger.isOpen;
   }
 
   rest() {

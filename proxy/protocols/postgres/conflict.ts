@@ -1,9 +1,9 @@
 /**
- * The honest serialization failure (40001). The server is made to fail the statement, so it aborts the transaction as
- * after a real conflict, and the caller gets that error under the code 40001.
+ * The honest serialization failure (40001) and deadlock (40P01). The server is made to fail the statement, so it aborts
+ * the transaction as after a real conflict, and the caller gets that error under the conflict's code.
  */
 import type { Rewriting } from '../../messages/index.ts';
-import type { Statement } from '../../sql/index.ts';
+import { type Statement, waitsForLocks } from '../../sql/index.ts';
 import { headerBytes } from './scanner.ts';
 
 export interface Conflictable {
@@ -13,17 +13,27 @@ export interface Conflictable {
   isRolledBack: boolean;
 }
 
-/** No portal and no statement has this name. It shows in the server's log. */
-const missing = 'serialization failure injected by seamproof';
-const code = '40001';
+/** No portal and no statement has the name in `missing`. It shows in the server's log. */
+const conflicts = {
+  fail: {
+    code: '40001',
+    text: 'could not serialize access due to concurrent update',
+    missing: 'serialization failure injected by seamproof',
+    placeIn: placeOfConflict,
+  },
+  deadlock: {
+    code: '40P01',
+    text: 'deadlock detected',
+    missing: 'deadlock injected by seamproof',
+    placeIn: placeOfDeadlock,
+  },
+} as const;
 
 function message(type: string, body: string): Buffer {
   const bytes = Buffer.from(`${type}....${body}`, 'latin1');
   bytes.writeUInt32BE(bytes.length - 1, 1);
   return bytes;
 }
-
-const conflict = message('E', `SERROR\0VERROR\0C${code}\0Mcould not serialize access due to concurrent update\0\0`);
 
 /** Which statement fails; -1 if none can. A simple query is replaced as a whole, so its failure must undo all of it. */
 export function placeOfConflict(statements: readonly Statement[], isSimple: boolean): number {
@@ -35,10 +45,22 @@ export function placeOfConflict(statements: readonly Statement[], isSimple: bool
   return isSimple && first > 0 ? -1 : first;
 }
 
-export function failWithConflict(awaited: Conflictable, request: Buffer): Rewriting | undefined {
+/** The same for a deadlock. Behind a COMMIT, the request would have had an effect although it failed. */
+export function placeOfDeadlock(statements: readonly Statement[], isSimple: boolean): number {
+  const first = statements.findIndex((one) => one.role === 'commit' || waitsForLocks(one));
+  return statements[first]?.role === 'commit' || (isSimple && first > 0) ? -1 : first;
+}
+
+export function failWithConflict(
+  awaited: Conflictable,
+  request: Buffer,
+  kind: keyof typeof conflicts,
+): Rewriting | undefined {
+  const { code, text, missing, placeIn } = conflicts[kind];
+  const conflict = message('E', `SERROR\0VERROR\0C${code}\0M${text}\0\0`);
   const sent = messagesIn(request);
   const isSimple = typeOf(sent[0]) === 'Q';
-  const place = placeOfConflict(awaited.statements, isSimple);
+  const place = placeIn(awaited.statements, isSimple);
   const replaced = isSimple ? sent[0] : sent.filter((one) => typeOf(one) === 'E')[place];
   if (replaced === undefined) return undefined;
   // Parse and Bind still arrive, because the caller counts on the statements that it has prepared.

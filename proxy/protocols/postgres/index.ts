@@ -9,7 +9,7 @@ export const postgres = messageProtocol(
     description: 'PostgreSQL, with every statement as a request, such as COMMIT.',
     recognise,
     upgrade,
-    rewrites: ['fail'],
+    rewrites: ['fail', 'deadlock'],
   },
   ({ connection }) => new PostgresReader(connection),
 );

@@ -223,6 +223,36 @@ test('an injected conflict at a COMMIT also ends the transaction, and the caller
   expect(seen?.bytes.toString('latin1')).toMatch(/^1.{4}2.{4}E.*C40001\0M[a-z ]+\0\0Z.{4}I$/s);
 });
 
+test.each([
+  ['update a set b = 1', true],
+  ['with moved as (delete from a returning b) select b from moved', true],
+  ['select b from a for no key update', true],
+  ['select b from a for update skip locked', false],
+  ['select b from a', false],
+  ['begin; update a set b = 1; commit', false],
+])('`%s` can deadlock: %s', (sql, canDeadlock) => {
+  const reader = new PostgresReader(1);
+  reader.fromCaller(startup);
+  reader.fromCallee(ready);
+  expect(reader.fromCaller(query(sql))?.[0]?.request?.offers?.includes('deadlock')).toBe(canDeadlock);
+});
+
+test('an injected deadlock fails the first statement that waits for locks, with 40P01', () => {
+  const reader = new PostgresReader(1);
+  reader.fromCaller(startup);
+  reader.fromCallee(ready);
+  const before = [parse('', 'select b from a'), bind('', ''), execute(), parse('', 'delete from a'), bind('', '')];
+  const request = Buffer.concat([...before, execute(), sync]);
+  reader.fromCaller(request);
+  const rewriting = reader.rewrite(1, 'deadlock', request);
+  const missing = 'deadlock injected by seamproof';
+  expect(rewriting?.request).toEqual(Buffer.concat([...before, execute(missing), sync]));
+  const failure = message('E', text('C34000'), text(`Mportal "${missing}" does not exist`), Buffer.alloc(1));
+  const seen = rewriting?.response?.(Buffer.concat([done('SELECT 0'), failure, ready]), { status: 500 });
+  expect(seen?.answer).toMatchObject({ problem: '40P01', effect: 'none' });
+  expect(seen?.bytes.toString('latin1')).toContain('C40P01\0Mdeadlock detected\0');
+});
+
 test('a consent to encryption does not overtake the beginning of a message', () => {
   const reader = new PostgresReader(1);
   reader.fromCallee(Buffer.from('N'));

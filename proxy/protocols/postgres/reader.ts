@@ -15,9 +15,11 @@ export class PostgresReader implements MessageReader {
   readonly #startup = new Startup();
   readonly #requests: Requests;
   readonly #responses: Responses;
+  readonly #session: Session;
 
   constructor(connection: number) {
     const session = new Session(connection, postgresDialect);
+    this.#session = session;
     this.#requests = new Requests(session);
     this.#responses = new Responses(this.#requests, session.ledger);
   }
@@ -35,9 +37,13 @@ export class PostgresReader implements MessageReader {
     return this.#responses.kept.length === 0 ? this.#startup.fromCallee(bytes) : undefined;
   }
 
-  rewrite(id: number, _does: Rewrite, request: Buffer): Rewriting | undefined {
+  rewrite(id: number, does: Rewrite, request: Buffer): Rewriting | undefined {
     const awaited = this.#requests.awaited.find((one) => one.id === id);
-    return awaited && failWithConflict(awaited, request);
+    return awaited && failWithConflict(awaited, request, does === 'deadlock' ? does : 'fail');
+  }
+
+  isInTransaction(): boolean {
+    return this.#session.ledger.isOpen;
   }
 
   rest() {

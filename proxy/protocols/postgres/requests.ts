@@ -12,7 +12,7 @@ import {
   unknownScript,
   unknownStatement,
 } from '../../sql/index.ts';
-import { type Conflictable, placeOfConflict } from './conflict.ts';
+import { type Conflictable, placeOfConflict, placeOfDeadlock } from './conflict.ts';
 import { headerBytes, Scanner, type Visitor } from './scanner.ts';
 
 /**
@@ -29,6 +29,7 @@ const statementsMax = 100_000;
 const extendedTypes = 'PBEDC';
 const copyTypes = 'dcf';
 const offersFailure = ['fail'] as const;
+const offersDeadlock = ['fail', 'deadlock'] as const;
 
 export interface Awaited extends Conflictable {
   readonly id: number;
@@ -222,7 +223,7 @@ export class Requests {
           );
     if (!isWhole) head.mayWrite = true;
     if (mayFail && head.purpose === 'work' && placeOfConflict(statements, request.isSimple) !== -1)
-      head.offers = offersFailure;
+      head.offers = placeOfDeadlock(statements, request.isSimple) === -1 ? offersFailure : offersDeadlock;
     request.head = head;
     this.#lastId = id;
     this.awaited.push({ id, statements, isRolledBack: false });

@@ -6,12 +6,14 @@ import { recognise } from './recognise.ts';
 import { Replies } from './replies.ts';
 
 export function createReader({ connection }: Pick<ReaderContext, 'connection'>): MessageReader {
-  const commands = new Commands(new Meanings(connection));
+  const meanings = new Meanings(connection);
+  const commands = new Commands(meanings);
   const replies = new Replies(commands);
   return {
     publishes: ['PUBLISH', 'SPUBLISH', 'XADD'],
     fromCaller: (bytes) => commands.read(bytes),
     fromCallee: (bytes) => replies.read(bytes),
+    isInTransaction: () => meanings.isInTransaction,
     rest: () => ({ fromCaller: commands.kept, fromCallee: replies.kept }),
   };
 }

@@ -45,6 +45,10 @@ export class Meanings {
     this.#connection = connection;
   }
 
+  get isInTransaction(): boolean {
+    return this.#queued !== undefined;
+  }
+
   of({ method, path, key }: RequestHead): RequestMeaning {
     const { text, ids } = key === undefined ? { text: path, ids: [] } : masked(key, ':', '*');
     const mayWrite = key === undefined ? writesWithoutKey.has(method) : !reads.has(method) && !method.endsWith('_RO');

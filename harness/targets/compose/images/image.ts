@@ -27,6 +27,8 @@ export interface Image {
   };
   /** Does the stand-in do what a mount at this path is for? `source`: see `Mount`. */
   applies(target: string, source: string | undefined): boolean;
+  /** The image's STOPSIGNAL. Default: SIGTERM. */
+  readonly stopSignal?: NodeJS.Signals;
   /** Variables that the image reads and the stand-in doesn't. */
   readonly unreadVariables?: RegExp;
   /** Why the stand-in would be another system than the image, for this service. */

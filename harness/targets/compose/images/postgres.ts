@@ -41,6 +41,8 @@ export const postgres: Image = {
   optionsIn,
   inScript: { program: 'postgres', start: /docker-entrypoint\.sh|(?:-c|[;&\n]|\bexec|\bgosu \S+)\s*postgres(?:\s|$)/ },
   applies: isAppliedMount,
+  // At SIGTERM the server would wait until all its clients have left.
+  stopSignal: 'SIGINT',
   unreadVariables: /^POSTGRES_(?:INITDB_ARGS|USER_FILE|DB_FILE)$/,
   obstacleTo: skippedScriptOf,
   prepare: (service, { dataDirectory }) => {

@@ -122,6 +122,10 @@ export class Connection implements CallerConnection {
     return this.#call === undefined ? [] : [this.#call.request];
   }
 
+  isBusy(): boolean {
+    return this.#mode === 'calls' ? this.#call !== undefined || this.#unread.bytes > 0 : this.#mode !== 'raw';
+  }
+
   reset(): void {
     const call = this.#call;
     if (this.#mode === 'disposed') return;

@@ -30,7 +30,7 @@ export function requestBarrier(
         .then((length) => orHealed(wait(action.transferMs('request', length)), action.until))
         .then(() => 'pass');
     case 'hold':
-      return settled(action.until).then(() => 'pass');
+      return settled(action.until).then(() => (action.isLost?.() === true ? 'reset' : 'pass'));
     case 'silence':
       // When the silence ends, the proxy resets the caller's connection.
       return settled(action.until).then(() => 'reset');
